@@ -60,10 +60,14 @@ class StuckShardsTest extends ThreeNodes {
   void aLeaderThatCommitsNothingIsReplaced() {
     a.grow(GROUP, b, c);
     await(a.put("k", "1"));
-    Thread.getAllStackTraces().keySet().stream()
+    Thread committing = Thread.getAllStackTraces().keySet().stream()
         .filter(thread -> thread.getName().startsWith(a.row().peerId() + "@")
             && thread.getName().endsWith("-LeaderStateImpl"))
-        .forEach(Thread::interrupt);
+        .findAny().orElseThrow();
+    // Without a handler of its own, the thread's exception would fail whichever wait of Awaitility is open.
+    committing.setUncaughtExceptionHandler((thread, thrown) -> System.out.println("ended by the test: " + thrown));
+    committing.interrupt();
+    await().atMost(PATIENCE).until(() -> !committing.isAlive());
     a.put("k", "2"); // perhaps it is there later, perhaps not
     awaitWrite("k", "3", a, b, c);
   }
