@@ -119,7 +119,9 @@ class HandshakeWatchTest {
     engine.setUseClientMode(false);
     SslHandler tls = new SslHandler(engine);
     tls.setHandshakeTimeoutMillis(0);
-    EmbeddedChannel connection = new EmbeddedChannel(new HandshakeWatch(guard), tls);
+    EmbeddedChannel connection = new EmbeddedChannel();
+    connection.freezeTime();
+    connection.pipeline().addLast(new HandshakeWatch(guard), tls);
     connection.writeInbound(Unpooled.buffer().writeByte(22));
     connection.advanceTimeBy(HandshakeGuard.TIMEOUT_MS - 1, TimeUnit.MILLISECONDS);
     connection.runScheduledPendingTasks();
