@@ -222,7 +222,7 @@ final class NodeBootstrap implements NodeLifecycle.Run {
         own ? advertised(options.getAdvertisedPort(), ports.port()) : ports.port(),
         own ? advertised(options.getAdvertisedBusPort(), ports.busPort()) : ports.busPort(),
         0, -1, options.getZone(), options.getWeight(), NodeState.UP, FeatureLevel.NEWEST);
-    PeerAddressUpdater.begin(client);
+    PeerAddressUpdater.begin(self.nodeId(), client);
     ReadBounds reads =
         ReadBounds.of(options.getMaxBatchBytes(), options.getMaxValueBytes(), client.budget().maxBytes());
     return parts.deploy(new StorageVerticle(client.messenger(), stores, options.getStorage(), reads))

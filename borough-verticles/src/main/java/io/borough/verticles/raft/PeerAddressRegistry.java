@@ -81,18 +81,6 @@ public final class PeerAddressRegistry {
     }
   }
 
-  /**
-   * Gives a peer the address back that another one has replaced, unless it has got a third one meanwhile. For a node
-   * that was refused because another node of this JVM has its id.
-   *
-   * @param former null for none
-   */
-  static void putBack(String peerId, InetSocketAddress replacement, InetSocketAddress former) {
-    if (former != null && replacement != null && ADDRESSES.replace(peerId, replacement, former)) {
-      RESOLVERS.getOrDefault(peerId, Set.of()).forEach(PeerNameResolver::refresh);
-    }
-  }
-
   /** Sets a peer's address, which may be out of date, only if no address of the peer is known. */
   static void putIfUnknown(String peerId, String host, int port) {
     if (!ADDRESSES.containsKey(peerId)) {

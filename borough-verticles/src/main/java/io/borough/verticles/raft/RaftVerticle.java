@@ -34,7 +34,6 @@ import io.borough.verticles.statemachine.ShardStores;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.VerticleBase;
-import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.UUID;
@@ -75,8 +74,6 @@ public final class RaftVerticle extends VerticleBase {
 
   private volatile RatisServer server; // null until it has started
   private volatile Running running; // null until the server has started
-  private InetSocketAddress ownAddress; // as the peers of this JVM find it
-  private InetSocketAddress formerAddress; // of the same peer, perhaps of a node that runs
   private long watch;
   private long spaceWatch;
   private long auditWatch;
@@ -119,9 +116,6 @@ public final class RaftVerticle extends VerticleBase {
         .compose(started -> {
           server = started;
           running = new Running();
-          formerAddress = PeerAddressRegistry.of(setup.peerId());
-          PeerAddressRegistry.put(setup.peerId(), setup.host(), started.port());
-          ownAddress = PeerAddressRegistry.of(setup.peerId());
           watch = vertx.setPeriodic(watchMs(), timer -> running.lookAgain());
           spaceWatch = vertx.setPeriodic(0, SPACE_MS, timer ->
               space.look(context, () -> fullDisks.tell(space, running.groups.all())));
@@ -196,7 +190,6 @@ public final class RaftVerticle extends VerticleBase {
       return Future.succeededFuture();
     }
     stopped = true;
-    PeerAddressRegistry.putBack(setup.peerId(), ownAddress, formerAddress);
     vertx.cancelTimer(watch);
     vertx.cancelTimer(spaceWatch);
     vertx.cancelTimer(auditWatch);

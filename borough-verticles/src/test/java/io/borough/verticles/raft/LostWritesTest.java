@@ -89,4 +89,26 @@ class LostWritesTest {
     assertThat(a.failedReplicas()).isPositive();
     assertThat((b.leads() ? b : c).get("k")).isEqualTo("v");
   }
+
+  /** Ratis believes what a follower has once confirmed, and would send nothing before the shard's next write. */
+  @Test
+  void aFollowerThatWasPutBackCatchesUpInAnIdleShard() throws IOException {
+    TestNode a = start("a");
+    a.open(GROUP, a);
+    await().atMost(PATIENCE).until(a::leads);
+    TestNode b = start("b");
+    a.grow(GROUP, b, start("c"));
+    b.stop();
+    copy(folder.resolve("b"), folder.resolve("earlier"));
+    b.start();
+    b.open(GROUP);
+    await(a.put("k", "later"));
+    await().atMost(PATIENCE).until(() -> "later".equals(b.getLocal("k")));
+    b.stop();
+    DurableFiles.delete(folder.resolve("b"));
+    Files.move(folder.resolve("earlier"), folder.resolve("b"));
+    b.start();
+    b.open(GROUP);
+    await().atMost(PATIENCE).until(() -> "later".equals(b.getLocal("k")));
+  }
 }

@@ -173,6 +173,7 @@ final class TestNode {
       storageId = await(vertx.deployVerticle(new StorageVerticle(messenger, stores, new StorageOptions(),
           new ReadBounds(1 << 22, 24))));
       raftId = await(vertx.deployVerticle(raft));
+      PeerAddressRegistry.put(peerId(nodeId), "127.0.0.1", raft.raftPort());
     } catch (BoroughException e) {
       stop();
       throw e;

@@ -45,6 +45,7 @@ public final class Membership implements LiveNodes {
   private final ContextInternal context;
   private final Announcements announcements;
   private final ForeignNodes foreign;
+  private final Successors successors;
   private final ContextListeners<Void> changes;
   private volatile MembershipView known = MembershipView.EMPTY;
   private long changesOfSelf; // guarded by this
@@ -64,6 +65,7 @@ public final class Membership implements LiveNodes {
     this.context = (ContextInternal) messenger.context();
     this.announcements = messenger.carrier().announcements();
     this.foreign = new ForeignNodes(context, announcements);
+    this.successors = new Successors(vertx, this::replace);
     this.changes = new ContextListeners<>(vertx);
   }
 
@@ -76,10 +78,10 @@ public final class Membership implements LiveNodes {
   }
 
   private Future<Void> start() {
-    messenger.onPeerLost(peer -> change(known.without(peer::equals)));
+    messenger.onPeerLost(peer -> remove(peer::equals));
     messenger.onNodeLeft(node -> {
       Predicate<BusId> there = busId -> busId.instance().equals(node);
-      change(known.without(there));
+      remove(there);
       changed(foreign.remove(there));
     });
     messenger.onNodeJoined(node -> publishOften());
@@ -92,10 +94,6 @@ public final class Membership implements LiveNodes {
         .onFailure(failed -> close());
   }
 
-  /**
-   * Sets this node's announcement and publishes it. Its bus id must be the messenger's. Once it names a cluster, nodes
-   * of other clusters are {@link #foreign}.
-   */
   @Override
   public synchronized void setSelf(NodeAnnouncement announcement) {
     if (!announcement.busId().equals(messenger.busId())) {
@@ -140,16 +138,11 @@ public final class Membership implements LiveNodes {
     return known.byBusId(busId);
   }
 
-  /** Returns the last announcement of the data node with a node id, which may be this node, or null. */
   @Override
   public NodeAnnouncement byNodeId(NodeId nodeId) {
     return known.byNodeId(nodeId);
   }
 
-  /**
-   * Returns the announcements of the live nodes, including this one; at most 4,096, unmodifiable, in no order. When
-   * this node belongs to a cluster, nodes of other clusters are not among them.
-   */
   @Override
   public Collection<NodeAnnouncement> all() {
     return known.all();
@@ -165,18 +158,11 @@ public final class Membership implements LiveNodes {
     return !announcement.clusterId().isEmpty() && announcement.clusterId().equals(messenger.clusterId());
   }
 
-  /** Returns the announcements of data nodes of other clusters of this name; there should be none. */
   @Override
   public List<NodeAnnouncement> foreign() {
     return foreign.all().stream().filter(NodeAnnouncement::data).toList();
   }
 
-  /**
-   * Finds the nodes on the bus that have not sent an announcement.
-   *
-   * @return completes on the messenger's context with a description of each; empty when every node is in {@link #all}
-   *     or {@link #foreign}
-   */
   @Override
   public Future<List<String>> absent() {
     Promise<List<String>> checked = Promise.promise();
@@ -191,7 +177,6 @@ public final class Membership implements LiveNodes {
         .map(announcement -> announcement.busId().instance());
   }
 
-  /** Adds a handler that is called on the current context after every change of the membership. */
   @Override
   public void onChange(Handler<Void> handler) {
     changes.add(handler);
@@ -262,16 +247,37 @@ public final class Membership implements LiveNodes {
       return;
     }
     NodeAnnouncement earlier = known.byNodeId(announcement.node().nodeId());
-    if (announcement.data() && earlier != null && !earlier.busId().equals(announcement.busId())) {
-      messenger.disconnect(earlier.busId(), "its node has started again");
+    successors.heard(announcement.busId());
+    if (!announcement.data() || earlier == null || earlier.busId().equals(announcement.busId())) {
+      change(known.with(announcement.withAnswer(false)));
+    } else {
+      successors.add(earlier.busId(), announcement.withAnswer(false));
+      if (own != null && Successors.mayBothRun(earlier, announcement)) {
+        messenger.send(earlier.busId(), own.withAnswer(true));
+      } else {
+        replace(earlier.busId());
+      }
     }
-    change(known.with(announcement.withAnswer(false)));
     if (announcement.answer() && own != null) {
       messenger.send(announcement.busId(), own);
     }
   }
 
-  /** Records a node that has this node's node id, and announces this one again: others took the twin for it. */
+  private void replace(BusId formerLife) {
+    messenger.disconnect(formerLife, "its node has started again");
+    remove(formerLife::equals);
+  }
+
+  /** Removes processes that have ended. Their successors take their places in the same change. */
+  private void remove(Predicate<BusId> ended) {
+    MembershipView next = known.without(ended);
+    for (NodeAnnouncement successor : successors.remove(ended)) {
+      next = isForeign(successor) ? next : next.with(successor);
+    }
+    change(next);
+  }
+
+  /** Records a node that has this node's node id, and announces this one again: the twin must hear of it. */
   private void acceptTwin(NodeAnnouncement announcement) {
     NodeAnnouncement before = twin;
     twin = announcement;
@@ -299,7 +305,7 @@ public final class Membership implements LiveNodes {
   private void acceptForeign(NodeAnnouncement announcement) {
     messenger.block(announcement.busId());
     boolean isNew = foreign.add(announcement.withAnswer(false));
-    change(known.without(announcement.busId()::equals));
+    remove(announcement.busId()::equals);
     changed(true);
     if (isNew) {
       publish();

@@ -29,6 +29,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Nodes on two clustered Vert.x instances. */
 @NodeTest
@@ -44,8 +46,12 @@ class MembershipTest {
   /** One node's part of it. */
   private record Node(Vertx vertx, BusMessenger messenger, Membership directory) {
     NodeAnnouncement hello(String nodeId) {
+      return hello(nodeId, 3);
+    }
+
+    NodeAnnouncement hello(String nodeId, int raftPort) {
       return new NodeAnnouncement(messenger.busId(), true,
-          new RingNode(nodeId(nodeId), "i", "127.0.0.1", 1, 2, 3, -1, "", 1, NodeState.UP), "", List.of(), true);
+          new RingNode(nodeId(nodeId), "i", "127.0.0.1", 1, 2, raftPort, -1, "", 1, NodeState.UP), "", List.of(), true);
     }
   }
 
@@ -147,8 +153,9 @@ class MembershipTest {
   }
 
   /** A node that stopped must not be asked any more; its next life must. */
-  @Test
-  void aNodeThatStartsAgainReplacesItsFormerLife() {
+  @ParameterizedTest(name = "at Raft port {0}")
+  @ValueSource(ints = {3, 4})
+  void aNodeThatStartsAgainReplacesItsFormerLife(int raftPort) {
     Node a = node(vertxA);
     a.directory.setSelf(a.hello("n1"));
     Node b = node(vertxB);
@@ -161,13 +168,34 @@ class MembershipTest {
     Node again = node(vertxB);
     List<BusId> gone = new CopyOnWriteArrayList<>();
     a.messenger.onPeerLost(gone::add);
-    again.directory.setSelf(again.hello("n2"));
+    again.directory.setSelf(again.hello("n2", raftPort));
     await().until(() -> knows(a, "n2", again));
     assertThat(a.directory.byBusId(b.messenger.busId())).isNull();
     await().until(() -> gone.contains(b.messenger.busId()));
     close(again);
     nodes.remove(again);
     await().until(() -> a.directory.byNodeId(nodeId("n2")) == null);
+  }
+
+  /** A clone that got the Raft messages of its original would confirm entries that the original never has. */
+  @Test
+  void aCloneTakesThePlaceOfItsOriginalOnlyWhenTheOriginalHasEnded() {
+    Node a = node(vertxA);
+    a.directory.setSelf(a.hello("n1"));
+    Node original = node(vertxB);
+    original.directory.setSelf(original.hello("n2"));
+    await().until(() -> knows(a, "n2", original) && knows(original, "n1", a));
+    Node clone = node(vertxB);
+    List<Boolean> cloneWasKnown = new CopyOnWriteArrayList<>();
+    await(a.messenger.handle(OneHandler.of(Service.ROUTING, hint -> cloneWasKnown.add(knows(a, "n2", clone)))));
+    clone.messenger.send(a.messenger.busId(), clone.hello("n2", 4));
+    clone.messenger.send(a.messenger.busId(), new LeaderHint(ShardId.of(1), nodeId("n2"), 1)); // behind the hello
+    await().until(() -> !cloneWasKnown.isEmpty());
+    assertThat(cloneWasKnown).containsExactly(false);
+    assertThat(knows(a, "n2", original)).isTrue();
+    close(original);
+    nodes.remove(original);
+    await().until(() -> knows(a, "n2", clone));
   }
 
   /** A process that ends without a word leaves the directory with its Vert.x. */

@@ -6,6 +6,7 @@ import java.util.Iterator;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
 import org.apache.ratis.RaftConfigKeys;
 import org.apache.ratis.conf.Parameters;
@@ -19,9 +20,11 @@ import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.leader.FollowerInfo;
 import org.apache.ratis.server.leader.LeaderState;
 import org.apache.ratis.server.leader.LogAppender;
+import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.server.raftlog.RaftLogIOException;
 import org.apache.ratis.statemachine.SnapshotInfo;
 import org.apache.ratis.util.LifeCycle;
+import org.apache.ratis.util.Timestamp;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -90,6 +93,10 @@ public final class ThrottledGrpc implements RpcType {
     private volatile SnapshotTransfer transfer; // null when none has begun; the sending thread sets it
     private boolean needsSnapshot;
     private boolean sent; // whether Ratis has begun to send the transfer's snapshot
+    private final AtomicReference<Gap> gap = new AtomicReference<>(); // null while the follower has reported none
+
+    /** Entries that the follower has confirmed, and says that it lacks since a time. */
+    private record Gap(long firstIndex, long lastIndex, Timestamp since) {}
 
     Appender(RaftServer.Division server, LeaderState leader, FollowerInfo follower, SnapshotRateLimiter rate,
         SnapshotResumer resumer, HeldBack heldBack) {
@@ -136,6 +143,27 @@ public final class ThrottledGrpc implements RpcType {
           throw e;
         }
       }
+    }
+
+    /**
+     * Believes a follower that has lacked confirmed entries for an election timeout, as after its folder was restored
+     * from a backup. Ratis takes such a reply to a heartbeat for a late one, and sends nothing in an idle group.
+     */
+    @Override
+    protected long getNextIndexForInconsistency(long requestFirstIndex, long replyNextIndex) {
+      long confirmed = getFollower().getMatchIndex();
+      if (requestFirstIndex == RaftLog.INVALID_LOG_INDEX && replyNextIndex <= confirmed) {
+        Gap known = gap.get();
+        if (known == null || known.firstIndex() != replyNextIndex || known.lastIndex() != confirmed) {
+          gap.set(new Gap(replyNextIndex, confirmed, Timestamp.currentTime()));
+        } else if (known.since().elapsedTimeMs() > getServer().properties().minRpcTimeoutMs()
+            && gap.compareAndSet(known, null)) {
+          LOG.warn("{}: the follower lacks the entries {} to {}, which it had confirmed; they are sent again", this,
+              replyNextIndex, confirmed);
+          return replyNextIndex;
+        }
+      }
+      return super.getNextIndexForInconsistency(requestFirstIndex, replyNextIndex);
     }
 
     /** A new replica is never held back: adding it must fail, so that another node is chosen. */

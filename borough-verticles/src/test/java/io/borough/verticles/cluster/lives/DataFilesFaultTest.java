@@ -44,7 +44,11 @@ class DataFilesFaultTest {
   }
 
   private void run(String steps) {
-    Step.parse(steps).forEach(cluster::run);
+    try {
+      Step.parse(steps).forEach(cluster::run);
+    } catch (AssertionError | RuntimeException e) {
+      throw new AssertionError(steps + ": " + e + "\n" + cluster.logs(), e);
+    }
   }
 
   private int detail() {
