@@ -12,8 +12,7 @@ import io.vertx.core.buffer.Buffer;
  */
 public final class BenchCounter extends PartitionActor {
   static final String PATTERN = "bench-count-*";
-
-  private static final Buffer KEY = Buffer.buffer("count");
+  static final Buffer KEY = Buffer.buffer("count");
 
   private Buffer count; // null before the first request
 
@@ -23,6 +22,11 @@ public final class BenchCounter extends PartitionActor {
   /** Returns the name of a counter's partition. */
   static String partition(int counter) {
     return "bench-count-" + counter;
+  }
+
+  /** Returns the count after a stored one, which is null before the first. */
+  static Buffer next(Buffer stored) {
+    return Buffer.buffer(Long.BYTES).appendLong(stored == null ? 1 : stored.getLong(0) + 1);
   }
 
   @Override
@@ -36,7 +40,7 @@ public final class BenchCounter extends PartitionActor {
   @Override
   public Future<Payload> turn(Turn turn) {
     return turn.get(KEY).map(stored -> {
-      Buffer next = Buffer.buffer().appendLong(stored == null ? 1 : stored.getLong(0) + 1);
+      Buffer next = next(stored);
       turn.put(KEY, next);
       count = next;
       return Payload.of(next);

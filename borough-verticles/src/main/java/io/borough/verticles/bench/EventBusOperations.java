@@ -6,18 +6,23 @@ import io.borough.Partition;
 import io.borough.Payload;
 import io.borough.ScanOptions;
 import io.borough.WriteBatch;
+import io.borough.error.ErrorCode;
+import io.borough.error.Failures;
 import io.borough.options.RequestOptions;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.streams.ReadStream;
+import java.time.Duration;
 import java.util.SplittableRandom;
 import java.util.function.LongConsumer;
+import java.util.stream.Collectors;
 
 /** The operations over the event bus, as verticles of an application run them. Thread: the driver's event loop. */
 final class EventBusOperations {
   private static final Buffer REQUEST_BODY = Buffer.buffer("marco");
   private static final RequestOptions READ = new RequestOptions().setRead(true);
+  private static final Duration TTL = Duration.ofMinutes(1);
   private static final long STREAM_TIMEOUT_MS = 120_000;
 
   private final Borough borough;
@@ -35,12 +40,15 @@ final class EventBusOperations {
   LoadGenerator.Step of(Operation operation) {
     return switch (operation) {
       case PUT -> this::put;
+      case PUTTTL -> this::putExpiring;
       case GET -> this::get;
       case MIXED -> units -> random.nextBoolean() ? put(units) : get(units);
       case BATCH -> this::batch;
       case REQUEST -> this::request;
       case TURN -> this::turn;
       case READTURN -> this::readTurn;
+      case CAS -> this::compareAndPut;
+      case TIMER -> this::timer;
       case STREAM -> this::stream;
       case SCAN -> this::scan;
       case LOCALGET -> throw new IllegalArgumentException(operation + " runs on the nodes");
@@ -54,6 +62,11 @@ final class EventBusOperations {
   private Future<?> put(LongConsumer units) {
     int entry = random.nextInt(workload.keys());
     return partitionOf(entry).put(Workload.key(entry), value).onSuccess(revision -> units.accept(1));
+  }
+
+  private Future<?> putExpiring(LongConsumer units) {
+    int entry = random.nextInt(workload.keys());
+    return partitionOf(entry).put(Workload.key(entry), value, TTL).onSuccess(revision -> units.accept(1));
   }
 
   private Future<?> get(LongConsumer units) {
@@ -91,6 +104,22 @@ final class EventBusOperations {
   private Future<?> readTurn(LongConsumer units) {
     return borough.request(BenchCounter.partition(random.nextInt(workload.partitions())), Payload.of(null), READ)
         .onSuccess(reply -> units.accept(1));
+  }
+
+  private Future<?> compareAndPut(LongConsumer units) {
+    Partition partition = borough.partition("bench-cas-" + random.nextInt(workload.partitions()));
+    return partition.getEntry(BenchCounter.KEY)
+        .compose(read -> partition.compareAndPut(BenchCounter.KEY,
+            BenchCounter.next(read == null ? null : read.value()), read == null ? 0 : read.revision()))
+        .onSuccess(revision -> units.accept(1))
+        .recover(cause -> Failures.of(cause).code() == ErrorCode.REVISION_MISMATCH
+            ? Future.succeededFuture() : Future.failedFuture(cause));
+  }
+
+  private Future<?> timer(LongConsumer units) {
+    return borough.request(BenchTimers.partition(random.nextInt(workload.partitions())), Payload.of(null))
+        .compose(reply -> reply.stream(BenchTimers.STREAM).collect(Collectors.counting()))
+        .onSuccess(ended -> units.accept(1));
   }
 
   private Future<?> stream(LongConsumer units) {

@@ -54,8 +54,7 @@ final class HttpTarget implements BenchTarget {
       case MIXED -> units -> random.nextBoolean() ? put(units) : get(units);
       case BATCH -> this::batch;
       case REQUEST -> this::request;
-      case SCAN, STREAM, LOCALGET, TURN, READTURN -> throw new IllegalArgumentException(
-          operation + " is measured with --embedded only");
+      default -> throw new IllegalArgumentException(operation + " is measured with --embedded only");
     };
   }
 

@@ -4,6 +4,8 @@ package io.borough.verticles.bench;
 public enum Operation {
   /** Puts one entry, durable on a majority of the replicas. */
   PUT("operations"),
+  /** Puts one entry that expires after a minute. */
+  PUTTTL("operations"),
   /** Gets one entry, linearizable. */
   GET("operations"),
   /** Randomly puts or gets one entry. */
@@ -16,6 +18,10 @@ public enum Operation {
   TURN("operations"),
   /** Reads such a counter by its actor's memory, linearizable. */
   READTURN("operations"),
+  /** Counts in a partition by a get and a compare-and-put. Only the attempts that succeed are units. */
+  CAS("operations"),
+  /** Sets a timer for now by a turn, and waits until the timer's own turn has taken effect. */
+  TIMER("operations"),
   /** Streams bytes to a handler that reads them all. */
   STREAM("bytes"),
   /** Reads a whole partition in order. */
@@ -41,6 +47,6 @@ public enum Operation {
 
   /** Returns whether the operation can run over HTTP. */
   public boolean overHttp() {
-    return this != STREAM && this != SCAN && this != LOCALGET && this != TURN && this != READTURN;
+    return this == PUT || this == GET || this == MIXED || this == BATCH || this == REQUEST;
   }
 }

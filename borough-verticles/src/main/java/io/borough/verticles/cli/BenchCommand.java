@@ -48,8 +48,9 @@ final class BenchCommand implements Callable<Integer> {
   private GatewayAccess access;
 
   @Option(names = "--op", split = ",", paramLabel = "OPERATION", description = {
-    "put, get, mixed (randomly put or get), batch, request (an echo), turn (a counter), readturn (reads the counter), "
-        + "stream, scan or localget (in the handler); a list is separated by commas. put by default."
+    "put, putttl (with a time to live), get, mixed (randomly put or get), batch, request (an echo), turn (a counter), "
+        + "readturn (reads the counter), cas (a counter by compare-and-put), timer (set and run), stream, scan or "
+        + "localget (in the handler); a list is separated by commas. put by default."
   })
   private List<Operation> operations = List.of(Operation.PUT);
 

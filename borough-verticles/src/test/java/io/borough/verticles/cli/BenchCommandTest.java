@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.borough.Borough;
 import io.borough.testing.ProcessTest;
+import io.borough.verticles.bench.Operation;
 import io.borough.verticles.kit.LocalCluster;
 import io.vertx.core.Future;
 import io.vertx.core.json.JsonObject;
@@ -21,13 +22,14 @@ class BenchCommandTest {
   @Test
   void everyOperationIsMeasuredOnNodesOfItsOwnWhichAreGoneAfterwards() {
     Run run = Run.of("bench", "--embedded", "1", "--data", folder.toString(), "-o", "json",
-        "--op", "put,get,mixed,batch,request,turn,stream,scan,localget", "--inflight", "4", "--keys", "1001",
+        "--op", "put,putttl,get,mixed,batch,request,turn,readturn,cas,timer,stream,scan,localget",
+        "--inflight", "4", "--keys", "1001",
         "--partitions", "3", "--batch", "20", "--stream-bytes", "200000", "--seconds", "0.5", "--warmup", "0.2");
 
     assertThat(run.exitCode()).as(run.err()).isZero();
     JsonObject report = new JsonObject(run.out());
     List<JsonObject> results = TextTable.objects(report.getJsonArray("results"));
-    assertThat(results).hasSize(9).allSatisfy(result -> {
+    assertThat(results).hasSize(Operation.values().length).allSatisfy(result -> {
       assertThat(result.getInteger("operations")).as(result.encode()).isPositive();
       assertThat(result.getJsonObject("errors")).as(result.encode()).isEmpty();
       assertThat(result.getDouble("serverCpuSeconds")).isNotNegative();

@@ -2,6 +2,8 @@ package io.borough.examples.peers.borough;
 
 import io.borough.Borough;
 import io.borough.Partition;
+import io.borough.error.ErrorCode;
+import io.borough.error.Failures;
 import io.borough.examples.peers.harness.Store;
 import io.borough.options.BoroughOptions;
 import io.borough.options.Role;
@@ -9,6 +11,7 @@ import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.UnaryOperator;
 
 /** One partition of a cluster: one replicated log, as the peers that keep what they write have one. */
 final class BoroughStore implements Store {
@@ -35,6 +38,16 @@ final class BoroughStore implements Store {
 
   private static <T> CompletableFuture<T> completable(Future<T> future) {
     return future.toCompletionStage().toCompletableFuture();
+  }
+
+  @Override
+  public CompletableFuture<Boolean> update(byte[] key, UnaryOperator<byte[]> next) {
+    return completable(partition.getEntry(Buffer.buffer(key))
+        .compose(read -> partition.compareAndPut(
+            read.key(), Buffer.buffer(next.apply(read.value().getBytes())), read.revision()))
+        .map(true)
+        .recover(cause -> Failures.of(cause).code() == ErrorCode.REVISION_MISMATCH
+            ? Future.succeededFuture(false) : Future.failedFuture(cause)));
   }
 
   @Override

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import java.io.BufferedReader;
 import java.io.InputStreamReader;
 import java.io.PrintStream;
+import java.nio.ByteBuffer;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
@@ -21,6 +22,8 @@ public final class Driver {
   public static final String READY = "ready";
   /** Begins an answer that tells why there is none. */
   public static final String FAILED = "failed ";
+
+  private static final byte[] COUNTER = "counter".getBytes(UTF_8);
 
   private final Store store;
   private Entries entries = new Entries(1);
@@ -65,6 +68,7 @@ public final class Driver {
   private void fill(int count) throws Exception {
     entries = new Entries(count);
     new Filling(store, entries).run();
+    store.put(COUNTER, new byte[Long.BYTES]).get();
   }
 
   private Result load(Work work, double seconds) throws InterruptedException {
@@ -72,6 +76,7 @@ public final class Driver {
       case PUT -> this::put;
       case GET -> this::get;
       case MIXED -> random -> random.nextBoolean() ? put(random) : get(random);
+      case CAS -> random -> count();
     };
     return new ClosedLoop(operation, work.inFlight()).run(seconds);
   }
@@ -87,5 +92,10 @@ public final class Driver {
       }
       return value;
     });
+  }
+
+  private CompletableFuture<Void> count() {
+    return store.update(COUNTER, read -> ByteBuffer.allocate(Long.BYTES).putLong(ByteBuffer.wrap(read).getLong() + 1)
+        .array()).thenCompose(written -> written ? CompletableFuture.completedFuture(null) : count());
   }
 }

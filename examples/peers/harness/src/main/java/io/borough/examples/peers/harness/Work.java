@@ -15,7 +15,9 @@ public record Work(Operation operation, int inFlight) {
   public enum Operation {
     PUT, GET,
     /** Put or get, by chance. */
-    MIXED
+    MIXED,
+    /** Counts in one key, the same for all, by a get and a compare-and-put, again until that succeeds. */
+    CAS
   }
 
   /**
@@ -31,7 +33,7 @@ public record Work(Operation operation, int inFlight) {
         return new Work(Operation.valueOf(parts[0].toUpperCase(Locale.ROOT)), inFlight);
       }
     } catch (IllegalArgumentException e) { // no such operation, or no number
-      throw new IllegalArgumentException(text + " is no work: it is put, get or mixed, as in put/64", e);
+      throw new IllegalArgumentException(text + " is no work: it is put, get, mixed or cas, as in put/64", e);
     }
     throw new IllegalArgumentException(text + ": 1 to " + MAX_IN_FLIGHT + " operations may be in flight");
   }

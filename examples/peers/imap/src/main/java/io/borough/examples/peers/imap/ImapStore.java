@@ -7,6 +7,7 @@ import com.hazelcast.map.IMap;
 import io.borough.examples.peers.harness.Store;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.UnaryOperator;
 
 /** The map, seen by a client, which asks the member that owns a key. */
 final class ImapStore implements Store {
@@ -29,6 +30,11 @@ final class ImapStore implements Store {
   @Override
   public CompletableFuture<byte[]> get(byte[] key) {
     return map.getAsync(key).toCompletableFuture();
+  }
+
+  @Override
+  public CompletableFuture<Boolean> update(byte[] key, UnaryOperator<byte[]> next) {
+    return get(key).thenApplyAsync(read -> map.replace(key, read, next.apply(read))); // it has no asynchronous form
   }
 
   @Override

@@ -8,6 +8,7 @@ import com.alipay.sofa.jraft.rhea.util.Constants;
 import io.borough.examples.peers.harness.Store;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.UnaryOperator;
 
 /** RheaKV's client as it comes: it puts what it is asked at the same time into batches. */
 final class RheaKvStore implements Store {
@@ -41,6 +42,11 @@ final class RheaKvStore implements Store {
   @Override
   public CompletableFuture<byte[]> get(byte[] key) {
     return client.get(key, true); // linearizable, through the read index
+  }
+
+  @Override
+  public CompletableFuture<Boolean> update(byte[] key, UnaryOperator<byte[]> next) {
+    return get(key).thenCompose(read -> client.compareAndPut(key, read, next.apply(read)));
   }
 
   @Override

@@ -27,7 +27,7 @@ record Settings(List<String> systems, List<Work> works, int rounds, double secon
   static final String USAGE = """
       Measures systems side by side; all flags are optional:
         --systems LIST    of borough,etcd,rheakv,imap; all of them by default
-        --work LIST       of put, get and mixed with how many are in flight;
+        --work LIST       of put, get, mixed and cas with how many are in flight;
                           put/1,put/64,put/512,get/1,get/64,get/512,mixed/64 by default
         --rounds COUNT    how often each work is measured; 3 by default
         --seconds COUNT   how long, each time; 5 by default
