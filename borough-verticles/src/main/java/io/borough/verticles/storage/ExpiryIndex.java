@@ -67,9 +67,8 @@ final class ExpiryIndex {
 
   private static ExpiryIndex load(RocksDB db, Expiring kind, ReadOptions uncached) throws RocksDBException {
     ExpiryIndex index = new ExpiryIndex(kind, uncached);
-    try (RocksIterator pointers = db.newIterator()) {
-      pointers.seek(index.from);
-      index.stopAt(pointers, index.from);
+    try (RangeIterator pointers = RangeIterator.toEndOfSpace(db, index.from)) {
+      index.stopAt(pointers.first(), index.from);
     }
     return index;
   }
@@ -90,11 +89,11 @@ final class ExpiryIndex {
   void add(RawWriteBatch changes, byte[] key, long expiresMs) {
     byte[] pointer = kind.pointer(expiresMs, key);
     changes.put(pointer, NOTHING);
+    if (nextMs == NEVER || Arrays.compareUnsigned(pointer, from) < 0) {
+      from = pointer;
+    }
     if (expiresMs < nextMs) {
       nextMs = expiresMs;
-    }
-    if (Arrays.compareUnsigned(pointer, from) < 0) {
-      from = pointer;
     }
   }
 
@@ -108,8 +107,8 @@ final class ExpiryIndex {
   int remove(RocksDB db, RawWriteBatch changes, long upToMs, int limit) throws RocksDBException {
     int removed = 0;
     byte[] last = from;
-    try (RocksIterator pointers = db.newIterator()) {
-      pointers.seek(from);
+    try (RangeIterator range = RangeIterator.toEndOfSpace(db, from)) {
+      RocksIterator pointers = range.first();
       for (int followed = 0; followed < limit && readBytes < MAX_READ_BYTES && pointers.isValid(); followed++) {
         byte[] pointer = pointers.key();
         long expiresMs = kind.pointerMs(pointer);
@@ -146,9 +145,8 @@ final class ExpiryIndex {
   void written(RocksDB db) throws RocksDBException {
     if (firstRemoved) {
       firstRemoved = false;
-      try (RocksIterator pointers = db.newIterator()) {
-        pointers.seek(from);
-        stopAt(pointers, from);
+      try (RangeIterator pointers = RangeIterator.toEndOfSpace(db, from)) {
+        stopAt(pointers.first(), from);
       }
     }
   }

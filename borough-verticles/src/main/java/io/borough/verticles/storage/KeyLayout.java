@@ -142,11 +142,6 @@ final class KeyLayout {
     return new byte[] {SESSION};
   }
 
-  /** Returns whether a key is that of a session's record. */
-  static boolean isSession(byte[] key) {
-    return key.length > 0 && key[0] == SESSION;
-  }
-
   /** Returns the key of a session's record of one log entry. */
   static byte[] session(UUID session, long index) {
     byte[] key = new byte[SESSION_KEY_BYTES];

@@ -40,7 +40,10 @@ final class PartitionQueries {
         : KeyLayout.afterAll(KeyLayout.prefix(request.after()));
     List<String> names = new ArrayList<>();
     String last = null;
-    try (RocksIterator entries = db.newIterator(); RocksIterator timers = db.newIterator()) {
+    try (RangeIterator ofEntries = RangeIterator.toEndOfSpace(db, from);
+        RangeIterator ofTimers = RangeIterator.toEndOfSpace(db, KeyLayout.amongTimers(from))) {
+      RocksIterator entries = ofEntries.first();
+      RocksIterator timers = ofTimers.first();
       for (int looked = 0; looked < MAX_LOOKED_AT && names.size() < request.limit()
           && (looked == 0 || System.nanoTime() - untilNanos < 0); looked++) {
         byte[] next = first(next(entries, from), next(timers, KeyLayout.amongTimers(from)));
@@ -59,11 +62,11 @@ final class PartitionQueries {
 
   /** Returns the first key from one on in the same space, or null. */
   private static byte[] next(RocksIterator keys, byte[] from) throws RocksDBException {
-    if (!keys.isValid() || Arrays.compareUnsigned(keys.key(), from) < 0) {
+    if (keys.isValid() && Arrays.compareUnsigned(keys.key(), from) < 0) {
       keys.seek(from);
-      keys.status(); // throws after a failure, which looks like the end
     }
-    return keys.isValid() && keys.key()[0] == from[0] ? keys.key() : null;
+    keys.status(); // throws after a failure, which looks like the end
+    return keys.isValid() ? keys.key() : null;
   }
 
   /** Returns the key whose partition comes first. */

@@ -7,11 +7,9 @@ import java.util.NavigableMap;
 import java.util.NavigableSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.RocksIterator;
-import org.rocksdb.Slice;
 
 /**
  * Decides for one log entry whether ranges of keys are as a scan has found them.
@@ -74,11 +72,9 @@ final class RangeChecks {
   private static int count(RocksDB db, byte[] first, byte[] end, RangeCondition expected) throws RocksDBException {
     int count = 0;
     byte[] header = new byte[KeyLayout.EXPIRING_HEADER_BYTES];
-    try (Slice lower = new Slice(first);
-        Slice upper = new Slice(end);
-        ReadOptions options = new ReadOptions().setIterateLowerBound(lower).setIterateUpperBound(upper);
-        RocksIterator entries = db.newIterator(options)) {
-      for (entries.seekToFirst(); entries.isValid(); entries.next()) {
+    try (RangeIterator range = new RangeIterator(db, first, end, null)) {
+      RocksIterator entries = range.first();
+      for (; entries.isValid(); entries.next()) {
         count++;
         entries.value(header); // the whole value may be large
         if (count > expected.entries() || KeyLayout.revision(header) > expected.newest()) {

@@ -11,11 +11,9 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.Function;
-import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.RocksIterator;
-import org.rocksdb.Slice;
 import org.rocksdb.Snapshot;
 
 /**
@@ -136,21 +134,11 @@ final class ScanCursor {
 
   private ScanPage read(RocksDB db, long id) throws RocksDBException {
     List<ScanEntry> entries = new ArrayList<>();
-    try (Slice lower = new Slice(from);
-        Slice upper = new Slice(to);
-        ReadOptions options = new ReadOptions()
-            .setSnapshot(snapshot)
-            .setIterateLowerBound(lower)
-            .setIterateUpperBound(upper);
-        RocksIterator iterator = db.newIterator(options)) {
-      if (request.reverse()) {
-        iterator.seekToLast();
-      } else {
-        iterator.seekToFirst();
-      }
+    try (RangeIterator range = new RangeIterator(db, from, to, snapshot)) {
+      RocksIterator iterator = request.reverse() ? range.last() : range.first();
       byte[] last = null;
       long bytes = 0;
-      while (iterator.isValid() && left > 0 && entries.size() < Math.max(1, request.pageEntries())) {
+      while (iterator.isValid() && entries.size() < Math.max(1, request.pageEntries())) {
         byte[] key = iterator.key();
         ScanEntry entry = entry(key, iterator);
         bytes += bytes(entry);
@@ -159,8 +147,9 @@ final class ScanCursor {
         }
         entries.add(entry);
         last = key;
-        left--;
-        if (request.reverse()) {
+        if (--left == 0) {
+          break; // the way to the next key may lead over many removed ones
+        } else if (request.reverse()) {
           iterator.prev();
         } else {
           iterator.next();

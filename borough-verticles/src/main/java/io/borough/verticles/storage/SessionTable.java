@@ -50,12 +50,10 @@ final class SessionTable {
   /** Reads the sessions of a store. */
   static SessionTable load(RocksDB db, Bounds bounds) throws RocksDBException {
     SessionTable sessions = new SessionTable(bounds);
-    try (RocksIterator records = db.newIterator()) {
-      for (records.seek(KeyLayout.sessions()); records.isValid(); records.next()) {
+    try (RangeIterator range = RangeIterator.toEndOfSpace(db, KeyLayout.sessions())) {
+      RocksIterator records = range.first();
+      for (; records.isValid(); records.next()) {
         byte[] key = records.key();
-        if (!KeyLayout.isSession(key)) {
-          break;
-        }
         sessions.byId.computeIfAbsent(KeyLayout.session(key), WriteSession::new)
             .restore(KeyLayout.sessionIndex(key), records.value());
       }

@@ -22,8 +22,8 @@ final class TimerQueries {
   static DueTimers due(RocksStore store, DueTimersRequest request) {
     return store.onCurrent(current -> current.use("read due timers", db -> {
       List<DueTimer> due = new ArrayList<>();
-      try (RocksIterator pointers = db.newIterator()) {
-        pointers.seek(store.timersFrom());
+      try (RangeIterator range = RangeIterator.toEndOfSpace(db, store.timersFrom())) {
+        RocksIterator pointers = range.first();
         while (due.size() < request.limit() && pointers.isValid()) {
           byte[] pointer = pointers.key();
           long atMs = Expiring.TIMERS.pointerMs(pointer);
@@ -48,10 +48,9 @@ final class TimerQueries {
     return store.onCurrent(current -> current.use("read timers", db -> {
       List<ScanEntry> found = new ArrayList<>();
       int bytes = 0;
-      try (RocksIterator timers = db.newIterator()) {
-        timers.seek(first);
-        while (timers.isValid() && found.size() < request.limit() && bytes < PAGE_BYTES
-            && Arrays.compareUnsigned(timers.key(), end) < 0) {
+      try (RangeIterator range = new RangeIterator(db, first, end, null)) {
+        RocksIterator timers = range.first();
+        while (timers.isValid() && found.size() < request.limit() && bytes < PAGE_BYTES) {
           byte[] timer = timers.value();
           bytes += timer.length;
           found.add(new ScanEntry(KeyLayout.userKey(timers.key()), KeyLayout.userValue(timer),
@@ -59,8 +58,7 @@ final class TimerQueries {
           timers.next();
         }
         timers.status();
-        boolean more = timers.isValid() && Arrays.compareUnsigned(timers.key(), end) < 0;
-        return new ScanPage(0, found, !more);
+        return new ScanPage(0, found, !timers.isValid());
       }
     }));
   }

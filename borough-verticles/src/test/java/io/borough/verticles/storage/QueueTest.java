@@ -8,7 +8,14 @@ import static io.borough.verticles.storage.StoreFixture.scan;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.borough.impl.command.Command;
+import io.borough.impl.command.Command.Mutation.RemoveTimer;
+import io.borough.impl.command.Command.Mutation.SetTimer;
+import io.borough.impl.command.Command.Mutation.StoreReply;
+import io.borough.impl.command.LogEntry;
+import io.borough.impl.message.StorageMessages.DueTimersRequest;
 import io.borough.impl.message.StorageMessages.ScanEntry;
+import io.borough.impl.message.StorageMessages.TimersRequest;
+import io.borough.impl.topology.FeatureLevel;
 import io.borough.impl.topology.ShardId;
 import io.borough.options.StorageOptions;
 import io.borough.testing.UnitTest;
@@ -30,22 +37,26 @@ class QueueTest {
   @TempDir
   Path root;
 
-  private static String key(int n) {
+  static String key(int n) {
     return String.format("%08d", n);
   }
 
-  private static List<ScanEntry> head(RocksStores stores) {
+  static List<ScanEntry> head(RocksStores stores) {
     return StoreFixture.read(stores.scans(), stores.find(SHARD),
         scan(SHARD, "queue", bytes(""), null, false, 1, 1, false));
   }
 
   /** Returns how many removed entries a look at the queue's first entry passes over. */
   private static long passedOver(RocksStores stores) {
+    return passedOver(stores, () -> assertThat(head(stores)).hasSize(1));
+  }
+
+  private static long passedOver(RocksStores stores, Runnable work) {
     return stores.find(SHARD).onCurrent(current -> current.use("count", db -> {
       db.setPerfLevel(PerfLevel.ENABLE_COUNT);
       try {
         db.getPerfContext().reset();
-        assertThat(head(stores)).hasSize(1);
+        work.run();
         return db.getPerfContext().getInternalDeleteSkippedCount();
       } finally {
         db.setPerfLevel(PerfLevel.DISABLE);
@@ -69,6 +80,27 @@ class QueueTest {
         assertThat(head(stores).get(0).key().toString()).isEqualTo(key(n + LENGTH));
       }
       Awaitility.await().atMost(30, TimeUnit.SECONDS).until(() -> passedOver(stores), count -> count < TAKEN / 10);
+    }
+  }
+
+  /** Every turn leaves a removed reply behind the timers and their pointers. */
+  @Test
+  void timersPassNeitherOverExpiredRepliesNorOverFormerTimers() {
+    try (RocksStores stores = new RocksStores(new StorageOptions())) {
+      stores.open(SHARD, root, null);
+      RocksStore store = stores.find(SHARD);
+      long index = 0;
+      for (int n = 1; n <= LENGTH; n++) {
+        store.apply(1, ++index, entry(n, Command.of("p", new StoreReply(bytes(key(n)), bytes("reply"), 1)),
+            Command.of("p", new SetTimer(bytes("t"), bytes("timer"), n))));
+        store.apply(1, ++index, entry(n, Command.of("p", new RemoveTimer(bytes("t"), n))));
+      }
+      store.apply(1, ++index, LogEntry.expire(FeatureLevel.NEWEST, 1_000, LENGTH));
+      store.apply(1, ++index, entry(1_000, Command.of("p", new SetTimer(bytes("t"), bytes("timer"), 2_000))));
+      assertThat(passedOver(stores, () -> {
+        assertThat(TimerQueries.due(store, new DueTimersRequest(SHARD, 2_000, 10)).timers()).hasSize(1);
+        assertThat(TimerQueries.list(store, new TimersRequest(SHARD, "p", bytes(""), 10)).entries()).hasSize(1);
+      })).isZero();
     }
   }
 }
