@@ -125,8 +125,7 @@ final class CommandBatcher {
       turn.fail(ErrorCode.OVERLOADED.failure(queue.size() + " writes are waiting already"));
       return;
     }
-    gates.begin(turn);
-    gates.look(oldestWrite());
+    gates.begin(turn, oldestWrite());
   }
 
   /**

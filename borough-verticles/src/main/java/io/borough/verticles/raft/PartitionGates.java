@@ -61,6 +61,15 @@ final class PartitionGates {
       this.after = after;
       this.begin = begin;
     }
+
+    void beginIfApplied(long oldest) {
+      Inbound<BeginTurn> waiting = begin;
+      if (waiting != null && after < oldest && !waiting.expiresWithin(0)) { // expire() removes a late one
+        begin = null;
+        deadlineNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(waiting.message().openMs());
+        waiting.reply(new TurnBegun(turn, directWrite));
+      }
+    }
   }
 
   /** Returns the number of writes that are held back. */
@@ -134,15 +143,21 @@ final class PartitionGates {
     return directWrites.of(PartitionHash.of(partition));
   }
 
-  /** Has a turn begin when the writes before it are applied: {@link #look} replies. */
-  void begin(Inbound<BeginTurn> begin) {
+  /**
+   * Has a turn begin when the writes before it are applied: now, or in {@link #look}.
+   *
+   * @param oldest the number of the oldest write that is not applied yet
+   */
+  void begin(Inbound<BeginTurn> begin, long oldest) {
     String partition = begin.message().partition();
     if (gates.containsKey(partition)) {
       begin.fail(ErrorCode.UNAVAILABLE.failure("another turn of partition " + partition + " has not ended"));
       return;
     }
     long hash = PartitionHash.of(partition);
-    gates.put(partition, new Gate(++turns, begin, lastWrites[slot(hash)], directWrites.of(hash)));
+    Gate gate = new Gate(++turns, begin, lastWrites[slot(hash)], directWrites.of(hash));
+    gates.put(partition, gate);
+    gate.beginIfApplied(oldest);
   }
 
   /**
@@ -151,14 +166,7 @@ final class PartitionGates {
    * @param oldest the number of the oldest write that is not applied yet
    */
   void look(long oldest) {
-    for (Gate gate : gates.values()) {
-      if (gate.begin != null && gate.after < oldest && !gate.begin.expiresWithin(0)) { // expire() removes the others
-        Inbound<BeginTurn> begin = gate.begin;
-        gate.begin = null;
-        gate.deadlineNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(begin.message().openMs());
-        begin.reply(new TurnBegun(gate.turn, gate.directWrite));
-      }
-    }
+    gates.values().forEach(gate -> gate.beginIfApplied(oldest));
   }
 
   /**
