@@ -18,6 +18,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.util.CodeInjectionForTesting;
 import org.junit.jupiter.api.AfterEach;
@@ -113,6 +114,38 @@ class StuckShardsTest extends ThreeNodes {
     await().atMost(PATIENCE).until(() -> "2".equals(b.getLocal("k")));
   }
 
+  /** After the error Ratis does not know what the voter has, and would learn it only by the shard's next write. */
+  @Test
+  void aVoterTakesAnIdleShardOverAfterAnErrorInSendingToIt() {
+    failAHeartbeatInAnIdleShard();
+    await().atMost(PATIENCE).until(() -> {
+      await(a.answer(new TransferLeader(TestNode.SHARD, b.nodeId())).otherwiseEmpty());
+      return b.leads();
+    });
+  }
+
+  @Test
+  @LongTest
+  void anIdleShardGetsANewReplicaAfterAnErrorInSendingToAVoter() {
+    failAHeartbeatInAnIdleShard();
+    TestNode d = node("d", TestNode.options()).start();
+    try {
+      d.open(GROUP);
+      a.change(List.of(a, b, c), List.of(a, b, c, d));
+    } finally {
+      d.stop();
+    }
+  }
+
+  private void failAHeartbeatInAnIdleShard() {
+    a.grow(GROUP, b, c);
+    await(a.put("k", "1"));
+    await().atMost(PATIENCE).until(() -> "1".equals(b.getLocal("k")));
+    AtomicInteger sent = new AtomicInteger();
+    CodeInjectionForTesting.put(SEND, failing((from, to, args) -> isTo("b", args[0]) && sent.incrementAndGet() == 1));
+    await().atMost(PATIENCE).until(() -> sent.get() > 1);
+  }
+
   /** The leader's machine is gone without a word, and only the follower that waits has the last write. */
   @Test
   void aFollowerStandsThoughARequestHasFailedHalfWay() throws IOException {
@@ -147,7 +180,11 @@ class StuckShardsTest extends ThreeNodes {
   }
 
   private static boolean isEntriesTo(String nodeId, Object request) {
-    return request instanceof AppendEntriesRequestProto append && append.getEntriesCount() > 0
+    return isTo(nodeId, request) && ((AppendEntriesRequestProto) request).getEntriesCount() > 0;
+  }
+
+  private static boolean isTo(String nodeId, Object request) {
+    return request instanceof AppendEntriesRequestProto append
         && is(nodeId, append.getServerRequest().getReplyId().toStringUtf8());
   }
 

@@ -33,7 +33,6 @@ import org.slf4j.LoggerFactory;
  * snapshot only the files that {@link SnapshotResumer} names. Ratis makes an instance from the class's name.
  */
 public final class ThrottledGrpc implements RpcType {
-  private static final Logger LOG = LoggerFactory.getLogger(ThrottledGrpc.class);
   private static final String RATE = SnapshotRateLimiter.class.getName();
   private static final String RESUMER = SnapshotResumer.class.getName();
   private static final String HELD_BACK = HeldBack.class.getName();
@@ -85,6 +84,7 @@ public final class ThrottledGrpc implements RpcType {
    * has failed, though it may be empty, and never looks at one again that has ended while the group is busy.
    */
   private static final class Appender extends GrpcLogAppender {
+    private static final Logger LOG = LoggerFactory.getLogger(ThrottledGrpc.class); // hides the logger of Ratis
     private static final long PROGRESS_MS = 1_000;
 
     private final SnapshotRateLimiter rate;
@@ -108,6 +108,11 @@ public final class ThrottledGrpc implements RpcType {
 
     @Override
     public void start() {
+      if (isVoter() && getLeaderState().isFollowerBootstrapping(getFollower())) {
+        // After an error Ratis takes a voter for an empty replica, and would send it a snapshot or the whole log.
+        getFollower().setAttemptedToInstallSnapshot();
+        getFollower().setNextIndex(getRaftLog().getLastCommittedIndex() + 1);
+      }
       super.start();
       checkProgressIn(getServer().properties().maxRpcTimeoutMs()); // so long Ratis waits too when the group is idle
     }
@@ -225,6 +230,10 @@ public final class ThrottledGrpc implements RpcType {
     @Override
     public AppendEntriesRequestProto newAppendEntriesRequest(long callId, boolean heartbeat)
         throws RaftLogIOException {
+      if (getLeaderState().isFollowerBootstrapping(getFollower())) {
+        // A follower has what it has committed. Ratis learns that only by a new entry, which an idle group never has.
+        getFollower().updateMatchIndex(getFollower().getCommitIndex());
+      }
       boolean heartbeatsOnly = needsSnapshot || isHeldBack();
       return heartbeatsOnly && getHeartbeatWaitTimeMs() > 0 ? null
           : super.newAppendEntriesRequest(callId, heartbeat || heartbeatsOnly);

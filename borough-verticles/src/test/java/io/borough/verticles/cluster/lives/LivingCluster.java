@@ -227,12 +227,12 @@ final class LivingCluster implements AutoCloseable {
           .until(() -> api.send("POST", "/nodes/" + nodeId + "/leave", "").status() == 202);
     }
     lost.clear();
-    RingInfo[] last = new RingInfo[1];
     Awaitility.await("at rest").atMost(PATIENCE_SECONDS, TimeUnit.SECONDS)
-        .until(() -> apis().stream().allMatch(each -> {
-          last[0] = each.ring();
-          return last[0].isSettled() && last[0].nodes().stream().filter(node -> node.state() == NodeState.UP).count()
-              == present().size() && Registers.everyReplicaFollows(each, present().size());
+        .untilAsserted(() -> apis().forEach(each -> {
+          RingInfo ring = each.ring();
+          assertThat(ring.isSettled()).as("settled: %s", ring.toJson()).isTrue();
+          assertThat(ring.nodes()).filteredOn(node -> node.state() == NodeState.UP).hasSameSizeAs(present());
+          assertThat(Registers.everyReplicaFollows(each, present().size())).as("every replica follows").isTrue();
         }));
   }
 
@@ -280,7 +280,7 @@ final class LivingCluster implements AutoCloseable {
   String logs() {
     StringBuilder all = new StringBuilder();
     for (Machine machine : present()) {
-      String errors = machine.node().errors();
+      String errors = machine.node().errors().replaceAll("(?m)^\\tat .*\\R", "");
       all.append("--- ").append(machine.node().folder().getFileName()).append('\n')
           .append(errors.substring(Math.max(0, errors.length() - 6_000))).append('\n');
     }
