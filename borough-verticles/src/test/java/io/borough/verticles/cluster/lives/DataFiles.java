@@ -7,9 +7,11 @@ import java.io.RandomAccessFile;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -58,17 +60,21 @@ final class DataFiles {
    */
   static String flip(Path data, int detail) {
     Random random = new Random(detail);
-    return Stream.generate(() -> flip(data, random)).limit(FLIPS).collect(Collectors.joining("; "));
+    Set<String> changed = new HashSet<>();
+    return Stream.generate(() -> flip(data, random, changed)).limit(FLIPS).collect(Collectors.joining("; "));
   }
 
-  private static String flip(Path data, Random random) {
+  /** Changes a file that has no change yet, nor has its copy: two changes there are more than a node can repair. */
+  private static String flip(Path data, Random random, Set<String> changed) {
     try (Stream<Path> files = Files.walk(data)) {
       Map<String, List<Path>> byKind = files
           .filter(file -> Files.isRegularFile(file) && file.toFile().length() > 0).sorted()
+          .filter(file -> !changed.contains(original(file)))
           .collect(Collectors.groupingBy(file -> kind(data.relativize(file)), TreeMap::new, Collectors.toList()));
       byKind.keySet().removeIf(kind -> byKind.size() > 1 && !kind.contains(FLIPPED));
       List<Path> candidates = List.copyOf(byKind.values()).get(random.nextInt(byKind.size()));
       Path file = candidates.get(random.nextInt(candidates.size()));
+      changed.add(original(file));
       long end = Math.min(Files.size(file), used(file) + UNUSED_BYTES);
       try (RandomAccessFile bytes = new RandomAccessFile(file.toFile(), "rw")) {
         long offset = (long) (random.nextDouble() * end);
@@ -82,6 +88,10 @@ final class DataFiles {
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
+  }
+
+  private static String original(Path file) {
+    return file.toString().replaceFirst("\\.copy$", "");
   }
 
   /** Returns a file's path without what differs among files of one kind: ids and numbers. */
