@@ -252,10 +252,10 @@ public final class Membership implements LiveNodes {
       change(known.with(announcement.withAnswer(false)));
     } else {
       successors.add(earlier.busId(), announcement.withAnswer(false));
-      if (own != null && Successors.mayBothRun(earlier, announcement)) {
-        messenger.send(earlier.busId(), own.withAnswer(true));
-      } else {
+      if (!Successors.mayBothRun(earlier, announcement)) {
         replace(earlier.busId());
+      } else if (own != null) { // otherwise this node's first announcement asks
+        messenger.send(earlier.busId(), own.withAnswer(true));
       }
     }
     if (announcement.answer() && own != null) {
