@@ -106,7 +106,6 @@ final class RatisSettings {
     Log.setPurgeUptoSnapshotIndex(properties, true); // otherwise one dead replica keeps the log for ever
     Log.setPurgePreservationLogNum(properties, options.getPreserveLogEntries());
     Log.setPurgeGap(properties, 1);
-    Log.Appender.setRetryPolicy(properties, "1ms,10, 1s,1000000"); // by default 5 s pass after thirty failures
   }
 
   private void elections() {

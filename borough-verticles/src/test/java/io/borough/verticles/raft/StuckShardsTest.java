@@ -11,12 +11,18 @@ import io.borough.impl.wire.WireMessage;
 import io.borough.testing.LongTest;
 import io.borough.testing.NodeTest;
 import io.vertx.core.Future;
+import io.vertx.core.net.NetClient;
+import io.vertx.core.net.NetServer;
+import io.vertx.core.net.NetSocket;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.List;
+import java.util.Queue;
 import java.util.UUID;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
@@ -74,7 +80,7 @@ class StuckShardsTest extends ThreeNodes {
   }
 
   /**
-   * An error in sending to a voter makes Ratis take it for a new one, whose later term means nothing. Here b has
+   * An error in sending to a voter would make Ratis take it for a new one, whose later term means nothing. Here b has
    * elected c, of which a hears nothing before c is gone.
    */
   @Test
@@ -86,12 +92,12 @@ class StuckShardsTest extends ThreeNodes {
     await().atMost(PATIENCE).until(() -> "1".equals(b.getLocal("k")) && "1".equals(c.getLocal("k")));
     CodeInjectionForTesting.put(APPEND, failing((to, from, args) -> is("c", to) || is("c", from)));
     CodeInjectionForTesting.put(VOTE, failing((to, from, args) -> is("a", to)));
+    long term = a.state().term();
     Future<WireMessage> transfer = a.answer(new TransferLeader(TestNode.SHARD, c.nodeId()));
-    await().atMost(PATIENCE).until(() -> b.state().term() > a.state().term());
+    await().atMost(PATIENCE).until(() -> b.state().term() > term);
     c.stop();
     CodeInjectionForTesting.remove(VOTE);
     await().atMost(PATIENCE).until(transfer::isComplete);
-    assertThat(a.leads()).isTrue();
     await().atMost(PATIENCE).until(() -> await(a.read("k", false, 5_000).map(true).otherwise(false))
         || b.leads() && "1".equals(b.get("k")));
     awaitWrite("k", "2", a, b);
@@ -135,6 +141,36 @@ class StuckShardsTest extends ThreeNodes {
     } finally {
       d.stop();
     }
+  }
+
+  /** The connection breaks between an entry and its reply. No later entry follows: writes wait for this one. */
+  @Test
+  @LongTest
+  void anEntryWhoseOnlyConfirmationWasLostIsCommitted() {
+    AtomicBoolean losing = new AtomicBoolean();
+    Queue<NetSocket> open = new ConcurrentLinkedQueue<>();
+    NetClient client = vertx.createNetClient();
+    NetServer relay = await(vertx.createNetServer().connectHandler(leader -> {
+      open.add(leader.pause());
+      client.connect(b.row().raftPort(), "127.0.0.1").onSuccess(follower -> {
+        leader.pipeTo(follower);
+        follower.handler(reply -> {
+          if (losing.getAndSet(false)) {
+            open.forEach(NetSocket::close);
+          } else {
+            leader.write(reply);
+          }
+        });
+      });
+    }).listen(0, "127.0.0.1"));
+    PeerAddressRegistry.put(b.row().peerId(), "127.0.0.1", relay.actualPort());
+    a.grow(GROUP, b);
+    await(a.put("k", "1"));
+    AtomicBoolean lost = new AtomicBoolean();
+    CodeInjectionForTesting.put(APPEND, (to, from, args) -> Arrays.stream(args).anyMatch(each -> isEntriesTo("b", each))
+        && !lost.getAndSet(true) && losing.getAndSet(true));
+    await(a.put("k", "2"));
+    assertThat(lost).isTrue();
   }
 
   private void failAHeartbeatInAnIdleShard() {

@@ -6,7 +6,6 @@ import java.util.Iterator;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
 import org.apache.ratis.RaftConfigKeys;
 import org.apache.ratis.conf.Parameters;
@@ -20,11 +19,9 @@ import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.leader.FollowerInfo;
 import org.apache.ratis.server.leader.LeaderState;
 import org.apache.ratis.server.leader.LogAppender;
-import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.server.raftlog.RaftLogIOException;
 import org.apache.ratis.statemachine.SnapshotInfo;
 import org.apache.ratis.util.LifeCycle;
-import org.apache.ratis.util.Timestamp;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -86,17 +83,16 @@ public final class ThrottledGrpc implements RpcType {
   private static final class Appender extends GrpcLogAppender {
     private static final Logger LOG = LoggerFactory.getLogger(ThrottledGrpc.class); // hides the logger of Ratis
     private static final long PROGRESS_MS = 1_000;
+    private static final long AFTER_ERROR_MS = 50;
 
     private final SnapshotRateLimiter rate;
     private final SnapshotResumer resumer;
     private final HeldBack heldBack;
+    private final FollowerPosition position;
     private volatile SnapshotTransfer transfer; // null when none has begun; the sending thread sets it
+    private volatile boolean sendFailed; // since the follower last refused a request
     private boolean needsSnapshot;
     private boolean sent; // whether Ratis has begun to send the transfer's snapshot
-    private final AtomicReference<Gap> gap = new AtomicReference<>(); // null while the follower has reported none
-
-    /** Entries that the follower has confirmed, and says that it lacks since a time. */
-    private record Gap(long firstIndex, long lastIndex, Timestamp since) {}
 
     Appender(RaftServer.Division server, LeaderState leader, FollowerInfo follower, SnapshotRateLimiter rate,
         SnapshotResumer resumer, HeldBack heldBack) {
@@ -104,15 +100,11 @@ public final class ThrottledGrpc implements RpcType {
       this.rate = rate;
       this.resumer = resumer;
       this.heldBack = heldBack;
+      this.position = new FollowerPosition(follower.getName(), server.properties().minRpcTimeoutMs(), System::nanoTime);
     }
 
     @Override
     public void start() {
-      if (isVoter() && getLeaderState().isFollowerBootstrapping(getFollower())) {
-        // After an error Ratis takes a voter for an empty replica, and would send it a snapshot or the whole log.
-        getFollower().setAttemptedToInstallSnapshot();
-        getFollower().setNextIndex(getRaftLog().getLastCommittedIndex() + 1);
-      }
       super.start();
       checkProgressIn(getServer().properties().maxRpcTimeoutMs()); // so long Ratis waits too when the group is idle
     }
@@ -131,44 +123,63 @@ public final class ThrottledGrpc implements RpcType {
       return getServer().getRaftConf().getPeer(getFollowerId()) != null;
     }
 
-    /** Ratis begins anew with a voter when this fails, and forgets a new replica, which therefore stays until then. */
+    /**
+     * Sends until it is stopped, also after errors. Ratis would begin anew after one, and take a voter for an empty new
+     * replica from then on: send it a snapshot, ignore its term, and not know which entries it has.
+     */
     @Override
-    public void run() throws IOException {
-      try {
-        super.run();
-      } catch (IOException | RuntimeException | Error e) {
-        if (isRunning() && !isVoter()) {
-          LOG.warn("{}: nothing more is sent to the new replica, which is given up when it has been silent", this, e);
-        }
-        while (isRunning() && !isVoter()) {
-          Thread.interrupted(); // else it would not wait
-          LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(PROGRESS_MS));
-        }
-        if (isRunning()) {
-          throw e;
+    public void run() {
+      while (isRunning()) {
+        try {
+          super.run();
+        } catch (IOException | RuntimeException | Error e) {
+          sendFailed = true;
+          pauseAfter(e);
         }
       }
     }
 
+    private void pauseAfter(Throwable error) {
+      if (isRunning() && !isVoter()) {
+        LOG.warn("{}: nothing more is sent to the new replica, which is given up when it has been silent", this, error);
+      } else if (isRunning() && hasReplied()) { // otherwise its node is down, and errors are expected
+        LOG.warn("{}: sending has failed, and goes on: {}", this, error.toString());
+      }
+      do {
+        Thread.interrupted(); // else it would not wait
+        LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(AFTER_ERROR_MS));
+      } while (isRunning() && !isVoter());
+    }
+
     /**
-     * Believes a follower that has lacked confirmed entries for an election timeout, as after its folder was restored
-     * from a backup. Ratis takes such a reply to a heartbeat for a late one, and sends nothing in an idle group.
+     * Returns false after an error, since Ratis also counts a request that was never sent. Heartbeats then name the
+     * last entry, a follower that lacks it refuses them, and Ratis forgets the pending requests.
      */
     @Override
+    public boolean hasPendingDataRequests() {
+      return !sendFailed && super.hasPendingDataRequests();
+    }
+
+    @Override
     protected long getNextIndexForInconsistency(long requestFirstIndex, long replyNextIndex) {
-      long confirmed = getFollower().getMatchIndex();
-      if (requestFirstIndex == RaftLog.INVALID_LOG_INDEX && replyNextIndex <= confirmed) {
-        Gap known = gap.get();
-        if (known == null || known.firstIndex() != replyNextIndex || known.lastIndex() != confirmed) {
-          gap.set(new Gap(replyNextIndex, confirmed, Timestamp.currentTime()));
-        } else if (known.since().elapsedTimeMs() > getServer().properties().minRpcTimeoutMs()
-            && gap.compareAndSet(known, null)) {
-          LOG.warn("{}: the follower lacks the entries {} to {}, which it had confirmed; they are sent again", this,
-              replyNextIndex, confirmed);
-          return replyNextIndex;
-        }
+      sendFailed = false;
+      if (position.hasLostEntries(getFollower().getMatchIndex(), replyNextIndex)) {
+        return replyNextIndex == requestFirstIndex ? Math.max(0, replyNextIndex - 1) : replyNextIndex;
       }
       return super.getNextIndexForInconsistency(requestFirstIndex, replyNextIndex);
+    }
+
+    /** Finds out whether the follower has the last entry, when no reply that would tell it is expected any more. */
+    private void recoverLostReply() {
+      FollowerInfo follower = getFollower();
+      long last = follower.getNextIndex() - 1;
+      if (!hasPendingDataRequests() && hasReplied() && position.isReplyLost(follower.getMatchIndex(), last)) {
+        if (follower.getCommitIndex() >= last) { // it would refuse an entry that it has committed
+          follower.updateMatchIndex(last);
+        } else {
+          follower.setNextIndex(last);
+        }
+      }
     }
 
     /** A new replica is never held back: adding it must fail, so that another node is chosen. */
@@ -230,11 +241,10 @@ public final class ThrottledGrpc implements RpcType {
     @Override
     public AppendEntriesRequestProto newAppendEntriesRequest(long callId, boolean heartbeat)
         throws RaftLogIOException {
-      if (getLeaderState().isFollowerBootstrapping(getFollower())) {
-        // A follower has what it has committed. Ratis learns that only by a new entry, which an idle group never has.
-        getFollower().updateMatchIndex(getFollower().getCommitIndex());
-      }
       boolean heartbeatsOnly = needsSnapshot || isHeldBack();
+      if (!heartbeatsOnly && !hasAppendEntries()) {
+        recoverLostReply();
+      }
       return heartbeatsOnly && getHeartbeatWaitTimeMs() > 0 ? null
           : super.newAppendEntriesRequest(callId, heartbeat || heartbeatsOnly);
     }
