@@ -12,7 +12,7 @@ import java.util.List;
  * <p>Thread: the actor's context. Every read is local to this node and needs no other one. After the turn is over,
  * reads fail with {@code TURN_OVER}; other failures are those of a {@link Partition}.
  */
-public interface ReadTurn {
+public interface ReadTurn extends Call {
   /** {@return the partition's name} */
   String partition();
 

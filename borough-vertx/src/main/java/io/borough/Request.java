@@ -6,7 +6,7 @@ package io.borough;
  * <p>Thread: the handler's context. After the handler's future has completed, or one second after the caller's
  * deadline, the request is over: streams that were not read to their end are reset.
  */
-public interface Request {
+public interface Request extends Call {
   /**
    * Returns the partition that the request is for. Its reads and writes are local to this node.
    *

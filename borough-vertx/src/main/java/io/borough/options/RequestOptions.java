@@ -95,7 +95,7 @@ public final class RequestOptions extends AbstractOptions<RequestOptions> {
    * Names the request, for an application that may send it again itself, for example after its own restart. A {@link
    * io.borough.PartitionActor} runs a turn with writes once for each id: for ten minutes the same request gets the
    * stored reply, with the header {@code borough-replayed}, and another body fails with {@code REQUEST_ID_REUSED}.
-   * Handlers of other kinds ignore the id.
+   * Handlers of other kinds are only told the id: {@link io.borough.Call#id}.
    *
    * @param requestId at most 64 bytes of UTF-8 without control characters, unique within the partition; empty to have
    *     the node choose one

@@ -9,6 +9,7 @@ import io.borough.error.Failures;
 import io.borough.error.HandlerException;
 import io.borough.impl.client.ClientRuntime;
 import io.borough.impl.client.PayloadStreams;
+import io.borough.impl.client.ReceivedCall;
 import io.borough.impl.message.HandlerMessages.HandlerReply;
 import io.borough.impl.message.HandlerMessages.HandlerRequest;
 import io.borough.impl.message.MembershipMessages.LeaderHint;
@@ -120,8 +121,11 @@ final class HandlerRunner {
       return;
     }
     if (payload != null) {
-      request.instance().call(new LocalRequest(client, message.partition(), leader, payload))
-          .onComplete(reply -> completed(request, reply));
+      LocalRequest local = new LocalRequest(client, request.inbound(), leader, payload);
+      request.instance().call(local).onComplete(reply -> {
+        local.end();
+        completed(request, reply);
+      });
     }
   }
 
@@ -175,14 +179,15 @@ final class HandlerRunner {
   }
 
   /** The request that a handler receives. Belongs to the handler's context. */
-  private static final class LocalRequest implements Request {
+  private static final class LocalRequest extends ReceivedCall implements Request {
     private final ClientRuntime client;
     private final Partition partition;
     private final Payload payload;
 
-    LocalRequest(ClientRuntime client, String name, LeaderHint leader, Payload payload) {
+    LocalRequest(ClientRuntime client, Inbound<HandlerRequest> inbound, LeaderHint leader, Payload payload) {
+      super(client, inbound, inbound.message());
       this.client = client;
-      this.partition = client.localPartition(name, leader);
+      this.partition = client.localPartition(inbound.message().partition(), leader);
       this.payload = payload;
     }
 

@@ -14,6 +14,7 @@ import io.borough.error.Failures;
 import io.borough.error.HandlerException;
 import io.borough.options.BoroughOptions;
 import io.borough.options.RequestOptions;
+import io.borough.options.Role;
 import io.borough.testing.NodeTest;
 import io.borough.verticles.bus.OwnVertx;
 import io.borough.verticles.kit.BlockedThreads;
@@ -31,8 +32,10 @@ import io.vertx.core.json.JsonObject;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.BeforeAll;
@@ -48,6 +51,7 @@ class RequestsTest {
   private static final AtomicInteger NAMES = new AtomicInteger();
   private static final Set<String> THREADS = ConcurrentHashMap.newKeySet();
   private static final List<Promise<Payload>> HELD = new ArrayList<>();
+  private static final Queue<Request> WATCHING = new ConcurrentLinkedQueue<>();
   private static final JsonObject RATE_LIMITED = new JsonObject("""
       {"code": "RATE_LIMITED", "number": 500, "status": 429, "message": "slow down", "body": {"waitMs": 100}}""");
 
@@ -74,6 +78,12 @@ class RequestsTest {
           new HandlerException(429, "RATE_LIMITED", "slow down", new JsonObject().put("waitMs", 100)));
       case "unavailable" -> Future.failedFuture(ErrorCode.NO_QUORUM.failure("elsewhere"));
       case "null" -> Future.succeededFuture();
+      case "watch" -> {
+        Future<Void> cancelled = request.cancelled();
+        WATCHING.add(request);
+        yield cancelled.mapEmpty();
+      }
+      case "id" -> Future.succeededFuture(Payload.of(request.id()));
       case "hang" -> {
         Promise<Payload> held = Promise.promise();
         HELD.add(held);
@@ -229,6 +239,22 @@ class RequestsTest {
     } finally {
       alone.close();
     }
+  }
+
+  @Test
+  void aHandlerKnowsItsCallerAndIsToldWhenThatNodeHasGone() {
+    Borough client = Borough.create(new BoroughOptions().setRole(Role.CLIENT).setBase(cluster.options(0).getBase()));
+    try {
+      await(client.start());
+      client.request(name(), Payload.of(null),
+          new RequestOptions().addHeader("do", "watch").setRequestId("order-1").setTimeoutMs(600_000));
+      Awaitility.await().until(() -> !WATCHING.isEmpty() && client.nodeId().equals(WATCHING.peek().caller()));
+      assertThat(WATCHING.peek().id()).isEqualTo("order-1");
+      assertThat(WATCHING.peek().cancelled().isComplete()).isFalse();
+    } finally {
+      await(client.stop());
+    }
+    await(WATCHING.remove().cancelled());
   }
 
   /** A verticle that has never heard of Borough asks over the address that is its contract. */

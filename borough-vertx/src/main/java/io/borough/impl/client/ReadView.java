@@ -10,10 +10,12 @@ import io.borough.TypedReadTurn;
 import io.borough.codec.Codec;
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
+import io.borough.impl.message.HandlerMessages.HandlerRequest;
 import io.borough.impl.message.MembershipMessages.LeaderHint;
 import io.borough.impl.message.StorageMessages.ReadReply;
 import io.borough.impl.message.StorageMessages.ReadRequest;
 import io.borough.impl.transport.CallerContext;
+import io.borough.impl.transport.Inbound;
 import io.borough.options.RequestOptions;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -29,7 +31,7 @@ import java.util.Objects;
  *
  * <p>Thread: the actor's context.
  */
-public class ReadView implements ReadTurn {
+public class ReadView extends ReceivedCall implements ReadTurn {
   /** The most turns that wait for one another. */
   static final int MAX_CHAIN = 32;
   /** The most entries that {@link #list} returns. */
@@ -43,7 +45,6 @@ public class ReadView implements ReadTurn {
   private final Payload payload;
   private final List<Overlay> writes;
   private final List<String> chain;
-  private boolean over;
 
   /**
    * Makes a view.
@@ -51,18 +52,20 @@ public class ReadView implements ReadTurn {
    * @param partition made by {@code node}
    * @param leader this node's leadership of the partition's shard
    * @param payload the request, or null while an actor is activated
-   * @param chain the partitions whose turns wait for this one
+   * @param inbound by which the request has come; null without a caller
+   * @param request names the partitions whose turns wait for this one
    * @param before the writes of former turns that may not be applied yet; not changed
    */
-  public ReadView(ClientRuntime node, Partition partition, LeaderHint leader, Payload payload, List<String> chain,
-      Overlay before) {
-    this(node, partition, leader, payload, chain, List.of(before));
+  public ReadView(ClientRuntime node, Partition partition, LeaderHint leader, Payload payload, Inbound<?> inbound,
+      HandlerRequest request, Overlay before) {
+    this(node, partition, leader, payload, inbound, request, List.of(before));
   }
 
   /** Makes a view with several writes, the last ones first. */
-  ReadView(ClientRuntime node, Partition partition, LeaderHint leader, Payload payload, List<String> chain,
-      List<Overlay> writes) {
-    this.chain = chain;
+  ReadView(ClientRuntime node, Partition partition, LeaderHint leader, Payload payload, Inbound<?> inbound,
+      HandlerRequest request, List<Overlay> writes) {
+    super(node, inbound, request);
+    this.chain = request == null ? List.of() : request.chain();
     this.node = node;
     this.leader = leader;
     this.partition = (PartitionClient) partition;
@@ -96,7 +99,7 @@ public class ReadView implements ReadTurn {
   @Override
   public Future<Payload> request(String otherPartition, Payload request, RequestOptions options) {
     List<String> waiting = new ArrayList<>();
-    if (!over) { // otherwise nothing waits any more, as when a turn's commit is told to others
+    if (!hasEnded()) { // otherwise nothing waits any more, as when a turn's commit is told to others
       waiting.addAll(chain);
       waiting.add(partition.name());
     }
@@ -109,7 +112,7 @@ public class ReadView implements ReadTurn {
 
   @Override
   public Future<Buffer> get(Buffer key) {
-    BoroughException bad = over ? isOver() : node.limits().ofKey(key);
+    BoroughException bad = hasEnded() ? isOver() : node.limits().ofKey(key);
     if (bad != null) {
       return Future.failedFuture(bad);
     }
@@ -125,8 +128,8 @@ public class ReadView implements ReadTurn {
 
   @Override
   public Future<List<Entry>> list(ScanOptions options) {
-    if (over || options == null) {
-      return Future.failedFuture(over ? isOver() : ErrorCode.INVALID_ARGUMENT.failure("the options are null"));
+    if (hasEnded() || options == null) {
+      return Future.failedFuture(hasEnded() ? isOver() : ErrorCode.INVALID_ARGUMENT.failure("the options are null"));
     }
     int limit = (int) (options.getLimit() < 0 ? MAX_LISTED : Math.min(MAX_LISTED, options.getLimit()));
     Overlay written = new Overlay();
@@ -170,15 +173,6 @@ public class ReadView implements ReadTurn {
 
   final BoroughException isOver() {
     return ErrorCode.TURN_OVER.failure("the turn of partition " + partition.name() + " has ended");
-  }
-
-  final boolean hasEnded() {
-    return over;
-  }
-
-  /** Ends the read or the turn: whatever the actor still does with this view fails from now on. */
-  public final void end() {
-    over = true;
   }
 
   @Override

@@ -8,7 +8,9 @@ import io.borough.Turn;
 import io.borough.TypedTurn;
 import io.borough.codec.Codec;
 import io.borough.impl.command.Command;
+import io.borough.impl.message.HandlerMessages.HandlerRequest;
 import io.borough.impl.message.MembershipMessages.LeaderHint;
+import io.borough.impl.transport.Inbound;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
 import io.vertx.core.buffer.Buffer;
@@ -35,22 +37,23 @@ public final class TurnView extends ReadView implements Turn {
    * @param partition made by {@code node}
    * @param leader this node's leadership in whose term the turn has begun
    * @param payload the request
-   * @param chain the partitions whose turns wait for this one
+   * @param inbound by which the request has come
+   * @param request names the partitions whose turns wait for this one
    * @param before the writes of former turns that may not be applied yet; not changed
    */
-  public TurnView(ClientRuntime node, Partition partition, LeaderHint leader, Payload payload, List<String> chain,
-      Overlay before) {
-    this(node, partition, leader, payload, null, chain, before, new Overlay());
+  public TurnView(ClientRuntime node, Partition partition, LeaderHint leader, Payload payload, Inbound<?> inbound,
+      HandlerRequest request, Overlay before) {
+    this(node, partition, leader, payload, null, inbound, request, before, new Overlay());
   }
 
   /** Makes the view of a timer's turn, before which all former ones are applied. */
   public TurnView(ClientRuntime node, Partition partition, LeaderHint leader, Timer timer) {
-    this(node, partition, leader, timer.payload(), timer, List.of(), new Overlay(), new Overlay());
+    this(node, partition, leader, timer.payload(), timer, null, null, new Overlay(), new Overlay());
   }
 
   private TurnView(ClientRuntime node, Partition partition, LeaderHint leader, Payload payload, Timer timer,
-      List<String> chain, Overlay before, Overlay own) {
-    super(node, partition, leader, payload, chain, List.of(own, before));
+      Inbound<?> inbound, HandlerRequest request, Overlay before, Overlay own) {
+    super(node, partition, leader, payload, inbound, request, List.of(own, before));
     this.own = own;
     this.timer = timer;
     this.batch = new BatchClient(client());

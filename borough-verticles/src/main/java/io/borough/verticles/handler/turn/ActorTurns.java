@@ -125,8 +125,8 @@ final class ActorTurns {
   Future<Payload> read(ActorCall call, Overlay pending) {
     ReadView view;
     try {
-      view = new ReadView(
-          client, partition(), active.leader(), call.receive(), call.request().message().chain(), pending);
+      view = new ReadView(client, partition(), active.leader(), call.receive(), call.request().inbound(),
+          call.request().message(), pending);
     } catch (RuntimeException e) { // the payload cannot be decoded
       call.refuse();
       return Future.failedFuture(e);
@@ -167,7 +167,7 @@ final class ActorTurns {
     }
     giveUp(End.FAILED);
     ReadView state = new ReadView(
-        client, partition(), chain.leader(), null, call.request().message().chain(), chain.pending());
+        client, partition(), chain.leader(), null, null, call.request().message(), chain.pending());
     return call.run(() -> {
       active = new Activation(runner.numbers(), name, actors.get(), chain.leader(), chain.directWrite(),
           Math.max(1, client.maxStreams() / 2)); // so that one partition leaves room for the others
@@ -200,8 +200,8 @@ final class ActorTurns {
     if (call.request().isLate()) { // nobody waits for it any more, and nothing has happened yet
       return Future.failedFuture(ActivePartition.late());
     }
-    TurnView view = new TurnView(
-        client, partition(), chain.leader(), call.receive(), call.request().message().chain(), chain.pending());
+    TurnView view = new TurnView(client, partition(), chain.leader(), call.receive(), call.request().inbound(),
+        call.request().message(), chain.pending());
     return call.runTurn(() -> active.actor().turn(view)).transform(reply -> {
       view.end();
       try {

@@ -1,0 +1,101 @@
+package io.borough.impl.client;
+
+import io.borough.Call;
+import io.borough.impl.message.HandlerMessages.HandlerRequest;
+import io.borough.impl.message.MembershipMessages.NodeAnnouncement;
+import io.borough.impl.transport.CallerContext;
+import io.borough.impl.transport.Inbound;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import java.time.Instant;
+import java.util.HexFormat;
+
+/**
+ * What a handler or an actor is told about its caller. Nothing is computed or watched before it asks.
+ *
+ * <p>Thread: the context of the handler or the actor, except {@link #end}.
+ */
+public class ReceivedCall implements Call {
+  private static final long LOOK_MS = 250; // between two looks for the caller's node
+
+  private final ClientRuntime node;
+  private final Inbound<?> inbound;
+  private final HandlerRequest request;
+  private volatile Promise<Void> cancelled; // null until it is asked for
+  private volatile boolean over;
+  private volatile boolean wasKnown; // the caller's node
+
+  /**
+   * Makes a call.
+   *
+   * @param inbound by which the request has come; null without a caller
+   */
+  protected ReceivedCall(ClientRuntime node, Inbound<?> inbound, HandlerRequest request) {
+    this.node = node;
+    this.inbound = inbound;
+    this.request = request;
+  }
+
+  @Override
+  public final String id() {
+    if (inbound == null || request.requestId().length() == 0) {
+      return null;
+    }
+    return request.named() ? request.requestId().toString() : HexFormat.of().formatHex(request.requestId().getBytes());
+  }
+
+  @Override
+  public final String caller() {
+    NodeAnnouncement sender = inbound == null || !node.isOpen() ? null : node.directory().byBusId(inbound.from());
+    if (sender == null) {
+      return null;
+    }
+    wasKnown = true;
+    return sender.node().nodeId().text();
+  }
+
+  @Override
+  public final Instant deadline() {
+    return inbound == null ? null : Instant.now().plusNanos(inbound.deadlineNanos() - System.nanoTime());
+  }
+
+  @Override
+  public final Future<Void> cancelled() {
+    if (cancelled == null) {
+      cancelled = node.isOpen() ? CallerContext.promise(node.vertx()) : Promise.promise();
+      if (inbound != null) {
+        look();
+      }
+    }
+    return cancelled.future();
+  }
+
+  /** Looks whether the caller has gone. A node that was never known is not lost: its announcement may be on its way. */
+  private void look() {
+    if (isLate() || caller() == null && wasKnown || !node.isOpen()) {
+      cancelled.tryComplete();
+      return;
+    }
+    node.vertx().setTimer(Math.min(LOOK_MS, inbound.remainingMs() + 1), timer -> {
+      if (!over) {
+        look();
+      }
+    });
+  }
+
+  private boolean isLate() {
+    return inbound != null && inbound.expiresWithin(1); // the timer that ends a read counts whole milliseconds
+  }
+
+  final boolean hasEnded() {
+    return over;
+  }
+
+  /** Notes that the handler or the actor has answered, or has no more time. */
+  public void end() {
+    over = true;
+    if (cancelled != null && isLate()) {
+      cancelled.tryComplete();
+    }
+  }
+}
