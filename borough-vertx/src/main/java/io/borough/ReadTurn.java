@@ -28,12 +28,41 @@ public interface ReadTurn extends Call {
   Future<Buffer> get(Buffer key);
 
   /**
+   * Reads many values. Fails with {@code BATCH_TOO_LARGE} when the stored ones are larger together than {@code
+   * maxBatchBytes}.
+   *
+   * @param keys any number of keys; a key may occur twice
+   * @return as many values as keys, in their order, with the turn's own writes; null where a key is absent
+   */
+  Future<List<Buffer>> getMany(List<Buffer> keys);
+
+  /**
    * Reads entries in the order of their keys.
    *
    * @param options the range, the direction and the limit; at most 10,000 entries are returned, whatever the limit
    * @return the entries, with the turn's own writes, whose revision is 0
    */
   Future<List<Entry>> list(ScanOptions options);
+
+  /**
+   * Reads any number of entries, a page at a time. The scan has what the turn has written before this call, with the
+   * revision 0, and nothing that the turn writes later.
+   *
+   * <p>The scan is closed when the turn ends, and its next page fails with {@code TURN_OVER}. So it cannot be the
+   * stream of a reply.
+   *
+   * @param options as for {@link Partition#scan}
+   * @return a stream, paused until a handler is set
+   */
+  EntryStream scan(ScanOptions options);
+
+  /**
+   * Reads what {@link #scan} does, one entry at a time and with jumps. The iterator is closed when the turn ends.
+   *
+   * @param options as for {@link Partition#iterator}
+   * @return an iterator
+   */
+  EntryIterator iterator(ScanOptions options);
 
   /**
    * Returns another partition, which may be on another node. What is written to it is no part of this turn, and stays

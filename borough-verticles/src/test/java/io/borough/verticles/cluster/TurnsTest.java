@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.borough.Borough;
 import io.borough.Entry;
+import io.borough.EntryIterator;
 import io.borough.KeyRange;
 import io.borough.PartitionActor;
 import io.borough.Payload;
@@ -49,6 +50,7 @@ class TurnsTest {
   private static LocalCluster cluster = LocalCluster.ofThree();
 
   private static volatile Promise<Void> held = Promise.promise();
+  private static volatile EntryIterator forgotten;
 
   /** Counts without a compare-and-put, in a field as well: a turn would show when the two differ. */
   static final class Counter extends PartitionActor {
@@ -151,6 +153,10 @@ class TurnsTest {
         }));
         yield ended.future();
       }
+      case "forget" -> {
+        forgotten = turn.iterator(new ScanOptions());
+        yield forgotten.next().mapEmpty();
+      }
       case "see" -> {
         TypedTurn<String, String> typed = turn.as(Codec.string(), Codec.string());
         typed.put("b", "2").delete("a");
@@ -170,6 +176,7 @@ class TurnsTest {
   static void start() {
     for (Borough node : cluster.nodes()) {
       await(node.deployActor("counter-*", Counter::new, new DeploymentOptions().setInstances(2)));
+      await(node.deployActor("scan-*", ScanningActor::new, new DeploymentOptions()));
       node.turns("turns-*", TurnsTest::serve);
       await(node.deployService("shelf-*", Shelf.class, ShelfActor::new, new DeploymentOptions()));
     }
@@ -285,6 +292,22 @@ class TurnsTest {
         .put(Buffer.buffer("x1"), KEY).write());
     assertThat(await(ask(partition, "see")).<String>body()).isEqualTo("[b=2, c=key, x2=new]");
     assertThat(await(ask(partition, "see")).<String>body()).isEqualTo("[b=2, c=key, x2=new]");
+  }
+
+  /** Four turns at a time, so that some read what former ones have on the way to the log. */
+  @Test
+  void scansAndIteratorsOfTurnsReadAsASortedMapDoes() {
+    String partition = name("scan-");
+    for (int first = 0; first < 60; first += 4) {
+      await(Future.all(IntStream.range(first, first + 4)
+          .mapToObj(i -> cluster.node(0).request(partition, Payload.of(Long.toString(i * 7_919L)))).toList()));
+    }
+  }
+
+  @Test
+  void anIteratorEndsWithItsTurn() {
+    await(ask(name("turns-"), "forget"));
+    assertThat(codeOf(forgotten.seek(KEY).next())).isEqualTo(ErrorCode.TURN_OVER);
   }
 
   @Test

@@ -321,7 +321,7 @@ public final class PartitionClient implements Partition {
     }
   }
 
-  private ScanPages pages(ScanOptions options, boolean hold) {
+  ScanPages pages(ScanOptions options, boolean hold) {
     if (options == null) {
       throw ErrorCode.INVALID_ARGUMENT.failure("the options are null");
     }

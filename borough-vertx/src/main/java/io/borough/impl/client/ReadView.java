@@ -1,6 +1,7 @@
 package io.borough.impl.client;
 
 import io.borough.Entry;
+import io.borough.EntryIterator;
 import io.borough.EntryStream;
 import io.borough.Partition;
 import io.borough.Payload;
@@ -22,8 +23,10 @@ import io.vertx.core.Promise;
 import io.vertx.core.buffer.Buffer;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 
 /**
  * A partition as an actor reads it: this node's replica, with the writes of turns that are on their way to it. Its
@@ -45,6 +48,7 @@ public class ReadView extends ReceivedCall implements ReadTurn {
   private final Payload payload;
   private final List<Overlay> writes;
   private final List<String> chain;
+  private Set<TurnPages> scans; // the open ones; null before the first
 
   /**
    * Makes a view.
@@ -127,35 +131,88 @@ public class ReadView extends ReceivedCall implements ReadTurn {
   }
 
   @Override
+  public Future<List<Buffer>> getMany(List<Buffer> keys) {
+    if (hasEnded() || keys == null) {
+      return Future.failedFuture(hasEnded() ? isOver() : ErrorCode.INVALID_ARGUMENT.failure("the keys are null"));
+    }
+    List<Buffer> values = new ArrayList<>(keys.size());
+    List<Buffer> asked = new ArrayList<>(); // of the store
+    List<Integer> places = new ArrayList<>(); // of these keys' values
+    for (Buffer key : keys) {
+      BoroughException bad = node.limits().ofKey(key);
+      if (bad != null) {
+        return Future.failedFuture(bad);
+      }
+      Overlay deciding = writes.stream().filter(each -> each.decides(key)).findFirst().orElse(null);
+      if (deciding == null) {
+        asked.add(key.copy());
+        places.add(values.size());
+      }
+      values.add(deciding == null ? null : deciding.get(key));
+    }
+    ReadRequest read = new ReadRequest(leader.shard(), true, partition.name(), asked);
+    return asked.isEmpty() ? Future.succeededFuture(values)
+        : node.messenger().<ReadReply>request(node.messenger().busId(), read, READ_MS).map(reply -> {
+          for (int i = 0; i < places.size(); i++) {
+            values.set(places.get(i), reply.found().get(i).value());
+          }
+          return values;
+        });
+  }
+
+  @Override
   public Future<List<Entry>> list(ScanOptions options) {
     if (hasEnded() || options == null) {
-      return Future.failedFuture(hasEnded() ? isOver() : ErrorCode.INVALID_ARGUMENT.failure("the options are null"));
+      return Future.failedFuture(refusedScan());
     }
-    int limit = (int) (options.getLimit() < 0 ? MAX_LISTED : Math.min(MAX_LISTED, options.getLimit()));
-    Overlay written = new Overlay();
+    long limit = options.getLimit() < 0 ? MAX_LISTED : Math.min(MAX_LISTED, options.getLimit());
+    Promise<List<Entry>> read = CallerContext.promise(node.vertx());
+    List<Entry> found = new ArrayList<>();
+    scan(new ScanOptions(options).setKeys(true).setValues(true).setLimit(limit))
+        .exceptionHandler(read::fail).endHandler(end -> read.complete(found)).handler(found::add);
+    return read.future();
+  }
+
+  @Override
+  public EntryStream scan(ScanOptions options) {
+    return hasEnded() || options == null ? new FailedScan(refusedScan())
+        : new ScanStream(node.vertx(), pages(options, false));
+  }
+
+  @Override
+  public EntryIterator iterator(ScanOptions options) {
+    return hasEnded() || options == null ? new FailedScan(refusedScan())
+        : new ScanIterator(node.vertx(), pages(options, true));
+  }
+
+  private BoroughException refusedScan() {
+    return hasEnded() ? isOver() : ErrorCode.INVALID_ARGUMENT.failure("the options are null");
+  }
+
+  private TurnPages pages(ScanOptions options, boolean hold) {
+    Overlay written = new Overlay(); // a copy, so that the turn may write while it scans
     for (int i = writes.size() - 1; i >= 0; i--) {
       written.add(writes.get(i));
     }
-    ScanOptions all = new ScanOptions(options).setKeys(true).setValues(true)
-        .setLimit(written.hasCleared() ? ScanOptions.DEFAULT_LIMIT : (long) limit + written.written().size());
-    return stored(all, limit, written).map(found -> merged(found, options, limit, written));
+    TurnPages pages = new TurnPages(this, new ScanOptions(options), hold, written);
+    if (scans == null) {
+      scans = new HashSet<>();
+    }
+    scans.add(pages);
+    return pages;
   }
 
-  /** Reads the first entries that the writes do not decide. */
-  private Future<List<Entry>> stored(ScanOptions options, int limit, Overlay written) {
-    Promise<List<Entry>> read = CallerContext.promise(node.vertx());
-    List<Entry> found = new ArrayList<>();
-    EntryStream stream = partition.scan(options);
-    stream.exceptionHandler(read::tryFail)
-        .endHandler(end -> read.tryComplete(found))
-        .handler(entry -> {
-          if (found.size() < limit && !written.decides(entry.key())) {
-            found.add(entry);
-          } else if (found.size() >= limit && read.tryComplete(found)) {
-            stream.close();
-          }
-        });
-    return read.future();
+  void closed(TurnPages scan) {
+    scans.remove(scan);
+  }
+
+  /** Ends the read or the turn with its scans: whatever the actor still does with this view fails from now on. */
+  @Override
+  public final void end() {
+    super.end();
+    if (scans != null) {
+      List.copyOf(scans).forEach(TurnPages::close);
+    }
   }
 
   /** Returns the entries that a reader sees: those found in the store, and what was written since. */

@@ -15,13 +15,13 @@ import java.util.ArrayDeque;
 import java.util.Queue;
 
 /**
- * An iterator over {@link ScanPages}: gives the entries of one page while the next is being fetched.
+ * An iterator over a {@link PageSource}: gives the entries of one page while the next is being fetched.
  *
  * <p>Thread: one caller at a time, on any thread. The state belongs to the context of the first call.
  */
 final class ScanIterator implements EntryIterator {
   private final Vertx vertx;
-  private final ScanPages pages;
+  private final PageSource pages;
   private volatile Context context; // of the first call; it owns the fields below
   private final Queue<ScanEntry> page = new ArrayDeque<>(); // at most a page
   private boolean last;
@@ -35,7 +35,7 @@ final class ScanIterator implements EntryIterator {
   private Promise<Entry> waiting; // the open call, or null
   private Throwable failure; // of a page fetched ahead: the next call fails with it
 
-  ScanIterator(Vertx vertx, ScanPages pages) {
+  ScanIterator(Vertx vertx, PageSource pages) {
     this.vertx = vertx;
     this.pages = pages;
   }

@@ -23,7 +23,7 @@ import java.util.concurrent.TimeUnit;
  *
  * <p>Thread: one caller at a time, one page at a time.
  */
-final class ScanPages {
+final class ScanPages implements PageSource {
   /** The last page of a scan without entries. */
   static final ScanPage NOTHING = new ScanPage(0, List.of(), true);
 
@@ -49,12 +49,8 @@ final class ScanPages {
     this.timeoutMs = timeoutMs;
   }
 
-  /**
-   * Fetches the next page. The first call opens the scan.
-   *
-   * @param seek a key to go to first, or null
-   */
-  Future<ScanPage> next(Buffer seek) {
+  @Override
+  public Future<ScanPage> next(Buffer seek) {
     try {
       return page(seek);
     } catch (BoroughException e) { // the node was stopped meanwhile
@@ -106,16 +102,13 @@ final class ScanPages {
         .map(this::opened);
   }
 
-  /** Returns the largest number of entries in a page. */
-  int pageEntries() {
+  @Override
+  public int pageEntries() {
     return options.getLimit() < 0 ? options.getPageSize() : (int) Math.min(options.getPageSize(), options.getLimit());
   }
 
-  /**
-   * Returns the largest number of entries to give, or -1. The reader of a held scan counts them itself, because it may
-   * skip entries.
-   */
-  long limit() {
+  @Override
+  public long limit() {
     return options.getLimit();
   }
 
@@ -138,8 +131,8 @@ final class ScanPages {
     };
   }
 
-  /** Frees the snapshot if the scan was opened. */
-  void close() {
+  @Override
+  public void close() {
     if (!closed) {
       closed = true;
       if (busId != null) {

@@ -32,7 +32,7 @@ final class ScanStream implements EntryStream {
 
   private final ContextInternal context;
   private final Vertx vertx;
-  private final ScanPages pages;
+  private final PageSource pages;
   private final Queue<ScanEntry> page = new ArrayDeque<>(); // at most two pages
   private State state = State.NEW;
   private long demand = Demand.UNBOUNDED;
@@ -44,7 +44,7 @@ final class ScanStream implements EntryStream {
   private final FinalEvent<Void> end;
   private final FinalEvent<Throwable> failed;
 
-  ScanStream(Vertx vertx, ScanPages pages) {
+  ScanStream(Vertx vertx, PageSource pages) {
     this.vertx = vertx;
     this.context = CallerContext.of(vertx);
     this.end = new FinalEvent<>(context);

@@ -1,0 +1,27 @@
+package io.borough.impl.client;
+
+import io.borough.impl.message.StorageMessages.ScanPage;
+import io.vertx.core.Future;
+import io.vertx.core.buffer.Buffer;
+
+/** The pages that a scan's stream or iterator gives out. Thread: one caller at a time, one page at a time. */
+interface PageSource {
+  /**
+   * Fetches the next page, which may be empty without being the last. The first call opens the scan.
+   *
+   * @param seek a key to go to first, or null
+   */
+  Future<ScanPage> next(Buffer seek);
+
+  /** Returns how many entries are fetched at a time. */
+  int pageEntries();
+
+  /**
+   * Returns the largest number of entries to give, or -1. The reader of a held scan counts them itself, because it may
+   * skip entries.
+   */
+  long limit();
+
+  /** Frees the snapshot if the scan was opened. */
+  void close();
+}

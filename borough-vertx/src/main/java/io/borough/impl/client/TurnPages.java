@@ -1,0 +1,111 @@
+package io.borough.impl.client;
+
+import io.borough.ScanOptions;
+import io.borough.impl.message.StorageMessages.ScanEntry;
+import io.borough.impl.message.StorageMessages.ScanPage;
+import io.vertx.core.Future;
+import io.vertx.core.buffer.Buffer;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.TreeMap;
+
+/**
+ * The pages of a scan in a turn: those of the store, each with the writes that belong among its keys and are not in the
+ * store yet.
+ *
+ * <p>Thread: the actor's context.
+ */
+final class TurnPages implements PageSource {
+  private final ReadView view;
+  private final ScanOptions options;
+  private final boolean hold;
+  private final Overlay writes;
+  private final PageSource stored;
+  private final Comparator<Buffer> order;
+  private final NavigableMap<Buffer, Buffer> puts; // those of the writes within the range, in the scan's order
+  private NavigableMap<Buffer, Buffer> ahead; // the puts that no page has reached
+  private long remaining; // entries until the limit
+
+  /**
+   * Makes a scan that is not open yet.
+   *
+   * @param hold whether the scan is an iterator's, which may jump after the last page, and counts its entries itself
+   * @param writes nobody changes them any more
+   */
+  TurnPages(ReadView view, ScanOptions options, boolean hold, Overlay writes) {
+    this.view = view;
+    this.options = options;
+    this.hold = hold;
+    this.writes = writes;
+    order = options.isReverse() ? Overlay.ORDER.reversed() : Overlay.ORDER;
+    puts = new TreeMap<>(order);
+    writes.written().forEach((key, value) -> {
+      if (value != null && options.getRange().contains(key)) {
+        puts.put(key, value);
+      }
+    });
+    ahead = puts;
+    remaining = hold || options.getLimit() < 0 ? Long.MAX_VALUE : options.getLimit();
+    // Each write may hide one stored entry, and a clear any number.
+    long needed = writes.hasCleared() || remaining > Integer.MAX_VALUE ? ScanOptions.DEFAULT_LIMIT
+        : remaining + writes.written().size();
+    stored = view.client().pages(new ScanOptions(options).setKeys(true).setLimit(needed), hold);
+  }
+
+  @Override
+  public Future<ScanPage> next(Buffer seek) {
+    if (seek != null) {
+      ahead = puts.tailMap(seek, true);
+    }
+    return stored.next(seek).transform(page -> view.hasEnded() ? Future.failedFuture(view.isOver())
+        : page.failed() ? Future.failedFuture(page.cause()) : Future.succeededFuture(merged(page.result())));
+  }
+
+  private ScanPage merged(ScanPage page) {
+    List<ScanEntry> all = new ArrayList<>(page.entries());
+    all.removeIf(entry -> writes.decides(entry.key()));
+    reachedBy(page).forEach((key, value) -> all.add(new ScanEntry(key, options.isValues() ? value : null, 0)));
+    all.sort(Comparator.comparing(ScanEntry::key, order));
+    List<ScanEntry> given = all.subList(0, (int) Math.min(all.size(), remaining));
+    if (!options.isKeys()) {
+      given.replaceAll(entry -> new ScanEntry(null, entry.value(), entry.revision(), entry.expiresMs()));
+    }
+    remaining -= given.size();
+    if (page.last() && !hold) {
+      view.closed(this); // the store has freed the snapshot
+    } else if (remaining == 0) {
+      close();
+    }
+    return new ScanPage(page.scanId(), given, page.last() || remaining == 0);
+  }
+
+  /** Takes the puts up to a page's last key; for the last page, all that are left. */
+  private Map<Buffer, Buffer> reachedBy(ScanPage page) {
+    if (page.last() || page.entries().isEmpty()) {
+      return page.last() ? ahead : Map.of();
+    }
+    Buffer lastKey = page.entries().get(page.entries().size() - 1).key().copy(); // the reader may change its own
+    Map<Buffer, Buffer> reached = ahead.headMap(lastKey, true);
+    ahead = puts.tailMap(lastKey, false);
+    return reached;
+  }
+
+  @Override
+  public int pageEntries() {
+    return stored.pageEntries();
+  }
+
+  @Override
+  public long limit() {
+    return options.getLimit();
+  }
+
+  @Override
+  public void close() {
+    stored.close();
+    view.closed(this);
+  }
+}
