@@ -26,14 +26,15 @@ import java.util.List;
  *
  * <p>The addresses are {@code borough.<clusterName>} and {@code borough.<clusterName>.<clusterId>}; the second one is
  * unique when two clusters have the same name. The header {@code partition} names the partition. The header {@code
- * cluster} may name the cluster's id, and {@code timeoutMs} may set the deadline; all other headers are passed to the
- * handler. A failure is a {@code ReplyException} with the number of an error code; the message of a handler's own
- * failure is JSON: {@link HandlerException#toJson()}. Thread: one event loop.
+ * cluster} may name the cluster's id, {@code timeoutMs} may set the deadline, and {@code Idempotency-Key} the request's
+ * id; all other headers are passed to the handler. A failure is a {@code ReplyException} with the number of an error
+ * code; the message of a handler's own failure is JSON: {@link HandlerException#toJson()}. Thread: one event loop.
  */
 public final class EventBusBridgeVerticle extends VerticleBase {
   private static final String PARTITION = "partition";
   private static final String TIMEOUT = "timeoutMs";
   private static final String CLUSTER = "cluster";
+  private static final String REQUEST_ID = "Idempotency-Key";
 
   private final String address;
   private final ClientRuntime client;
@@ -91,6 +92,9 @@ public final class EventBusBridgeVerticle extends VerticleBase {
     RequestOptions options = new RequestOptions();
     try {
       payload = Payload.of(message.body());
+      if (headers.contains(REQUEST_ID)) {
+        options.setRequestId(headers.get(REQUEST_ID));
+      }
       if (headers.contains(TIMEOUT)) {
         options.setTimeoutMs(Long.parseLong(headers.get(TIMEOUT)));
       }
@@ -98,7 +102,7 @@ public final class EventBusBridgeVerticle extends VerticleBase {
       fail(message, ErrorCode.INVALID_ARGUMENT.failure(Failures.messageOf(e), e));
       return;
     }
-    headers.remove(PARTITION).remove(TIMEOUT).remove(CLUSTER).remove(BusCarrier.CLIENT_HEADER);
+    headers.remove(PARTITION).remove(TIMEOUT).remove(CLUSTER).remove(REQUEST_ID).remove(BusCarrier.CLIENT_HEADER);
     options.setHeaders(headers);
     client.request(partition, payload, options)
         .onSuccess(reply -> reply(message, reply))

@@ -279,6 +279,8 @@ class RequestsTest {
       options.getHeaders().set("do", "answer");
       assertThatThrownBy(() -> await(vertx.eventBus().request("borough.borough", "text", options)))
           .satisfies(e -> assertThat(((HandlerException) Failures.of(e)).toJson()).isEqualTo(RATE_LIMITED));
+      options.getHeaders().set("do", "id").set("Idempotency-Key", "order-1");
+      assertThat(await(vertx.eventBus().request("borough.borough", "text", options)).body()).isEqualTo("order-1");
     } finally {
       await(own.close());
     }

@@ -30,6 +30,7 @@ import io.vertx.core.DeploymentOptions;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.buffer.Buffer;
+import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -314,11 +315,15 @@ class TurnsTest {
   void aRequestWithAnIdOfItsOwnTakesEffectOnce() {
     String partition = name("counter-");
     RequestOptions options = new RequestOptions().setRequestId("order-1");
+    Instant before = Instant.now();
     Payload first = await(cluster.node(0).request(partition, Payload.of("one"), options));
     Payload again = await(cluster.node(1).request(partition, Payload.of("one"), options));
     assertThat(again.<String>body()).isEqualTo(first.body()).isEqualTo("1");
     assertThat(again.headers().get("borough-replayed")).isEqualTo("true");
     assertThat(again.headers().get("borough-revision")).isEqualTo(first.headers().get("borough-revision"));
+    assertThat(Instant.parse(again.headers().get("borough-kept-until")))
+        .isEqualTo(first.headers().get("borough-kept-until"))
+        .isBetween(before.plusSeconds(590), Instant.now().plusSeconds(600));
     assertThat(codeOf(cluster.node(2).request(partition, Payload.of("two"), options)))
         .isEqualTo(ErrorCode.REQUEST_ID_REUSED);
   }

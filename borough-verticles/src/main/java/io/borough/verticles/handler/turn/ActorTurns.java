@@ -210,7 +210,7 @@ final class ActorTurns {
         }
         PayloadParts parts = call.encoded(reply.result(), active, queue::next);
         if (view.hasWrites()) {
-          write(call, view, parts);
+          write(call, view, StoredReply.dated(call.request(), parts));
           return Future.succeededFuture();
         }
         return confirmed(call).onSuccess(ended -> {

@@ -11,6 +11,7 @@ import io.borough.impl.wire.WireReader;
 import io.borough.impl.wire.WireWriter;
 import io.vertx.core.buffer.Buffer;
 import java.nio.charset.StandardCharsets;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.zip.CRC32C;
@@ -29,6 +30,7 @@ final class StoredReply {
 
   private static final int VERSION = 1;
   private static final String REPLAYED = "borough-replayed";
+  private static final String KEPT_UNTIL = "borough-kept-until";
 
   private StoredReply() {}
 
@@ -44,8 +46,25 @@ final class StoredReply {
       throw ErrorCode.PAYLOAD_TOO_LARGE.failure("the reply of a turn that has written has " + bytes.length()
           + " bytes; at most " + MAX_BYTES + " are stored");
     }
+    return new StoreReply(request.requestId(), bytes, keepMs(request, remainingMs));
+  }
+
+  private static long keepMs(HandlerRequest request, long remainingMs) {
     long keepMs = remainingMs + KEEP_LATER_MS;
-    return new StoreReply(request.requestId(), bytes, request.named() ? Math.max(KEEP_NAMED_MS, 2 * keepMs) : keepMs);
+    return request.named() ? Math.max(KEEP_NAMED_MS, 2 * keepMs) : keepMs;
+  }
+
+  /** Returns a reply that says until when it is kept, if its caller has named the request and so can ask again. */
+  static PayloadParts dated(TurnRequest request, PayloadParts reply) {
+    if (!request.message().named()) {
+      return reply;
+    }
+    long keepMs = keepMs(request.message(), request.inbound().remainingMs());
+    long untilMs = System.currentTimeMillis() + keepMs - keepMs / 100; // the log's clock may run one percent fast
+    List<PayloadHeader> headers = new ArrayList<>(reply.headers());
+    headers.removeIf(header -> header.name().equalsIgnoreCase(KEPT_UNTIL)); // of a reply that the turn passes on
+    headers.add(new PayloadHeader(KEPT_UNTIL, Instant.ofEpochMilli(untilMs).toString()));
+    return new PayloadParts(reply.kind(), reply.typeName(), reply.body(), headers, reply.streams());
   }
 
   /**
