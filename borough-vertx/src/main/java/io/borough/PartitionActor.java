@@ -23,8 +23,9 @@ public abstract class PartitionActor {
    * Prepares the actor before its first turn, for example reads the partition into its fields.
    *
    * @param state the partition
-   * @return when it completes, the first turn begins. When it fails, the requests that wait fail with {@code
-   *     TURN_FAILED}, and the next request has another actor made
+   * @return when it completes, the first turn begins. When it fails, the partition's requests fail with {@code
+   *     ACTIVATION_FAILED} for a second, and then another actor is made. A {@link HandlerException} is the answer to
+   *     one request alone
    */
   public Future<Void> activate(ReadTurn state) {
     return Future.succeededFuture();
@@ -92,8 +93,10 @@ public abstract class PartitionActor {
   /**
    * Tells the actor that it gets no more calls. It is not called when the node's process ends, so that nothing that
    * matters may depend on it.
+   *
+   * @param why the first reason that the node had
    */
-  public void deactivate() {
+  public void deactivate(Deactivation why) {
     // nothing to release
   }
 }

@@ -23,7 +23,8 @@ import java.util.Objects;
  *   <tr><td>421</td><td>{@link #HOST_REFUSED}</td></tr>
  *   <tr><td>429</td><td>{@link #OVERLOADED}</td></tr>
  *   <tr><td>its own</td><td>{@link #HANDLER_REFUSED}: that of the {@link HandlerException}</td></tr>
- *   <tr><td>500</td><td>{@link #HANDLER_FAILED}, {@link #TURN_FAILED} and every 4xx</td></tr>
+ *   <tr><td>500</td><td>{@link #HANDLER_FAILED}, {@link #TURN_FAILED}, {@link #ACTIVATION_FAILED} and every
+ *       4xx</td></tr>
  *   <tr><td>501</td><td>{@link #NO_HANDLER}, {@link #UNSUPPORTED}</td></tr>
  *   <tr><td>503</td><td>every other 2xx</td></tr>
  *   <tr><td>504</td><td>{@link #READ_TIMEOUT} and every other 3xx</td></tr>
@@ -87,7 +88,7 @@ public enum ErrorCode {
   DATA_DIR_COPIED(124),
   /** A node of the same id runs already: one of the two data folders is a copy of the other. */
   NODE_ID_IN_USE(125),
-  /** The partition's actor has failed the turn, or could not be activated: nothing was written. */
+  /** The partition's actor has failed the turn: nothing was written. */
   TURN_FAILED(126),
   /** A turn was used after its end. */
   TURN_OVER(127),
@@ -103,6 +104,8 @@ public enum ErrorCode {
   REPLY_HAD_STREAMS(133),
   /** A turn asked a partition whose own turn waits for it. */
   WOULD_DEADLOCK(134),
+  /** The partition's actor could not be activated, now or within the last second: nothing was written. */
+  ACTIVATION_FAILED(135),
 
   // 2xx unavailable: nothing was written; send it again
 

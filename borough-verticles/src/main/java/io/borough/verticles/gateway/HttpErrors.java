@@ -31,7 +31,7 @@ final class HttpErrors {
       case CONTENT_TYPE_REFUSED -> 415;
       case HOST_REFUSED -> 421; // Misdirected Request; 403 would suggest missing credentials
       case OVERLOADED -> 429;
-      case HANDLER_FAILED, TURN_FAILED -> 500;
+      case HANDLER_FAILED, TURN_FAILED, ACTIVATION_FAILED -> 500;
       case NO_HANDLER, UNSUPPORTED -> 501;
       case READ_TIMEOUT -> 504;
       default -> switch (code.number() / 100) {

@@ -325,7 +325,8 @@ final class FollowingStream<T, C extends Comparable<? super C>> implements Subsc
       case HANDLER_REFUSED -> hasMore(loss);
       case STOPPED -> nodeRuns.getAsBoolean(); // otherwise another node has stopped
       case TIMEOUT, CONNECTION_LOST, LEADERSHIP_LOST, REPLY_HAD_STREAMS -> true; // whoever asks twice has two streams
-      case NO_HANDLER, TURN_FAILED, HANDLER_FAILED -> subscribed; // it has worked: nodes may be being replaced
+      case NO_HANDLER, TURN_FAILED, ACTIVATION_FAILED, HANDLER_FAILED ->
+          subscribed; // it has worked: nodes may be being replaced
       default -> loss instanceof UnavailableException;
     };
   }

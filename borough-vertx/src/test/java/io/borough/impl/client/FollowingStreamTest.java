@@ -277,7 +277,7 @@ class FollowingStreamTest {
 
   /** What the caller has to change is not asked for again; a cluster that is being upgraded has worked before. */
   @ParameterizedTest
-  @EnumSource(value = ErrorCode.class, names = {"NO_HANDLER", "TURN_FAILED", "HANDLER_FAILED"})
+  @EnumSource(value = ErrorCode.class, names = {"NO_HANDLER", "TURN_FAILED", "ACTIVATION_FAILED", "HANDLER_FAILED"})
   void whatHasNeverWorkedFailsAndWhatHasWorkedIsTriedAgain(ErrorCode code) {
     onContext(() -> {
       follow(after -> failed(code)).handler(heard::add);

@@ -1,5 +1,6 @@
 package io.borough.verticles.handler.turn;
 
+import io.borough.Deactivation;
 import io.borough.PartitionActor;
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
@@ -33,15 +34,17 @@ final class Activation {
 
   /** Why an actor is not called any more. */
   enum End {
-    IDLE("had no requests for a while"),
-    LEADERSHIP_LOST("belongs to a former leader"),
-    FAILED("has failed a turn, or a turn's writes were not applied"),
-    WRITTEN_DIRECTLY("does not know what was written to the partition directly"),
-    UNDEPLOYED("was undeployed");
+    IDLE(Deactivation.IDLE, "had no requests for a while"),
+    LEADERSHIP_LOST(Deactivation.LEADERSHIP_LOST, "belongs to a former leader"),
+    FAILED(Deactivation.FAILED, "has failed a turn, or a turn's writes were not applied"),
+    WRITTEN_DIRECTLY(Deactivation.WRITTEN_DIRECTLY, "does not know what was written to the partition directly"),
+    UNDEPLOYED(Deactivation.UNDEPLOYED, "was undeployed");
 
+    private final Deactivation told;
     private final String why;
 
-    End(String why) {
+    End(Deactivation told, String why) {
+      this.told = told;
       this.why = why;
     }
   }
@@ -123,7 +126,7 @@ final class Activation {
   /** Tells the actor that it has ended. */
   void deactivate() {
     try {
-      actor.deactivate();
+      actor.deactivate(end.told);
     } catch (Throwable thrown) { // user code; the other actors must go on
       LOG.warn("the actor of partition {} failed when it was deactivated", partition, thrown);
     }

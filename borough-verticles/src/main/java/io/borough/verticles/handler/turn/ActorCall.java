@@ -119,6 +119,17 @@ final class ActorCall {
     return ErrorCode.TURN_FAILED.failure(Failures.messageOf(cause), cause);
   }
 
+  /** Notes that {@link #run} has failed for an activation, and returns what the caller is told. */
+  Throwable notActivated(TurnChain chain, Throwable failure) {
+    if (failure instanceof HandlerException) {
+      return failure;
+    }
+    if (!request.read() || !request.isLate()) { // a reader that has left too little time must not lock others out
+      runner.failedActivations().add(request.message().partition(), chain, failure.getMessage());
+    }
+    return ErrorCode.ACTIVATION_FAILED.failure(failure.getMessage(), failure.getCause());
+  }
+
   /**
    * Encodes the actor's reply, whose streams belong to the actor.
    *

@@ -166,6 +166,10 @@ final class ActorTurns {
       return Future.succeededFuture();
     }
     giveUp(End.FAILED);
+    BoroughException recent = runner.failedActivations().of(name, chain);
+    if (recent != null) {
+      return confirmed(call).compose(ended -> Future.failedFuture(recent));
+    }
     ReadView state = new ReadView(
         client, partition(), chain.leader(), null, null, call.request().message(), chain.pending());
     return call.run(() -> {
@@ -178,7 +182,8 @@ final class ActorTurns {
         return Future.succeededFuture();
       }
       end(End.FAILED);
-      return confirmed(call).compose(ended -> Future.failedFuture(done.cause()));
+      TurnChain tried = chain;
+      return confirmed(call).compose(ended -> Future.failedFuture(call.notActivated(tried, done.cause())));
     });
   }
 

@@ -43,6 +43,7 @@ public final class TurnRunner {
   private final Map<String, ActivePartition> active = new HashMap<>(); // with requests
   private final IdleActors idle = new IdleActors(); // without requests
   private final Map<ShardId, Long> currentTerms = new HashMap<>(); // see isCurrent
+  private final FailedActivations failedActivations = new FailedActivations();
   private long sweep = -1; // the timer while there are idle actors
   private boolean stopped;
 
@@ -91,6 +92,10 @@ public final class TurnRunner {
 
   TurnNumbers numbers() {
     return numbers;
+  }
+
+  FailedActivations failedActivations() {
+    return failedActivations;
   }
 
   ReadConfirmer confirmer() {

@@ -1,0 +1,15 @@
+package io.borough;
+
+/** Why an actor gets no more calls: see {@link PartitionActor#deactivate}. */
+public enum Deactivation {
+  /** The actor had no requests for a minute, or had been idle the longest among too many. */
+  IDLE,
+  /** Another node leads the partition's shard, after an election or a hand-over, or this node in another term. */
+  LEADERSHIP_LOST,
+  /** The activation or a turn has failed, or a turn's writes may not have been applied. */
+  FAILED,
+  /** Somebody has written to the partition outside of a turn, so that the actor's fields may be old. */
+  WRITTEN_DIRECTLY,
+  /** The actors were undeployed, or those of another pattern have got the partition. */
+  UNDEPLOYED
+}
