@@ -79,6 +79,18 @@ public interface Borough {
   Future<Void> start();
 
   /**
+   * Starts the node as {@link #start()} does, with its handlers and actors: a data node enters the ring, leads shards
+   * and is ready only when they are deployed. So they must not wait for a call to the cluster while they start.
+   *
+   * @param deployments called once, on the caller's context, when {@link #deploy} and {@link #deployActor} may be
+   *     called; on a client, and on a node that was started before, when that start has completed
+   * @return as {@link #start()}; fails also when the deployments do, whose time counts towards {@code startTimeoutMs}
+   */
+  default Future<Void> start(Supplier<Future<?>> deployments) {
+    return start().compose(started -> deployments.get()).mapEmpty();
+  }
+
+  /**
    * Joins the cluster found at the addresses: for a node that was started alone and holds no data.
    *
    * <p>Fails with {@link io.borough.error.RejectedException} {@code INVALID_ARGUMENT} when an address is malformed,

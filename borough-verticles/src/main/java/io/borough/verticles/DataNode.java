@@ -25,6 +25,7 @@ import io.vertx.core.Deployable;
 import io.vertx.core.DeploymentOptions;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
+import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import java.util.List;
 import java.util.Objects;
@@ -41,6 +42,7 @@ final class DataNode extends AbstractNode {
 
   private final BoroughOptions options;
   private final Vertx given; // null when the node makes its own
+  private final HostResolver names;
   private final ClientRuntime client;
   private final HandlerPool handlers = new HandlerPool();
   private final TurnHandlers turns = new TurnHandlers();
@@ -70,14 +72,29 @@ final class DataNode extends AbstractNode {
     this.given = given;
     this.options = options;
     this.client = client;
-    this.life = new NodeLifecycle(
-        () -> new NodeBootstrap(
-            options, given, names, client, handlers, turns, id -> nodeId = id, this::left, this::stop, this::report));
+    this.names = names;
+    this.life = new NodeLifecycle(() -> bootstrap(Future::succeededFuture));
+  }
+
+  private NodeBootstrap bootstrap(Supplier<Future<?>> deployments) {
+    return new NodeBootstrap(options, given, names, client, handlers, turns, deployments, id -> nodeId = id, this::left,
+        this::stop, this::report);
   }
 
   @Override
   public Future<Void> start() {
     return life.start();
+  }
+
+  @Override
+  public Future<Void> start(Supplier<Future<?>> deployments) {
+    Promise<Void> mayDeploy = Promise.promise();
+    Future<?> deployed = CallerContext.returning(mayDeploy.future()).compose(now -> deployments.get());
+    Supplier<Future<?>> once = () -> {
+      mayDeploy.tryComplete();
+      return deployed;
+    };
+    return life.start(() -> bootstrap(once)).compose(started -> once.get()).mapEmpty(); // it may have run already
   }
 
   @Override

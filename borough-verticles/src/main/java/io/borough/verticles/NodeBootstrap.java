@@ -72,6 +72,7 @@ final class NodeBootstrap implements NodeLifecycle.Run {
   private final ClientRuntime client;
   private final HandlerPool handlers;
   private final TurnHandlers turns;
+  private final Supplier<Future<?>> deployments; // the application's
   private final Consumer<NodeId> identified;
   private final Runnable left;
   private final Supplier<Future<Void>> stopNode;
@@ -100,14 +101,15 @@ final class NodeBootstrap implements NodeLifecycle.Run {
    * @param stopNode called, on an event loop, when the given Vert.x is being closed
    */
   NodeBootstrap(BoroughOptions options, Vertx given, HostResolver names, ClientRuntime client, HandlerPool handlers,
-      TurnHandlers turns, Consumer<NodeId> identified, Runnable left, Supplier<Future<Void>> stopNode,
-      Consumer<Throwable> failures) {
+      TurnHandlers turns, Supplier<Future<?>> deployments, Consumer<NodeId> identified, Runnable left,
+      Supplier<Future<Void>> stopNode, Consumer<Throwable> failures) {
     this.options = options;
     this.given = given;
     this.names = names;
     this.client = client;
     this.handlers = handlers;
     this.turns = turns;
+    this.deployments = deployments;
     this.identified = identified;
     this.left = left;
     this.stopNode = stopNode;
@@ -124,6 +126,7 @@ final class NodeBootstrap implements NodeLifecycle.Run {
         .compose(opened -> closers.open(this::openNetwork))
         .compose(opened -> closers.open(this::deployData))
         .compose(self -> closers.open(() -> deployFront(self)))
+        .compose(self -> CallerContext.returning(closers.whileOpen(deployments.get())).map(self))
         .compose(self -> closers.open(() -> deployRing(self)))
         .compose(deployed -> closers.whileOpen(failingWithoutSeeds(deployed.ready())))
         .onSuccess(ready -> front.started())
@@ -343,6 +346,6 @@ final class NodeBootstrap implements NodeLifecycle.Run {
   private BoroughException lateness() {
     RingVerticle late = ring;
     return ErrorCode.UNAVAILABLE.failure("the node was not UP within startTimeoutMs = " + options.getStartTimeoutMs()
-        + ": " + (late == null ? "its event bus or its data were still being opened" : late.waitingFor()));
+        + ": " + (late == null ? "its event bus, data or handlers were still being opened" : late.waitingFor()));
   }
 }

@@ -72,7 +72,7 @@ final class NodeProcess {
   }
 
   private Future<NodeInfo> serve() {
-    return borough.start().compose(started -> deploy(0)).compose(deployed -> borough.ring()).map(this::self);
+    return borough.start(() -> deploy(0)).compose(started -> borough.ring()).map(this::self);
   }
 
   private Future<Void> deploy(int next) { // one after the other, in the order of the flags

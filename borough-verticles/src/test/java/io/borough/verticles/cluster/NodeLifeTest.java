@@ -298,4 +298,22 @@ class NodeLifeTest {
       return Future.succeededFuture(Payload.of(Thread.currentThread().toString()));
     }
   }
+
+  /** A rolling restart goes on when a node is ready, and would leave no node with handlers. */
+  @Test
+  void aNodeEntersTheRingWhenItsHandlersAreDeployed() {
+    Vertx alone = Vertx.vertx();
+    Borough node = Borough.create(alone, options("deploying").setClusterName("deploying").setShards(1));
+    try {
+      assertThatThrownBy(() -> await(node.start(() -> Future.failedFuture("no luck")))).hasMessageContaining("no luck");
+      await(node.stop());
+      await(node.start(() -> node.deploy(RequestsTest.Handler::new, new DeploymentOptions())
+          .compose(deployed -> node.ring().otherwiseEmpty())
+          .expecting(ring -> ring == null)));
+      assertThat(await(node.request("any", Payload.of("echo"))).<String>body()).isEqualTo("echo");
+    } finally {
+      await(node.stop());
+      await(alone.close());
+    }
+  }
 }

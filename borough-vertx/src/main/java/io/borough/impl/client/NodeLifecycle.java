@@ -33,9 +33,14 @@ public final class NodeLifecycle {
   }
 
   /** Does what {@link io.borough.Borough#start()} says. */
-  public synchronized Future<Void> start() {
+  public Future<Void> start() {
+    return start(runs);
+  }
+
+  /** Starts the node as {@link #start()} does, with another run than the usual one. */
+  public synchronized Future<Void> start(Supplier<Run> special) {
     if (started == null) {
-      Run next = runs.get();
+      Run next = special.get();
       run = next;
       started = stopped.transform(before -> next.start())
           .recover(cause -> next.stop().transform(undone -> Future.failedFuture(cause)));
