@@ -4,11 +4,13 @@ import static io.borough.testing.Futures.await;
 import static io.borough.testing.Ids.busId;
 
 import io.borough.error.BoroughException;
+import io.borough.error.ErrorCode;
 import io.borough.impl.client.RoutingTable;
 import io.borough.impl.command.Command;
 import io.borough.impl.command.Command.Condition;
 import io.borough.impl.command.Command.Mutation;
 import io.borough.impl.message.Ack;
+import io.borough.impl.message.HandlerMessages.FireTimer;
 import io.borough.impl.message.HandlerMessages.PauseRequests;
 import io.borough.impl.message.MembershipMessages.LeaderHint;
 import io.borough.impl.message.RaftMessages.ChangeGroup;
@@ -27,6 +29,7 @@ import io.borough.impl.topology.NodeId;
 import io.borough.impl.topology.Ring;
 import io.borough.impl.topology.RingNode;
 import io.borough.impl.topology.ShardId;
+import io.borough.impl.transport.Inbound;
 import io.borough.impl.transport.MessageDispatcher;
 import io.borough.impl.transport.Messenger;
 import io.borough.impl.wire.WireMessage;
@@ -48,6 +51,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
@@ -70,6 +74,7 @@ final class TestNode {
   private NodeCertificates certificates;
   private UnaryOperator<ShardStore> wrapping = UnaryOperator.identity();
   private Runnable verifying = () -> { };
+  private volatile Consumer<Inbound<FireTimer>> dueTimers = fire -> fire.fail(ErrorCode.NO_HANDLER.failure("none"));
   private NodeClock clock = NodeClock.SYSTEM;
   private long minFreeBytes;
   private long snapshotBytesPerSecond;
@@ -104,6 +109,11 @@ final class TestNode {
   TestNode by(NodeClock clock) {
     this.clock = clock;
     return this;
+  }
+
+  /** Has the test take the timers that are due. */
+  void onTimer(Consumer<Inbound<FireTimer>> taker) {
+    dueTimers = taker;
   }
 
   /** Has it send snapshots no faster than that. */
@@ -161,6 +171,7 @@ final class TestNode {
   TestNode start(int port) {
     messenger = bus.node(busId);
     messenger.handle(new MessageDispatcher(Service.HANDLER)
+        .on(FireTimer.class, fire -> dueTimers.accept(fire))
         .on(PauseRequests.class, pause -> pause.reply(new Ack()))); // nothing open
     stores = new RocksStores(new StorageOptions());
     routes = new RoutingTable(busId);

@@ -4,10 +4,12 @@ import static io.borough.testing.Futures.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.borough.error.ErrorCode;
 import io.borough.impl.command.Command;
 import io.borough.impl.command.Command.Mutation;
 import io.borough.impl.message.RaftMessages.TransferLeader;
 import io.borough.impl.message.StorageMessages.ReadResult;
+import io.borough.testing.LongTest;
 import io.borough.testing.NodeTest;
 import io.borough.testing.WatchedVertx;
 import io.borough.verticles.FakeBus;
@@ -16,7 +18,9 @@ import io.vertx.core.buffer.Buffer;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
@@ -74,6 +78,13 @@ class WrongClocksTest {
     return nodes.stream().filter(TestNode::leads).findFirst().orElse(null);
   }
 
+  private void lead(TestNode next) {
+    if (!next.leads()) {
+      leader().call(new TransferLeader(TestNode.SHARD, next.nodeId()));
+      await().atMost(PATIENCE).until(next::leads);
+    }
+  }
+
   private void put(TestNode node, String key, long ttlMs) {
     Command put = Command.of(
         TestNode.PARTITION, new Mutation.PutExpiring(Buffer.buffer(key), Buffer.buffer("v"), ttlMs));
@@ -84,10 +95,7 @@ class WrongClocksTest {
   @Test
   void entriesLiveAsLongAsTheyShouldWhoeverLeads() {
     for (TestNode next : nodes) {
-      if (!next.leads()) {
-        leader().call(new TransferLeader(TestNode.SHARD, next.nodeId()));
-        await().atMost(PATIENCE).until(next::leads);
-      }
+      lead(next);
       put(next, "hour", HOUR_MS);
       ReadResult found = await(next.read("hour", false, 5_000)).found().get(0);
       assertThat(found.expiresMs() - System.currentTimeMillis()).as("led by %s", next.nodeId())
@@ -99,6 +107,38 @@ class WrongClocksTest {
       assertThat(System.nanoTime() - begun).as("never early, but for the clock's slew of one percent")
           .isGreaterThan(TimeUnit.MILLISECONDS.toNanos(297));
       assertThat(next.get("hour")).isEqualTo("v");
+    }
+  }
+
+  /** Compares the shard's times with true ones before and after them, so that a slow machine fails nothing. */
+  @Test
+  @LongTest
+  void timersAreNeverEarlyAndTheShardsTimeIsAtMostFiveSecondsBehind() {
+    record Fired(long shardMs, long trueMs) {}
+
+    Map<String, Fired> fired = new ConcurrentHashMap<>();
+    nodes.forEach(node -> node.onTimer(fire -> {
+      fired.putIfAbsent(fire.message().id().toString(), new Fired(fire.message().nowMs(), System.currentTimeMillis()));
+      fire.fail(ErrorCode.NO_HANDLER.failure("the test has no actors"));
+    }));
+    for (TestNode next : nodes) {
+      lead(next);
+      long beforeMs = System.currentTimeMillis();
+      put(next, "hour", HOUR_MS);
+      assertThat(await(next.read("hour", false, 5_000)).found().get(0).expiresMs() - HOUR_MS)
+          .isBetween(beforeMs - 5_000, System.currentTimeMillis() + 5_000);
+      String name = next.nodeId().text();
+      long dueMs = System.currentTimeMillis() + 1_000;
+      Map.of("far", dueMs + HOUR_MS / 2, "past" + name, 1L, "at" + name, dueMs, "after" + name, -1_000L)
+          .forEach((id, atMs) -> await(next.write(
+              Command.of(TestNode.PARTITION, new Mutation.SetTimer(Buffer.buffer(id), Buffer.buffer("v"), atMs)),
+              5_000)));
+      await().atMost(PATIENCE)
+          .until(() -> fired.keySet().containsAll(List.of("past" + name, "at" + name, "after" + name)));
+      assertThat(fired.get("past" + name).shardMs()).as("led by %s", name).isGreaterThan(beforeMs - 5_000);
+      assertThat(List.of(fired.get("at" + name), fired.get("after" + name))).as("led by %s, due %d", name, dueMs)
+          .allMatch(timer -> timer.trueMs() >= dueMs - 20); // the clock's slew of one percent, and rounding
+      assertThat(fired).doesNotContainKey("far");
     }
   }
 }
