@@ -9,25 +9,32 @@ import io.borough.Partition;
 import io.borough.PartitionActor;
 import io.borough.ScanOptions;
 import io.borough.Subscription;
-import io.borough.options.BoroughOptions;
 import io.borough.options.RequestOptions;
 import io.borough.testing.LongTest;
 import io.borough.testing.ProcessTest;
 import io.borough.verticles.kit.ForkedCluster;
 import io.borough.verticles.kit.ForkedNode;
+import io.borough.verticles.kit.LossyClient;
 import io.borough.verticles.kit.history.Diary;
 import io.borough.verticles.kit.history.Diary.Page;
+import io.borough.verticles.kit.history.Linearizability;
+import io.borough.verticles.kit.history.Linearizability.Verdict;
+import io.borough.verticles.kit.history.RegisterActor;
 import io.borough.verticles.kit.history.TimedCounter;
 import io.borough.verticles.kit.history.TurnCounters;
+import io.borough.verticles.kit.history.Workload;
 import io.vertx.core.Future;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
 import java.util.Queue;
 import java.util.Random;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.function.IntSupplier;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 import org.awaitility.Awaitility;
@@ -45,6 +52,10 @@ class TurnsUnderKillsTest {
   @TempDir
   private Path folder;
 
+  private LossyClient caller;
+
+  private enum Fault { KILL, PAUSE, LOST_REPLIES, ROLLING_RESTART, JOIN_AND_LEAVE }
+
   private interface Faults {
     void run(ForkedCluster cluster, Borough client, Random random);
   }
@@ -52,8 +63,10 @@ class TurnsUnderKillsTest {
   private void run(String pattern, Class<? extends PartitionActor> actor, Faults test) {
     long seed = Long.getLong("borough.seed", System.nanoTime());
     System.out.println("seed " + seed);
-    try (ForkedCluster cluster = new ForkedCluster(folder, "--actor", pattern + "=" + actor.getName()).start(3)) {
-      test.run(cluster, cluster.client(new BoroughOptions()), new Random(seed));
+    try (ForkedCluster cluster = new ForkedCluster(folder, "--actor", pattern + "=" + actor.getName()).start(3);
+        LossyClient client = new LossyClient(cluster)) {
+      caller = client;
+      test.run(cluster, client.borough(), new Random(seed));
     }
   }
 
@@ -61,27 +74,79 @@ class TurnsUnderKillsTest {
     return Integer.getInteger("borough.rounds", usual);
   }
 
-  /** Fifty clients count while leaders are killed, stopped, and paused. */
+  /**
+   * Has every fault happen, in an order by chance.
+   *
+   * @param shard returns the shard whose leader is hit
+   * @param progress returns when the clients have got some more replies
+   */
+  private void disturb(ForkedCluster cluster, Random random, IntSupplier shard, Runnable progress) {
+    List<Fault> faults = Arrays.asList(Fault.values());
+    Collections.shuffle(faults, random);
+    for (int i = 0; i < rounds(3 * faults.size()); i++) {
+      progress.run();
+      Fault fault = faults.get(i % faults.size());
+      System.out.println("fault " + fault);
+      happen(fault, cluster, cluster.leaderOf(shard.getAsInt()), progress);
+      progress.run();
+      cluster.restore();
+    }
+  }
+
+  private void happen(Fault fault, ForkedCluster cluster, ForkedNode leader, Runnable progress) {
+    switch (fault) {
+      case KILL -> leader.kill();
+      case PAUSE -> {
+        leader.pause();
+        progress.run();
+        leader.resume();
+      }
+      case LOST_REPLIES -> {
+        for (int i = 0; i < 5; i++) {
+          caller.loseFrame();
+          progress.run();
+        }
+      }
+      case ROLLING_RESTART -> cluster.nodes().forEach(node -> {
+        node.stop(); // hands over what it leads
+        cluster.restore();
+      });
+      default -> {
+        cluster.launch(cluster.make()).awaitReady();
+        cluster.awaitSettled();
+        leader.api().send("POST", "/nodes/" + leader.nodeId() + "/leave", null);
+        Awaitility.await().atMost(120, TimeUnit.SECONDS).until(() -> !leader.isAlive());
+        cluster.nodes().remove(leader);
+      }
+    }
+  }
+
+  /** Fifty clients count through every {@link Fault}. */
   @Test
   @Timeout(value = 30, unit = TimeUnit.MINUTES)
   void everyRequestCountsOnceThoughItsLeadersEnd() {
     run(TurnCounters.PATTERN, TurnCounters.Counter.class, (cluster, client, random) -> {
       TurnCounters counters = new TurnCounters(client, 5).start();
-      for (int i = 0; i < rounds(12); i++) {
-        counters.awaitReplies(100);
-        ForkedNode leader = cluster.leaderOf(await(client.partition(counters.partition()).info()).shard());
-        switch (random.nextInt(3)) {
-          case 0 -> leader.kill();
-          case 1 -> leader.stop();
-          default -> leader.pause();
-        }
-        counters.awaitReplies(100);
-        if (leader.isAlive()) {
-          leader.resume();
-        }
-        cluster.restore();
-      }
+      int shard = await(client.partition(counters.partition()).info()).shard();
+      disturb(cluster, random, () -> shard, () -> counters.awaitReplies(100));
       counters.stop();
+    });
+  }
+
+  @Test
+  @Timeout(value = 30, unit = TimeUnit.MINUTES)
+  void turnsReadsAndDirectWritesAreLinearizableTogether() {
+    run(RegisterActor.PATTERN, RegisterActor.class, (cluster, client, random) -> {
+      Workload workload = new Workload(client, random.nextLong(), 40).withActors().start(24);
+      disturb(cluster, random, () -> 1 + random.nextInt(3), () -> {
+        int before = workload.ended();
+        Awaitility.await().atMost(60, TimeUnit.SECONDS).until(() -> workload.ended() > before + 300);
+      });
+      workload.stop();
+      System.out.printf("%d operations, %d of them unknown%n", workload.ended(), workload.history().unknown());
+      Verdict verdict = Linearizability.check(workload.history().operations());
+      assertThat(verdict.kind()).as("%s", verdict).isEqualTo(Verdict.Kind.LINEARIZABLE);
+      assertThat(workload.failures()).isEmpty();
     });
   }
 

@@ -16,6 +16,7 @@ import io.borough.verticles.kit.Pace;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import java.util.Set;
+import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
@@ -136,7 +137,8 @@ public final class TurnCounters {
       running.decrementAndGet();
       return;
     }
-    borough.request(partition, Payload.of(null), new RequestOptions().setTimeoutMs(30_000))
+    String id = last % 2 == 0 ? "" : UUID.randomUUID().toString(); // chosen by the node, or by the application
+    borough.request(partition, Payload.of(null), new RequestOptions().setTimeoutMs(30_000).setRequestId(id))
         .onComplete(done -> {
           long next = last;
           if (done.succeeded()) {

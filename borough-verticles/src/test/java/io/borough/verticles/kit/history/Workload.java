@@ -5,11 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.borough.Borough;
 import io.borough.Entry;
 import io.borough.Partition;
+import io.borough.Payload;
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.error.Failures;
 import io.borough.error.UnavailableException;
 import io.borough.error.UnknownOutcomeException;
+import io.borough.options.RequestOptions;
 import io.borough.verticles.kit.Pace;
 import io.borough.verticles.kit.history.Operation.Kind;
 import io.vertx.core.Future;
@@ -39,6 +41,7 @@ public final class Workload {
   private final AtomicInteger values = new AtomicInteger();
   private final AtomicInteger running = new AtomicInteger();
   private final ConcurrentLinkedQueue<String> failures = new ConcurrentLinkedQueue<>();
+  private boolean actors;
   private volatile boolean over;
 
   /**
@@ -51,6 +54,12 @@ public final class Workload {
     this.borough = borough;
     this.seed = seed;
     this.pauseMs = pauseMs;
+  }
+
+  /** Has three of four operations go to the nodes' {@link RegisterActor}, as turns and reads. */
+  public Workload withActors() {
+    actors = true;
+    return this;
   }
 
   /** Begins so many clients. */
@@ -96,7 +105,8 @@ public final class Workload {
     }
     String key = "k" + (random.nextBoolean() ? random.nextInt(HOT_KEYS) : random.nextInt(KEYS));
     int choice = random.nextInt(20);
-    Future<?> done = choice < 8 ? read(key) : choice < 14 ? put(key) : choice < 19 ? compare(key) : delete(key);
+    Future<?> done = actors && random.nextInt(4) > 0 ? byActor(key, choice)
+        : choice < 8 ? read(key) : choice < 14 ? put(key) : choice < 19 ? compare(key) : delete(key);
     done.onComplete(ended -> {
       if (pauseMs == 0) {
         next(random);
@@ -158,6 +168,37 @@ public final class Workload {
               returned(failure == null || lost)));
         }
       });
+    });
+  }
+
+  private Future<?> byActor(String key, int choice) {
+    return choice < 8 ? readByActor(key) : choice < 14 ? turn(key, Kind.PUT, null)
+        : readByActor(key).compose(seen -> turn(key, Kind.COMPARE, seen));
+  }
+
+  private Future<String> ask(String key, String body, RequestOptions options) {
+    return borough.request(partition(key).name(), Payload.of(body), options.addHeader("key", key)).map(Payload::body);
+  }
+
+  private Future<String> readByActor(String key) {
+    long from = History.now();
+    return ask(key, null, new RequestOptions().setRead(true))
+        .onSuccess(value -> history.add(new Operation(key, Kind.READ, null, value, false, from, History.now())))
+        .onFailure(cause -> note("an actor's read of " + key, Failures.of(cause)));
+  }
+
+  private Future<?> turn(String key, Kind kind, String expected) {
+    long from = History.now();
+    String value = fresh();
+    RequestOptions options = new RequestOptions();
+    if (kind == Kind.COMPARE) {
+      options.addHeader("expected", String.valueOf(expected));
+    }
+    return ask(key, value, options).onComplete(done -> {
+      if (done.succeeded() || isUnknown("a turn for " + key, Failures.of(done.cause()))) {
+        history.add(new Operation(key, kind, expected, value, "true".equals(done.result()), from,
+            returned(done.succeeded())));
+      }
     });
   }
 
