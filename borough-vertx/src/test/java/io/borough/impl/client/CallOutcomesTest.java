@@ -119,7 +119,7 @@ class CallOutcomesTest {
   void aPartitionThatNoShardWantsFailsAtTheDeadline() {
     node.serve(Service.RING, inbound -> inbound.reply(new RingReply(null)));
     node.serve(Service.RAFT, inbound -> inbound.fail(ErrorCode.PARTITION_MOVED.failure("test")));
-    Partition partition = node.client.partition("orders", 300);
+    Partition partition = node.client.partition("orders", DEADLINE_MS);
     assertThat(failure(partition.put(KEY, KEY)).code()).isEqualTo(ErrorCode.PARTITION_MOVED);
     assertThat(failure(partition.get(KEY)).code()).isEqualTo(ErrorCode.PARTITION_MOVED);
   }
