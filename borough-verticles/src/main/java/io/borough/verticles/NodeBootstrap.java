@@ -162,7 +162,6 @@ final class NodeBootstrap implements NodeLifecycle.Run {
     RocksStores.prepare();
     host = HostAddress.of(options, names);
     NodeCertificates.requireFor(host.bound(), options.getSecurity());
-    NodeNetwork.check(options, given == null, host);
     Path path = Path.of(options.getDataDir());
     boolean isNew = !DataFolder.isKnown(path); // opening a known folder first shows whether another process uses it
     if (isNew) {

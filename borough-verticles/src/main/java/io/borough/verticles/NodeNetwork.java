@@ -1,10 +1,10 @@
 package io.borough.verticles;
 
-import io.borough.error.ErrorCode;
 import io.borough.impl.client.ClientRuntime;
 import io.borough.impl.client.OwnPlainVertx;
 import io.borough.impl.client.ResourceStack;
 import io.borough.impl.security.NodeCertificates;
+import io.borough.impl.topology.HostAndPort;
 import io.borough.impl.transport.SocketCarrier;
 import io.borough.impl.transport.SocketConfig;
 import io.borough.info.NodeState;
@@ -23,7 +23,6 @@ import io.borough.verticles.ring.NodeRecord;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.internal.VertxInternal;
-import java.net.Inet4Address;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -80,19 +79,6 @@ final class NodeNetwork {
     this.closers = closers;
   }
 
-  /**
-   * Refuses addresses that the node's transport cannot use.
-   *
-   * @throws io.borough.error.RejectedException {@code INVALID_OPTION}
-   */
-  static void check(BoroughOptions options, boolean hasOwnVertx, HostAddress host) {
-    boolean isPlain = host.bound().equals(host.ip()) && host.ip() instanceof Inet4Address;
-    if (SocketConfig.isWanted(options, hasOwnVertx) && (!isPlain || options.getAdvertisedPort() != 0)) {
-      throw ErrorCode.INVALID_OPTION.failure("transport: with SOCKETS, which are the default with certificates, other"
-          + " nodes connect to the IPv4 address and the port that host and port bind, not to advertised ones: set BUS");
-    }
-  }
-
   /** Opens the network. Completes when messages can be sent and received. */
   Future<Opened> open() {
     return usesSockets() ? openSockets() : openBus();
@@ -135,8 +121,8 @@ final class NodeNetwork {
       closers.add(own::close); // closes nothing when a Vert.x was given
       return FreePorts.bind(options.getPort(), before.port(), port -> {
         SocketCarrier carrier = new SocketCarrier((VertxInternal) vertx,
-            new SocketConfig(
-                options.getClusterName(), true, host.boundText(), port, this::resolvedPeers, certificates));
+            new SocketConfig(options.getClusterName(), true, host.boundText(), port,
+                new HostAndPort(host.ip(), options.getAdvertisedPort()), this::resolvedPeers, certificates));
         return client.open(vertx, carrier, folder.node().clusterId()).map(opened -> {
           guards.bind(carrier.port(), guards.sockets());
           return carrier;

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.borough.info.NodeInfo;
 import io.borough.options.BoroughOptions;
+import io.borough.options.Transport;
+import io.borough.testing.LongTest;
 import io.borough.testing.NodeTest;
 import io.borough.verticles.bus.HostResolver;
 import io.borough.verticles.kit.BlockedThreads;
@@ -76,10 +78,21 @@ class NamedNodesTest {
   @Test
   @EnabledIf("io.borough.verticles.kit.Ipv6#isHere")
   void nodesOfIpv6AreOneCluster() {
+    joinOverIpv6(Transport.BUS);
+  }
+
+  @Test
+  @LongTest
+  @EnabledIf("io.borough.verticles.kit.Ipv6#isHere")
+  void nodesOfIpv6AreOneClusterOverSockets() {
+    joinOverIpv6(Transport.SOCKETS);
+  }
+
+  private void joinOverIpv6(Transport transport) {
     HostResolver names = name -> HostResolver.OF_MACHINE.find(name.equals("second.test") ? "::1" : name);
-    DataNode first = new DataNode(null, options("first", "::1", List.of(), 0), names);
+    DataNode first = new DataNode(null, options("first", "::1", List.of(), 0).setTransport(transport), names);
     BoroughOptions everywhere = options("second", "::", List.of(), 0).setAdvertisedHost("second.test");
-    everywhere.getSecurity().setInsecure(true);
+    everywhere.setTransport(transport).getSecurity().setInsecure(true);
     DataNode second = new DataNode(null, everywhere, names);
     try {
       await(first.start());

@@ -34,7 +34,11 @@ class SocketClusterTest {
     Vertx vertx = Vertx.vertx();
     try {
       for (int i = 0; i < 2; i++) {
-        cluster.add(cluster.options(i).setTransport(Transport.SOCKETS))
+        BoroughOptions node = cluster.options(i).setTransport(Transport.SOCKETS);
+        if (i == 1) { // as in a container
+          node.setHost("0.0.0.0").setAdvertisedHost("127.0.0.1").getSecurity().setInsecure(true);
+        }
+        cluster.add(node)
             .requestHandler(request -> Future.succeededFuture(Payload.of(request.payload().body())));
       }
       cluster.awaitSettled();

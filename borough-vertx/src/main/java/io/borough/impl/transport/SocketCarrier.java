@@ -86,7 +86,7 @@ public final class SocketCarrier implements Carrier {
         .exceptionHandler(this::notBegun);
     return server.listen().<Void>map(listening -> {
       port = listening.actualPort();
-      address = config.host() + ":" + port;
+      address = config.address(port);
       return null;
     }).recover(cause -> Future.failedFuture(cause instanceof BindException
         ? ErrorCode.ADDRESS_IN_USE.failure("port: " + config.host() + ":" + config.port() + ": " + cause.getMessage(),

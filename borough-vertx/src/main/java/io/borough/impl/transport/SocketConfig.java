@@ -1,6 +1,7 @@
 package io.borough.impl.transport;
 
 import io.borough.impl.security.NodeCertificates;
+import io.borough.impl.topology.HostAndPort;
 import io.borough.options.BoroughOptions;
 import io.vertx.core.http.ClientAuth;
 import io.vertx.core.net.NetClientOptions;
@@ -15,13 +16,14 @@ import java.util.function.Supplier;
  *
  * @param clusterName nodes of other names are refused
  * @param isNode whether this node holds data; otherwise it is a client
- * @param host the address to bind, at which other nodes reach this one
+ * @param host the address to bind
  * @param port the port to bind; 0 for any free port, -1 for none: then no node connects to this one
+ * @param advertised where other nodes reach this one; its port is 0 for the port that is bound
  * @param peers returns host:port of the nodes to connect to, of which this node may be one; called once a second on a
  *     worker, so it may block
  * @param certificates for TLS, in which both ends authenticate; null for plain TCP without authentication
  */
-public record SocketConfig(String clusterName, boolean isNode, String host, int port,
+public record SocketConfig(String clusterName, boolean isNode, String host, int port, HostAndPort advertised,
     Supplier<? extends Collection<String>> peers, NodeCertificates certificates) {
   /** The port of a node that binds none. */
   public static final int NO_PORT = -1;
@@ -30,6 +32,17 @@ public record SocketConfig(String clusterName, boolean isNode, String host, int 
   static final String PROTOCOL = "borough/" + SocketHello.VERSION;
 
   private static final Set<String> TLS = Set.of("TLSv1.3");
+
+  /** Makes the settings of a node that is reached where it binds, or of a client. */
+  public SocketConfig(String clusterName, boolean isNode, String host, int port,
+      Supplier<? extends Collection<String>> peers, NodeCertificates certificates) {
+    this(clusterName, isNode, host, port, new HostAndPort(host, 0), peers, certificates);
+  }
+
+  /** Returns host:port at which other nodes reach this one. */
+  String address(int boundPort) {
+    return (advertised.port() == 0 ? new HostAndPort(advertised.host(), boundPort) : advertised).toString();
+  }
 
   /**
    * Returns whether a node uses sockets of its own rather than the event bus.

@@ -13,6 +13,7 @@ import io.borough.impl.message.Service;
 import io.borough.impl.message.StorageMessages.PropertyRequest;
 import io.borough.impl.security.NodeCertificates;
 import io.borough.impl.topology.BusId;
+import io.borough.impl.topology.HostAndPort;
 import io.borough.impl.topology.ShardId;
 import io.borough.impl.wire.WireReader;
 import io.borough.options.BoroughOptions;
@@ -21,6 +22,7 @@ import io.borough.options.SecurityOptions;
 import io.borough.options.StreamOptions;
 import io.borough.testing.Certificates;
 import io.borough.testing.UnitTest;
+import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.internal.ContextInternal;
@@ -314,5 +316,22 @@ class SocketAccessTest {
       int refused = i + 1;
       await().until(() -> closed.get() && node.refusals().count() == refused);
     }
+  }
+
+  /** Other nodes connect again to the address in the hello, and the bound one may mean nothing to them. */
+  @Test
+  void aNodeTellsItsAdvertisedAddress() {
+    Buffer hello = Buffer.buffer();
+    Promise<Void> told = Promise.promise();
+    int port = await(vertx.createNetServer().connectHandler(socket -> socket.handler(bytes -> {
+      if (hello.appendBuffer(bytes).toString().contains("[fd00::1]:17001")) {
+        told.tryComplete();
+      }
+    })).listen(0, "127.0.0.1")).actualPort();
+    SocketConfig config = new SocketConfig("test", true, "127.0.0.1", 0, new HostAndPort("fd00::1", 17_001),
+        () -> List.of("127.0.0.1:" + port), null);
+    messengers.add(
+        await(BusMessenger.open(vertx, new SocketCarrier((VertxInternal) vertx, config), "c1", new StreamOptions())));
+    await(told.future());
   }
 }
