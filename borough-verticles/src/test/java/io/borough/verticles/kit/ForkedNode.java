@@ -13,6 +13,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -33,6 +34,7 @@ public final class ForkedNode implements AutoCloseable {
   private final List<String> flags;
   private final List<String> jvmFlags;
   private List<String> prefix = List.of();
+  private Map<String, String> environment = Map.of();
   private Path data;
   private Path temporary;
   private Process process;
@@ -57,6 +59,12 @@ public final class ForkedNode implements AutoCloseable {
   /** Has it started by another command, such as {@code ip netns exec NAME}. */
   public ForkedNode startedBy(String... command) {
     prefix = List.of(command);
+    return this;
+  }
+
+  /** Has it started with these environment variables besides the test's. */
+  public ForkedNode given(Map<String, String> variables) {
+    environment = Map.copyOf(variables);
     return this;
   }
 
@@ -114,7 +122,9 @@ public final class ForkedNode implements AutoCloseable {
       command.addAll(List.of("node", "--data", data.toString()));
       command.addAll(flags);
       command.addAll(List.of(more));
-      process = new ProcessBuilder(command)
+      ProcessBuilder builder = new ProcessBuilder(command);
+      builder.environment().putAll(environment);
+      process = builder
           .redirectError(ProcessBuilder.Redirect.appendTo(folder.resolve("stderr.log").toFile()))
           .start();
       ready = null;
@@ -228,7 +238,7 @@ public final class ForkedNode implements AutoCloseable {
   /** Returns the address that it was told to bind. */
   public String host() {
     int at = flags.indexOf("--host");
-    return at < 0 ? "127.0.0.1" : flags.get(at + 1);
+    return at < 0 ? environment.getOrDefault("BOROUGH_HOST", "127.0.0.1") : flags.get(at + 1);
   }
 
   public Path folder() {

@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.IntStream;
 
 /**
  * A network of Linux namespaces on one bridge, in which a node stops reaching another when the test says so, one way or
@@ -24,10 +25,12 @@ public final class Network implements AutoCloseable {
   private final String bridge = "bo" + pid % 100_000;
   private final String subnet = "10." + (100 + pid % 100) + "." + pid / 100 % 250 + ".";
   private final int size;
+  private final int[] hosts; // the last number of each namespace's address
   private final List<Integer> cutRules = new ArrayList<>(); // the namespace of each rule of isolate()
 
   private Network(int size) {
     this.size = size;
+    this.hosts = IntStream.rangeClosed(1, size).toArray();
   }
 
   /** A network of so many namespaces; empty, with the reason on stdout, where the machine forbids it. */
@@ -83,7 +86,22 @@ public final class Network implements AutoCloseable {
   }
 
   public String address(int index) {
-    return subnet + (index + 1);
+    return subnet + hosts[index];
+  }
+
+  /**
+   * Gives a namespace another address. What is sent to its former address is lost without an error.
+   *
+   * @param host the last number of the address: 1 to 253
+   */
+  public void move(int index, int host) {
+    in(index, "addr flush dev eth0");
+    hosts[index] = host;
+    in(index, "addr add " + address(index) + "/24 dev eth0");
+    ip("neigh flush to " + address(index) + " dev " + bridge); // another namespace may have had the address
+    for (int other = 0; other < size; other++) {
+      in(other, "neigh flush to " + address(index));
+    }
   }
 
   /** What runs a command in a namespace. */
