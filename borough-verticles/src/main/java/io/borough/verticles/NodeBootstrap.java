@@ -232,7 +232,7 @@ final class NodeBootstrap implements NodeLifecycle.Run {
           RaftConfig setup = new RaftConfig(self.nodeId(), self.peerId(), host.boundText(), port, folder.shards(),
               options.getRaft(), options.getStorage().getMinFreeBytes(),
               options.getPlacement().getSnapshotBytesPerSecond(), certificates,
-              client.routes()::featureLevel, NodeClock.SYSTEM, guards.raft());
+              client.routes()::featureLevel, NodeClock.SYSTEM, guards.raft(), guards.messages());
           RaftVerticle opened = new RaftVerticle(setup, client.messenger(), stores, this::busIdOf, client.routes());
           raft = opened;
           return parts.deploy(opened)

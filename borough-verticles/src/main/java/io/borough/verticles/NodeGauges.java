@@ -79,7 +79,9 @@ final class NodeGauges {
         new Gauge("borough.raft.port.refusals.total",
             "Connections to raftPort that were refused before anything was read", guards.raft()::refusals),
         new Gauge("borough.http.port.refusals.total",
-            "Connections to httpPort that were refused before anything was read", guards.gateway()::refusals));
+            "Connections to httpPort that were refused before anything was read", guards.gateway()::refusals),
+        new Gauge("borough.message.refusals.total", "Messages of other nodes and of clients that were refused",
+            guards.messages()::count));
   }
 
   private static List<Gauge> ofWork(RaftNumbers raft, RocksStores stores, StreamTransport streams) {

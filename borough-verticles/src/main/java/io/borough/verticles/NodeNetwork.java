@@ -135,6 +135,8 @@ final class NodeNetwork {
   private Future<Opened> openClient(Future<Void> opening, Vertx vertx, NodeRecord.Ports ports) {
     return opening.map(opened -> {
       closers.add(client::close);
+      String port = ports.busPort() > 0 ? "busPort" : "port";
+      client.refusals().onRefusal((sender, why) -> guards.messages().record(port, sender, why));
       return new Opened(vertx, ports);
     });
   }

@@ -4,7 +4,7 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * The {@link HandshakeGuard} of each port of a node.
+ * The {@link HandshakeGuard} of each port of a node, and the {@link MessageRefusals} that the ports share.
  *
  * <p>Thread: any.
  */
@@ -13,6 +13,7 @@ public final class PortGuards {
   private final HandshakeGuard bus = new HandshakeGuard("busPort");
   private final HandshakeGuard raft = new HandshakeGuard("raftPort");
   private final HandshakeGuard gateway = new HandshakeGuard("httpPort");
+  private final MessageRefusals messages = new MessageRefusals(new AuditLog());
   private final Map<Integer, HandshakeGuard> bound = new ConcurrentHashMap<>(); // as many as a node has ports
 
   /** Returns the guard of the sockets between nodes. */
@@ -33,6 +34,11 @@ public final class PortGuards {
   /** Returns the guard of the gateway. */
   public HandshakeGuard gateway() {
     return gateway;
+  }
+
+  /** Returns the record of what is refused after a handshake. */
+  public MessageRefusals messages() {
+    return messages;
   }
 
   /** Sets the guard of the connections that the node's Vert.x accepts at a port from now on. */

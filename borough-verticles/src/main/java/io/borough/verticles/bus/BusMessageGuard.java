@@ -2,6 +2,7 @@ package io.borough.verticles.bus;
 
 import io.borough.impl.transport.BusCarrier;
 import io.borough.impl.transport.BusFrame;
+import io.borough.verticles.access.MessageRefusals;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
@@ -32,6 +33,7 @@ final class BusMessageGuard extends ByteToMessageDecoder {
   private static final Logger LOG = LoggerFactory.getLogger(BusMessageGuard.class);
 
   private final PeerCertificate certificate;
+  private final MessageRefusals refusals;
   private boolean identified;
   private byte[] clientHeader; // null for a node, and without certificates
   private boolean refused;
@@ -47,7 +49,8 @@ final class BusMessageGuard extends ByteToMessageDecoder {
     String client(ChannelHandlerContext context) throws SSLPeerUnverifiedException;
   }
 
-  BusMessageGuard(PeerCertificate certificate) {
+  BusMessageGuard(MessageRefusals refusals, PeerCertificate certificate) {
+    this.refusals = refusals;
     this.certificate = certificate;
   }
 
@@ -132,6 +135,7 @@ final class BusMessageGuard extends ByteToMessageDecoder {
   private void refuse(ChannelHandlerContext context, ByteBuf in, String why) {
     refused = true;
     in.skipBytes(in.readableBytes());
+    refusals.record("busPort", String.valueOf(context.channel().remoteAddress()), why);
     LOG.warn("An event-bus connection from {} was closed: {}", context.channel().remoteAddress(), why);
     context.close();
   }

@@ -1,6 +1,7 @@
 package io.borough.verticles.bus;
 
 import io.borough.impl.security.CertificateIdentity;
+import io.borough.verticles.access.MessageRefusals;
 import io.borough.verticles.access.PortGuards;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
@@ -21,6 +22,7 @@ final class BusTransport extends NodeTransport {
   private final int busPort;
   private final String clusterName;
   private final List<String> nodeNames;
+  private final MessageRefusals refusals;
 
   /**
    * Creates a transport that guards connections to {@code busPort} and leaves all others unchanged.
@@ -33,6 +35,7 @@ final class BusTransport extends NodeTransport {
     this.busPort = busPort;
     this.clusterName = clusterName;
     this.nodeNames = List.copyOf(nodeNames);
+    this.refusals = guards.messages();
   }
 
   /** Does what {@link BusMessageGuard.PeerCertificate} says. */
@@ -56,9 +59,9 @@ final class BusTransport extends NodeTransport {
       ChannelPipeline pipeline = connection.pipeline();
       ChannelHandlerContext tls = pipeline.context(SslHandler.class);
       if (tls == null) {
-        pipeline.addFirst(new BusMessageGuard(this::client));
+        pipeline.addFirst(new BusMessageGuard(refusals, this::client));
       } else {
-        pipeline.addAfter(tls.name(), null, new BusMessageGuard(this::client));
+        pipeline.addAfter(tls.name(), null, new BusMessageGuard(refusals, this::client));
       }
     }
     super.accepted(connection, port);

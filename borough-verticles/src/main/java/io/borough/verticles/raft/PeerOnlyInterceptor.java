@@ -1,6 +1,7 @@
 package io.borough.verticles.raft;
 
 import io.borough.impl.security.NodeCertificates;
+import io.borough.verticles.access.MessageRefusals;
 import java.io.IOException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
@@ -37,6 +38,7 @@ final class PeerOnlyInterceptor implements ServerInterceptor {
   private final ByteString peerId;
   private final TermLimit terms;
   private final NodeCertificates certificates;
+  private final MessageRefusals refusals;
   private final Listener listener;
   private final AtomicLong warnAtNanos = new AtomicLong(System.nanoTime());
 
@@ -47,10 +49,12 @@ final class PeerOnlyInterceptor implements ServerInterceptor {
    * @param certificates null for none: then every sender is accepted
    * @param listener takes what leaders send
    */
-  PeerOnlyInterceptor(String peerId, TermLimit terms, NodeCertificates certificates, Listener listener) {
+  PeerOnlyInterceptor(String peerId, TermLimit terms, NodeCertificates certificates, MessageRefusals refusals,
+      Listener listener) {
     this.peerId = ByteString.copyFromUtf8(peerId);
     this.terms = terms;
     this.certificates = certificates;
+    this.refusals = refusals;
     this.listener = listener;
   }
 
@@ -69,16 +73,19 @@ final class PeerOnlyInterceptor implements ServerInterceptor {
     if (RaftServerProtocolServiceGrpc.SERVICE_NAME.equals(call.getMethodDescriptor().getServiceName())) {
       return new Requests<>(call, next.startCall(call, headers));
     }
+    report(call, call.getMethodDescriptor().getFullMethodName() + " is no call between peers");
     call.close(Status.PERMISSION_DENIED.withDescription("only peers speak here"), new Metadata());
     return new ServerCall.Listener<>() {};
   }
 
-  private void warn(ServerCall<?, ?> call, String refusal) {
+  private void report(ServerCall<?, ?> call, String refusal) {
+    String from = String.valueOf(call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR));
+    refusals.record("raftPort", from, refusal);
     long now = System.nanoTime();
     long at = warnAtNanos.get();
     if (now - at >= 0 && warnAtNanos.compareAndSet(at, now + WARN_EVERY_NANOS)) {
       LOG.warn("A request to Raft from {} is refused: {}. Further refusals are logged at most once a minute",
-          call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR), refusal);
+          from, refusal);
     }
   }
 
@@ -118,7 +125,7 @@ final class PeerOnlyInterceptor implements ServerInterceptor {
         return;
       }
       refused = true;
-      warn(call, refusal);
+      report(call, refusal);
       call.close((stranger == null ? Status.OUT_OF_RANGE : Status.PERMISSION_DENIED).withDescription(refusal),
           new Metadata());
     }

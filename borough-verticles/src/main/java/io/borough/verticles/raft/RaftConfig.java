@@ -5,6 +5,7 @@ import io.borough.impl.topology.FeatureLevel;
 import io.borough.impl.topology.NodeId;
 import io.borough.options.RaftOptions;
 import io.borough.verticles.access.HandshakeGuard;
+import io.borough.verticles.access.MessageRefusals;
 import java.nio.file.Path;
 
 /**
@@ -21,6 +22,7 @@ import java.nio.file.Path;
  * @param features tells which formats the node may write into logs
  * @param clock the clocks of the node's machine
  * @param handshakes bounds the connections that have not shown yet who is at their other end
+ * @param refusals records the requests that are refused
  */
 public record RaftConfig(
     NodeId nodeId,
@@ -34,7 +36,8 @@ public record RaftConfig(
     NodeCertificates certificates,
     FeatureLevel features,
     NodeClock clock,
-    HandshakeGuard handshakes) {
+    HandshakeGuard handshakes,
+    MessageRefusals refusals) {
   private static final long SLOWEST = 1024 * 1024; // a chunk must arrive while its receiver waits for it
 
   /** Raises a rate that is too low for a snapshot to arrive. */

@@ -95,7 +95,7 @@ final class RatisServer implements AutoCloseable {
     AtomicReference<RaftServer> built = new AtomicReference<>(); // set before the server takes requests
     PeerOnlyInterceptor peersOnly = new PeerOnlyInterceptor(
         setup.peerId(), new TermLimit(group -> built.get().getDivision(group).getInfo().getCurrentTerm()),
-        setup.certificates(),
+        setup.certificates(), setup.refusals(),
         new PeerOnlyInterceptor.Listener() {
           @Override
           public void entries(AppendEntriesRequestProto request) throws IOException {

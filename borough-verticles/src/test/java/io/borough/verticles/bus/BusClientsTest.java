@@ -26,6 +26,7 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -73,6 +74,8 @@ class BusClientsTest {
   @Test
   void aClientNeitherSaysWhatNodesSayNorAnnouncesItselfAsOne() {
     Membership members = await(Membership.open(nodeVertx, node));
+    List<String> audited = new CopyOnWriteArrayList<>();
+    node.refusals().onRefusal((sender, why) -> audited.add(why));
     Set<MessageType> read = ConcurrentHashMap.newKeySet();
     Set<MessageType> allowed = EnumSet.noneOf(MessageType.class);
     for (Service service : Service.values()) {
@@ -93,6 +96,9 @@ class BusClientsTest {
             .otherwise(failure -> ((BoroughException) failure).code()));
         assertThat(refusal).as("%s", type).isIn(type.sender().mayBeClient() ? new ErrorCode[] {null}
             : new ErrorCode[] {ErrorCode.FORBIDDEN, ErrorCode.UNSUPPORTED});
+        if (refusal == ErrorCode.FORBIDDEN) {
+          assertThat(audited).anyMatch(why -> why.startsWith(type + " "));
+        }
       }
     }
     assertThat(read).isEqualTo(allowed).doesNotContain(MessageType.JOIN_REQUEST, MessageType.RING_CHANGED);

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.borough.impl.transport.BusCarrier;
 import io.borough.testing.UnitTest;
+import io.borough.verticles.access.AuditLog;
+import io.borough.verticles.access.MessageRefusals;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.embedded.EmbeddedChannel;
@@ -18,7 +20,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Which lengths an event-bus connection may say, and that what it says otherwise arrives unchanged. */
 @UnitTest
 class BusMessageGuardTest {
-  private final EmbeddedChannel connection = new EmbeddedChannel(new BusMessageGuard(any -> null));
+  private final MessageRefusals refusals = new MessageRefusals(new AuditLog(line -> { }, System::nanoTime));
+  private final EmbeddedChannel connection = new EmbeddedChannel(new BusMessageGuard(refusals, any -> null));
 
   @AfterEach
   void release() {
@@ -54,7 +57,7 @@ class BusMessageGuardTest {
   @ValueSource(ints = {9, 11, 12, 13, 14, 15, 16, 17})
   void aBodySaidToBeLongerThanItsMessageClosesTheConnection(int codec) {
     for (int length : new int[] {4, 1 << 30, Integer.MAX_VALUE, -1}) {
-      EmbeddedChannel each = new EmbeddedChannel(new BusMessageGuard(any -> null));
+      EmbeddedChannel each = new EmbeddedChannel(new BusMessageGuard(refusals, any -> null));
       ByteBuf message = message().writeByte(codec).writeByte(0).writeInt(1).writeByte('a').writeInt(0).writeInt(0)
           .writeInt(4);
       if (codec == 15) {
@@ -85,7 +88,7 @@ class BusMessageGuardTest {
       message(),
     };
     for (int i = 0; i < messages.length; i++) {
-      EmbeddedChannel each = new EmbeddedChannel(new BusMessageGuard(any -> null));
+      EmbeddedChannel each = new EmbeddedChannel(new BusMessageGuard(refusals, any -> null));
       each.writeInbound(finished(messages[i]));
 
       assertThat(each.isOpen()).as("message %d", i).isFalse();
@@ -102,7 +105,7 @@ class BusMessageGuardTest {
         .writeInt(3).writeBytes("abc".getBytes()));
     ByteBuf three = Unpooled.copiedBuffer(message, message, message);
     for (int cut = 0; cut <= three.readableBytes(); cut++) {
-      EmbeddedChannel each = new EmbeddedChannel(new BusMessageGuard(any -> null));
+      EmbeddedChannel each = new EmbeddedChannel(new BusMessageGuard(refusals, any -> null));
       each.writeInbound(three.copy(0, cut));
       each.writeInbound(three.copy(cut, three.readableBytes() - cut));
       ByteBuf passed = Unpooled.buffer();
@@ -134,7 +137,7 @@ class BusMessageGuardTest {
     }
     ByteBuf both = Unpooled.copiedBuffer(sent);
     for (int cut = 0; cut <= both.readableBytes(); cut++) {
-      EmbeddedChannel each = new EmbeddedChannel(new BusMessageGuard(any -> "uri"));
+      EmbeddedChannel each = new EmbeddedChannel(new BusMessageGuard(refusals, any -> "uri"));
       each.writeInbound(both.copy(0, cut));
       each.writeInbound(both.copy(cut, both.readableBytes() - cut));
       ByteBuf passed = Unpooled.buffer();
@@ -168,7 +171,7 @@ class BusMessageGuardTest {
     ByteBuf two = message().writeByte(9).writeByte(0).writeInt(0).writeInt(0).writeInt(0).writeInt(24).writeInt(count)
         .writeZero(16);
     for (ByteBuf message : List.of(none, two)) {
-      EmbeddedChannel each = new EmbeddedChannel(new BusMessageGuard(any -> "uri"));
+      EmbeddedChannel each = new EmbeddedChannel(new BusMessageGuard(refusals, any -> "uri"));
       each.writeInbound(finished(message.writeInt(0)));
 
       assertThat(each.isOpen()).isFalse();
@@ -183,7 +186,7 @@ class BusMessageGuardTest {
         "__vertx.reply", false);
     open.forEach((replyAddress, isOpen) -> {
       for (String client : new String[] {"uri", null}) {
-        EmbeddedChannel each = new EmbeddedChannel(new BusMessageGuard(any -> client));
+        EmbeddedChannel each = new EmbeddedChannel(new BusMessageGuard(refusals, any -> client));
         each.writeInbound(finished(message().writeByte(1).writeByte(0).writeInt(0)
             .writeInt(replyAddress.length()).writeBytes(replyAddress.getBytes()).writeInt(0).writeInt(4)));
 
@@ -195,13 +198,14 @@ class BusMessageGuardTest {
 
   @Test
   void aConnectionWithACertificateOfAnotherClusterIsClosed() {
-    EmbeddedChannel each = new EmbeddedChannel(new BusMessageGuard(any -> {
+    EmbeddedChannel each = new EmbeddedChannel(new BusMessageGuard(refusals, any -> {
       throw new SSLPeerUnverifiedException("it is of cluster other");
     }));
     each.writeInbound(client("", 4));
 
     assertThat(each.isOpen()).isFalse();
     assertThat(each.<ByteBuf>readInbound()).isNull();
+    assertThat(refusals.count()).isEqualTo(1);
   }
 
   @Test

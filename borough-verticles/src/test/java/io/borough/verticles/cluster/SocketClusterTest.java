@@ -5,16 +5,22 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.borough.Borough;
 import io.borough.Payload;
+import io.borough.info.NodeInfo;
 import io.borough.options.BoroughOptions;
 import io.borough.options.Role;
 import io.borough.options.Transport;
 import io.borough.testing.NodeTest;
+import io.borough.verticles.kit.HttpApi;
 import io.borough.verticles.kit.LocalCluster;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
+import java.io.IOException;
+import java.net.Socket;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.function.Supplier;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -29,12 +35,12 @@ class SocketClusterTest {
 
   /** A client needs no clustered Vert.x, and no port that others could reach. */
   @Test
-  void twoNodesAndAClientOnAPlainVertxServe() {
+  void twoNodesAndAClientOnAPlainVertxServe() throws IOException {
     LocalCluster cluster = new LocalCluster(folder.resolve("cluster"));
     Vertx vertx = Vertx.vertx();
     try {
       for (int i = 0; i < 2; i++) {
-        BoroughOptions node = cluster.options(i).setTransport(Transport.SOCKETS);
+        BoroughOptions node = cluster.options(i).setTransport(Transport.SOCKETS).setHttpPort(i == 0 ? 0 : -1);
         if (i == 1) { // as in a container
           node.setHost("0.0.0.0").setAdvertisedHost("127.0.0.1").getSecurity().setInsecure(true);
         }
@@ -53,9 +59,22 @@ class SocketClusterTest {
         assertThat(await(client.request("p" + i, Payload.of(VALUE))).<Buffer>body()).isEqualTo(VALUE);
       }
       await(client.stop());
+      assertGarbageIsCounted(await(cluster.node(0).ring()).nodes().stream().filter(node -> node.httpPort() > 0)
+          .findFirst().orElseThrow());
     } finally {
       await(vertx.close());
       cluster.close();
+    }
+  }
+
+  private static void assertGarbageIsCounted(NodeInfo node) throws IOException {
+    HttpApi gateway = new HttpApi("http://127.0.0.1:" + node.httpPort());
+    Supplier<String> count = () -> gateway.send("GET", "/metrics", null).body().lines()
+        .filter(line -> line.startsWith("borough_message_refusals_total")).findFirst().orElseThrow();
+    String before = count.get();
+    try (Socket stranger = new Socket("127.0.0.1", node.port())) {
+      stranger.getOutputStream().write(Buffer.buffer("no hello").getBytes());
+      Awaitility.await().until(() -> !count.get().equals(before));
     }
   }
 }

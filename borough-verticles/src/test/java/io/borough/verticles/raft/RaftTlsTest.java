@@ -19,6 +19,7 @@ import io.borough.testing.NodeTest;
 import io.borough.testing.WatchedVertx;
 import io.borough.verticles.FakeBus;
 import io.vertx.core.Vertx;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
@@ -33,14 +34,20 @@ import javax.net.ssl.SSLSocket;
 import javax.net.ssl.TrustManager;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
+import org.apache.ratis.proto.grpc.AdminProtocolServiceGrpc;
+import org.apache.ratis.proto.grpc.RaftClientProtocolServiceGrpc;
 import org.apache.ratis.proto.grpc.RaftServerProtocolServiceGrpc;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
+import org.apache.ratis.thirdparty.io.grpc.CallOptions;
 import org.apache.ratis.thirdparty.io.grpc.ManagedChannel;
+import org.apache.ratis.thirdparty.io.grpc.MethodDescriptor;
+import org.apache.ratis.thirdparty.io.grpc.ServiceDescriptor;
 import org.apache.ratis.thirdparty.io.grpc.Status;
 import org.apache.ratis.thirdparty.io.grpc.StatusRuntimeException;
 import org.apache.ratis.thirdparty.io.grpc.netty.GrpcSslContexts;
 import org.apache.ratis.thirdparty.io.grpc.netty.NettyChannelBuilder;
+import org.apache.ratis.thirdparty.io.grpc.stub.ClientCalls;
 import org.apache.ratis.util.ProtoUtils;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -115,7 +122,7 @@ class RaftTlsTest {
             .setReplyId(ByteString.copyFromUtf8(TestNode.peerId(nodeId("a"))))
             .setRaftGroupId(ProtoUtils.toRaftGroupIdProtoBuilder(RaftGroupId.valueOf(GROUP)))).build();
 
-    assertThat(statusOf(vote, authority.issue("other", "10.0.0.9"))).isEqualTo(Status.Code.PERMISSION_DENIED);
+    assertEveryCallIsRefusedAndAudited(vote, authority.issue("other", "10.0.0.9"));
     assertThat(statusOf(vote, authority.issue("client", "borough://borough/client/shop")))
         .isEqualTo(Status.Code.UNAVAILABLE);
     await().until(() -> a.audited().stream().anyMatch(line -> line.contains("\"CERTIFICATE\"")));
@@ -133,8 +140,29 @@ class RaftTlsTest {
     assertThat(statusOf(vote, node)).isEqualTo(Status.Code.OK);
   }
 
+  private void assertEveryCallIsRefusedAndAudited(RequestVoteRequestProto vote, SecurityOptions security)
+      throws Exception {
+    // every request has its sender as its first field, so these bytes are a request of any kind
+    byte[] request = vote.toBuilder().clearCandidateTerm().build().toByteArray();
+    for (ServiceDescriptor service : List.of(RaftServerProtocolServiceGrpc.getServiceDescriptor(),
+        RaftClientProtocolServiceGrpc.getServiceDescriptor(), AdminProtocolServiceGrpc.getServiceDescriptor())) {
+      for (MethodDescriptor<?, ?> method : service.getMethods()) {
+        int before = a.audited().size();
+        assertThat(statusOf(method, request, security)).as(method.getFullMethodName())
+            .isEqualTo(Status.Code.PERMISSION_DENIED);
+        assertThat(a.audited().stream().skip(before)).anyMatch(line -> line.contains("\"MESSAGE\""));
+      }
+    }
+    assertThat(statusOf(vote, security)).isEqualTo(Status.Code.PERMISSION_DENIED);
+  }
+
   /** Sends a request to a with a certificate. */
   private Status.Code statusOf(RequestVoteRequestProto vote, SecurityOptions security) throws Exception {
+    return statusOf(RaftServerProtocolServiceGrpc.getRequestVoteMethod(), vote.toByteArray(), security);
+  }
+
+  private <Q> Status.Code statusOf(MethodDescriptor<Q, ?> method, byte[] request, SecurityOptions security)
+      throws Exception {
     NodeCertificates own = NodeCertificates.open(new BoroughOptions().setRole(Role.CLIENT).setSecurity(security));
     certificates.add(own);
     ManagedChannel channel = NettyChannelBuilder.forAddress("127.0.0.1", a.row().raftPort())
@@ -142,7 +170,8 @@ class RaftTlsTest {
             .keyManager(own.keyManager()).trustManager(own.trustManager(true)).build())
         .build();
     try {
-      RaftServerProtocolServiceGrpc.newBlockingStub(channel).withDeadlineAfter(20, TimeUnit.SECONDS).requestVote(vote);
+      ClientCalls.blockingUnaryCall(channel, method, CallOptions.DEFAULT.withDeadlineAfter(20, TimeUnit.SECONDS),
+          method.parseRequest(new ByteArrayInputStream(request)));
       return Status.Code.OK;
     } catch (StatusRuntimeException e) {
       return e.getStatus().getCode();

@@ -39,6 +39,7 @@ import io.borough.options.StorageOptions;
 import io.borough.verticles.FakeBus;
 import io.borough.verticles.access.AuditLog;
 import io.borough.verticles.access.HandshakeGuard;
+import io.borough.verticles.access.MessageRefusals;
 import io.borough.verticles.statemachine.ShardStore;
 import io.borough.verticles.statemachine.ShardStores;
 import io.borough.verticles.storage.ReadBounds;
@@ -178,7 +179,8 @@ final class TestNode {
     routes.onLeader(claims::add);
     raft = new RaftVerticle(
         new RaftConfig(nodeId, peerId(nodeId), "127.0.0.1", port, folder, options, minFreeBytes,
-            snapshotBytesPerSecond, certificates, () -> FeatureLevel.NEWEST, clock, handshakes),
+            snapshotBytesPerSecond, certificates, () -> FeatureLevel.NEWEST, clock, handshakes,
+            new MessageRefusals(new AuditLog(audited::add, System::nanoTime))),
         messenger, wrapped(), this::busIdOf, routes);
     try {
       storageId = await(vertx.deployVerticle(new StorageVerticle(messenger, stores, new StorageOptions(),

@@ -23,6 +23,7 @@ import io.borough.impl.transport.ByteBudget;
 import io.borough.impl.transport.CallerContext;
 import io.borough.impl.transport.Carrier;
 import io.borough.impl.transport.Messenger;
+import io.borough.impl.transport.RefusalLog;
 import io.borough.impl.wire.WireMessage;
 import io.borough.info.NodeState;
 import io.borough.info.RingInfo;
@@ -250,6 +251,11 @@ public final class ClientRuntime {
 
   public Messenger messenger() {
     return session().messenger;
+  }
+
+  /** Returns the record of the frames and messages that this node refuses. */
+  public RefusalLog refusals() {
+    return session().messenger.refusals();
   }
 
   /** Returns the budget in which every part of this node counts the bytes that it holds for others. */

@@ -126,7 +126,7 @@ public final class BusCarrier implements Carrier {
     } catch (RuntimeException e) { // whoever is on the bus may send anything
       why = "what it sends cannot be read: " + e.getMessage();
     }
-    receiver.refused(client, why);
+    receiver.forbidden(client, why);
     return null;
   }
 

@@ -215,5 +215,10 @@ final class PeerConnections {
     public void refused(String address, String why) {
       refusals.connection(address, why);
     }
+
+    @Override
+    public void forbidden(String sender, String why) {
+      refusals.forbidden(sender, why);
+    }
   }
 }

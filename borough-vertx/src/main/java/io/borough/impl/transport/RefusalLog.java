@@ -7,11 +7,12 @@ import java.util.HashSet;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BiConsumer;
 
 /**
  * Counts frames, messages, hellos and connections that are refused, and logs them at a limited rate.
  *
- * <p>Thread: the messenger's, except for {@link #count}.
+ * <p>Thread: the messenger's, except for {@link #count} and {@link #onRefusal}.
  */
 public final class RefusalLog {
   private static final Logger LOG = LoggerFactory.getLogger(RefusalLog.class);
@@ -25,6 +26,16 @@ public final class RefusalLog {
   private final NowAndThen unreadable = new NowAndThen();
   private final NowAndThen messages = new NowAndThen();
   private final NowAndThen connections = new NowAndThen();
+  private volatile BiConsumer<String, String> listener = (sender, why) -> { };
+
+  /**
+   * Sets who is told of what others have sent and must not. Connections that failed and other versions are not told.
+   *
+   * @param next takes the sender, or null when it is not known, and the reason
+   */
+  public void onRefusal(BiConsumer<String, String> next) {
+    listener = next;
+  }
 
   /** Returns how many frames, messages, hellos and connections were refused. */
   long count() {
@@ -34,6 +45,7 @@ public final class RefusalLog {
   /** Counts a frame of another cluster. */
   public void foreign(String sender, UUID theirs, UUID own) {
     count.incrementAndGet();
+    listener.accept(sender, "it belongs to cluster " + theirs);
     if (foreign.isDue()) {
       LOG.warn("Frames of another cluster are not read: " + shown(sender) + " belongs to cluster " + theirs
           + ", this node to " + own + " (" + count + " refused so far)");
@@ -59,6 +71,7 @@ public final class RefusalLog {
   /** Counts bytes that cannot be read. */
   public void unreadable(String what, RuntimeException why) {
     count.incrementAndGet();
+    listener.accept(null, "a " + what + " was dropped: " + why.getMessage());
     if (unreadable.isDue()) {
       LOG.warn("Bytes that are not a " + what + " were dropped: " + why + " (" + count + " refused so far)");
     }
@@ -67,11 +80,18 @@ public final class RefusalLog {
   /** Counts a one-way message that is not accepted from its sender. */
   void message(BusId sender, RuntimeException why) {
     count.incrementAndGet();
+    listener.accept(sender.text(), why.getMessage());
     if (messages.isDue()) {
       LOG.warn(
           "A message from " + shown(sender.text()) + " is not read: " + why.getMessage() + " (" + count
               + " refused so far)");
     }
+  }
+
+  /** Counts what a carrier has refused of somebody who is connected. */
+  void forbidden(String sender, String why) {
+    listener.accept(sender, why);
+    connection(sender, why);
   }
 
   /** Counts a connection that is refused, by this node or by the other one. */

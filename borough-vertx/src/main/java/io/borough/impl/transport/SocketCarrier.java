@@ -125,7 +125,7 @@ public final class SocketCarrier implements Carrier {
   }
 
   private void refuse(SocketConnection connection, String why) {
-    receiver.refused(String.valueOf(connection.socket().remoteAddress()), why);
+    receiver.forbidden(String.valueOf(connection.socket().remoteAddress()), why);
     connection.packet(SocketConnection.REFUSAL, wire -> wire.text(why));
     connection.close();
   }

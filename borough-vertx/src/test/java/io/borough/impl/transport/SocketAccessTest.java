@@ -129,9 +129,10 @@ class SocketAccessTest {
 
   /** A client's certificate is in many hands: with it nobody may change the ring or replicas. */
   @Test
-  void aClientMaySayOnlyWhatClientsSay() {
-    BusMessenger node = open(new SecurityOptions(), "test", true);
-    BusMessenger client = open(new SecurityOptions(), "test", false);
+  void aClientMaySayOnlyWhatClientsSay() throws IOException {
+    BusMessenger node = open(authority.issue("m", "borough://test/node/m"), "test", true);
+    BusMessenger client = open(authority.issue("n", "borough://test/client/n"), "test", false);
+    List<String> audited = audit(node);
     await().until(() -> haveMet(node, client));
     Set<MessageType> allowed = EnumSet.noneOf(MessageType.class);
     int refused = 0;
@@ -147,10 +148,40 @@ class SocketAccessTest {
       write(client, node, frame);
     }
     int expected = refused;
-    await().until(() -> node.refusals().count() >= expected && read.size() == allowed.size());
+    await().until(() -> audited.size() >= expected && read.size() == allowed.size());
     assertThat(read).isEqualTo(allowed);
-    assertThat(node.refusals().count()).isEqualTo(expected);
+    assertThat(audited).hasSize(expected).containsOnly(client.busId().text());
     assertThat(allowed).doesNotContain(MessageType.JOIN_REQUEST, MessageType.RING_CHANGED, MessageType.LEADER_HINT);
+  }
+
+  /** Returns the senders of what a node refuses from now on. */
+  private static List<String> audit(BusMessenger node) {
+    List<String> senders = new CopyOnWriteArrayList<>();
+    node.refusals().onRefusal((sender, why) -> senders.add(sender));
+    return senders;
+  }
+
+  /** A node's certificate does not let its holder be another node, nor say what a node says only to itself. */
+  @Test
+  void noMessageOfAWrongNodeIsReadAndEachIsAudited() throws IOException {
+    BusMessenger node = open(authority.issue("o", "borough://test/node/o"), "test", true);
+    BusId name = busId("wrong.0000000000000001");
+    SocketCarrier wrong = connect(name, true, authority.issue("p", "borough://test/node/p"), node);
+    List<String> audited = audit(node);
+    int sent = 0;
+    for (MessageType type : MessageType.values()) {
+      write(wrong, node.busId(), ++sent, type, node);
+      if (type.sender() == MessageType.Sender.SELF) {
+        write(wrong, name, ++sent, type, node);
+      }
+    }
+    for (MessageType type : MessageType.values()) {
+      write(wrong, name, ++sent, type, node, "another cluster");
+    }
+
+    int expected = sent;
+    await().untilAsserted(() -> assertThat(audited).hasSize(expected));
+    assertThat(read).isEmpty();
   }
 
   /** Otherwise a client could send in the name of a node. */
@@ -202,9 +233,14 @@ class SocketAccessTest {
   }
 
   private static void write(SocketCarrier from, BusId busId, long link, MessageType type, BusMessenger to) {
+    write(from, busId, link, type, to, "c1");
+  }
+
+  private static void write(SocketCarrier from, BusId busId, long link, MessageType type, BusMessenger to,
+      String clusterId) {
     FrameWriter frame = new FrameWriter(busId, link, 0);
     frame.call(1, 1_000, MessageSamples.of(type));
-    BusFrame whole = frame.toFrame(ClusterIdentity.keyOf("c1"));
+    BusFrame whole = frame.toFrame(ClusterIdentity.keyOf(clusterId));
     to.context().runOnContext(now -> from.outputs(to.busId()).get(Lane.DATA.ordinal()).write(whole));
   }
 
@@ -217,10 +253,10 @@ class SocketAccessTest {
     await().until(() -> haveMet(node, friend) && haveMet(node, client));
     SecurityOptions thief = authority.issue("i", "borough://test/client/i");
     for (BusId stolen : List.of(friend.busId(), client.busId(), busId(friend.busId().instance() + ".1"))) {
-      long before = node.refusals().count();
+      List<String> audited = audit(node);
       SocketCarrier carrier = connect(stolen, false, thief, node);
       write(carrier, stolen, 1_000, MessageType.JOIN_REQUEST, node);
-      await().until(() -> node.refusals().count() > before);
+      await().until(() -> !audited.isEmpty());
       assertThat(carrier.instances()).doesNotContain(node.busId().instance());
     }
     assertThat(read).isEmpty();
