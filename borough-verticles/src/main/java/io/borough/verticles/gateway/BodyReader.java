@@ -110,7 +110,9 @@ final class BodyReader {
       if (result.future().isComplete()) {
         return;
       }
-      if (!budget.tryReserve(chunk.length())) {
+      if (reserved + chunk.length() < ByteBudget.COUNTED_BYTES) {
+        budget.reserve(chunk.length()); // large bodies must not keep small ones out, whose number is bounded
+      } else if (!budget.tryReserve(chunk.length())) {
         result.fail(ByteBudget.exhausted());
         return;
       }

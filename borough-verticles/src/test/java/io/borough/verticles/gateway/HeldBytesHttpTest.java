@@ -55,4 +55,13 @@ class HeldBytesHttpTest {
     assertThat(refused.status()).isEqualTo(413);
     assertThat(refused.code()).isEqualTo("BATCH_TOO_LARGE");
   }
+
+  @Test
+  void aSmallBodyIsTakenWhenLargeOnesHaveLeftNoRoom() {
+    budget.account(1).reserve(budget.maxBytes());
+
+    assertThat(gateway.send("PUT", "/partitions/p/entries/k", "v".repeat(2_000)).status()).isEqualTo(429);
+    assertThat(gateway.send("PUT", "/partitions/p/entries/k", "v".repeat(100)).status()).isEqualTo(204);
+    gateway.awaitIdle();
+  }
 }
