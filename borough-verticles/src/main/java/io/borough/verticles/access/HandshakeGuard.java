@@ -31,7 +31,7 @@ public final class HandshakeGuard {
   public static final long TIMEOUT_MS = 10_000;
 
   private static final int MAX_OPENING = 1_024;
-  private static final int MIN_OPENING = 64;
+  private static final int MIN_OPENING = 32;
   private static final int FILES_SHARE = 16;
   private static final long QUIET_NANOS = 60_000_000_000L;
 
@@ -85,7 +85,7 @@ public final class HandshakeGuard {
     this.nanoTime = nanoTime;
   }
 
-  /** Returns 1,024, or a sixteenth of the files that this process may open, and at least 64. */
+  /** Returns 1,024, or a sixteenth of the files that this process may open, and at least 32. */
   private static int openingShare() {
     return ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean system
         ? (int) Math.max(MIN_OPENING, Math.min(MAX_OPENING, system.getMaxFileDescriptorCount() / FILES_SHARE))
@@ -164,6 +164,11 @@ public final class HandshakeGuard {
     }
     audit.record(AuditLog.Event.REFUSED, new JsonObject().put("port", option).put("reason", why.name())
         .put("from", connection.address).put("count", count));
+  }
+
+  /** Returns the bound of {@link #opening}. */
+  public int maxOpening() {
+    return maxOpening;
   }
 
   /** Returns how many connections were refused. */

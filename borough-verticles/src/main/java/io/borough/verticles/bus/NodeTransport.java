@@ -42,7 +42,7 @@ public class NodeTransport extends NioTransport implements Transport {
       throw new IllegalStateException("this Vert.x initialises servers in an order that is not supported here");
     }
     if (!domainSocket) {
-      bootstrap.childHandler(new Initializer(vertx));
+      bootstrap.handler(new AcceptThrottle(guards)).childHandler(new Initializer(vertx));
     }
   }
 

@@ -83,7 +83,8 @@ final class WatchedNegotiator implements ProtocolNegotiator {
     @Override
     public void handlerAdded(ChannelHandlerContext context) {
       context.pipeline().addAfter(context.name(), null, next);
-      opening = guard.begin(context.channel().remoteAddress(), context.channel()::close, context.executor());
+      // closed past gRPC's handler, which would keep the descriptor for ten seconds while it says goodbye
+      opening = guard.begin(context.channel().remoteAddress(), context::close, context.executor());
       context.channel().closeFuture().addListener(closed -> guard.refused(opening, HandshakeFailure.CLOSED));
     }
 
