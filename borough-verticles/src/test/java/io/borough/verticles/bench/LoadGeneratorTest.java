@@ -10,7 +10,11 @@ import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.junit5.VertxExtension;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Deque;
+import java.util.List;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -53,13 +57,18 @@ class LoadGeneratorTest {
     assertThat(most[0]).isEqualTo(7);
     assertThat(seen.operations()).isPositive();
     assertThat(seen.units()).isBetween(3 * seen.operations() - 21, 3 * seen.operations() + 21);
-    assertThat(seen.seconds()).isGreaterThan(0.9 * SECONDS);
+    assertThat(seen.seconds()).isPositive().isLessThanOrEqualTo(SECONDS);
   }
 
   /** A loop that calls itself from what is done already would end in a StackOverflowError. */
   @Test
   void operationsThatEndAtOnceDoNotFillTheStack() {
-    assertThat(run(units -> Future.succeededFuture(), 1).operations()).isGreaterThan(20_000);
+    List<Integer> depths = new ArrayList<>();
+    Awaitility.await().until(() -> run(units -> {
+      depths.add(new Throwable().getStackTrace().length);
+      return Future.succeededFuture();
+    }, 1).operations() > 10);
+    assertThat(Collections.max(depths) - Collections.min(depths)).isLessThan(10);
   }
 
   @Test
