@@ -98,7 +98,7 @@ public final class StoppedFolder implements AutoCloseable {
     Path owner = shards().resolve("owner");
     if (!Files.exists(owner)) {
       problems.add(owner, "the file is missing, so that nothing shows whose replicas these are");
-    } else if (!Files.readString(owner, StandardCharsets.UTF_8).strip()
+    } else if (!Files.readString(owner, StandardCharsets.ISO_8859_1).strip()
         .equals(record.nodeId() + "-" + record.incarnation())) {
       problems.add(owner, "the file does not name node " + record.nodeId() + " of incarnation "
           + record.incarnation());

@@ -66,7 +66,7 @@ final class StoreFolder {
       if (!Files.exists(pointer)) {
         return null;
       }
-      String name = Files.readString(pointer, StandardCharsets.UTF_8).strip();
+      String name = Files.readString(pointer, StandardCharsets.ISO_8859_1).strip(); // decodes damaged bytes too
       if (!DATABASE.matcher(name).matches()) {
         throw ErrorCode.CORRUPT_DATA.failure(pointer + " names no database");
       }

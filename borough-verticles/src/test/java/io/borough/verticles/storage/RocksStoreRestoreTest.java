@@ -227,6 +227,17 @@ class RocksStoreRestoreTest {
     }
   }
 
+  /** Damage that passed for a failure of the moment would leave the replica closed for minutes. */
+  @Test
+  void aStoreWhosePointerIsNoTextIsMadeAnewFromTheSnapshot() throws IOException {
+    open(null);
+    store.apply(1, 1, entry(put("p", "a", "1")));
+    store.checkpoint(root.resolve("c"));
+    Files.write(root.resolve("db").resolve("active"), new byte[] {'d', 'b', '.', '1', (byte) ('\n' | 0x80)});
+    restart(root.resolve("c"));
+    assertThat(text(store, "p", "a")).isEqualTo("1");
+  }
+
   /** Beginning empty instead would lose what the log has purged, and nobody would know. */
   @Test
   void aDamagedStoreWithoutASnapshotDoesNotOpen() throws IOException {
