@@ -213,9 +213,9 @@ public interface Borough {
   /**
    * Deploys verticles that answer requests on this node. {@link Vertx#undeploy(String)} undeploys them.
    *
-   * <p>There is one kind of handler in a cluster: each request goes to the freest of all instances on the node that
-   * leads its partition's shard, whatever its partition and whichever call deployed the instance. Two classes
-   * that serve different partitions would each get half of the requests of both. Every node that may lead needs the
+   * <p>These handlers answer for the partitions that no pattern matches. Each such request goes to the freest of all
+   * instances on the node that leads its partition's shard, whichever call deployed the instance: classes that serve
+   * different partitions need {@link #deploy(String, Supplier, DeploymentOptions)}. Every node that may lead needs the
    * same handlers: where none is deployed a request fails with {@code NO_HANDLER}.
    *
    * <p>An instance that blocks its thread delays its own requests. On a Vert.x that the node makes itself it delays
@@ -229,6 +229,21 @@ public interface Borough {
    * @return the deployment id, when every instance has started and takes requests
    */
   Future<String> deploy(Supplier<? extends RequestVerticle> handler, DeploymentOptions options);
+
+  /**
+   * Deploys verticles as {@link #deploy(Supplier, DeploymentOptions)} does, for the partitions of a pattern only.
+   *
+   * <p>Among the patterns of all handlers, actors and turns the longest one that matches counts. A leader that lacks
+   * a pattern which another node has refuses its requests with {@code NO_HANDLER}. The requests are no turns: they run
+   * side by side, and are sent again after an unknown outcome only when they are marked as idempotent.
+   *
+   * @param partitions the partitions' names, as in {@link #turns}
+   * @param handler makes an instance, as many times as {@code options} have instances
+   * @param options Vert.x's deployment options
+   * @return the deployment id, when every instance takes requests. Fails with {@code INVALID_ARGUMENT} when the pattern
+   *     is malformed, or has handlers or actors on this node already
+   */
+  Future<String> deploy(String partitions, Supplier<? extends RequestVerticle> handler, DeploymentOptions options);
 
   /**
    * Has a function answer the requests to partitions, one after the other for each partition: a {@link PartitionActor}

@@ -192,6 +192,44 @@ final class DataNode extends AbstractNode {
     }
   }
 
+  @Override
+  public Future<String> deploy(String partitions, Supplier<? extends RequestVerticle> handler,
+      DeploymentOptions deploymentOptions) {
+    if (handler == null || deploymentOptions == null) {
+      return Future.failedFuture(ErrorCode.INVALID_ARGUMENT.failure("deploy: the handler or its options are null"));
+    }
+    return deployKind(() -> turns.addHandlers(partitions), kind -> {
+      HandlerPool pool = handlers.addKind(kind);
+      return () -> new HandlerVerticle(pool, handler.get(), options.getMaxRequestsInFlight(), () -> remove(kind));
+    }, deploymentOptions);
+  }
+
+  /** Reserves a pattern and deploys its verticles. The pattern is free again when that fails, in whichever way. */
+  private Future<String> deployKind(Supplier<TurnHandlers.Kind> reserve,
+      Function<TurnHandlers.Kind, Supplier<Deployable>> verticles, DeploymentOptions deploymentOptions) {
+    TurnHandlers.Kind kind;
+    try {
+      kind = reserve.get();
+    } catch (RuntimeException e) {
+      return Future.failedFuture(Failures.of(e));
+    }
+    try {
+      return deployOfUser(verticles.apply(kind), deploymentOptions).andThen(done -> {
+        if (done.failed()) {
+          remove(kind);
+        }
+      });
+    } catch (RuntimeException e) { // the node has no Vert.x yet, or Vert.x refuses the options
+      remove(kind);
+      return Future.failedFuture(Failures.of(e));
+    }
+  }
+
+  private void remove(TurnHandlers.Kind kind) {
+    turns.remove(kind);
+    handlers.removeKind(kind);
+  }
+
   /** Deploys verticles that run code of the user, on a Vert.x of the node's own with threads of their own. */
   private Future<String> deployOfUser(Supplier<Deployable> verticle, DeploymentOptions deploymentOptions) {
     Vertx vertx = given != null ? given : client.vertx(); // without a given one, only a running node has a Vert.x
@@ -219,16 +257,8 @@ final class DataNode extends AbstractNode {
     if (actor == null || deploymentOptions == null) {
       return Future.failedFuture(ErrorCode.INVALID_ARGUMENT.failure("deployActor: the actor or its options are null"));
     }
-    try {
-      if (given == null) {
-        client.vertx(); // fails before the node was started, and then the pattern must not be taken
-      }
-      TurnHandlers.Kind kind = turns.add(partitions, actor, deploymentOptions.getInstances());
-      return deployOfUser(() -> new ActorVerticle(client, turns, kind, options.getMaxRequestsInFlight()),
-          deploymentOptions).onFailure(cause -> turns.remove(kind));
-    } catch (RuntimeException e) {
-      return Future.failedFuture(Failures.of(e));
-    }
+    return deployKind(() -> turns.add(partitions, actor, deploymentOptions.getInstances()),
+        kind -> () -> new ActorVerticle(client, turns, kind, options.getMaxRequestsInFlight()), deploymentOptions);
   }
 
   @Override

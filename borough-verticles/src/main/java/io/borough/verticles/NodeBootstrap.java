@@ -261,7 +261,7 @@ final class NodeBootstrap implements NodeLifecycle.Run {
   private Future<RingNode> deployFront(RingNode self) {
     front = new RequestDispatcherVerticle(client, self.nodeId(), handlers, turns, options.getMaxRequestsInFlight(),
         () -> SeparateEventLoops.forHandlers(() -> CallerContext.ofNode(vertx)));
-    turns.onChange(client.directory()::setTurns);
+    turns.onChange(client.directory()::setPatterns);
     return parts.deploy(front)
         .compose(deployed -> parts.deploy(new EventBusBridgeVerticle(options.getClusterName(), client)))
         .compose(deployed -> {

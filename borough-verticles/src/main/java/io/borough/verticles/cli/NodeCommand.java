@@ -31,8 +31,9 @@ final class NodeCommand implements Callable<Integer> {
   @Mixin
   private NodeFlags flags;
 
-  @Option(names = "--handler", paramLabel = "CLASS", description = {
-    "A RequestVerticle to deploy; it needs a public constructor without parameters. May be repeated."
+  @Option(names = "--handler", paramLabel = "[PARTITIONS=]CLASS", description = {
+    "A RequestVerticle to deploy; it needs a public constructor without parameters. May be repeated.",
+    "With a pattern it answers for these partitions only: 'img/*=com.shop.Images'."
   })
   private List<String> handlers = List.of();
 
@@ -58,9 +59,11 @@ final class NodeCommand implements Callable<Integer> {
     List<Deployment> deployments = new ArrayList<>();
     for (String name : handlers) {
       String flag = "--handler " + name;
+      int split = name.lastIndexOf('='); // a pattern may have one too, a class cannot
       HandlerClass<RequestVerticle> handler =
-          HandlerClass.load(flag, name, RequestVerticle.class, loader, classPath);
-      deployments.add(new Deployment(flag, node -> node.deploy(handler, handler.options())));
+          HandlerClass.load(flag, name.substring(split + 1), RequestVerticle.class, loader, classPath);
+      deployments.add(new Deployment(flag, node -> split < 0 ? node.deploy(handler, handler.options())
+          : node.deploy(name.substring(0, split), handler, handler.options())));
     }
     for (Map.Entry<String, String> each : actors.entrySet()) {
       String flag = "--actor " + each.getKey() + "=" + each.getValue();

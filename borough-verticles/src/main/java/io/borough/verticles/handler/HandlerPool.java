@@ -2,16 +2,20 @@ package io.borough.verticles.handler;
 
 import io.borough.Payload;
 import io.borough.Request;
+import io.borough.verticles.handler.turn.TurnHandlers;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 
-/** The handlers deployed on this node, used regardless of the partition. Any thread. */
+/** Handlers that share requests. A node's pool has those without a pattern, and a pool for each pattern. Any thread. */
 public final class HandlerPool {
   private final List<Instance> instances = new CopyOnWriteArrayList<>();
+  private final Map<TurnHandlers.Kind, HandlerPool> kinds = new ConcurrentHashMap<>();
   private final AtomicInteger next = new AtomicInteger();
 
   private volatile Function<Request, Future<Payload>> function;
@@ -23,6 +27,22 @@ public final class HandlerPool {
 
   Function<Request, Future<Payload>> function() {
     return function;
+  }
+
+  /** Adds an empty pool for the handlers of a pattern, and returns it. */
+  public HandlerPool addKind(TurnHandlers.Kind kind) {
+    return kinds.computeIfAbsent(kind, each -> new HandlerPool());
+  }
+
+  /** Removes the pool of a pattern. */
+  public void removeKind(TurnHandlers.Kind kind) {
+    kinds.remove(kind);
+  }
+
+  /** Returns the pool of a pattern, or null while none of its handlers runs. */
+  HandlerPool of(TurnHandlers.Kind kind) {
+    HandlerPool pool = kinds.get(kind);
+    return pool == null || pool.isEmpty() ? null : pool;
   }
 
   void add(Instance instance) {
@@ -39,7 +59,8 @@ public final class HandlerPool {
 
   /** Returns the number of open requests of all handlers. */
   int open() {
-    return instances.stream().mapToInt(Instance::open).sum();
+    return instances.stream().mapToInt(Instance::open).sum()
+        + kinds.values().stream().mapToInt(HandlerPool::open).sum();
   }
 
   /**

@@ -66,7 +66,12 @@ final class HandlerRunner {
       inbound.fail(ErrorCode.NO_HANDLER.failure("node " + nodeId + " has no handler"));
       return;
     }
-    HandlerPool.Instance instance = handlers.acquire();
+    take(inbound, leader, handlers);
+  }
+
+  /** Has one of a pool's handlers answer a request, or fails it when all of them are at their limits. */
+  void take(Inbound<HandlerRequest> inbound, LeaderHint leader, HandlerPool pool) {
+    HandlerPool.Instance instance = pool.acquire();
     if (instance == null) {
       inbound.fail(ErrorCode.OVERLOADED.failure(
           "every handler of node " + nodeId + " has reached maxRequestsInFlight"));

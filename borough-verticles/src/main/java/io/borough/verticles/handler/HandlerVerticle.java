@@ -13,6 +13,7 @@ public final class HandlerVerticle extends VerticleBase {
   private final HandlerPool handlers;
   private final RequestVerticle inner;
   private final int maxOpen;
+  private final Runnable stopping;
   private HandlerPool.Instance instance;
 
   /**
@@ -21,6 +22,12 @@ public final class HandlerVerticle extends VerticleBase {
    * @param maxOpen the most requests it may have open
    */
   public HandlerVerticle(HandlerPool handlers, RequestVerticle inner, int maxOpen) {
+    this(handlers, inner, maxOpen, () -> { });
+  }
+
+  /** Creates a verticle that calls {@code stopping} when it is undeployed, to give its pattern back. */
+  public HandlerVerticle(HandlerPool handlers, RequestVerticle inner, int maxOpen, Runnable stopping) {
+    this.stopping = stopping;
     this.handlers = handlers;
     this.inner = inner;
     this.maxOpen = maxOpen;
@@ -36,6 +43,7 @@ public final class HandlerVerticle extends VerticleBase {
 
   @Override
   public Future<?> stop() throws Exception {
+    stopping.run();
     if (instance != null) {
       handlers.remove(instance);
     }

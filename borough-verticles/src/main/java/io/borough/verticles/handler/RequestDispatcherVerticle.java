@@ -154,15 +154,23 @@ public final class RequestDispatcherVerticle extends VerticleBase {
       return;
     }
     TurnHandlers.Kind kind = turns.kindOf(request.partition());
-    if (kind == null && isStarting() && handlers.isEmpty() && handlers.function() == null
-        && !inbound.expiresWithin(2 * DEPLOYING_MS)) {
+    String lacking = lacking(request.partition(), kind);
+    if (kind != null && lacking == null && !kind.isHandler()) {
+      runTurn(kind, new TurnRequest(inbound, request.withId(), leader, false, false));
+      return;
+    }
+    HandlerPool pool = kind == null ? handlers : handlers.of(kind);
+    boolean missing = lacking != null || pool == null;
+    boolean mayCome = kind == null && handlers.isEmpty() && handlers.function() == null
+        || missing && client.directory().turnsOf(request.partition()) == null; // the caller of a turn asks again
+    if (mayCome && isStarting() && !inbound.expiresWithin(2 * DEPLOYING_MS)) {
       awaitHandlers(inbound);
-    } else if (hasKind(inbound, request, kind)) {
-      if (kind != null) {
-        runTurn(kind, new TurnRequest(inbound, request.withId(), leader, false, false));
-      } else {
-        handlerRunner.take(inbound, leader);
-      }
+    } else if (missing) {
+      refuse(inbound, lacking != null ? lacking : kind.pattern());
+    } else if (kind == null) {
+      handlerRunner.take(inbound, leader);
+    } else {
+      handlerRunner.take(inbound, leader, pool);
     }
   }
 
@@ -185,10 +193,13 @@ public final class RequestDispatcherVerticle extends VerticleBase {
   private void askActor(Inbound<?> inbound, HandlerRequest request, boolean read) {
     LeaderHint leader = leadership(inbound, request.shard());
     TurnHandlers.Kind kind = turns.kindOf(request.partition());
-    if (leader == null || !hasKind(inbound, request, kind)) {
+    if (leader == null) {
       return;
     }
-    if (kind == null) {
+    String lacking = lacking(request.partition(), kind);
+    if (lacking != null) {
+      refuse(inbound, lacking);
+    } else if (kind == null || kind.isHandler()) {
       inbound.fail(ErrorCode.NO_HANDLER.failure("node " + nodeId + " has no actors for partition "
           + request.partition()));
     } else {
@@ -197,17 +208,18 @@ public final class RequestDispatcherVerticle extends VerticleBase {
   }
 
   /**
-   * Returns whether this node has the actors that answer a partition's requests in the cluster, or fails the request.
-   * Those of a shorter pattern, or a handler, would take the partition's data for theirs.
+   * Returns the pattern that a partition has in the cluster if this node lacks its kind, or null. Another kind would
+   * take the partition's data for its own. Where nodes have handlers and actors for one pattern, the actors count.
    */
-  private boolean hasKind(Inbound<?> inbound, HandlerRequest request, TurnHandlers.Kind kind) {
-    String wanted = client.directory().turnsOf(request.partition());
-    if (TurnHandlers.answers(kind, wanted)) {
-      return true;
-    }
-    inbound.fail(ErrorCode.NO_HANDLER.failure("node " + nodeId + " has no actors for \"" + wanted
-        + "\", which other nodes have"));
-    return false;
+  private String lacking(String partition, TurnHandlers.Kind kind) {
+    String wanted = client.directory().patternOf(partition);
+    boolean yields = kind != null && kind.isHandler() && kind.pattern().equals(client.directory().turnsOf(partition));
+    return yields ? kind.pattern() : TurnHandlers.answers(kind, wanted) ? null : wanted;
+  }
+
+  private void refuse(Inbound<?> inbound, String pattern) {
+    inbound.fail(ErrorCode.NO_HANDLER.failure("node " + nodeId + " lacks the actors or handlers for \"" + pattern
+        + "\""));
   }
 
   private void fireTimer(Inbound<FireTimer> inbound) {
@@ -216,7 +228,7 @@ public final class RequestDispatcherVerticle extends VerticleBase {
       return;
     }
     String partition = inbound.message().partition();
-    TurnHandlers.Kind kind = turns.kindOfTimers(partition, client.directory().turnsOf(partition));
+    TurnHandlers.Kind kind = turns.kindOfTimers(partition, client.directory().patternOf(partition));
     if (kind == null) {
       inbound.fail(ErrorCode.NO_HANDLER.failure("node " + nodeId + " has no actors for the timer yet"));
     } else {

@@ -11,8 +11,10 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Notes since when a node is without actors that another live node has, by the patterns that nodes announce. A node
- * that has just started gets time to deploy its own. Thread: the ring verticle's event loop. Bound: the live nodes.
+ * Notes since when a node is without actors or handlers that another live node has, by the patterns that nodes
+ * announce. A node that has just started gets time to deploy its own.
+ *
+ * <p>Thread: the ring verticle's event loop. Bound: the live nodes.
  */
 final class MissingActors {
   /** A node that lacks actors for longer should not lead: 10 s, so that a restart moves no leadership twice. */
@@ -21,7 +23,7 @@ final class MissingActors {
   private final Map<NodeId, Long> since = new HashMap<>();
 
   /**
-   * Returns the nodes that have been without some actors for too long.
+   * Returns the nodes that have been without some actors or handlers for too long.
    *
    * @param featureLevel the cluster's; no node runs turns while nodes of an earlier build are in it
    */
@@ -30,9 +32,12 @@ final class MissingActors {
     if (featureLevel >= FeatureLevel.TURNS) {
       nodes.forEach(node -> all.addAll(node.turns()));
     }
+    Set<String> handlers = new HashSet<>();
+    nodes.forEach(node -> handlers.addAll(node.handlers()));
+    handlers.removeAll(all); // actors win over other nodes' handlers of the same pattern
     Set<NodeId> missing = new HashSet<>();
     for (NodeAnnouncement node : nodes) {
-      if (!Set.copyOf(node.turns()).containsAll(all)) {
+      if (!Set.copyOf(node.turns()).containsAll(all) || !Set.copyOf(node.handlers()).containsAll(handlers)) {
         missing.add(node.node().nodeId());
       }
     }

@@ -67,6 +67,13 @@ final class FakeNode implements Borough {
   }
 
   @Override
+  public Future<String> deploy(String partitions, Supplier<? extends RequestVerticle> handler,
+      DeploymentOptions deploymentOptions) {
+    done.add("for " + partitions);
+    return deploy(handler, deploymentOptions);
+  }
+
+  @Override
   public Future<String> deploy(Supplier<? extends RequestVerticle> handler, DeploymentOptions options) {
     try {
       done.add("deploy " + handler.get().getClass().getSimpleName());

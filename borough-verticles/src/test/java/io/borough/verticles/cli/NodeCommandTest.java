@@ -267,4 +267,12 @@ class NodeCommandTest {
   }
 
   static final class NotPublic extends First { }
+
+  @Test
+  void aHandlerMayHaveAPattern() {
+    node.started = Future.succeededFuture();
+    run("--handler", "kind=img/*=" + First.class.getName(), "--handler", Broken.class.getName());
+
+    assertThat(node.done).containsExactly("start", "for kind=img/*", "deploy First", "stop");
+  }
 }

@@ -376,4 +376,13 @@ class TurnsTest {
     assertThatThrownBy(() -> cluster.node(0).turns("turns-*", TurnsTest::serve)).hasMessageContaining("turns-*");
     assertThatThrownBy(() -> cluster.node(0).turns("a*b", TurnsTest::serve)).hasMessageContaining("a*b");
   }
+
+  @Test
+  void handlersTakeALongerPatternFromActors() {
+    for (int i = 0; i < 3; i++) {
+      await(cluster.node(i).deploy("counter-plain*", RequestsTest.Handler::new, new DeploymentOptions()));
+    }
+    assertThat(await(cluster.node(0).request("counter-plain", Payload.of("echo"))).<String>body()).isEqualTo("echo");
+    assertThat(await(cluster.node(0).request(name("counter-"), Payload.of("echo"))).<String>body()).isEqualTo("1");
+  }
 }

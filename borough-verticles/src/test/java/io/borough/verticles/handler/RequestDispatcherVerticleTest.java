@@ -166,7 +166,7 @@ class RequestDispatcherVerticleTest {
   /** The others' actors have their own idea of the partition's entries. */
   @Test
   void aNodeWithoutThePartitionsActorsRefusesAndNamesThem() {
-    client.directory().setTurns(List.of("ord*")); // as if another node had them
+    client.directory().setPatterns(List.of("ord*"), List.of()); // as if another node had them
     Awaitility.await().until(() -> client.directory().turnsOf("orders") != null);
     Future<Payload> request = ask("hello");
     assertThat(failure(request)).isEqualTo(ErrorCode.NO_HANDLER);

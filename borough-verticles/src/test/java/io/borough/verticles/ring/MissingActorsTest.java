@@ -44,4 +44,14 @@ class MissingActorsTest {
     }
     assertThat(missing.at(nodes, FeatureLevel.TURNS, MissingActors.PATIENCE_NANOS)).isEmpty();
   }
+
+  @Test
+  void handlersAreMissedTooAndDoNotStandInForActors() {
+    MissingActors missing = new MissingActors();
+    List<NodeAnnouncement> nodes = List.of(node("a", "cart/*").withHandlers(List.of("img/*")), node("b", "cart/*"),
+        node("c").withHandlers(List.of("img/*", "cart/*")));
+    assertThat(missing.at(nodes, FeatureLevel.TURNS, 0)).isEmpty();
+    assertThat(missing.at(nodes, FeatureLevel.TURNS, MissingActors.PATIENCE_NANOS))
+        .containsExactlyInAnyOrder(nodeId("b"), nodeId("c"));
+  }
 }

@@ -232,6 +232,12 @@ public final class ClientNode extends AbstractNode {
   }
 
   @Override
+  public Future<String> deploy(String partitions, Supplier<? extends RequestVerticle> handler,
+      DeploymentOptions deploymentOptions) {
+    return onlyData("deploy");
+  }
+
+  @Override
   public Future<String> deploy(Supplier<? extends RequestVerticle> handler, DeploymentOptions deploymentOptions) {
     return onlyData("deploy");
   }

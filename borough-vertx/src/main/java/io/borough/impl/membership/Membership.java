@@ -3,7 +3,6 @@ package io.borough.impl.membership;
 import io.borough.impl.message.MembershipMessages.NodeAnnouncement;
 import io.borough.impl.message.Service;
 import io.borough.impl.topology.BusId;
-import io.borough.impl.topology.NamePattern;
 import io.borough.impl.topology.NodeId;
 import io.borough.impl.transport.Announcements;
 import io.borough.impl.transport.BusMessenger;
@@ -12,9 +11,6 @@ import io.borough.impl.transport.ClusterIdentity;
 import io.borough.impl.transport.ContextListeners;
 import io.borough.impl.transport.Inbound;
 import io.borough.impl.transport.MessageDispatcher;
-import io.borough.impl.transport.PeerIdentity;
-import io.borough.impl.wire.WireFormatException;
-import io.borough.impl.wire.WireReader;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
 import io.vertx.core.Promise;
@@ -50,6 +46,7 @@ public final class Membership implements LiveNodes {
   private volatile MembershipView known = MembershipView.EMPTY;
   private long changesOfSelf; // guarded by this
   private List<String> turns = List.of(); // guarded by this
+  private List<String> handlers = List.of(); // guarded by this
   private volatile NodeAnnouncement self; // changed under this lock
   private volatile NodeAnnouncement twin; // of this node's node id
 
@@ -90,7 +87,7 @@ public final class Membership implements LiveNodes {
     checkTimer = vertx.setPeriodic(CHECK_MS, tick -> foreign.check().onSuccess(this::changed));
     return messenger.handle(new MessageDispatcher(Service.MEMBERSHIP)
         .on(NodeAnnouncement.class, this::received))
-        .compose(served -> announcements.open(this::published))
+        .compose(served -> announcements.open(new PublishedAnnouncements(messenger, this::accept)::read))
         .onFailure(failed -> close());
   }
 
@@ -99,7 +96,8 @@ public final class Membership implements LiveNodes {
     if (!announcement.busId().equals(messenger.busId())) {
       throw new IllegalArgumentException(announcement.busId() + " is not this node's bus id " + messenger.busId());
     }
-    NodeAnnouncement own = announcement.withAnswer(false).withSerial(++changesOfSelf).withTurns(turns);
+    NodeAnnouncement own = announcement.withAnswer(false).withSerial(++changesOfSelf)
+        .withTurns(turns).withHandlers(handlers);
     self = own;
     messenger.belongTo(own.clusterId());
     context.runOnContext(now -> {
@@ -109,9 +107,10 @@ public final class Membership implements LiveNodes {
     });
   }
 
-  /** Sets the patterns of the partitions whose requests turns answer on this node, and publishes them. */
-  public synchronized void setTurns(List<String> patterns) {
-    turns = List.copyOf(patterns);
+  /** Sets the patterns for which this node has turns and request handlers, and publishes them. */
+  public synchronized void setPatterns(List<String> ofTurns, List<String> ofHandlers) {
+    turns = List.copyOf(ofTurns);
+    handlers = List.copyOf(ofHandlers);
     if (self != null) {
       setSelf(self);
     }
@@ -120,12 +119,17 @@ public final class Membership implements LiveNodes {
   /** Returns whether a live node has said that turns answer the requests to a partition there. */
   public boolean hasTurns(BusId busId, String partition) {
     NodeAnnouncement node = known.byBusId(busId);
-    return node != null && NamePattern.longest(node.turns(), partition) != null;
+    return node != null && node.hasTurns(partition);
   }
 
-  /** Returns the longest pattern of a partition whose requests turns answer on a live node, or null. */
+  /** Returns the longest pattern of a partition if a live node has turns for that pattern, or null. */
   public String turnsOf(String partition) {
     return known.turnsOf(partition);
+  }
+
+  /** Returns the longest pattern of a partition for which a live node has turns or handlers, or null. */
+  public String patternOf(String partition) {
+    return known.patternOf(partition);
   }
 
   /** Returns this node's announcement, or null before {@link #setSelf}. */
@@ -196,28 +200,6 @@ public final class Membership implements LiveNodes {
 
   private void received(Inbound<NodeAnnouncement> inbound) {
     accept(inbound.message());
-  }
-
-  private void published(byte[] bytes, PeerIdentity sender) {
-    NodeAnnouncement announcement;
-    int version;
-    try { // any process that reaches this node may publish any bytes
-      WireReader wire = new WireReader(bytes);
-      version = NodeAnnouncement.readVersion(wire);
-      announcement = NodeAnnouncement.readFrom(wire);
-      if (sender != null && !sender.mayAnnounce(announcement.busId(), announcement.data())) {
-        throw new WireFormatException("node " + sender.busId() + " sent it in the name of another node");
-      }
-    } catch (RuntimeException e) {
-      messenger.refusals().unreadable("hello", e);
-      return;
-    }
-    if (version == NodeAnnouncement.VERSION) {
-      accept(announcement);
-    } else {
-      messenger.refusals().otherVersion("hello",
-          announcement.node().nodeId() + " at " + announcement.node().address(), version, NodeAnnouncement.VERSION);
-    }
   }
 
   private void accept(NodeAnnouncement announcement) {

@@ -20,6 +20,8 @@ final class MembershipView {
   private final Map<BusId, NodeAnnouncement> byBusId;
   private final Map<NodeId, NodeAnnouncement> byNodeId = new HashMap<>(); // without clients, which choose their ids
   private final Set<String> turns = new HashSet<>(); // patterns
+  private final Set<String> handlers = new HashSet<>(); // patterns
+  private final Set<String> patterns = new HashSet<>(); // of both
 
   private MembershipView(Map<BusId, NodeAnnouncement> byBusId) {
     this.byBusId = Collections.unmodifiableMap(byBusId);
@@ -27,8 +29,11 @@ final class MembershipView {
       if (announcement.data()) {
         byNodeId.put(announcement.node().nodeId(), announcement);
         turns.addAll(announcement.turns());
+        handlers.addAll(announcement.handlers());
       }
     }
+    patterns.addAll(turns);
+    patterns.addAll(handlers);
   }
 
   /**
@@ -65,9 +70,14 @@ final class MembershipView {
     return byNodeId.get(nodeId);
   }
 
-  /** Returns the longest pattern of a partition whose requests turns answer on some node, or null. */
+  /** Returns the longest pattern of a partition if some node has turns for that pattern, or null. */
   String turnsOf(String partition) {
-    return turns.isEmpty() ? null : NamePattern.longest(turns, partition);
+    return turns.isEmpty() ? null : NamePattern.winner(turns, handlers, partition);
+  }
+
+  /** Returns the longest pattern of a partition for which some node has turns or handlers, or null. */
+  String patternOf(String partition) {
+    return patterns.isEmpty() ? null : NamePattern.longest(patterns, partition);
   }
 
   Collection<NodeAnnouncement> all() {

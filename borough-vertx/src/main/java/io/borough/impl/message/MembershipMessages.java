@@ -2,6 +2,7 @@ package io.borough.impl.message;
 
 import io.borough.impl.topology.BusId;
 import io.borough.impl.topology.HostAndPort;
+import io.borough.impl.topology.NamePattern;
 import io.borough.impl.topology.NodeId;
 import io.borough.impl.topology.RingNode;
 import io.borough.impl.topology.ShardId;
@@ -29,9 +30,10 @@ public sealed interface MembershipMessages extends RecordMessage {
    * @param turns the patterns of the partitions whose requests turns answer on the node; empty from an earlier build
    * @param ip the IP address of the host in {@code node}, which may be a name; earlier builds do not send it, and their
    *     host is an address
+   * @param handlers the patterns for which the node has request handlers; empty from an earlier build
    */
   record NodeAnnouncement(BusId busId, boolean data, RingNode node, String clusterId, List<String> base,
-      boolean answer, long serial, List<String> turns, String ip) implements MembershipMessages {
+      boolean answer, long serial, List<String> turns, String ip, List<String> handlers) implements MembershipMessages {
     /** The version of published hellos. 1 had no serial; the fields of 2, 3 and 4 are the same, the frames are not. */
     public static final int VERSION = 4;
 
@@ -40,6 +42,7 @@ public sealed interface MembershipMessages extends RecordMessage {
     public NodeAnnouncement {
       base = List.copyOf(base);
       turns = List.copyOf(turns);
+      handlers = List.copyOf(handlers);
     }
 
     /** Creates a hello without a serial; the sender sets one. */
@@ -56,25 +59,34 @@ public sealed interface MembershipMessages extends RecordMessage {
     /** Creates an announcement of a node without turns. */
     public NodeAnnouncement(BusId busId, boolean data, RingNode node, String clusterId, List<String> base,
         boolean answer, long serial) {
-      this(busId, data, node, clusterId, base, answer, serial, List.of(), node.host());
+      this(busId, data, node, clusterId, base, answer, serial, List.of(), node.host(), List.of());
     }
 
     public NodeAnnouncement withAnswer(boolean wanted) {
       return answer == wanted ? this
-          : new NodeAnnouncement(busId, data, node, clusterId, base, wanted, serial, turns, ip);
+          : new NodeAnnouncement(busId, data, node, clusterId, base, wanted, serial, turns, ip, handlers);
     }
 
     public NodeAnnouncement withSerial(long number) {
-      return new NodeAnnouncement(busId, data, node, clusterId, base, answer, number, turns, ip);
+      return new NodeAnnouncement(busId, data, node, clusterId, base, answer, number, turns, ip, handlers);
     }
 
     public NodeAnnouncement withTurns(List<String> patterns) {
-      return new NodeAnnouncement(busId, data, node, clusterId, base, answer, serial, patterns, ip);
+      return new NodeAnnouncement(busId, data, node, clusterId, base, answer, serial, patterns, ip, handlers);
+    }
+
+    public NodeAnnouncement withHandlers(List<String> patterns) {
+      return new NodeAnnouncement(busId, data, node, clusterId, base, answer, serial, turns, ip, patterns);
+    }
+
+    /** Returns whether turns answer a partition's requests on the node, and no handlers of a longer pattern. */
+    public boolean hasTurns(String partition) {
+      return NamePattern.winner(turns, handlers, partition) != null;
     }
 
     /** Returns the announcement of a node whose host has this IP address. */
     public NodeAnnouncement withIp(String address) {
-      return new NodeAnnouncement(busId, data, node, clusterId, base, answer, serial, turns, address);
+      return new NodeAnnouncement(busId, data, node, clusterId, base, answer, serial, turns, address, handlers);
     }
 
     /** Returns the version and the fields, for nodes of any version. */
@@ -102,8 +114,11 @@ public sealed interface MembershipMessages extends RecordMessage {
       node.writeFirstFields(wire);
       wire.text(clusterId).list(base, WireWriter::text).bool(answer).int64(serial)
           .int32(node.featureLevel()); // earlier versions ignore what follows the serial
-      if (!turns.isEmpty() || !ip.equals(node.host())) {
+      if (!turns.isEmpty() || !ip.equals(node.host()) || !handlers.isEmpty()) {
         wire.list(turns, WireWriter::text).text(ip);
+      }
+      if (!handlers.isEmpty()) {
+        wire.list(handlers, WireWriter::text);
       }
     }
 
@@ -118,7 +133,8 @@ public sealed interface MembershipMessages extends RecordMessage {
       node = wire.remaining() == 0 ? node : node.withFeatureLevel(wire.int32());
       List<String> turns = wire.remaining() == 0 ? List.of() : wire.list(WireReader::text);
       String ip = wire.remaining() == 0 ? node.host() : wire.text();
-      return new NodeAnnouncement(busId, data, node, clusterId, base, answer, serial, turns, ip);
+      List<String> handlers = wire.remaining() == 0 ? List.of() : wire.list(WireReader::text);
+      return new NodeAnnouncement(busId, data, node, clusterId, base, answer, serial, turns, ip, handlers);
     }
   }
 

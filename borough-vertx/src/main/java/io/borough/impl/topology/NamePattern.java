@@ -35,4 +35,11 @@ public final class NamePattern {
     }
     return longest;
   }
+
+  /** Returns the longest of the patterns that match a name; null when none does, or a longer one of the rivals. */
+  public static String winner(Collection<String> patterns, Collection<String> rivals, String name) {
+    String longest = longest(patterns, name);
+    String rival = longest == null || rivals.isEmpty() ? null : longest(rivals, name);
+    return rival != null && isLonger(rival, longest) ? null : longest;
+  }
 }

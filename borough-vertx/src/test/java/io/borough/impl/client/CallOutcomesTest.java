@@ -176,7 +176,7 @@ class CallOutcomesTest {
   /** While a cluster is upgraded, the leader may be of a build that cannot read the message. */
   @Test
   void aReadOfAnActorWaitsForALeaderThatKnowsSuchReads() {
-    node.client.directory().setTurns(List.of("orders"));
+    node.client.directory().setPatterns(List.of("orders"), List.of());
     Awaitility.await().until(() -> node.client.directory().turnsOf("orders") != null);
     AtomicInteger asked = new AtomicInteger();
     node.serve(Service.HANDLER, inbound -> {

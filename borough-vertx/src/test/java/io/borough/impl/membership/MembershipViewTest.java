@@ -72,4 +72,15 @@ class MembershipViewTest {
     assertThat(nodes.with(first)).isSameAs(nodes);
     assertThat(MembershipView.EMPTY.with(first).with(second).all()).containsExactly(second);
   }
+
+  /** A caller sends a request again after an unknown outcome when it takes the request for a turn. */
+  @Test
+  void thePartitionsOfHandlersHaveNoTurns() {
+    NodeAnnouncement node = hello("v1.a", "n1").withTurns(List.of("a*", "abc*")).withHandlers(List.of("ab*", "b*"));
+    MembershipView nodes = MembershipView.EMPTY.with(node);
+    List<String> names = List.of("a", "ab", "abc", "b", "c");
+    assertThat(names).map(nodes::patternOf).containsExactly("a*", "ab*", "abc*", "b*", null);
+    assertThat(names).map(nodes::turnsOf).containsExactly("a*", null, "abc*", null, null);
+    assertThat(names).filteredOn(node::hasTurns).containsExactly("a", "abc");
+  }
 }

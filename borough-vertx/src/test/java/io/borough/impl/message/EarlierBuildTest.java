@@ -145,4 +145,15 @@ class EarlierBuildTest {
     assertThat(earlier.term()).isZero();
     assertThat(earlier.readsRefusals()).isTrue();
   }
+
+  /** An earlier build stops reading after the IP address, and finds no turns. */
+  @Test
+  void thePatternsOfHandlersFollowAllThatAnEarlierBuildReads() {
+    NodeAnnouncement hello = hello(NEW).withHandlers(List.of("a*"));
+    String bytes = HELLO + "00000001" + "00000000" + sized("68") + "00000001" + sized("612a");
+    assertThat(HexFormat.of().formatHex(hello.toPublishedBytes())).isEqualTo(bytes);
+    WireReader wire = reader(bytes);
+    NodeAnnouncement.readVersion(wire);
+    assertThat(NodeAnnouncement.readFrom(wire)).isEqualTo(hello);
+  }
 }

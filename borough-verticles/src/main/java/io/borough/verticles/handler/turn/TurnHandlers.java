@@ -16,19 +16,22 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
+import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
-/** The actors deployed on this node, by the patterns of their partitions' names. Any thread. */
+/**
+ * The actors deployed on this node, by the patterns of their partitions' names, and the patterns that request handlers
+ * have taken. Any thread.
+ */
 public final class TurnHandlers {
   private static final long SETTLED_MS = 30_000; // an application has deployed its actors by then
 
   private final TurnNumbers numbers = new TurnNumbers();
   private final Map<String, Kind> kinds = new ConcurrentSkipListMap<>();
   private final Kind missing = new Kind("", Missing::new, 0, false);
-  private volatile Consumer<List<String>> listener = patterns -> { };
+  private volatile BiConsumer<List<String>, List<String>> listener = (turns, handlers) -> { };
   private final LongSupplier clock;
   private volatile long changedNanos;
 
@@ -63,6 +66,11 @@ public final class TurnHandlers {
     /** Returns the pattern of the partitions' names. */
     public String pattern() {
       return pattern;
+    }
+
+    /** Returns whether request handlers have the pattern: then there are no actors and no runners. */
+    public boolean isHandler() {
+      return actor == null;
     }
 
     /** Returns whether the node runs the turns on a context of its own. */
@@ -111,11 +119,16 @@ public final class TurnHandlers {
     }
     Kind kind = new Kind(pattern, actor, instances, kept);
     if (kinds.putIfAbsent(pattern, kind) != null) {
-      throw ErrorCode.INVALID_ARGUMENT.failure("the pattern \"" + pattern + "\" has actors already");
+      throw ErrorCode.INVALID_ARGUMENT.failure("the pattern \"" + pattern + "\" has actors or handlers already");
     }
     tell();
     undeploy(pattern);
     return kind;
+  }
+
+  /** Reserves a pattern for request handlers, as {@link #add} does for actors. */
+  public Kind addHandlers(String pattern) {
+    return add(pattern, null, 0, false);
   }
 
   /** Removes a kind. Its runners are stopped by their verticles. */
@@ -142,18 +155,22 @@ public final class TurnHandlers {
     return numbers;
   }
 
-  /** Sets who is told the patterns, at once and whenever they change. */
-  public void onChange(Consumer<List<String>> next) {
+  /** Sets who is told the patterns of turns and those of handlers, at once and whenever they change. */
+  public void onChange(BiConsumer<List<String>, List<String>> next) {
     listener = next;
     tell();
   }
 
-  private void tell() {
+  private synchronized void tell() { // two threads that deploy must not tell the older patterns last
     changedNanos = clock.getAsLong();
-    listener.accept(List.copyOf(kinds.keySet()));
+    listener.accept(patterns(false), patterns(true));
   }
 
-  /** Returns the kind of actors for a partition, or null. */
+  private List<String> patterns(boolean ofHandlers) {
+    return kinds.values().stream().filter(kind -> kind.isHandler() == ofHandlers).map(Kind::pattern).toList();
+  }
+
+  /** Returns the kind of actors or handlers for a partition, or null. */
   public Kind kindOf(String partition) {
     String pattern = kinds.isEmpty() ? null : NamePattern.longest(kinds.keySet(), partition);
     return pattern == null ? null : kinds.get(pattern);
@@ -162,7 +179,7 @@ public final class TurnHandlers {
   /**
    * Returns whether a kind answers a partition's requests in the cluster: none of a longer pattern does.
    *
-   * @param kind null for the request handlers
+   * @param kind null for the request handlers without a pattern
    * @param wanted the longest pattern of the partition that any node has, or null
    */
   public static boolean answers(Kind kind, String wanted) {
@@ -178,7 +195,7 @@ public final class TurnHandlers {
    */
   public Kind kindOfTimers(String partition, String wanted) {
     Kind kind = kindOf(partition);
-    if (kind != null && answers(kind, wanted)) {
+    if (kind != null && !kind.isHandler() && answers(kind, wanted)) {
       return kind;
     }
     boolean settled = clock.getAsLong() - changedNanos > TimeUnit.MILLISECONDS.toNanos(SETTLED_MS);

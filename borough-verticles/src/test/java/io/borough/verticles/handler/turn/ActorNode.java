@@ -29,6 +29,7 @@ import io.borough.options.BoroughOptions;
 import io.borough.options.RequestOptions;
 import io.borough.verticles.handler.HandlerPool;
 import io.borough.verticles.handler.RequestDispatcherVerticle;
+import io.vertx.core.DeploymentOptions;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import java.util.Collections;
@@ -48,12 +49,17 @@ final class ActorNode implements AutoCloseable {
   final Queue<Inbound<ConfirmReads>> questions = new ConcurrentLinkedQueue<>();
   volatile long directWrite; // the number of the last one
   final TurnHandlers turns = new TurnHandlers();
+  final HandlerPool handlers = new HandlerPool();
   final TurnNumbers numbers;
   final TurnHandlers.Kind kind;
   private final Vertx vertx;
   private final String deployment;
 
   ActorNode(Vertx vertx, Supplier<? extends PartitionActor> actors) {
+    this(vertx, actors, new DeploymentOptions());
+  }
+
+  ActorNode(Vertx vertx, Supplier<? extends PartitionActor> actors, DeploymentOptions options) {
     this.vertx = vertx;
     await(client.open(vertx, "c1"));
     RingNode self = new RingNode(nodeId("n1"), "i1", "127.0.0.1", 1, 2, 3, -1, "", 1, NodeState.UP);
@@ -61,11 +67,11 @@ final class ActorNode implements AutoCloseable {
     client.routes().setRing(Ring.founded("borough", "c1", self, UUID.randomUUID(), 1, UUID::randomUUID));
     lead(7);
     numbers = turns.numbers();
-    turns.onChange(client.directory()::setTurns);
+    turns.onChange(client.directory()::setPatterns);
     await(vertx.deployVerticle(new RequestDispatcherVerticle(
-        client, nodeId("n1"), new HandlerPool(), turns, 100, vertx::getOrCreateContext)));
+        client, nodeId("n1"), handlers, turns, 100, vertx::getOrCreateContext)));
     kind = turns.add(PATTERN, actors, 1);
-    deployment = await(vertx.deployVerticle(new ActorVerticle(client, turns, kind, 100)));
+    deployment = await(vertx.deployVerticle(new ActorVerticle(client, turns, kind, 100), options));
     await(client.messenger().handle(new MessageDispatcher(Service.RAFT)
         .on(BeginTurn.class, begin -> begin.reply(new TurnBegun(1, directWrite)))
         .on(EndTurn.class, end -> end.reply(new Ack()))
