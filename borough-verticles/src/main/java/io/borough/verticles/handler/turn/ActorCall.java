@@ -15,6 +15,7 @@ import io.vertx.core.AsyncResult;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.internal.ContextInternal;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
@@ -67,6 +68,11 @@ final class ActorCall {
    * thread completes the actor's, and fails with what the caller may be told.
    */
   <T> Future<T> run(Supplier<Future<T>> call) {
+    return run(call, false);
+  }
+
+  private <T> Future<T> run(Supplier<Future<T>> call, boolean turn) {
+    long untilNanos = turn ? System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(request.callMs()) : 0;
     Promise<T> ended = context.promise();
     // An actor on another thread than an event loop may wait for a future within the call.
     long early = context.isEventLoopContext() ? -1 : deadline(ended);
@@ -76,6 +82,9 @@ final class ActorCall {
         ended.tryFail("the actor returned a null future");
       } else {
         done.onFailure(ended::tryFail).onSuccess(reply -> {
+          if (turn && System.nanoTime() - untilNanos > 0) { // a turn that blocks its context holds up the timer too
+            ended.tryFail(new DeadlinePassed());
+          }
           if (!ended.tryComplete(reply) && reply instanceof Payload late) {
             CallerContext.run(context, () -> streams.discard(late));
           }
@@ -96,7 +105,7 @@ final class ActorCall {
   <T> Future<T> runTurn(Supplier<Future<T>> call) {
     TurnNumbers numbers = runner.numbers();
     TurnNumbers.Open turn = numbers.begun();
-    return run(call).onComplete(done -> {
+    return run(call, true).onComplete(done -> {
       numbers.ended(turn);
       if (done.failed() && !(done.cause() instanceof HandlerException)) {
         numbers.failed();
