@@ -51,7 +51,8 @@ final class ScanningActor extends PartitionActor {
             .limit(options.getLimit() < 0 ? seen.size() : options.getLimit()).map(e -> text(e, options)).toList()))
         .compose(same -> walk(iterator, options, seen, seen.firstEntry(), 12))
         .compose(same -> turn.getMany(keys))
-        .map(values -> assertThat(values).hasToString(keys.stream().map(key -> model.get("" + key)).toList() + ""))
+        .map(values -> assertThat(values.stream().map(ScanningActor::spoiled).toList())
+            .hasToString(keys.stream().map(key -> model.get("" + key)).toList() + ""))
         .mapEmpty();
   }
 
@@ -90,7 +91,16 @@ final class ScanningActor extends PartitionActor {
   }
 
   private static String text(Entry entry) {
-    return entry == null ? null : entry.key() + "=" + entry.value();
+    return entry == null ? null : spoiled(entry.key()) + "=" + spoiled(entry.value());
+  }
+
+  /** Returns a buffer's text and changes the buffer, which belongs to its reader. */
+  private static String spoiled(Buffer read) {
+    String text = String.valueOf(read);
+    if (read != null) {
+      read.setByte(0, (byte) '!');
+    }
+    return text;
   }
 
   private static String text(Map.Entry<String, String> entry, ScanOptions options) {

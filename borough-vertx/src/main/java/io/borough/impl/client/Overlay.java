@@ -52,9 +52,10 @@ public final class Overlay {
     return written.containsKey(key) || !cleared.isEmpty() && cleared.stream().anyMatch(range -> range.contains(key));
   }
 
-  /** Returns the value of a key that the writes decide; null when it is absent. */
+  /** Returns a copy of the value of a key that the writes decide; null when it is absent. */
   Buffer get(Buffer key) {
-    return written.get(key);
+    Buffer value = written.get(key);
+    return value == null ? null : value.copy(); // the same buffer is on its way to the log
   }
 
   /** Returns the last write to each key, in the keys' order; null for a deleted one. */

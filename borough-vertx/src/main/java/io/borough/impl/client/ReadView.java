@@ -220,7 +220,7 @@ public class ReadView extends ReceivedCall implements ReadTurn {
     List<Entry> all = new ArrayList<>(found);
     written.written().forEach((key, value) -> {
       if (value != null && options.getRange().contains(key)) {
-        all.add(new Entry(key, value, 0));
+        all.add(new Entry(key.copy(), value.copy(), 0));
       }
     });
     Comparator<Entry> order = Comparator.comparing(Entry::key, Overlay.ORDER);

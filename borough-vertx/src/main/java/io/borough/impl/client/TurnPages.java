@@ -67,7 +67,8 @@ final class TurnPages implements PageSource {
   private ScanPage merged(ScanPage page) {
     List<ScanEntry> all = new ArrayList<>(page.entries());
     all.removeIf(entry -> writes.decides(entry.key()));
-    reachedBy(page).forEach((key, value) -> all.add(new ScanEntry(key, options.isValues() ? value : null, 0)));
+    reachedBy(page).forEach((key, value) -> // copies, because the same buffers are on their way to the log
+        all.add(new ScanEntry(key.copy(), options.isValues() ? value.copy() : null, 0)));
     all.sort(Comparator.comparing(ScanEntry::key, order));
     List<ScanEntry> given = all.subList(0, (int) Math.min(all.size(), remaining));
     if (!options.isKeys()) {
