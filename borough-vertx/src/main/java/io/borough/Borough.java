@@ -80,7 +80,8 @@ public interface Borough {
 
   /**
    * Starts the node as {@link #start()} does, with its handlers and actors: a data node enters the ring, leads shards
-   * and is ready only when they are deployed. So they must not wait for a call to the cluster while they start.
+   * and is ready only when they are deployed. So they must not wait for a call to the cluster while they start. On
+   * a Vert.x of the application's own they stay deployed when the node stops, or fails to start.
    *
    * @param deployments called once, on the caller's context, when {@link #deploy} and {@link #deployActor} may be
    *     called; on a client, and on a node that was started before, when that start has completed

@@ -89,7 +89,8 @@ final class DataNode extends AbstractNode {
   @Override
   public Future<Void> start(Supplier<Future<?>> deployments) {
     Promise<Void> mayDeploy = Promise.promise();
-    Future<?> deployed = CallerContext.returning(mayDeploy.future()).compose(now -> deployments.get());
+    Future<?> deployed = CallerContext.returning(mayDeploy.future())
+        .compose(now -> Objects.requireNonNull(deployments.get(), "start: the deployments returned a null future"));
     Supplier<Future<?>> once = () -> {
       mayDeploy.tryComplete();
       return deployed;

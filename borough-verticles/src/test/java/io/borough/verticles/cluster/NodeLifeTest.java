@@ -307,6 +307,8 @@ class NodeLifeTest {
     try {
       assertThatThrownBy(() -> await(node.start(() -> Future.failedFuture("no luck")))).hasMessageContaining("no luck");
       await(node.stop());
+      assertThatThrownBy(() -> await(node.start(() -> null))).hasMessageContaining("null future");
+      await(node.stop());
       await(node.start(() -> node.deploy(RequestsTest.Handler::new, new DeploymentOptions())
           .compose(deployed -> node.ring().otherwiseEmpty())
           .expecting(ring -> ring == null)));
