@@ -72,6 +72,20 @@ final class ReplicaContinuity {
     }
   }
 
+  /**
+   * Refuses a replica that could not take a snapshot of its store, unless its log goes on from the snapshot before.
+   * Ratis would wait for the entries in between for ever, also when the group is closed.
+   *
+   * @param failure why no snapshot was taken; decides whether the replica counts as damaged
+   */
+  static void requireReplay(ShardId shard, long snapshotIndex, Path log, IOException failure) throws IOException {
+    long first = SegmentFile.firstIndex(log);
+    if (first < 0 || first > snapshotIndex + 1) {
+      throw new IOException("shard " + shard + ": the log lacks entry " + (snapshotIndex + 1)
+          + ", and no later snapshot can be taken: " + failure.getMessage(), failure);
+    }
+  }
+
   private static IOException damaged(String message) {
     return new IOException(message, ErrorCode.CORRUPT_DATA.failure(message));
   }

@@ -86,7 +86,7 @@ final class ShardStateMachine extends GroupStateMachine {
       ReplicaContinuity.check(shard, store, snapshotIndex, log);
       snapshots.refresh(); // a damaged one was deleted
       if (store.appliedIndex() > snapshots.newestIndex()) {
-        snapshotOnOpening();
+        snapshotOnOpening(log);
       }
       clock.heard(store.timeMs(), false);
       store.onReadFailure(this::readFailed);
@@ -99,10 +99,11 @@ final class ShardStateMachine extends GroupStateMachine {
    * Takes a snapshot at the store's applied index, so that Ratis continues from there: it replays no entries, and
    * misses none if its log begins later.
    */
-  private void snapshotOnOpening() {
+  private void snapshotOnOpening(Path log) throws IOException {
     try {
       snapshots.add(storeIndex(), folder -> checkpoint(folder));
     } catch (IOException e) {
+      ReplicaContinuity.requireReplay(shard, snapshots.newestIndex(), log, e);
       LOG.warn("shard {}: no snapshot on opening, entries from {} are replayed", shard, snapshots.newestIndex() + 1, e);
     }
   }

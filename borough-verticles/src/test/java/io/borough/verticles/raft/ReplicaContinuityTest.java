@@ -7,6 +7,7 @@ import io.borough.error.ErrorCode;
 import io.borough.error.StorageException;
 import io.borough.testing.UnitTest;
 import io.borough.verticles.io.DurableFiles;
+import io.borough.verticles.statemachine.ShardStores;
 import io.borough.verticles.storage.RecordedStores;
 import io.borough.verticles.storage.ReferenceLog;
 import io.borough.verticles.storage.RocksStores;
@@ -115,6 +116,19 @@ class ReplicaContinuityTest {
     replica.close();
     Files.move(segment, segment.resolveSibling("log_inprogress_" + (ENTRIES + 1)));
     assertDamaged(this::open, "the log begins with entry " + (ENTRIES + 1));
+  }
+
+  /** Ratis goes on from the snapshot, not from the store: it would wait for purged entries, and never close. */
+  @Test
+  void aReplicaThatCannotReplaceItsDamagedSnapshotOpensOnlyWhenItCan() throws IOException {
+    replica.close();
+    Files.delete(snapshot().resolve("CURRENT"));
+    ShardStores failing =
+        new FaultyStores(stores, store -> new FaultyStore(store, () -> true, entry -> entry), () -> { });
+    assertThatThrownBy(() -> new ShardOnDisk(name -> folder.resolve(name).toFile(), failing, log))
+        .hasMessageContaining("the test's disk fails");
+    open();
+    assertThat(replica.applied()).isEqualTo(ENTRIES - 1);
   }
 
   /** A power cut may tear the files of a young store, of which the log is the only other copy. */

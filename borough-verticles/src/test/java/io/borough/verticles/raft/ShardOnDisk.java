@@ -71,6 +71,7 @@ final class ShardOnDisk implements AutoCloseable {
     try {
       stateMachine.initialize(server(), RaftGroupId.valueOf(GROUP), new RecordedStorage(files));
     } catch (IOException | RuntimeException e) {
+      stateMachine.close();
       appended.close();
       throw e;
     }

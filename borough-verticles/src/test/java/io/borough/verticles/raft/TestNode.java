@@ -136,23 +136,7 @@ final class TestNode {
   }
 
   private ShardStores wrapped() {
-    return new ShardStores() {
-      @Override
-      public ShardStore open(ShardId shard, Path root, Path snapshot) {
-        return wrapping.apply(stores.open(shard, root, snapshot));
-      }
-
-      @Override
-      public void giveUp(Path root) {
-        stores.giveUp(root);
-      }
-
-      @Override
-      public void verify(Path checkpoint) {
-        verifying.run();
-        stores.verify(checkpoint);
-      }
-    };
+    return new FaultyStores(stores, store -> wrapping.apply(store), () -> verifying.run());
   }
 
   /** Has it use certificates, which the caller closes. */

@@ -12,12 +12,14 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Collectors;
 import org.awaitility.Awaitility;
 
 /** Does the steps of a sequence to real processes, and compares what they answer with what was acknowledged. */
@@ -280,7 +282,10 @@ final class LivingCluster implements AutoCloseable {
   String logs() {
     StringBuilder all = new StringBuilder();
     for (Machine machine : present()) {
-      String errors = machine.node().errors().replaceAll("(?m)^\\tat .*\\R", "");
+      Set<String> said = new HashSet<>(); // without the time: what is repeated must not hide how it began
+      String errors = machine.node().errors().lines()
+          .filter(line -> !line.startsWith("\tat ") && said.add(line.substring(line.indexOf(' ') + 1)))
+          .collect(Collectors.joining("\n"));
       all.append("--- ").append(machine.node().folder().getFileName()).append('\n')
           .append(errors.substring(Math.max(0, errors.length() - 6_000))).append('\n');
     }
