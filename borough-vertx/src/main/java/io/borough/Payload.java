@@ -38,7 +38,7 @@ public interface Payload {
    * Makes a payload from what another node has sent. For nodes, not for applications.
    *
    * @param body as {@link #of(Object)} takes it
-   * @param headers all headers; copied
+   * @param headers all headers; kept, not copied
    * @param streams by name; kept, not copied. They are paused until a handler is set
    * @return a payload
    */

@@ -18,11 +18,12 @@ final class PayloadValue implements Payload {
   private static final int MAX_NAME_LENGTH = 128;
 
   private final Object body;
-  private final MultiMap headers = MultiMap.caseInsensitiveMultiMap();
+  private final MultiMap headers;
   private final Map<String, ReadStream<Buffer>> streams = new LinkedHashMap<>(2); // at most MAX_STREAMS
 
   PayloadValue(Object body) {
     this.body = body;
+    this.headers = MultiMap.caseInsensitiveMultiMap();
     String contentType = BodyCodec.contentType(body); // refuses a body that cannot be sent
     if (contentType != null) {
       headers.set(HttpHeaders.CONTENT_TYPE, contentType);
@@ -31,7 +32,7 @@ final class PayloadValue implements Payload {
 
   PayloadValue(Object body, MultiMap headers, Map<String, ? extends ReadStream<Buffer>> streams) {
     this.body = body;
-    this.headers.addAll(headers);
+    this.headers = headers;
     this.streams.putAll(streams);
   }
 

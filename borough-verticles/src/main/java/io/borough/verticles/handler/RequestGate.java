@@ -10,6 +10,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 
 /**
  * Counts the open requests of each shard and pauses shards, so that open requests can end before this node transfers a
@@ -21,7 +22,7 @@ final class RequestGate {
   private static final long POLL_MS = 5;
 
   private final Vertx vertx;
-  private final Map<ShardId, Integer> open = new ConcurrentHashMap<>();
+  private final Map<ShardId, AtomicInteger> open = new ConcurrentHashMap<>();
   private final Map<ShardId, Long> pausedUntil = new HashMap<>();
 
   RequestGate(Vertx vertx) {
@@ -29,12 +30,16 @@ final class RequestGate {
   }
 
   void begun(ShardId shard) {
-    open.merge(shard, 1, Integer::sum);
+    countOf(shard).incrementAndGet();
   }
 
   /** Any thread. */
   void ended(ShardId shard) {
-    open.computeIfPresent(shard, (each, count) -> count == 1 ? null : count - 1);
+    countOf(shard).decrementAndGet();
+  }
+
+  private AtomicInteger countOf(ShardId shard) {
+    return open.computeIfAbsent(shard, first -> new AtomicInteger());
   }
 
   boolean isPaused(ShardId shard) {
@@ -60,7 +65,7 @@ final class RequestGate {
   }
 
   private void awaitIdle(Inbound<PauseRequests> inbound, ShardId shard, long untilNanos) {
-    if (!open.containsKey(shard)) {
+    if (countOf(shard).get() == 0) {
       inbound.reply(new Ack());
     } else if (System.nanoTime() - untilNanos >= 0) {
       inbound.fail(ErrorCode.UNAVAILABLE.failure("shard " + shard + " still has open requests"));

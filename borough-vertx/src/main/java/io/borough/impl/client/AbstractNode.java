@@ -18,6 +18,8 @@ import java.util.function.Function;
  * The calls that every node answers alike, whatever its role: they go through its {@link ClientRuntime}. Thread: any.
  */
 public abstract class AbstractNode implements Borough {
+  private static final RequestOptions DEFAULT_REQUEST = new RequestOptions(); // never changed
+
   private final ClientRuntime client;
 
   /** Makes a node that sends its calls through this client. */
@@ -37,7 +39,7 @@ public abstract class AbstractNode implements Borough {
 
   @Override
   public final Future<Payload> request(String partition, Payload request) {
-    return client.request(partition, request, new RequestOptions());
+    return client.request(partition, request, DEFAULT_REQUEST);
   }
 
   @Override

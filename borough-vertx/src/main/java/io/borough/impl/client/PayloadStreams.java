@@ -75,7 +75,7 @@ public final class PayloadStreams {
   }
 
   private static List<PayloadHeader> headers(MultiMap from) {
-    List<PayloadHeader> headers = new ArrayList<>(from.size());
+    List<PayloadHeader> headers = new ArrayList<>(2);
     int bytes = 0;
     for (var header : from) {
       bytes += header.getKey().length() + header.getValue().length();

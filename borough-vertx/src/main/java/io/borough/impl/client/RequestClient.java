@@ -57,7 +57,7 @@ final class RequestClient {
   Future<Payload> request(String partition, Payload payload, RequestOptions options, List<String> chain) {
     String named = options.getRequestId();
     Buffer requestId = named.isEmpty() ? nextId() : Buffer.buffer(named);
-    if (requestId.length() > MAX_ID_BYTES || named.chars().anyMatch(Character::isISOControl)) {
+    if (requestId.length() > MAX_ID_BYTES || !named.isEmpty() && named.chars().anyMatch(Character::isISOControl)) {
       return CallerContext.failed(vertx, ErrorCode.INVALID_ARGUMENT.failure(
           "requestId: more than " + MAX_ID_BYTES + " bytes, or with control characters"));
     }

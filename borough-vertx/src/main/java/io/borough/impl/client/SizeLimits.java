@@ -23,8 +23,8 @@ record SizeLimits(int maxKeyBytes, int maxValueBytes, int maxBatchBytes) {
     if (partition == null || partition.isEmpty()) {
       throw new IllegalArgumentException("a partition's name has at least 1 byte");
     }
-    boolean encodable = StandardCharsets.UTF_8.newEncoder().canEncode(partition);
-    if (!encodable || partition.getBytes(StandardCharsets.UTF_8).length > PartitionHash.MAX_NAME_BYTES) {
+    byte[] bytes = partition.getBytes(StandardCharsets.UTF_8); // half of a surrogate pair becomes a question mark
+    if (!partition.equals(new String(bytes, StandardCharsets.UTF_8)) || bytes.length > PartitionHash.MAX_NAME_BYTES) {
       throw new IllegalArgumentException(
           "a partition's name is UTF-8 of at most " + PartitionHash.MAX_NAME_BYTES + " bytes");
     }
