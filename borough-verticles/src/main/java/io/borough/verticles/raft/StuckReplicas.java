@@ -28,7 +28,7 @@ import org.slf4j.LoggerFactory;
  *       can win when its log is the latest.
  * </ul>
  *
- * <p>{@code ThrottledGrpc} prevents the one known way in which Ratis comes to take a voter for a new one.
+ * <p>Ratis takes a voter for a new one after an error in reading the log for that voter.
  *
  * <p>Each {@link ReplicaSymptom} is also shown in normal work, for a moment. It counts when nothing has moved for four
  * election timeouts. A false alarm costs a leader one election, and a follower nothing.

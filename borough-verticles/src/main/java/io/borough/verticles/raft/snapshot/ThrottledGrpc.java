@@ -91,6 +91,7 @@ public final class ThrottledGrpc implements RpcType {
     private final FollowerPosition position;
     private volatile SnapshotTransfer transfer; // null when none has begun; the sending thread sets it
     private volatile boolean sendFailed; // since the follower last refused a request
+    private boolean readingLog; // stays true after an error in reading
     private boolean needsSnapshot;
     private boolean sent; // whether Ratis has begun to send the transfer's snapshot
 
@@ -124,17 +125,20 @@ public final class ThrottledGrpc implements RpcType {
     }
 
     /**
-     * Sends until it is stopped, also after errors. Ratis would begin anew after one, and take a voter for an empty new
-     * replica from then on: send it a snapshot, ignore its term, and not know which entries it has.
+     * Sends until it is stopped, also after errors in sending. Ratis would begin anew after one, and take a voter for
+     * an empty new replica from then on: send it a snapshot, ignore its term, and not know which entries it has.
      */
     @Override
-    public void run() {
+    public void run() throws IOException {
       while (isRunning()) {
         try {
           super.run();
         } catch (IOException | RuntimeException | Error e) {
           sendFailed = true;
           pauseAfter(e);
+          if (readingLog && isRunning()) {
+            throw e; // entries are left in Ratis's buffer, and only a new sender has an empty one
+          }
         }
       }
     }
@@ -245,8 +249,11 @@ public final class ThrottledGrpc implements RpcType {
       if (!heartbeatsOnly && !hasAppendEntries()) {
         recoverLostReply();
       }
-      return heartbeatsOnly && getHeartbeatWaitTimeMs() > 0 ? null
+      readingLog = true;
+      AppendEntriesRequestProto request = heartbeatsOnly && getHeartbeatWaitTimeMs() > 0 ? null
           : super.newAppendEntriesRequest(callId, heartbeat || heartbeatsOnly);
+      readingLog = false;
+      return request;
     }
 
     @Override
