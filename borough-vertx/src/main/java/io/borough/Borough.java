@@ -84,7 +84,8 @@ public interface Borough {
    * a Vert.x of the application's own they stay deployed when the node stops, or fails to start.
    *
    * @param deployments called once, on the caller's context, when {@link #deploy} and {@link #deployActor} may be
-   *     called; on a client, and on a node that was started before, when that start has completed
+   *     called; on a client, and on a node that was started before, when that start has completed. For a caller
+   *     without a context it is called on an event loop, and must not block
    * @return as {@link #start()}; fails also when the deployments do, whose time counts towards {@code startTimeoutMs}
    */
   default Future<Void> start(Supplier<Future<?>> deployments) {

@@ -95,7 +95,9 @@ final class DataNode extends AbstractNode {
       mayDeploy.tryComplete();
       return deployed;
     };
-    return life.start(() -> bootstrap(once)).compose(started -> once.get()).mapEmpty(); // it may have run already
+    return life.start(() -> bootstrap(once))
+        .compose(started -> once.get()) // a node that was started before deploys now
+        .mapEmpty();
   }
 
   @Override

@@ -37,7 +37,7 @@ public final class NodeLifecycle {
     return start(runs);
   }
 
-  /** Starts the node as {@link #start()} does, with another run than the usual one. */
+  /** Starts the node as {@link #start()} does, with the given run. Ignores the run when a start has begun. */
   public synchronized Future<Void> start(Supplier<Run> special) {
     if (started == null) {
       Run next = special.get();

@@ -23,6 +23,7 @@ public class ReceivedCall implements Call {
   private final HandlerRequest request;
   private volatile Promise<Void> cancelled; // null until it is asked for
   private volatile boolean over;
+  private boolean answeredInTime; // written before over
   private volatile boolean wasKnown; // the caller's node
 
   /**
@@ -63,7 +64,7 @@ public class ReceivedCall implements Call {
   public final Future<Void> cancelled() {
     if (cancelled == null) {
       cancelled = node.isOpen() ? CallerContext.promise(node.vertx()) : Promise.promise();
-      if (inbound != null) {
+      if (inbound != null && !(over && answeredInTime)) {
         look();
       }
     }
@@ -93,8 +94,9 @@ public class ReceivedCall implements Call {
 
   /** Notes that the handler or the actor has answered, or has no more time. */
   public void end() {
+    answeredInTime = !isLate();
     over = true;
-    if (cancelled != null && isLate()) {
+    if (cancelled != null && !answeredInTime) {
       cancelled.tryComplete();
     }
   }

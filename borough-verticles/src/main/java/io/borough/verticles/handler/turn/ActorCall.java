@@ -122,7 +122,7 @@ final class ActorCall {
     if (Refusals.isAnswer(cause)) {
       return (HandlerException) cause; // the actor's reply, not a failure
     } else if (cause instanceof DeadlinePassed) {
-      return ErrorCode.TURN_FAILED.failure("the turn had not ended at the request's deadline; nothing was written");
+      return ErrorCode.TURN_FAILED.failure("the actor had not finished within its time; nothing was written");
     }
     LOG.warn("a turn of partition {} failed; nothing was written", request.message().partition(), cause);
     return ErrorCode.TURN_FAILED.failure(Failures.messageOf(cause), cause);
