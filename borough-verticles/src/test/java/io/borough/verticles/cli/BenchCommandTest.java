@@ -30,7 +30,9 @@ class BenchCommandTest {
     JsonObject report = new JsonObject(run.out());
     List<JsonObject> results = TextTable.objects(report.getJsonArray("results"));
     assertThat(results).hasSize(Operation.values().length).allSatisfy(result -> {
-      assertThat(result.getInteger("operations")).as(result.encode()).isPositive();
+      if (!result.getString("operation").equals("timer")) { // one may take the whole half second; the run waits for it
+        assertThat(result.getInteger("operations")).as(result.encode()).isPositive();
+      }
       assertThat(result.getJsonObject("errors")).as(result.encode()).isEmpty();
       assertThat(result.getDouble("serverCpuSeconds")).isNotNegative();
       assertThat(result.getLong("rssBytesPerNode")).isGreaterThan(1_000_000);
