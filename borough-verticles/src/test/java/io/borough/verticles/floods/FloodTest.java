@@ -83,7 +83,7 @@ class FloodTest {
     return heaps;
   }
 
-  private static long heapOf(ForkedNode node) {
+  static long heapOf(ForkedNode node) {
     try {
       new ProcessBuilder(Path.of(System.getProperty("java.home"), "bin", "jcmd").toString(),
           Long.toString(node.pid()), "GC.run").redirectOutput(ProcessBuilder.Redirect.DISCARD).start().waitFor();

@@ -45,7 +45,7 @@ final class ActorTurns {
   private Activation active; // null when there is no actor
   private TurnChain chain; // null when the next turn begins another one
   private int unapplied; // turns whose writes were sent and not answered
-  private TurnChain writer; // the one of these turns
+  private TurnChain writer; // the one of these turns; null without any
   private Future<?> written = Future.succeededFuture(); // the last of these writes
 
   ActorTurns(TurnRunner runner, ClientRuntime client, ActivePartition queue, String name,
@@ -268,7 +268,9 @@ final class ActorTurns {
     writer = writing;
     written = applied;
     applied.onComplete(done -> {
-      unapplied--;
+      if (--unapplied == 0) {
+        writer = null; // an idle actor must not hold what its turns have written
+      }
       if (done.failed()) {
         broken(writing);
       }

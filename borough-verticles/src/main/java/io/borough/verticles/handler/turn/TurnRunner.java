@@ -30,7 +30,8 @@ import java.util.function.Supplier;
  */
 public final class TurnRunner {
   static final long IDLE_MS = 60_000;
-  static final int MAX_ACTORS = 100_000;
+  /** At most one for 4 KiB of heap: an idle actor takes less than 1 KiB besides its own fields. */
+  static final int MAX_ACTORS = (int) Math.min(100_000, Runtime.getRuntime().maxMemory() / 4_096);
 
   private final ClientRuntime client;
   private final ContextInternal context;
