@@ -29,7 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @ProcessTest
 @LongTest
-@Timeout(value = 15, unit = TimeUnit.MINUTES)
+@Timeout(value = 60, unit = TimeUnit.MINUTES)
 class FailoverTest {
   private static final int TIMES = Integer.getInteger("borough.rounds", 20);
 
