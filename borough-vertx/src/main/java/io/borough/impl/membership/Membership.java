@@ -329,7 +329,8 @@ public final class Membership implements LiveNodes {
     announcements.publish(own.withAnswer(unannounced || !introduced).toPublishedBytes());
     introduced = true;
     vertx.cancelTimer(timer);
-    timer = vertx.setTimer(unannounced ? waitMs : LAST_WAIT_MS, again -> publish());
+    boolean isNews = waitMs <= 2 * FIRST_WAIT_MS; // repeated twice: the bus may not know a new subscriber yet
+    timer = vertx.setTimer(unannounced || isNews ? waitMs : LAST_WAIT_MS, again -> publish());
     waitMs = Math.min(LAST_WAIT_MS, 2 * waitMs);
   }
 }
