@@ -216,8 +216,8 @@ public final class RaftVerticle extends VerticleBase {
         new LeadershipTransfer(vertx, messenger, server.elections(), transferring, eventLoop, this::changed);
     private final IsolatedLeaders isolated =
         new IsolatedLeaders(messenger, peers, transfers, options.getElectionTimeoutMs());
-    private final SilentFollowers silent =
-        new SilentFollowers(vertx, server, workers, rate, options.getElectionTimeoutMs());
+    private final SilentPeers silent =
+        new SilentPeers(vertx, server, workers, rate, options.getElectionTimeoutMs());
     private final RestartedPeers restarted =
         new RestartedPeers(peers, peer -> workers.execute(() -> server.reconnect(peer)));
     private final HangingLogs hanging =

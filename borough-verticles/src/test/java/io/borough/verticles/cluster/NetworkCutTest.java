@@ -26,7 +26,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * What gateways answer while one node's ports, or the whole node, are cut off from the others, and after the cut heals.
- * Prints for how long each gateway failed. {@code -Dborough.cutMs=60000} makes longer cuts, and
+ * Prints when each gateway failed. {@code -Dborough.cutMs=60000} makes longer cuts, and
  * {@code -Dborough.cuts=all,bus+Raft} only these.
  */
 @ProcessTest
@@ -82,12 +82,12 @@ class NetworkCutTest {
       probe.awaitServed(NODES - 1);
       long remaining = TimeUnit.MILLISECONDS.toNanos(CUT_MS) - (System.nanoTime() - cutNanos);
       LockSupport.parkNanos(remaining); // the length of the cut is part of the case
-      Map<Integer, Long> duringMs = probe.failedForMs(cutNanos);
+      List<List<String>> duringMs = probe.outages(cutNanos);
       long healNanos = System.nanoTime();
       network.heal();
       probe.awaitServed(NODES);
-      Map<Integer, Long> afterMs = probe.failedForMs(healNanos);
-      System.out.printf("%s of node %d cut for %d ms: gateways failed for %s ms, and after healing for %s ms%n",
+      List<List<String>> afterMs = probe.outages(healNanos);
+      System.out.printf("%s of node %d cut for %d ms: gateways failed at %s ms, and after healing at %s ms%n",
           cut, victim, (healNanos - cutNanos) / 1_000_000, duringMs, afterMs);
     }
     assertThat(replicas()).isEqualTo(replicas);

@@ -5,17 +5,17 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import java.util.TreeMap;
+import java.util.NavigableSet;
+import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicLongArray;
 import org.awaitility.Awaitility;
 
 /**
- * Writes to some partitions through every gateway, several times a second, and records when each gateway last failed. A
+ * Writes to some partitions through every gateway, several times a second, and records when each gateway failed. A
  * write that takes a second has failed. Thread: any.
  */
 public final class GatewayProbe implements AutoCloseable {
@@ -26,15 +26,15 @@ public final class GatewayProbe implements AutoCloseable {
   private final List<ForkedNode> nodes;
   private final HttpClient http = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
   private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
-  private final AtomicLongArray failedNanos; // by gateway; when the last write that failed was sent
+  private final List<NavigableSet<Long>> failures; // by gateway; when the writes that failed were sent
   private int next;
 
   /** Starts to write. */
   public GatewayProbe(List<ForkedNode> nodes) {
     this.nodes = List.copyOf(nodes);
-    failedNanos = new AtomicLongArray(nodes.size());
+    failures = nodes.stream().<NavigableSet<Long>>map(node -> new ConcurrentSkipListSet<>()).toList();
     for (int i = 0; i < nodes.size(); i++) {
-      failedNanos.set(i, System.nanoTime());
+      failures.get(i).add(System.nanoTime());
     }
     timer.scheduleAtFixedRate(this::writeAll, 0, PERIOD_MS, TimeUnit.MILLISECONDS);
   }
@@ -52,7 +52,7 @@ public final class GatewayProbe implements AutoCloseable {
         .timeout(Duration.ofSeconds(1)).PUT(HttpRequest.BodyPublishers.ofString("value")).build();
     http.sendAsync(request, HttpResponse.BodyHandlers.discarding()).whenComplete((response, failure) -> {
       if (failure != null || response.statusCode() >= 300) {
-        failedNanos.accumulateAndGet(gateway, sent, (one, other) -> one - other > 0 ? one : other);
+        failures.get(gateway).add(sent);
       }
     });
   }
@@ -64,19 +64,27 @@ public final class GatewayProbe implements AutoCloseable {
       long now = System.nanoTime();
       int served = 0;
       for (int i = 0; i < nodes.size(); i++) {
-        served += Math.min(now - since, now - failedNanos.get(i)) > QUIET_NANOS ? 1 : 0;
+        served += Math.min(now - since, now - failures.get(i).last()) > QUIET_NANOS ? 1 : 0;
       }
       return served >= gateways;
     });
   }
 
-  /** Returns for how long after a point in time each gateway failed, in milliseconds; 0 when it did not. */
-  public Map<Integer, Long> failedForMs(long sinceNanos) {
-    Map<Integer, Long> served = new TreeMap<>();
-    for (int i = 0; i < nodes.size(); i++) {
-      served.put(i, Math.max(0, TimeUnit.NANOSECONDS.toMillis(failedNanos.get(i) - sinceNanos)));
+  /** Returns from when to when each gateway failed, in milliseconds after a point in time. */
+  public List<List<String>> outages(long sinceNanos) {
+    return failures.stream().map(all -> outages(all.tailSet(sinceNanos).stream()
+        .map(nanos -> TimeUnit.NANOSECONDS.toMillis(nanos - sinceNanos)).toList())).toList();
+  }
+
+  private static List<String> outages(List<Long> failedMs) {
+    List<String> outages = new ArrayList<>();
+    for (int first = 0, last = 0; last < failedMs.size(); last++) {
+      if (last + 1 == failedMs.size() || failedMs.get(last + 1) - failedMs.get(last) > 1_000) {
+        outages.add(failedMs.get(first) + " to " + failedMs.get(last));
+        first = last + 1;
+      }
     }
-    return served;
+    return outages;
   }
 
   @Override

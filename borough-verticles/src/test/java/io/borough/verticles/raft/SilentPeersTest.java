@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.borough.error.BoroughException;
 import io.borough.impl.message.RaftMessages.TransferLeader;
 import io.borough.testing.NodeTest;
 import io.borough.testing.WatchedVertx;
@@ -18,14 +19,15 @@ import java.time.Duration;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A follower that does not reply to its leader. */
+/** Voters that do not reply to their leader, or to a candidate. */
 @NodeTest
-class SilentFollowersTest {
+class SilentPeersTest {
   private static final UUID GROUP = UUID.fromString("6a1f1c1e-93f5-4c0e-8b1d-0c8f6b7a0009");
   private static final Duration PATIENCE = Duration.ofSeconds(40);
 
@@ -35,6 +37,7 @@ class SilentFollowersTest {
   private final Vertx vertx = new WatchedVertx().get();
   private final FakeBus bus = new FakeBus(vertx);
   private final List<NetSocket> relayed = new CopyOnWriteArrayList<>();
+  private final List<NetSocket> relayedToOther = new CopyOnWriteArrayList<>();
   private final NetClient client = vertx.createNetClient();
   private TestNode leader;
   private TestNode follower;
@@ -45,7 +48,8 @@ class SilentFollowersTest {
     leader = node("l").start();
     follower = node("f").start();
     other = node("o").start();
-    PeerAddressRegistry.put(follower.row().peerId(), "127.0.0.1", relayTo(follower.row().raftPort()));
+    PeerAddressRegistry.put(follower.row().peerId(), "127.0.0.1", relayTo(follower.row().raftPort(), relayed));
+    PeerAddressRegistry.put(other.row().peerId(), "127.0.0.1", relayTo(other.row().raftPort(), relayedToOther));
     leader.open(GROUP, leader);
     await().atMost(PATIENCE).until(leader::leads);
     leader.grow(GROUP, other, follower);
@@ -62,11 +66,11 @@ class SilentFollowersTest {
   }
 
   /** Returns a port whose connections lead to another port. */
-  private int relayTo(int target) {
+  private int relayTo(int target, List<NetSocket> sockets) {
     NetServer relay = vertx.createNetServer().connectHandler(from -> {
       from.pause();
       client.connect(target, "127.0.0.1").onSuccess(to -> {
-        relayed.addAll(List.of(from, to));
+        sockets.addAll(List.of(from, to));
         from.handler(to::write).closeHandler(closed -> to.close());
         to.handler(from::write).closeHandler(closed -> from.close());
         from.resume();
@@ -88,6 +92,24 @@ class SilentFollowersTest {
     relayed.forEach(NetSocket::pause);
     await(leader.put("k", "2"));
     awaitFollower("2");
+  }
+
+  /** A cut between all nodes leaves no leader that could notice the silence. */
+  @Test
+  void candidatesWhoseConnectionsHangElectALeaderOnNewOnes() {
+    List.of(follower, other, leader).forEach(this::makeLeader); // so that each has connected to the others
+    relayed.forEach(NetSocket::pause);
+    relayedToOther.forEach(NetSocket::pause);
+    leader.stop();
+    await().atMost(PATIENCE).until(() -> follower.leads() || other.leads());
+  }
+
+  private void makeLeader(TestNode next) {
+    await().atMost(PATIENCE).ignoreExceptionsInstanceOf(BoroughException.class).until(() -> {
+      Stream.of(leader, follower, other).filter(node -> node != next && node.leads())
+          .forEach(node -> node.call(new TransferLeader(TestNode.SHARD, next.nodeId())));
+      return next.leads();
+    });
   }
 
   /** A shard takes no writes while it is handed over, and the ring may prefer a leader that Raft does not reach. */
