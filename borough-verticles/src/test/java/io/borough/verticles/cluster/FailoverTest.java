@@ -9,6 +9,7 @@ import io.borough.testing.LongTest;
 import io.borough.testing.ProcessTest;
 import io.borough.verticles.kit.ForkedCluster;
 import io.borough.verticles.kit.ForkedNode;
+import io.borough.verticles.kit.SteadyLoad;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import java.nio.file.Path;
@@ -18,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -29,7 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @ProcessTest
 @LongTest
-@Timeout(value = 60, unit = TimeUnit.MINUTES)
+@Timeout(value = 90, unit = TimeUnit.MINUTES)
 class FailoverTest {
   private static final int TIMES = Integer.getInteger("borough.rounds", 20);
 
@@ -74,9 +76,9 @@ class FailoverTest {
       cluster.awaitSettled();
     }
     pausesMs.sort(null);
-    System.out.printf("%s, %d times: until the first write that is acknowledged, p50 %d ms, p90 %d ms, longest %d ms%n",
+    System.out.printf("%s, %d times: until the first acknowledged write, p50 %d, p90 %d, p99 %d, longest %d ms%n",
         what, TIMES, pausesMs.get(pausesMs.size() / 2), pausesMs.get(pausesMs.size() * 9 / 10),
-        pausesMs.get(pausesMs.size() - 1));
+        pausesMs.get((pausesMs.size() * 99 - 1) / 100), pausesMs.get(pausesMs.size() - 1));
   }
 
   @Test
@@ -87,5 +89,21 @@ class FailoverTest {
   @Test
   void aLeaderHangs() {
     measure("SIGSTOP of a leader", ForkedNode::pause, ForkedNode::resume);
+  }
+
+  /** The quick fail-over must not raise false alarms. {@code -Dborough.calmMinutes=60} makes it an hour. */
+  @Test
+  void electionsAreCountedUnderLoadWithoutFaults() {
+    long minutes = Long.getLong("borough.calmMinutes", 2);
+    long before = terms();
+    try (SteadyLoad load = SteadyLoad.ofEntries(client)) {
+      Awaitility.await().pollDelay(minutes, TimeUnit.MINUTES).forever().until(() -> true);
+      System.out.printf("%d minutes, %d operations: %d elections%n", minutes, load.served(), terms() - before);
+      assertThat(load.failures()).isEmpty();
+    }
+  }
+
+  private long terms() {
+    return partitions.values().stream().mapToLong(name -> await(client.partition(name).info()).term()).sum();
   }
 }

@@ -81,6 +81,22 @@ class RollingUpgradeTest {
     }
   }
 
+  /** Runs with any earlier build, also one whose nodes cannot run beside this build's. */
+  @Test
+  @Timeout(value = 20, unit = TimeUnit.MINUTES)
+  void theFolderOfAnEarlierBuildOpensAndTakesTheNewFormats() {
+    try (ForkedCluster cluster = new ForkedCluster(folder)) {
+      ForkedNode node = cluster.launch(cluster.make().running(PreviousBuild.classPath())).awaitReady();
+      assertThat(node.api().put("p", "stored", "1").status()).isEqualTo(204);
+      node.stop();
+      assertThat(node.launch().awaitReady().api().put("p", "logged", "2").status()).isEqualTo(204);
+      node.kill();
+      node.running(null).launch().awaitReady();
+      assertThat(Stream.of("stored", "logged").map(key -> node.api().get("p", key).body())).containsExactly("1", "2");
+      Awaitility.await().until(() -> node.api().send("PUT", "/partitions/p/entries/k?ttlMs=9000", "").status() == 204);
+    }
+  }
+
   private static void putExpiring(Partition partition) {
     Buffer key = Buffer.buffer("k");
     await(partition.put(key, key, Duration.ofHours(1)));

@@ -39,6 +39,7 @@ public final class ForkedNode implements AutoCloseable {
   private Path temporary;
   private Process process;
   private JsonObject ready;
+  private String nodeId; // of the last start that became ready
   private HttpApi api;
   private List<String> archiveFlags; // null until told otherwise: those of the class archive
   private String classPath; // null: the tests'
@@ -150,6 +151,7 @@ public final class ForkedNode implements AutoCloseable {
         throw new IllegalStateException("the node ended before it was ready, see\n" + errors());
       }
       ready = new JsonObject(text);
+      nodeId = ready.getString("nodeId");
       api = new HttpApi(url());
       return this;
     } catch (InterruptedException | ExecutionException | TimeoutException e) {
@@ -173,11 +175,12 @@ public final class ForkedNode implements AutoCloseable {
    * blocked, as {@code EventLoopWatchdog} tells.
    */
   public void assertNoThreadWasBlocked() {
-    assertThat(BlockedThreads.blocked(errors())).isEmpty();
+    String log = errors();
+    assertThat(BlockedThreads.blocked(log)).as("blocked threads in%n%s", log).isEmpty();
   }
 
   public String nodeId() {
-    return ready.getString("nodeId");
+    return nodeId;
   }
 
   public int port() {

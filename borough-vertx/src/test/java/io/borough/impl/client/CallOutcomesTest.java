@@ -3,6 +3,7 @@ package io.borough.impl.client;
 import static io.borough.testing.Futures.await;
 import static io.borough.testing.Ids.nodeId;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.borough.Partition;
 import io.borough.Payload;
@@ -40,6 +41,7 @@ import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import org.awaitility.Awaitility;
@@ -118,7 +120,16 @@ class CallOutcomesTest {
   @Test
   void aPartitionThatNoShardWantsFailsAtTheDeadline() {
     node.serve(Service.RING, inbound -> inbound.reply(new RingReply(null)));
-    node.serve(Service.RAFT, inbound -> inbound.fail(ErrorCode.PARTITION_MOVED.failure("test")));
+    AtomicBoolean moved = new AtomicBoolean();
+    node.serve(Service.RAFT, inbound -> {
+      if (moved.get()) {
+        inbound.fail(ErrorCode.PARTITION_MOVED.failure("test"));
+      } else {
+        inbound.reply(new WriteReply(1));
+      }
+    });
+    await(node.client.partition("orders").put(KEY, KEY)); // the short deadline is not for the session's registration
+    moved.set(true);
     Partition partition = node.client.partition("orders", DEADLINE_MS);
     assertThat(failure(partition.put(KEY, KEY)).code()).isEqualTo(ErrorCode.PARTITION_MOVED);
     assertThat(failure(partition.get(KEY)).code()).isEqualTo(ErrorCode.PARTITION_MOVED);
