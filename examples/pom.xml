@@ -33,6 +33,10 @@
       <artifactId>borough-vertx</artifactId>
     </dependency>
     <dependency>
+      <groupId>io.vertx</groupId>
+      <artifactId>vertx-web</artifactId>
+    </dependency>
+    <dependency>
       <groupId>org.hdrhistogram</groupId>
       <artifactId>HdrHistogram</artifactId>
     </dependency>
@@ -75,6 +79,17 @@
   </build>
 
   <profiles>
+    <profile>
+      <id>example</id>
+      <activation>
+        <property>
+          <name>example</name>
+        </property>
+      </activation>
+      <properties>
+        <demo.main>io.borough.examples.${example}</demo.main>
+      </properties>
+    </profile>
     <profile>
       <id>demo</id>
       <build>

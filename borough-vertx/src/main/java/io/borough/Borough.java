@@ -291,7 +291,7 @@ public interface Borough {
    *
    * @param partitions the partitions' names, as in {@link #turns}
    * @param actor makes an actor for a partition
-   * @param options Vert.x's deployment options
+   * @param options Vert.x's deployment options, or {@link io.borough.options.ActorOptions}
    * @return the deployment id, when the node takes requests for the partitions. Fails as {@link #turns} does
    */
   Future<String> deployActor(String partitions, Supplier<? extends PartitionActor> actor, DeploymentOptions options);
@@ -348,7 +348,7 @@ public interface Borough {
    * @throws io.borough.error.RejectedException {@code INVALID_ARGUMENT} when the interface cannot be a service
    */
   default <S> S service(Class<S> service, String partition, RequestOptions options) {
-    return service.cast(ServiceInterface.of(service).proxy(this, partition, options));
+    return service.cast(ServiceInterface.of(service).proxy(this::request, partition, options));
   }
 
   /**

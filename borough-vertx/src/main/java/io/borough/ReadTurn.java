@@ -4,6 +4,7 @@ import io.borough.codec.Codec;
 import io.borough.options.RequestOptions;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
+import java.time.Instant;
 import java.util.List;
 
 /**
@@ -18,6 +19,23 @@ public interface ReadTurn extends Call {
 
   /** {@return what the caller sent; null in {@link PartitionActor#activate}} */
   Payload payload();
+
+  /**
+   * Returns when the actor was called, by the time that the partition's timers run by: the median of its nodes' clocks.
+   * An actor that is made before a new leader knows that time has the leader's own clock, until its next turn. Like a
+   * wall clock, the time may step back.
+   *
+   * @return the same instant throughout the call
+   */
+  Instant now();
+
+  /**
+   * Returns a revision of the partition's shard, up to which this call sees every write. The turn's own writes get a
+   * greater one, as do those of former turns that are still on their way to the disks.
+   *
+   * @return the same number throughout the call; 0 before the shard's first write
+   */
+  long revision();
 
   /**
    * Reads a value.
@@ -87,6 +105,21 @@ public interface ReadTurn extends Call {
    * @return the reply
    */
   Future<Payload> request(String otherPartition, Payload request, RequestOptions options);
+
+  /**
+   * Returns another partition's typed service, whose calls are sent by {@link #request}: a circle of calls fails at
+   * once with {@code WOULD_DEADLOCK}.
+   *
+   * @param service the interface that {@link Borough#deployService} has deployed for the other partition
+   * @param otherPartition the partition's name
+   * @param options of every call
+   * @param <S> the interface
+   * @return an object for this turn alone
+   * @throws io.borough.error.RejectedException {@code INVALID_ARGUMENT} when the interface cannot be a service
+   */
+  default <S> S service(Class<S> service, String otherPartition, RequestOptions options) {
+    return service.cast(ServiceInterface.of(service).proxy(this::request, otherPartition, options));
+  }
 
   /**
    * Returns this partition with keys and values of the application's types.

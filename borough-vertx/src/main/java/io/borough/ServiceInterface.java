@@ -46,6 +46,11 @@ final class ServiceInterface {
   private final Class<?> type;
   private final Map<String, Operation> operations = new TreeMap<>();
 
+  /** Sends requests: a node, or a turn. */
+  interface Sender {
+    Future<Payload> request(String partition, Payload request, RequestOptions options);
+  }
+
   private record Operation(Method method, boolean shared, Type[] arguments, Type result) {
     boolean streams() {
       return raw(result) == ReadStream.class;
@@ -217,7 +222,7 @@ final class ServiceInterface {
   }
 
   /** Returns an object whose methods send requests to a partition. */
-  Object proxy(Borough borough, String partition, RequestOptions options) {
+  Object proxy(Sender sender, String partition, RequestOptions options) {
     RequestOptions copy = new RequestOptions(options);
     InvocationHandler handler = (proxy, method, arguments) -> {
       if (method.getDeclaringClass() == Object.class) {
@@ -228,7 +233,7 @@ final class ServiceInterface {
         };
       }
       return method.isDefault() ? callDefault(proxy, method, arguments)
-          : send(borough, partition, copy, operations.get(method.getName()), arguments);
+          : send(sender, partition, copy, operations.get(method.getName()), arguments);
     };
     return Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, handler);
   }
@@ -240,7 +245,7 @@ final class ServiceInterface {
         .bindTo(proxy).invokeWithArguments(arguments == null ? new Object[0] : arguments);
   }
 
-  private static Future<?> send(Borough borough, String partition, RequestOptions options, Operation operation,
+  private static Future<?> send(Sender sender, String partition, RequestOptions options, Operation operation,
       Object[] arguments) {
     Payload request;
     try {
@@ -251,9 +256,9 @@ final class ServiceInterface {
     }
     request.headers().set(ServiceActor.METHOD, operation.method().getName());
     Future<Payload> reply = operation.shared()
-        ? borough.request(partition, request, new RequestOptions(options).setRead(true)).recover(
-            cause -> answersNoRead(cause) ? borough.request(partition, request, options) : Future.failedFuture(cause))
-        : borough.request(partition, request, options);
+        ? sender.request(partition, request, new RequestOptions(options).setRead(true)).recover(
+            cause -> answersNoRead(cause) ? sender.request(partition, request, options) : Future.failedFuture(cause))
+        : sender.request(partition, request, options);
     return reply.map(answer -> operation.streams() ? stream(operation, answer.stream(STREAM))
         : result(operation, answer.body()));
   }

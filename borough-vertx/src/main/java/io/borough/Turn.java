@@ -1,6 +1,7 @@
 package io.borough;
 
 import io.borough.codec.Codec;
+import io.borough.error.HandlerException;
 import io.vertx.core.Handler;
 import io.vertx.core.buffer.Buffer;
 import java.time.Duration;
@@ -111,6 +112,15 @@ public interface Turn extends ReadTurn {
    * @return this
    */
   Turn onCommit(Handler<Long> handler);
+
+  /**
+   * Refuses the request from code that cannot throw, such as a stream's handler. When the turn's future has completed,
+   * with whatever result, the turn fails: nothing is written, and the actor is given up.
+   *
+   * @param why what the caller gets; of several calls the first counts
+   * @throws io.borough.error.RejectedException {@code TURN_OVER} after the turn
+   */
+  void abort(HandlerException why);
 
   @Override
   <K, V> TypedTurn<K, V> as(Codec<K> keys, Codec<V> values);

@@ -14,7 +14,6 @@ import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import io.vertx.core.streams.ReadStream;
 import java.io.Closeable;
-import java.lang.reflect.Proxy;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -99,9 +98,7 @@ class ServiceInterfaceTest {
 
   /** A node whose requests are answered at once. */
   private Plane plane() {
-    Borough node = (Borough) Proxy.newProxyInstance(Borough.class.getClassLoader(), new Class<?>[] {Borough.class},
-        (proxy, method, arguments) -> serve((Payload) arguments[1]));
-    return (Plane) service.proxy(node, "p", new RequestOptions());
+    return (Plane) service.proxy((partition, request, options) -> serve(request), "p", new RequestOptions());
   }
 
   @Test

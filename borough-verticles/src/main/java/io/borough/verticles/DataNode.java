@@ -14,6 +14,7 @@ import io.borough.impl.client.ClientRuntime;
 import io.borough.impl.client.NodeLifecycle;
 import io.borough.impl.topology.NodeId;
 import io.borough.impl.transport.CallerContext;
+import io.borough.options.ActorOptions;
 import io.borough.options.BoroughOptions;
 import io.borough.verticles.bus.HostResolver;
 import io.borough.verticles.bus.SeparateEventLoops;
@@ -260,8 +261,10 @@ final class DataNode extends AbstractNode {
     if (actor == null || deploymentOptions == null) {
       return Future.failedFuture(ErrorCode.INVALID_ARGUMENT.failure("deployActor: the actor or its options are null"));
     }
+    ActorOptions bounds = new ActorOptions(deploymentOptions);
     return deployKind(() -> turns.add(partitions, actor, deploymentOptions.getInstances()),
-        kind -> () -> new ActorVerticle(client, turns, kind, options.getMaxRequestsInFlight()), deploymentOptions);
+        kind -> () -> new ActorVerticle(client, turns, kind, bounds, options.getMaxRequestsInFlight()),
+        deploymentOptions);
   }
 
   @Override

@@ -35,6 +35,8 @@ public final class BodyCodec {
   /** 1,024 registered classes: far more than an application has, and a leak of class loaders is noticed. */
   public static final int MAX_TYPES = 1_024;
 
+  private static final int JSON_PART_BYTES = 48; // a map, a list, an entry or a value in memory, roughly
+
   private static final Encoded NOTHING = new Encoded(KIND_NULL, "", Buffer.buffer());
 
   /**
@@ -134,6 +136,33 @@ public final class BodyCodec {
       String message = "a body of kind " + kind + " " + typeName + ": " + Failures.messageOf(e);
       throw ErrorCode.INVALID_ARGUMENT.failure(message, e);
     }
+  }
+
+  /**
+   * Estimates the memory that JSON takes when it is decoded, besides its text: {@code [{},{},…]} takes thirty times its
+   * length.
+   *
+   * @param json any bytes
+   * @return a number of bytes
+   */
+  public static long treeBytes(Buffer json) {
+    long parts = 0;
+    boolean quoted = false;
+    byte[] bytes = json.getBytes();
+    for (int i = 0; i < bytes.length; i++) {
+      switch (bytes[i]) {
+        case '\\' -> i++;
+        case '"' -> quoted = !quoted;
+        case '{', '[', ',', ':' -> parts += quoted ? 0 : 1;
+        case 0, '/' -> {
+          if (!quoted) { // UTF-16 or a comment, both of which Vert.x reads: quotes tell nothing any more
+            return (parts + bytes.length - i) * JSON_PART_BYTES;
+          }
+        }
+        default -> { }
+      }
+    }
+    return parts * JSON_PART_BYTES;
   }
 
   private static Object decodeTyped(String typeName, Buffer bytes) {

@@ -1,5 +1,7 @@
 package io.borough.error;
 
+import io.vertx.core.buffer.Buffer;
+import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
@@ -13,15 +15,44 @@ public final class RejectedException extends BoroughException {
   private static final long NOT_KNOWN = -1;
 
   private final long currentRevision;
+  private final byte[] storedBody; // null without one
 
   RejectedException(ErrorCode code, String message, Throwable cause) {
     super(code, message, cause);
     this.currentRevision = NOT_KNOWN;
+    this.storedBody = null;
   }
 
   RejectedException(ErrorCode code, String message, long currentRevision) {
     super(code, message, null);
     this.currentRevision = currentRevision;
+    this.storedBody = null;
+  }
+
+  private RejectedException(String message, Buffer storedBody) {
+    super(ErrorCode.REPLY_HAD_STREAMS, message, null);
+    this.currentRevision = NOT_KNOWN;
+    this.storedBody = storedBody.getBytes();
+  }
+
+  /**
+   * Makes the failure of a request whose stored reply had streams. For nodes, not for applications.
+   *
+   * @param message what happened
+   * @param storedBody the encoded body of that reply
+   * @return a failure with {@link ErrorCode#REPLY_HAD_STREAMS}
+   */
+  public static RejectedException replyHadStreams(String message, Buffer storedBody) {
+    return new RejectedException(message, storedBody);
+  }
+
+  /**
+   * Returns the body of the first reply to a request that has failed with {@link ErrorCode#REPLY_HAD_STREAMS}.
+   *
+   * @return its bytes, for text and JSON in UTF-8; empty for every other code, and from a node of an earlier version
+   */
+  public Optional<Buffer> storedBody() {
+    return Optional.ofNullable(storedBody).map(Buffer::buffer);
   }
 
   /**

@@ -19,7 +19,7 @@ import io.borough.examples.counter.CountingTurns;
 import io.borough.examples.kv.KvExample;
 import io.borough.examples.kv.KvVerticle;
 import io.borough.examples.limiter.Limiter;
-import io.borough.examples.limiter.TokenBucket;
+import io.borough.examples.limiter.LimiterExample;
 import io.borough.examples.upload.UploadExample;
 import io.borough.examples.upload.UploadVerticle;
 import io.borough.options.BoroughOptions;
@@ -97,13 +97,14 @@ class ExamplesTest {
   /** A refusal that ended the actor would fill the bucket again. */
   @Test
   void aKeyWithoutTokensIsRefusedAndOthersAreNot() {
-    borough.deployService("limit/*", Limiter.class, TokenBucket::new, new DeploymentOptions()).await();
+    assertThat(LimiterExample.run(borough).await()).isBetween(19, 20);
     Limiter ada = borough.service(Limiter.class, "limit/ada");
     List<Future<Void>> calls = Stream.generate(ada::take).limit(60).toList();
     Future.join(calls).otherwiseEmpty().await();
     assertThat(calls.stream().filter(Future::succeeded).count()).isBetween(20L, 50L); // one more for each second
     assertThat(calls.stream().filter(Future::failed).map(Future::cause)).allSatisfy(refused ->
         assertThat(((HandlerException) refused).reason()).isEqualTo("RATE_LIMITED"));
+    assertThat(ada.remaining().await()).isLessThan(19);
     borough.service(Limiter.class, "limit/bob").take().await();
   }
 

@@ -9,6 +9,7 @@ import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.http.HttpServerResponse;
 import io.vertx.core.json.JsonObject;
+import java.util.Base64;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -48,8 +49,13 @@ final class HttpErrors {
     if (failure instanceof HandlerException refusal) {
       return refusal.toJson();
     }
-    return new JsonObject().put("code", failure.code().name()).put("number", failure.code().number())
+    JsonObject json = new JsonObject().put("code", failure.code().name()).put("number", failure.code().number())
         .put("message", failure.getMessage());
+    if (failure instanceof RejectedException rejected) {
+      rejected.storedBody()
+          .ifPresent(body -> json.put("storedBody", Base64.getEncoder().encodeToString(body.getBytes())));
+    }
+    return json;
   }
 
   /** Sends an error response, unless a response was started or the client has disconnected. */

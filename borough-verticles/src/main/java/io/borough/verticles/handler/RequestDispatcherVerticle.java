@@ -14,6 +14,7 @@ import io.borough.impl.topology.ShardId;
 import io.borough.impl.transport.CallerContext;
 import io.borough.impl.transport.Inbound;
 import io.borough.impl.transport.MessageDispatcher;
+import io.borough.options.ActorOptions;
 import io.borough.verticles.handler.turn.TurnHandlers;
 import io.borough.verticles.handler.turn.TurnNumbers;
 import io.borough.verticles.handler.turn.TurnRequest;
@@ -149,7 +150,7 @@ public final class RequestDispatcherVerticle extends VerticleBase {
 
   private void handleRequest(Inbound<HandlerRequest> inbound) {
     HandlerRequest request = inbound.message();
-    LeaderHint leader = leadership(inbound, request.shard());
+    LeaderHint leader = admit(inbound, request);
     if (leader == null) {
       return;
     }
@@ -174,6 +175,17 @@ public final class RequestDispatcherVerticle extends VerticleBase {
     }
   }
 
+  /** Returns the leadership in which a request is taken, or fails the request and returns null. */
+  private LeaderHint admit(Inbound<?> inbound, HandlerRequest request) {
+    int bytes = request.payload().body().length();
+    if (bytes > client.maxBodyBytes()) { // the caller may have other options
+      inbound.fail(ErrorCode.PAYLOAD_TOO_LARGE.failure("a body of " + bytes + " bytes; node " + nodeId
+          + " takes at most " + client.maxBodyBytes() + " (maxBatchBytes): send more as a stream"));
+      return null;
+    }
+    return leadership(inbound, request.shard());
+  }
+
   private void awaitHandlers(Inbound<HandlerRequest> inbound) {
     if (early >= maxOpen) {
       inbound.fail(ErrorCode.OVERLOADED.failure(early + " requests wait already for the handlers of node " + nodeId));
@@ -191,7 +203,7 @@ public final class RequestDispatcherVerticle extends VerticleBase {
    * reads.
    */
   private void askActor(Inbound<?> inbound, HandlerRequest request, boolean read) {
-    LeaderHint leader = leadership(inbound, request.shard());
+    LeaderHint leader = admit(inbound, request);
     TurnHandlers.Kind kind = turns.kindOf(request.partition());
     if (leader == null) {
       return;
@@ -239,8 +251,7 @@ public final class RequestDispatcherVerticle extends VerticleBase {
   private void runTurn(TurnHandlers.Kind kind, TurnRequest request) {
     TurnRunner runner = kind.isFunction()
         ? turnFunctions.computeIfAbsent(kind,
-            each -> new TurnRunner(
-                client, functionContext.get(), turns.numbers(), each.actor(), each.isKept(), maxOpen))
+            each -> new TurnRunner(client, functionContext.get(), turns.numbers(), each, new ActorOptions(), maxOpen))
         : kind.runnerOf(request.message().partition());
     if (runner == null) {
       request.inbound().fail(ErrorCode.NO_HANDLER.failure("the actors of node " + nodeId + " are being deployed"));

@@ -21,6 +21,7 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.IntPredicate;
 import java.util.function.LongFunction;
+import java.util.function.LongSupplier;
 
 /**
  * Combines one shard's writes into log entries.
@@ -119,13 +120,16 @@ final class CommandBatcher {
     return CommandBatch.lengthOf(id, bytesOf(checked, length));
   }
 
-  /** Has a turn begin: direct writes to its partition wait from now on, and the turn for those that came before. */
-  void begin(Inbound<BeginTurn> turn) {
+  /**
+   * Has a turn begin: direct writes to its partition wait from now on, and the turn for those that came before. The
+   * shard's time and revision are read when the turn has waited.
+   */
+  void begin(Inbound<BeginTurn> turn, LongSupplier nowMs, LongSupplier revision) {
     if (gates.held() + queue.size() >= maxQueuedCommands) {
       turn.fail(ErrorCode.OVERLOADED.failure(queue.size() + " writes are waiting already"));
       return;
     }
-    gates.begin(turn, oldestWrite());
+    gates.begin(turn, oldestWrite(), nowMs, revision);
   }
 
   /**

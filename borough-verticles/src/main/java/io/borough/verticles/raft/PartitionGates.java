@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 
 /**
  * Has the turns of a partition and the direct writes to it happen one after the other, on the leader of their shard.
@@ -50,10 +51,15 @@ final class PartitionGates {
     private long deadlineNanos;
     private final long after; // the last write that must be applied before the turn begins
     private final long directWrite;
+    private final LongSupplier nowMs;
+    private final LongSupplier revision;
     private final ArrayDeque<Inbound<WriteRequest>> writes = new ArrayDeque<>(); // held back
     private Inbound<BeginTurn> begin; // null when the turn has begun
 
-    Gate(long turn, Inbound<BeginTurn> begin, long after, long directWrite) {
+    Gate(long turn, Inbound<BeginTurn> begin, long after, long directWrite, LongSupplier nowMs,
+        LongSupplier revision) {
+      this.nowMs = nowMs;
+      this.revision = revision;
       this.directWrite = directWrite;
       this.turn = turn;
       this.term = begin.message().term();
@@ -67,7 +73,7 @@ final class PartitionGates {
       if (waiting != null && after < oldest && !waiting.expiresWithin(0)) { // expire() removes a late one
         begin = null;
         deadlineNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(waiting.message().openMs());
-        waiting.reply(new TurnBegun(turn, directWrite));
+        waiting.reply(new TurnBegun(turn, directWrite, nowMs.getAsLong(), revision.getAsLong()));
       }
     }
   }
@@ -148,14 +154,15 @@ final class PartitionGates {
    *
    * @param oldest the number of the oldest write that is not applied yet
    */
-  void begin(Inbound<BeginTurn> begin, long oldest) {
+  void begin(Inbound<BeginTurn> begin, long oldest, LongSupplier nowMs, LongSupplier revision) {
     String partition = begin.message().partition();
     if (gates.containsKey(partition)) {
       begin.fail(ErrorCode.UNAVAILABLE.failure("another turn of partition " + partition + " has not ended"));
       return;
     }
     long hash = PartitionHash.of(partition);
-    Gate gate = new Gate(++turns, begin, lastWrites[slot(hash)], directWrites.of(hash));
+    Gate gate = new Gate(++turns, begin, lastWrites[slot(hash)], directWrites.of(hash),
+        nowMs, revision);
     gates.put(partition, gate);
     gate.beginIfApplied(oldest);
   }

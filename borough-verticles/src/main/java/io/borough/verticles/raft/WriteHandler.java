@@ -2,6 +2,7 @@ package io.borough.verticles.raft;
 
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
+import io.borough.impl.command.LogEntry;
 import io.borough.impl.message.RaftMessages.BeginTurn;
 import io.borough.impl.message.RaftMessages.EndTurn;
 import io.borough.impl.message.RaftMessages.WriteRequest;
@@ -93,8 +94,14 @@ final class WriteHandler {
     if (refusal != null) {
       message.fail(refusal);
     } else {
-      group.commit().begin(message);
+      group.commit().begin(message, () -> nowMs(group), () -> group.stateMachine().store().revision());
     }
+  }
+
+  private long nowMs(HostedGroup group) {
+    long clockMs = group.clockMs(); // 0 while a new leader does not know the time of a majority
+    return clockMs == 0 ? Math.max(group.appliedMs(), setup.clock().wallMs())
+        : LogEntry.timersMs(clockMs, group.appliedClockLagMs());
   }
 
   /** Ends a turn that has written nothing. */

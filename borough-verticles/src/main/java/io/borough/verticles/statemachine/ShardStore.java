@@ -52,6 +52,9 @@ public interface ShardStore {
   /** Returns the term of the last entry applied or passed over; -1 when there was none. */
   long appliedTerm();
 
+  /** Returns the last revision that a command was given; 0 before the first. Any thread. */
+  long revision();
+
   /** Returns the log's clock at the last entry applied, milliseconds since 1970; 0 when there was none. */
   long timeMs();
 

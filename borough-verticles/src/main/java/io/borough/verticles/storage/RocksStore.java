@@ -134,6 +134,11 @@ final class RocksStore implements ShardStore {
   }
 
   @Override
+  public long revision() {
+    return entries.applied().revision();
+  }
+
+  @Override
   public long timeMs() {
     return entries.applied().timeMs();
   }

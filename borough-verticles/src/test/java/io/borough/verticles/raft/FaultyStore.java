@@ -41,6 +41,11 @@ record FaultyStore(ShardStore store, BooleanSupplier failing, UnaryOperator<byte
   }
 
   @Override
+  public long revision() {
+    return store.revision();
+  }
+
+  @Override
   public long timeMs() {
     return store.timeMs();
   }

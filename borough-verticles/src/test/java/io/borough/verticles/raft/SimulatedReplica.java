@@ -28,6 +28,7 @@ import io.borough.impl.transport.Inbound;
 import io.borough.impl.transport.MessageDispatcher;
 import io.borough.impl.wire.WireMessage;
 import io.borough.info.NodeState;
+import io.borough.options.ActorOptions;
 import io.borough.options.BoroughOptions;
 import io.borough.options.RaftOptions;
 import io.borough.verticles.TestInbound;
@@ -110,7 +111,7 @@ final class SimulatedReplica implements AutoCloseable {
     TurnHandlers turns = new TurnHandlers();
     await(vertx.deployVerticle(new RequestDispatcherVerticle(
         client, id, new HandlerPool(), turns, 1_000, vertx::getOrCreateContext)));
-    await(vertx.deployVerticle(new ActorVerticle(client, turns, turns.add("*", actors, 1), 1_000)));
+    await(vertx.deployVerticle(new ActorVerticle(client, turns, turns.add("*", actors, 1), new ActorOptions(), 1_000)));
     await(client.messenger().handle(new MessageDispatcher(Service.RAFT)
         .on(BeginTurn.class, message -> messages.add(() -> begin(message)))
         .on(EndTurn.class, message -> messages.add(() -> end(message)))
@@ -160,7 +161,7 @@ final class SimulatedReplica implements AutoCloseable {
   private void begin(Inbound<BeginTurn> message) {
     if (isLed(message)) {
       if (message.message().term() == term) {
-        commit.begin(message);
+        commit.begin(message, () -> 0, () -> 0);
       } else {
         message.fail(notLeader());
       }

@@ -163,6 +163,11 @@ public final class ClientRuntime {
     return new PayloadStreams(streams(), peerBusId, limits.maxBatchBytes());
   }
 
+  /** Returns the most bytes of a payload's body. */
+  public int maxBodyBytes() {
+    return limits.maxBatchBytes();
+  }
+
   /** Returns how many streams this node may have open. */
   public int maxStreams() {
     return options.getStream().getMaxStreams();

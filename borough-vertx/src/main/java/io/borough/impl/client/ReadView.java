@@ -21,6 +21,7 @@ import io.borough.options.RequestOptions;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.buffer.Buffer;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -49,6 +50,8 @@ public class ReadView extends ReceivedCall implements ReadTurn {
   private final List<Overlay> writes;
   private final List<String> chain;
   private Set<TurnPages> scans; // the open ones; null before the first
+  private long nowMs;
+  private long revision;
 
   /**
    * Makes a view.
@@ -75,6 +78,22 @@ public class ReadView extends ReceivedCall implements ReadTurn {
     this.partition = (PartitionClient) partition;
     this.payload = payload;
     this.writes = writes;
+  }
+
+  /** Sets the shard's time and revision, before the actor is called. */
+  public final void begin(long shardMs, long shardRevision) {
+    nowMs = shardMs;
+    revision = shardRevision;
+  }
+
+  @Override
+  public Instant now() {
+    return Instant.ofEpochMilli(nowMs);
+  }
+
+  @Override
+  public long revision() {
+    return revision;
   }
 
   final PartitionClient client() {

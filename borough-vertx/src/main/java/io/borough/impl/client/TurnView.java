@@ -7,6 +7,7 @@ import io.borough.Timer;
 import io.borough.Turn;
 import io.borough.TypedTurn;
 import io.borough.codec.Codec;
+import io.borough.error.HandlerException;
 import io.borough.impl.command.Command;
 import io.borough.impl.message.HandlerMessages.HandlerRequest;
 import io.borough.impl.message.MembershipMessages.LeaderHint;
@@ -30,6 +31,7 @@ public final class TurnView extends ReadView implements Turn {
   private final Overlay own;
   private final Timer timer;
   private final List<Handler<Long>> commitHandlers = new ArrayList<>();
+  private HandlerException aborted; // null unless the actor has called abort
 
   /**
    * Makes the view of a turn.
@@ -128,6 +130,19 @@ public final class TurnView extends ReadView implements Turn {
     }
     commitHandlers.add(Objects.requireNonNull(handler, "handler"));
     return this;
+  }
+
+  @Override
+  public void abort(HandlerException why) {
+    if (hasEnded()) {
+      throw isOver();
+    }
+    aborted = aborted != null ? aborted : Objects.requireNonNull(why, "why");
+  }
+
+  /** Returns why the actor has aborted the turn, or null. */
+  public HandlerException aborted() {
+    return aborted;
   }
 
   /**

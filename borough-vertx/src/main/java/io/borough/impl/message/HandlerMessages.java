@@ -1,6 +1,10 @@
 package io.borough.impl.message;
 
+import io.borough.codec.BodyCodec;
+import io.borough.error.BoroughException;
+import io.borough.error.ErrorCode;
 import io.borough.error.HandlerException;
+import io.borough.error.RejectedException;
 import io.borough.impl.topology.ShardId;
 import io.borough.impl.wire.RecordCodec.Nullable;
 import io.borough.impl.wire.RecordMessage;
@@ -50,7 +54,11 @@ public sealed interface HandlerMessages extends RecordMessage {
 
     @Override
     public int heldBytes() {
-      return payload.heldBytes();
+      long bytes = (long) payload.heldBytes() + partition.length() + requestId.length();
+      for (String waiting : chain) {
+        bytes += StorageMessages.ITEM_BYTES + waiting.length();
+      }
+      return (int) Math.min(Integer.MAX_VALUE, bytes);
     }
 
     /** Returns the request, with an id of its own when an earlier build has sent none. */
@@ -131,6 +139,14 @@ public sealed interface HandlerMessages extends RecordMessage {
    * @param body the text of a JSON object, or null
    */
   record HandlerRefusal(int status, String reason, String text, @Nullable String body) implements HandlerMessages {
+    private static final String STORED_BODY = "borough-stored-body";
+
+    /** Returns the message for {@code REPLY_HAD_STREAMS}: failures themselves carry no bytes between nodes. */
+    public static HandlerRefusal ofStoredBody(String text, Buffer stored) {
+      return new HandlerRefusal(
+          400, ErrorCode.REPLY_HAD_STREAMS.name(), text, new JsonObject().put(STORED_BODY, stored).encode());
+    }
+
     /** Returns the message for an exception. */
     public static HandlerRefusal of(HandlerException refusal) {
       JsonObject body = refusal.body();
@@ -139,8 +155,11 @@ public sealed interface HandlerMessages extends RecordMessage {
     }
 
     /** Returns the exception for the caller. */
-    public HandlerException toException() {
-      return HandlerException.received(status, reason, text, body == null ? null : new JsonObject(body));
+    public BoroughException toException() {
+      JsonObject json = body == null ? null : new JsonObject(body);
+      return json != null && reason.equals(ErrorCode.REPLY_HAD_STREAMS.name()) && json.containsKey(STORED_BODY)
+          ? RejectedException.replyHadStreams(text, json.getBuffer(STORED_BODY))
+          : HandlerException.received(status, reason, text, json);
     }
   }
 
@@ -185,11 +204,17 @@ public sealed interface HandlerMessages extends RecordMessage {
 
     @Override
     public int heldBytes() {
-      int bytes = body.length();
+      long bytes = body.length() + (long) (headers.size() + streams.size()) * StorageMessages.ITEM_BYTES;
+      if (kind == BodyCodec.KIND_JSON_OBJECT || kind == BodyCodec.KIND_JSON_ARRAY) {
+        bytes += BodyCodec.treeBytes(body);
+      }
       for (PayloadHeader header : headers) {
         bytes += header.name().length() + header.value().length();
       }
-      return bytes;
+      for (StreamRef stream : streams) {
+        bytes += stream.name().length();
+      }
+      return (int) Math.min(Integer.MAX_VALUE, bytes + (typeName == null ? 0 : typeName.length()));
     }
 
     public static PayloadParts readFrom(WireReader wire) {

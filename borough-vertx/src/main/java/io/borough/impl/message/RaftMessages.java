@@ -66,8 +66,10 @@ public sealed interface RaftMessages extends RecordMessage {
    * @param turn its number; 1 or more
    * @param directWrite the number of the last direct write to the partition in this term; 0 when there was none. A
    *     write to another partition may have changed it
+   * @param nowMs the time by which the shard's timers run
+   * @param revision the last one that the shard has applied
    */
-  record TurnBegun(long turn, long directWrite) implements RaftMessages {}
+  record TurnBegun(long turn, long directWrite, long nowMs, long revision) implements RaftMessages {}
 
   /**
    * Ends a turn that writes nothing; answered with {@link Ack} when the node has led the shard in one term since the

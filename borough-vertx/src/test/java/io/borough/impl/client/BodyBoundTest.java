@@ -4,10 +4,12 @@ import static io.borough.testing.Futures.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.borough.Payload;
+import io.borough.codec.BodyCodec;
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.impl.message.HandlerMessages.HandlerReply;
 import io.borough.impl.message.HandlerMessages.HandlerRequest;
+import io.borough.impl.message.HandlerMessages.PayloadParts;
 import io.borough.impl.message.Service;
 import io.borough.options.BoroughOptions;
 import io.borough.options.RequestOptions;
@@ -15,6 +17,7 @@ import io.borough.testing.UnitTest;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import java.time.Duration;
+import java.util.List;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -53,5 +56,15 @@ class BodyBoundTest {
   private static ErrorCode failure(Future<?> future) {
     Awaitility.await().atMost(Duration.ofSeconds(20)).until(future::isComplete);
     return ((BoroughException) future.cause()).code();
+  }
+
+  /** Each of them is a map in memory, for as long as the request is open. */
+  @ParameterizedTest
+  @ValueSource(strings = {"[", "[\"\\\"\",", "[/* \" */"})
+  void aBodyOfJsonCountsWithTheObjectsThatItBecomes(String beginning) {
+    Buffer json = Buffer.buffer(beginning + "{},".repeat(1_000) + "0]");
+    assertThat(new PayloadParts(BodyCodec.KIND_JSON_ARRAY, "", json, List.of(), List.of()).heldBytes())
+        .isGreaterThan(60 * 1_000);
+    assertThat(BodyCodec.treeBytes(Buffer.buffer("\"{},/\""))).as("in a text").isZero();
   }
 }

@@ -7,7 +7,7 @@ import io.vertx.core.Future;
 // snippet: limiter
 /** Lets one call a second pass, and twenty after a pause. Writes nothing: another node begins with a full bucket. */
 public final class TokenBucket extends ServiceActor implements Limiter {
-  private static final double SIZE = 20; // full again before the actor is given up, after a minute without calls
+  private static final double SIZE = 20; // full again before an actor without calls is given up
   private static final double TOKENS_PER_SECOND = 1;
 
   private double tokens = SIZE;
@@ -16,13 +16,22 @@ public final class TokenBucket extends ServiceActor implements Limiter {
   @Override
   public Future<Void> take() {
     long now = System.nanoTime();
-    tokens = Math.min(SIZE, tokens + (now - filledAt) / 1e9 * TOKENS_PER_SECOND);
+    tokens = tokensAt(now);
     filledAt = now;
     if (tokens < 1) {
       throw new HandlerException(429, "RATE_LIMITED", "one call a second is allowed"); // the fields stay as they are
     }
     tokens--;
     return Future.succeededFuture();
+  }
+
+  @Override
+  public Future<Integer> remaining() { // shared: it reads the fields, and changes none
+    return Future.succeededFuture((int) tokensAt(System.nanoTime()));
+  }
+
+  private double tokensAt(long nanos) {
+    return Math.min(SIZE, tokens + (nanos - filledAt) / 1e9 * TOKENS_PER_SECOND);
   }
 }
 // end

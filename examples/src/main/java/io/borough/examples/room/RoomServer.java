@@ -11,28 +11,23 @@ import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
-import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.HttpServer;
-import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.http.HttpServerResponse;
 import io.vertx.core.http.ServerWebSocket;
 import io.vertx.core.json.Json;
 import io.vertx.core.json.JsonObject;
+import io.vertx.ext.web.Router;
+import io.vertx.ext.web.RoutingContext;
 import java.io.IOException;
 import java.util.UUID;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
 /** Rooms for browsers. It believes who they say they are: have them log in first. */
 public final class RoomServer {
   private static final Buffer FILE = Buffer.buffer("file");
-  private static final Pattern SOCKET = Pattern.compile("/rooms/(\\w{1,40})/(\\w{1,20})/(\\d{1,18})");
 
-  private final Vertx vertx;
   private final Borough borough;
 
-  private RoomServer(Vertx vertx, Borough borough) {
-    this.vertx = vertx;
+  private RoomServer(Borough borough) {
     this.borough = borough;
   }
 
@@ -44,24 +39,25 @@ public final class RoomServer {
 
   /** Serves rooms at a port of this machine, or at a free one for 0. Every data node needs the service. */
   public static Future<HttpServer> run(Vertx vertx, Borough borough, int port) {
-    RoomServer rooms = new RoomServer(vertx, borough);
-    return borough.deployService("room/*", Room.class, RoomActor::new, new DeploymentOptions()).compose(deployed ->
-        vertx.createHttpServer().webSocketHandler(rooms::join).requestHandler(rooms::serve).listen(port, "127.0.0.1"));
+    RoomServer rooms = new RoomServer(borough);
+    Router router = Router.router(vertx);
+    router.getWithRegex("/rooms/(?<room>\\w{1,40})/(?<user>\\w{1,20})/(?<last>\\d{1,18})").handler(web ->
+        web.request().toWebSocket().onSuccess(socket -> rooms.join(web, socket)).onFailure(web::fail));
+    router.get("/").handler(web -> web.response().sendFile("room.html"));
+    router.post("/files").handler(rooms::upload);
+    router.get("/:name").handler(rooms::download);
+    return borough.deployService("room/*", Room.class, RoomActor::new, new DeploymentOptions())
+        .compose(deployed -> vertx.createHttpServer().requestHandler(router).listen(port, "127.0.0.1"));
   }
 
   /** Sends the messages after LAST to a browser at /rooms/ROOM/USER/LAST, and answers its calls. */
-  private void join(ServerWebSocket socket) {
-    Matcher path = SOCKET.matcher(socket.path());
-    if (!path.matches()) {
-      socket.close((short) 1008, "the path is not /rooms/ROOM/USER/LAST");
-      return;
-    }
-    String room = "room/" + path.group(1);
-    sendMessages(borough.service(Room.class, room), Long.parseLong(path.group(3)), socket);
+  private void join(RoutingContext web, ServerWebSocket socket) {
+    String room = "room/" + web.pathParam("room");
+    sendMessages(borough.service(Room.class, room), Long.parseLong(web.pathParam("last")), socket);
     socket.textMessageHandler(text -> {
       JsonObject call = new JsonObject(text);
       socket.pause(); // one call after the other keeps a user's messages in order
-      Future.succeededFuture(call).compose(asked -> answer(room, path.group(2), asked))
+      Future.succeededFuture(call).compose(asked -> answer(room, web.pathParam("user"), asked))
           .map(answer -> new JsonObject().put("answer", answer))
           .otherwise(failure -> new JsonObject().put("failure", failure.getMessage()))
           .compose(answer -> socket.writeTextMessage(answer.put("id", call.getValue("id")).encode()))
@@ -93,21 +89,18 @@ public final class RoomServer {
     };
   }
 
-  /** Stores a POST's body as a file, and answers with its name, which a message may have. GET /NAME returns it. */
-  private void serve(HttpServerRequest request) {
-    HttpServerResponse response = request.response();
-    if (request.method() == HttpMethod.POST) {
-      String name = UUID.randomUUID().toString(); // a partition of its own: a write to the room's would end its actor
-      borough.partition("file/" + name).putBlob(FILE, request).onSuccess(size -> response.end(name))
-          .onFailure(failure -> response.setStatusCode(503).end());
-    } else if (request.path().equals("/")) {
-      response.sendFile("room.html");
-    } else {
-      response.putHeader("content-type", "application/octet-stream"); // not a page of this site
-      borough.partition("file" + request.path()).getBlob(FILE)
-          .compose(file -> file == null ? response.setStatusCode(404).end()
-              : file.pipe().endOnFailure(false).to(response.putHeader("content-length", "" + file.length())))
-          .onFailure(failure -> response.reset());
-    }
+  /** Stores the body as a file, and answers with its name, which a message may have. */
+  private void upload(RoutingContext web) {
+    String name = UUID.randomUUID().toString(); // a partition of its own: a write to the room's would end its actor
+    borough.partition("file/" + name).putBlob(FILE, web.request()).onSuccess(size -> web.end(name))
+        .onFailure(failure -> web.fail(503));
+  }
+
+  private void download(RoutingContext web) {
+    HttpServerResponse response = web.response().putHeader("content-type", "application/octet-stream"); // not a page
+    borough.partition("file/" + web.pathParam("name")).getBlob(FILE)
+        .compose(file -> file == null ? response.setStatusCode(404).end()
+            : file.pipe().endOnFailure(false).to(response.putHeader("content-length", "" + file.length())))
+        .onFailure(failure -> response.reset());
   }
 }

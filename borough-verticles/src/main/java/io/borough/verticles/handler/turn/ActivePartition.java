@@ -27,9 +27,6 @@ import java.util.function.Supplier;
  * <p>Thread: the runner's context.
  */
 final class ActivePartition {
-  /** The most requests of one partition that wait for their turn. */
-  static final int MAX_QUEUED = 1_000;
-
   private final TurnRunner runner;
   private final ClientRuntime client;
   private final ContextInternal context;
@@ -53,8 +50,8 @@ final class ActivePartition {
 
   /** Queues a request, or fails it when too many wait. */
   void add(TurnRequest request) {
-    if (queue.size() >= MAX_QUEUED) {
-      runner.fail(request, ErrorCode.OVERLOADED.failure(MAX_QUEUED + " requests to partition " + name
+    if (queue.size() >= runner.options().getMaxQueued()) {
+      runner.fail(request, ErrorCode.OVERLOADED.failure(queue.size() + " requests to partition " + name
           + " wait already"));
     } else {
       queue.add(request);

@@ -72,7 +72,7 @@ final class ActorCall {
   }
 
   private <T> Future<T> run(Supplier<Future<T>> call, boolean turn) {
-    long untilNanos = turn ? System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(request.callMs()) : 0;
+    long untilNanos = turn ? System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(callMs()) : 0;
     Promise<T> ended = context.promise();
     // An actor on another thread than an event loop may wait for a future within the call.
     long early = context.isEventLoopContext() ? -1 : deadline(ended);
@@ -113,9 +113,12 @@ final class ActorCall {
     });
   }
 
+  private long callMs() {
+    return Math.min(request.callMs(), runner.options().getTurnTimeoutMs());
+  }
+
   private long deadline(Promise<?> ended) {
-    return client.vertx().setTimer(request.callMs(),
-        timer -> ended.tryFail(new DeadlinePassed()));
+    return client.vertx().setTimer(callMs(), timer -> ended.tryFail(new DeadlinePassed()));
   }
 
   private BoroughException failure(Throwable cause) {
@@ -155,7 +158,7 @@ final class ActorCall {
       throw e;
     }
     writer.add(streams.sent(), ended);
-    return parts;
+    return StoredReply.withoutOwnHeaders(parts);
   }
 
   boolean hasStreams(AsyncResult<Payload> reply) {

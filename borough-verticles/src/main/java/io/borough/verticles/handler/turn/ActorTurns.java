@@ -47,6 +47,8 @@ final class ActorTurns {
   private int unapplied; // turns whose writes were sent and not answered
   private TurnChain writer; // the one of these turns; null without any
   private Future<?> written = Future.succeededFuture(); // the last of these writes
+  private long clockOffsetMs; // of the shard's time from the monotonic clock, as the last chain found it
+  private long revision; // of the shard; every write to the partition up to it is applied
 
   ActorTurns(TurnRunner runner, ClientRuntime client, ActivePartition queue, String name,
       Supplier<? extends PartitionActor> actors) {
@@ -132,7 +134,12 @@ final class ActorTurns {
       return Future.failedFuture(e);
     }
     runner.numbers().read();
-    return call.run(() -> active.actor().read(view)).onComplete(ended -> view.end());
+    return call.run(() -> active.actor().read(dated(view))).onComplete(ended -> view.end());
+  }
+
+  private <V extends ReadView> V dated(V view) {
+    view.begin(clockOffsetMs + System.nanoTime() / 1_000_000, revision);
+    return view;
   }
 
   /** Begins a chain of turns when none is open, with an actor of the current term. */
@@ -147,6 +154,8 @@ final class ActorTurns {
     return TurnChain.begin(client, request)
         .compose(begun -> {
           chain = begun;
+          clockOffsetMs = begun.start().nowMs() - System.nanoTime() / 1_000_000;
+          revision = begun.start().revision();
           // Only now: the last write of a former turn has ended, and may have failed.
           if (active != null && (active.isOver() || !active.leader().equals(leader))) {
             giveUp(End.LEADERSHIP_LOST);
@@ -175,7 +184,7 @@ final class ActorTurns {
     return call.run(() -> {
       active = new Activation(runner.numbers(), name, actors.get(), chain.leader(), chain.directWrite(),
           Math.max(1, client.maxStreams() / 2)); // so that one partition leaves room for the others
-      return active.actor().activate(state);
+      return active.actor().activate(dated(state));
     }).transform(done -> {
       state.end();
       if (done.succeeded()) {
@@ -207,10 +216,14 @@ final class ActorTurns {
     }
     TurnView view = new TurnView(client, partition(), chain.leader(), call.receive(), call.request().inbound(),
         call.request().message(), chain.pending());
-    return call.runTurn(() -> active.actor().turn(view)).transform(reply -> {
+    return call.runTurn(() -> active.actor().turn(dated(view))).transform(reply -> {
       view.end();
       try {
-        if (reply.failed()) {
+        if (view.aborted() != null) {
+          call.discard(reply);
+          end(End.FAILED); // it has gone on, and may have changed its fields
+          throw view.aborted();
+        } else if (reply.failed()) {
           throw Failures.of(reply.cause());
         }
         PayloadParts parts = call.encoded(reply.result(), active, queue::next);
@@ -270,9 +283,12 @@ final class ActorTurns {
     applied.onComplete(done -> {
       if (--unapplied == 0) {
         writer = null; // an idle actor must not hold what its turns have written
+        written = Future.succeededFuture(); // a failure concerns only the reads that have seen these writes
       }
       if (done.failed()) {
         broken(writing);
+      } else {
+        revision = Math.max(revision, done.result().revision());
       }
       ended.handle(done);
       queue.next();
@@ -286,7 +302,7 @@ final class ActorTurns {
     return begun(call.request())
         .compose(ready -> turn.begin(chain))
         .compose(due -> !due ? Future.succeededFuture()
-            : activated(call).compose(ready -> turn.run(active.actor(), chain)))
+            : activated(call).compose(ready -> turn.run(active.actor(), chain, this::dated)))
         .<Void>map(done -> {
           TurnChain writing = chain;
           chain = null;

@@ -1,6 +1,7 @@
 package io.borough.verticles.handler.turn;
 
 import io.borough.impl.client.ClientRuntime;
+import io.borough.options.ActorOptions;
 import io.vertx.core.Future;
 import io.vertx.core.VerticleBase;
 
@@ -9,6 +10,7 @@ public final class ActorVerticle extends VerticleBase {
   private final ClientRuntime client;
   private final TurnHandlers handlers;
   private final TurnHandlers.Kind kind;
+  private final ActorOptions options;
   private final int maxOpen;
   private TurnRunner runner;
 
@@ -17,16 +19,18 @@ public final class ActorVerticle extends VerticleBase {
    *
    * @param maxOpen the most requests that its actors may have waiting or open
    */
-  public ActorVerticle(ClientRuntime client, TurnHandlers handlers, TurnHandlers.Kind kind, int maxOpen) {
+  public ActorVerticle(ClientRuntime client, TurnHandlers handlers, TurnHandlers.Kind kind, ActorOptions options,
+      int maxOpen) {
     this.client = client;
     this.handlers = handlers;
     this.kind = kind;
+    this.options = options;
     this.maxOpen = maxOpen;
   }
 
   @Override
   public Future<?> start() {
-    runner = new TurnRunner(client, context, handlers.numbers(), kind.actor(), true, maxOpen);
+    runner = new TurnRunner(client, context, handlers.numbers(), kind, options, maxOpen);
     kind.add(runner);
     return Future.succeededFuture();
   }

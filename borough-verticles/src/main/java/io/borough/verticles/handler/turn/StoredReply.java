@@ -2,6 +2,7 @@ package io.borough.verticles.handler.turn;
 
 import io.borough.ServiceActor;
 import io.borough.error.ErrorCode;
+import io.borough.error.RejectedException;
 import io.borough.impl.command.Command.Mutation.StoreReply;
 import io.borough.impl.message.HandlerMessages.HandlerReply;
 import io.borough.impl.message.HandlerMessages.HandlerRequest;
@@ -54,6 +55,23 @@ final class StoredReply {
     return request.named() ? Math.max(KEEP_NAMED_MS, 2 * keepMs) : keepMs;
   }
 
+  /** Returns a reply without the headers that this class sets: an actor may pass on another partition's reply. */
+  static PayloadParts withoutOwnHeaders(PayloadParts reply) {
+    for (PayloadHeader header : reply.headers()) {
+      if (isOwn(header)) {
+        return new PayloadParts(reply.kind(), reply.typeName(), reply.body(),
+            reply.headers().stream().filter(each -> !isOwn(each)).toList(), reply.streams());
+      }
+    }
+    return reply;
+  }
+
+  private static boolean isOwn(PayloadHeader header) {
+    String name = header.name();
+    return name.equalsIgnoreCase(HandlerReply.REVISION) || name.equalsIgnoreCase(REPLAYED)
+        || name.equalsIgnoreCase(KEPT_UNTIL);
+  }
+
   /** Returns a reply that says until when it is kept, if its caller has named the request and so can ask again. */
   static PayloadParts dated(TurnRequest request, PayloadParts reply) {
     if (!request.message().named()) {
@@ -62,7 +80,6 @@ final class StoredReply {
     long keepMs = keepMs(request.message(), request.inbound().remainingMs());
     long untilMs = System.currentTimeMillis() + keepMs - keepMs / 100; // the log's clock may run one percent fast
     List<PayloadHeader> headers = new ArrayList<>(reply.headers());
-    headers.removeIf(header -> header.name().equalsIgnoreCase(KEPT_UNTIL)); // of a reply that the turn passes on
     headers.add(new PayloadHeader(KEPT_UNTIL, Instant.ofEpochMilli(untilMs).toString()));
     return new PayloadParts(reply.kind(), reply.typeName(), reply.body(), headers, reply.streams());
   }
@@ -83,8 +100,8 @@ final class StoredReply {
     }
     PayloadParts reply = PayloadParts.readFrom(wire);
     if (!reply.streams().isEmpty()) {
-      throw ErrorCode.REPLY_HAD_STREAMS.failure("the request took effect at revision " + revision
-          + ", and its reply had streams, which are not kept");
+      throw RejectedException.replyHadStreams("the request took effect at revision " + revision
+          + ", and its reply had streams, which are not kept", reply.body());
     }
     return withHeaders(
         reply, new PayloadHeader(HandlerReply.REVISION, Long.toString(revision)), new PayloadHeader(REPLAYED, "true"));

@@ -17,6 +17,7 @@ import io.borough.impl.command.Command.Mutation.RemoveTimer;
 import io.borough.impl.message.HandlerMessages.FireTimer;
 import io.borough.impl.message.HandlerMessages.TimerFired;
 import io.vertx.core.Future;
+import java.util.function.UnaryOperator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -61,8 +62,8 @@ final class TimerTurn {
     });
   }
 
-  /** Calls the actor. */
-  Future<Void> run(PartitionActor actor, TurnChain chain) {
+  /** Calls the actor with a view to which {@code dated} has given its time. */
+  Future<Void> run(PartitionActor actor, TurnChain chain, UnaryOperator<TurnView> dated) {
     Timer timer;
     try {
       timer = stored.toTimer(due.id(), due.atMs());
@@ -71,9 +72,12 @@ final class TimerTurn {
     }
     view = new TurnView(client, client.partition(due.partition()), chain.leader(), timer);
     Mutation outcome = stored.succeeded(due.id(), due.atMs(), due.nowMs());
-    return call.runTurn(() -> actor.timer(view, timer))
+    return call.runTurn(() -> actor.timer(dated.apply(view), timer))
         .onComplete(done -> view.end())
         .map(done -> {
+          if (view.aborted() != null) {
+            throw view.aborted();
+          }
           command = view.command(outcome);
           return null;
         });

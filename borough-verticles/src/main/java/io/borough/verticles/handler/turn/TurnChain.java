@@ -52,7 +52,7 @@ final class TurnChain {
   private final String partition;
   private final LeaderHint leader;
   private final long turn; // its number at the Raft group
-  private final long directWrite;
+  private final TurnBegun start;
   private final long begunNanos = System.nanoTime();
   private final Overlay pending = new Overlay();
   private final Map<Buffer, Written> replies = new HashMap<>(); // of the turns that have written, by request
@@ -67,7 +67,7 @@ final class TurnChain {
     this.partition = partition;
     this.leader = leader;
     this.turn = begun.turn();
-    this.directWrite = begun.directWrite();
+    this.start = begun;
   }
 
   /** Begins a chain when every former write to the partition is applied. */
@@ -88,13 +88,17 @@ final class TurnChain {
         new WriteRequest(leader.shard(), null, command, turn, nextMs), request.workMs());
   }
 
+  TurnBegun start() {
+    return start;
+  }
+
   LeaderHint leader() {
     return leader;
   }
 
   /** Returns the number of the last direct write to the partition: what an actor has read before is no longer all. */
   long directWrite() {
-    return directWrite;
+    return start.directWrite();
   }
 
   /** Returns the writes of the chain's turns. */

@@ -6,6 +6,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 
 /** What a node's actors have done, for its metrics. Any thread. */
@@ -16,6 +17,7 @@ public final class TurnNumbers {
   private final LongAdder replays = new LongAdder();
   private final LongAdder waiting = new LongAdder();
   private final LongAdder activations = new LongAdder();
+  private final AtomicLong actors = new AtomicLong();
   private final Map<End, LongAdder> ends = new EnumMap<>(End.class);
   private final Set<Open> open = ConcurrentHashMap.newKeySet(); // at most one for each active partition
 
@@ -60,10 +62,12 @@ public final class TurnNumbers {
 
   void activated() {
     activations.increment();
+    actors.incrementAndGet();
   }
 
   void ended(End why) {
     ends.get(why).increment();
+    actors.decrementAndGet();
   }
 
   /** Returns how often actors were called for a turn. */
@@ -103,7 +107,7 @@ public final class TurnNumbers {
 
   /** Returns how many actors there are now. */
   public long actors() {
-    return Math.max(0, activations.sum() - ends.values().stream().mapToLong(LongAdder::sum).sum());
+    return actors.get();
   }
 
   /** Returns how many actors were made. */

@@ -4,10 +4,13 @@ import io.borough.PartitionActor;
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.error.HandlerException;
+import io.borough.error.RejectedException;
 import io.borough.impl.client.ClientRuntime;
+import io.borough.impl.message.HandlerMessages.HandlerRefusal;
 import io.borough.impl.message.MembershipMessages.LeaderHint;
 import io.borough.impl.topology.ShardId;
 import io.borough.impl.transport.CallerContext;
+import io.borough.options.ActorOptions;
 import io.borough.verticles.handler.turn.Activation.End;
 import io.vertx.core.Context;
 import io.vertx.core.internal.ContextInternal;
@@ -23,20 +26,21 @@ import java.util.function.Supplier;
 /**
  * Keeps the actors of one context, and passes each request to its partition: {@link ActivePartition}.
  *
- * <p>An actor without requests is given up when it was idle for {@link #IDLE_MS}, and when there are more than {@link
- * #MAX_ACTORS}, the one that was idle the longest first.
+ * <p>Actors without requests are given up as their {@link ActorOptions} say.
  *
  * <p>Thread: the context, except {@link #take} and {@link #stop}.
  */
 public final class TurnRunner {
-  static final long IDLE_MS = 60_000;
-  /** At most one for 4 KiB of heap: an idle actor takes less than 1 KiB besides its own fields. */
-  static final int MAX_ACTORS = (int) Math.min(100_000, Runtime.getRuntime().maxMemory() / 4_096);
+  /** Of all runners of a node, one for 4 KiB of heap: an idle actor takes less than 1 KiB besides its own fields. */
+  private static final long MAX_ACTORS = Runtime.getRuntime().maxMemory() / 4_096;
+  /** So many idle actors a runner keeps also when other runners have used up the node's number. */
+  private static final long MIN_IDLE = MAX_ACTORS / 16;
 
   private final ClientRuntime client;
   private final ContextInternal context;
   private final Supplier<? extends PartitionActor> actors;
   private final boolean keepsIdle;
+  private final ActorOptions options;
   private final int maxOpen;
   private final ReadConfirmer confirmer;
   private final TurnNumbers numbers;
@@ -52,17 +56,16 @@ public final class TurnRunner {
    * Creates a runner without actors.
    *
    * @param numbers counts what the actors do
-   * @param actors makes an actor
-   * @param keepsIdle whether the actors are kept while they have no requests
    * @param maxOpen the most requests that may wait or be open
    */
-  public TurnRunner(ClientRuntime client, Context context, TurnNumbers numbers,
-      Supplier<? extends PartitionActor> actors, boolean keepsIdle, int maxOpen) {
+  public TurnRunner(ClientRuntime client, Context context, TurnNumbers numbers, TurnHandlers.Kind kind,
+      ActorOptions options, int maxOpen) {
     this.numbers = numbers;
     this.client = client;
     this.context = (ContextInternal) context;
-    this.actors = actors;
-    this.keepsIdle = keepsIdle;
+    this.actors = kind.actor();
+    this.keepsIdle = kind.isKept();
+    this.options = options;
     this.confirmer = new ReadConfirmer(client, this.context);
     this.maxOpen = maxOpen;
   }
@@ -89,6 +92,10 @@ public final class TurnRunner {
   /** Has a read run again, alone. */
   void again(TurnRequest read) {
     enqueue(read.again());
+  }
+
+  ActorOptions options() {
+    return options;
   }
 
   TurnNumbers numbers() {
@@ -122,6 +129,9 @@ public final class TurnRunner {
   void fail(TurnRequest request, BoroughException failure) {
     if (failure instanceof HandlerException refusal) {
       Refusals.send(request.inbound(), request.message(), refusal, ErrorCode.TURN_FAILED);
+    } else if (failure instanceof RejectedException replay && replay.storedBody().isPresent()
+        && request.message().readsRefusals()) {
+      request.inbound().reply(HandlerRefusal.ofStoredBody(replay.getMessage(), replay.storedBody().orElseThrow()));
     } else {
       request.inbound().fail(failure);
     }
@@ -153,7 +163,7 @@ public final class TurnRunner {
       return;
     }
     idle.add(name, partition);
-    if (idle.size() > MAX_ACTORS) {
+    if (idle.size() > options.getMaxActive() || idle.size() > MIN_IDLE && numbers.actors() > MAX_ACTORS) {
       idle.removeOldest(System.nanoTime()).giveUp(End.IDLE);
     }
     sweepLater();
@@ -161,9 +171,9 @@ public final class TurnRunner {
 
   private void sweepLater() {
     if (sweep < 0 && !stopped && idle.size() > 0) {
-      sweep = client.vertx().setTimer(IDLE_MS, timer -> CallerContext.run(context, () -> {
+      sweep = client.vertx().setTimer(options.getIdleMs(), timer -> CallerContext.run(context, () -> {
         sweep = -1;
-        giveUpIdle(IDLE_MS);
+        giveUpIdle(options.getIdleMs());
         sweepLater();
       }));
     }

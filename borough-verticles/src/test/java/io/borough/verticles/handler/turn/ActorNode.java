@@ -25,6 +25,7 @@ import io.borough.impl.topology.ShardId;
 import io.borough.impl.transport.Inbound;
 import io.borough.impl.transport.MessageDispatcher;
 import io.borough.info.NodeState;
+import io.borough.options.ActorOptions;
 import io.borough.options.BoroughOptions;
 import io.borough.options.RequestOptions;
 import io.borough.verticles.handler.HandlerPool;
@@ -43,6 +44,7 @@ import org.awaitility.Awaitility;
 /** A node that leads its only shard and has actors, and whose Raft group answers when the test wants it to. */
 final class ActorNode implements AutoCloseable {
   static final String PATTERN = "actor-*";
+  static final long NOW_MS = 1_000_000;
 
   final ClientRuntime client = new ClientRuntime(new BoroughOptions());
   final Queue<Inbound<WriteRequest>> writes = new ConcurrentLinkedQueue<>();
@@ -71,9 +73,10 @@ final class ActorNode implements AutoCloseable {
     await(vertx.deployVerticle(new RequestDispatcherVerticle(
         client, nodeId("n1"), handlers, turns, 100, vertx::getOrCreateContext)));
     kind = turns.add(PATTERN, actors, 1);
-    deployment = await(vertx.deployVerticle(new ActorVerticle(client, turns, kind, 100), options));
+    deployment = await(vertx.deployVerticle(
+        new ActorVerticle(client, turns, kind, new ActorOptions(options), 100), options));
     await(client.messenger().handle(new MessageDispatcher(Service.RAFT)
-        .on(BeginTurn.class, begin -> begin.reply(new TurnBegun(1, directWrite)))
+        .on(BeginTurn.class, begin -> begin.reply(new TurnBegun(1, directWrite, NOW_MS, 1)))
         .on(EndTurn.class, end -> end.reply(new Ack()))
         .on(ReadRequest.class, read -> read.reply(new ReadReply(List.of())))
         .on(WriteRequest.class, writes::add)

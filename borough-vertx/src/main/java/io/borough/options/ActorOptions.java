@@ -1,0 +1,122 @@
+package io.borough.options;
+
+import io.borough.error.ErrorCode;
+import io.vertx.core.DeploymentOptions;
+
+/**
+ * Deployment options with the bounds of actors, for {@link io.borough.Borough#deployActor} and {@link
+ * io.borough.Borough#deployService}. Actors that are deployed with plain options, and functions, have the defaults.
+ *
+ * <p>Not thread-safe; a deployment keeps a copy. A setter refuses a value out of its range with {@code INVALID_OPTION}.
+ */
+public final class ActorOptions extends DeploymentOptions {
+  /** A minute. */
+  public static final long DEFAULT_IDLE_MS = 60_000;
+
+  /** 100,000 actors. */
+  public static final int DEFAULT_MAX_ACTIVE = 100_000;
+
+  /** 1,000 requests. */
+  public static final int DEFAULT_MAX_QUEUED = 1_000;
+
+  /** Half a minute. */
+  public static final long DEFAULT_TURN_TIMEOUT_MS = 30_000;
+
+  private static final long DAY_MS = 86_400_000;
+
+  private long idleMs = DEFAULT_IDLE_MS;
+  private int maxActive = DEFAULT_MAX_ACTIVE;
+  private int maxQueued = DEFAULT_MAX_QUEUED;
+  private long turnTimeoutMs = DEFAULT_TURN_TIMEOUT_MS;
+
+  /** Makes the default options. */
+  public ActorOptions() {}
+
+  /**
+   * Makes a copy.
+   *
+   * @param other with the bounds of actors, or plain options
+   */
+  public ActorOptions(DeploymentOptions other) {
+    super(other);
+    if (other instanceof ActorOptions actors) {
+      idleMs = actors.idleMs;
+      maxActive = actors.maxActive;
+      maxQueued = actors.maxQueued;
+      turnTimeoutMs = actors.turnTimeoutMs;
+    }
+  }
+
+  /** {@return the milliseconds for which an actor without requests is kept} */
+  public long getIdleMs() {
+    return idleMs;
+  }
+
+  /**
+   * Sets for how long an actor without requests is kept. It is given up within twice that time.
+   *
+   * @param ms 1 to a day
+   * @return this
+   */
+  public ActorOptions setIdleMs(long ms) {
+    idleMs = within("idleMs", ms, DAY_MS);
+    return this;
+  }
+
+  /** {@return how many actors without requests each instance keeps} */
+  public int getMaxActive() {
+    return maxActive;
+  }
+
+  /**
+   * Sets how many actors without requests each instance keeps; the one that has been idle for longest goes first. When
+   * a node has one actor for each 4 KiB of its heap, no instance grows beyond a sixteenth of that number.
+   *
+   * @param count 1 or more
+   * @return this
+   */
+  public ActorOptions setMaxActive(int count) {
+    maxActive = (int) within("maxActive", count, Integer.MAX_VALUE);
+    return this;
+  }
+
+  /** {@return how many requests to one partition may wait} */
+  public int getMaxQueued() {
+    return maxQueued;
+  }
+
+  /**
+   * Sets how many requests to one partition may wait; further ones fail with {@code OVERLOADED}.
+   *
+   * @param count 1 or more; the node's {@code maxRequestsInFlight} bounds all partitions of an instance together
+   * @return this
+   */
+  public ActorOptions setMaxQueued(int count) {
+    maxQueued = (int) within("maxQueued", count, Integer.MAX_VALUE);
+    return this;
+  }
+
+  /** {@return the most milliseconds of a turn, a read or an activation} */
+  public long getTurnTimeoutMs() {
+    return turnTimeoutMs;
+  }
+
+  /**
+   * Sets how long a turn, a read or an activation may hold its partition, however long the caller waits. A turn that
+   * takes longer fails with {@code TURN_FAILED} and has written nothing. A timer's turn has 30 seconds at most.
+   *
+   * @param ms 1 to a day
+   * @return this
+   */
+  public ActorOptions setTurnTimeoutMs(long ms) {
+    turnTimeoutMs = within("turnTimeoutMs", ms, DAY_MS);
+    return this;
+  }
+
+  private static long within(String option, long value, long most) {
+    if (value < 1 || value > most) {
+      throw ErrorCode.INVALID_OPTION.failure(option + ": " + value + " is not within 1 to " + most);
+    }
+    return value;
+  }
+}
