@@ -17,6 +17,8 @@ import java.util.concurrent.TimeUnit;
  * <p>Thread: the acceptor's. One instance for each listening socket.
  */
 final class AcceptThrottle extends ChannelInboundHandlerAdapter {
+  private static final int MAX_WAITING = 8; // more would make a round of the loop long for its other connections
+
   private final PortGuards guards;
   private int waiting;
 
@@ -41,6 +43,6 @@ final class AcceptThrottle extends ChannelInboundHandlerAdapter {
 
   private void count(ChannelHandlerContext server, HandshakeGuard guard, int more) {
     waiting += more;
-    server.channel().config().setAutoRead(waiting <= guard.maxOpening() / 2);
+    server.channel().config().setAutoRead(waiting <= Math.min(MAX_WAITING, guard.maxOpening() / 2));
   }
 }

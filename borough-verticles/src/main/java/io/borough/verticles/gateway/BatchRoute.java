@@ -28,7 +28,7 @@ final class BatchRoute {
     target.parameters().end();
     JsonArrayReader.checkContentType(exchange.request());
     bodies
-        .read(exchange, json.maxBytes(), ErrorCode.BATCH_TOO_LARGE,
+        .write(exchange, json.maxBytes(), ErrorCode.BATCH_TOO_LARGE,
             body -> json.parse(body, (place, item) -> BatchItem.of(place, item, encoding))
                 .compose(items -> write(exchange, target, items)))
         .onSuccess(revision -> {

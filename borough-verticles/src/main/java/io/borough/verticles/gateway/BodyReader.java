@@ -1,20 +1,25 @@
 package io.borough.verticles.gateway;
 
+import io.borough.codec.BodyCodec;
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.error.Failures;
 import io.borough.impl.transport.ByteBudget;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
+import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpClosedException;
 import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpServerRequest;
+import io.vertx.core.http.HttpVersion;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /** Reads request bodies into memory, up to a bound. Belongs to the event loop. */
 final class BodyReader {
   private final ByteBudget.Account budget;
+  private final LargeRequests large;
 
   /**
    * The bytes that were read of a body.
@@ -24,7 +29,8 @@ final class BodyReader {
    */
   record Start(Buffer bytes, boolean whole) {}
 
-  BodyReader(ByteBudget.Account budget) {
+  BodyReader(Vertx vertx, ByteBudget.Account budget) {
+    this.large = new LargeRequests(vertx);
     this.budget = budget;
   }
 
@@ -54,11 +60,38 @@ final class BodyReader {
    */
   <T> Future<T> start(HttpExchange exchange, long maxBytes, Function<Start, Future<T>> use) {
     Reading reading = new Reading(exchange, maxBytes);
-    reading.begin();
-    return reading.result.future().compose(use).eventually(() -> {
+    long declared = declaredLength(exchange.request());
+    // Bodies that wait would use up the window that all requests of an HTTP/2 connection share.
+    boolean waits = declared >= LargeRequests.LARGE_BYTES && exchange.request().version() != HttpVersion.HTTP_2;
+    Future<Start> read = waits ? large.mayRead(exchange, declared).compose(now -> reading.begin()) : reading.begin();
+    return read.compose(use).andThen(used -> {
       budget.release(reading.reserved);
-      return Future.succeededFuture();
+      if (waits && used.failed() && isWaste(Failures.of(used.cause()).code())) {
+        large.wasted(reading.reserved);
+      }
     });
+  }
+
+  private static boolean isWaste(ErrorCode code) {
+    return code == ErrorCode.OVERLOADED || code == ErrorCode.INVALID_ARGUMENT || code == ErrorCode.BATCH_TOO_LARGE;
+  }
+
+  /** Does what {@link #read} does for a write, which waits for room if it is large: see {@link LargeRequests}. */
+  <T> Future<T> write(HttpExchange exchange, long maxBytes, ErrorCode tooLarge, Function<Buffer, Future<T>> use) {
+    return read(exchange, maxBytes, tooLarge, body -> large.run(exchange, body.length(), () -> use.apply(body)));
+  }
+
+  /** Calls a function, and counts the objects that it makes of JSON until its future completes. */
+  <T> Future<T> decoding(Buffer json, Supplier<Future<T>> use) {
+    long bytes = BodyCodec.treeBytes(json);
+    if (bytes < ByteBudget.COUNTED_BYTES) {
+      return use.get();
+    } else if (bytes + json.length() > budget.maxBytes()) {
+      return Future.failedFuture(ErrorCode.PAYLOAD_TOO_LARGE.failure("this JSON would take about " + bytes
+          + " bytes as objects, more than the node's heap has for requests: send it as application/octet-stream"));
+    }
+    return !budget.tryReserve(bytes) ? Future.failedFuture(ByteBudget.exhausted())
+        : Future.succeededFuture().compose(reserved -> use.get()).andThen(used -> budget.release(bytes));
   }
 
   /** Returns the content length of a request, or -1 when it has none. */
@@ -98,12 +131,13 @@ final class BodyReader {
       this.maxBytes = maxBytes;
     }
 
-    void begin() {
+    Future<Start> begin() {
       exchange.onEnd(
           () -> result.tryFail(ErrorCode.STOPPED.failure("the request ended before its body was read")));
       request.handler(this::chunk).exceptionHandler(this::broken).endHandler(end -> done(true));
       exchange.resumeBody();
       sendContinue(request);
+      return result.future();
     }
 
     private void chunk(Buffer chunk) {

@@ -10,6 +10,7 @@ import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpHeaders;
 import java.time.Duration;
+import java.util.List;
 import java.util.function.LongFunction;
 import java.util.function.Supplier;
 
@@ -19,22 +20,26 @@ final class EntryRoutes {
 
   private final GatewayNode node;
   private final BodyReader bodies;
+  private final LargeReads reads;
   private final HeldResponses responses;
   private final long maxValueBytes;
 
-  EntryRoutes(GatewayNode node, BodyReader bodies, HeldResponses responses, long maxValueBytes) {
+  EntryRoutes(GatewayNode node, BodyReader bodies, LargeReads reads, HeldResponses responses, long maxValueBytes) {
     this.node = node;
     this.bodies = bodies;
+    this.reads = reads;
     this.responses = responses;
     this.maxValueBytes = maxValueBytes;
   }
 
   void get(HttpExchange exchange, PartitionRoutes.Target target) {
-    ReadOptions options = new ReadOptions().setConsistency(target.parameters().consistency())
-        .setTimeoutMs(exchange.remainingMs());
+    ReadOptions options = new ReadOptions().setConsistency(target.parameters().consistency());
     target.parameters().end();
     Preconditions conditions = Preconditions.ofRead(exchange.request().headers());
-    partition(exchange, target).getEntry(target.key(), options)
+    reads
+        .run(exchange, target.partition(), List.of(target.key()),
+            () -> partition(exchange, target).getEntry(target.key(), options.setTimeoutMs(exchange.remainingMs())),
+            entry -> entry == null ? 0 : entry.value().length())
         .onSuccess(entry -> found(exchange, conditions, entry))
         .onFailure(exchange::fail);
   }
@@ -60,7 +65,7 @@ final class EntryRoutes {
     target.parameters().end();
     Preconditions conditions = Preconditions.ofWrite(exchange.request().method(), exchange.request().headers());
     bodies
-        .read(exchange, maxValueBytes, ErrorCode.VALUE_TOO_LARGE, value -> {
+        .write(exchange, maxValueBytes, ErrorCode.VALUE_TOO_LARGE, value -> {
           exchange.mayWrite();
           Partition partition = partition(exchange, target);
           Buffer key = target.key();

@@ -126,17 +126,18 @@ public final class GatewayVerticle extends VerticleBase {
 
   private GatewayHandler gatewayHandler(OpenExchanges exchanges, ConnectionTracker connections,
       ByteBudget.Account held, ByteBudget.Account responses, AccessControl access, AuditLog audit) {
-    BodyReader bodies = new BodyReader(held);
+    BodyReader bodies = new BodyReader(vertx, held);
+    LargeReads reads = new LargeReads(vertx);
     HeldResponses whole = new HeldResponses(vertx, responses);
     JsonArrayReader json = new JsonArrayReader(vertx, options.getMaxBatchBytes());
     StreamRooms streams = new StreamRooms(vertx, responses, options.getStorage().getScanPageBytes());
     StreamRooms uploads =
         new StreamRooms(vertx, node.budget().account(UPLOADS_SHARE), BlobRoutes.UPLOAD_BYTES);
     PartitionRoutes partitions = new PartitionRoutes(
-        new EntryRoutes(node, bodies, whole, options.getMaxValueBytes()),
+        new EntryRoutes(node, bodies, reads, whole, options.getMaxValueBytes()),
         new ScanRoute(vertx, node, streams, options.getMaxValueBytes()),
         new BatchRoute(node, bodies, json),
-        new MultiGetRoute(node, bodies, json, whole),
+        new MultiGetRoute(node, bodies, reads, json, whole),
         new RequestRoute(vertx, node, bodies, whole, options.getMaxBatchBytes()),
         new ListRoutes(node),
         new BlobRoutes(vertx, node, uploads, streams));

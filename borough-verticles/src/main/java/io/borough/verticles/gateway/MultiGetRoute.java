@@ -12,12 +12,14 @@ final class MultiGetRoute {
 
   private final GatewayNode node;
   private final BodyReader bodies;
+  private final LargeReads reads;
   private final JsonArrayReader json;
   private final HeldResponses responses;
 
-  MultiGetRoute(GatewayNode node, BodyReader bodies, JsonArrayReader json, HeldResponses responses) {
+  MultiGetRoute(GatewayNode node, BodyReader bodies, LargeReads reads, JsonArrayReader json, HeldResponses responses) {
     this.node = node;
     this.bodies = bodies;
+    this.reads = reads;
     this.json = json;
     this.responses = responses;
   }
@@ -29,7 +31,8 @@ final class MultiGetRoute {
     bodies
         .read(exchange, json.maxBytes(), ErrorCode.BATCH_TOO_LARGE,
             body -> json.parse(body, (place, item) -> key(place, item, encoding))
-                .compose(keys -> node.entries(target.partition(), keys, exchange.remainingMs())))
+                .compose(keys -> reads.run(exchange, target.partition(), keys,
+                    () -> node.entries(target.partition(), keys, exchange.remainingMs()), MultiGetRoute::bytes)))
         .onSuccess(entries -> found(exchange, entries, new EntryJson(encoding, false, true)))
         .onFailure(exchange::fail);
   }
@@ -43,9 +46,12 @@ final class MultiGetRoute {
 
   private void found(HttpExchange exchange, List<Entry> entries, EntryJson writer) {
     if (exchange.isOpen()) {
-      long bytes = entries.stream().mapToLong(entry -> entry == null ? 0 : entry.value().length()).sum();
-      responses.make(exchange, HttpResponses.JSON, TEXT_PER_BYTE * bytes, () -> array(entries, writer));
+      responses.make(exchange, HttpResponses.JSON, TEXT_PER_BYTE * bytes(entries), () -> array(entries, writer));
     }
+  }
+
+  private static long bytes(List<Entry> entries) {
+    return entries.stream().mapToLong(entry -> entry == null ? 0 : entry.value().length()).sum();
   }
 
   private static Buffer array(List<Entry> entries, EntryJson writer) {

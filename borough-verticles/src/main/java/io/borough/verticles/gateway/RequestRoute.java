@@ -12,6 +12,7 @@ import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.internal.ContextInternal;
 import io.vertx.core.internal.VertxInternal;
 import java.util.Map;
+import java.util.function.Supplier;
 
 /**
  * Passes requests to the handlers of partitions, with the HTTP body as a stream.
@@ -62,23 +63,27 @@ final class RequestRoute {
       send(exchange, target, Payload.of(null), body).onFailure(exchange::fail);
     } else {
       bodies
-          .start(exchange, maxBodyBytes, start -> {
+          .start(exchange, maxBodyBytes, start -> decoding(start.whole() ? kind : null, start.bytes(), () -> {
             Object body = start.whole() ? kind.body(start.bytes(), contentType) : null;
             RequestBodyStream stream = new RequestBodyStream(context(), request, start.bytes(), start.whole());
             return send(exchange, target, Payload.of(body), stream);
-          })
+          }))
           .onFailure(exchange::fail);
     }
+  }
+
+  private Future<Void> decoding(ContentKind kind, Buffer body, Supplier<Future<Void>> use) {
+    return kind == ContentKind.JSON ? bodies.decoding(body, use) : use.get();
   }
 
   /** Passes on a request that only reads: its body is no stream, because it may be read again. */
   private void read(HttpExchange exchange, PartitionRoutes.Target target, ContentKind kind, String contentType) {
     bodies
-        .read(exchange, maxBodyBytes, ErrorCode.PAYLOAD_TOO_LARGE, bytes -> {
+        .read(exchange, maxBodyBytes, ErrorCode.PAYLOAD_TOO_LARGE, bytes -> decoding(kind, bytes, () -> {
           Object body = bytes.length() == 0 ? null : kind == ContentKind.BYTES ? bytes : kind.body(bytes, contentType);
           RequestBodyStream read = new RequestBodyStream(context(), exchange.request(), Buffer.buffer(), true);
           return send(exchange, target, Payload.of(body), read, true);
-        })
+        }))
         .onFailure(exchange::fail);
   }
 

@@ -3,6 +3,8 @@ package io.borough.verticles.raft;
 import io.borough.impl.security.NodeCertificates;
 import io.borough.verticles.access.HandshakeFailure;
 import io.borough.verticles.access.HandshakeGuard;
+import java.util.logging.Level;
+import java.util.logging.Logger;
 import javax.net.ssl.SSLException;
 import org.apache.ratis.thirdparty.io.grpc.netty.GrpcHttp2ConnectionHandler;
 import org.apache.ratis.thirdparty.io.grpc.netty.GrpcSslContexts;
@@ -26,6 +28,10 @@ import org.apache.ratis.thirdparty.io.netty.util.AsciiString;
  * <p>Thread: any; the handlers belong to gRPC's event loops.
  */
 final class WatchedNegotiator implements ProtocolNegotiator {
+  /** Of Ratis's own copy of gRPC. At INFO it has a stack for each connection with garbage, which would fill a disk. */
+  private static final Logger CONNECTIONS =
+      Logger.getLogger("org.apache.ratis.thirdparty.io.grpc.netty.NettyServerTransport.connections");
+
   private final ProtocolNegotiator negotiator;
   private final HandshakeGuard guard;
 
@@ -40,6 +46,9 @@ final class WatchedNegotiator implements ProtocolNegotiator {
    * @param certificates with them, every connection must show the certificate of a node; null for plain text
    */
   static NettyServerBuilder watch(NettyServerBuilder server, NodeCertificates certificates, HandshakeGuard guard) {
+    if (CONNECTIONS.getLevel() == null) {
+      CONNECTIONS.setLevel(Level.WARNING);
+    }
     return server.protocolNegotiator(new WatchedNegotiator(certificates == null
         ? InternalProtocolNegotiators.serverPlaintext()
         : InternalProtocolNegotiators.serverTls(tls(certificates)), guard));

@@ -12,6 +12,8 @@ import java.util.function.Supplier;
 enum Flood {
   /** A tree of the whole text would be 30 times as large as the text. */
   ARRAYS_OF_OBJECTS(on -> on.ask(16, always(json("/partitions/p/reads", repeated("{},"))))),
+  REQUESTS_OF_OBJECTS(on -> on.ask(100,
+      always(json("/partitions/p/requests", Buffer.buffer("[" + "{},".repeat(Flood.MIB / 4) + "0]"))))),
   KEYS_WITHOUT_END(on -> on.ask(16, always(json("/partitions/p/reads", repeated("\"aaaa\","))))),
   SCANS_THAT_NOBODY_READS(on -> on.neglect(150, 20_000, () -> request("GET", "/partitions/large/entries"))),
   VALUES_THAT_NOBODY_READS(on -> on.neglect(600, 20_000, () -> request("GET", large()))),

@@ -41,7 +41,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 class FloodTest {
   private static final int SECONDS = Integer.getInteger("borough.floodSeconds", 300);
   private static final String ONLY = System.getProperty("borough.floods", ".*");
-  private static final long CALM_SECONDS = Math.max(5, SECONDS / 5);
+  private static final long CALM_SECONDS = Math.max(5, SECONDS / 15);
   private static final long HEAP_SLACK_MIB = 50;
   private static final int FILES_SLACK = 20;
   private static final int HANGING_SECONDS = 15; // longer than a node waits for a silent one
@@ -155,6 +155,18 @@ class FloodTest {
     });
   }
 
+  @Test
+  @Timeout(value = 30, unit = TimeUnit.MINUTES)
+  void nodesLiveThroughAllFloodsAtOnce() {
+    check("ALL_AT_ONCE", () -> {
+      try (Attacker attacker = new Attacker(httpPorts())) {
+        Stream.of(Flood.values()).forEach(flood -> flood.begin(attacker));
+        rest(SECONDS);
+        return attacker.answers();
+      }
+    });
+  }
+
   private static void check(String name, Supplier<String> flood) {
     assumeTrue(name.matches(ONLY));
     PacedPuts.Figures calm;
@@ -168,6 +180,7 @@ class FloodTest {
     }
     System.out.printf("%s: %s; %s; before: %s%n", name, flooded, said, calm);
     cluster.nodes().forEach(node -> assertThat(node.isAlive()).as(node.errors()).isTrue());
+    cluster.nodes().forEach(node -> assertThat(node.errors()).doesNotContain("OutOfMemoryError", "Transport failed"));
     cluster.awaitSettled();
     Awaitility.await().atMost(60, TimeUnit.SECONDS).untilAsserted(() -> heaps().forEach((node, mib) ->
         assertThat(mib).as("MiB of the heap of " + node).isLessThanOrEqualTo(heaps.get(node) + HEAP_SLACK_MIB)));

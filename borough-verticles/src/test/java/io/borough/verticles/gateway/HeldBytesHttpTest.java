@@ -64,4 +64,13 @@ class HeldBytesHttpTest {
     assertThat(gateway.send("PUT", "/partitions/p/entries/k", "v".repeat(100)).status()).isEqualTo(204);
     gateway.awaitIdle();
   }
+
+  @Test
+  void aShortTextOfTooManyObjectsIsRefusedBeforeTheyAreMade() {
+    String json = "Content-Type: application/json";
+    String requests = "/partitions/p/requests";
+    assertThat(gateway.send("POST", requests, "[" + "{},".repeat(100_000) + "0]", json).status()).isEqualTo(413);
+    assertThat(gateway.send("POST", requests, "[" + "{},".repeat(1_000) + "0]", json).status()).isLessThan(300);
+    gateway.awaitIdle();
+  }
 }

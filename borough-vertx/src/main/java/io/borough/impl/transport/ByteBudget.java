@@ -107,6 +107,10 @@ public final class ByteBudget {
       return held.get() >= maxAccountBytes || reserved.get() >= maxBytes;
     }
 
+    public long maxBytes() {
+      return maxAccountBytes;
+    }
+
     /** Returns the bytes that are reserved now, by this account. */
     public long reserved() {
       return held.get();

@@ -97,7 +97,7 @@ final class PendingCalls {
     final long id;
     final BusId busId;
     final long deadlineNanos;
-    private final Promise<WireMessage> promise;
+    private Promise<WireMessage> waiting; // null when the call has ended: a service may keep the call for long
     private final int bytes; // that are reserved for the message
     private MessageType type; // null in a call to another node, as is the message
     private WireMessage message;
@@ -109,7 +109,7 @@ final class PendingCalls {
       this.id = id;
       this.busId = busId;
       this.deadlineNanos = deadlineNanos;
-      this.promise = promise;
+      this.waiting = promise;
       this.bytes = bytes;
     }
 
@@ -171,7 +171,8 @@ final class PendingCalls {
 
     @Override
     public void reply(WireMessage reply) {
-      if (!end()) {
+      Promise<WireMessage> promise = end();
+      if (promise == null) {
         lateReply(busId, reply);
         return;
       }
@@ -185,12 +186,12 @@ final class PendingCalls {
         lateReply(busId, reply);
       }
       if (size > 0) {
-        releaseWhenTaken(size);
+        releaseWhenTaken(promise, size);
       }
     }
 
     /** Releases a reply after the caller's own listeners, which were added before, have been called. */
-    private void releaseWhenTaken(int size) {
+    private void releaseWhenTaken(Promise<WireMessage> promise, int size) {
       try {
         promise.future().onComplete(taken -> account.release(size));
       } catch (RejectedExecutionException e) { // as above
@@ -200,7 +201,8 @@ final class PendingCalls {
 
     @Override
     public void fail(BoroughException failure) {
-      if (end()) {
+      Promise<WireMessage> promise = end();
+      if (promise != null) {
         try {
           promise.fail(failure);
         } catch (RejectedExecutionException e) {
@@ -209,9 +211,10 @@ final class PendingCalls {
       }
     }
 
-    private boolean end() {
+    /** Returns the promise to complete, or null when the call has ended before. */
+    private Promise<WireMessage> end() {
       if (!calls.remove(id, this)) {
-        return false;
+        return null;
       }
       count.decrementAndGet();
       if (bytes > 0) {
@@ -220,7 +223,9 @@ final class PendingCalls {
       if (lane != null) {
         lane.link().callEnded();
       }
-      return true;
+      Promise<WireMessage> promise = waiting;
+      waiting = null;
+      return promise;
     }
   }
 }
