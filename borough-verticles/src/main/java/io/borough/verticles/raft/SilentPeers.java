@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
+import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
 
@@ -48,7 +49,7 @@ final class SilentPeers {
   void look(Collection<HostedGroup> open) {
     long now = System.nanoTime();
     List<HostedGroup> members = open.stream().filter(HostedGroup::isMember).toList();
-    List<HostedGroup> led = members.stream().filter(group -> group.role().ready()).toList();
+    List<HostedGroup> led = members.stream().filter(group -> group.role().role() == RaftPeerRole.LEADER).toList();
     Map<RaftPeerId, Long> pauses = new HashMap<>(); // of silent peers: the nanoseconds between two replacements
     leaderless.keySet().retainAll(members);
     for (HostedGroup group : members) {
@@ -79,7 +80,9 @@ final class SilentPeers {
       return OptionalLong.of(AGAIN_NANOS);
     } else if (since == null || now - since < electionNanos || group.self().equals(leader)) {
       return OptionalLong.empty();
+    } else if (leader == null) {
+      return OptionalLong.of(electionNanos);
     }
-    return OptionalLong.of(leader == null ? electionNanos : 0);
+    return leaderless.isEmpty() ? OptionalLong.of(0) : OptionalLong.empty(); // not during another shard's election
   }
 }
