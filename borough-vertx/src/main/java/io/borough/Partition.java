@@ -112,7 +112,7 @@ public interface Partition {
    * <p>Fails also with {@link io.borough.error.RejectedException} {@code BATCH_TOO_LARGE} when the keys, or the values
    * found, are larger together than {@code maxBatchBytes}: ask for fewer.
    *
-   * @param keys any number of keys; a key may occur twice
+   * @param keys at most 100,000 keys; a key may occur twice
    * @return as many values as keys, in their order, null where a key is absent
    */
   Future<List<Buffer>> getMany(List<Buffer> keys);
@@ -120,7 +120,7 @@ public interface Partition {
   /**
    * Reads many values with their revisions, as they were at one moment; linearizable. Fails as {@link #getMany} does.
    *
-   * @param keys any number of keys; a key may occur twice
+   * @param keys at most 100,000 keys; a key may occur twice
    * @return as many entries as keys, in their order, null where a key is absent
    */
   Future<List<Entry>> getEntries(List<Buffer> keys);

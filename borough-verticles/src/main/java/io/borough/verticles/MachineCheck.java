@@ -11,6 +11,9 @@ final class MachineCheck {
   /** A node opens some 150 files before it holds data: its jars, ports, logs and databases. */
   private static final long MIN_FILES = 512;
 
+  /** Classes, threads and the buffers of Raft and Netty took 200 MiB and more in a node under load. */
+  private static final long JVM_BYTES = 192 << 20;
+
   private MachineCheck() {}
 
   /**
@@ -31,10 +34,10 @@ final class MachineCheck {
           + MIN_FILES + " or more: raise the limit (ulimit -n)");
     }
     long bytes = heapBytes + storage.getBlockCacheBytes() + storage.getWriteBufferBytes();
-    if (bytes > machineBytes) {
+    if (bytes + JVM_BYTES > machineBytes) {
       throw ErrorCode.INVALID_ARGUMENT.failure("the heap (-Xmx), storage.blockCacheBytes and storage.writeBufferBytes "
-          + "are " + mib(bytes) + " MiB together, and this machine or container has " + mib(machineBytes)
-          + " MiB of memory: lower one of them");
+          + "are " + mib(bytes) + " MiB together, the JVM and Raft need " + mib(JVM_BYTES)
+          + " MiB more, and this machine or container has " + mib(machineBytes) + " MiB of memory: lower one of them");
     }
   }
 

@@ -32,6 +32,7 @@ import io.borough.verticles.handler.EventBusBridgeVerticle;
 import io.borough.verticles.handler.HandlerPool;
 import io.borough.verticles.handler.RequestDispatcherVerticle;
 import io.borough.verticles.handler.turn.TurnHandlers;
+import io.borough.verticles.placement.OpenFailures;
 import io.borough.verticles.placement.PlacementVerticle;
 import io.borough.verticles.raft.NodeClock;
 import io.borough.verticles.raft.RaftConfig;
@@ -78,6 +79,7 @@ final class NodeBootstrap implements NodeLifecycle.Run {
   private final Supplier<Future<Void>> stopNode;
   private final VertxCloseHook closeHook; // null when the node creates its own Vert.x
   private final Consumer<Throwable> failures;
+  private final OpenFailures openFailures;
   private final PortGuards guards = new PortGuards();
   private final ResourceStack closers = new ResourceStack();
   private volatile HostAddress host;
@@ -115,6 +117,7 @@ final class NodeBootstrap implements NodeLifecycle.Run {
     this.stopNode = stopNode;
     this.closeHook = given == null ? null : new VertxCloseHook(given);
     this.failures = failures;
+    this.openFailures = new OpenFailures(options.getPlacement().getReplaceAfterMs(), System::nanoTime);
   }
 
   /** Starts all parts. Completes when the node is UP in the ring. */
@@ -162,6 +165,9 @@ final class NodeBootstrap implements NodeLifecycle.Run {
     RocksStores.prepare();
     host = HostAddress.of(options, names);
     NodeCertificates.requireFor(host.bound(), options.getSecurity());
+    if (options.getHttpPort() >= 0) {
+      AccessControl.requireFor(host.bound(), options.getSecurity());
+    }
     Path path = Path.of(options.getDataDir());
     boolean isNew = !DataFolder.isKnown(path); // opening a known folder first shows whether another process uses it
     if (isNew) {
@@ -265,7 +271,8 @@ final class NodeBootstrap implements NodeLifecycle.Run {
     return parts.deploy(front)
         .compose(deployed -> parts.deploy(new EventBusBridgeVerticle(options.getClusterName(), client)))
         .compose(deployed -> {
-          List<GatewayNode.Gauge> gauges = NodeGauges.of(raft, stores, front, client, certificates, guards);
+          List<GatewayNode.Gauge> gauges =
+              NodeGauges.of(raft, stores, front, client, certificates, guards, openFailures);
           closers.add(NodeGauges.publish(gauges, given, self.nodeId()));
           if (options.getHttpPort() < 0) {
             return Future.succeededFuture(self);
@@ -303,7 +310,7 @@ final class NodeBootstrap implements NodeLifecycle.Run {
         new BaseNames(options, host.ipText(), base -> SeedAddresses.of(base, others).all()), failures);
     ring.left().onSuccess(done -> left.run());
     PlacementVerticle placement = new PlacementVerticle(self.nodeId(), options.getPlacement(), client.messenger(),
-        client.routes(), client.directory()::byNodeId);
+        client.routes(), client.directory()::byNodeId, openFailures);
     return DedicatedThread.run("start", () -> {
       folder.save(folder.node().withPorts(ports));
       return null;

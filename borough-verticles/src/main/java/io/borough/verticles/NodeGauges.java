@@ -10,6 +10,7 @@ import io.borough.verticles.gateway.GatewayNode.Gauge;
 import io.borough.verticles.gateway.NodeMeters;
 import io.borough.verticles.handler.RequestDispatcherVerticle;
 import io.borough.verticles.handler.turn.TurnNumbers;
+import io.borough.verticles.placement.OpenFailures;
 import io.borough.verticles.raft.RaftNumbers;
 import io.borough.verticles.raft.RaftVerticle;
 import io.borough.verticles.storage.RocksStores;
@@ -30,13 +31,17 @@ final class NodeGauges {
    * @param certificates null for none
    */
   static List<Gauge> of(RaftVerticle raft, RocksStores stores, RequestDispatcherVerticle handlers,
-      ClientRuntime client, NodeCertificates certificates, PortGuards guards) {
+      ClientRuntime client, NodeCertificates certificates, PortGuards guards, OpenFailures lost) {
     List<Gauge> gauges = new ArrayList<>(ofParts(raft.numbers(), stores, handlers, client.routes()::featureLevel));
     gauges.addAll(ofWork(raft.numbers(), stores, client.streams()));
     gauges.add(new Gauge("borough.held.bytes", "Bytes that the node holds in memory for callers and other nodes",
         client.budget()::reserved));
     gauges.add(new Gauge("borough.held.bytes.max",
         "Bytes that the node may hold in memory for callers and other nodes", client.budget()::maxBytes));
+    gauges.add(new Gauge("borough.replicas.lost.damaged.total",
+        "Replicas that are made anew from the others, because they were damaged", lost::damaged));
+    gauges.add(new Gauge("borough.replicas.lost.unopenable.total",
+        "Replicas that are made anew from the others, because their storage failed for too long", lost::unopenable));
     gauges.addAll(ofActors(handlers.turns()));
     gauges.addAll(ofPorts(guards));
     if (certificates != null) {

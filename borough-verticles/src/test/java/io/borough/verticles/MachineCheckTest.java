@@ -27,4 +27,9 @@ class MachineCheckTest {
     assertThatThrownBy(() -> MachineCheck.check(512, 512 * MIB, 400 * MIB, storage))
         .hasMessageContainingAll("-Xmx", "528 MiB", "512 MiB");
   }
+
+  @Test
+  void aContainerWithoutRoomForTheJvmItselfIsRefused() {
+    assertThatThrownBy(() -> MachineCheck.check(512, 256 * MIB, 64 * MIB, storage)).hasMessageContaining("JVM");
+  }
 }

@@ -1,9 +1,11 @@
 package io.borough.verticles.access;
 
+import io.borough.error.ErrorCode;
 import io.borough.impl.security.CertificateIdentity;
 import io.borough.options.SecurityOptions;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
+import java.net.InetAddress;
 import java.nio.charset.StandardCharsets;
 import java.util.EnumSet;
 import java.util.List;
@@ -49,6 +51,21 @@ public final class AccessControl {
    */
   public static void check(SecurityOptions security) {
     new AccessControl(null, security, false); // needs no Vert.x before the first request
+  }
+
+  /**
+   * Checks that a gateway which other machines reach asks for credentials.
+   *
+   * @throws io.borough.error.RejectedException {@code INVALID_OPTION} when it would let everybody in, and {@code
+   *     security.insecure} does not allow that
+   */
+  public static void requireFor(InetAddress bound, SecurityOptions security) {
+    if (!security.isHttpTls() && !security.isInsecure() && !bound.isLoopbackAddress()
+        && new AccessControl(null, security, false).open) {
+      throw ErrorCode.INVALID_OPTION.failure("security.httpTls: without TLS and without tokens, everybody who reaches "
+          + bound.getHostAddress() + " can read and write everything. Set security.tokensPath or jwtKeys, or allow it "
+          + "by security.insecure");
+    }
   }
 
   /** Uses files that have changed. Call this from one thread at a time. */

@@ -2,6 +2,7 @@ package io.borough.verticles.bus;
 
 import io.borough.impl.transport.BusCarrier;
 import io.borough.impl.transport.BusFrame;
+import io.borough.impl.transport.UnfinishedFrames;
 import io.borough.verticles.access.MessageRefusals;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
@@ -12,8 +13,6 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import javax.net.ssl.SSLPeerUnverifiedException;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Closes an event-bus connection at the first message with an impossible length field. Vert.x allocates the announced
@@ -30,10 +29,9 @@ final class BusMessageGuard extends ByteToMessageDecoder {
   /** Borough's largest frame plus 64 KiB for a message's address and headers. */
   static final int MAX_MESSAGE_BYTES = BusFrame.MAX_BYTES + (64 << 10);
 
-  private static final Logger LOG = LoggerFactory.getLogger(BusMessageGuard.class);
-
   private final PeerCertificate certificate;
   private final MessageRefusals refusals;
+  private final UnfinishedFrames.Connection unfinished;
   private boolean identified;
   private byte[] clientHeader; // null for a node, and without certificates
   private boolean refused;
@@ -49,7 +47,8 @@ final class BusMessageGuard extends ByteToMessageDecoder {
     String client(ChannelHandlerContext context) throws SSLPeerUnverifiedException;
   }
 
-  BusMessageGuard(MessageRefusals refusals, PeerCertificate certificate) {
+  BusMessageGuard(MessageRefusals refusals, UnfinishedFrames frames, PeerCertificate certificate) {
+    this.unfinished = frames.connection();
     this.refusals = refusals;
     this.certificate = certificate;
   }
@@ -97,6 +96,14 @@ final class BusMessageGuard extends ByteToMessageDecoder {
     if (whole > start) {
       out.add(in.readRetainedSlice(whole - start));
     }
+    if (clientHeader != null && !unfinished.hold(in.readableBytes())) {
+      refuse(context, in, UnfinishedFrames.REFUSAL);
+    }
+  }
+
+  @Override
+  protected void handlerRemoved0(ChannelHandlerContext context) {
+    unfinished.hold(0);
   }
 
   private void identify(ChannelHandlerContext context, ByteBuf in) {
@@ -136,7 +143,6 @@ final class BusMessageGuard extends ByteToMessageDecoder {
     refused = true;
     in.skipBytes(in.readableBytes());
     refusals.record("busPort", String.valueOf(context.channel().remoteAddress()), why);
-    LOG.warn("An event-bus connection from {} was closed: {}", context.channel().remoteAddress(), why);
     context.close();
   }
 

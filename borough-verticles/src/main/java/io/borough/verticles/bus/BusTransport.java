@@ -1,6 +1,7 @@
 package io.borough.verticles.bus;
 
 import io.borough.impl.security.CertificateIdentity;
+import io.borough.impl.transport.UnfinishedFrames;
 import io.borough.verticles.access.MessageRefusals;
 import io.borough.verticles.access.PortGuards;
 import io.netty.channel.Channel;
@@ -19,6 +20,7 @@ import javax.net.ssl.SSLPeerUnverifiedException;
  * <p>Thread: any; a connection is initialised on its event loop.
  */
 final class BusTransport extends NodeTransport {
+  private final UnfinishedFrames frames = new UnfinishedFrames();
   private final int busPort;
   private final String clusterName;
   private final List<String> nodeNames;
@@ -59,9 +61,9 @@ final class BusTransport extends NodeTransport {
       ChannelPipeline pipeline = connection.pipeline();
       ChannelHandlerContext tls = pipeline.context(SslHandler.class);
       if (tls == null) {
-        pipeline.addFirst(new BusMessageGuard(refusals, this::client));
+        pipeline.addFirst(new BusMessageGuard(refusals, frames, this::client));
       } else {
-        pipeline.addAfter(tls.name(), null, new BusMessageGuard(refusals, this::client));
+        pipeline.addAfter(tls.name(), null, new BusMessageGuard(refusals, frames, this::client));
       }
     }
     super.accepted(connection, port);

@@ -5,8 +5,11 @@ import io.borough.error.ErrorCode;
 import io.borough.error.StorageException;
 import io.borough.impl.topology.ShardId;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 
 /**
@@ -16,10 +19,13 @@ import java.util.function.LongSupplier;
  * any other failure of the storage its files may be whole: a full disk, too many open files, a disk that is mounted
  * late. Such a replica has as long as a node that stays away. Thread: the caller's, one at a time.
  */
-final class OpenFailures {
+public final class OpenFailures {
   private static final int ATTEMPTS_A_REPORT = 5;
 
   private final Map<ShardId, Failing> byShard = new HashMap<>(); // at most one for each shard of the ring
+  private final Set<ShardId> lost = new HashSet<>(); // those among them that were counted
+  private final AtomicLong damaged = new AtomicLong();
+  private final AtomicLong unopenable = new AtomicLong();
   private final long patienceNanos;
   private final LongSupplier clock;
 
@@ -32,7 +38,7 @@ final class OpenFailures {
    * @param patienceMs how long a replica may fail to open while its files may be whole
    * @param clock nanoseconds with any origin, as {@link System#nanoTime}
    */
-  OpenFailures(long patienceMs, LongSupplier clock) {
+  public OpenFailures(long patienceMs, LongSupplier clock) {
     this.patienceNanos = TimeUnit.MILLISECONDS.toNanos(patienceMs);
     this.clock = clock;
   }
@@ -40,6 +46,7 @@ final class OpenFailures {
   /** Notes that a replica was opened. */
   void opened(ShardId shard) {
     byShard.remove(shard);
+    lost.remove(shard);
   }
 
   /** Notes a failed attempt. Returns whether the replica is lost and must be reported now. */
@@ -52,7 +59,21 @@ final class OpenFailures {
     Failing failing = new Failing(before.attempts() + 1, before.sinceNanos());
     byShard.put(shard, failing);
     boolean patienceEnded = now - failing.sinceNanos() >= patienceNanos;
-    return failing.attempts() % ATTEMPTS_A_REPORT == 0
-        && (failure.code() == ErrorCode.CORRUPT_DATA || patienceEnded);
+    boolean isDamaged = failure.code() == ErrorCode.CORRUPT_DATA;
+    boolean isLost = failing.attempts() % ATTEMPTS_A_REPORT == 0 && (isDamaged || patienceEnded);
+    if (isLost && lost.add(shard)) {
+      (isDamaged ? damaged : unopenable).incrementAndGet();
+    }
+    return isLost;
+  }
+
+  /** Returns how many replicas were lost because they were damaged. Any thread. */
+  public long damaged() {
+    return damaged.get();
+  }
+
+  /** Returns how many replicas were lost because their storage failed for too long. Any thread. */
+  public long unopenable() {
+    return unopenable.get();
   }
 }

@@ -86,12 +86,13 @@ public final class PlacementVerticle extends VerticleBase {
    *
    * @param nodeId this node's id
    * @param liveNodes returns what the live node with a node id announces, or null; called on the event loop
+   * @param openFailures decides which replicas are lost, and counts them; belongs to this verticle
    */
   public PlacementVerticle(NodeId nodeId, PlacementOptions options, Messenger messenger, RoutingTable routes,
-      Function<NodeId, NodeAnnouncement> liveNodes) {
+      Function<NodeId, NodeAnnouncement> liveNodes, OpenFailures openFailures) {
     this.nodeId = nodeId;
     this.options = options;
-    this.openFailures = new OpenFailures(options.getReplaceAfterMs(), System::nanoTime);
+    this.openFailures = openFailures;
     this.moveFailures = new MoveFailures(options.getReplaceAfterMs(), System::nanoTime);
     this.messenger = messenger;
     this.routes = routes;

@@ -85,7 +85,7 @@ public final class DataFolder implements AutoCloseable {
   private static FileChannel lock(Path folder) {
     FileChannel file = null;
     try {
-      String stranger = isKnown(folder) ? null : PrivateFiles.strangerOwning(folder); // a known one only lets others in
+      String stranger = PrivateFiles.strangerOwning(folder);
       if (stranger != null) {
         throw ErrorCode.DATA_DIR_UNUSABLE.failure("dataDir: " + folder + " belongs to user " + stranger
             + ", who could read and replace all data in it. Run the node as that user, or give it the folder");

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.borough.options.SecurityOptions;
 import io.borough.testing.UnitTest;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.EnumSet;
@@ -117,5 +118,16 @@ class AccessControlTest {
     assertThatIllegalArgumentException().isThrownBy(() -> Tokens.append(file, Tokens.line(Tokens.create(),
         new Grant("a", EnumSet.of(AccessRole.READER), List.of())))).withMessageStartingWith("line 1");
     assertThat(file).hasContent("not a token\n");
+  }
+
+  /** Certificates close the other ports, so that whoever has set them believes the node to be closed. */
+  @Test
+  void aPlainGatewayBeyondLoopbackNeedsTokensOrTheWordInsecure() throws IOException {
+    InetAddress reached = InetAddress.getByName("192.0.2.1");
+    assertThatThrownBy(() -> AccessControl.requireFor(reached, new SecurityOptions().setHttpTls(false)))
+        .hasMessageContaining("security.httpTls");
+    AccessControl.requireFor(InetAddress.getLoopbackAddress(), new SecurityOptions().setHttpTls(false));
+    AccessControl.requireFor(reached, new SecurityOptions().setHttpTls(false).setInsecure(true));
+    AccessControl.requireFor(reached, new SecurityOptions().setHttpTls(false).setHttpToken("a".repeat(32)));
   }
 }

@@ -3,12 +3,14 @@ package io.borough.verticles.bus;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.borough.impl.transport.BusCarrier;
+import io.borough.impl.transport.UnfinishedFrames;
 import io.borough.testing.UnitTest;
 import io.borough.verticles.access.AuditLog;
 import io.borough.verticles.access.MessageRefusals;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.embedded.EmbeddedChannel;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import javax.net.ssl.SSLPeerUnverifiedException;
@@ -20,8 +22,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Which lengths an event-bus connection may say, and that what it says otherwise arrives unchanged. */
 @UnitTest
 class BusMessageGuardTest {
+  private final UnfinishedFrames frames = new UnfinishedFrames();
   private final MessageRefusals refusals = new MessageRefusals(new AuditLog(line -> { }, System::nanoTime));
-  private final EmbeddedChannel connection = new EmbeddedChannel(new BusMessageGuard(refusals, any -> null));
+  private final EmbeddedChannel connection = new EmbeddedChannel(new BusMessageGuard(refusals, frames, any -> null));
 
   @AfterEach
   void release() {
@@ -35,6 +38,19 @@ class BusMessageGuardTest {
 
     assertThat(connection.isOpen()).isFalse();
     assertThat(connection.<ByteBuf>readInbound()).isNull();
+  }
+
+  @Test
+  void clientsThatDoNotFinishTheirMessagesHoldABoundedNumberOfBytes() {
+    ByteBuf half = Unpooled.buffer().writeInt(BusMessageGuard.MAX_MESSAGE_BYTES).writeZero(16 << 20);
+    List<EmbeddedChannel> clients = new ArrayList<>();
+    for (long sent = 0; sent < Runtime.getRuntime().maxMemory() / 2; sent += half.readableBytes()) {
+      clients.add(0, new EmbeddedChannel(new BusMessageGuard(refusals, frames, any -> "uri")));
+      clients.get(0).writeInbound(half.retainedDuplicate());
+    }
+    assertThat(clients).extracting(EmbeddedChannel::isOpen).startsWith(false).endsWith(true);
+    clients.forEach(EmbeddedChannel::finishAndReleaseAll);
+    assertThat(frames.connection().hold(BusMessageGuard.MAX_MESSAGE_BYTES)).as("room afterwards").isTrue();
   }
 
   @Test
@@ -57,7 +73,7 @@ class BusMessageGuardTest {
   @ValueSource(ints = {9, 11, 12, 13, 14, 15, 16, 17})
   void aBodySaidToBeLongerThanItsMessageClosesTheConnection(int codec) {
     for (int length : new int[] {4, 1 << 30, Integer.MAX_VALUE, -1}) {
-      EmbeddedChannel each = new EmbeddedChannel(new BusMessageGuard(refusals, any -> null));
+      EmbeddedChannel each = new EmbeddedChannel(new BusMessageGuard(refusals, frames, any -> null));
       ByteBuf message = message().writeByte(codec).writeByte(0).writeInt(1).writeByte('a').writeInt(0).writeInt(0)
           .writeInt(4);
       if (codec == 15) {
@@ -88,7 +104,7 @@ class BusMessageGuardTest {
       message(),
     };
     for (int i = 0; i < messages.length; i++) {
-      EmbeddedChannel each = new EmbeddedChannel(new BusMessageGuard(refusals, any -> null));
+      EmbeddedChannel each = new EmbeddedChannel(new BusMessageGuard(refusals, frames, any -> null));
       each.writeInbound(finished(messages[i]));
 
       assertThat(each.isOpen()).as("message %d", i).isFalse();
@@ -105,7 +121,7 @@ class BusMessageGuardTest {
         .writeInt(3).writeBytes("abc".getBytes()));
     ByteBuf three = Unpooled.copiedBuffer(message, message, message);
     for (int cut = 0; cut <= three.readableBytes(); cut++) {
-      EmbeddedChannel each = new EmbeddedChannel(new BusMessageGuard(refusals, any -> null));
+      EmbeddedChannel each = new EmbeddedChannel(new BusMessageGuard(refusals, frames, any -> null));
       each.writeInbound(three.copy(0, cut));
       each.writeInbound(three.copy(cut, three.readableBytes() - cut));
       ByteBuf passed = Unpooled.buffer();
@@ -137,7 +153,7 @@ class BusMessageGuardTest {
     }
     ByteBuf both = Unpooled.copiedBuffer(sent);
     for (int cut = 0; cut <= both.readableBytes(); cut++) {
-      EmbeddedChannel each = new EmbeddedChannel(new BusMessageGuard(refusals, any -> "uri"));
+      EmbeddedChannel each = new EmbeddedChannel(new BusMessageGuard(refusals, frames, any -> "uri"));
       each.writeInbound(both.copy(0, cut));
       each.writeInbound(both.copy(cut, both.readableBytes() - cut));
       ByteBuf passed = Unpooled.buffer();
@@ -171,7 +187,7 @@ class BusMessageGuardTest {
     ByteBuf two = message().writeByte(9).writeByte(0).writeInt(0).writeInt(0).writeInt(0).writeInt(24).writeInt(count)
         .writeZero(16);
     for (ByteBuf message : List.of(none, two)) {
-      EmbeddedChannel each = new EmbeddedChannel(new BusMessageGuard(refusals, any -> "uri"));
+      EmbeddedChannel each = new EmbeddedChannel(new BusMessageGuard(refusals, frames, any -> "uri"));
       each.writeInbound(finished(message.writeInt(0)));
 
       assertThat(each.isOpen()).isFalse();
@@ -186,7 +202,7 @@ class BusMessageGuardTest {
         "__vertx.reply", false);
     open.forEach((replyAddress, isOpen) -> {
       for (String client : new String[] {"uri", null}) {
-        EmbeddedChannel each = new EmbeddedChannel(new BusMessageGuard(refusals, any -> client));
+        EmbeddedChannel each = new EmbeddedChannel(new BusMessageGuard(refusals, frames, any -> client));
         each.writeInbound(finished(message().writeByte(1).writeByte(0).writeInt(0)
             .writeInt(replyAddress.length()).writeBytes(replyAddress.getBytes()).writeInt(0).writeInt(4)));
 
@@ -198,7 +214,7 @@ class BusMessageGuardTest {
 
   @Test
   void aConnectionWithACertificateOfAnotherClusterIsClosed() {
-    EmbeddedChannel each = new EmbeddedChannel(new BusMessageGuard(refusals, any -> {
+    EmbeddedChannel each = new EmbeddedChannel(new BusMessageGuard(refusals, frames, any -> {
       throw new SSLPeerUnverifiedException("it is of cluster other");
     }));
     each.writeInbound(client("", 4));

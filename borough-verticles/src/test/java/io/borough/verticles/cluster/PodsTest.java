@@ -128,7 +128,6 @@ class PodsTest {
     if (authority != null) {
       SecurityOptions files = authority.issue("pod-" + ordinal, manifest.host(ordinal));
       options.put("security", files.setHttpTls(false).toJson());
-      flags.remove("--insecure");
     }
     Files.writeString(own.resolve("borough.json"), options.encode());
     List<String> jvm = new ArrayList<>(List.of("-Xmx256m", "-Djdk.net.hosts.file=" + hosts));

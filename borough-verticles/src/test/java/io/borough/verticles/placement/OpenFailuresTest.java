@@ -30,6 +30,8 @@ class OpenFailuresTest {
     assertThat(reports(4, ErrorCode.CORRUPT_DATA)).isZero();
     assertThat(reports(1, ErrorCode.CORRUPT_DATA)).isOne();
     assertThat(reports(10, ErrorCode.CORRUPT_DATA)).isEqualTo(2);
+    assertThat(failures.damaged()).as("counted once").isOne();
+    assertThat(failures.unopenable()).isZero();
   }
 
   /** Deleting a healthy copy because too many files were open, or its disk was mounted late, loses a replica. */

@@ -232,7 +232,8 @@ class PlacementVerticleTest {
       await(messenger.handle(ring()));
       await(vertx.deployVerticle(new PlacementVerticle(nodeId(id),
           new PlacementOptions().setTickMs(20).setReplaceAfterMs(300), messenger, routes,
-          other -> new NodeAnnouncement(busId("bus-" + other), true, node(other.text()), "c", List.of(), false))));
+          other -> new NodeAnnouncement(busId("bus-" + other), true, node(other.text()), "c", List.of(), false),
+          new OpenFailures(300, System::nanoTime))));
     }
 
     private MessageDispatcher ring() {

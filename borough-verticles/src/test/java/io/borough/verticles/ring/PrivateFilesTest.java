@@ -153,7 +153,7 @@ class PrivateFilesTest {
 
   /** Whoever owns the folder could put other data in the place of the node's. */
   @Test
-  void aNewDataFolderOfAnotherUserIsRefused() throws IOException {
+  void aDataFolderOfAnotherUserIsRefused() throws IOException {
     Files.createDirectories(folder());
     try {
       Files.setAttribute(folder(), "unix:uid", 12_345);
@@ -165,7 +165,8 @@ class PrivateFilesTest {
     Files.setAttribute(folder(), "unix:uid", 0);
     open(folder());
     Files.setAttribute(folder(), "unix:uid", 12_345);
-    open(folder()); // it did so before, and keeps what it has
+    assertThatThrownBy(() -> open(folder())).as("with files, which that user may have put there")
+        .hasMessageContaining("belongs to user 12345");
   }
 
   /** The root of a volume may belong to root: the node starts all the same and says what stays open. */

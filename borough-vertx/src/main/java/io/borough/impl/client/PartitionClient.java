@@ -127,6 +127,10 @@ public final class PartitionClient implements Partition {
     if (keys == null) {
       return isNull("keys");
     }
+    BoroughException many = SizeLimits.ofReadKeys(keys.size());
+    if (many != null) {
+      return node.failed(many);
+    }
     List<Buffer> asked = new ArrayList<>(keys.size());
     long bytes = 0;
     for (Buffer key : keys) {

@@ -12,6 +12,7 @@ import java.util.Arrays;
 
 /** Checks the sizes of arguments at the caller, before anything is sent. */
 record SizeLimits(int maxKeyBytes, int maxValueBytes, int maxBatchBytes) {
+  private static final int MAX_READ_KEYS = 100_000; // within the longest list on the wire
   private static final Duration FOR_EVER = Duration.ofDays(365_000);
 
   static SizeLimits of(BoroughOptions options) {
@@ -64,6 +65,12 @@ record SizeLimits(int maxKeyBytes, int maxValueBytes, int maxBatchBytes) {
   BoroughException ofBatch(long bytes) {
     return bytes <= maxBatchBytes ? null
         : ErrorCode.BATCH_TOO_LARGE.failure("a batch of " + bytes + " bytes; at most " + maxBatchBytes);
+  }
+
+  /** Returns the failure of a read of too many keys, or null. */
+  static BoroughException ofReadKeys(int count) {
+    return count <= MAX_READ_KEYS ? null
+        : ErrorCode.BATCH_TOO_LARGE.failure("a read of " + count + " keys; at most " + MAX_READ_KEYS);
   }
 
   /** Returns the failure of a range with an invalid bound, or null. */

@@ -93,7 +93,11 @@ final class FrameReader {
    * @throws WireFormatException at the first envelope that is malformed; the listener has received those before it
    */
   void read(Listener listener) {
+    int start = wire.position();
     while (wire.remaining() > 0) {
+      if (wire.position() - start > 2 * FrameSender.MAX_FRAME_BYTES) { // millions of small ones would fill the heap
+        throw new WireFormatException("an envelope begins behind the length at which a frame is sent");
+      }
       int kind = wire.int8();
       switch (kind) {
         case FrameWriter.CALL -> readCall(listener);

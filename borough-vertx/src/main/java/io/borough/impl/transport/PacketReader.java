@@ -63,13 +63,24 @@ final class PacketReader {
     }
   }
 
+  /** Returns the number of bytes of the packet that is not whole yet. */
+  int heldBytes() {
+    return end;
+  }
+
+  /** Drops the packet that is not whole yet; nothing can be read after that. */
+  void clear() {
+    bytes = EMPTY;
+    end = 0;
+  }
+
   private void append(Buffer buffer) {
     int count = buffer.length();
     if (end == 0) {
       bytes = buffer.getBytes();
     } else {
       if (end + count > bytes.length) {
-        bytes = Arrays.copyOf(bytes, Math.max(end + count, 2 * end));
+        bytes = Arrays.copyOf(bytes, Math.max(end + count, Math.min(2 * end, PREFIX + maxBytes)));
       }
       buffer.getBytes(bytes, end);
     }

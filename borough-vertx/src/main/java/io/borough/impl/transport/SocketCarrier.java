@@ -35,6 +35,7 @@ public final class SocketCarrier implements Carrier {
   private final VertxInternal vertx;
   private final SocketConfig config;
   private final String instance = UUID.randomUUID().toString();
+  private final UnfinishedFrames unfinished = new UnfinishedFrames();
   private volatile SocketPeers peers; // this and all below are set by open
   private BusId own;
   private Receiver receiver;
@@ -106,11 +107,16 @@ public final class SocketCarrier implements Carrier {
   }
 
   private void accepted(NetSocket socket) {
-    peers.begun(new SocketConnection(socket, "", 0, this::received, this::failed, peers::ended));
+    peers.begun(connection(socket, "", 0));
+  }
+
+  private SocketConnection connection(NetSocket socket, String dialed, int lane) {
+    return new SocketConnection(
+        socket, dialed, lane, unfinished.connection(), this::received, this::failed, peers::ended);
   }
 
   private void connected(String to, int lane, NetSocket socket) {
-    SocketConnection connection = new SocketConnection(socket, to, lane, this::received, this::failed, peers::ended);
+    SocketConnection connection = connection(socket, to, lane);
     peers.begun(connection);
     greet(connection);
   }

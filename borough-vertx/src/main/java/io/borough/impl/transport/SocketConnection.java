@@ -1,5 +1,6 @@
 package io.borough.impl.transport;
 
+import io.borough.impl.wire.WireFormatException;
 import io.borough.impl.wire.WireReader;
 import io.borough.impl.wire.WireWriter;
 import io.vertx.core.Future;
@@ -46,8 +47,9 @@ final class SocketConnection {
    * @param packets receives the packets; when it throws, the connection is given up by {@code failed}
    * @param ended called once when the connection is closed
    */
-  SocketConnection(NetSocket socket, String dialed, int lane, BiConsumer<SocketConnection, WireReader> packets,
-      BiConsumer<SocketConnection, RuntimeException> failed, Consumer<SocketConnection> ended) {
+  SocketConnection(NetSocket socket, String dialed, int lane, UnfinishedFrames.Connection unfinished,
+      BiConsumer<SocketConnection, WireReader> packets, BiConsumer<SocketConnection, RuntimeException> failed,
+      Consumer<SocketConnection> ended) {
     this.socket = socket;
     this.dialed = dialed;
     this.lane = lane;
@@ -57,7 +59,10 @@ final class SocketConnection {
       }
     });
     socket.exceptionHandler(failure -> close()); // a connection that fails is closed anyhow
-    socket.closeHandler(end -> ended.accept(this));
+    socket.closeHandler(end -> {
+      unfinished.hold(0);
+      ended.accept(this);
+    });
     socket.handler(buffer -> {
       if (givenUp) {
         return;
@@ -65,7 +70,12 @@ final class SocketConnection {
       heardNanos = System.nanoTime();
       try {
         reader.received(buffer);
+        if (!givenUp && peer != null && !peer.identity().isNode() && !unfinished.hold(reader.heldBytes())) {
+          throw new WireFormatException(UnfinishedFrames.REFUSAL);
+        }
       } catch (RuntimeException e) { // whoever reaches the port may send anything
+        reader.clear();
+        unfinished.hold(0);
         failed.accept(this, e);
       }
     });

@@ -20,6 +20,9 @@ public final class WireReader {
   private static final VarHandle INT32 = MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.BIG_ENDIAN);
   private static final VarHandle INT64 = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
 
+  /** An item of four bytes may become objects of a hundred, so that the bytes alone bound no list. */
+  private static final int MAX_ITEMS = 1 << 17;
+
   private static final int MAX_FIRST_ROOM = 1_024;
 
   private final byte[] bytes;
@@ -128,10 +131,10 @@ public final class WireReader {
     return absent() ? null : text();
   }
 
-  /** Reads a list, whose count is at most the number of remaining bytes. */
+  /** Reads a list, whose count is at most {@value #MAX_ITEMS}, and at most the number of remaining bytes. */
   public <T> List<T> list(Function<WireReader, T> item) {
     int count = int32();
-    if (count < 0 || count > remaining()) {
+    if (count < 0 || count > Math.min(MAX_ITEMS, remaining())) {
       throw new WireFormatException("a list of " + count + " items in " + remaining() + " bytes");
     }
     List<T> items = new ArrayList<>(Math.min(count, MAX_FIRST_ROOM)); // grows as items are read

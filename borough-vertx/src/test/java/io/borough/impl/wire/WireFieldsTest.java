@@ -107,4 +107,10 @@ class WireFieldsTest {
     assertThat(Arrays.copyOf(wire.toBytes(), 4)).isEqualTo(new byte[] {0, 0, 0, 9});
     assertThatThrownBy(() -> wire.truncate(6)).isInstanceOf(IllegalArgumentException.class);
   }
+
+  @Test
+  void aListOfMillionsOfEmptyItemsIsRefusedUnread() {
+    WireReader wire = new WireReader(Buffer.buffer().appendInt(1_000_000).appendBytes(new byte[4_000_000]));
+    assertThatThrownBy(() -> wire.list(WireReader::buffer)).isInstanceOf(WireFormatException.class);
+  }
 }
