@@ -52,8 +52,9 @@ final class SilentPeers {
     List<HostedGroup> led = members.stream().filter(group -> group.role().role() == RaftPeerRole.LEADER).toList();
     Map<RaftPeerId, Long> pauses = new HashMap<>(); // of silent peers: the nanoseconds between two replacements
     leaderless.keySet().retainAll(members);
+    boolean electing = members.stream().anyMatch(group -> group.role().leader() == null);
     for (HostedGroup group : members) {
-      pauseNanos(group, now).ifPresent(pause -> group.peers().stream().map(RaftPeer::getId)
+      pauseNanos(group, electing, now).ifPresent(pause -> group.peers().stream().map(RaftPeer::getId)
           .filter(peer -> !peer.equals(group.self())).forEach(peer -> pauses.merge(peer, pause, Math::min)));
     }
     pauses.keySet().removeIf(peer -> snapshots.isSendingTo(peer.toString())
@@ -72,17 +73,17 @@ final class SilentPeers {
   }
 
   /** Returns the time between two replacements that a replica wants for silent voters; empty when it wants none. */
-  private OptionalLong pauseNanos(HostedGroup group, long now) {
+  private OptionalLong pauseNanos(HostedGroup group, boolean electing, long now) {
     RaftPeerId leader = group.role().leader();
-    Long since = leader == null ? leaderless.putIfAbsent(group, now) : leaderless.remove(group);
+    Long since = leader == null ? leaderless.putIfAbsent(group, now) : leaderless.get(group);
     long electionNanos = Math.max(2 * AGAIN_NANOS, TimeUnit.MILLISECONDS.toNanos(silentMs)); // to connect and to vote
-    if (group.role().ready()) {
-      return OptionalLong.of(AGAIN_NANOS);
-    } else if (since == null || now - since < electionNanos || group.self().equals(leader)) {
-      return OptionalLong.empty();
-    } else if (leader == null) {
-      return OptionalLong.of(electionNanos);
+    boolean suspect = since != null && now - since >= electionNanos && !group.self().equals(leader);
+    if (leader == null) {
+      return suspect ? OptionalLong.of(electionNanos) : OptionalLong.empty();
+    } else if (suspect && electing) {
+      return OptionalLong.empty(); // later: the connections may carry the votes of another shard
     }
-    return leaderless.isEmpty() ? OptionalLong.of(0) : OptionalLong.empty(); // not during another shard's election
+    leaderless.remove(group);
+    return suspect ? OptionalLong.of(0) : group.role().ready() ? OptionalLong.of(AGAIN_NANOS) : OptionalLong.empty();
   }
 }

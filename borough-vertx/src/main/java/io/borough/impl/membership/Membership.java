@@ -75,7 +75,11 @@ public final class Membership implements LiveNodes {
   }
 
   private Future<Void> start() {
-    messenger.onPeerLost(peer -> remove(peer::equals));
+    LostNodes lost = new LostNodes(vertx, announcements, this::isMissed, this::askUnknown);
+    messenger.onPeerLost(peer -> {
+      lost.add(known.byBusId(peer));
+      remove(peer::equals);
+    });
     messenger.onNodeLeft(node -> {
       Predicate<BusId> there = busId -> busId.instance().equals(node);
       remove(there);
@@ -245,6 +249,11 @@ public final class Membership implements LiveNodes {
     }
   }
 
+  private boolean isMissed(NodeAnnouncement lost) {
+    return !closed && known.byNodeId(lost.node().nodeId()) == null
+        && messenger.nodes().contains(lost.busId().instance());
+  }
+
   private void replace(BusId formerLife) {
     messenger.disconnect(formerLife, "its node has started again");
     remove(formerLife::equals);
@@ -294,7 +303,7 @@ public final class Membership implements LiveNodes {
     }
   }
 
-  /** Handles a frame of an unknown node: asks for its announcement, because it may not know of its removal. */
+  /** Asks an unknown node for its announcement, because that node may not know of its removal. */
   private void askUnknown(BusId peer) {
     NodeAnnouncement own = self;
     if (own != null && known.byBusId(peer) == null) {

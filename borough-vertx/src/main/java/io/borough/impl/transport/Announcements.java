@@ -36,7 +36,7 @@ public interface Announcements {
    */
   Future<List<String>> missing(Function<String, Integer> announced);
 
-  /** Returns whether a node that belongs to another cluster, so that no frames are exchanged with it, is there. */
+  /** Returns whether a node with which no frames are exchanged is there: one of another cluster, or a lost one. */
   Future<Boolean> isThere(BusId peer);
 
   /** Ends what {@link #open} began. */

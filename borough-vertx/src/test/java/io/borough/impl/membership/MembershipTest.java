@@ -20,7 +20,9 @@ import io.borough.impl.transport.VertxCluster;
 import io.borough.info.NodeState;
 import io.borough.options.StreamOptions;
 import io.borough.testing.NodeTest;
+import io.vertx.core.Handler;
 import io.vertx.core.Vertx;
+import io.vertx.core.eventbus.DeliveryContext;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -228,5 +230,31 @@ class MembershipTest {
     hung.end();
     b.messenger.send(a.messenger.busId(), new LeaderHint(ShardId.of(1), nodeId("n2"), 1));
     await().until(() -> knows(a, "n2", b));
+  }
+
+  /** After a cut neither has a reason to send, and published announcements are up to half a minute apart. */
+  @Test
+  void aNodeThatWasGivenUpIsAskedUntilItAnswers() {
+    Node a = node(vertxA);
+    a.directory.setSelf(a.hello("n1"));
+    Node b = node(vertxB);
+    b.directory.setSelf(b.hello("n2"));
+    await().until(() -> knows(a, "n2", b));
+    Handler<DeliveryContext<Object>> unpublished = delivery -> {
+      if (delivery.send()) {
+        delivery.next();
+      }
+    };
+    List.of(vertxA, vertxB).forEach(vertx -> vertx.eventBus().addOutboundInterceptor(unpublished));
+    FrameLoss cut = new FrameLoss(vertxB);
+    try {
+      a.messenger.watch(b.messenger.busId());
+      await().until(() -> a.directory.byNodeId(nodeId("n2")) == null);
+      cut.end();
+      await().until(() -> knows(a, "n2", b));
+    } finally {
+      cut.end();
+      List.of(vertxA, vertxB).forEach(vertx -> vertx.eventBus().removeOutboundInterceptor(unpublished));
+    }
   }
 }
