@@ -47,7 +47,7 @@
 
     <!-- What a JVM that runs a node is given: here only. The launcher is filled in from it, and tests that fork a node
          find it, with single blanks between, in the system property borough.jvmFlags. -->
-    <borough.jvmFlags>${flags.access} ${flags.management} ${flags.commonPool} ${flags.output}</borough.jvmFlags>
+    <borough.jvmFlags>${flags.access} ${flags.management} ${flags.threads} ${flags.output}</borough.jvmFlags>
     <!-- Hazelcast asks for these; it warns and is slower without them. -->
     <flags.access>--add-modules=java.se ${flags.access.internal} ${flags.access.lang} ${flags.access.nio}</flags.access>
     <flags.access.internal>--add-exports=java.base/jdk.internal.ref=ALL-UNNAMED</flags.access.internal>
@@ -57,6 +57,9 @@
     <flags.management.sun>--add-opens=java.management/sun.management=ALL-UNNAMED</flags.management.sun>
     <flags.management.jdk>--add-opens=jdk.management/com.sun.management.internal=ALL-UNNAMED</flags.management.jdk>
     <flags.phoneHome>-Dhazelcast.phone.home.enabled=false</flags.phoneHome>
+    <flags.threads>${flags.commonPool} ${flags.recorder}</flags.threads>
+    <!-- Otherwise Netty loads the flight recorder's metadata on an event loop, with its first buffer. -->
+    <flags.recorder>-Dio.netty.jfr.enabled=false</flags.recorder>
     <!-- With two cores the common pool has one thread, and then every asynchronous step of Ratis starts another. -->
     <flags.commonPool>-Djava.util.concurrent.ForkJoinPool.common.parallelism=2</flags.commonPool>
     <!-- Stdout is for the line that says that a node is ready: the JVM's own words go to stderr with the log. -->

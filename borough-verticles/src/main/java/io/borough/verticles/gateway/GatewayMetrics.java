@@ -26,7 +26,7 @@ import java.util.function.ToDoubleFunction;
  * The gateway's page has them from a registry of its own, beside the JVM's; the application's registry, if there is
  * one, gets them too.
  *
- * <p>Thread: the event loop records; {@link #page()} is for a worker.
+ * <p>Thread: the event loop records; the constructor and {@link #page()} are for a worker.
  */
 final class GatewayMetrics {
   private static final String CLOSED = "closed"; // the client disconnected before the response
@@ -53,6 +53,7 @@ final class GatewayMetrics {
     new ProcessorMetrics().bindTo(registry);
     new UptimeMetrics().bindTo(registry);
     collections.bindTo(registry);
+    registry.remove(own.timer("borough.warmup", "", Tags.empty())); // so that no request loads the classes of timers
     if (application != null) {
       all.add(NodeMeters.inShared(application, nodeId));
     }

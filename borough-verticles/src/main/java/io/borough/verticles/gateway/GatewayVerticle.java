@@ -80,20 +80,22 @@ public final class GatewayVerticle extends VerticleBase {
    */
   @Override
   public Future<?> start() {
-    return vertx.executeBlocking(() -> new AccessControl(vertx, options.getSecurity(), certificates != null))
-        .compose(this::listen);
+    return vertx.executeBlocking(() -> {
+      AccessControl access = new AccessControl(vertx, options.getSecurity(), certificates != null);
+      metrics = new GatewayMetrics(node.applicationRegistry(), node.nodeId()); // loads hundreds of classes
+      node.gauges().forEach(metrics::show);
+      return access;
+    }).compose(this::listen);
   }
 
   private Future<?> listen(AccessControl access) {
     AuditLog audit = new AuditLog();
-    metrics = new GatewayMetrics(node.applicationRegistry(), node.nodeId());
     ConnectionTracker connections =
         new ConnectionTracker(ConnectionTracker.maxConnections(MAX_CONNECTIONS), IDLE_MS, certificates);
     OpenExchanges exchanges = new OpenExchanges(vertx, metrics, connections, audit);
     ByteBudget budget = node.budget();
     ByteBudget.Account bodies = budget.account(BODIES_SHARE);
     ByteBudget.Account responses = budget.account(RESPONSES_SHARE);
-    node.gauges().forEach(metrics::show);
     metrics.publish("borough.http.open", "Requests without a complete response", exchanges, OpenExchanges::size);
     metrics.publish("borough.http.connections", "Connections of clients", connections, ConnectionTracker::size);
     metrics.publish("borough.http.held.bytes", "Bytes of bodies and values held in memory", bodies,
