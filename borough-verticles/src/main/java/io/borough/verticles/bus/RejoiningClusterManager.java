@@ -36,6 +36,8 @@ import org.slf4j.LoggerFactory;
  * the same Vert.x node id, address and consumers, so that nothing else in the node notices more than a cut network.
  *
  * <p>Thread: any. A Hazelcast is made on a dedicated thread.
+ *
+ * @see "docs/decisions/0008-hazelcasts-part.md"
  */
 final class RejoiningClusterManager implements ClusterManager {
   private static final Logger LOG = LoggerFactory.getLogger(RejoiningClusterManager.class);

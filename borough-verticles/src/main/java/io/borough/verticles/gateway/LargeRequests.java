@@ -87,14 +87,15 @@ final class LargeRequests {
       long now = System.nanoTime();
       long pauseNanos = done.succeeded() ? window.succeeded(bytes, begun, now) : 0;
       if (!ready.isEmpty() || !unread.isEmpty()) {
-        pausedUntilNanos = now + pauseNanos;
+        pausedUntilNanos = now + Math.max(pauseNanos, pausedUntilNanos - now);
         vertx.runOnContext(next -> admit());
       }
     });
   }
 
   private Future<Void> await(Deque<Waiting> queue, HttpExchange exchange, long bytes) {
-    long untilNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(exchange.remainingMs()) / 2;
+    long untilNanos =
+        System.nanoTime() + (TimeUnit.MILLISECONDS.toNanos(exchange.remainingMs()) - exchange.elapsedNanos()) / 2;
     Waiting next = new Waiting(exchange, bytes, untilNanos, Promise.promise());
     queue.add(next);
     lookLater();

@@ -31,6 +31,8 @@ import java.util.function.LongSupplier;
  * write is sent at once. Writes keep their order. Every write to a shard's log passes through here and is checked,
  * because a command that replicas cannot apply would stop all of them. Thread: the event loop. Bounds: waiting commands
  * and bytes, commands and bytes of an entry, entries in flight.
+ *
+ * @see "docs/decisions/0003-group-commit.md"
  */
 final class CommandBatcher {
   private static final long LARGE_ENTRY_BYTES = 256 * 1024;

@@ -24,6 +24,8 @@ import org.rocksdb.WriteOptions;
  * Holds every setting of RocksDB, and the native objects that all databases of a node share.
  *
  * <p>Closed after the last database. Any thread.
+ *
+ * @see "docs/decisions/0007-rocksdb-without-its-log.md"
  */
 final class RocksSettings implements AutoCloseable {
   private static final long MIB = 1 << 20;

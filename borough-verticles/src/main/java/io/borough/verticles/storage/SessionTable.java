@@ -22,6 +22,8 @@ import org.rocksdb.RocksIterator;
  * it has written nothing for an hour of that clock; when there are too many sessions, the one idle for longest is
  * removed. A write of a removed session, or one below its session's first open write, is answered as EXPIRED. One
  * thread. The table must not be used after a failed write.
+ *
+ * @see "docs/decisions/0006-sessions.md"
  */
 final class SessionTable {
   static final long IDLE_MS = TimeUnit.HOURS.toMillis(1);

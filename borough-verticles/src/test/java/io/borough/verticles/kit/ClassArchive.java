@@ -100,7 +100,7 @@ final class ClassArchive {
   /** Has a node that serves list its classes, and another JVM write them. */
   private static void make(Path archive) throws IOException {
     Path folder = Files.createTempDirectory(FOLDER, "node-").toAbsolutePath();
-    if (Files.isDirectory(OWN_CLASSES)) { // only classes: the resources of the tests come before this module's
+    if (Files.isDirectory(OWN_CLASSES) && !Files.exists(OWN_JAR)) { // no resources: those of the tests come first
       ToolProvider.findFirst("jar").orElseThrow().run(System.out, System.err, "--create", "--no-compress",
           "--file=" + OWN_JAR, "-C", OWN_CLASSES.toString(), "io");
     }

@@ -129,8 +129,8 @@ public record Command(String partition, long term, List<Condition> conditions, L
     return flags;
   }
 
-  static List<Condition> readConditions(WireReader wire) {
-    return wire.list(in -> new Condition(in.buffer(), in.int64()));
+  static List<Condition> readConditions(WireReader wire, int most) {
+    return wire.list(most, in -> new Condition(in.buffer(), in.int64()));
   }
 
   /** Collects the parts of a command. */

@@ -39,6 +39,10 @@ public final class CommandView {
    * @param level the feature level by whose rules the command is applied
    */
   CommandView(byte[] bytes, int from, int length, WriteId idBeside, int level) {
+    this(bytes, from, length, idBeside, level, Integer.MAX_VALUE); // what is in a log must stay readable
+  }
+
+  private CommandView(byte[] bytes, int from, int length, WriteId idBeside, int level, int maxConditions) {
     WireReader wire = new WireReader(bytes, from, length);
     int flags = Command.readFlags(wire);
     this.bytes = bytes;
@@ -49,7 +53,7 @@ public final class CommandView {
     this.nameLength = wire.int32();
     this.nameAt = wire.position();
     wire.skip(nameLength);
-    this.conditions = Command.readConditions(wire);
+    this.conditions = Command.readConditions(wire, maxConditions);
     this.rangeEntries = checkConditions();
     this.mutations = count(wire);
     this.mutationsAt = wire.position();
@@ -79,7 +83,7 @@ public final class CommandView {
     }
     CommandView checked;
     try {
-      checked = new CommandView(command, 0, command.length, null, FeatureLevel.NEWEST);
+      checked = new CommandView(command, 0, command.length, null, FeatureLevel.NEWEST, WireReader.MAX_ITEMS);
     } catch (WireFormatException e) {
       throw ErrorCode.INVALID_ARGUMENT.failure("the write cannot be read: " + e.getMessage(), e);
     }

@@ -158,7 +158,10 @@ public final class BusMessenger implements Messenger {
     Promise<WireMessage> promise = context.promise();
     long deadlineNanos = System.nanoTime() + Math.max(1, Math.min(timeoutMs, MAX_TIMEOUT_MS)) * 1_000_000;
     PendingCalls.Call call = pending.add(to, deadlineNanos, promise, message);
-    if (call == null) {
+    if (call == null && ByteBudget.costOf(message) > budget.maxBytes()) {
+      return context.failedFuture(ErrorCode.PAYLOAD_TOO_LARGE.failure("the call takes " + ByteBudget.costOf(message)
+          + " bytes in memory, and this node's heap has " + budget.maxBytes() + " for all calls"));
+    } else if (call == null) {
       return context.failedFuture(
           ErrorCode.OVERLOADED.failure("too many calls, or too many bytes in them, wait for a reply"));
     }

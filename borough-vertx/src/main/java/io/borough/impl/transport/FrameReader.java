@@ -96,7 +96,7 @@ final class FrameReader {
     int start = wire.position();
     while (wire.remaining() > 0) {
       if (wire.position() - start > 2 * FrameSender.MAX_FRAME_BYTES) { // millions of small ones would fill the heap
-        throw new WireFormatException("an envelope begins behind the length at which a frame is sent");
+        throw new WireFormatException("the frame has more messages than a node ever puts into one");
       }
       int kind = wire.int8();
       switch (kind) {

@@ -28,6 +28,8 @@ import javax.net.ssl.SSLPeerUnverifiedException;
  * <p>Both nodes of a pair may connect; a client only connects and is never connected to. A node can be reached from the
  * moment at which every lane has a connection, until a lane had none for five seconds or the node's port refuses
  * connections. {@link SocketPeers} decides that.
+ *
+ * @see "docs/decisions/0009-sockets-beside-the-event-bus.md"
  */
 public final class SocketCarrier implements Carrier {
   private static final long FLUSH_MS = 1_000;

@@ -21,7 +21,7 @@ public final class WireReader {
   private static final VarHandle INT64 = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
 
   /** An item of four bytes may become objects of a hundred, so that the bytes alone bound no list. */
-  private static final int MAX_ITEMS = 1 << 17;
+  public static final int MAX_ITEMS = 1 << 17;
 
   private static final int MAX_FIRST_ROOM = 1_024;
 
@@ -133,8 +133,13 @@ public final class WireReader {
 
   /** Reads a list, whose count is at most {@value #MAX_ITEMS}, and at most the number of remaining bytes. */
   public <T> List<T> list(Function<WireReader, T> item) {
+    return list(MAX_ITEMS, item);
+  }
+
+  /** Reads a list with another bound of its count. */
+  public <T> List<T> list(int maxItems, Function<WireReader, T> item) {
     int count = int32();
-    if (count < 0 || count > Math.min(MAX_ITEMS, remaining())) {
+    if (count < 0 || count > Math.min(maxItems, remaining())) {
       throw new WireFormatException("a list of " + count + " items in " + remaining() + " bytes");
     }
     List<T> items = new ArrayList<>(Math.min(count, MAX_FIRST_ROOM)); // grows as items are read

@@ -64,7 +64,7 @@ final class ActorCall {
   }
 
   /**
-   * Calls the actor. It has until the request's deadline. The future completes on the runner's context, whichever
+   * Calls the actor. It has the time of {@link #callMs}. The future completes on the runner's context, whichever
    * thread completes the actor's, and fails with what the caller may be told.
    */
   <T> Future<T> run(Supplier<Future<T>> call) {
