@@ -7,10 +7,12 @@ import io.borough.testing.ProcessTest;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** The cluster example itself, at a smaller scale, with nodes on the tests' class path. */
+/** The cluster example itself, at a smaller scale. */
 @ProcessTest
 class ClusterExampleTest {
   /** Real processes, a real kill -9: what the README's first command promises. */
@@ -25,9 +27,17 @@ class ClusterExampleTest {
     assertPasses(true);
   }
 
+  /** Returns the distribution's launcher if this build has packaged it: its nodes start in half the time. */
+  private static NodeCommand nodes() {
+    Path home = Path.of(System.getProperty("borough.home", "none"));
+    String jar = home.resolveSibling("borough-verticles-").toString();
+    boolean packaged = System.getProperty("java.class.path").contains(jar);
+    return packaged && Files.isDirectory(home) ? NodeCommand.ofDistribution(home) : NodeCommand.ofClassPath();
+  }
+
   private static void assertPasses(boolean secure) {
     ByteArrayOutputStream printed = new ByteArrayOutputStream();
-    boolean passed = new ClusterExample(Scale.SMALL, NodeCommand.ofClassPath(), secure,
+    boolean passed = new ClusterExample(Scale.SMALL, nodes(), secure,
         new PrintStream(printed, true, StandardCharsets.UTF_8)).run();
 
     assertThat(printed.toString(StandardCharsets.UTF_8))
