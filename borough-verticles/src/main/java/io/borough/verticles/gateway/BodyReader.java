@@ -63,7 +63,8 @@ final class BodyReader {
     long declared = declaredLength(exchange.request());
     // Bodies that wait would use up the window that all requests of an HTTP/2 connection share.
     boolean waits = declared >= LargeRequests.LARGE_BYTES && exchange.request().version() != HttpVersion.HTTP_2;
-    Future<Start> read = waits ? large.mayRead(exchange, declared).compose(now -> reading.begin()) : reading.begin();
+    Future<Start> read =
+        waits ? large.mayRead(exchange, declared, budget).compose(now -> reading.begin()) : reading.begin();
     return read.compose(use).andThen(used -> {
       budget.release(reading.reserved);
       if (waits && used.failed() && isWaste(Failures.of(used.cause()).code())) {

@@ -1,9 +1,12 @@
 package io.borough.verticles.gateway;
 
 import io.borough.error.ErrorCode;
+import io.borough.impl.transport.ByteBudget;
+import io.netty.channel.ChannelConfig;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
+import io.vertx.core.net.impl.ConnectionBase;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -23,6 +26,7 @@ final class LargeRequests {
 
   private static final long LOOK_MS = 10;
   private static final long READ_BYTES = 1 << 20; // of the bodies that are let in at each look, and at each end
+  private static final long ONE_READ_BYTES = 64 * 1_024; // of a body, which may have come with its head
   private static final long HELD_MS = 1_000; // a request to a shard without a leader must not keep others out
   private static final long WASTED_NANOS_PER_BYTE = 125; // bodies that are refused are read at 8 MB a second
 
@@ -43,14 +47,25 @@ final class LargeRequests {
 
   /**
    * Completes when a large body may be read: when no earlier request waits. A body takes no room while it arrives,
-   * so that a slow client holds up nobody.
+   * so that a slow client holds up nobody. For HTTP/1.1, where the connection has no other request.
    */
-  Future<Void> mayRead(HttpExchange exchange, long bytes) {
+  Future<Void> mayRead(HttpExchange exchange, long bytes, ByteBudget.Account budget) {
     if (unread.isEmpty() && isNext(exchange)) {
       return Future.succeededFuture();
     }
+    if (!budget.tryReserve(ONE_READ_BYTES)) {
+      return Future.failedFuture(ByteBudget.exhausted());
+    }
     exchange.pauseBody();
-    return await(unread, exchange, bytes);
+    ChannelConfig socket = ((ConnectionBase) exchange.request().connection()).channel().config();
+    boolean wasReading = socket.isAutoRead();
+    socket.setAutoRead(false); // Vert.x would read most of a megabyte of a paused body, which no budget counts
+    return await(unread, exchange, bytes).andThen(waited -> {
+      budget.release(ONE_READ_BYTES);
+      if (wasReading) {
+        socket.setAutoRead(true);
+      }
+    });
   }
 
   private boolean isNext(HttpExchange exchange) {
