@@ -27,6 +27,7 @@ final class BlobRoutes {
 
   private final Vertx vertx;
   private final GatewayNode node;
+  private final BodyReader bodies;
   private final StreamRooms uploads;
   private final StreamRooms responses;
 
@@ -35,9 +36,10 @@ final class BlobRoutes {
    *
    * @param uploads have room for {@link #UPLOAD_BYTES} each
    */
-  BlobRoutes(Vertx vertx, GatewayNode node, StreamRooms uploads, StreamRooms responses) {
+  BlobRoutes(Vertx vertx, GatewayNode node, BodyReader bodies, StreamRooms uploads, StreamRooms responses) {
     this.vertx = vertx;
     this.node = node;
+    this.bodies = bodies;
     this.uploads = uploads;
     this.responses = responses;
   }
@@ -75,10 +77,11 @@ final class BlobRoutes {
   void put(HttpExchange exchange, PartitionRoutes.Target target) {
     refuseConditions(exchange, target);
     HttpServerRequest request = exchange.request();
-    RequestBodyStream body = new RequestBodyStream(context(), request, Buffer.buffer(), false);
+    RequestBodyStream body = bodies.stream(context(), exchange, Buffer.buffer());
     StreamRooms.Room room = uploads.of(exchange, 0);
     room.receives(body);
     room.begin(() -> {
+      exchange.releaseReadAhead(); // the room counts from now on
       exchange.renewDeadline();
       exchange.onEnd(() -> { // a body that has not ended by now changes nothing
         body.abandon();

@@ -13,6 +13,7 @@ import io.vertx.core.http.HttpClosedException;
 import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.http.HttpVersion;
+import io.vertx.core.internal.ContextInternal;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
@@ -93,6 +94,23 @@ final class BodyReader {
     }
     return !budget.tryReserve(bytes) ? Future.failedFuture(ByteBudget.exhausted())
         : Future.succeededFuture().compose(reserved -> use.get()).andThen(used -> budget.release(bytes));
+  }
+
+  /**
+   * Returns the rest of a body as a stream, whose unread bytes count against the budget.
+   *
+   * @param start the bytes that were read before
+   * @throws io.borough.error.UnavailableException {@code OVERLOADED} when there is no room
+   */
+  RequestBodyStream stream(ContextInternal context, HttpExchange exchange, Buffer start) {
+    exchange.reserveReadAhead(budget);
+    RequestBodyStream body = new RequestBodyStream(context, exchange.request(), start, false);
+    body.onProgress(() -> {
+      if (exchange.request().isEnded()) {
+        exchange.releaseReadAhead();
+      }
+    });
+    return body;
   }
 
   /** Returns the content length of a request, or -1 when it has none. */

@@ -142,7 +142,7 @@ public final class GatewayVerticle extends VerticleBase {
         new MultiGetRoute(node, bodies, reads, json, whole),
         new RequestRoute(vertx, node, bodies, whole, options.getMaxBatchBytes()),
         new ListRoutes(node),
-        new BlobRoutes(vertx, node, uploads, streams));
+        new BlobRoutes(vertx, node, bodies, uploads, streams));
     OperatorRoutes operators = new OperatorRoutes(vertx, node, metrics, new HealthProbes(vertx, node));
     CrossSiteGuard guard = new CrossSiteGuard(options.getHost(), options.getHttpHosts(), options.getHttpCors());
     return new GatewayHandler(exchanges, connections, guard, partitions, operators, MAX_REQUESTS, access, audit);

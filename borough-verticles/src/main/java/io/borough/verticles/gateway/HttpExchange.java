@@ -1,6 +1,7 @@
 package io.borough.verticles.gateway;
 
 import io.borough.error.ErrorCode;
+import io.borough.impl.transport.ByteBudget;
 import io.borough.verticles.access.Grant;
 import io.borough.verticles.access.Permission;
 import io.vertx.core.http.HttpServerRequest;
@@ -18,6 +19,9 @@ final class HttpExchange {
   /** HTTP/2's code for a stream that breaks off. HTTP/1.1 closes the connection. */
   private static final long INTERNAL_ERROR = 2;
 
+  /** What Vert.x reads of a body that is paused: sixteen chunks. */
+  private static final long READ_AHEAD_BYTES = 512 * 1_024;
+
   private final OpenExchanges exchanges;
   private final HttpServerRequest request;
   private final long startNanos = System.nanoTime();
@@ -31,6 +35,7 @@ final class HttpExchange {
   private String partition;
   private boolean ended;
   private Runnable onEnd;
+  private Runnable readAhead; // releases what reserveReadAhead has reserved; null for nothing
 
   HttpExchange(OpenExchanges exchanges, HttpServerRequest request, long timeoutMs) {
     this.exchanges = exchanges;
@@ -99,6 +104,30 @@ final class HttpExchange {
   void resumeBody() {
     if (bodyPaused) {
       request.resume();
+    }
+  }
+
+  /**
+   * Counts what Vert.x reads of a streamed body while nobody takes it, until the exchange ends at the latest.
+   *
+   * @throws io.borough.error.UnavailableException {@code OVERLOADED} when there is no room
+   */
+  void reserveReadAhead(ByteBudget.Account budget) {
+    long declared = BodyReader.declaredLength(request);
+    long bytes = declared < 0 ? READ_AHEAD_BYTES : Math.min(declared, READ_AHEAD_BYTES);
+    if (ended || bytes < ByteBudget.COUNTED_BYTES || !UnreadBodyDrain.isUnread(request)) {
+      return;
+    } else if (!budget.tryReserve(bytes)) {
+      throw ByteBudget.exhausted();
+    }
+    readAhead = () -> budget.release(bytes);
+  }
+
+  /** Releases what {@link #reserveReadAhead} has reserved. */
+  void releaseReadAhead() {
+    if (readAhead != null) {
+      readAhead.run();
+      readAhead = null;
     }
   }
 
@@ -183,6 +212,7 @@ final class HttpExchange {
   private void end() {
     if (!ended) {
       ended = true;
+      releaseReadAhead();
       exchanges.ended(this);
       Runnable task = onEnd;
       onEnd = null;

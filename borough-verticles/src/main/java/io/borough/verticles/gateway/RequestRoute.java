@@ -58,14 +58,15 @@ final class RequestRoute {
     if (isRead(request.getHeader(READ))) {
       read(exchange, target, kind, contentType);
     } else if (kind == ContentKind.BYTES || BodyReader.declaredLength(request) > maxBodyBytes) {
-      RequestBodyStream body = new RequestBodyStream(context(), request, Buffer.buffer(), false);
+      RequestBodyStream body = bodies.stream(context(), exchange, Buffer.buffer());
       BodyReader.sendContinue(request);
       send(exchange, target, Payload.of(null), body).onFailure(exchange::fail);
     } else {
       bodies
           .start(exchange, maxBodyBytes, start -> decoding(start.whole() ? kind : null, start.bytes(), () -> {
             Object body = start.whole() ? kind.body(start.bytes(), contentType) : null;
-            RequestBodyStream stream = new RequestBodyStream(context(), request, start.bytes(), start.whole());
+            RequestBodyStream stream = start.whole() ? new RequestBodyStream(context(), request, start.bytes(), true)
+                : bodies.stream(context(), exchange, start.bytes());
             return send(exchange, target, Payload.of(body), stream);
           }))
           .onFailure(exchange::fail);

@@ -24,6 +24,8 @@ enum Flood {
   LARGE_READS_AT_ONCE(on -> on.ask(300, () -> request("GET", large()))),
   BODIES_THAT_DO_NOT_END(on -> on.drip(500, 1_000, () -> request("PUT", large() + "?timeoutMs=60000",
       "Content-Length: " + Flood.MIB).appendBytes(new byte[Flood.MIB / 2]))),
+  BLOBS_THAT_DO_NOT_END(on -> on.drip(1_500, 1_000, always(request("PUT", "/partitions/p/blobs/b?timeoutMs=60000",
+      "Content-Length: " + 4 * Flood.MIB).appendBytes(new byte[Flood.MIB])))),
   LARGE_BATCHES(on -> on.ask(32, always(json("/partitions/p/batch", batch())))),
   REQUESTS_IN_ONE_GO(on -> on.neglect(50, 5_000,
       always(Buffer.buffer(request("GET", large()).toString().repeat(500))))),

@@ -58,7 +58,8 @@ class SlowClientsTest {
   void anUploadWhoseClientSendsNothingLosesItsMemoryToThoseWhoWait() {
     ByteBudget budget = new ByteBudget(16L << 20);
     StreamRooms uploads = new StreamRooms(vertx, budget.account(1), BlobRoutes.UPLOAD_BYTES);
-    BlobRoutes blobs = new BlobRoutes(vertx, new MemoryNode(), uploads, null);
+    BlobRoutes blobs = new BlobRoutes(
+        vertx, new MemoryNode(), new BodyReader(vertx, ByteBudget.ofHeap().account(1)), uploads, null);
     int port = serve(exchange -> blobs.put(exchange,
         new PartitionRoutes.Target("p", Buffer.buffer("k"), QueryParameters.parse(""))));
     try (RawHttp http = new RawHttp(port).request("PUT", "/", null, CHUNKED).chunk("a".getBytes(UTF_8))) {
