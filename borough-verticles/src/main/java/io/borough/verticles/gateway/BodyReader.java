@@ -20,6 +20,7 @@ import java.util.function.Supplier;
 /** Reads request bodies into memory, up to a bound. Belongs to the event loop. */
 final class BodyReader {
   private final ByteBudget.Account budget;
+  private final ByteBudget.Account readAhead; // of streamed bodies
   private final LargeRequests large;
 
   /**
@@ -30,7 +31,8 @@ final class BodyReader {
    */
   record Start(Buffer bytes, boolean whole) {}
 
-  BodyReader(Vertx vertx, ByteBudget.Account budget) {
+  BodyReader(Vertx vertx, ByteBudget.Account budget, ByteBudget.Account readAhead) {
+    this.readAhead = readAhead;
     this.large = new LargeRequests(vertx);
     this.budget = budget;
   }
@@ -103,7 +105,7 @@ final class BodyReader {
    * @throws io.borough.error.UnavailableException {@code OVERLOADED} when there is no room
    */
   RequestBodyStream stream(ContextInternal context, HttpExchange exchange, Buffer start) {
-    exchange.reserveReadAhead(budget);
+    exchange.reserveReadAhead(readAhead);
     RequestBodyStream body = new RequestBodyStream(context, exchange.request(), start, false);
     body.onProgress(() -> {
       if (exchange.request().isEnded()) {

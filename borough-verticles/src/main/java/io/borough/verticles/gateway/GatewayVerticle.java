@@ -37,6 +37,9 @@ public final class GatewayVerticle extends VerticleBase {
   /** A quarter of the node's budget: slow uploads of blobs leave room for other bodies. */
   private static final double UPLOADS_SHARE = 0.25;
 
+  /** Three eighths of the node's budget: streamed bodies that nobody reads leave room for puts and batches. */
+  private static final double READ_AHEAD_SHARE = 0.375;
+
   private static final long SHUTDOWN_MS = 1_000;
 
   private final GatewayNode node;
@@ -128,7 +131,7 @@ public final class GatewayVerticle extends VerticleBase {
 
   private GatewayHandler gatewayHandler(OpenExchanges exchanges, ConnectionTracker connections,
       ByteBudget.Account held, ByteBudget.Account responses, AccessControl access, AuditLog audit) {
-    BodyReader bodies = new BodyReader(vertx, held);
+    BodyReader bodies = new BodyReader(vertx, held, node.budget().account(READ_AHEAD_SHARE));
     LargeReads reads = new LargeReads(vertx);
     HeldResponses whole = new HeldResponses(vertx, responses);
     JsonArrayReader json = new JsonArrayReader(vertx, options.getMaxBatchBytes());

@@ -122,9 +122,9 @@ final class LargeRequests {
       looking = true;
       vertx.setTimer(LOOK_MS, timer -> {
         looking = false;
+        admit();
         expire(ready);
         expire(unread);
-        admit();
         lookLater();
       });
     }

@@ -59,7 +59,7 @@ class SlowClientsTest {
     ByteBudget budget = new ByteBudget(16L << 20);
     StreamRooms uploads = new StreamRooms(vertx, budget.account(1), BlobRoutes.UPLOAD_BYTES);
     BlobRoutes blobs = new BlobRoutes(
-        vertx, new MemoryNode(), new BodyReader(vertx, ByteBudget.ofHeap().account(1)), uploads, null);
+        vertx, new MemoryNode(), new BodyReader(vertx, null, ByteBudget.ofHeap().account(1)), uploads, null);
     int port = serve(exchange -> blobs.put(exchange,
         new PartitionRoutes.Target("p", Buffer.buffer("k"), QueryParameters.parse(""))));
     try (RawHttp http = new RawHttp(port).request("PUT", "/", null, CHUNKED).chunk("a".getBytes(UTF_8))) {
