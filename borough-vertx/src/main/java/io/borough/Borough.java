@@ -69,10 +69,9 @@ public interface Borough {
    * <p>Completes when the node is UP in the ring and serves calls. Fails when that takes longer than {@code
    * startTimeoutMs}, or at once with {@link io.borough.error.RejectedException}: {@code INVALID_OPTION}, {@code
    * ADDRESS_IN_USE}, {@code DATA_DIR_UNUSABLE}, {@code DATA_DIR_IN_USE}, {@code DATA_DIR_COPIED}, {@code
-   * NODE_ID_IN_USE}, {@code WRONG_CLUSTER}, {@code FORMAT_TOO_NEW}, {@code NODE_LEFT}. Fails with {@link
-   * io.borough.error.UnavailableException} {@code STOPPED} when the node is stopped, or its Vert.x closed, before it is
-   * UP. A node that failed to start holds no port, no lock and no thread,
-   * and {@link #stop()} is not needed.
+   * DATA_DIR_OUTDATED}, {@code NODE_ID_IN_USE}, {@code WRONG_CLUSTER}, {@code FORMAT_TOO_NEW}, {@code NODE_LEFT}. Fails
+   * with {@link io.borough.error.UnavailableException} {@code STOPPED} when the node is stopped, or its Vert.x closed,
+   * before it is UP. A node that failed to start holds no port, no lock and no thread, and needs no {@link #stop()}.
    *
    * @return the same future at every call, until the node was stopped
    */
@@ -381,7 +380,7 @@ public interface Borough {
 
   /**
    * Sets a handler for failures that no call reports, such as a replica that stopped because its disk failed, or
-   * another cluster of the same name on the bus ({@code WRONG_CLUSTER}).
+   * another cluster of this name on the bus ({@code WRONG_CLUSTER}). After {@code DATA_DIR_OUTDATED} the node stops.
    *
    * @param handler called on a context of the node; null to log them, which is the default
    * @return this

@@ -8,9 +8,7 @@ import io.borough.impl.client.LeadershipBroadcaster;
 import io.borough.impl.client.NodeLifecycle;
 import io.borough.impl.client.ResourceStack;
 import io.borough.impl.client.VertxCloseHook;
-import io.borough.impl.message.MembershipMessages.NodeAnnouncement;
 import io.borough.impl.security.NodeCertificates;
-import io.borough.impl.topology.BusId;
 import io.borough.impl.topology.FeatureLevel;
 import io.borough.impl.topology.HostAndPort;
 import io.borough.impl.topology.NodeId;
@@ -100,7 +98,7 @@ final class NodeBootstrap implements NodeLifecycle.Run {
    * @param names looks up the names in {@code host} and {@code base}
    * @param identified called with the node's id when its data folder is open
    * @param left called, on an event loop, when the node has left its ring permanently
-   * @param stopNode called, on an event loop, when the given Vert.x is being closed
+   * @param stopNode called, on an event loop, when the given Vert.x is being closed, or the data folder is outdated
    */
   NodeBootstrap(BoroughOptions options, Vertx given, HostResolver names, ClientRuntime client, HandlerPool handlers,
       TurnHandlers turns, Supplier<Future<?>> deployments, Consumer<NodeId> identified, Runnable left,
@@ -131,7 +129,10 @@ final class NodeBootstrap implements NodeLifecycle.Run {
         .compose(self -> closers.open(() -> deployFront(self)))
         .compose(self -> CallerContext.returning(closers.whileOpen(deployments.get())).map(self))
         .compose(self -> closers.open(() -> deployRing(self)))
-        .compose(deployed -> closers.whileOpen(failingWithoutSeeds(deployed.ready())))
+        .compose(deployed -> closers.whileOpen(deployed.admitted()))
+        .compose(admitted -> closers.open(() -> parts.deploy(new PlacementVerticle(folder.node().nodeId(),
+            options.getPlacement(), client.messenger(), client.routes(), client.directory()::byNodeId, openFailures))))
+        .compose(deployed -> closers.whileOpen(failingWithoutSeeds(ring.ready())))
         .onSuccess(ready -> front.started())
         .timeout(options.getStartTimeoutMs(), TimeUnit.MILLISECONDS)
         .recover(cause -> Future.failedFuture(cause instanceof TimeoutException ? lateness() : failure(cause)));
@@ -229,8 +230,9 @@ final class NodeBootstrap implements NodeLifecycle.Run {
     RingNode self = new RingNode(record.nodeId(), record.incarnation(), host.advertised(),
         own ? advertised(options.getAdvertisedPort(), ports.port()) : ports.port(),
         own ? advertised(options.getAdvertisedBusPort(), ports.busPort()) : ports.busPort(),
-        0, -1, options.getZone(), options.getWeight(), NodeState.UP, FeatureLevel.NEWEST);
+        0, -1, options.getZone(), options.getWeight(), NodeState.UP, FeatureLevel.NEWEST, record.life());
     PeerAddressUpdater.begin(self.nodeId(), client);
+    LivePeers peers = new LivePeers(client.directory(), client.routes());
     ReadBounds reads =
         ReadBounds.of(options.getMaxBatchBytes(), options.getMaxValueBytes(), client.budget().maxBytes());
     return parts.deploy(new StorageVerticle(client.messenger(), stores, options.getStorage(), reads))
@@ -239,10 +241,10 @@ final class NodeBootstrap implements NodeLifecycle.Run {
               options.getRaft(), options.getStorage().getMinFreeBytes(),
               options.getPlacement().getSnapshotBytesPerSecond(), certificates,
               client.routes()::featureLevel, NodeClock.SYSTEM, guards.raft(), guards.messages());
-          RaftVerticle opened = new RaftVerticle(setup, client.messenger(), stores, this::busIdOf, client.routes());
+          RaftVerticle opened = new RaftVerticle(setup, client.messenger(), stores, peers, client.routes());
           raft = opened;
           return parts.deploy(opened)
-              .map(up -> withPorts(self, advertised(options.getAdvertisedRaftPort(), opened.raftPort()), -1));
+              .map(up -> self.withPorts(advertised(options.getAdvertisedRaftPort(), opened.raftPort()), -1));
         }));
   }
 
@@ -251,16 +253,6 @@ final class NodeBootstrap implements NodeLifecycle.Run {
     if (leading != null) {
       leading.stepDownOnStall();
     }
-  }
-
-  private BusId busIdOf(String peerId) {
-    for (NodeAnnouncement announcement : client.directory().all()) {
-      if (announcement.data() && client.directory().isOurs(announcement)
-          && announcement.node().peerId().equals(peerId)) {
-        return announcement.busId();
-      }
-    }
-    return null;
   }
 
   /** Deploys the request handlers and the gateway. Returns this node's row with the gateway's port. */
@@ -285,7 +277,7 @@ final class NodeBootstrap implements NodeLifecycle.Run {
             return parts.deploy(gateway).map(up -> {
               guards.bind(gateway.port(), guards.gateway());
               ports = new NodeRecord.Ports(ports.port(), ports.busPort(), ports.raftPort(), gateway.port());
-              return withPorts(self, self.raftPort(), advertised(options.getAdvertisedHttpPort(), gateway.port()));
+              return self.withPorts(self.raftPort(), advertised(options.getAdvertisedHttpPort(), gateway.port()));
             });
           });
         });
@@ -296,12 +288,7 @@ final class NodeBootstrap implements NodeLifecycle.Run {
     return option == 0 ? bound : option;
   }
 
-  private static RingNode withPorts(RingNode self, int raftPort, int httpPort) {
-    return new RingNode(self.nodeId(), self.incarnation(), self.host(), self.port(), self.busPort(), raftPort, httpPort,
-        self.zone(), self.weight(), self.state(), self.featureLevel());
-  }
-
-  /** Deploys the placement and the ring verticle, which joins the ring. */
+  /** Deploys the ring verticle, which joins the ring. */
   private Future<RingVerticle> deployRing(RingNode self) {
     int httpPort = options.getHttpPort() < 0 ? -1 : ports.httpPort();
     ports = new NodeRecord.Ports(ports.port(), ports.busPort(), raft.raftPort(), httpPort);
@@ -309,16 +296,20 @@ final class NodeBootstrap implements NodeLifecycle.Run {
     ring = new RingVerticle(options, self, folder, client.messenger(), client.directory(), client.routes(),
         new BaseNames(options, host.ipText(), base -> SeedAddresses.of(base, others).all()), failures);
     ring.left().onSuccess(done -> left.run());
-    PlacementVerticle placement = new PlacementVerticle(self.nodeId(), options.getPlacement(), client.messenger(),
-        client.routes(), client.directory()::byNodeId, openFailures);
     return DedicatedThread.run("start", () -> {
       folder.save(folder.node().withPorts(ports));
       return null;
     })
         .onSuccess(saved -> LeadershipBroadcaster.begin(self.nodeId(), client))
-        .compose(saved -> parts.deploy(placement))
-        .compose(deployed -> parts.deploy(ring))
+        .compose(saved -> parts.deploy(ring))
+        .onSuccess(deployed -> ring.outdated().onSuccess(this::stopOutdated))
         .map(deployed -> ring);
+  }
+
+  private void stopOutdated(BoroughException failure) {
+    retiring.set(true); // no other node takes a leadership from this one
+    failures.accept(failure);
+    stopNode.get();
   }
 
   /**

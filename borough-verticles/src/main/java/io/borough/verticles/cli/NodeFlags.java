@@ -228,7 +228,8 @@ final class NodeFlags {
 
   private static String optionOf(ErrorCode code) {
     return switch (code) {
-      case DATA_DIR_UNUSABLE, DATA_DIR_IN_USE, DATA_DIR_COPIED, NODE_ID_IN_USE, NODE_LEFT -> "dataDir";
+      case DATA_DIR_UNUSABLE, DATA_DIR_IN_USE, DATA_DIR_COPIED, DATA_DIR_OUTDATED, NODE_ID_IN_USE, NODE_LEFT ->
+          "dataDir";
       case WRONG_CLUSTER -> "clusterName";
       default -> null;
     };

@@ -46,6 +46,7 @@ final class NodeProcess {
   int run() throws CommandException {
     StopSignals signals = StopSignals.onSignal(() -> stopRequested.complete(null));
     borough.leftHandler(left -> stopRequested.complete(null));
+    borough.exceptionHandler(this::failed);
     try {
       serveUntilStopRequested();
       LOG.info("Stopping: a signal was received, or the node has left its cluster");
@@ -53,6 +54,12 @@ final class NodeProcess {
     } finally {
       stop();
       signals.restore(); // last, because the default handler would kill a node that is still stopping
+    }
+  }
+
+  private void failed(Throwable cause) {
+    if (Failures.of(cause).code() == ErrorCode.DATA_DIR_OUTDATED) { // the node stops; all failures are logged
+      stopRequested.completeExceptionally(cause);
     }
   }
 

@@ -1,6 +1,7 @@
 package io.borough.verticles.offline;
 
 import io.borough.error.ErrorCode;
+import io.borough.impl.topology.Life;
 import io.borough.impl.topology.NodeId;
 import io.borough.impl.topology.Ring;
 import io.borough.impl.topology.RingNode;
@@ -231,6 +232,8 @@ public final class Recovery {
           nodeId -> tombstones.add(new Tombstone(row.shard(), former.groupId(), nodeId, row.epoch())));
     }
     long epoch = Math.max(stored.epoch(), plan.ring().epoch()) + LEAP;
-    return stored.withEpoch(epoch).withShards(next).withTombstones(tombstones);
+    List<RingNode> nodes = stored.nodes().stream().map(node -> node.withLife(Life.NONE)).toList(); // folders may be old
+    return stored.withFeatureLevel(stored.featureLevel(), nodes).withEpoch(epoch).withShards(next)
+        .withTombstones(tombstones);
   }
 }

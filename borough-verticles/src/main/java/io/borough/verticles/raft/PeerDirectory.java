@@ -12,4 +12,9 @@ public interface PeerDirectory {
    *     the voter that it was before
    */
   BusId busIdOf(String peerId);
+
+  /** Returns whether a peer runs from a data folder that lacks its last life. Any thread may call. */
+  default boolean isOutdated(String peerId) {
+    return false;
+  }
 }

@@ -8,7 +8,6 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.proto.grpc.RaftServerProtocolServiceGrpc;
-import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.apache.ratis.thirdparty.io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
 import org.apache.ratis.thirdparty.io.grpc.Grpc;
 import org.apache.ratis.thirdparty.io.grpc.Metadata;
@@ -29,13 +28,14 @@ import org.slf4j.LoggerFactory;
  * <p>A peer's request is also refused, before Ratis sees it, when it names a term that no peer can have (see {@link
  * TermLimit}), a sender whose certificate it does not come with (see {@link SenderCertificate}), or another receiver. A
  * node that lost its disk is a new peer at the address of the former one, and a leader that still knows the former one
- * would take what the new one confirms for a second copy.
+ * would take what the new one confirms for a second copy. Nor does a peer with an outdated data folder take part.
  */
 final class PeerOnlyInterceptor implements ServerInterceptor {
   private static final Logger LOG = LoggerFactory.getLogger(PeerOnlyInterceptor.class);
   private static final long WARN_EVERY_NANOS = TimeUnit.MINUTES.toNanos(1);
 
-  private final ByteString peerId;
+  private final String peerId;
+  private final PeerDirectory peers;
   private final TermLimit terms;
   private final NodeCertificates certificates;
   private final MessageRefusals refusals;
@@ -49,9 +49,10 @@ final class PeerOnlyInterceptor implements ServerInterceptor {
    * @param certificates null for none: then every sender is accepted
    * @param listener takes what leaders send
    */
-  PeerOnlyInterceptor(String peerId, TermLimit terms, NodeCertificates certificates, MessageRefusals refusals,
-      Listener listener) {
-    this.peerId = ByteString.copyFromUtf8(peerId);
+  PeerOnlyInterceptor(String peerId, PeerDirectory peers, TermLimit terms, NodeCertificates certificates,
+      MessageRefusals refusals, Listener listener) {
+    this.peerId = peerId;
+    this.peers = peers;
     this.terms = terms;
     this.certificates = certificates;
     this.refusals = refusals;
@@ -76,6 +77,16 @@ final class PeerOnlyInterceptor implements ServerInterceptor {
     report(call, call.getMethodDescriptor().getFullMethodName() + " is no call between peers");
     call.close(Status.PERMISSION_DENIED.withDescription("only peers speak here"), new Metadata());
     return new ServerCall.Listener<>() {};
+  }
+
+  /** Returns why the sender or the receiver of a request is not the peer that the group knows, or null. */
+  private String absence(RaftRpcRequestProto header) {
+    String sender = header.getRequestorId().toStringUtf8();
+    String receiver = header.getReplyId().toStringUtf8();
+    if (!receiver.equals(peerId) || peers.isOutdated(receiver)) {
+      return receiver + " is not here";
+    }
+    return peers.isOutdated(sender) ? sender + " runs from an outdated data folder" : null;
   }
 
   private void report(ServerCall<?, ?> call, String refusal) {
@@ -110,10 +121,10 @@ final class PeerOnlyInterceptor implements ServerInterceptor {
       }
       String stranger = certificate.refusal(request);
       RaftRpcRequestProto header = SenderCertificate.header(request);
-      if (stranger == null && header != null && !header.getReplyId().equals(peerId)) {
+      String absent = stranger == null && header != null ? absence(header) : null;
+      if (absent != null) {
         refused = true;
-        call.close(Status.UNAVAILABLE.withDescription(header.getReplyId().toStringUtf8() + " is not here"),
-            new Metadata()); // as if nobody were: the sender waits for the former peer's next address
+        call.close(Status.UNAVAILABLE.withDescription(absent), new Metadata()); // the sender tries again
         return;
       }
       String refusal = stranger == null ? terms.refusal(request) : stranger;

@@ -112,7 +112,8 @@ public final class RaftVerticle extends VerticleBase {
 
   @Override
   public Future<?> start() {
-    return workers.call(vertx, () -> RatisServer.start(setup, rate, resumer, fullDisks::isHeldBack, this::streamEnded))
+    return workers
+        .call(vertx, () -> RatisServer.start(setup, peers, rate, resumer, fullDisks::isHeldBack, this::streamEnded))
         .compose(started -> {
           server = started;
           running = new Running();

@@ -81,8 +81,8 @@ final class RatisServer implements AutoCloseable {
    *     cannot be used; nothing is left running
    */
   static RatisServer start(
-      RaftConfig setup, SnapshotRateLimiter rate, SnapshotResumer resumer, ThrottledGrpc.HeldBack heldBack,
-      Consumer<String> streamEnded) {
+      RaftConfig setup, PeerDirectory peers, SnapshotRateLimiter rate, SnapshotResumer resumer,
+      ThrottledGrpc.HeldBack heldBack, Consumer<String> streamEnded) {
     RaftOptions options = setup.options();
     RatisSideEffects.contain();
     Path folder = setup.folder();
@@ -94,7 +94,7 @@ final class RatisServer implements AutoCloseable {
     Map<RaftGroupId, StateMachine> prepared = new ConcurrentHashMap<>();
     AtomicReference<RaftServer> built = new AtomicReference<>(); // set before the server takes requests
     PeerOnlyInterceptor peersOnly = new PeerOnlyInterceptor(
-        setup.peerId(), new TermLimit(group -> built.get().getDivision(group).getInfo().getCurrentTerm()),
+        setup.peerId(), peers, new TermLimit(group -> built.get().getDivision(group).getInfo().getCurrentTerm()),
         setup.certificates(), setup.refusals(),
         new PeerOnlyInterceptor.Listener() {
           @Override

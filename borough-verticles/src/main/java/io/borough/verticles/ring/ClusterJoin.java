@@ -23,7 +23,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
-import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -36,16 +35,15 @@ import org.slf4j.LoggerFactory;
 final class ClusterJoin {
   private static final Logger LOG = LoggerFactory.getLogger(ClusterJoin.class);
   private static final long CALL_TIMEOUT_MS = 5_000;
-  private static final long ANNOUNCED_WITHIN_NANOS = 3_000_000_000L;
-  private static final long MEMBERS_TIMEOUT_MS = 2_000; // the cluster manager may wait for a member that hangs
 
   private final Context context;
   private final LocalNode node;
   private final RingReplicator replicator;
   private final Promise<Void> ready;
-  private final long announcedUntilNanos = System.nanoTime() + ANNOUNCED_WITHIN_NANOS;
-  private boolean checkingAnnounced;
-  private boolean allAnnounced;
+  private final Promise<Void> admitted = Promise.promise();
+  private final Promise<BoroughException> outdated = Promise.promise();
+  private final AnnouncementCheck announcements;
+  private final LifeCheck life;
   private boolean founding; // or about to found
   private boolean busy; // a step is under way
   private boolean systemGroupOpen;
@@ -66,6 +64,19 @@ final class ClusterJoin {
     this.replicator = replicator;
     this.ready = ready;
     this.twin = new TwinCheck(node, this::step);
+    this.announcements = new AnnouncementCheck(context, node.liveNodes(), this::step);
+    this.life = new LifeCheck(node, replicator, this::step);
+    ready.future().onFailure(admitted::tryFail);
+  }
+
+  /** Returns a future of this node being allowed to open its replicas. Fails when {@code ready} fails. */
+  Future<Void> admitted() {
+    return admitted.future();
+  }
+
+  /** Returns a future of this node learning that its data folder is outdated, after it was ready. */
+  Future<BoroughException> outdated() {
+    return outdated.future();
   }
 
   String waitingFor() {
@@ -92,25 +103,45 @@ final class ClusterJoin {
     }
     if (refusal == null && !ready.future().isComplete()) {
       node.base().refresh(context, this::baseChanged);
-      if (record.hasCluster() && haveAllAnnounced()) {
+      if (record.hasCluster() && announcements.isOver()) {
         refuseForeignNodes(record);
       }
     }
+    if (refusal == null && !closed) {
+      checkLife(record);
+    }
     if (refusal == null && isRowUpToDate()) {
-      if (haveAllAnnounced()) {
+      if (announcements.isOver() && admitted.future().succeeded()) {
         ready.tryComplete();
       } else {
         waitingFor = "all nodes on the bus must announce themselves; this node waits three seconds at most";
       }
     }
-    if (busy || closed || refusal != null) {
-      return;
+    if (!busy && !closed && refusal == null && life.failure() == null) {
+      beginNext(record);
     }
+  }
+
+  private void checkLife(NodeRecord record) {
+    BoroughException failure = life.failure();
+    if (failure == null) {
+      if (!record.hasCluster() || confirmed || announcements.isOver() && life.haveAllAnswered()) {
+        admitted.tryComplete();
+      }
+    } else if (announcements.isOver()) { // so that a clone is told where its original runs
+      refuse("checking its data folder", failure);
+      if (ready.future().succeeded()) {
+        outdated.complete(failure);
+      }
+    }
+  }
+
+  private void beginNext(NodeRecord record) {
     if (!record.hasCluster()) {
       lookForCluster();
-    } else if (node.ring() == null && !systemGroupOpen && record.systemGroup() != null) {
+    } else if (node.ring() == null && !systemGroupOpen && record.systemGroup() != null && admitted().succeeded()) {
       openSystemGroup(record);
-    } else if (!isRowUpToDate() || !confirmed) {
+    } else if (!isRowUpToDate() || !confirmed || !isLifeRecorded()) {
       updateRow(record);
     }
   }
@@ -134,28 +165,16 @@ final class ClusterJoin {
     }
   }
 
-  /**
-   * Returns whether all nodes on the bus have announced themselves, so that another cluster would have been noticed; or
-   * true after three seconds, because this node's cluster must not depend on a node that hangs.
-   */
-  private boolean haveAllAnnounced() {
-    allAnnounced = allAnnounced || System.nanoTime() - announcedUntilNanos > 0;
-    if (!allAnnounced && !checkingAnnounced) {
-      checkingAnnounced = true;
-      requireAllAnnounced().onSuccess(all -> allAnnounced = true).onComplete(checked -> {
-        checkingAnnounced = false;
-        if (allAnnounced) {
-          step();
-        }
-      });
-    }
-    return allAnnounced;
-  }
-
+  /** Returns whether the ring has this node's addresses, and shows it as UP or DRAINING. */
   private boolean isRowUpToDate() {
     RingNode row = node.row();
-    return row != null && row.equals(node.ring().row(node.own()).withState(row.state()))
+    return row != null && row.equals(node.ring().row(node.own()).withState(row.state()).withLife(row.life()))
         && (row.state() == NodeState.UP || row.state() == NodeState.DRAINING);
+  }
+
+  private boolean isLifeRecorded() {
+    RingNode row = node.row();
+    return row != null && row.life().equals(node.ring().row(node.own()).life());
   }
 
   private BootstrapDecision.Choice decide() {
@@ -183,7 +202,7 @@ final class ClusterJoin {
    */
   private void found() {
     founding = true;
-    begin("founding", requireAllAnnounced()
+    begin("founding", announcements.requireAll()
         .compose(all -> requestPromises())
         .compose(promised -> {
           BootstrapDecision.Choice choice = decide();
@@ -198,7 +217,7 @@ final class ClusterJoin {
 
   /** Joins the cluster of a node of base. Fails when there is another cluster too, before the node is in any ring. */
   private void joinClusterOfBase(NodeAnnouncement member) {
-    if (!haveAllAnnounced()) {
+    if (!announcements.isOver()) {
       waitingFor = "all nodes on the bus must announce themselves before this node joins " + member.node().address();
       return;
     }
@@ -215,20 +234,11 @@ final class ClusterJoin {
 
   /** Joins the only cluster on the bus. Without a base this node could not choose between two. */
   private void joinOnlyCluster() {
-    begin("joining", requireAllAnnounced().compose(all -> {
+    begin("joining", announcements.requireAll().compose(all -> {
       BootstrapDecision.Choice choice = decide();
       return choice.step() == BootstrapDecision.Step.JOIN ? join(choice.member())
           : Future.failedFuture(ErrorCode.UNAVAILABLE.failure(choice.why()));
     }));
-  }
-
-  private Future<?> requireAllAnnounced() {
-    Future<List<String>> looked = node.liveNodes().absent().timeout(MEMBERS_TIMEOUT_MS, TimeUnit.MILLISECONDS)
-        .recover(cause -> Future.failedFuture(ErrorCode.UNAVAILABLE.failure(
-            "the cluster manager does not list the members of the bus: " + Failures.messageOf(cause), cause)));
-    return onContext(looked).compose(absent -> absent.isEmpty() ? Future.succeededFuture()
-        : Future.failedFuture(ErrorCode.UNAVAILABLE.failure(
-            "all nodes on the bus must announce themselves; waiting for " + String.join(", ", absent))));
   }
 
   private Future<?> requestPromises() {
@@ -261,12 +271,6 @@ final class ClusterJoin {
     } else {
       inbound.fail(ErrorCode.UNAVAILABLE.failure(refused));
     }
-  }
-
-  private <T> Future<T> onContext(Future<T> elsewhere) {
-    Promise<T> here = Promise.promise();
-    elsewhere.onComplete(done -> context.runOnContext(now -> here.handle(done)));
-    return here.future();
   }
 
   /** Saves the record before announcing it: a founder that forgot its cluster in a crash would found another one. */
@@ -337,7 +341,9 @@ final class ClusterJoin {
       }
       BoroughException failure = Failures.of(done.cause());
       waitingFor = name + ": " + failure.getMessage();
-      if (failure instanceof RejectedException) {
+      if (failure.code() == ErrorCode.DATA_DIR_OUTDATED) {
+        replicator.pull(); // the ring is saved, so that the folder is also refused when no other node runs
+      } else if (failure instanceof RejectedException) {
         refuse(name, failure);
       } else {
         LOG.debug("Node {}, {}, tries again: {}", node.nodeId(), name, failure.toString());

@@ -5,7 +5,9 @@ import io.borough.error.ErrorCode;
 import io.borough.error.RejectedException;
 import io.borough.error.StorageException;
 import io.borough.impl.topology.FeatureLevel;
+import io.borough.impl.topology.Life;
 import io.borough.impl.topology.Ring;
+import io.borough.impl.topology.RingNode;
 import io.borough.verticles.io.DurableFiles;
 import io.borough.verticles.io.GuardedFile;
 import io.borough.verticles.io.PrivateFiles;
@@ -150,12 +152,19 @@ public final class DataFolder implements AutoCloseable {
     }
     PrivateFiles.makeFolder(shards());
     makePrivate();
-    NodeRecord named = known != null ? node : NodeRecord.minted(clusterName, new SecureRandom());
+    NodeRecord named = started(known != null ? node : NodeRecord.minted(clusterName, new SecureRandom()));
     NodeRecord next = named.folder().equals(FolderIdentity.ANY) ? named : named.in(FolderIdentity.of(folder));
     DurableFiles.replace(ownerFile(), owner(next)); // before node.json, so that a folder with node.json has both
     DurableFiles.replace(nodeFile(), next.toBytes()); // also in a known folder: finds out whether it can be written
     new GuardedFile(nodeFile()).copy();
     node = next;
+  }
+
+  /** Returns the record of this start: with the next {@link Life}, unless the ring has yet to record the last one. */
+  private NodeRecord started(NodeRecord last) {
+    RingNode row = ring == null ? null : ring.node(last.nodeId());
+    boolean isRecorded = last.life().equals(Life.NONE) || row != null && row.life().equals(last.life());
+    return isRecorded ? last.withLife(last.life().next(new SecureRandom())) : last;
   }
 
   /** Makes everything in the folder private: folders of earlier versions, and existing ones, may be open to others. */

@@ -1,6 +1,7 @@
 package io.borough.verticles.ring;
 
 import io.borough.error.ErrorCode;
+import io.borough.impl.topology.Life;
 import io.borough.impl.topology.NodeId;
 import io.vertx.core.json.DecodeException;
 import io.vertx.core.json.JsonObject;
@@ -24,6 +25,7 @@ import java.util.zip.CRC32C;
  * @param left whether the node has left its cluster for good
  * @param folder what identifies the folder on its disk, see {@link FolderIdentity}; empty when it is not known, as in
  *     folders of earlier versions, and {@link FolderIdentity#ANY} when it is not to be checked
+ * @param life the last start from this folder; {@link Life#NONE} in folders of earlier versions
  */
 public record NodeRecord(
     int format,
@@ -35,7 +37,8 @@ public record NodeRecord(
     boolean founding,
     Ports ports,
     boolean left,
-    String folder) {
+    String folder,
+    Life life) {
   /** The ports that a node used last; 0 for a port it never used, and -1 for a gateway that was off. */
   public record Ports(int port, int busPort, int raftPort, int httpPort) {}
 
@@ -52,7 +55,8 @@ public record NodeRecord(
   static NodeRecord minted(String clusterName, SecureRandom random) {
     NodeId nodeId = new NodeId("n" + hex(random, NODE_ID_BYTES));
     String incarnation = hex(random, INCARNATION_BYTES);
-    return new NodeRecord(1, clusterName, "", nodeId, incarnation, null, false, new Ports(0, 0, 0, -1), false, "");
+    return new NodeRecord(1, clusterName, "", nodeId, incarnation, null, false, new Ports(0, 0, 0, -1), false, "",
+        Life.NONE);
   }
 
   private static String hex(SecureRandom random, int count) {
@@ -69,35 +73,41 @@ public record NodeRecord(
   /** Returns the record of a node that founds a cluster. */
   NodeRecord founderOf(String nextClusterId, UUID nextSystemGroup) {
     return new NodeRecord(format, clusterName, nextClusterId, nodeId, incarnation, nextSystemGroup, true, ports, left,
-        folder);
+        folder, life);
   }
 
   /** Returns the record of a member of a cluster whose first ring is written. */
   NodeRecord memberOf(String nextClusterId, UUID nextSystemGroup) {
     return new NodeRecord(format, clusterName, nextClusterId, nodeId, incarnation, nextSystemGroup, false, ports, left,
-        folder);
+        folder, life);
   }
 
   public NodeRecord withPorts(Ports next) {
     return new NodeRecord(format, clusterName, clusterId, nodeId, incarnation, systemGroup, founding, next, left,
-        folder);
+        folder, life);
   }
 
   /** Returns the record of a node that has left its cluster for good. */
   NodeRecord withLeft() {
-    return new NodeRecord(format, clusterName, clusterId, nodeId, incarnation, systemGroup, false, ports, true, folder);
+    return new NodeRecord(format, clusterName, clusterId, nodeId, incarnation, systemGroup, false, ports, true, folder,
+        life);
   }
 
   /** Returns the record that versions without feature levels refuse. */
   NodeRecord withLevels() {
     return new NodeRecord(LEVELS, clusterName, clusterId, nodeId, incarnation, systemGroup, founding, ports, left,
-        folder);
+        folder, life);
   }
 
   /** Returns the record of the same node in a folder that is identified like this. */
   NodeRecord in(String identity) {
     return new NodeRecord(format, clusterName, clusterId, nodeId, incarnation, systemGroup, founding, ports, left,
-        identity);
+        identity, life);
+  }
+
+  NodeRecord withLife(Life next) {
+    return new NodeRecord(format, clusterName, clusterId, nodeId, incarnation, systemGroup, founding, ports, left,
+        folder, next);
   }
 
   byte[] toBytes() {
@@ -116,6 +126,9 @@ public record NodeRecord(
             .put("httpPort", ports.httpPort))
         .put("left", left)
         .put("folder", folder);
+    if (!life.equals(Life.NONE)) {
+      json.put("life", life.number()).put("lifeToken", HexFormat.of().toHexDigits(life.token()));
+    }
     json.put(CHECKSUM, checksum(json));
     return json.encodePrettily().getBytes(StandardCharsets.UTF_8);
   }
@@ -168,7 +181,8 @@ public record NodeRecord(
         new Ports(ports.getInteger("port", 0), ports.getInteger("busPort", 0), ports.getInteger("raftPort", 0),
             ports.getInteger("httpPort", -1)),
         json.getBoolean("left", false),
-        json.getString("folder", ""));
+        json.getString("folder", ""),
+        new Life(json.getLong("life", 0L), HexFormat.fromHexDigitsToLong(json.getString("lifeToken", "0"))));
     if (format < 1 || record.clusterName.isEmpty() || nodeId.isEmpty() || record.incarnation.isEmpty()
         || record.founding && (record.systemGroup == null || !record.hasCluster())) {
       throw ErrorCode.CORRUPT_DATA.failure("dataDir: " + where + " lacks a field that every version writes");

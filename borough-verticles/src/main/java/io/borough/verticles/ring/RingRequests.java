@@ -20,6 +20,7 @@ import io.borough.impl.message.Service;
 import io.borough.impl.topology.BusId;
 import io.borough.impl.topology.NodeId;
 import io.borough.impl.topology.Ring;
+import io.borough.impl.topology.RingNode;
 import io.borough.impl.topology.Tombstone;
 import io.borough.impl.transport.Inbound;
 import io.borough.impl.transport.MessageDispatcher;
@@ -104,11 +105,21 @@ final class RingRequests {
 
   private Ring joined(Ring ring, JoinRequest request) {
     try {
-      return RingTransitions.joined(ring, request);
+      Ring next = RingTransitions.joined(ring, request);
+      requireLive(ring.node(request.node().nodeId()), next.node(request.node().nodeId()));
+      return next;
     } catch (RejectedException refusal) { // it ends the request, so it is recorded once
       audit.record(AuditLog.Event.REFUSED, new JsonObject().put("nodeId", request.node().nodeId().text())
           .put("from", request.node().address()).put("code", refusal.code().name()));
       throw refusal;
+    }
+  }
+
+  /** Records a new life only when it is the node's live process: a clone must not outdate the node that runs. */
+  private void requireLive(RingNode known, RingNode next) {
+    NodeAnnouncement live = node.liveNodes().byNodeId(next.nodeId());
+    if (known != null && !known.life().equals(next.life()) && live != null && !live.node().life().equals(next.life())) {
+      throw ErrorCode.UNAVAILABLE.failure("node " + next.nodeId() + " still runs at " + live.node().address());
     }
   }
 

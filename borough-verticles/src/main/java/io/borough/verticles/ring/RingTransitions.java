@@ -39,7 +39,8 @@ final class RingTransitions {
    * Only then may it be given replicas.
    *
    * @throws io.borough.error.BoroughException {@code WRONG_CLUSTER}, also for a known node id with another incarnation;
-   *     {@code NODE_LEFT}; {@code FORMAT_TOO_NEW} when the node cannot read the ring's feature level
+   *     {@code NODE_LEFT}; {@code FORMAT_TOO_NEW} when the node cannot read the ring's feature level; {@code
+   *     DATA_DIR_OUTDATED}
    */
   static Ring joined(Ring ring, JoinRequest request) {
     RingNode wanted = request.node();
@@ -57,6 +58,9 @@ final class RingTransitions {
     }
     if (wanted.featureLevel() < ring.featureLevel()) {
       throw FeatureLevel.tooNew("node " + wanted.nodeId(), wanted.featureLevel(), ring.featureLevel());
+    }
+    if (ring.isOutdated(wanted)) {
+      throw LifeCheck.outdated(known, wanted);
     }
     RingNode next = ring.row(wanted.withState(stateOf(known, !request.clusterId().isEmpty())));
     return next.equals(known) ? ring : ring.withNode(next);

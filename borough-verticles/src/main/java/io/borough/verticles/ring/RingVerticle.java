@@ -128,6 +128,22 @@ public final class RingVerticle extends VerticleBase {
   }
 
   /**
+   * Returns a future of this node being allowed to open its replicas: no live node knows a later life of it. Completes
+   * before {@link #ready}, or fails with it. To be called when the verticle is deployed.
+   */
+  public Future<Void> admitted() {
+    return clusterJoin.admitted();
+  }
+
+  /**
+   * Returns a future of {@code DATA_DIR_OUTDATED}, for a node that learns of its later life after it was ready, and
+   * must stop. To be called when the verticle is deployed.
+   */
+  public Future<BoroughException> outdated() {
+    return clusterJoin.outdated();
+  }
+
+  /**
    * Returns a future, on the verticle's event loop, of this node having left its ring for good, noted in its folder.
    */
   public Future<Void> left() {

@@ -141,6 +141,6 @@ final class FakeNode implements Borough {
 
   @Override
   public Borough exceptionHandler(Handler<Throwable> handler) {
-    throw new UnsupportedOperationException();
+    return this;
   }
 }

@@ -28,7 +28,7 @@ class ClonedNodeTest {
   @TempDir
   private Path folder;
 
-  private static void copy(Path from, Path to) throws IOException {
+  static void copy(Path from, Path to) throws IOException {
     try (Stream<Path> files = Files.walk(from)) {
       for (Path file : (Iterable<Path>) files::iterator) {
         Files.copy(file, to.resolve(from.relativize(file).toString()));
@@ -36,7 +36,7 @@ class ClonedNodeTest {
     }
   }
 
-  private static void isRefused(BoroughOptions clone, ErrorCode code) {
+  static void isRefused(BoroughOptions clone, ErrorCode code) {
     Borough node = Borough.create(clone);
     assertThatThrownBy(() -> await(node.start())).isInstanceOfSatisfying(BoroughException.class, failure -> {
       assertThat(failure.code()).isEqualTo(code);

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.impl.topology.FeatureLevel;
+import io.borough.impl.topology.Life;
 import io.borough.impl.topology.Ring;
 import io.borough.impl.topology.RingNode;
 import io.borough.info.NodeState;
@@ -278,7 +279,8 @@ class DataFolderTest {
           "checksum" : "4073c739"
         }""";
     NodeRecord.Ports ports = new NodeRecord.Ports(1, 2, 3, -1);
-    NodeRecord record = new NodeRecord(1, "borough", "c1", nodeId("n1"), "i1", GROUP, true, ports, false, "7-8");
+    NodeRecord record =
+        new NodeRecord(1, "borough", "c1", nodeId("n1"), "i1", GROUP, true, ports, false, "7-8", Life.NONE);
     assertThat(new String(record.toBytes(), StandardCharsets.UTF_8)).isEqualTo(json);
     assertThat(NodeRecord.read(json.getBytes(StandardCharsets.UTF_8), "node.json")).isEqualTo(record);
     String before = json.replaceFirst(",\n  \"folder\" : \"7-8\",\n  \"checksum\" : \"[0-9a-f]+\"", "");

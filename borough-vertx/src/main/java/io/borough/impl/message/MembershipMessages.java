@@ -2,6 +2,7 @@ package io.borough.impl.message;
 
 import io.borough.impl.topology.BusId;
 import io.borough.impl.topology.HostAndPort;
+import io.borough.impl.topology.Life;
 import io.borough.impl.topology.NamePattern;
 import io.borough.impl.topology.NodeId;
 import io.borough.impl.topology.RingNode;
@@ -114,11 +115,15 @@ public sealed interface MembershipMessages extends RecordMessage {
       node.writeFirstFields(wire);
       wire.text(clusterId).list(base, WireWriter::text).bool(answer).int64(serial)
           .int32(node.featureLevel()); // earlier versions ignore what follows the serial
-      if (!turns.isEmpty() || !ip.equals(node.host()) || !handlers.isEmpty()) {
+      boolean hasLife = !node.life().equals(Life.NONE);
+      if (!turns.isEmpty() || !ip.equals(node.host()) || !handlers.isEmpty() || hasLife) {
         wire.list(turns, WireWriter::text).text(ip);
       }
-      if (!handlers.isEmpty()) {
+      if (!handlers.isEmpty() || hasLife) {
         wire.list(handlers, WireWriter::text);
+      }
+      if (hasLife) {
+        wire.message(node.life());
       }
     }
 
@@ -134,6 +139,7 @@ public sealed interface MembershipMessages extends RecordMessage {
       List<String> turns = wire.remaining() == 0 ? List.of() : wire.list(WireReader::text);
       String ip = wire.remaining() == 0 ? node.host() : wire.text();
       List<String> handlers = wire.remaining() == 0 ? List.of() : wire.list(WireReader::text);
+      node = node.withLife(Life.readFrom(wire));
       return new NodeAnnouncement(busId, data, node, clusterId, base, answer, serial, turns, ip, handlers);
     }
   }

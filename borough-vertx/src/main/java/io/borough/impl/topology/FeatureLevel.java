@@ -29,8 +29,11 @@ public interface FeatureLevel {
   /** Conditions on ranges of keys, for transactions that have scanned. */
   int RANGES = 4;
 
+  /** The life of each node in the ring. */
+  int LIVES = 5;
+
   /** The highest level that this version reads. */
-  int NEWEST = RANGES;
+  int NEWEST = LIVES;
 
   /** Returns the highest level that every node of the cluster can read. */
   int level();

@@ -193,13 +193,20 @@ public final class Ring implements WireMessage {
     return new Ring(clusterName, clusterId, epoch + 1, redundancy, next, rows, shards, tombstones);
   }
 
-  /** Returns a node's row as this table keeps it: at the lowest feature level without what the node reads. */
+  /** Returns a node's row as this table keeps it: without the fields of higher feature levels. */
   public RingNode row(RingNode node) {
     return row(featureLevel, node);
   }
 
   private static RingNode row(int featureLevel, RingNode node) {
-    return featureLevel == FeatureLevel.BASE ? node.withFeatureLevel(FeatureLevel.BASE) : node;
+    RingNode kept = featureLevel < FeatureLevel.LIVES ? node.withLife(Life.NONE) : node;
+    return featureLevel == FeatureLevel.BASE ? kept.withFeatureLevel(FeatureLevel.BASE) : kept;
+  }
+
+  /** Returns whether the node that announces this row runs from a data folder that lacks the node's last life. */
+  public boolean isOutdated(RingNode announced) {
+    RingNode row = node(announced.nodeId());
+    return row != null && row.life().outdates(announced.life());
   }
 
   public String clusterName() {
@@ -272,6 +279,9 @@ public final class Ring implements WireMessage {
       wire.int32(featureLevel);
       nodes.forEach(node -> wire.int32(node.featureLevel()));
     }
+    if (featureLevel >= FeatureLevel.LIVES) {
+      nodes.forEach(node -> wire.message(node.life()));
+    }
   }
 
   /**
@@ -304,6 +314,9 @@ public final class Ring implements WireMessage {
     int featureLevel = wire.remaining() == 0 ? FeatureLevel.BASE : wire.int32();
     if (featureLevel != FeatureLevel.BASE) {
       nodes.replaceAll(node -> node.withFeatureLevel(wire.int32()));
+    }
+    if (featureLevel >= FeatureLevel.LIVES) {
+      nodes.replaceAll(node -> node.withLife(Life.readFrom(wire)));
     }
     try {
       return new Ring(clusterName, clusterId, epoch, redundancy, featureLevel, nodes, shards, tombstones);

@@ -16,6 +16,7 @@ import io.borough.info.NodeState;
  * @param busPort the event bus's port; 0 with the transport SOCKETS
  * @param httpPort -1 when the gateway is off
  * @param featureLevel the highest {@link FeatureLevel} that the node reads
+ * @param life the last start of the node
  */
 public record RingNode(
     NodeId nodeId,
@@ -28,8 +29,15 @@ public record RingNode(
     String zone,
     int weight,
     NodeState state,
-    int featureLevel)
+    int featureLevel,
+    Life life)
     implements WireMessage {
+
+  /** Makes a row without a life. */
+  public RingNode(NodeId nodeId, String incarnation, String host, int port, int busPort, int raftPort, int httpPort,
+      String zone, int weight, NodeState state, int featureLevel) {
+    this(nodeId, incarnation, host, port, busPort, raftPort, httpPort, zone, weight, state, featureLevel, Life.NONE);
+  }
 
   /** Makes the row of a node that reads the lowest feature level. */
   public RingNode(NodeId nodeId, String incarnation, String host, int port, int busPort, int raftPort, int httpPort,
@@ -43,13 +51,24 @@ public record RingNode(
   }
 
   public RingNode withState(NodeState next) {
-    return new RingNode(nodeId, incarnation, host, port, busPort, raftPort, httpPort, zone, weight, next, featureLevel);
+    return new RingNode(nodeId, incarnation, host, port, busPort, raftPort, httpPort, zone, weight, next, featureLevel,
+        life);
+  }
+
+  public RingNode withLife(Life next) {
+    return next.equals(life) ? this : new RingNode(nodeId, incarnation, host, port, busPort, raftPort, httpPort, zone,
+        weight, state, featureLevel, next);
+  }
+
+  /** Returns the row with the ports of Raft and of the gateway. */
+  public RingNode withPorts(int raft, int http) {
+    return new RingNode(nodeId, incarnation, host, port, busPort, raft, http, zone, weight, state, featureLevel, life);
   }
 
   /** Returns the row of a node that reads the feature levels up to {@code next}. */
   public RingNode withFeatureLevel(int next) {
     return next == featureLevel ? this
-        : new RingNode(nodeId, incarnation, host, port, busPort, raftPort, httpPort, zone, weight, state, next);
+        : new RingNode(nodeId, incarnation, host, port, busPort, raftPort, httpPort, zone, weight, state, next, life);
   }
 
   /** Returns the host and the port, as in {@code base}. */
@@ -57,17 +76,20 @@ public record RingNode(
     return new HostAndPort(host, port).toString();
   }
 
-  /** Writes the row for a message that says the row's length, so that earlier versions ignore the feature level. */
+  /** Writes the row for a message that says the row's length, so that earlier versions ignore the last fields. */
   @Override
   public void writeTo(WireWriter wire) {
     writeFirstFields(wire);
     wire.int32(featureLevel);
+    if (!life.equals(Life.NONE)) {
+      wire.message(life);
+    }
   }
 
   /** Reads the bytes of {@link #writeTo}, also those of earlier versions. The reader ends where the row does. */
   public static RingNode readFrom(WireReader wire) {
     RingNode node = readFirstFields(wire);
-    return wire.remaining() == 0 ? node : node.withFeatureLevel(wire.int32());
+    return wire.remaining() == 0 ? node : node.withFeatureLevel(wire.int32()).withLife(Life.readFrom(wire));
   }
 
   /** Writes the fields that every version reads, for a place where the feature level is written after the row. */

@@ -110,7 +110,7 @@ class EarlierBuildTest {
   /** The next build's ring has fields that nobody here knows, and is refused for its level, not for them. */
   @Test
   void aStoredRingOfALaterLevelIsRefusedByName() {
-    String later = RING + HexFormat.of().toHexDigits(FeatureLevel.NEWEST + 1) + "00000009" + "ffff";
+    String later = RING + HexFormat.of().toHexDigits(FeatureLevel.NEWEST + 1) + "00000009" + "ff".repeat(18);
     assertThat(Ring.readFrom(reader(later)).featureLevel()).as("in a message").isEqualTo(FeatureLevel.NEWEST + 1);
     assertThatThrownBy(() -> Ring.readStored(reader(later)))
         .hasMessageContaining("start the node with the version that the other nodes run")

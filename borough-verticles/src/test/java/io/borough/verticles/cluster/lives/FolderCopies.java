@@ -36,6 +36,19 @@ final class FolderCopies {
     DataFiles.move(aside, data);
   }
 
+  /** Starts a node on a snapshot of its disk, which the inode numbers do not give away, and puts its folder back. */
+  void startOldSnapshot(Machine machine, List<String> others) {
+    Path data = machine.disk().data();
+    Path aside = data.resolveSibling("aside");
+    DataFiles.move(data, aside);
+    DataFiles.copy(machine.disk().copy(), data);
+    adopt(data);
+    machine.launch(others);
+    assertRefused(machine.node(), ErrorCode.DATA_DIR_OUTDATED, "has started its life");
+    DataFiles.delete(data);
+    DataFiles.move(aside, data);
+  }
+
   /**
    * Starts the only node of a cluster on a copy in which one byte has changed, and puts its folder back.
    *

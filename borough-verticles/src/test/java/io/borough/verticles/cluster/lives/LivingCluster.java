@@ -7,6 +7,7 @@ import io.borough.info.RingInfo;
 import io.borough.verticles.kit.ForkedNode;
 import io.borough.verticles.kit.HttpApi;
 import io.borough.verticles.kit.LocalCluster;
+import io.borough.verticles.ring.RingFiles;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -105,7 +106,9 @@ final class LivingCluster implements AutoCloseable {
         DataFiles.delete(machine.disk().copy());
         DataFiles.copy(machine.disk().data(), machine.disk().copy());
       }
-      case OLD_COPY -> copies.startOldCopy(machine, addressesBut(machine));
+      case OLD_COPY -> {
+        return startOldCopy(machine);
+      }
       case CLONE -> copies.startClone(machine, detail % 2 == 0);
       case SWAP -> machine.swapDisks(machines.get(LivesModel.other(index)));
       case WIPE -> wipe(machine);
@@ -122,6 +125,15 @@ final class LivingCluster implements AutoCloseable {
       default -> throw new AssertionError(step);
     }
     return "";
+  }
+
+  private String startOldCopy(Machine machine) {
+    copies.startOldCopy(machine, addressesBut(machine));
+    if (ready().stream().noneMatch(other -> RingFiles.outdates(other.disk().data(), machine.disk().copy()))) {
+      return "";
+    }
+    copies.startOldSnapshot(machine, addressesBut(machine));
+    return "also as a snapshot";
   }
 
   private List<Machine> present() {
