@@ -57,7 +57,7 @@ class ArchitectureTest {
   void onlyClassesThatLeaveTheEventLoopReadTheLog() {
     noClasses().that().haveNameNotMatching(
             ".*\\.(LastLogEntry|Elections|VoterElection|SerializedRequests|ReplicaContinuity|StoreRecovery"
-                + "|ShardStateMachine)")
+                + "|ShardStateMachine|GroupStateMachine)")
         .should().callMethodWhere(target(owner(assignableTo("org.apache.ratis.server.raftlog.RaftLog")))
             .and(target(nameMatching("getLastCommittedIndex|getFlushIndex")).negate())) // these have no lock
         .check(classes);

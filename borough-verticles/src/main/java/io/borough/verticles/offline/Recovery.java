@@ -25,8 +25,10 @@ import java.net.Socket;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
 
@@ -59,7 +61,7 @@ public final class Recovery {
    */
   public static RecoveryPlan plan(List<StoppedFolder> folders, Collection<ShardId> wanted) throws IOException {
     List<RecoveryPlan.Copy> copies = new ArrayList<>();
-    Set<NodeId> nodes = new HashSet<>();
+    Map<NodeId, Life> nodes = new HashMap<>();
     Set<String> clusters = new HashSet<>();
     Ring newest = null;
     List<FileProblem> problems = new ArrayList<>();
@@ -69,7 +71,7 @@ public final class Recovery {
       if (!problems.isEmpty()) {
         throw refused("--data: " + problems.get(0).file() + ": " + problems.get(0).problem());
       }
-      if (!nodes.add(record.nodeId())) {
+      if (nodes.put(record.nodeId(), record.life()) != null) {
         throw refused("--data: two of the folders are those of node " + record.nodeId());
       }
       clusters.add(record.clusterId());
@@ -232,7 +234,10 @@ public final class Recovery {
           nodeId -> tombstones.add(new Tombstone(row.shard(), former.groupId(), nodeId, row.epoch())));
     }
     long epoch = Math.max(stored.epoch(), plan.ring().epoch()) + LEAP;
-    List<RingNode> nodes = stored.nodes().stream().map(node -> node.withLife(Life.NONE)).toList(); // folders may be old
+    Map<NodeId, Life> kept = new HashMap<>(); // the folders that were given count from now on, however old they are
+    plan.absent().forEach(node -> kept.put(node.nodeId(), node.life()));
+    List<RingNode> nodes =
+        stored.nodes().stream().map(node -> node.withLife(kept.getOrDefault(node.nodeId(), Life.NONE))).toList();
     return stored.withFeatureLevel(stored.featureLevel(), nodes).withEpoch(epoch).withShards(next)
         .withTombstones(tombstones);
   }

@@ -1,6 +1,7 @@
 package io.borough.verticles.offline;
 
 import io.borough.error.ErrorCode;
+import io.borough.impl.topology.Life;
 import io.borough.impl.topology.NodeId;
 import io.borough.impl.topology.Ring;
 import io.borough.impl.topology.RingNode;
@@ -11,7 +12,9 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 
@@ -63,10 +66,13 @@ public record RecoveryPlan(Ring ring, List<Copy> copies, List<Copy> chosen, List
   /**
    * Plans.
    *
+   * @param lives of the folders that were given
    * @param wanted the shards to recover; none for all that have no majority in the folders
    * @throws io.borough.error.RejectedException {@code INVALID_ARGUMENT} when a shard cannot or need not be recovered
    */
-  static RecoveryPlan of(Ring ring, List<Copy> all, Set<NodeId> given, Collection<ShardId> wanted) {
+  static RecoveryPlan of(Ring ring, List<Copy> all, Map<NodeId, Life> lives, Collection<ShardId> wanted) {
+    Set<NodeId> given = new HashSet<>(lives.keySet()); // without outdated folders, whose nodes do not start
+    given.removeIf(id -> ring.node(id) != null && ring.node(id).life().outdates(lives.get(id)));
     List<Copy> copies = all.stream().filter(copy -> copy.replica().shard() != null).sorted(
         Comparator.comparing((Copy copy) -> copy.replica().shard())
             .thenComparing(Comparator.comparingLong(Copy::lastTerm).thenComparingLong(Copy::lastIndex).reversed()))
@@ -103,7 +109,7 @@ public record RecoveryPlan(Ring ring, List<Copy> copies, List<Copy> chosen, List
       chosen.add(newest);
     }
     chosen.sort(Comparator.comparing((Copy copy) -> copy.replica().shard()).reversed());
-    List<RingNode> absent = ring.nodes().stream().filter(node -> !given.contains(node.nodeId()))
+    List<RingNode> absent = ring.nodes().stream().filter(node -> !lives.containsKey(node.nodeId()))
         .toList();
     return new RecoveryPlan(ring, copies, chosen, absent);
   }

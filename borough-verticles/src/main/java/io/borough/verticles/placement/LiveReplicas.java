@@ -1,10 +1,13 @@
 package io.borough.verticles.placement;
 
+import io.borough.error.ErrorCode;
 import io.borough.impl.client.RoutingTable;
 import io.borough.impl.message.MembershipMessages.NodeAnnouncement;
 import io.borough.impl.message.RaftMessages.GroupState;
 import io.borough.impl.message.RaftMessages.ReplicaRequest;
 import io.borough.impl.message.RaftRole;
+import io.borough.impl.message.StorageMessages.ReadReply;
+import io.borough.impl.message.StorageMessages.ReadRequest;
 import io.borough.impl.topology.BusId;
 import io.borough.impl.topology.NodeId;
 import io.borough.impl.topology.Ring;
@@ -12,7 +15,10 @@ import io.borough.impl.topology.RingNode;
 import io.borough.impl.topology.RingShard;
 import io.borough.impl.transport.Messenger;
 import io.vertx.core.Future;
+import io.vertx.core.Promise;
 import java.util.HashSet;
+import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.Function;
 
@@ -58,5 +64,23 @@ record LiveReplicas(NodeId nodeId, Messenger messenger, RoutingTable routes,
         .map(state -> state.groupId().equals(row.groupId()) && state.role() == RaftRole.FOLLOWER
             && state.appliedIndex() >= commitIndex - MAX_LAG_ENTRIES)
         .otherwise(false);
+  }
+
+  /** Returns the state of a node's replica after a read has confirmed that the node leads the shard. */
+  Future<GroupState> describeLeader(BusId node, RingShard row) {
+    ReadRequest barrier = new ReadRequest(row.shard(), false, "", List.of()); // reads no key
+    return messenger.<ReadReply>request(node, barrier, ASK_TIMEOUT_MS).compose(leads -> describe(node, row));
+  }
+
+  /** Returns the state of the replica that leads a shard now. Fails with {@code NO_QUORUM} when none is found. */
+  Future<GroupState> findLeader(RingShard row) {
+    Promise<GroupState> found = Promise.promise();
+    Future.join(row.replicasDuringMove().stream().map(node -> busIdOf(node, routes.ring())).filter(Objects::nonNull)
+        .map(node -> describeLeader(node, row).map(state ->
+            state.ready() && state.commitIndex() >= 0 && state.groupId().equals(row.groupId())
+                && found.tryComplete(state)))
+        .toList())
+        .onComplete(asked -> found.tryFail(ErrorCode.NO_QUORUM.failure("shard " + row.shard() + " has no leader")));
+    return found.future();
   }
 }

@@ -22,8 +22,6 @@ import io.borough.impl.message.RingMessages.ReplicaDeleted;
 import io.borough.impl.message.RingMessages.ReplicaLost;
 import io.borough.impl.message.RingMessages.RingReply;
 import io.borough.impl.message.Service;
-import io.borough.impl.message.StorageMessages.ReadReply;
-import io.borough.impl.message.StorageMessages.ReadRequest;
 import io.borough.impl.topology.BusId;
 import io.borough.impl.topology.NodeId;
 import io.borough.impl.topology.Ring;
@@ -295,9 +293,7 @@ public final class PlacementVerticle extends VerticleBase {
    * confirms that it leads, and then its configuration is read again: it must still be the one to report.
    */
   private Future<?> report(RingShard row, List<NodeId> members, boolean targetFailed) {
-    ReadRequest barrier = new ReadRequest(row.shard(), false, "", List.of()); // reads no key
-    return messenger.<ReadReply>request(messenger.busId(), barrier, ASK_TIMEOUT_MS)
-        .compose(leads -> replicas.describe(messenger.busId(), row))
+    return replicas.describeLeader(messenger.busId(), row)
         .compose(now -> now.committed() && Set.copyOf(now.peers()).equals(Set.copyOf(members))
             ? messenger.<Ack>request(messenger.busId(),
                 new MoveCompleted(row.shard(), row.epoch(), members, targetFailed), ASK_TIMEOUT_MS)
@@ -332,8 +328,12 @@ public final class PlacementVerticle extends VerticleBase {
         routes.setRing(read.ring());
         return Future.succeededFuture();
       }
-      LOG.info("Shard {}: this node's replica was removed from its group and is deleted", tombstone.shard());
-      return messenger.<Ack>request(messenger.busId(), new CloseGroup(tombstone.groupId()), OPEN_TIMEOUT_MS)
+      UUID group = tombstone.groupId();
+      Future<CloseGroup> close = row == null || !row.groupId().equals(group)
+          ? Future.succeededFuture(new CloseGroup(group))
+          : replicas.findLeader(row).map(leader -> new CloseGroup(group, leader.term(), leader.commitIndex()));
+      return close.compose(request -> messenger.<Ack>request(messenger.busId(), request, OPEN_TIMEOUT_MS))
+          .onSuccess(closed -> LOG.info("Shard {}: the removed replica of this node is deleted", tombstone.shard()))
           .compose(closed -> messenger.<Ack>request(messenger.busId(), new ReplicaDeleted(tombstone), ASK_TIMEOUT_MS));
     });
   }

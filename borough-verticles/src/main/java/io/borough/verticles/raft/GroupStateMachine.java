@@ -13,6 +13,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.stream.Stream;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
@@ -40,6 +41,7 @@ class GroupStateMachine extends BaseStateMachine {
 
   private final Listener listener;
   private final Lock requests = new ReentrantLock();
+  private volatile TermIndex floor; // null unless this node has deleted a replica of the group
   private volatile boolean logFailed;
   private volatile RaftStorage files; // the group's folder, which is locked; null before the group is opened
   private volatile VoteFiles votes; // null before the group is opened
@@ -147,10 +149,28 @@ class GroupStateMachine extends BaseStateMachine {
   public void notifyLeaderChanged(RaftGroupMemberId member, RaftPeerId leader) {
     try {
       syncVote();
+      if (floor != null && member.getPeerId().equals(leader)) {
+        requireFloor();
+      }
     } catch (IOException e) {
       throw new UncheckedIOException(e); // it neither leads nor follows
     } finally {
       listener.changed();
+    }
+  }
+
+  /** Sets the entry that this replica must have to lead: see {@link RemovalFloors}. Null for none. */
+  void leadOnlyFrom(TermIndex removalFloor) {
+    floor = removalFloor;
+  }
+
+  /** Blocks; runs on the thread of Ratis that has won the election. */
+  private void requireFloor() throws IOException {
+    TermIndex logged = getServer().getNow(null).getDivision(getGroupId()).getRaftLog().getLastEntryTermIndex();
+    if (Stream.of(logged, getLastAppliedTermIndex()).noneMatch(last -> last != null && last.compareTo(floor) >= 0)) {
+      IOException outdated = new IOException("its log lacks the committed entry " + floor);
+      fail("voters of an outdated configuration have elected it", outdated);
+      throw outdated;
     }
   }
 

@@ -20,6 +20,7 @@ import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.protocol.TermIndex;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -180,7 +181,7 @@ final class HostedGroups {
       return;
     }
     tasks.start(groupId, () -> {
-      BoroughException failure = discard(groupId);
+      BoroughException failure = discard(message.message());
       return () -> {
         if (failure != null) {
           message.fail(failure);
@@ -198,9 +199,10 @@ final class HostedGroups {
   }
 
   /** Runs on the task's thread. */
-  private BoroughException discard(UUID groupId) {
+  private BoroughException discard(CloseGroup request) {
     try {
-      server.discard(groupId);
+      server.folders().floors().raise(request.groupId(), TermIndex.valueOf(request.term(), request.index()));
+      server.discard(request.groupId());
       return null;
     } catch (RuntimeException | Error e) {
       return Failures.of(e);

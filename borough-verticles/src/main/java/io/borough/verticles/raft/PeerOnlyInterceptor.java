@@ -36,6 +36,7 @@ final class PeerOnlyInterceptor implements ServerInterceptor {
 
   private final String peerId;
   private final PeerDirectory peers;
+  private final RemovalFloors floors;
   private final TermLimit terms;
   private final NodeCertificates certificates;
   private final MessageRefusals refusals;
@@ -49,10 +50,11 @@ final class PeerOnlyInterceptor implements ServerInterceptor {
    * @param certificates null for none: then every sender is accepted
    * @param listener takes what leaders send
    */
-  PeerOnlyInterceptor(String peerId, PeerDirectory peers, TermLimit terms, NodeCertificates certificates,
-      MessageRefusals refusals, Listener listener) {
+  PeerOnlyInterceptor(String peerId, PeerDirectory peers, RemovalFloors floors, TermLimit terms,
+      NodeCertificates certificates, MessageRefusals refusals, Listener listener) {
     this.peerId = peerId;
     this.peers = peers;
+    this.floors = floors;
     this.terms = terms;
     this.certificates = certificates;
     this.refusals = refusals;
@@ -80,13 +82,13 @@ final class PeerOnlyInterceptor implements ServerInterceptor {
   }
 
   /** Returns why the sender or the receiver of a request is not the peer that the group knows, or null. */
-  private String absence(RaftRpcRequestProto header) {
+  private String absence(RaftRpcRequestProto header, Object request) {
     String sender = header.getRequestorId().toStringUtf8();
     String receiver = header.getReplyId().toStringUtf8();
     if (!receiver.equals(peerId) || peers.isOutdated(receiver)) {
       return receiver + " is not here";
     }
-    return peers.isOutdated(sender) ? sender + " runs from an outdated data folder" : null;
+    return peers.isOutdated(sender) ? sender + " runs from an outdated data folder" : floors.refusal(header, request);
   }
 
   private void report(ServerCall<?, ?> call, String refusal) {
@@ -121,7 +123,7 @@ final class PeerOnlyInterceptor implements ServerInterceptor {
       }
       String stranger = certificate.refusal(request);
       RaftRpcRequestProto header = SenderCertificate.header(request);
-      String absent = stranger == null && header != null ? absence(header) : null;
+      String absent = stranger == null && header != null ? absence(header, request) : null;
       if (absent != null) {
         refused = true;
         call.close(Status.UNAVAILABLE.withDescription(absent), new Metadata()); // the sender tries again

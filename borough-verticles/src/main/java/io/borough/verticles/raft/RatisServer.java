@@ -94,7 +94,8 @@ final class RatisServer implements AutoCloseable {
     Map<RaftGroupId, StateMachine> prepared = new ConcurrentHashMap<>();
     AtomicReference<RaftServer> built = new AtomicReference<>(); // set before the server takes requests
     PeerOnlyInterceptor peersOnly = new PeerOnlyInterceptor(
-        setup.peerId(), peers, new TermLimit(group -> built.get().getDivision(group).getInfo().getCurrentTerm()),
+        setup.peerId(), peers, folders.floors(),
+        new TermLimit(group -> built.get().getDivision(group).getInfo().getCurrentTerm()),
         setup.certificates(), setup.refusals(),
         new PeerOnlyInterceptor.Listener() {
           @Override
@@ -207,6 +208,7 @@ final class RatisServer implements AutoCloseable {
   RaftServer.Division open(UUID group, Collection<RaftPeer> initial, ShardStateMachine stateMachine) {
     RaftGroupId groupId = RaftGroupId.valueOf(group);
     folders.prepare(group);
+    stateMachine.leadOnlyFrom(folders.floors().of(group));
     RaftServer.Division division = add(groupId, initial, stateMachine);
     try {
       folders.keep(group);

@@ -20,12 +20,18 @@ final class ReplicaFolders {
   private final Path folder;
   private final PendingDeletions trash;
   private final ReplicaMarkers held;
+  private final RemovalFloors floors;
 
   /** Opens the folder of all replicas, which must exist, and completes deletions that a crash interrupted. */
   ReplicaFolders(Path folder) {
     this.folder = folder;
     this.trash = PendingDeletions.in(folder);
     this.held = new ReplicaMarkers(folder);
+    this.floors = new RemovalFloors(folder);
+  }
+
+  RemovalFloors floors() {
+    return floors;
   }
 
   /**

@@ -97,7 +97,7 @@ final class ClusterJoin {
     } else if (refusal == null && !closed && !twin.mayStart()) {
       waitingFor = "another node has announced itself with this node's id";
       if (twin.failure() != null) {
-        refuse("starting", twin.failure());
+        refuseClone(record);
       }
       return;
     }
@@ -120,6 +120,15 @@ final class ClusterJoin {
     if (!busy && !closed && refusal == null && life.failure() == null) {
       beginNext(record);
     }
+  }
+
+  /** Marks the folder of a clone, whose next start could otherwise meet no original and outdate it. */
+  private void refuseClone(NodeRecord record) {
+    refusal = twin.failure();
+    boolean isClone = node.row() != null && node.row().life().number() > 0
+        && node.row().life().equals(node.liveNodes().twin().node().life());
+    (isClone ? save(record.in(FolderIdentity.CLONE)) : Future.succeededFuture())
+        .onComplete(marked -> refuse("starting", refusal));
   }
 
   private void checkLife(NodeRecord record) {
@@ -319,9 +328,11 @@ final class ClusterJoin {
     }
     begin("updating its row of the ring", node.messenger()
         .<RingReply>request(source, new JoinRequest(node.own(), record.clusterId()), CALL_TIMEOUT_MS)
-        .onSuccess(reply -> {
+        .compose(reply -> {
           confirmed = true;
           replicator.take(reply.ring());
+          return isLifeRecorded() ? Future.succeededFuture() // otherwise the next tick asks again, not this reply
+              : Future.failedFuture(ErrorCode.UNAVAILABLE.failure("the coordinator's ring is older than this node's"));
         }));
   }
 
@@ -342,7 +353,7 @@ final class ClusterJoin {
       BoroughException failure = Failures.of(done.cause());
       waitingFor = name + ": " + failure.getMessage();
       if (failure.code() == ErrorCode.DATA_DIR_OUTDATED) {
-        replicator.pull(); // the ring is saved, so that the folder is also refused when no other node runs
+        life.refused(failure);
       } else if (failure instanceof RejectedException) {
         refuse(name, failure);
       } else {

@@ -16,6 +16,9 @@ final class FolderIdentity {
   /** Of a folder that is not to be checked, because its file system changes inode numbers by itself. */
   static final String ANY = "any";
 
+  /** Of a folder whose node has met its original. No folder has this identity. */
+  static final String CLONE = "clone";
+
   private FolderIdentity() {}
 
   /** Returns the identity of a folder that has both files; empty where the file system has no inode numbers. */

@@ -24,6 +24,7 @@ final class LifeCheck {
   private final RingReplicator replicator;
   private final Runnable changed;
   private Future<?> asked; // null before the first question
+  private BoroughException refusal; // the coordinator's, or null
 
   /**
    * Creates the check.
@@ -44,10 +45,15 @@ final class LifeCheck {
         + " folder, or give it an empty dataDir, so that it joins as a new node");
   }
 
-  /** Returns why this node must not run, by the newest ring that it knows; or null. */
+  /** Returns why this node must not run, or null. */
   BoroughException failure() {
     Ring ring = node.ring();
-    return ring != null && ring.isOutdated(node.own()) ? outdated(ring.node(node.nodeId()), node.own()) : null;
+    return ring != null && ring.isOutdated(node.own()) ? outdated(ring.node(node.nodeId()), node.own()) : refusal;
+  }
+
+  /** Notes that the coordinator knows a later life. */
+  void refused(BoroughException failure) {
+    refusal = failure;
   }
 
   /** Asks the live nodes for their rings, at the first call. Returns whether all have answered or have timed out. */

@@ -10,6 +10,7 @@ import io.borough.error.ErrorCode;
 import io.borough.options.BoroughOptions;
 import io.borough.testing.NodeTest;
 import io.borough.verticles.kit.LocalCluster;
+import io.borough.verticles.ring.RingFiles;
 import io.borough.verticles.ring.StoppedFolder;
 import io.vertx.core.buffer.Buffer;
 import java.io.IOException;
@@ -17,6 +18,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -57,6 +59,11 @@ class ClonedNodeTest {
       Borough again = Borough.create(original);
       await(again.start());
       cluster.nodes().set(1, again);
+      Path data = Path.of(original.getDataDir());
+      Awaitility.await().until(() -> RingFiles.outdates(data, copied));
+      for (String file : List.of("node.json", "ring.bin")) { // as in a snapshot of the node that runs
+        Files.write(copied.resolve(file), Files.readAllBytes(data.resolve(file)));
+      }
       BoroughOptions clone = new BoroughOptions(original).setDataDir(copied.toString())
           .setBase(List.of(original.getBase().get(0)));
 
@@ -65,6 +72,7 @@ class ClonedNodeTest {
         stopped.adopt(false);
       }
       isRefused(clone, ErrorCode.NODE_ID_IN_USE);
+      isRefused(clone, ErrorCode.DATA_DIR_COPIED); // from now on also while the original is down
 
       await(first.partition("p").put(KEY, Buffer.buffer("2")));
       cluster.awaitSettled();

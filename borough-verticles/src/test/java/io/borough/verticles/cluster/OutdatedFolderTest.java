@@ -6,12 +6,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.borough.Borough;
 import io.borough.error.ErrorCode;
 import io.borough.error.Failures;
+import io.borough.impl.topology.Life;
 import io.borough.impl.topology.NodeId;
 import io.borough.options.BoroughOptions;
 import io.borough.testing.NodeTest;
 import io.borough.verticles.kit.LocalCluster;
+import io.borough.verticles.offline.Recovery;
 import io.borough.verticles.ring.RingFiles;
 import io.borough.verticles.ring.StoppedFolder;
+import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -78,6 +81,13 @@ class OutdatedFolderTest {
       await(cluster.node(1).start());
       cluster.awaitSettled();
       assertThat(await(cluster.node(1).partition("p").get(KEY))).hasToString("acknowledged");
+
+      await(Future.join(cluster.node(0).stop(), cluster.node(1).stop()));
+      try (StoppedFolder newest = StoppedFolder.openToChange(Path.of(witness.getDataDir()));
+          StoppedFolder backup = StoppedFolder.openToChange(Path.of(early.getDataDir()))) {
+        Recovery.run(Recovery.plan(List.of(newest, backup), List.of()), List.of(newest, backup));
+      }
+      assertThat(RingFiles.read(Path.of(witness.getDataDir())).node(new NodeId(nodeId)).life()).isEqualTo(Life.NONE);
     }
   }
 }

@@ -330,7 +330,7 @@ class PlacementVerticleTest {
     tell(ring(3, row(SHARD, 3, null, "a")).withTombstones(List.of(tombstone)));
     await().until(() -> b.routes.ring().tombstones().isEmpty());
     assertThat(groups.open(SHARD)).containsExactly(nodeId("a"));
-    assertThat(bus.sent(CloseGroup.class)).hasSize(1);
+    assertThat(bus.sent(CloseGroup.class)).containsExactly(new CloseGroup(tombstone.groupId(), 1, 5_000));
   }
 
   /** The replica was made anew since: an old copy of the ring, after a restart, must not be the end of it. */

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.borough.impl.message.RaftMessages.CloseGroup;
 import io.borough.testing.NodeTest;
 import io.borough.testing.WatchedVertx;
 import io.borough.verticles.FakeBus;
@@ -222,5 +223,30 @@ class RaftTermsTest {
     await().atMost(PATIENCE).until(() -> node.leads() && node.state().term() > term);
     await(node.put("k", "v"));
     assertThat(node.get("k")).isEqualTo("v");
+  }
+
+  /** Voters that have missed the replica's removal still count on the votes and the log that were deleted. */
+  @Test
+  void aRebuiltReplicaHelpsNobodyToLeadWhoHasMissedItsRemovalNorLeadsSoItself() {
+    node.stop();
+    node.start().call(new CloseGroup(GROUP, 7, 1_000));
+    node.stop();
+    channel.shutdownNow();
+    node.start().open(GROUP);
+    channel = NettyChannelBuilder.forAddress("127.0.0.1", node.row().raftPort()).usePlaintext().build();
+    RaftServerProtocolServiceStub stream = RaftServerProtocolServiceGrpc.newStub(channel);
+    RequestVoteRequestProto behind = vote(9, false).toBuilder().setCandidateLastEntry(index(6)).build();
+    assertThatThrownBy(() -> send(stream::appendEntries, append(6, 6))).hasMessageContaining("lacks the committed");
+    assertThatThrownBy(() -> send(stream::installSnapshot, snapshot(6))).hasMessageContaining("lacks the committed");
+    assertThatThrownBy(() -> peer().requestVote(behind)).hasMessageContaining("lacks the committed");
+    assertThat(node.state().term()).isZero();
+    send(stream::appendEntries, append(7, 7).toBuilder().clearEntries()
+        .setServerRequest(header().toBuilder().setRequestorId(ByteString.copyFromUtf8("b-i"))).build());
+    await().until(() -> node.state().term() == 7);
+
+    node.call(new CloseGroup(GROUP));
+    node.open(GROUP, node); // the configuration at the beginning of the log, in which it is the only voter
+    await().atMost(PATIENCE).until(() -> node.failedReplicas() > 0 || node.leads());
+    assertThat(node.leads()).isFalse();
   }
 }

@@ -162,8 +162,15 @@ public sealed interface RaftMessages extends RecordMessage {
    * Closes a group that this node is no longer a member of, and deletes the group's folder; answered with {@link Ack},
    * also when nothing is left of the group. The sender knows that the group's committed configuration is without this
    * node.
+   *
+   * @param term with {@code index}, an entry that was committed at or after the node's removal; 0 for a group that the
+   *     node has never voted in, or that has ended
    */
-  record CloseGroup(UUID groupId) implements RaftMessages {}
+  record CloseGroup(UUID groupId, long term, long index) implements RaftMessages {
+    public CloseGroup(UUID groupId) {
+      this(groupId, 0, 0);
+    }
+  }
 
   /**
    * Asks the leader of a group for one change of its configuration: one node added or one node removed.

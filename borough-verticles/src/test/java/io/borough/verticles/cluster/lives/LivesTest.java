@@ -29,6 +29,7 @@ class LivesTest {
   private static final int SHRINKING_TRIES = Integer.getInteger("borough.livesTries", 30);
   private static final int[] SIZES = {1, 3, 1, 2}; // of the clusters, one after the other
   private static final int[] LENGTHS = {0, 12, 20, 30}; // of a sequence, by the size of its cluster
+  private static final int MAX_STEPS = Integer.getInteger("borough.livesSteps", Integer.MAX_VALUE);
 
   @TempDir
   private static Path folder;
@@ -111,7 +112,7 @@ class LivesTest {
     while (left > 0) {
       int nodes = SIZES[(int) (seed % SIZES.length)];
       System.out.println("-Dborough.livesSeed=" + seed + ", at most " + nodes + " nodes");
-      runOrShrink(StepGenerator.generate(seed, nodes, LENGTHS[nodes]), left);
+      runOrShrink(StepGenerator.generate(seed, nodes, Math.min(MAX_STEPS, LENGTHS[nodes])), left);
       seed++;
       left = seconds - TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - begun);
     }
