@@ -284,8 +284,8 @@ public interface Borough {
   /**
    * Deploys actors for partitions. {@link Vertx#undeploy(String)} undeploys them, with their memory.
    *
-   * <p>Each partition has one actor at a time, on the node that leads its shard; {@code options} say how many verticle
-   * instances share the actors of a node, and in which threading model. Every node needs the same actors:
+   * <p>Each partition has one actor for its turns, on the node that leads its shard; {@code options} say how many
+   * verticles share the actors of a node, and in which threading model. Every node needs the same actors:
    * one without them refuses the requests to their partitions with {@code NO_HANDLER}.
    *
    * @param partitions the partitions' names, as in {@link #turns}

@@ -56,12 +56,15 @@ public abstract class PartitionActor {
   /**
    * Answers a request that only reads: one with {@link io.borough.options.RequestOptions#setRead}.
    *
-   * <p>Reads of a partition run beside each other, and beside the writes of former turns that are on their way to the
-   * log, but never while {@link #turn} has not ended: so they may use the actor's fields, and must not change them. A
-   * turn begins when the reads before it have ended; a read that takes long holds the partition's turns up. The reply
-   * is sent when all that the read may have seen is applied, and the node is known to lead the partition's shard.
+   * <p>Reads see applied state only, and run beside each other. This object gets them between its turns, so they may
+   * use its fields, and must not change them; its next turn begins when they have ended. The reply is sent when the
+   * node is known to lead the partition's shard.
    *
-   * <p>A read runs again, alone, when somebody wrote to the partition directly meanwhile.
+   * <p>While a turn is open for longer than {@link io.borough.options.ActorOptions#setReadWaitMs readWaitMs}, a second
+   * actor is {@link #activate activated} from the store, answers the reads, and is deactivated as {@code IDLE} after
+   * the turn. Reads whose requests or replies have streams wait for the turn.
+   *
+   * <p>A read runs again, alone, when the partition was written to meanwhile.
    *
    * @param read the request and the partition
    * @return the reply, as {@link #turn} returns it, of any size that a payload may have. Unless it is overridden, this

@@ -22,12 +22,16 @@ public final class ActorOptions extends DeploymentOptions {
   /** Half a minute. */
   public static final long DEFAULT_TURN_TIMEOUT_MS = 30_000;
 
+  /** 50 ms: longer than a turn that only uses the store. */
+  public static final long DEFAULT_READ_WAIT_MS = 50;
+
   private static final long DAY_MS = 86_400_000;
 
   private long idleMs = DEFAULT_IDLE_MS;
   private int maxActive = DEFAULT_MAX_ACTIVE;
   private int maxQueued = DEFAULT_MAX_QUEUED;
   private long turnTimeoutMs = DEFAULT_TURN_TIMEOUT_MS;
+  private long readWaitMs = DEFAULT_READ_WAIT_MS;
 
   /** Makes the default options. */
   public ActorOptions() {}
@@ -44,6 +48,7 @@ public final class ActorOptions extends DeploymentOptions {
       maxActive = actors.maxActive;
       maxQueued = actors.maxQueued;
       turnTimeoutMs = actors.turnTimeoutMs;
+      readWaitMs = actors.readWaitMs;
     }
   }
 
@@ -110,6 +115,23 @@ public final class ActorOptions extends DeploymentOptions {
    */
   public ActorOptions setTurnTimeoutMs(long ms) {
     turnTimeoutMs = within("turnTimeoutMs", ms, DAY_MS);
+    return this;
+  }
+
+  /** {@return the milliseconds after which reads run beside an open turn} */
+  public long getReadWaitMs() {
+    return readWaitMs;
+  }
+
+  /**
+   * Sets how long a turn must be open before a second actor is activated for the reads that wait: see {@link
+   * io.borough.PartitionActor#read}. That happens within twice this time.
+   *
+   * @param ms 1 to a day. With more than {@link #setTurnTimeoutMs turnTimeoutMs}, reads always wait for the turn
+   * @return this
+   */
+  public ActorOptions setReadWaitMs(long ms) {
+    readWaitMs = within("readWaitMs", ms, DAY_MS);
     return this;
   }
 

@@ -98,7 +98,7 @@ final class SimulatedReplica implements AutoCloseable {
   }
 
   SimulatedReplica(Vertx vertx, SimulatedGroup group, String name, Path folder,
-      Supplier<? extends PartitionActor> actors) {
+      Supplier<? extends PartitionActor> actors, ActorOptions options) {
     this.group = group;
     this.folder = folder;
     this.id = nodeId(name);
@@ -111,7 +111,7 @@ final class SimulatedReplica implements AutoCloseable {
     TurnHandlers turns = new TurnHandlers();
     await(vertx.deployVerticle(new RequestDispatcherVerticle(
         client, id, new HandlerPool(), turns, 1_000, vertx::getOrCreateContext)));
-    await(vertx.deployVerticle(new ActorVerticle(client, turns, turns.add("*", actors, 1), new ActorOptions(), 1_000)));
+    await(vertx.deployVerticle(new ActorVerticle(client, turns, turns.add("*", actors, 1), options, 1_000)));
     await(client.messenger().handle(new MessageDispatcher(Service.RAFT)
         .on(BeginTurn.class, message -> messages.add(() -> begin(message)))
         .on(EndTurn.class, message -> messages.add(() -> end(message)))

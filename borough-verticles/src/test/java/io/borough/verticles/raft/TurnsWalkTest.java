@@ -9,6 +9,7 @@ import io.borough.ReadTurn;
 import io.borough.Timer;
 import io.borough.Turn;
 import io.borough.error.HandlerException;
+import io.borough.options.ActorOptions;
 import io.borough.testing.LongTest;
 import io.borough.testing.Trials;
 import io.borough.testing.UnitTest;
@@ -24,7 +25,6 @@ import java.util.List;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -47,9 +47,12 @@ class TurnsWalkTest {
   private final SimulatedGroup group = new SimulatedGroup();
   private Vertx vertx;
   private int walks;
+  private boolean longTurns;
+  private int openTurns; // long ones
+  private int readsBeside;
 
   /** Counts in a field and in the store, and answers with both as they were before. */
-  private static final class Counter extends PartitionActor {
+  private final class Counter extends PartitionActor {
     private long count;
 
     @Override
@@ -72,12 +75,21 @@ class TurnsWalkTest {
           turn.setTimer(asked, Instant.ofEpochMilli(TurnsCaller.DUE_MS), Payload.of(null));
         }
         return asked.equals("refuse") ? Future.failedFuture(new HandlerException(409, "REFUSED", "on purpose"))
-            : Future.succeededFuture(reply);
+            : pause().map(reply);
       });
+    }
+
+    private Future<Void> pause() {
+      if (!longTurns || count % 3 != 0) {
+        return Future.succeededFuture();
+      }
+      openTurns++;
+      return vertx.timer(4).andThen(over -> openTurns--);
     }
 
     @Override
     public Future<Payload> read(ReadTurn read) {
+      readsBeside += openTurns;
       return read.get(KEY).map(stored -> Payload.of(count + " " + numberOf(stored)));
     }
 
@@ -94,11 +106,11 @@ class TurnsWalkTest {
     return stored == null ? 0 : Long.parseLong(stored.toString());
   }
 
-  @BeforeEach
-  void start() {
+  private void start(long readWaitMs) {
     vertx = Vertx.vertx(new VertxOptions().setEventLoopPoolSize(1));
     for (String name : List.of("a", "b")) {
-      group.add(new SimulatedReplica(vertx, group, name, folder.resolve(name), Counter::new));
+      group.add(new SimulatedReplica(vertx, group, name, folder.resolve(name), Counter::new,
+          new ActorOptions().setReadWaitMs(readWaitMs)));
     }
   }
 
@@ -110,13 +122,24 @@ class TurnsWalkTest {
 
   @Test
   void everyRequestCountsOnceWhateverHappensBetweenItsSteps() {
+    start(60_000);
     walk(30);
+  }
+
+  /** Time decides here when a second actor is made, so that a seed repeats its sequence only roughly. */
+  @Test
+  void readsBesideLongTurnsSeeTheAppliedState() {
+    longTurns = true;
+    start(1);
+    walk(Integer.getInteger("borough.walks", 20));
+    assertThat(readsBeside).isPositive();
   }
 
   /** Some faults need a chance of one in a thousand. */
   @Test
   @LongTest
   void everyRequestCountsOnceInThousandsOfSequences() {
+    start(60_000);
     walk(Integer.getInteger("borough.walks", 5_000));
   }
 
@@ -158,7 +181,8 @@ class TurnsWalkTest {
 
     private void next() {
       try {
-        group.setFaults(++steps < FAULTY_STEPS);
+        steps++;
+        group.setFaults(steps < FAULTY_STEPS);
         if (steps == 1) {
           group.elect(any(), random);
         }
@@ -178,7 +202,11 @@ class TurnsWalkTest {
         ended.tryFail(failure);
         return;
       }
-      vertx.runOnContext(later -> next());
+      if (openTurns > 0 && steps % 20 == 0) { // otherwise one long turn would use up all steps with faults
+        vertx.setTimer(1, later -> next());
+      } else {
+        vertx.runOnContext(later -> next());
+      }
     }
 
     private SimulatedReplica any() {

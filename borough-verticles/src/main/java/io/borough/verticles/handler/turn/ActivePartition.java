@@ -1,6 +1,6 @@
 package io.borough.verticles.handler.turn;
 
-import io.borough.PartitionActor;
+import io.borough.Payload;
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.error.Failures;
@@ -10,18 +10,19 @@ import io.borough.impl.topology.NamePattern;
 import io.borough.impl.topology.ShardId;
 import io.borough.impl.transport.CallerContext;
 import io.borough.verticles.handler.turn.Activation.End;
+import io.vertx.core.AsyncResult;
 import io.vertx.core.Future;
+import io.vertx.core.Timer;
 import io.vertx.core.internal.ContextInternal;
-import java.util.ArrayDeque;
 import java.util.List;
-import java.util.function.Supplier;
+import java.util.concurrent.TimeUnit;
 
 /**
  * One partition with its requests: has its actor answer them in their order, turns one after the other.
  *
- * <p>Reads run beside each other and beside writes that are on their way, and never while a turn is called: the actor's
- * fields would be those of an unfinished turn. They see the state with the writes on their way, so that their replies
- * wait until these are applied. Direct writes do not wait for reads: a read whose partition was written to meanwhile
+ * <p>Reads see applied state only, also in the actor's fields. So the actor answers them between turns, when no write
+ * is on its way; pipelined turns pass waiting reads for one round of the log. While a turn takes long, a {@link
+ * ReadOnlyActor} answers them. Direct writes do not wait for reads: a read whose partition was written to meanwhile
  * runs again as a turn does, alone.
  *
  * <p>Thread: the runner's context.
@@ -32,20 +33,25 @@ final class ActivePartition {
   private final ContextInternal context;
   private final String name;
   private final ActorTurns turns;
-  private final ArrayDeque<TurnRequest> queue = new ArrayDeque<>();
-  private boolean busy; // a turn is being begun, called or ended
+  private final RequestQueue queue;
+  private Future<?> passing = Future.succeededFuture(); // until this write is applied, turns pass the waiting reads
+  private ActorCall running; // whose turn is being begun, called or ended; null for none
+  private ReadOnlyActor second; // of that turn; null for none
+  private boolean activating; // a second actor is being activated, perhaps for a turn that has ended
+  private Timer watch; // for the reads that wait for a turn; null for none
+  private boolean stopped;
   private boolean beginning; // reads are being called
   private int reading; // reads that are called and have not ended
   private int unanswered; // these, and those that wait until it is known that they are current
   private boolean resting; // there are no requests, and the runner has been told
 
-  ActivePartition(TurnRunner runner, ClientRuntime client, ContextInternal context, String name,
-      Supplier<? extends PartitionActor> actors) {
+  ActivePartition(TurnRunner runner, ClientRuntime client, ContextInternal context, String name) {
     this.runner = runner;
     this.client = client;
     this.context = context;
     this.name = name;
-    this.turns = new ActorTurns(runner, client, this, name, actors);
+    this.turns = new ActorTurns(runner, client, this, name);
+    this.queue = new RequestQueue(runner.numbers());
   }
 
   /** Queues a request, or fails it when too many wait. */
@@ -55,7 +61,6 @@ final class ActivePartition {
           + " wait already"));
     } else {
       queue.add(request);
-      runner.numbers().queued(1);
       resting = false;
       next();
     }
@@ -64,20 +69,11 @@ final class ActivePartition {
   /** Queues a request before all others. */
   void addFirst(TurnRequest request) {
     queue.addFirst(request);
-    runner.numbers().queued(1);
   }
 
-  private TurnRequest poll() {
-    TurnRequest request = queue.poll();
-    if (request != null) {
-      runner.numbers().queued(-1);
-    }
-    return request;
-  }
-
-  /** Returns the next request, or null. */
+  /** Returns the next request that is no shared read, or null. */
   TurnRequest following() {
-    return queue.peek();
+    return queue.peekExclusive();
   }
 
   boolean hasActor() {
@@ -86,7 +82,9 @@ final class ActivePartition {
 
   /** Fails the requests that wait, and ends the actor. */
   void stop() {
-    for (TurnRequest request = poll(); request != null; request = poll()) {
+    stopped = true;
+    queue.takeBack();
+    for (TurnRequest request = queue.poll(); request != null; request = queue.poll()) {
       runner.fail(request, TurnRunner.undeployed());
     }
     end(End.UNDEPLOYED);
@@ -119,44 +117,50 @@ final class ActivePartition {
 
   /** Goes on with the requests that wait. */
   void next() {
-    if (busy || beginning || resting) {
+    if (beginning || resting) {
+      return;
+    } else if (running != null) {
+      readBesideTurn();
       return;
     }
-    beginning = true; // a read may end at once, and then this is called
-    while (!queue.isEmpty() && mayShare(queue.peek())) {
-      read(poll());
-    }
-    beginning = false;
-    if (reading > 0 && !queue.isEmpty()) {
-      return; // a turn waits for the reads before it, and later reads for the turn
-    }
-    TurnRequest request = poll();
-    if (request != null) {
-      busy = true;
-      runOrFail(request).onComplete(done -> {
-        busy = false;
-        CallerContext.runLater(context, this::next); // not at once: a long queue must not fill the stack
-      });
-      return;
-    }
-    turns.endChain();
-    if (unanswered == 0 && turns.isIdle()) {
-      resting = true;
-      runner.rest(name, this);
+    readBetweenTurns();
+    if (queue.peek() == null) {
+      turns.endChain();
+      if (unanswered == 0 && turns.isIdle()) {
+        resting = true;
+        if (watch != null) {
+          watch.cancel();
+          watch = null;
+        }
+        runner.rest(name, this);
+      }
+    } else if (reading == 0 && (!queue.hasAside() || !passing.isComplete())) {
+      runOrFail(queue.poll()).onComplete(done -> turnEnded());
     }
   }
 
   /** Runs a request's turn. The future completes when the next turn may begin; the reply may come later. */
   private Future<Void> runOrFail(TurnRequest request) {
+    running = callOrFail(request);
     try {
-      if (!request.isLate()) {
-        return turns.run(new ActorCall(runner, client, context, request));
+      if (running != null) {
+        watchReads();
+        return turns.run(running);
       }
-      runner.fail(request, late());
     } catch (RuntimeException e) { // the node was stopped
       runner.fail(request, Failures.of(e));
     }
     return Future.succeededFuture();
+  }
+
+  private void turnEnded() {
+    ReadOnlyActor former = second;
+    running = null;
+    second = null;
+    if (former != null) {
+      former.turnEnded();
+    }
+    CallerContext.runLater(context, this::next); // not at once: a long queue must not fill the stack
   }
 
   static BoroughException late() {
@@ -164,38 +168,136 @@ final class ActivePartition {
   }
 
   private boolean mayShare(TurnRequest request) {
-    return request.mayShare() && hasActor() && turns.active().leader().equals(request.leader());
+    return request != null && request.mayShare() && hasActor() && turns.active().leader().equals(request.leader());
   }
 
-  /** Calls the actor for a read beside others. */
-  private void read(TurnRequest request) {
-    if (request.isLate()) {
-      runner.fail(request, late());
+  private void readBetweenTurns() {
+    if (turns.isApplied()) {
+      queue.takeBack();
+    } else if (!queue.hasAside()) {
+      passing = turns.written();
+    }
+    beginning = true; // a read may end at once, and then next() is called
+    while (mayShare(queue.peek())) {
+      if (turns.isApplied()) {
+        read(queue.poll());
+      } else {
+        queue.setNextAside();
+      }
+    }
+    beginning = false;
+  }
+
+  private void readBesideTurn() {
+    ReadOnlyActor reader = second;
+    if (reader == null) {
+      watchReads();
+    } else if (reader.isCurrent() && queue.hasReads()) {
+      queue.setAside(this::mayShare);
+      while (reader == second && mayShare(queue.peekAside())) { // on a virtual thread the turn may end meanwhile
+        read(queue.pollAside(), reader);
+      }
+    }
+  }
+
+  private void watchReads() {
+    if (watch == null && queue.hasReads()) {
+      watch = context.timer(runner.options().getReadWaitMs(), TimeUnit.MILLISECONDS);
+      watch.onSuccess(over -> readsHaveWaited());
+    }
+  }
+
+  /** Lets reads pass the queued turns, and has a second actor made for them when the open turn takes long. */
+  private void readsHaveWaited() {
+    watch = null;
+    if (running == null || second != null) {
       return;
     }
-    ActorCall call = new ActorCall(runner, client, context, request);
-    Activation reader = turns.active();
-    Future<?> seen = turns.written();
-    reading++;
-    unanswered++;
-    turns.read(call, turns.pending()).onComplete(reply -> {
-      reading--;
-      seen.transform(applied -> applied.failed() ? Future.failedFuture(TurnChain.over(name))
-              : runner.confirmer().confirm(request.leader(), name, request.inbound().remainingMs()))
-          .onComplete(current -> {
-            if (current.failed()) {
-              call.discard(reply);
-              call.fail(Failures.of(current.cause()));
-            } else if (current.result() == reader.directWrite() && !(reader.isOver() && call.hasStreams(reply))) {
-              call.end(reply, reader, this::next);
-            } else {
-              reader.end(End.WRITTEN_DIRECTLY);
-              call.discard(reply);
-              runner.again(request);
-            }
-            unanswered--; // not before, because its reply may have streams, which keep the actor
-            next();
-          });
+    queue.setAside(this::mayShare);
+    if (!activating && mayShare(queue.peekAside()) && turns.isApplied()
+        && running.isInTurnFor(runner.options().getReadWaitMs())) {
+      activating = true;
+      second = new ReadOnlyActor(turns, running);
+      second.activate(runner).onComplete(done -> {
+        activating = false;
+        next();
+      });
+    } else {
+      watchReads();
+    }
+  }
+
+  /** Has the actor answer a read. Turns wait for it. */
+  private void read(TurnRequest request) {
+    ActorCall call = callOrFail(request);
+    if (call != null) {
+      Activation reader = turns.active();
+      reading++;
+      unanswered++;
+      call.read(reader, turns.views()).onComplete(reply -> {
+        reading--;
+        confirm(call, reply, reader);
+        next();
+      });
+    }
+  }
+
+  /** Has the second actor answer a read. It has no streams, because it would never hear of later turns. */
+  private void read(TurnRequest request, ReadOnlyActor reader) {
+    ActorCall call = callOrFail(request);
+    if (call != null) {
+      unanswered++;
+      reader.retain();
+      call.read(reader.activation(), turns.views()).onComplete(reply -> {
+        if (reader.isCurrent() && !call.hasStreams(reply)) {
+          confirm(call, reply, reader.activation());
+        } else {
+          call.discard(reply);
+          unanswered--;
+          defer(request);
+        }
+        reader.release();
+      });
+    }
+  }
+
+  private void defer(TurnRequest read) {
+    if (stopped) {
+      runner.fail(read, TurnRunner.undeployed());
+    } else {
+      queue.defer(read);
+    }
+    CallerContext.runLater(context, this::next);
+  }
+
+  /** Returns the call of a request; or fails the request and returns null, when it is late or the node has stopped. */
+  private ActorCall callOrFail(TurnRequest request) {
+    try {
+      if (!request.isLate()) {
+        return new ActorCall(runner, client, context, request);
+      }
+      runner.fail(request, late());
+    } catch (RuntimeException e) {
+      runner.fail(request, Failures.of(e));
+    }
+    return null;
+  }
+
+  /** Sends a read's reply when this node is found to lead, and nobody has written directly; or has it run again. */
+  private void confirm(ActorCall call, AsyncResult<Payload> reply, Activation reader) {
+    TurnRequest request = call.request();
+    runner.confirmer().confirm(request.leader(), name, request.inbound().remainingMs()).onComplete(current -> {
+      if (current.failed()) {
+        call.discard(reply);
+        call.fail(Failures.of(current.cause()));
+      } else if (current.result() == reader.directWrite() && !(reader.isOver() && call.hasStreams(reply))) {
+        call.end(reply, reader, this::next);
+      } else {
+        reader.end(End.WRITTEN_DIRECTLY);
+        call.discard(reply);
+        runner.again(request);
+      }
+      unanswered--; // not before, because its reply may have streams, which keep the actor
       next();
     });
   }

@@ -7,6 +7,7 @@ import io.borough.error.Failures;
 import io.borough.error.HandlerException;
 import io.borough.impl.client.ClientRuntime;
 import io.borough.impl.client.PayloadStreams;
+import io.borough.impl.client.ReadView;
 import io.borough.impl.message.HandlerMessages.HandlerReply;
 import io.borough.impl.message.HandlerMessages.PayloadParts;
 import io.borough.impl.message.HandlerMessages.TimerFired;
@@ -40,6 +41,8 @@ final class ActorCall {
   private final ContextInternal context;
   private final TurnRequest request;
   private final PayloadStreams streams;
+  private long turnBegunNanos;
+  private boolean inTurn;
 
   ActorCall(TurnRunner runner, ClientRuntime client, ContextInternal context, TurnRequest request) {
     this.runner = runner;
@@ -105,12 +108,33 @@ final class ActorCall {
   <T> Future<T> runTurn(Supplier<Future<T>> call) {
     TurnNumbers numbers = runner.numbers();
     TurnNumbers.Open turn = numbers.begun();
+    inTurn = true;
+    turnBegunNanos = System.nanoTime();
     return run(call, true).onComplete(done -> {
+      inTurn = false;
       numbers.ended(turn);
       if (done.failed() && !(done.cause() instanceof HandlerException)) {
         numbers.failed();
       }
     });
+  }
+
+  /** Returns whether the actor is in this request's turn, and has been for a time. */
+  boolean isInTurnFor(long ms) {
+    return inTurn && System.nanoTime() - turnBegunNanos >= TimeUnit.MILLISECONDS.toNanos(ms);
+  }
+
+  /** Calls an actor for a read of the applied state, as {@link #run} does, and counts it. */
+  Future<Payload> read(Activation reader, PartitionViews views) {
+    ReadView view;
+    try {
+      view = views.ofRead(reader.leader(), this);
+    } catch (RuntimeException e) { // the payload cannot be decoded
+      refuse();
+      return Future.failedFuture(e);
+    }
+    runner.numbers().read();
+    return run(() -> reader.actor().read(view)).onComplete(ended -> view.end());
   }
 
   private long callMs() {

@@ -1,13 +1,9 @@
 package io.borough.verticles.handler.turn;
 
-import io.borough.Partition;
-import io.borough.PartitionActor;
-import io.borough.Payload;
 import io.borough.error.BoroughException;
 import io.borough.error.Failures;
 import io.borough.error.HandlerException;
 import io.borough.impl.client.ClientRuntime;
-import io.borough.impl.client.Overlay;
 import io.borough.impl.client.ReadView;
 import io.borough.impl.client.TurnView;
 import io.borough.impl.message.HandlerMessages.HandlerReply;
@@ -18,7 +14,6 @@ import io.borough.verticles.handler.turn.Activation.End;
 import io.vertx.core.AsyncResult;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
-import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -40,23 +35,19 @@ final class ActorTurns {
   private final ClientRuntime client;
   private final ActivePartition queue;
   private final String name;
-  private final Supplier<? extends PartitionActor> actors;
-  private Partition partition; // null before its first use, which may refuse the name
+  private final PartitionViews views;
   private Activation active; // null when there is no actor
   private TurnChain chain; // null when the next turn begins another one
   private int unapplied; // turns whose writes were sent and not answered
-  private TurnChain writer; // the one of these turns; null without any
   private Future<?> written = Future.succeededFuture(); // the last of these writes
-  private long clockOffsetMs; // of the shard's time from the monotonic clock, as the last chain found it
-  private long revision; // of the shard; every write to the partition up to it is applied
+  private long writesSent;
 
-  ActorTurns(TurnRunner runner, ClientRuntime client, ActivePartition queue, String name,
-      Supplier<? extends PartitionActor> actors) {
+  ActorTurns(TurnRunner runner, ClientRuntime client, ActivePartition queue, String name) {
     this.runner = runner;
     this.client = client;
     this.queue = queue;
     this.name = name;
-    this.actors = actors;
+    this.views = new PartitionViews(client, name);
   }
 
   /** Returns the present actor, which may be over, or null. */
@@ -78,16 +69,17 @@ final class ActorTurns {
     return written;
   }
 
-  /** Returns the turns' writes that may not be applied yet. */
-  Overlay pending() {
-    return unapplied > 0 ? writer.pending() : Overlay.NONE;
+  /** Returns whether no write of a turn is on its way. */
+  boolean isApplied() {
+    return unapplied == 0;
   }
 
-  private Partition partition() {
-    if (partition == null) {
-      partition = client.partition(name);
-    }
-    return partition;
+  long writesSent() {
+    return writesSent;
+  }
+
+  PartitionViews views() {
+    return views;
   }
 
   /** Ends the actor, which hears of it when it is given up. */
@@ -112,6 +104,8 @@ final class ActorTurns {
     TurnRequest request = call.request();
     if (request.timer() != null) {
       return fire(call);
+    } else if (request.read() && unapplied > 0) {
+      endChain(); // the next one begins when these writes are applied
     }
     return begun(request)
         .compose(ready -> request.mayBeKnown() ? chain.storedReply(request) : Future.succeededFuture())
@@ -121,25 +115,6 @@ final class ActorTurns {
           call.fail(Failures.of(cause));
           return Future.succeededFuture();
         });
-  }
-
-  /** Calls the actor for a read, which sees the writes that are on their way. */
-  Future<Payload> read(ActorCall call, Overlay pending) {
-    ReadView view;
-    try {
-      view = new ReadView(client, partition(), active.leader(), call.receive(), call.request().inbound(),
-          call.request().message(), pending);
-    } catch (RuntimeException e) { // the payload cannot be decoded
-      call.refuse();
-      return Future.failedFuture(e);
-    }
-    runner.numbers().read();
-    return call.run(() -> active.actor().read(dated(view))).onComplete(ended -> view.end());
-  }
-
-  private <V extends ReadView> V dated(V view) {
-    view.begin(clockOffsetMs + System.nanoTime() / 1_000_000, revision);
-    return view;
   }
 
   /** Begins a chain of turns when none is open, with an actor of the current term. */
@@ -154,8 +129,7 @@ final class ActorTurns {
     return TurnChain.begin(client, request)
         .compose(begun -> {
           chain = begun;
-          clockOffsetMs = begun.start().nowMs() - System.nanoTime() / 1_000_000;
-          revision = begun.start().revision();
+          views.begun(begun.start());
           // Only now: the last write of a former turn has ended, and may have failed.
           if (active != null && (active.isOver() || !active.leader().equals(leader))) {
             giveUp(End.LEADERSHIP_LOST);
@@ -179,12 +153,11 @@ final class ActorTurns {
     if (recent != null) {
       return confirmed(call).compose(ended -> Future.failedFuture(recent));
     }
-    ReadView state = new ReadView(
-        client, partition(), chain.leader(), null, null, call.request().message(), chain.pending());
+    ReadView state = views.ofActivation(chain.leader(), call, chain.pending());
     return call.run(() -> {
-      active = new Activation(runner.numbers(), name, actors.get(), chain.leader(), chain.directWrite(),
+      active = new Activation(runner.numbers(), name, runner.newActor(), chain.leader(), chain.directWrite(),
           Math.max(1, client.maxStreams() / 2)); // so that one partition leaves room for the others
-      return active.actor().activate(dated(state));
+      return active.actor().activate(state);
     }).transform(done -> {
       state.end();
       if (done.succeeded()) {
@@ -205,7 +178,7 @@ final class ActorTurns {
   /** Calls the actor for a read while no direct write is let through. */
   private Future<Void> readAlone(ActorCall call) {
     Activation reader = active;
-    return read(call, chain.pending()).transform(reply -> confirmed(call)
+    return call.read(reader, views).transform(reply -> confirmed(call)
         .onSuccess(ended -> call.end(reply, reader, queue::next))
         .onFailure(cause -> call.discard(reply)));
   }
@@ -214,9 +187,8 @@ final class ActorTurns {
     if (call.request().isLate()) { // nobody waits for it any more, and nothing has happened yet
       return Future.failedFuture(ActivePartition.late());
     }
-    TurnView view = new TurnView(client, partition(), chain.leader(), call.receive(), call.request().inbound(),
-        call.request().message(), chain.pending());
-    return call.runTurn(() -> active.actor().turn(dated(view))).transform(reply -> {
+    TurnView view = views.ofTurn(chain, call);
+    return call.runTurn(() -> active.actor().turn(view)).transform(reply -> {
       view.end();
       try {
         if (view.aborted() != null) {
@@ -278,17 +250,16 @@ final class ActorTurns {
   /** Notes a turn's write, whose outcome decides about the turns after it. */
   private void sent(TurnChain writing, Future<WriteReply> applied, Handler<AsyncResult<WriteReply>> ended) {
     unapplied++;
-    writer = writing;
+    writesSent++;
     written = applied;
     applied.onComplete(done -> {
       if (--unapplied == 0) {
-        writer = null; // an idle actor must not hold what its turns have written
-        written = Future.succeededFuture(); // a failure concerns only the reads that have seen these writes
+        written = Future.succeededFuture();
       }
       if (done.failed()) {
         broken(writing);
       } else {
-        revision = Math.max(revision, done.result().revision());
+        views.applied(done.result().revision());
       }
       ended.handle(done);
       queue.next();
@@ -302,11 +273,10 @@ final class ActorTurns {
     return begun(call.request())
         .compose(ready -> turn.begin(chain))
         .compose(due -> !due ? Future.succeededFuture()
-            : activated(call).compose(ready -> turn.run(active.actor(), chain, this::dated)))
+            : activated(call).compose(ready -> turn.run(active.actor(), chain, views::dated)))
         .<Void>map(done -> {
           TurnChain writing = chain;
           chain = null;
-          turn.addTo(writing.pending());
           sent(writing, writing.writeLast(call.request(), turn.command()), applied -> {
             if (applied.succeeded()) {
               turn.end(applied.result().revision());

@@ -8,7 +8,6 @@ import io.borough.error.Failures;
 import io.borough.error.HandlerException;
 import io.borough.error.RejectedException;
 import io.borough.impl.client.ClientRuntime;
-import io.borough.impl.client.Overlay;
 import io.borough.impl.client.StoredTimer;
 import io.borough.impl.client.TurnView;
 import io.borough.impl.command.Command;
@@ -86,13 +85,6 @@ final class TimerTurn {
   /** Returns the write that ends the turn. */
   Command command() {
     return command;
-  }
-
-  /** Adds the turn's writes to those that are on their way. */
-  void addTo(Overlay pending) {
-    if (view != null) {
-      view.addTo(pending);
-    }
   }
 
   /** Tells that the write is applied, with its revision. */

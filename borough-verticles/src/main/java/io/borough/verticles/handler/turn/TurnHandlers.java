@@ -226,7 +226,7 @@ public final class TurnHandlers {
     if (turn == null) {
       throw ErrorCode.INVALID_ARGUMENT.failure("the turn is null");
     }
-    PartitionActor actor = new PartitionActor() { // for all partitions, because it has no memory
+    Supplier<PartitionActor> actor = () -> new PartitionActor() {
       @Override
       public Future<Payload> turn(Turn next) {
         return turn.apply(next);
@@ -242,6 +242,6 @@ public final class TurnHandlers {
         return turn.apply(next).mapEmpty();
       }
     };
-    add(pattern, () -> actor, 0, read != null);
+    add(pattern, actor, 0, read != null);
   }
 }

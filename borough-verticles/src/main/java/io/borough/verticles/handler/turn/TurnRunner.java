@@ -94,6 +94,10 @@ public final class TurnRunner {
     enqueue(read.again());
   }
 
+  PartitionActor newActor() {
+    return actors.get();
+  }
+
   ActorOptions options() {
     return options;
   }
@@ -119,7 +123,7 @@ public final class TurnRunner {
     ActivePartition partition = active.get(name);
     if (partition == null) {
       ActivePartition resting = idle.remove(name);
-      partition = resting != null ? resting : new ActivePartition(this, client, context, name, actors);
+      partition = resting != null ? resting : new ActivePartition(this, client, context, name);
       active.put(name, partition);
     }
     partition.add(request);

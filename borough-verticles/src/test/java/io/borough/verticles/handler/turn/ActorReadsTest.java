@@ -20,6 +20,7 @@ import io.borough.impl.message.RaftMessages.WriteReply;
 import io.borough.impl.message.RaftMessages.WriteRequest;
 import io.borough.impl.topology.ShardId;
 import io.borough.impl.transport.Inbound;
+import io.borough.options.ActorOptions;
 import io.borough.testing.UnitTest;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -38,7 +39,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/** Reads beside turns, whose writes are applied when the test wants it. */
+/** Reads between turns, whose writes are applied when the test wants it. */
 @UnitTest
 @ExtendWith(VertxExtension.class)
 class ActorReadsTest {
@@ -46,6 +47,7 @@ class ActorReadsTest {
 
   private final Queue<Promise<Void>> held = new ConcurrentLinkedQueue<>();
   private final AtomicInteger activations = new AtomicInteger();
+  private final AtomicInteger commits = new AtomicInteger();
   private ActorNode node;
 
   /** Counts turns in a field. "hold" waits for the test. */
@@ -62,6 +64,7 @@ class ActorReadsTest {
     public Future<Payload> turn(Turn turn) {
       turns++;
       turn.put(KEY, KEY);
+      turn.onCommit(revision -> commits.incrementAndGet());
       return heldIfAsked(turn).map(done -> Payload.of("turn " + turns));
     }
 
@@ -82,7 +85,7 @@ class ActorReadsTest {
 
   @BeforeEach
   void start(Vertx vertx) {
-    node = new ActorNode(vertx, Counter::new);
+    node = new ActorNode(vertx, Counter::new, new ActorOptions().setReadWaitMs(60_000));
     node.answered(node.turn("")); // has the partition's actor made
   }
 
@@ -121,24 +124,27 @@ class ActorReadsTest {
     assertThat(turn.command(new RemoveTimer(KEY, 1)).term()).isEqualTo(7);
   }
 
-  /** The actor's fields are ahead of the log, which may still lose the write. */
+  /** The actor's fields are ahead of the log, which may still lose the writes. */
   @Test
-  void aReadIsAnsweredWhenTheWritesThatItHasSeenAreApplied() {
-    Future<Payload> second = node.turn("");
-    Inbound<WriteRequest> write = take(node.writes);
-    Future<Payload> read = node.read("hold");
-    take(held).complete();
-    Future<Payload> beside = node.read("hold");
-    take(held).complete(); // the first read has ended by now
-    assertThat(node.questions).isEmpty();
-    write.reply(new WriteReply(2));
-    assertThat(answered(read)).isEqualTo(answered(beside)).isEqualTo("after 2");
-    await(second);
+  void aReadIsCalledWhenAllWritesAreAppliedAndTurnsPassItForOneRoundOfTheLog() {
+    node.turn("");
+    Inbound<WriteRequest> first = take(node.writes);
+    Future<Payload> read = node.read("");
+    Future<Payload> passed = node.turn("");
+    Inbound<WriteRequest> second = take(node.writes);
+    first.reply(new WriteReply(2));
+    Awaitility.await().until(() -> commits.get() == 2);
+    Future<Payload> later = node.turn("");
+    Awaitility.await().until(() -> node.numbers.waiting() == 2);
+    assertThat(node.numbers.reads()).isZero();
+    second.reply(new WriteReply(3));
+    assertThat(List.of(answered(passed), answered(read), answered(later)))
+        .containsExactly("turn 3", "after 3", "turn 4");
   }
 
   /** A read must not tell of a write that the log has lost. */
   @Test
-  void aReadThatHasSeenALostWriteRunsAgain() {
+  void aReadBehindALostWriteIsAnsweredByTheNextActor() {
     Future<Payload> second = node.turn("");
     Inbound<WriteRequest> write = take(node.writes);
     Future<Payload> read = node.read("");
@@ -161,7 +167,7 @@ class ActorReadsTest {
   }
 
   @Test
-  void readsRunBesideEachOtherAndNeverBesideATurn() {
+  void oneActorHasReadsBesideEachOtherAndNeverBesideItsTurn() {
     Future<Payload> one = node.read("hold");
     Future<Payload> other = node.read("hold");
     Awaitility.await().until(() -> held.size() == 2);

@@ -1,0 +1,66 @@
+package io.borough.verticles.handler.turn;
+
+import io.borough.Partition;
+import io.borough.impl.client.ClientRuntime;
+import io.borough.impl.client.Overlay;
+import io.borough.impl.client.ReadView;
+import io.borough.impl.client.TurnView;
+import io.borough.impl.message.MembershipMessages.LeaderHint;
+import io.borough.impl.message.RaftMessages.TurnBegun;
+
+/**
+ * Makes the views by which actors read and write one partition, with the shard's time and revision.
+ *
+ * <p>Thread: the runner's context.
+ */
+final class PartitionViews {
+  private final ClientRuntime client;
+  private final String name;
+  private Partition partition; // null before its first use, which may refuse the name
+  private long clockOffsetMs; // of the shard's time from the monotonic clock, as the last chain found it
+  private long revision; // of the shard; every write to the partition up to it is applied
+
+  PartitionViews(ClientRuntime client, String name) {
+    this.client = client;
+    this.name = name;
+  }
+
+  /** Takes the time and the revision at which a chain of turns has begun. */
+  void begun(TurnBegun start) {
+    clockOffsetMs = start.nowMs() - System.nanoTime() / 1_000_000;
+    revision = start.revision();
+  }
+
+  /** Takes the revision of a turn's write. */
+  void applied(long written) {
+    revision = Math.max(revision, written);
+  }
+
+  ReadView ofActivation(LeaderHint leader, ActorCall call, Overlay pending) {
+    return dated(new ReadView(client, partition(), leader, null, null, call.request().message(), pending));
+  }
+
+  /** Returns a view of the applied state. Throws when the request's payload cannot be decoded. */
+  ReadView ofRead(LeaderHint leader, ActorCall call) {
+    return dated(new ReadView(client, partition(), leader, call.receive(), call.request().inbound(),
+        call.request().message(), Overlay.NONE));
+  }
+
+  /** Returns a view with the writes of a chain's former turns. Throws as {@link #ofRead} does. */
+  TurnView ofTurn(TurnChain chain, ActorCall call) {
+    return dated(new TurnView(client, partition(), chain.leader(), call.receive(), call.request().inbound(),
+        call.request().message(), chain.pending()));
+  }
+
+  <V extends ReadView> V dated(V view) {
+    view.begin(clockOffsetMs + System.nanoTime() / 1_000_000, revision);
+    return view;
+  }
+
+  private Partition partition() {
+    if (partition == null) {
+      partition = client.partition(name);
+    }
+    return partition;
+  }
+}

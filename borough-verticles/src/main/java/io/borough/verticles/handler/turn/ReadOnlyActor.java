@@ -1,0 +1,82 @@
+package io.borough.verticles.handler.turn;
+
+import io.borough.PartitionActor;
+import io.borough.impl.client.Overlay;
+import io.borough.impl.client.ReadView;
+import io.borough.verticles.handler.turn.Activation.End;
+import io.vertx.core.Future;
+
+/**
+ * A second actor of a partition, which answers reads while the first one is in a long turn. The first one's fields may
+ * hold half of that turn; this one is activated from the applied state, which the open turn keeps from changing.
+ *
+ * <p>Thread: the runner's context.
+ */
+final class ReadOnlyActor {
+  private final ActorTurns turns;
+  private final Activation first;
+  private final long writesSent;
+  private final ActorCall turn;
+  private final ReadView state;
+  private volatile boolean turnEnded;
+  private Activation activation; // null when there is no second actor
+  private boolean ready;
+  private int users = 1; // the open turn, the activation and the open reads
+
+  /** Begins without an actor. A turn is open, and the writes of all turns before it are applied. */
+  ReadOnlyActor(ActorTurns turns, ActorCall turn) {
+    this.turns = turns;
+    this.first = turns.active();
+    this.writesSent = turns.writesSent();
+    this.turn = turn;
+    this.state = turns.views().ofActivation(first.leader(), turn, Overlay.NONE);
+  }
+
+  /** Makes the actor within the time of the open turn. When that fails, reads wait for the first actor. */
+  Future<Void> activate(TurnRunner runner) {
+    retain();
+    return turn.<Void>run(() -> {
+      PartitionActor actor = runner.newActor();
+      if (actor == first.actor()) { // the supplier returns one object, whose fields the turn is using
+        return Future.succeededFuture();
+      }
+      activation = new Activation(runner.numbers(), state.partition(), actor, first.leader(), first.directWrite(), 0);
+      return actor.activate(state).recover(cause -> turnEnded ? Future.succeededFuture() : Future.failedFuture(cause));
+    }).andThen(done -> {
+      state.end();
+      ready = done.succeeded() && activation != null && !turnEnded;
+      if (done.failed() && activation != null) {
+        activation.end(End.FAILED);
+      }
+      release();
+    });
+  }
+
+  Activation activation() {
+    return activation;
+  }
+
+  /** Returns whether the actor is activated, and no turn has changed the store since. */
+  boolean isCurrent() {
+    return ready && !activation.isOver() && !first.isOver() && turns.writesSent() == writesSent;
+  }
+
+  /** Notes the end of the turn. An activation that still reads fails, because the store may change now. */
+  void turnEnded() {
+    turnEnded = true;
+    state.end();
+    release();
+  }
+
+  void retain() {
+    users++;
+  }
+
+  /** Gives up the actor when the turn and all calls have ended. */
+  void release() {
+    if (--users == 0 && activation != null) {
+      activation.end(End.IDLE);
+      activation.deactivate();
+    }
+  }
+}

@@ -1,0 +1,99 @@
+package io.borough.verticles.handler.turn;
+
+import java.util.ArrayDeque;
+import java.util.function.Predicate;
+
+/**
+ * The requests that wait for one partition's actor, in their order. Reads can be set aside, so that turns pass them
+ * or they pass turns.
+ *
+ * <p>Thread: the runner's context.
+ */
+final class RequestQueue {
+  private final TurnNumbers numbers;
+  private final ArrayDeque<TurnRequest> ordered = new ArrayDeque<>(2);
+  private final ArrayDeque<TurnRequest> aside = new ArrayDeque<>(0);
+  private final ArrayDeque<TurnRequest> deferred = new ArrayDeque<>(0); // aside too, but not for a second actor
+  private int reads; // that may share, in all queues
+
+  RequestQueue(TurnNumbers numbers) {
+    this.numbers = numbers;
+  }
+
+  int size() {
+    return ordered.size() + aside.size() + deferred.size();
+  }
+
+  boolean hasReads() {
+    return reads > 0;
+  }
+
+  void add(TurnRequest request) {
+    ordered.add(counted(request, 1));
+  }
+
+  void addFirst(TurnRequest request) {
+    ordered.addFirst(counted(request, 1));
+  }
+
+  /** Returns the next request that is not set aside, or null. */
+  TurnRequest peek() {
+    return ordered.peek();
+  }
+
+  TurnRequest poll() {
+    return counted(ordered.poll(), -1);
+  }
+
+  /** Returns the next request that needs the partition for itself, or null. */
+  TurnRequest peekExclusive() {
+    for (TurnRequest request : ordered) {
+      if (!request.mayShare()) {
+        return request;
+      }
+    }
+    return null;
+  }
+
+  /** Sets a read aside that only {@link #takeBack} returns. */
+  void defer(TurnRequest read) {
+    deferred.add(counted(read, 1));
+  }
+
+  boolean hasAside() {
+    return !aside.isEmpty() || !deferred.isEmpty();
+  }
+
+  /** Returns the first read that is set aside, or null. */
+  TurnRequest peekAside() {
+    return aside.peek();
+  }
+
+  TurnRequest pollAside() {
+    return counted(aside.poll(), -1);
+  }
+
+  void setNextAside() {
+    aside.add(ordered.poll());
+  }
+
+  void setAside(Predicate<TurnRequest> which) {
+    ordered.stream().filter(which).forEach(aside::add);
+    ordered.removeIf(which);
+  }
+
+  /** Puts the reads that were set aside before all other requests. */
+  void takeBack() {
+    while (hasAside()) {
+      ordered.addFirst((aside.isEmpty() ? deferred : aside).pollLast());
+    }
+  }
+
+  private TurnRequest counted(TurnRequest request, int change) {
+    if (request != null) {
+      numbers.queued(change);
+      reads += request.mayShare() ? change : 0;
+    }
+    return request;
+  }
+}
