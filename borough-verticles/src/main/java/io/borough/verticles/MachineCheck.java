@@ -3,6 +3,7 @@ package io.borough.verticles;
 import com.sun.management.OperatingSystemMXBean;
 import com.sun.management.UnixOperatingSystemMXBean;
 import io.borough.error.ErrorCode;
+import io.borough.options.BoroughOptions;
 import io.borough.options.StorageOptions;
 import java.lang.management.ManagementFactory;
 
@@ -38,6 +39,20 @@ final class MachineCheck {
       throw ErrorCode.INVALID_ARGUMENT.failure("the heap (-Xmx), storage.blockCacheBytes and storage.writeBufferBytes "
           + "are " + mib(bytes) + " MiB together, the JVM and Raft need " + mib(JVM_BYTES)
           + " MiB more, and this machine or container has " + mib(machineBytes) + " MiB of memory: lower one of them");
+    }
+  }
+
+  /**
+   * Checks that a new node could hold all shards, as the founder of a cluster does.
+   *
+   * @param directBytes the JVM's limit of direct memory, of which connections need a quarter
+   */
+  static void checkShards(BoroughOptions options, long directBytes) {
+    long bytes = (options.getShards() + 1L) * options.getRaft().getMaxEntryBytes();
+    if (bytes > directBytes - directBytes / 4) {
+      throw ErrorCode.INVALID_OPTION.failure("shards: each replica takes raft.maxEntryBytes of direct memory, "
+          + mib(bytes) + " MiB for all, which is more than three quarters of this JVM's " + mib(directBytes)
+          + " MiB: lower one of the two options, or raise -Xmx or -XX:MaxDirectMemorySize");
     }
   }
 

@@ -42,6 +42,7 @@ import io.borough.verticles.ring.RingVerticle;
 import io.borough.verticles.storage.ReadBounds;
 import io.borough.verticles.storage.RocksStores;
 import io.borough.verticles.storage.StorageVerticle;
+import io.netty.util.internal.PlatformDependent;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
@@ -172,6 +173,7 @@ final class NodeBootstrap implements NodeLifecycle.Run {
     Path path = Path.of(options.getDataDir());
     boolean isNew = !DataFolder.isKnown(path); // opening a known folder first shows whether another process uses it
     if (isNew) {
+      MachineCheck.checkShards(options, PlatformDependent.maxDirectMemory());
       checkPorts(host.bound());
     }
     folder = DataFolder.open(path, options.getClusterName());

@@ -2,6 +2,7 @@ package io.borough.verticles;
 
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.borough.options.BoroughOptions;
 import io.borough.options.StorageOptions;
 import io.borough.testing.UnitTest;
 import org.junit.jupiter.api.Test;
@@ -31,5 +32,12 @@ class MachineCheckTest {
   @Test
   void aContainerWithoutRoomForTheJvmItselfIsRefused() {
     assertThatThrownBy(() -> MachineCheck.check(512, 256 * MIB, 64 * MIB, storage)).hasMessageContaining("JVM");
+  }
+
+  @Test
+  void moreShardsThanTheDirectMemoryHoldsAreRefused() {
+    MachineCheck.checkShards(new BoroughOptions().setShards(37), 256 * MIB);
+    assertThatThrownBy(() -> MachineCheck.checkShards(new BoroughOptions().setShards(38), 256 * MIB))
+        .hasMessageStartingWith("shards: ");
   }
 }

@@ -68,7 +68,7 @@ public class FrameBenchmark extends MicroBenchmark {
   /** Takes the calls. */
   private record Calls(Blackhole reader) implements FrameReader.Listener {
     @Override
-    public void call(long callId, long remainingMs, MessageType type, WireMessage message) {
+    public void call(long callId, long remainingMs, MessageType type, WireMessage message, int length) {
       reader.consume(message);
     }
 

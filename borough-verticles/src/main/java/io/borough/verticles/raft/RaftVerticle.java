@@ -65,6 +65,7 @@ public final class RaftVerticle extends VerticleBase {
   private final SnapshotResumer resumer;
   private final LeadershipTracker leadership;
   private final ConsistencyChecker audit;
+  private final RoutingTable routes;
   private final ArcProposer arcs;
   private final VoterClocks clocks;
   private final FullDisks fullDisks;
@@ -101,6 +102,7 @@ public final class RaftVerticle extends VerticleBase {
     this.resumer = new SnapshotResumer(messenger, peers::busIdOf, eventLoop, this::verify);
     this.leadership = new LeadershipTracker(setup.nodeId(), messenger, routes, eventLoop);
     this.audit = new ConsistencyChecker(messenger, peers);
+    this.routes = routes;
     this.arcs = new ArcProposer(routes, setup.features());
     this.clocks = new VoterClocks(messenger, peers, setup.clock());
     this.fullDisks = new FullDisks(messenger, peers, System::nanoTime);
@@ -116,6 +118,7 @@ public final class RaftVerticle extends VerticleBase {
         .call(vertx, () -> RatisServer.start(setup, peers, rate, resumer, fullDisks::isHeldBack, this::streamEnded))
         .compose(started -> {
           server = started;
+          routes.onRing(ring -> started.expectReplicas(options, ring.expectedReplicas(setup.nodeId())));
           running = new Running();
           watch = vertx.setPeriodic(watchMs(), timer -> running.lookAgain());
           spaceWatch = vertx.setPeriodic(0, SPACE_MS, timer ->

@@ -192,6 +192,11 @@ final class RatisServer implements AutoCloseable {
     return ErrorCode.STORAGE_FAILED.failure("the Raft server does not start: " + Failures.messageOf(failure), failure);
   }
 
+  /** Sizes the logs of the groups that are opened from now on for so many replicas. Never blocks. */
+  void expectReplicas(RaftOptions options, long replicas) {
+    RatisSettings.shareLogMemory(server.getProperties(), options, replicas);
+  }
+
   /** Returns the port that the server listens on. */
   int port() {
     return server.getServerRpc().getInetSocketAddress().getPort();

@@ -60,6 +60,14 @@ final class RatisSettings {
     return settings.properties;
   }
 
+  /** Sets how much of its log a group keeps in memory, so that all replicas together take a quarter of the heap. */
+  static void shareLogMemory(RaftProperties properties, RaftOptions options, long replicas) {
+    long share = Runtime.getRuntime().maxMemory() / Math.max(CACHED_HEAP_SHARE, 8 * replicas);
+    long segment = Math.min(options.getSegmentBytes(), Math.max(MIB, share)); // the open one is in memory
+    Log.setSegmentSizeMax(properties, SizeInBytes.valueOf(segment)); // a larger entry ends its segment
+    Log.setSegmentCacheSizeMax(properties, SizeInBytes.valueOf(Math.min(2 * segment, share)));
+  }
+
   private void storage(File storage) {
     RaftServerConfigKeys.setStorageDir(properties, List.of(storage));
     RaftServerConfigKeys.setRemovedGroupsDir(properties, new File(storage, ".removed"));
@@ -79,12 +87,9 @@ final class RatisSettings {
     // Room for all entries in flight: an append that waits for a disk that hangs holds Ratis's lock on the group.
     Log.setQueueByteLimit(properties, SizeInBytes.valueOf(
         Math.max(16L * MIB, (2L + options.getMaxEntriesInFlight()) * maxEntryBytes)));
-    long share = Runtime.getRuntime().maxMemory() / CACHED_HEAP_SHARE;
-    long segment = Math.min(options.getSegmentBytes(), Math.max(maxEntryBytes, share)); // the open one is in memory
-    Log.setSegmentSizeMax(properties, SizeInBytes.valueOf(segment));
+    shareLogMemory(properties, options, 1);
     Log.setPreallocatedSize(properties, SizeInBytes.valueOf(MIB));
     Log.setSegmentCacheNumMax(properties, 2);
-    Log.setSegmentCacheSizeMax(properties, SizeInBytes.valueOf(Math.min(2 * segment, share)));
     Log.setForceSyncNum(properties, 128);
     Log.setAsyncFlushEnabled(properties, false); // its completion ignores failures of the disk
     Log.setUnsafeFlushEnabled(properties, !options.isFsync());

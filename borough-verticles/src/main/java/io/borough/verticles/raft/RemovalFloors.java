@@ -63,6 +63,7 @@ final class RemovalFloors {
       return;
     }
     try {
+      Files.deleteIfExists(file(group, floor)); // of an attempt whose sync has failed
       DurableFiles.createEmpty(file(group, floor));
       floors.put(group, floor);
       if (former != null) {

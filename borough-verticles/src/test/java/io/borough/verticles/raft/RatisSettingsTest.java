@@ -20,4 +20,14 @@ class RatisSettingsTest {
     assertThat(RaftServerConfigKeys.storageDir(properties)).isEqualTo(List.of(folder));
     assertThat(RaftServerConfigKeys.removedGroupsDir(properties)).isEqualTo(new File(folder, ".removed"));
   }
+
+  @Test
+  void theLogsOfManyReplicasTakeAQuarterOfTheHeapTogether() {
+    RaftProperties properties = new RaftProperties();
+    long heap = Runtime.getRuntime().maxMemory();
+    long replicas = heap / (16 << 20);
+    RatisSettings.shareLogMemory(properties, new RaftOptions(), replicas);
+    assertThat(replicas * (RaftServerConfigKeys.Log.segmentSizeMax(properties).getSize()
+        + RaftServerConfigKeys.Log.segmentCacheSizeMax(properties).getSize())).isBetween(heap / 5, heap / 4);
+  }
 }

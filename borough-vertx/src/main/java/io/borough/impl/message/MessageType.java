@@ -276,4 +276,12 @@ public enum MessageType {
   public Sender sender() {
     return sender;
   }
+
+  /** Returns whether another node may send the message without waiting for a reply. */
+  public boolean mayBeOneWay() {
+    return switch (this) {
+      case NODE_ANNOUNCEMENT, LEADER_HINT, RING_CHANGED, DISK_FULL, SCAN_CLOSE -> true;
+      default -> service == Service.STREAM;
+    };
+  }
 }

@@ -107,6 +107,9 @@ public final class BusStreams implements StreamTransport {
     ContextInternal context = CallerContext.of(vertx);
     BusInboundStream stream = new BusInboundStream(this, peerBusId, streamId, context);
     BoroughException refusal = admit();
+    if (receiving.size() >= messenger.budget().maxBytes() / Math.min(MIN_WINDOW_BYTES, options.getWindowBytes())) {
+      refusal = ByteBudget.exhausted(); // even the least windows of all would not fit
+    }
     BusInboundStream same = receiving.putIfAbsent(new Key(peerBusId, streamId), stream);
     if (same != null) {
       open.decrementAndGet();

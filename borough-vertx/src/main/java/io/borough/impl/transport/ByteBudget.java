@@ -107,6 +107,11 @@ public final class ByteBudget {
       return held.get() >= maxAccountBytes || reserved.get() >= maxBytes;
     }
 
+    /** Returns whether bytes that could not be refused have taken half of the budget besides the budget itself. */
+    public boolean isOverdrawn() {
+      return reserved.get() > maxBytes + maxBytes / 2;
+    }
+
     public long maxBytes() {
       return maxAccountBytes;
     }

@@ -21,7 +21,8 @@ final class FrameReader {
     /** Returns why a message of a type is not accepted from this sender; null when it is accepted. */
     BoroughException refusal(MessageType type);
 
-    void call(long callId, long remainingMs, MessageType type, WireMessage message);
+    /** A call whose message has taken {@code length} bytes of the frame. */
+    void call(long callId, long remainingMs, MessageType type, WireMessage message, int length);
 
     /** A call that was refused unread. It had no effect. */
     void refusedCall(long callId, BoroughException why);
@@ -118,7 +119,8 @@ final class FrameReader {
     long callId = wire.int64();
     int remainingMs = wire.int32();
     int number = wire.int8();
-    WireReader body = wire.part(wire.int32());
+    int length = wire.int32();
+    WireReader body = wire.part(length);
     MessageType type;
     WireMessage message;
     try {
@@ -133,7 +135,7 @@ final class FrameReader {
       listener.unreadableCall(callId, e);
       return;
     }
-    listener.call(callId, remainingMs, type, message);
+    listener.call(callId, remainingMs, type, message, length);
   }
 
   private void readReply(Listener listener) {

@@ -4,6 +4,8 @@ import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.impl.message.MembershipMessages.NodeAnnouncement;
 import io.borough.impl.message.MessageType;
+import io.borough.impl.message.RaftMessages.WriteRequest;
+import io.borough.impl.message.Service;
 import io.borough.impl.topology.BusId;
 import io.borough.impl.wire.WireFormatException;
 import io.borough.impl.wire.WireMessage;
@@ -22,6 +24,8 @@ import java.util.function.Consumer;
 final class FrameReceiver {
   private static final BoroughException FORGED =
       ErrorCode.FORBIDDEN.failure("it announces another node, or a client as a node");
+  private static final BoroughException DROPPED =
+      ErrorCode.CONNECTION_LOST.failure("the reply was dropped: the node holds too many bytes that were not read");
 
   private final EventLoopMailbox tasks;
   private final ConnectionTable table;
@@ -154,13 +158,19 @@ final class FrameReceiver {
     }
 
     @Override
-    public void call(long callId, long remainingMs, MessageType type, WireMessage message) {
+    public void call(long callId, long remainingMs, MessageType type, WireMessage message, int length) {
       if (isForged(message)) {
         refusedCall(callId, FORGED);
         return;
+      } else if (message instanceof WriteRequest write && write.shard().isSystem()) {
+        refusedCall(callId, ErrorCode.FORBIDDEN.failure("only the node that leads the system shard writes to it"));
+        return;
       }
-      int bytes = ByteBudget.costOf(message);
-      if (bytes > 0 && !link.account().tryReserve(bytes)) {
+      boolean isSized = length >= ByteBudget.COUNTED_BYTES && type.sender().mayBeClient(); // by any of its fields
+      int bytes = Math.max(ByteBudget.costOf(message), isSized ? length : 0);
+      ByteBudget.Account account = link.account();
+      boolean hasUnreadReplies = type.service() == Service.HANDLER && account.reserved() > account.maxBytes();
+      if (hasUnreadReplies || bytes > 0 && !account.tryReserve(bytes)) {
         tasks.add(() -> sender.fail(link.busId(), lane.number(), callId, ByteBudget.exhausted()));
         return;
       }
@@ -202,9 +212,11 @@ final class FrameReceiver {
     public void oneWay(MessageType type, WireMessage message) {
       if (isForged(message)) {
         refusedOneWay(FORGED);
-        return;
+      } else if (!type.mayBeOneWay()) {
+        refusedOneWay(ErrorCode.FORBIDDEN.failure(type + " must wait for its reply"));
+      } else {
+        arrived.add(new Inbound.OneWay<>(link.busId(), type, message));
       }
-      arrived.add(new Inbound.OneWay<>(link.busId(), type, message));
     }
 
     @Override
@@ -281,6 +293,11 @@ final class FrameReceiver {
     }
 
     @Override
+    public boolean isOfRemoteCaller() {
+      return type.sender().mayBeClient();
+    }
+
+    @Override
     public void reply(WireMessage reply) {
       if (!answer()) {
         return;
@@ -290,7 +307,10 @@ final class FrameReceiver {
         tasks.add(() -> sender.reply(from(), callId, reply));
         return;
       }
-      if (type != MessageType.READ_REQUEST) {
+      if (type.service() == Service.HANDLER && account.isOverdrawn()) {
+        tasks.add(() -> sender.fail(from(), lane.number(), callId, DROPPED));
+        return;
+      } else if (type != MessageType.READ_REQUEST) {
         account.reserve(size);
       } else if (!account.tryReserve(size)) { // a read can be repeated
         tasks.add(() -> sender.fail(from(), lane.number(), callId, ByteBudget.exhausted()));

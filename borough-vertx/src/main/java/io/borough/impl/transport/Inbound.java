@@ -49,6 +49,11 @@ public interface Inbound<M extends WireMessage> {
     return true;
   }
 
+  /** Returns whether this is another node's call for an application, which may be refused under load. */
+  default boolean isOfRemoteCaller() {
+    return false;
+  }
+
   void reply(WireMessage reply);
 
   void fail(BoroughException failure);

@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 
 /**
@@ -27,16 +28,20 @@ import java.util.concurrent.atomic.AtomicReference;
  * <p>The messages wait in this inbox, and the event-bus message, which has no body, only announces them. So a service
  * is reached over the event bus, as every verticle is, at the cost of one event-bus message per batch.
  *
- * <p>Thread: any may add; the service's own context takes. The senders' bounds are the inbox's: every call counts as
- * pending at its caller, and streams have credit.
+ * <p>Thread: any may add; the service's own context takes. Bounds: this node's pending calls, the credit of
+ * streams, and {@link #MAX_FROM_PEERS}.
  */
 final class ServiceInbox {
+  /** The waiting messages at which peers' requests are refused: they take an eighth of the heap at 1 KiB each. */
+  static final int MAX_FROM_PEERS = (int) Math.min(65_536, Runtime.getRuntime().maxMemory() / 8_192);
+
   private static final int MAX_BATCH = 1_024; // then other tasks of the thread run
 
   private final Vertx vertx;
   private final String address;
   private final MessageProducer<Object> producer;
   private final Queue<Inbound<?>> waiting = new ConcurrentLinkedQueue<>();
+  private final AtomicInteger size = new AtomicInteger(); // of waiting
   private final AtomicBoolean announced = new AtomicBoolean();
   private final AtomicReference<Serving> serving = new AtomicReference<>();
 
@@ -71,7 +76,10 @@ final class ServiceInbox {
   void add(Inbound<?> inbound) {
     if (serving.get() == null) {
       inbound.fail(notServed());
+    } else if (inbound.isOfRemoteCaller() && size.get() >= MAX_FROM_PEERS) {
+      inbound.fail(ByteBudget.exhausted());
     } else {
+      size.incrementAndGet();
       waiting.add(inbound);
     }
   }
@@ -95,6 +103,7 @@ final class ServiceInbox {
     while (batch.size() < MAX_BATCH && (inbound = waiting.poll()) != null) {
       batch.add(inbound);
     }
+    size.addAndGet(-batch.size());
     if (!waiting.isEmpty()) {
       announce();
     }
@@ -113,6 +122,7 @@ final class ServiceInbox {
     announced.set(false);
     Inbound<?> inbound;
     while ((inbound = waiting.poll()) != null) {
+      size.decrementAndGet();
       inbound.fail(notServed());
     }
   }

@@ -61,7 +61,7 @@ class BusSpeakersTest {
 
   private void send(String client, BusId name, String what) {
     FrameWriter frame = new FrameWriter(name, links++, 0);
-    frame.oneWay(new PropertyRequest(ShardId.of(1), what));
+    frame.call(1, 20_000, new PropertyRequest(ShardId.of(1), what));
     vertx.eventBus().send(((BusCarrier) messenger.carrier()).addressOf(messenger.busId()),
         frame.toFrame(ClusterIdentity.keyOf("c1")), by(client).setCodecName(BusFrame.Codec.NAME));
   }

@@ -193,7 +193,7 @@ class FrameFormatTest {
     }
 
     @Override
-    public void call(long callId, long remainingMs, MessageType type, WireMessage message) {
+    public void call(long callId, long remainingMs, MessageType type, WireMessage message, int length) {
       said.add("call " + callId + " " + remainingMs + " " + message);
     }
 

@@ -9,6 +9,7 @@ import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.error.RejectedException;
 import io.borough.impl.message.Ack;
+import io.borough.impl.message.MembershipMessages.LeaderHint;
 import io.borough.impl.message.RaftMessages.InfoRequest;
 import io.borough.impl.message.Service;
 import io.borough.impl.message.StorageMessages.PropertyReply;
@@ -16,6 +17,7 @@ import io.borough.impl.message.StorageMessages.PropertyRequest;
 import io.borough.impl.message.StorageMessages.ScanClose;
 import io.borough.impl.message.StorageMessages.SizeReply;
 import io.borough.impl.topology.BusId;
+import io.borough.impl.topology.NodeId;
 import io.borough.impl.topology.ShardId;
 import io.borough.impl.wire.WireMessage;
 import io.borough.options.StreamOptions;
@@ -156,11 +158,11 @@ abstract class MessengerContract {
     List<Long> seen = new CopyOnWriteArrayList<>();
     String filler = "x".repeat(2_000);
     List<Integer> numbers = new ArrayList<>();
-    await(onContext(vertxB, () -> b.handle(new MessageDispatcher(Service.STORAGE)
-        .on(PropertyRequest.class, inbound -> numbers.add(inbound.message().shard().number()))
+    await(onContext(vertxB, () -> b.handle(new MessageDispatcher(Service.ROUTING)
+        .on(LeaderHint.class, inbound -> numbers.add(inbound.message().shard().number()))
         .onBatchEnd(() -> seen.add((long) numbers.size())))));
     for (int i = 0; i < 5_000; i++) {
-      a.send(b.busId(), new PropertyRequest(ShardId.of(i), filler));
+      a.send(b.busId(), new LeaderHint(ShardId.of(i), new NodeId(filler), 1));
     }
     await().until(() -> !seen.isEmpty() && seen.get(seen.size() - 1) == 5_000);
     for (int i = 0; i < 5_000; i++) {

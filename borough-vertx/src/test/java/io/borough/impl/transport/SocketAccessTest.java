@@ -191,7 +191,7 @@ class SocketAccessTest {
     BusMessenger client = open(new SecurityOptions(), "test", false);
     await().until(() -> haveMet(node, client));
     FrameWriter frame = new FrameWriter(busId("another.0000000000000001"), 1, 0);
-    frame.oneWay(ASK);
+    frame.call(1, 20_000, ASK);
     write(client, node, frame);
     await().until(() -> node.refusals().count() == 1);
     assertThat(read).isEmpty();
