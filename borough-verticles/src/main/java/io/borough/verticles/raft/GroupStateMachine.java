@@ -22,6 +22,7 @@ import org.apache.ratis.protocol.RaftGroupMemberId;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.protocol.TermIndex;
+import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.server.storage.RaftStorage;
 import org.apache.ratis.statemachine.TransactionContext;
 import org.apache.ratis.statemachine.impl.BaseStateMachine;
@@ -42,6 +43,7 @@ class GroupStateMachine extends BaseStateMachine {
   private final Listener listener;
   private final Lock requests = new ReentrantLock();
   private volatile TermIndex floor; // null unless this node has deleted a replica of the group
+  private volatile RaftLog log; // null before the group is open
   private volatile boolean logFailed;
   private volatile RaftStorage files; // the group's folder, which is locked; null before the group is opened
   private volatile VoteFiles votes; // null before the group is opened
@@ -81,6 +83,17 @@ class GroupStateMachine extends BaseStateMachine {
       }
     } catch (IOException e) {
       LOG.warn("{}: the folder of the replica stays locked: {}", getId(), e.getMessage());
+    }
+  }
+
+  void opened(RaftLog openLog) {
+    log = openLog;
+  }
+
+  /** Prepares the log for being closed, which Ratis does after it has closed the state machine. */
+  void stopCacheEviction() {
+    if (log != null) {
+      RatisThreads.stopCacheEviction(log);
     }
   }
 

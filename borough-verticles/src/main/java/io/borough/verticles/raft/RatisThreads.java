@@ -15,6 +15,8 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.raftlog.RaftLog;
+import org.apache.ratis.util.AwaitToRun;
 import org.apache.ratis.util.MemoizedSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -90,5 +92,19 @@ final class RatisThreads implements Executor {
   /** Accepts no more tasks. The threads end after the tasks that were accepted. */
   void shutDown() {
     pool.shutdown();
+  }
+
+  /**
+   * Ends the thread that evicts a log's cache. Call it before the log is closed: Ratis waits for that thread while it
+   * holds the lock for which the thread may be waiting, just after a segment was closed. Blocks.
+   */
+  static void stopCacheEviction(RaftLog log) {
+    try {
+      Field eviction = log.getClass().getDeclaredField("cacheEviction");
+      eviction.setAccessible(true);
+      ((AwaitToRun) eviction.get(log)).close();
+    } catch (ReflectiveOperationException | RuntimeException e) {
+      LOG.warn("This version of Ratis evicts its cache in another way, and closing a log may hang: {}", e.toString());
+    }
   }
 }

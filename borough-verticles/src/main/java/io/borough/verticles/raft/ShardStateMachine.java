@@ -289,6 +289,7 @@ final class ShardStateMachine extends GroupStateMachine {
 
   @Override
   public void close() {
+    stopCacheEviction();
     synchronized (lock) {
       if (store != null) {
         store.close();
@@ -302,6 +303,7 @@ final class ShardStateMachine extends GroupStateMachine {
    * the group is open.
    */
   void compareWith(RaftLog log) {
+    opened(log);
     lastOnOpening = log.getNextIndex() - 1;
     BoroughException difference = ReplicaContinuity.difference(shard, store, log);
     if (difference != null) {

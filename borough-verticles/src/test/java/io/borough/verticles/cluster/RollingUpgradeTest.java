@@ -105,7 +105,8 @@ class RollingUpgradeTest {
   private static void refuseToReturn(ForkedNode node, String previous) {
     assertThat(node.stop()).isZero();
     assertThat(node.running(previous).launch().await()).as("a return to the previous build").isEqualTo(1);
-    assertThat(node.errors()).contains("node.json has format 2, written by a newer version");
+    assertThat(node.errors()).containsAnyOf("node.json has format 2, written by a newer version",
+        "the cluster has feature level " + FeatureLevel.NEWEST);
     node.running(null).launch().awaitReady();
   }
 

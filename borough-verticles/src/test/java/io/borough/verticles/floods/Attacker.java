@@ -108,6 +108,10 @@ final class Attacker implements AutoCloseable {
     }
   }
 
+  long refusals() {
+    return refusals.get();
+  }
+
   int open() {
     return open.size();
   }

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.borough.Borough;
 import io.borough.options.BoroughOptions;
+import io.borough.testing.Certificates;
 import io.borough.testing.LongTest;
 import io.borough.testing.ProcessTest;
 import io.borough.verticles.kit.ForkedCluster;
@@ -13,6 +14,7 @@ import io.borough.verticles.kit.ForkedNode;
 import io.vertx.core.buffer.Buffer;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -41,6 +43,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 class FloodTest {
   private static final int SECONDS = Integer.getInteger("borough.floodSeconds", 300);
   private static final String ONLY = System.getProperty("borough.floods", ".*");
+  private static final boolean SECURE = Boolean.getBoolean("borough.secure"); // sockets with TLS between the nodes
   private static final long CALM_SECONDS = Math.max(5, SECONDS / 15);
   private static final long HEAP_SLACK_MIB = 50;
   private static final int FILES_SLACK = 20;
@@ -54,9 +57,21 @@ class FloodTest {
   private static Map<String, Long> heaps;
 
   @BeforeAll
-  static void start() {
-    cluster = new ForkedCluster(folder).start(3);
-    client = cluster.client(new BoroughOptions());
+  static void start() throws IOException {
+    cluster = new ForkedCluster(folder);
+    BoroughOptions options = new BoroughOptions();
+    if (SECURE) {
+      Certificates authority = new Certificates(folder.resolve("ca"));
+      List<ForkedNode> nodes = new ArrayList<>();
+      for (int i = 0; i < 3; i++) {
+        nodes.add(cluster.make(authority.issue("node-" + i)));
+      }
+      cluster.start(nodes);
+      options.setSecurity(authority.issue("client"));
+    } else {
+      cluster.start(3);
+    }
+    client = cluster.client(options);
     for (int i = 0; i < Flood.LARGE_VALUES; i++) {
       await(client.partition("large").put(Buffer.buffer("k" + i), Buffer.buffer(new byte[Flood.MIB])));
     }
@@ -99,6 +114,7 @@ class FloodTest {
   @Test
   @Timeout(value = 30, unit = TimeUnit.MINUTES)
   void clientsThatHangWithManyLargeReadsOpenHarmNobody() {
+    assumeTrue(!SECURE, "the hanging client has no certificate");
     check("CLIENTS_THAT_HANG", () -> {
       List<String> base = cluster.nodes().stream().map(ForkedNode::address).toList();
       for (long left = SECONDS; left > 0; left -= HANGING_SECONDS) {
@@ -117,7 +133,8 @@ class FloodTest {
     Map<String, Integer> before = files();
     check("IDLE_AND_SLOW_CONNECTIONS_AND_GARBAGE", () -> {
       List<Integer> all = cluster.nodes().stream().map(ForkedNode::ready)
-          .flatMap(node -> Stream.of("port", "busPort", "raftPort", "httpPort").map(node::getInteger)).toList();
+          .flatMap(node -> Stream.of("port", "busPort", "raftPort", "httpPort").map(node::getInteger))
+          .filter(port -> port > 0).toList();
       try (Attacker gateways = new Attacker(httpPorts()); Attacker everywhere = new Attacker(all)) {
         gateways.neglect(2_000, TimeUnit.HOURS.toMillis(1), Buffer::buffer);
         gateways.drip(500, 1_000, () -> Buffer.buffer("GET /ring HTTP/1.1\r\nHost: localhost\r\nX-Slow: "));

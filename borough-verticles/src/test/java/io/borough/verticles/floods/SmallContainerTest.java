@@ -22,6 +22,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Three nodes in containers of 512 MiB, started as {@code bin/borough} starts them. */
 @ProcessTest
@@ -60,6 +62,7 @@ class SmallContainerTest {
             .until(() -> true);
         System.out.printf("%s; %s; most MiB of the containers: %s%n", attacker.answers(), puts.take(),
             groups.stream().map(group -> group.mostBytes() / Flood.MIB).toList());
+        assertThat(attacker.refusals()).as("answers that say OVERLOADED").isPositive();
       }
       nodes.forEach(node -> assertThat(node.isAlive()).as(node.errors()).isTrue());
       cluster.awaitSettled();
@@ -69,9 +72,28 @@ class SmallContainerTest {
     }
   }
 
+  /** Each replica keeps the end of its log in memory. A comma in the folders' path must not matter either. */
+  @ParameterizedTest
+  @ValueSource(ints = {9, 24})
+  @Timeout(value = 30, unit = TimeUnit.MINUTES)
+  void heapsOf256MibHoldManyShardsUnderLargePuts(int shards) {
+    try (ForkedCluster cluster = new ForkedCluster(folder.resolve("a, b"), "--shards", "" + shards).start(3)) {
+      try (Attacker attacker = new Attacker(cluster.nodes().stream().map(ForkedNode::httpPort).toList())) {
+        attacker.ask(24, SmallContainerTest::largePut);
+        Awaitility.await().pollDelay(SECONDS, TimeUnit.SECONDS).atMost(SECONDS + 5, TimeUnit.SECONDS)
+            .until(() -> true);
+        System.out.printf("%d shards: %s%n", shards, attacker.answers());
+      }
+      for (ForkedNode node : cluster.nodes()) {
+        assertThat(node.errors()).doesNotContain("OutOfMemoryError");
+        assertThat(FloodTest.heapOf(node)).as("MiB of heap after a collection").isLessThan(160);
+      }
+    }
+  }
+
   private static String anyEntry() {
-    return "/partitions/large-" + ThreadLocalRandom.current().nextInt(8) + "/entries/k"
-        + ThreadLocalRandom.current().nextInt(10);
+    return "/partitions/large-" + ThreadLocalRandom.current().nextInt(64) + "/entries/k"
+        + ThreadLocalRandom.current().nextInt(2);
   }
 
   private static Buffer largePut() {

@@ -7,6 +7,8 @@ import io.borough.info.NodeState;
 import io.borough.info.RingInfo;
 import io.borough.options.BoroughOptions;
 import io.borough.options.Role;
+import io.borough.options.SecurityOptions;
+import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -61,9 +63,18 @@ public final class ForkedCluster implements AutoCloseable {
 
   /** Makes a node in a folder of its own, not launched yet, with these flags besides the cluster's. */
   public ForkedNode make(String... more) {
+    return make(new JsonObject(OPTIONS), more);
+  }
+
+  /** Makes a node with a certificate, and so with sockets. */
+  public ForkedNode make(SecurityOptions security) {
+    return make(new JsonObject(OPTIONS).put("security", security.toJson()));
+  }
+
+  private ForkedNode make(JsonObject config, String... more) {
     try {
       Path own = Files.createDirectories(folder.resolve("node-" + made++));
-      Path options = Files.writeString(own.resolve("options.json"), OPTIONS);
+      Path options = Files.writeString(own.resolve("options.json"), config.encode());
       List<String> all = new ArrayList<>(List.of("--http-port", "0", "--config", options.toString()));
       all.addAll(flags);
       all.addAll(Arrays.asList(more));

@@ -6,6 +6,7 @@ import io.borough.Borough;
 import io.borough.info.NodeState;
 import io.borough.info.RingInfo;
 import io.borough.options.BoroughOptions;
+import io.borough.verticles.raft.LogWorkers;
 import io.vertx.core.Future;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -26,6 +27,10 @@ import org.junit.jupiter.api.extension.ExtensionContext;
 public final class LocalCluster implements BeforeAllCallback, AfterAllCallback, AutoCloseable {
   private final Path folder;
   private final List<Borough> nodes = new ArrayList<>();
+
+  static {
+    LogWorkers.pollEvery(100);
+  }
 
   /** No nodes yet; their data goes below {@code folder}. */
   public LocalCluster(Path folder) {

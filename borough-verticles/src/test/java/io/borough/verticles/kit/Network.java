@@ -230,6 +230,9 @@ public final class Network implements AutoCloseable {
   @Override
   public void close() {
     for (int i = 0; i < size; i++) {
+      if (Files.exists(Path.of("/sys/class/net", bridge + "n" + i))) { // its namespace would delete it only later
+        ip("link del " + bridge + "n" + i);
+      }
       if (Files.exists(Path.of("/var/run/netns", name(i)))) {
         ip("netns del " + name(i));
       }

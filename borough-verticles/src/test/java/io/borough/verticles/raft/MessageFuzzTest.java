@@ -87,7 +87,7 @@ class MessageFuzzTest {
   private void askBatch(Values values) {
     List<Future<?>> answers = new ArrayList<>();
     while (answers.size() < BATCH) {
-      WireMessage message = message(values);
+      WireMessage message = message(TYPES, values);
       if (message != null) {
         answers.add(node.answer(message));
       }
@@ -99,8 +99,8 @@ class MessageFuzzTest {
   }
 
   /** Returns a message that another node could send; null when this one could not be read. */
-  private static WireMessage message(Values values) {
-    MessageType type = TYPES.get(values.random().nextInt(TYPES.size()));
+  static WireMessage message(List<MessageType> types, Values values) {
+    MessageType type = types.get(values.random().nextInt(types.size()));
     WireMessage sample = MessageSamples.of(type);
     ByteBuffer bytes = ByteBuffer.wrap(WireWriter.bytesOf(sample));
     for (int i = values.between(0, 3); i > 0 && bytes.capacity() >= Long.BYTES; i--) {

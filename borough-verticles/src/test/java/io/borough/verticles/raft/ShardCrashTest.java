@@ -35,9 +35,8 @@ import org.junit.jupiter.api.Timeout;
  * <p>Not modelled:
  *
  * <ul>
- *   <li>Ratis's own files. An entry is on the disk before it is applied ({@code raft.fsync} is on), and what a power
- *       cut leaves of a log's last record is the matter of {@code TornTailTest}. Ratis's calls are made one after the
- *       other.
+ *   <li>Ratis's own files. An entry is on the disk before it is applied ({@code raft.fsync} is on), and what a crash
+ *       leaves of the log is the matter of {@link LogCrashTest}. Ratis's calls are made one after the other.
  *   <li>The order in which RocksDB writes the files that it does not report ({@code CURRENT}, {@code IDENTITY}, {@code
  *       OPTIONS}, and a checkpoint's copies): it is assumed as strace shows it, see {@code kit.disk.NativeOrder}.
  *   <li>Disks that lose what was synced, and file systems whose journal changes the order of names.

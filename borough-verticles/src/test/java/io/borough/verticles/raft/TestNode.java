@@ -86,6 +86,10 @@ final class TestNode {
   private String storageId;
   private String raftId;
 
+  static {
+    LogWorkers.pollEvery(100);
+  }
+
   TestNode(Vertx vertx, FakeBus bus, String name, Path folder, RaftOptions options) {
     this.vertx = vertx;
     this.bus = bus;
@@ -192,7 +196,7 @@ final class TestNode {
     stopAll(List.of(this));
   }
 
-  /** Stops nodes at the same time: each waits up to a second for a thread of Ratis that looks no more often. */
+  /** Stops nodes at the same time: each waits for threads of Ratis. */
   static void stopAll(List<TestNode> nodes) {
     await(Future.join(nodes.stream().filter(node -> node.raftId != null)
         .map(node -> node.vertx.undeploy(node.raftId)).toList()));

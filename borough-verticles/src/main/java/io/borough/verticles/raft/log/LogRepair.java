@@ -56,6 +56,9 @@ public final class LogRepair {
       reader.read(order);
       if (order.problem != null) {
         return order.problem;
+      } else if (order.surplus > 0) {
+        LOG.info("{}: the entries that a new leader has replaced are cut off again", segment.path());
+        cut(segment, order.surplus);
       }
       if (!problems.isEmpty() && !(segment.isOpen() && reader.end() > 0
           && TornTail.remove(segment.path(), reader.end()))) {
@@ -120,17 +123,22 @@ public final class LogRepair {
    * @param end offset of the end of the last entry; zeros may follow
    */
   private static void close(SegmentFile segment, long last, long end) throws IOException {
+    cut(segment, end);
+    DurableFiles.move(segment.path(), segment.path().resolveSibling("log_" + segment.first() + "-" + last));
+  }
+
+  private static void cut(SegmentFile segment, long end) throws IOException {
     try (RandomAccessFile file = new RandomAccessFile(segment.path().toFile(), "rw")) {
       file.setLength(end);
     }
     DurableFiles.sync(segment.path());
-    DurableFiles.move(segment.path(), segment.path().resolveSibling("log_" + segment.first() + "-" + last));
   }
 
   /** Checks that the entries of a file follow one another. */
   private static final class InOrder implements SegmentReader.Entries {
     private final SegmentFile segment;
     private long next;
+    private long surplus; // the offset of entries behind the last one that the name says; 0 for none
     private FileProblem problem;
 
     InOrder(SegmentFile segment) {
@@ -143,6 +151,9 @@ public final class LogRepair {
       if (entry.getIndex() != next) {
         problem = new FileProblem(segment.path(), offset,
             "there is entry " + entry.getIndex() + " where entry " + next + " belongs");
+        return false;
+      } else if (!segment.isOpen() && next > segment.last()) { // Ratis renames a truncated file without a sync
+        surplus = offset;
         return false;
       }
       next++;

@@ -51,6 +51,7 @@ public final class CrashedDisk {
   private final Map<Integer, Integer> folderOf = new HashMap<>();
   private final Map<Integer, Integer> keptNames = new HashMap<>(); // how many changes of a folder are kept after it
   private final Set<Integer> journaled = new HashSet<>();
+  private final Set<Integer> cutOff = new HashSet<>(); // journaled folders of which a change is lost
   private int keptUntil = -1; // up to here the journal has every change of a name
 
   private CrashedDisk(List<DiskChange> changes, Random random) {
@@ -174,7 +175,8 @@ public final class CrashedDisk {
         applyPartly(state, write);
       }
     } else if (change instanceof Resize resize) {
-      isSynced = at < syncedFiles.getOrDefault(resize.file(), -1) || loss != Loss.ALL_UNSYNCED && random.nextBoolean();
+      isSynced = at < syncedFiles.getOrDefault(resize.file(), -1)
+          || loss != Loss.ALL_UNSYNCED && random.nextBoolean() && !cutOff.contains(folderOf.get(resize.file()));
     } else if (change instanceof Enter enter) {
       isSynced = isNameKept(enter.folder(), at, loss);
     } else if (change instanceof Remove remove) {
@@ -186,6 +188,8 @@ public final class CrashedDisk {
     }
     if (isSynced) {
       state.apply(change);
+    } else if (journaled.contains(folderOfName(change))) { // the journal has later truncations behind it
+      cutOff.add(folderOfName(change));
     }
   }
 

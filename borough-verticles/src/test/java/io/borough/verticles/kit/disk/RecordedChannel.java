@@ -57,8 +57,10 @@ final class RecordedChannel extends FileChannel {
   }
 
   @Override
-  public int write(ByteBuffer from, long position) {
-    throw new UnsupportedOperationException();
+  public int write(ByteBuffer from, long position) throws IOException {
+    int before = from.remaining();
+    folder.change(() -> real.write(from, position));
+    return before - from.remaining();
   }
 
   @Override
