@@ -182,6 +182,9 @@ public final class RequestDispatcherVerticle extends VerticleBase {
       inbound.fail(ErrorCode.PAYLOAD_TOO_LARGE.failure("a body of " + bytes + " bytes; node " + nodeId
           + " takes at most " + client.maxBodyBytes() + " (maxBatchBytes): send more as a stream"));
       return null;
+    } else if (request.shard().isSystem()) { // a turn there would write beside the ring
+      inbound.fail(ErrorCode.PARTITION_MOVED.failure("the system shard has no partitions of applications"));
+      return null;
     }
     return leadership(inbound, request.shard());
   }

@@ -94,6 +94,9 @@ final class CommandBatcher {
       CommandView checked = CommandView.checked(command);
       int bytes = sizeOf(checked, id, command.length);
       checkRoom(bytes, direct);
+      if (direct) {
+        DirectWriteCheck.check(checked);
+      }
       if (gates.admits(write, checked)) {
         queue.add(new Waiting(write, bytes, ++queuedWrites));
         queuedBytes += bytes;

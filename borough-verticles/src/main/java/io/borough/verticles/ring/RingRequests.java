@@ -91,7 +91,8 @@ final class RingRequests {
       return;
     }
     inbound.reply(new RingReply(ring.epoch() > epoch ? ring : null));
-    if (epoch > ring.epoch()) {
+    if (epoch > ring.epoch() // not from a client, which could keep this node from asking others
+        && node.members(node.clusterId()).stream().anyMatch(member -> member.busId().equals(inbound.from()))) {
       replicator.pull(inbound.from());
     }
   }

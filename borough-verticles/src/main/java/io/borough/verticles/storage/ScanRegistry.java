@@ -93,6 +93,12 @@ final class ScanRegistry {
     }
   }
 
+  /** Returns whether a scan is open for another node than this one, which must not move or close it. */
+  boolean isOfAnother(long id, BusId asker) {
+    ScanCursor scan = open.get(id);
+    return scan != null && !scan.owner().equals(asker);
+  }
+
   private ScanPage page(long id, ScanCursor scan, Buffer seek) {
     ScanPage page = null;
     try {

@@ -170,6 +170,9 @@ final class StoreQueries {
   void nextPage(Inbound<ScanNext> inbound) {
     answer(inbound, request -> {
       ensureRoom(inbound);
+      if (stores.scans().isOfAnother(request.scanId(), inbound.from())) {
+        throw ErrorCode.FORBIDDEN.failure("the scan belongs to another node");
+      }
       return stores.scans().next(request);
     });
   }
@@ -183,7 +186,9 @@ final class StoreQueries {
 
   /** Closes a scan, even after the request's deadline, because the scan holds resources of this node. */
   void closeScan(Inbound<ScanClose> inbound) {
-    stores.scans().close(inbound.message().scanId());
+    if (!stores.scans().isOfAnother(inbound.message().scanId(), inbound.from())) {
+      stores.scans().close(inbound.message().scanId());
+    }
     inbound.reply(new Ack());
   }
 

@@ -90,6 +90,11 @@ class BusClientsTest {
       if (type.service() != null && type.service() != Service.MEMBERSHIP) {
         if (type.sender().mayBeClient()) {
           allowed.add(type);
+          if (type.mayBeOneWay()) {
+            client.send(node.busId(), MessageSamples.of(type));
+            Awaitility.await().until(() -> read.contains(type));
+            continue;
+          }
         }
         ErrorCode refusal = await(client.request(node.busId(), MessageSamples.of(type), 20_000)
             .map((ErrorCode) null)

@@ -13,6 +13,8 @@ import io.borough.verticles.kit.Network;
 import io.borough.verticles.kit.history.Counters;
 import io.borough.verticles.kit.history.Linearizability;
 import io.borough.verticles.kit.history.Linearizability.Verdict;
+import io.borough.verticles.kit.history.RegisterActor;
+import io.borough.verticles.kit.history.TurnCounters;
 import io.borough.verticles.kit.history.Workload;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -23,6 +25,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.IntPredicate;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -47,6 +50,8 @@ class LinearizableTest {
   private static final long COUNTER_OPERATION_MS = 15_000; // an increment outlasts every fault of the short tests
   private static final long LONG_MS = 60_000;
   private static final long OPERATION_MS = 4_000;
+  private static final String[] ACTORS = {"--actor", RegisterActor.PATTERN + "=" + RegisterActor.class.getName(),
+      "--actor", TurnCounters.PATTERN + "=" + TurnCounters.Counter.class.getName()};
 
   @TempDir
   private static Path folder;
@@ -59,6 +64,7 @@ class LinearizableTest {
   private final Random random = new Random(seed);
   private final List<Borough> clients = new ArrayList<>();
   private Borough client;
+  private boolean hasActors; // turns and actors' reads are among the operations
 
   /** Something that is done to the cluster and then undone. */
   private interface Fault {
@@ -86,7 +92,7 @@ class LinearizableTest {
   private void start(int count) {
     if (cluster == null || network != null || cluster.nodes().size() != count) {
       stopCluster();
-      cluster = new ForkedCluster(folder.resolve("cluster-" + clusters++)).start(count);
+      cluster = new ForkedCluster(folder.resolve("cluster-" + clusters++), ACTORS).start(count);
     }
     connect();
   }
@@ -105,7 +111,7 @@ class LinearizableTest {
       if (network == null) {
         return false;
       }
-      ForkedCluster made = new ForkedCluster(folder.resolve("cluster-" + clusters++));
+      ForkedCluster made = new ForkedCluster(folder.resolve("cluster-" + clusters++), ACTORS);
       cluster = made;
       made.start(IntStream.range(0, count)
           .mapToObj(i -> made.make("--insecure", "--host", network.address(i)).startedBy(network.command(i))).toList());
@@ -150,7 +156,8 @@ class LinearizableTest {
   }
 
   private void check(String what, long pauseMs, IntPredicate more, Fault fault) throws Exception {
-    Workload workload = new Workload(client, seed, pauseMs).start(CLIENTS);
+    Workload made = new Workload(client, seed, pauseMs);
+    Workload workload = (hasActors ? made.withActors() : made).start(CLIENTS);
     int faults = 0;
     while (more.test(faults)) {
       int before = workload.ended();
@@ -203,12 +210,17 @@ class LinearizableTest {
     if (!startInNetworkIfPossible(3)) {
       start(3);
     }
-    Counters counters = new Counters(client(COUNTER_OPERATION_MS), seed + "-", COUNTER_PAUSE_MS).start();
+    hasActors = true;
+    Borough patient = client(COUNTER_OPERATION_MS);
+    TurnCounters turns = new TurnCounters(patient, COUNTER_PAUSE_MS).start();
+    int shard = await(patient.partition(turns.partition()).info()).shard();
+    Counters counters = Stream.iterate(seed, n -> n + 1).map(n -> new Counters(patient, n + "-", COUNTER_PAUSE_MS))
+        .filter(each -> await(each.partition().info()).shard() == shard).findFirst().orElseThrow().start();
     int paused = random.nextInt(2);
     int[] next = {0};
     check("a leader killed, one paused", SHORT_PAUSE_MS, faults -> faults < 2, () -> {
       counters.awaitIncrements(20);
-      int leader = cluster.nodes().indexOf(cluster.leaderOf(await(counters.partition().info()).shard()));
+      int leader = cluster.nodes().indexOf(cluster.leaderOf(shard));
       if (next[0]++ == paused) {
         pause(leader, SHORT_FAULT_MS);
       } else {
@@ -216,6 +228,7 @@ class LinearizableTest {
       }
     });
     counters.stop();
+    turns.stop();
   }
 
   /** The clients reach it still, and it does not know yet that it is deposed. */

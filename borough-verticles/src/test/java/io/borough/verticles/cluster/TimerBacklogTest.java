@@ -77,7 +77,7 @@ class TimerBacklogTest {
         overtaken += IntStream.range(1, ran.size()).filter(n -> ran.get(n).revision() < ran.get(n - 1).revision())
             .count();
       }
-      System.out.println(overtaken + " ran before an older timer of their partition");
+      assertThat(overtaken).as("timers that ran before an older one of their partition").isZero();
     }
   }
 

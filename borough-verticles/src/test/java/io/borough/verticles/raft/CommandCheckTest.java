@@ -265,4 +265,14 @@ class CommandCheckTest {
     }
     return bytes;
   }
+
+  /** A timer that can neither run nor be removed would come before all others of its shard, for ever. */
+  @Test
+  void aCallerSetsNoUnreadableTimerAndStoresNoReply() {
+    assertRefused(ErrorCode.INVALID_ARGUMENT, Command.of("p", new Mutation.SetTimer(KEY, KEY, 5)).toBytes());
+    assertRefused(ErrorCode.INVALID_ARGUMENT, Command.of("p", TestNode.timer("t", 0)).toBytes());
+    assertRefused(ErrorCode.INVALID_ARGUMENT, Command.of("p", TestNode.timer("t".repeat(65), 5)).toBytes());
+    assertRefused(ErrorCode.FORBIDDEN, Command.of("p", new Mutation.StoreReply(KEY, KEY, 5)).toBytes());
+    assertThat(add(Command.of("p", TestNode.timer("t", 5)).toBytes()).future().isComplete()).isFalse();
+  }
 }

@@ -3,15 +3,18 @@ package io.borough.verticles.raft;
 import static io.borough.testing.Futures.await;
 import static io.borough.testing.Ids.busId;
 
+import io.borough.codec.BodyCodec;
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.impl.client.RoutingTable;
+import io.borough.impl.client.StoredTimer;
 import io.borough.impl.command.Command;
 import io.borough.impl.command.Command.Condition;
 import io.borough.impl.command.Command.Mutation;
 import io.borough.impl.message.Ack;
 import io.borough.impl.message.HandlerMessages.FireTimer;
 import io.borough.impl.message.HandlerMessages.PauseRequests;
+import io.borough.impl.message.HandlerMessages.PayloadParts;
 import io.borough.impl.message.MembershipMessages.LeaderHint;
 import io.borough.impl.message.RaftMessages.ChangeGroup;
 import io.borough.impl.message.RaftMessages.GroupState;
@@ -326,5 +329,11 @@ final class TestNode {
 
   Future<WireMessage> answer(WireMessage message) {
     return messenger.request(busId, message, 10_000);
+  }
+
+  /** Returns the setting of a timer without a payload. */
+  static Mutation timer(String id, long atMs) {
+    PayloadParts nothing = new PayloadParts(BodyCodec.KIND_NULL, "", Buffer.buffer(), List.of(), List.of());
+    return new Mutation.SetTimer(Buffer.buffer(id), new StoredTimer(0, 0, 0, null, nothing).toBuffer(), atMs);
   }
 }

@@ -110,7 +110,7 @@ class WrongClocksTest {
     }
   }
 
-  /** Compares the shard's times with true ones before and after them, so that a slow machine fails nothing. */
+  /** Compares the shard's times with true ones before and after them. */
   @Test
   @LongTest
   void timersAreNeverEarlyAndTheShardsTimeIsAtMostFiveSecondsBehind() {
@@ -127,12 +127,12 @@ class WrongClocksTest {
       put(next, "hour", HOUR_MS);
       assertThat(await(next.read("hour", false, 5_000)).found().get(0).expiresMs() - HOUR_MS)
           .isBetween(beforeMs - 5_000, System.currentTimeMillis() + 5_000);
+      put(next, "second", 1_000);
+      await().atMost(Duration.ofSeconds(6)).until(() -> next.get("second") == null);
       String name = next.nodeId().text();
       long dueMs = System.currentTimeMillis() + 1_000;
       Map.of("far", dueMs + HOUR_MS / 2, "past" + name, 1L, "at" + name, dueMs, "after" + name, -1_000L)
-          .forEach((id, atMs) -> await(next.write(
-              Command.of(TestNode.PARTITION, new Mutation.SetTimer(Buffer.buffer(id), Buffer.buffer("v"), atMs)),
-              5_000)));
+          .forEach((id, atMs) -> await(next.write(Command.of(TestNode.PARTITION, TestNode.timer(id, atMs)), 5_000)));
       await().atMost(PATIENCE)
           .until(() -> fired.keySet().containsAll(List.of("past" + name, "at" + name, "after" + name)));
       assertThat(fired.get("past" + name).shardMs()).as("led by %s", name).isGreaterThan(beforeMs - 5_000);

@@ -29,11 +29,14 @@ import io.borough.impl.message.StorageMessages.ScanPage;
 import io.borough.impl.message.StorageMessages.SizeReply;
 import io.borough.impl.message.StorageMessages.SizeRequest;
 import io.borough.impl.topology.Arc;
+import io.borough.impl.topology.BusId;
 import io.borough.impl.topology.ShardId;
 import io.borough.impl.wire.WireMessage;
 import io.borough.options.StorageOptions;
 import io.borough.testing.UnitTest;
+import io.borough.verticles.TestInbound;
 import io.borough.verticles.storage.DirectMessenger.Asked;
+import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.junit5.VertxExtension;
@@ -247,5 +250,18 @@ class StorageVerticleTest {
     assertThat(stores.scans().count()).isZero();
     assertFails(ErrorCode.STOPPED, messenger.ask(read(SHARD, "p", "a")).get(0));
     assertThat(StoreFixture.text(stores.find(SHARD), "p", "a")).as("the stores stay open").isEqualTo("1");
+  }
+
+  /** The scan's owner would miss entries without a word. */
+  @Test
+  void anotherNodeNeitherReadsNorClosesAScan() throws Exception {
+    long id = ((ScanPage) ask(StoreFixture.scan(SHARD, "p", bytes(""), null, true, -1, 1, false))).scanId();
+    for (WireMessage foreign : List.of(new ScanNext(id, null), new ScanClose(id))) {
+      Promise<WireMessage> answer = Promise.promise();
+      messenger.forward(Service.STORAGE,
+          List.of(new TestInbound<>(foreign, new BusId("other.1"), System.nanoTime() + 60_000_000_000L, answer)));
+      await(answer.future().otherwiseEmpty());
+    }
+    assertThat(StoreFixture.keys(((ScanPage) ask(new ScanNext(id, null))).entries())).containsExactly("a");
   }
 }

@@ -6,6 +6,7 @@ import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.impl.command.Command.Mutation;
 import io.borough.impl.message.HandlerMessages.PayloadParts;
+import io.borough.impl.wire.WireFormatException;
 import io.borough.impl.wire.WireReader;
 import io.borough.impl.wire.WireWriter;
 import io.vertx.core.buffer.Buffer;
@@ -100,9 +101,20 @@ public record StoredTimer(long dueMs, long everyMs, int failures, String lastFai
     return new StoredTimer(0, everyMs, 0, null, parts);
   }
 
-  Buffer toBuffer() {
+  public Buffer toBuffer() {
     return Buffer.buffer(new WireWriter().int8(VERSION).int64(dueMs).int64(everyMs).int32(failures)
         .nullableText(lastFailure).message(payload).toBytes());
+  }
+
+  /** Returns whether the bytes are a timer as callers set it: one that has not run, with a valid period. */
+  public static boolean isNew(Buffer stored) {
+    try {
+      StoredTimer timer = of(stored);
+      return timer.dueMs == 0 && timer.failures == 0 && timer.payload.streams().isEmpty()
+          && (timer.everyMs == 0 || timer.everyMs >= MIN_EVERY_MS && timer.everyMs <= MAX_MS);
+    } catch (WireFormatException e) {
+      return false;
+    }
   }
 
   /** Reads a stored timer. */

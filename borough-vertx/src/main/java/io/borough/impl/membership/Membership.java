@@ -206,8 +206,9 @@ public final class Membership implements LiveNodes {
     accept(inbound.message());
   }
 
-  private void accept(NodeAnnouncement announcement) {
-    if (closed || announcement.busId().equals(messenger.busId())) {
+  private void accept(NodeAnnouncement received) {
+    NodeAnnouncement announcement = received.bounded();
+    if (closed || announcement == null || announcement.busId().equals(messenger.busId())) {
       return;
     }
     if (!messenger.nodes().contains(announcement.busId().instance())) {

@@ -39,6 +39,7 @@ public sealed interface MembershipMessages extends RecordMessage {
     public static final int VERSION = 4;
 
     private static final int OLDEST = 2;
+    private static final int MAX_CLIENT_BYTES = 2_048;
 
     public NodeAnnouncement {
       base = List.copyOf(base);
@@ -88,6 +89,15 @@ public sealed interface MembershipMessages extends RecordMessage {
     /** Returns the announcement of a node whose host has this IP address. */
     public NodeAnnouncement withIp(String address) {
       return new NodeAnnouncement(busId, data, node, clusterId, base, answer, serial, turns, address, handlers);
+    }
+
+    /** Returns what a node keeps of this announcement: of a client's at most 2 KiB, or null when that is too little. */
+    public NodeAnnouncement bounded() {
+      if (data || toPublishedBytes().length <= MAX_CLIENT_BYTES) {
+        return this;
+      }
+      NodeAnnouncement bare = new NodeAnnouncement(busId, false, node, clusterId, List.of(), answer, serial);
+      return bare.toPublishedBytes().length <= MAX_CLIENT_BYTES ? bare : null;
     }
 
     /** Returns the version and the fields, for nodes of any version. */

@@ -1,5 +1,7 @@
 package io.borough.impl.message;
 
+import io.borough.error.BoroughException;
+import io.borough.error.ErrorCode;
 import io.borough.impl.message.HandlerMessages.FireTimer;
 import io.borough.impl.message.HandlerMessages.HandlerRefusal;
 import io.borough.impl.message.HandlerMessages.HandlerReply;
@@ -283,5 +285,14 @@ public enum MessageType {
       case NODE_ANNOUNCEMENT, LEADER_HINT, RING_CHANGED, DISK_FULL, SCAN_CLOSE -> true;
       default -> service == Service.STREAM;
     };
+  }
+
+  /** Returns why no other node may send a message of this type and wait for its reply, or null. */
+  public BoroughException refusalAsCall(WireMessage message) {
+    if (service == Service.STREAM || service == Service.MEMBERSHIP) { // its bytes would be counted for ever
+      return ErrorCode.FORBIDDEN.failure(this + " has no reply");
+    }
+    return message instanceof WriteRequest write && write.shard().isSystem()
+        ? ErrorCode.FORBIDDEN.failure("only the node that leads the system shard writes to it") : null;
   }
 }

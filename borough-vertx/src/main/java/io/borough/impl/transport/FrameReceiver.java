@@ -4,7 +4,6 @@ import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.impl.message.MembershipMessages.NodeAnnouncement;
 import io.borough.impl.message.MessageType;
-import io.borough.impl.message.RaftMessages.WriteRequest;
 import io.borough.impl.message.Service;
 import io.borough.impl.topology.BusId;
 import io.borough.impl.wire.WireFormatException;
@@ -13,7 +12,6 @@ import io.borough.impl.wire.WireReader;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 
 /**
@@ -24,8 +22,6 @@ import java.util.function.Consumer;
 final class FrameReceiver {
   private static final BoroughException FORGED =
       ErrorCode.FORBIDDEN.failure("it announces another node, or a client as a node");
-  private static final BoroughException DROPPED =
-      ErrorCode.CONNECTION_LOST.failure("the reply was dropped: the node holds too many bytes that were not read");
 
   private final EventLoopMailbox tasks;
   private final ConnectionTable table;
@@ -35,6 +31,7 @@ final class FrameReceiver {
   private final ClusterIdentity cluster;
   private final RefusalLog refusals;
   private final Consumer<List<Inbound<?>>> inboxes;
+  private final RemoteInbound.Outlets outlets;
 
   FrameReceiver(EventLoopMailbox tasks, ConnectionTable table, FrameSender sender, PendingCalls pending,
       ConnectionTable.Listeners events, ClusterIdentity cluster, RefusalLog refusals,
@@ -47,6 +44,7 @@ final class FrameReceiver {
     this.cluster = cluster;
     this.refusals = refusals;
     this.inboxes = inboxes;
+    this.outlets = new RemoteInbound.Outlets(tasks, sender, inboxes);
   }
 
   /**
@@ -159,11 +157,9 @@ final class FrameReceiver {
 
     @Override
     public void call(long callId, long remainingMs, MessageType type, WireMessage message, int length) {
-      if (isForged(message)) {
-        refusedCall(callId, FORGED);
-        return;
-      } else if (message instanceof WriteRequest write && write.shard().isSystem()) {
-        refusedCall(callId, ErrorCode.FORBIDDEN.failure("only the node that leads the system shard writes to it"));
+      BoroughException refusal = isForged(message) ? FORGED : type.refusalAsCall(message);
+      if (refusal != null) {
+        refusedCall(callId, refusal);
         return;
       }
       boolean isSized = length >= ByteBudget.COUNTED_BYTES && type.sender().mayBeClient(); // by any of its fields
@@ -175,7 +171,7 @@ final class FrameReceiver {
         return;
       }
       long deadlineNanos = System.nanoTime() + remainingMs * 1_000_000;
-      arrived.add(new RemoteInbound<>(callId, lane, type, message, bytes, deadlineNanos));
+      arrived.add(new RemoteInbound<>(outlets, callId, lane, type, message, bytes, deadlineNanos));
     }
 
     @Override
@@ -243,101 +239,6 @@ final class FrameReceiver {
       if (lane.saidBye()) { // the other lanes may still bring replies
         table.remove(link, "it has stopped");
       }
-    }
-  }
-
-  /** A call from another node. */
-  private final class RemoteInbound<M extends WireMessage> implements Inbound<M> {
-    private final long callId;
-    private final PeerLane lane;
-    private final ByteBudget.Account account;
-    private final MessageType type;
-    private final M message;
-    private final int bytes; // that are reserved for the message
-    private final long deadlineNanos;
-    private final AtomicBoolean answered = new AtomicBoolean();
-
-    RemoteInbound(long callId, PeerLane lane, MessageType type, M message, int bytes, long deadlineNanos) {
-      this.callId = callId;
-      this.lane = lane;
-      this.account = lane.link().account();
-      this.type = type;
-      this.message = message;
-      this.bytes = bytes;
-      this.deadlineNanos = deadlineNanos;
-    }
-
-    @Override
-    public M message() {
-      return message;
-    }
-
-    @Override
-    public MessageType type() {
-      return type;
-    }
-
-    @Override
-    public BusId from() {
-      return lane.link().busId();
-    }
-
-    @Override
-    public long deadlineNanos() {
-      return deadlineNanos;
-    }
-
-    @Override
-    public boolean mayTakeLargeReply() {
-      return !account.isFull();
-    }
-
-    @Override
-    public boolean isOfRemoteCaller() {
-      return type.sender().mayBeClient();
-    }
-
-    @Override
-    public void reply(WireMessage reply) {
-      if (!answer()) {
-        return;
-      }
-      int size = ByteBudget.costOf(reply);
-      if (size == 0) {
-        tasks.add(() -> sender.reply(from(), callId, reply));
-        return;
-      }
-      if (type.service() == Service.HANDLER && account.isOverdrawn()) {
-        tasks.add(() -> sender.fail(from(), lane.number(), callId, DROPPED));
-        return;
-      } else if (type != MessageType.READ_REQUEST) {
-        account.reserve(size);
-      } else if (!account.tryReserve(size)) { // a read can be repeated
-        tasks.add(() -> sender.fail(from(), lane.number(), callId, ByteBudget.exhausted()));
-        return;
-      }
-      tasks.add(() -> {
-        account.release(size); // the frame counts from now on
-        sender.reply(from(), callId, reply);
-      });
-    }
-
-    @Override
-    public void fail(BoroughException failure) {
-      if (answer()) {
-        tasks.add(() -> sender.fail(from(), lane.number(), callId, failure));
-      }
-    }
-
-    /** Returns whether this is the first answer, which releases the message. */
-    private boolean answer() {
-      if (!answered.compareAndSet(false, true)) {
-        return false;
-      }
-      if (bytes > 0) {
-        account.release(bytes);
-      }
-      return true;
     }
   }
 }

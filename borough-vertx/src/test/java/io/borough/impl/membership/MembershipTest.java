@@ -257,4 +257,16 @@ class MembershipTest {
       List.of(vertxA, vertxB).forEach(vertx -> vertx.eventBus().removeOutboundInterceptor(unpublished));
     }
   }
+
+  /** Announcements are kept, and a client may connect under thousands of names. */
+  @Test
+  void aClientsLongListsAreNotKept() {
+    Node node = node(vertxA);
+    Node client = node(vertxB);
+    node.directory.setSelf(node.hello("n1"));
+    client.directory.setSelf(new NodeAnnouncement(client.messenger.busId(), false, client.hello("c").node(), "",
+        List.of("h".repeat(10_000)), true));
+    await().until(() -> node.directory.byBusId(client.messenger.busId()) != null);
+    assertThat(node.directory.byBusId(client.messenger.busId()).base()).isEmpty();
+  }
 }

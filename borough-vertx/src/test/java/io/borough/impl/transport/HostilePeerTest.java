@@ -140,4 +140,10 @@ class HostilePeerTest {
     await().until(() -> node.refusals().count() == 1 || !taken.isEmpty());
     assertThat(taken).isEmpty();
   }
+
+  /** No reply would ever release its bytes. */
+  @Test
+  void aCallThatNoServiceRepliesToIsRefused(VertxTestContext test) {
+    fails(client.request(node.busId(), MessageSamples.of(MessageType.STREAM_RESET), 5_000), ErrorCode.FORBIDDEN, test);
+  }
 }

@@ -144,7 +144,11 @@ class SocketAccessTest {
         allowed.add(type);
       }
       FrameWriter frame = new FrameWriter(client.busId(), link++, 0); // as by somebody who minds no rules
-      frame.call(1, 1_000, MessageSamples.of(type));
+      if (type.mayBeOneWay()) {
+        frame.oneWay(MessageSamples.of(type));
+      } else {
+        frame.call(1, 1_000, MessageSamples.of(type));
+      }
       write(client, node, frame);
     }
     int expected = refused;

@@ -1,0 +1,126 @@
+package io.borough.impl.transport;
+
+import io.borough.error.BoroughException;
+import io.borough.error.ErrorCode;
+import io.borough.impl.message.HandlerMessages.HandlerReply;
+import io.borough.impl.message.MessageType;
+import io.borough.impl.message.Service;
+import io.borough.impl.message.StreamMessages.StreamReset;
+import io.borough.impl.topology.BusId;
+import io.borough.impl.wire.WireMessage;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+
+/** A call from another node, whose bytes are reserved until it is answered. Any thread may answer. */
+final class RemoteInbound<M extends WireMessage> implements Inbound<M> {
+  private static final BoroughException DROPPED =
+      ErrorCode.CONNECTION_LOST.failure("the reply was dropped: the node holds too many bytes that were not read");
+
+  private final Outlets to;
+  private final long callId;
+  private final PeerLane lane;
+  private final ByteBudget.Account account;
+  private final MessageType type;
+  private final M message;
+  private final int bytes; // that are reserved for the message
+  private final long deadlineNanos;
+  private final AtomicBoolean answered = new AtomicBoolean();
+
+  /** Where answers go: by tasks of the messenger to the sender of frames, and resets to this node's streams. */
+  record Outlets(EventLoopMailbox tasks, FrameSender sender, Consumer<List<Inbound<?>>> inboxes) {}
+
+  RemoteInbound(Outlets to, long callId, PeerLane lane, MessageType type, M message, int bytes, long deadlineNanos) {
+    this.to = to;
+    this.callId = callId;
+    this.lane = lane;
+    this.account = lane.link().account();
+    this.type = type;
+    this.message = message;
+    this.bytes = bytes;
+    this.deadlineNanos = deadlineNanos;
+  }
+
+  @Override
+  public M message() {
+    return message;
+  }
+
+  @Override
+  public MessageType type() {
+    return type;
+  }
+
+  @Override
+  public BusId from() {
+    return lane.link().busId();
+  }
+
+  @Override
+  public long deadlineNanos() {
+    return deadlineNanos;
+  }
+
+  @Override
+  public boolean mayTakeLargeReply() {
+    return !account.isFull();
+  }
+
+  @Override
+  public boolean isOfRemoteCaller() {
+    return type.sender().mayBeClient();
+  }
+
+  @Override
+  public void reply(WireMessage reply) {
+    if (!answer()) {
+      return;
+    }
+    int size = ByteBudget.costOf(reply);
+    if (size == 0) {
+      to.tasks.add(() -> to.sender.reply(from(), callId, reply));
+      return;
+    }
+    if (type.service() == Service.HANDLER && account.isOverdrawn()) {
+      to.tasks.add(() -> to.sender.fail(from(), lane.number(), callId, DROPPED));
+      resetStreams(reply);
+      return;
+    } else if (type != MessageType.READ_REQUEST) {
+      account.reserve(size);
+    } else if (!account.tryReserve(size)) { // a read can be repeated
+      to.tasks.add(() -> to.sender.fail(from(), lane.number(), callId, ByteBudget.exhausted()));
+      return;
+    }
+    to.tasks.add(() -> {
+      account.release(size); // the frame counts from now on
+      to.sender.reply(from(), callId, reply);
+    });
+  }
+
+  @Override
+  public void fail(BoroughException failure) {
+    if (answer()) {
+      to.tasks.add(() -> to.sender.fail(from(), lane.number(), callId, failure));
+    }
+  }
+
+  /** Gives up the streams of a reply that is dropped, as their reader would. */
+  private void resetStreams(WireMessage reply) {
+    if (reply instanceof HandlerReply dropped) {
+      to.inboxes.accept(dropped.payload().streams().stream().<Inbound<?>>map(stream -> new Inbound.OneWay<>(from(),
+          MessageType.STREAM_RESET, new StreamReset(stream.streamId(), false, ErrorCode.STREAM_RESET.number(),
+              DROPPED.getMessage()))).toList());
+    }
+  }
+
+  /** Returns whether this is the first answer, which releases the message. */
+  private boolean answer() {
+    if (!answered.compareAndSet(false, true)) {
+      return false;
+    }
+    if (bytes > 0) {
+      account.release(bytes);
+    }
+    return true;
+  }
+}
