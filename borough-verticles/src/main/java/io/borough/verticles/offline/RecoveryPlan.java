@@ -93,6 +93,12 @@ public record RecoveryPlan(Ring ring, List<Copy> copies, List<Copy> chosen, List
             + ": start their nodes, and it serves");
       }
     }
+    for (RingShard row : ring.shards()) { // an outdated folder will start again, and must not vote in a former group
+      if (row.replicasDuringMove().stream().anyMatch(id -> lives.containsKey(id) && !given.contains(id))
+          && newest(copies, row.shard()) != null) {
+        shards.add(row.shard());
+      }
+    }
     if (!shards.isEmpty()) {
       shards.add(ShardId.SYSTEM); // it says which group a shard has
     }

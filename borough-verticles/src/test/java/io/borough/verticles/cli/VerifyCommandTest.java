@@ -7,6 +7,8 @@ import io.borough.Borough;
 import io.borough.options.BoroughOptions;
 import io.borough.testing.NodeTest;
 import io.borough.verticles.io.DurableFiles;
+import io.borough.verticles.raft.log.LogRepair;
+import io.borough.verticles.raft.log.SegmentFile;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
@@ -14,7 +16,9 @@ import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.FileTime;
+import java.util.Arrays;
 import java.util.Comparator;
 import java.util.Map;
 import java.util.TreeMap;
@@ -224,5 +228,19 @@ class VerifyCommandTest {
         }
       }, (one, other) -> one, TreeMap::new));
     }
+  }
+
+  /** A recovery would otherwise apply the replaced entries, and drop the acknowledged ones behind them. */
+  @Test
+  void entriesBehindTheLastOneThatAFilesNameSaysAreNoDamage() throws IOException {
+    Path copy = copy();
+    Path closed = largest(copy, path -> path.getFileName().toString().startsWith("log_0-"));
+    byte[] before = Files.readAllBytes(closed);
+    byte[] later = Files.readAllBytes(SegmentFile.list(closed.getParent()).get(1).path());
+    Files.write(closed, Arrays.copyOfRange(later, 8, later.length), StandardOpenOption.APPEND); // without its header
+
+    assertThat(verify(copy).exitCode()).isZero();
+    assertThat(LogRepair.repair(closed.getParent(), -1)).isNull();
+    assertThat(closed).hasBinaryContent(before);
   }
 }

@@ -8,10 +8,12 @@ import io.borough.error.ErrorCode;
 import io.borough.error.Failures;
 import io.borough.impl.topology.Life;
 import io.borough.impl.topology.NodeId;
+import io.borough.impl.topology.ShardId;
 import io.borough.options.BoroughOptions;
 import io.borough.testing.NodeTest;
 import io.borough.verticles.kit.LocalCluster;
 import io.borough.verticles.offline.Recovery;
+import io.borough.verticles.offline.RecoveryPlan;
 import io.borough.verticles.ring.RingFiles;
 import io.borough.verticles.ring.StoppedFolder;
 import io.vertx.core.Future;
@@ -42,7 +44,8 @@ class OutdatedFolderTest {
   }
 
   private static void awaitLife(Path data, String nodeId, long number) {
-    Awaitility.await().until(() -> RingFiles.read(data).node(new NodeId(nodeId)).life().number() == number);
+    Awaitility.await().ignoreExceptions()
+        .until(() -> RingFiles.read(data).node(new NodeId(nodeId)).life().number() == number);
   }
 
   @Test
@@ -53,6 +56,7 @@ class OutdatedFolderTest {
       BoroughOptions original = cluster.options(1);
       Path data = Path.of(original.getDataDir());
       String nodeId = cluster.node(1).nodeId();
+      awaitLife(data, nodeId, 1);
       int port = RingFiles.read(data).node(new NodeId(nodeId)).port();
       await(cluster.node(1).stop());
       BoroughOptions early = new BoroughOptions(original).setDataDir(snapshot(data, folder.resolve("a")).toString());
@@ -85,7 +89,9 @@ class OutdatedFolderTest {
       await(Future.join(cluster.node(0).stop(), cluster.node(1).stop()));
       try (StoppedFolder newest = StoppedFolder.openToChange(Path.of(witness.getDataDir()));
           StoppedFolder backup = StoppedFolder.openToChange(Path.of(early.getDataDir()))) {
-        Recovery.run(Recovery.plan(List.of(newest, backup), List.of()), List.of(newest, backup));
+        RecoveryPlan plan = Recovery.plan(List.of(newest, backup), List.of(ShardId.of(1)));
+        assertThat(plan.chosen()).as("every shard in which the backup would vote").hasSameSizeAs(plan.ring().shards());
+        Recovery.run(plan, List.of(newest, backup));
       }
       assertThat(RingFiles.read(Path.of(witness.getDataDir())).node(new NodeId(nodeId)).life()).isEqualTo(Life.NONE);
     }

@@ -166,6 +166,9 @@ public final class StoppedGroup {
     }
 
     private boolean take(SegmentFile segment, long offset, LogEntryProto entry, long[] next) {
+      if (segment.last() >= 0 && next[0] > segment.last()) {
+        return false; // a new leader has replaced it, and a power cut has undone the file's truncation
+      }
       String wrong = wrong(entry, next[0]);
       byte[] commands = entry.hasStateMachineLogEntry()
           ? entry.getStateMachineLogEntry().getLogData().toByteArray() : null;
