@@ -62,7 +62,7 @@ public abstract class PartitionActor {
    *
    * <p>While a turn is open for longer than {@link io.borough.options.ActorOptions#setReadWaitMs readWaitMs}, a second
    * actor is {@link #activate activated} from the store, answers the reads, and is deactivated as {@code IDLE} after
-   * the turn. Reads whose requests or replies have streams wait for the turn.
+   * the turn. A read whose request has streams waits for the turn; one whose reply has streams runs again after it.
    *
    * <p>A read runs again, alone, when the partition was written to meanwhile.
    *

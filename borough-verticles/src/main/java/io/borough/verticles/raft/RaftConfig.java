@@ -3,6 +3,8 @@ package io.borough.verticles.raft;
 import io.borough.impl.security.NodeCertificates;
 import io.borough.impl.topology.FeatureLevel;
 import io.borough.impl.topology.NodeId;
+import io.borough.impl.topology.Ring;
+import io.borough.info.NodeState;
 import io.borough.options.RaftOptions;
 import io.borough.verticles.access.HandshakeGuard;
 import io.borough.verticles.access.MessageRefusals;
@@ -43,5 +45,12 @@ public record RaftConfig(
   /** Raises a rate that is too low for a snapshot to arrive. */
   public RaftConfig {
     snapshotBytesPerSecond = snapshotBytesPerSecond == 0 ? 0 : Math.max(SLOWEST, snapshotBytesPerSecond);
+  }
+
+  /** Returns how many replicas this node holds, or will hold when all nodes have as many; whichever is more. */
+  long expectedReplicas(Ring ring) {
+    long up = Math.max(1, ring.nodes().stream().filter(node -> node.state() == NodeState.UP).count());
+    return Math.max(ring.shards().stream().filter(shard -> shard.concerns(nodeId)).count(),
+        ring.shards().size() * Math.min(up, ring.redundancy() + 1) / up);
   }
 }

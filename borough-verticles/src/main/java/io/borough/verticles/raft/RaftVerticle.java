@@ -118,7 +118,7 @@ public final class RaftVerticle extends VerticleBase {
         .call(vertx, () -> RatisServer.start(setup, peers, rate, resumer, fullDisks::isHeldBack, this::streamEnded))
         .compose(started -> {
           server = started;
-          routes.onRing(ring -> started.expectReplicas(options, ring.expectedReplicas(setup.nodeId())));
+          routes.onRing(ring -> started.expectReplicas(options, setup.expectedReplicas(ring)));
           running = new Running();
           watch = vertx.setPeriodic(watchMs(), timer -> running.lookAgain());
           spaceWatch = vertx.setPeriodic(0, SPACE_MS, timer ->

@@ -215,6 +215,7 @@ final class RatisServer implements AutoCloseable {
     folders.prepare(group);
     stateMachine.leadOnlyFrom(folders.floors().of(group));
     RaftServer.Division division = add(groupId, initial, stateMachine);
+    stateMachine.opened(division.getRaftLog());
     try {
       folders.keep(group);
       return division;

@@ -303,7 +303,6 @@ final class ShardStateMachine extends GroupStateMachine {
    * the group is open.
    */
   void compareWith(RaftLog log) {
-    opened(log);
     lastOnOpening = log.getNextIndex() - 1;
     BoroughException difference = ReplicaContinuity.difference(shard, store, log);
     if (difference != null) {

@@ -1,6 +1,7 @@
 package io.borough.verticles.ring;
 
 import io.borough.impl.message.MembershipMessages.NodeAnnouncement;
+import io.borough.impl.topology.BusId;
 import io.borough.impl.topology.HostAndPort;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -137,4 +138,23 @@ final class BootstrapDecision {
     return addresses;
   }
 
+
+  /**
+   * Returns why this node does not promise another one not to found a cluster, or null when it does.
+   *
+   * @param founding whether this node is about to found one
+   */
+  static String objection(NodeAnnouncement own, boolean founding, BusId asking, Collection<NodeAnnouncement> all) {
+    NodeAnnouncement asker = all.stream().filter(hello -> hello.busId().equals(asking)).findFirst().orElse(null);
+    String node = "node " + own.node().nodeId();
+    if (!own.clusterId().isEmpty()) {
+      return node + " belongs to cluster " + own.clusterId();
+    } else if (founding) {
+      return node + " is about to found";
+    } else if (asker == null) {
+      return node + " has received no announcement of the asking node";
+    }
+    return isBefore(own, asker) && decide(own, all).step() == Step.FOUND
+        ? node + " has the lower address and founds the cluster" : null;
+  }
 }

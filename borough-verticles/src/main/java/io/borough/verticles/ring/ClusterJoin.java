@@ -125,9 +125,7 @@ final class ClusterJoin {
   /** Marks the folder of a clone, whose next start could otherwise meet no original and outdate it. */
   private void refuseClone(NodeRecord record) {
     refusal = twin.failure();
-    boolean isClone = node.row() != null && node.row().life().number() > 0
-        && node.row().life().equals(node.liveNodes().twin().node().life());
-    (isClone ? save(record.in(FolderIdentity.CLONE)) : Future.succeededFuture())
+    (twin.isOriginal() ? save(record.in(FolderIdentity.CLONE)) : Future.succeededFuture())
         .onComplete(marked -> refuse("starting", refusal));
   }
 
@@ -262,19 +260,7 @@ final class ClusterJoin {
 
   /** Promises another node without a cluster not to found one now, unless this node founds one or comes first. */
   void mayBootstrap(Inbound<BootstrapRequest> inbound) {
-    NodeAnnouncement own = node.hello();
-    NodeAnnouncement asker = node.liveNodes().all().stream()
-        .filter(hello -> hello.busId().equals(inbound.from())).findFirst().orElse(null);
-    String refused = null;
-    if (!own.clusterId().isEmpty()) {
-      refused = "node " + node.nodeId() + " belongs to cluster " + own.clusterId();
-    } else if (founding) {
-      refused = "node " + node.nodeId() + " is about to found";
-    } else if (asker == null) {
-      refused = "node " + node.nodeId() + " has received no announcement of the asking node";
-    } else if (BootstrapDecision.isBefore(own, asker) && decide().step() == BootstrapDecision.Step.FOUND) {
-      refused = "node " + node.nodeId() + " has the lower address and founds the cluster";
-    }
+    String refused = BootstrapDecision.objection(node.hello(), founding, inbound.from(), node.liveNodes().all());
     if (refused == null) {
       inbound.reply(new Ack());
     } else {

@@ -7,6 +7,7 @@ import io.borough.impl.message.Ack;
 import io.borough.impl.message.MembershipMessages.NodeAnnouncement;
 import io.borough.impl.message.RingMessages.BootstrapRequest;
 import io.borough.impl.topology.BusId;
+import io.borough.impl.topology.RingNode;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -68,6 +69,12 @@ final class TwinCheck {
   /** Returns why this node may not start, or null. */
   BoroughException failure() {
     return failure;
+  }
+
+  /** Returns whether the twin that has answered is in the life from which this node's folder was copied. */
+  boolean isOriginal() {
+    RingNode row = node.row();
+    return row != null && row.life().number() > 0 && row.life().equals(node.liveNodes().twin().node().life());
   }
 
   /** Logs, once for each, a twin that has started while this node runs. */

@@ -52,8 +52,10 @@ final class RocksSettings implements AutoCloseable {
   private final WriteOptions writes;
   private final ReadOptions uncached;
   private final TableVerifier tables;
+  private final SessionTable.Bounds sessionBounds;
 
-  RocksSettings(StorageOptions options) {
+  RocksSettings(StorageOptions options, SessionTable.Bounds sessionBounds) {
+    this.sessionBounds = sessionBounds;
     RocksStores.prepare();
     // One cache and one bound for both: memory that write buffers do not need caches reads.
     cache = new LRUCache(options.getBlockCacheBytes() + options.getWriteBufferBytes(), CACHE_SHARD_BITS);
@@ -139,6 +141,11 @@ final class RocksSettings implements AutoCloseable {
   /** Returns the bytes that cache and write buffers use now. */
   long memoryBytes() {
     return cache.getUsage();
+  }
+
+  /** Returns how much of sessions a store keeps. It must be the same on every replica, or they would differ. */
+  SessionTable.Bounds sessionBounds() {
+    return sessionBounds;
   }
 
   @Override

@@ -39,7 +39,6 @@ final class RocksStore implements ShardStore {
   private final ScanRegistry scans;
   private final Runnable onClose;
   private volatile GuardedRocksDb database; // replaced by an install
-  private SessionTable.Bounds bounds = SessionTable.Bounds.USUAL;
   private volatile EntryApplier entries; // of the database
   private volatile BoroughException failure; // once set, nothing is applied or read any more
   private volatile Predicate<StorageException> stopsReplica = failed -> false;
@@ -57,16 +56,7 @@ final class RocksStore implements ShardStore {
   }
 
   private EntryApplier load(GuardedRocksDb from) {
-    return EntryApplier.of(from, settings, bounds);
-  }
-
-  /**
-   * Sets how much of sessions is kept. The bounds must be the same on every replica, because otherwise the replicas
-   * would differ. For tests.
-   */
-  synchronized void bound(SessionTable.Bounds next) {
-    bounds = next;
-    entries = load(database);
+    return EntryApplier.of(from, settings, settings.sessionBounds());
   }
 
   /** Returns the sessions. May be read only while nothing is applied. */

@@ -56,11 +56,11 @@ public final class RocksStores implements ShardStores, AutoCloseable {
 
   /** Creates the objects that the stores share. */
   public RocksStores(StorageOptions options) {
-    this(options, System::nanoTime);
+    this(options, System::nanoTime, SessionTable.Bounds.USUAL);
   }
 
-  RocksStores(StorageOptions options, LongSupplier clock) {
-    settings = new RocksSettings(options);
+  RocksStores(StorageOptions options, LongSupplier clock, SessionTable.Bounds sessionBounds) {
+    settings = new RocksSettings(options, sessionBounds);
     scans = new ScanRegistry(options, clock);
   }
 

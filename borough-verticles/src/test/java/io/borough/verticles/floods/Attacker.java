@@ -108,6 +108,10 @@ final class Attacker implements AutoCloseable {
     }
   }
 
+  long answered() {
+    return answers.get();
+  }
+
   long refusals() {
     return refusals.get();
   }

@@ -83,6 +83,7 @@ class SmallContainerTest {
         Awaitility.await().pollDelay(SECONDS, TimeUnit.SECONDS).atMost(SECONDS + 5, TimeUnit.SECONDS)
             .until(() -> true);
         System.out.printf("%d shards: %s%n", shards, attacker.answers());
+        assertThat(attacker.answered() - attacker.refusals()).as("more than a heap of values").isGreaterThan(500);
       }
       for (ForkedNode node : cluster.nodes()) {
         assertThat(node.errors()).doesNotContain("OutOfMemoryError");

@@ -32,7 +32,7 @@ class AuditHttpTest {
         RawHttp.ask(port, "POST", "/nodes/n1/leave", new byte[0], "Authorization: Bearer " + each,
             "Content-Type: application/json");
       }
-      Awaitility.await().untilAsserted(() -> assertThat(node.errors().lines().filter(line -> line.contains("/leave")))
+      Awaitility.await().untilAsserted(() -> assertThat(node.errors().lines().filter(line -> line.contains("POST")))
           .satisfiesExactly(line -> assertThat(line).contains("borough.audit", "UNAUTHORIZED"),
               line -> assertThat(line).contains("borough.audit", "night shift")));
       assertThat(node.errors()).doesNotContain(token, "borough_guessed");

@@ -23,7 +23,7 @@ import org.rocksdb.RocksDBException;
  * recorded folder, on the thread that has just done it.
  */
 public final class RecordedStores implements ShardStores, AutoCloseable {
-  private final RocksSettings settings = new RocksSettings(StoreFixture.options());
+  private final RocksSettings settings = new RocksSettings(StoreFixture.options(), SessionTable.Bounds.USUAL);
   private final ScanRegistry scans = new ScanRegistry(StoreFixture.options(), System::nanoTime);
   private final Reports reports;
   private RocksStore store;

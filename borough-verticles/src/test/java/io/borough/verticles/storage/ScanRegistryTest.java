@@ -44,7 +44,7 @@ class ScanRegistryTest {
   @BeforeEach
   void open() {
     stores = new RocksStores(StoreFixture.options().setMaxOpenScans(MAX_OPEN).setScanIdleMs(1_000)
-        .setScanPageBytes(1_024), clock::get);
+        .setScanPageBytes(1_024), clock::get, SessionTable.Bounds.USUAL);
     stores.open(SHARD, root, null);
     store = stores.find(SHARD);
     scans = stores.scans();
@@ -179,7 +179,8 @@ class ScanRegistryTest {
   /** A page now and then would keep for ever what was deleted since the scan began. */
   @Test
   void aScanEndsAfterADayHoweverOftenItIsRead() {
-    try (RocksStores patient = new RocksStores(StoreFixture.options().setScanIdleMs(36_000_000), clock::get)) {
+    try (RocksStores patient = new RocksStores(StoreFixture.options().setScanIdleMs(36_000_000), clock::get,
+        SessionTable.Bounds.USUAL)) {
       patient.open(SHARD, root.resolve("patient"), null);
       patient.find(SHARD).apply(1, 1, entry(put("p", "a", "1")));
       ScanPage page = patient.scans().open(

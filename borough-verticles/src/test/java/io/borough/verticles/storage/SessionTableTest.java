@@ -192,12 +192,12 @@ class SessionTableTest extends OpenStore {
     long seed = System.nanoTime();
     Random random = new Random(seed);
     SessionTable.Bounds bounds = new SessionTable.Bounds(8, 5, 20);
-    RocksStores others = new RocksStores(StoreFixture.options());
-    try (others) {
+    try (RocksStores own = new RocksStores(StoreFixture.options(), System::nanoTime, bounds);
+        RocksStores others = new RocksStores(StoreFixture.options(), System::nanoTime, bounds)) {
+      own.open(SHARD, root.resolve("running"), null);
       others.open(SHARD, root.resolve("restarted"), null);
+      store = own.find(SHARD);
       RocksStore twin = others.find(SHARD);
-      store.bound(bounds);
-      twin.bound(bounds);
       for (int i = 0; i < 400; i++) {
         UUID known = new UUID(0, random.nextInt(12));
         register(known);
@@ -217,7 +217,6 @@ class SessionTableTest extends OpenStore {
           twin.close();
           others.open(SHARD, root.resolve("restarted"), null);
           twin = others.find(SHARD);
-          twin.bound(bounds);
         }
       }
       store.checkpoint(root.resolve("one"));

@@ -20,6 +20,7 @@ import io.vertx.core.internal.ContextInternal;
 import io.vertx.core.internal.logging.Logger;
 import io.vertx.core.internal.logging.LoggerFactory;
 import io.vertx.core.streams.ReadStream;
+import java.util.Objects;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
@@ -202,15 +203,12 @@ final class FollowingStream<T, C extends Comparable<? super C>> implements Subsc
     busy = true;
     Future<ReadStream<T>> asked;
     try {
-      asked = subscribe.apply(last);
+      asked = Objects.requireNonNullElse(subscribe.apply(last), Future.succeededFuture());
     } catch (RuntimeException e) { // the application's function
       asked = Future.failedFuture(e);
     }
-    if (asked == null) {
-      asked = Future.succeededFuture();
-    }
     asked.onComplete(answer -> {
-      if (!CallerContext.run(context, () -> answered(answer)) && answer.result() != null) {
+      if (!CallerContext.run(context, () -> answered(answer))) {
         letGo(answer.result());
       }
     });
@@ -220,9 +218,7 @@ final class FollowingStream<T, C extends Comparable<? super C>> implements Subsc
     busy = false;
     ReadStream<T> next = answer.result();
     if (over) {
-      if (next != null) {
-        letGo(next);
-      }
+      letGo(next);
     } else if (answer.failed()) {
       lost(answer.cause());
     } else if (next == null) {
@@ -341,14 +337,13 @@ final class FollowingStream<T, C extends Comparable<? super C>> implements Subsc
   private void leaveSource() {
     ReadStream<T> gone = source;
     source = null; // first: it may give something while it is let go
-    if (gone != null) {
-      letGo(gone);
-    }
+    letGo(gone);
   }
 
-  /** Gives up a stream, perhaps one that has had no handler yet. */
+  /** Gives up a stream, perhaps one that has had no handler yet. Ignores null. */
   private static void letGo(ReadStream<?> stream) {
-    stream.pause().handler(item -> { }).endHandler(null).exceptionHandler(null);
-    stream.handler(null).resume();
+    if (stream != null) {
+      stream.pause().handler(item -> { }).endHandler(null).exceptionHandler(null).handler(null).resume();
+    }
   }
 }

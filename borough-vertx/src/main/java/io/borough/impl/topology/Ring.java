@@ -248,13 +248,6 @@ public final class Ring implements WireMessage {
     return tombstones;
   }
 
-  /** Returns how many replicas a node holds, or will hold when all nodes have as many; whichever is more. */
-  public long expectedReplicas(NodeId nodeId) {
-    long up = Math.max(1, nodes.stream().filter(node -> node.state() == NodeState.UP).count());
-    return Math.max(shards.stream().filter(shard -> shard.concerns(nodeId)).count(),
-        shards.size() * Math.min(up, redundancy + 1) / up);
-  }
-
   /** Returns whether the ring has a node of this id that is UP. */
   public boolean isUp(NodeId nodeId) {
     RingNode node = node(nodeId);

@@ -104,7 +104,7 @@ class TurnInputTest {
     Awaitility.await().until(() -> node.numbers.waiting() == 8);
     caller.runOnContext(now -> file.end());
     Awaitility.await().until(() -> node.writes.size() == 9);
-    assertThat(node.writes.stream().limit(7).map(write -> write.message().nextMs())).contains(0L);
+    assertThat(node.writes.stream().skip(1).limit(6).map(write -> write.message().nextMs())).contains(0L);
   }
 
   /** An actor for all names would write to the partition that holds the ring. */
