@@ -58,7 +58,8 @@ final class TornTail {
   static boolean isTorn(byte[] tail, long start) {
     int used = lengthWithoutZeros(tail);
     int boundary = (int) Math.min(tail.length, SECTOR_BYTES - start % SECTOR_BYTES);
-    if (boundary >= MIN_ZERO_BYTES && isZero(tail, 0, boundary) || isLengthTorn(tail, boundary)) {
+    if (tail.length < MAX_VARINT_BYTES || boundary >= MIN_ZERO_BYTES && isZero(tail, 0, boundary)
+        || isLengthTorn(tail, boundary)) {
       return !hasRecordBehind(tail, used);
     }
     int end = recordEnd(tail, 0);
@@ -66,7 +67,7 @@ final class TornTail {
       return false;
     }
     if (end > tail.length) {
-      return (start + tail.length) % SECTOR_BYTES == 0; // Ratis itself ends a file with the last byte of a record
+      return true; // the file's new length was lost; the former one may end within a sector
     }
     int from = 0;
     while (from < end) {
@@ -96,15 +97,17 @@ final class TornTail {
     return isZero(tail, boundary, Math.min(tail.length, boundary + SECTOR_BYTES));
   }
 
-  /** Returns whether the record is whole but for one bit of its length, so that zeros behind it seem to be its own. */
+  /** Returns whether the record is whole but for one byte of its length, so that it seems to lack its end. */
   private static boolean hasWrongLength(byte[] tail) {
     byte[] other = tail.clone();
-    for (int bit = 0; bit < 8 * MAX_VARINT_BYTES && bit / 8 < tail.length; bit++) {
-      other[bit / 8] ^= (byte) (1 << bit % 8);
-      if (isWhole(other, 0)) {
-        return true;
+    for (int at = 0; at < Math.min(MAX_VARINT_BYTES, tail.length) && (at == 0 || tail[at - 1] < 0); at++) {
+      for (int value = 0; value < 256; value++) {
+        other[at] = (byte) value;
+        if (isWhole(other, 0)) {
+          return true;
+        }
       }
-      other[bit / 8] = tail[bit / 8];
+      other[at] = tail[at];
     }
     return false;
   }

@@ -89,6 +89,7 @@ final class Machine {
       DataFiles.delete(disk.folder().resolve(left));
     }
     disk.free();
+    disk.sync(); // or a power cut brings the former node's folder back
   }
 
   static int freePort() {

@@ -175,7 +175,7 @@ class TornTailTest {
   @Test
   void aRecordBehindTheEndOfTheFileIsRemoved() throws IOException {
     write(3, 3_000);
-    for (int end = (lastStart / SECTOR + 1) * SECTOR; end < lastEnd; end += SECTOR) {
+    for (int end = lastStart + 1; end < lastEnd; end += 1 + random.nextInt(SECTOR)) {
       byte[] whole = log;
       log = Arrays.copyOf(log, end);
       assertThat(remove()).as("seed %d, %d bytes", seed, end).isTrue();
@@ -190,7 +190,7 @@ class TornTailTest {
     for (String name : List.of("log_inprogress_0", "log_0-2")) {
       write(3, 3_000);
       log = Arrays.copyOf(log, lastEnd);
-      log[lastStart + 1] ^= 0x40;
+      log[lastStart + 1] ^= (byte) (0x40 | random.nextInt(0x40));
       assertThat(lastStart + lengthAt(lastStart)).isGreaterThan(lastEnd);
       file = group.resolve("current").resolve(name);
       assertThat(remove()).as("seed %d, %s", seed, name).isFalse();
