@@ -31,7 +31,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class SmallContainerTest {
   private static final int SECONDS = Integer.getInteger("borough.floodSeconds", 300);
   private static final List<String> FLAGS =
-      List.of("-Xms48m", "-XX:MaxRAMPercentage=25", "-XX:+ExitOnOutOfMemoryError");
+      List.of("-Xms48m", "-XX:MaxRAMPercentage=25", "-XX:+ExitOnOutOfMemoryError", "-XX:TieredStopAtLevel=4");
 
   @TempDir
   Path folder;

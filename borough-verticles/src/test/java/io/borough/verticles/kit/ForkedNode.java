@@ -115,8 +115,8 @@ public final class ForkedNode implements AutoCloseable {
       List<String> command = new ArrayList<>(prefix);
       command.addAll(java());
       command.addAll(archiveFlags == null ? ClassArchive.flags() : archiveFlags);
+      command.addAll(List.of("-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC")); // for a quick start
       command.addAll(jvmFlags);
-      command.addAll(List.of("-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC")); // as the launcher on two processors
       command.addAll(List.of("-Djava.io.tmpdir=" + temporary));
       command.addAll(List.of("-cp", classPath == null ? ClassArchive.classPath() : classPath,
           "io.borough.verticles.cli.BoroughCommand"));

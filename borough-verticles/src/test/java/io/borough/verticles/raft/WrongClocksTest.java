@@ -25,9 +25,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Three nodes, of which one has the true time: the log's clock must be true whoever leads. */
 @NodeTest
@@ -44,10 +45,10 @@ class WrongClocksTest {
   private final AtomicLong reads = new AtomicLong();
   private List<TestNode> nodes;
 
-  @BeforeEach
-  void start() {
+  /** Starts the nodes. The third node's clock is a day behind, always or at every second reading. */
+  private void start(boolean strobes) {
     nodes = List.of(node("a", () -> 0), node("b", () -> HOUR_MS),
-        node("c", () -> reads.incrementAndGet() % 2 == 0 ? -24 * HOUR_MS : 0)); // jumps between two days
+        node("c", () -> strobes && reads.incrementAndGet() % 2 == 0 ? 0 : -24 * HOUR_MS));
     TestNode[] all = nodes.toArray(new TestNode[0]);
     nodes.forEach(TestNode::start);
     nodes.forEach(node -> node.open(GROUP, all));
@@ -94,6 +95,7 @@ class WrongClocksTest {
 
   @Test
   void entriesLiveAsLongAsTheyShouldWhoeverLeads() {
+    start(true);
     for (TestNode next : nodes) {
       lead(next);
       put(next, "hour", HOUR_MS);
@@ -111,11 +113,13 @@ class WrongClocksTest {
   }
 
   /** Compares the shard's times with true ones before and after them. */
-  @Test
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
   @LongTest
-  void timersAreNeverEarlyAndTheShardsTimeIsAtMostFiveSecondsBehind() {
+  void timersAreNeverEarlyAndTheShardsTimeIsAtMostFiveSecondsBehind(boolean strobes) {
     record Fired(long shardMs, long trueMs) {}
 
+    start(strobes);
     Map<String, Fired> fired = new ConcurrentHashMap<>();
     nodes.forEach(node -> node.onTimer(fire -> {
       fired.putIfAbsent(fire.message().id().toString(), new Fired(fire.message().nowMs(), System.currentTimeMillis()));

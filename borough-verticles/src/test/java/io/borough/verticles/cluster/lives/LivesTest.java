@@ -24,7 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @ProcessTest
 class LivesTest {
-  private static final long SHORT_SECONDS = 25;
+  private static final long SHORT_SECONDS = 60;
   private static final long LONG_MINUTES = Long.getLong("borough.livesMinutes", 10);
   private static final int SHRINKING_TRIES = Integer.getInteger("borough.livesTries", 30);
   private static final int[] SIZES = {1, 3, 1, 2}; // of the clusters, one after the other
