@@ -113,7 +113,7 @@ final class RatisServer implements AutoCloseable {
     SerializedRequests serialized = new SerializedRequests(group -> built.get().getDivision(group));
     RaftServer server = null;
     try {
-      server = RaftServer.newBuilder()
+      server = RaftServer.newBuilder().setThreadGroup(RatisSideEffects.THREADS)
           .setServerId(RaftPeerId.valueOf(setup.peerId()))
           .setProperties(properties)
           .setParameters(parameters(

@@ -23,6 +23,22 @@ final class RatisSideEffects {
   private static final java.util.logging.Logger CHATTER =
       java.util.logging.Logger.getLogger("org.apache.ratis.thirdparty.io.grpc.netty.TcpMetrics");
 
+  /**
+   * The group of Ratis's threads. Ratis closes a log without waiting for its leader's thread, which may then end with
+   * an exception. That exception is no fault, and must not reach an application's handler that ends the JVM.
+   */
+  static final ThreadGroup THREADS = new ThreadGroup("borough-ratis") {
+    @Override
+    public void uncaughtException(Thread thread, Throwable thrown) {
+      if (thrown instanceof IllegalStateException
+          && String.valueOf(thrown.getMessage()).endsWith("RaftLog is expected to be opened but it is CLOSED")) {
+        LOG.debug("Thread {} has ended after its log was closed", thread.getName());
+      } else {
+        super.uncaughtException(thread, thrown);
+      }
+    }
+  };
+
   static {
     UncaughtExceptionHandler before = Thread.getDefaultUncaughtExceptionHandler();
     ExitUtils.disableSystemExit();

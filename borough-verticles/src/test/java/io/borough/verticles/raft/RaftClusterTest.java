@@ -6,6 +6,7 @@ import static io.borough.testing.Ids.nodeId;
 import static io.borough.testing.Ids.nodeIds;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.awaitility.Awaitility.await;
 
 import io.borough.error.BoroughException;
@@ -32,6 +33,7 @@ import java.util.UUID;
 import java.util.stream.Stream;
 import org.apache.ratis.server.raftlog.segmented.HangingLogDisk;
 import org.apache.ratis.util.CodeInjectionForTesting;
+import org.apache.ratis.util.OpenCloseState;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -70,6 +72,18 @@ class RaftClusterTest extends ThreeNodes {
       }
       return null;
     }, found -> found != null);
+  }
+
+  @Test
+  void aLeadersThreadThatFindsItsLogClosedDoesNotAlarmTheApplication() throws IOException {
+    await(a.put("k", "v"));
+    Thread leader = Thread.getAllStackTraces().keySet().stream()
+        .filter(thread -> thread.getName().endsWith("LeaderStateImpl")).findAny().orElseThrow();
+    OpenCloseState log = new OpenCloseState("a-SegmentedRaftLog");
+    log.open();
+    log.close();
+    await().catchUncaughtExceptions().untilAsserted(() ->
+        leader.getUncaughtExceptionHandler().uncaughtException(leader, catchThrowable(log::assertOpen)));
   }
 
   /** Replicas are added one by one, with the data that was there before. */
