@@ -75,7 +75,8 @@ public record RecoveryPlan(Ring ring, List<Copy> copies, List<Copy> chosen, List
     given.removeIf(id -> ring.node(id) != null && ring.node(id).life().outdates(lives.get(id)));
     List<Copy> copies = all.stream().filter(copy -> copy.replica().shard() != null).sorted(
         Comparator.comparing((Copy copy) -> copy.replica().shard())
-            .thenComparing(Comparator.comparingLong(Copy::lastTerm).thenComparingLong(Copy::lastIndex).reversed()))
+            .thenComparing(Comparator.comparingLong(Copy::lastTerm).thenComparingLong(Copy::lastIndex).reversed())
+            .thenComparing(copy -> copy.unusable() != null))
         .toList();
     Set<ShardId> shards = new TreeSet<>(wanted);
     for (RingShard row : ring.shards()) {
@@ -96,6 +97,11 @@ public record RecoveryPlan(Ring ring, List<Copy> copies, List<Copy> chosen, List
     for (RingShard row : ring.shards()) { // an outdated folder will start again, and must not vote in a former group
       if (row.replicasDuringMove().stream().anyMatch(id -> lives.containsKey(id) && !given.contains(id))
           && newest(copies, row.shard()) != null) {
+        if (!shards.contains(row.shard()) && !row.shard().isSystem() && !hasMajority(row, given)) {
+          throw refused("--shard: an outdated folder also holds shard " + row.shard() + ", which must be recovered"
+              + " with it. Give the folders of its replicas " + row.replicas() + ", which may have newer writes, or"
+              + " add --shard " + row.shard());
+        }
         shards.add(row.shard());
       }
     }

@@ -2,6 +2,7 @@ package io.borough.verticles.cluster;
 
 import static io.borough.testing.Futures.await;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.borough.Borough;
 import io.borough.error.ErrorCode;
@@ -89,7 +90,9 @@ class OutdatedFolderTest {
       await(Future.join(cluster.node(0).stop(), cluster.node(1).stop()));
       try (StoppedFolder newest = StoppedFolder.openToChange(Path.of(witness.getDataDir()));
           StoppedFolder backup = StoppedFolder.openToChange(Path.of(early.getDataDir()))) {
-        RecoveryPlan plan = Recovery.plan(List.of(newest, backup), List.of(ShardId.of(1)));
+        assertThatThrownBy(() -> Recovery.plan(List.of(newest, backup), List.of(ShardId.of(1))))
+            .as("absent folders may have newer copies of the other shards").hasMessageContaining("add --shard 2");
+        RecoveryPlan plan = Recovery.plan(List.of(newest, backup), List.of());
         assertThat(plan.chosen()).as("every shard in which the backup would vote").hasSameSizeAs(plan.ring().shards());
         Recovery.run(plan, List.of(newest, backup));
       }

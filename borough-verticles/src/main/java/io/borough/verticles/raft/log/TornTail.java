@@ -67,7 +67,7 @@ final class TornTail {
       return false;
     }
     if (end > tail.length) {
-      return true; // the file's new length was lost; the former one may end within a sector
+      return beginsAsAnEntry(tail); // the file's new length was lost; the former one may end within a sector
     }
     int from = 0;
     while (from < end) {
@@ -95,6 +95,15 @@ final class TornTail {
       }
     }
     return isZero(tail, boundary, Math.min(tail.length, boundary + SECTOR_BYTES));
+  }
+
+  /** Returns whether the byte behind the record's length is an entry's first byte, or was not written. */
+  private static boolean beginsAsAnEntry(byte[] tail) {
+    int entry = 1;
+    while (tail[entry - 1] < 0) {
+      entry++;
+    }
+    return entry == tail.length || tail[entry] == TERM_TAG || tail[entry] == 0;
   }
 
   /** Returns whether the record is whole but for one byte of its length, so that it seems to lack its end. */

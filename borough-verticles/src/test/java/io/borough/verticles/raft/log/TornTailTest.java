@@ -304,4 +304,13 @@ class TornTailTest {
     assertThat(purged).noneMatch(Files::exists);
     assertThat(kept).exists();
   }
+
+  @Test
+  void aRecordWhoseFirstBytesWereChangedToALengthBeyondTheFileIsDamaged() throws IOException {
+    write(3, 50);
+    log = Arrays.copyOf(log, lastEnd);
+    log[lastStart] = (byte) 0xff;
+    log[lastStart + 1] = 0x7f;
+    assertThat(remove()).as("seed %d", seed).isFalse();
+  }
 }
