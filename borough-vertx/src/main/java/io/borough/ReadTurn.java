@@ -58,7 +58,8 @@ public interface ReadTurn extends Call {
    * Reads entries in the order of their keys.
    *
    * @param options the range, the direction and the limit; at most 10,000 entries are returned, whatever the limit
-   * @return the entries, with the turn's own writes, whose revision is 0
+   * @return the entries, with the turn's own writes, whose revision is 0; fails with {@code BATCH_TOO_LARGE} when they
+   *     are larger together than {@code maxBatchBytes}
    */
   Future<List<Entry>> list(ScanOptions options);
 

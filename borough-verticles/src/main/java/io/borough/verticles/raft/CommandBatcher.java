@@ -38,8 +38,8 @@ final class CommandBatcher {
   private static final long LARGE_ENTRY_BYTES = 256 * 1024;
   /** How many times larger than the largest entry the store's write batch of an entry may be. */
   private static final int MAX_GROWTH = 8;
-  /** The bytes of a change in the store's batch besides the partition's name, the key and the value. */
   private static final int READ_ENTRY_BYTES = 64; // so that an entry of the log has some 65,000 of them read at most
+  /** The bytes of a change in the store's batch besides the partition's name, the key and the value. */
   private static final int STORED_CHANGE_BYTES = 32;
 
   /** Writes that wait may take that part of the heap for each shard: a longer queue would also be a longer wait. */
@@ -95,7 +95,7 @@ final class CommandBatcher {
       int bytes = sizeOf(checked, id, command.length);
       checkRoom(bytes, direct);
       if (direct) {
-        DirectWriteCheck.check(checked);
+        DirectWriteCheck.check(checked, maxEntryBytes);
       }
       if (gates.admits(write, checked)) {
         queue.add(new Waiting(write, bytes, ++queuedWrites));

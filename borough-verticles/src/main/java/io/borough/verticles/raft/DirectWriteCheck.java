@@ -10,17 +10,18 @@ import io.vertx.core.buffer.Buffer;
  * Refuses what no caller's write contains, unless the caller is hostile: a stored reply, which only turns write, and a
  * timer that could neither run nor be removed. Thread: any.
  */
-record DirectWriteCheck(byte[] bytes) implements CommandView.Visitor<RuntimeException> {
+record DirectWriteCheck(byte[] bytes, int maxTimerBytes) implements CommandView.Visitor<RuntimeException> {
   private static final int MAX_TIMER_BYTES = 1 << 20; // more than the largest body and headers, with their lengths
+  private static final int FAILURE_BYTES = 8 * 1024; // room in an entry for writing the timer again with its failure
 
   /**
    * Checks a write that no turn has made.
    *
    * @throws io.borough.error.RejectedException {@code FORBIDDEN} or {@code INVALID_ARGUMENT}
    */
-  static void check(CommandView command) {
+  static void check(CommandView command, int maxEntryBytes) {
     if (command.level() >= FeatureLevel.TURNS) {
-      command.forEach(new DirectWriteCheck(command.bytes()));
+      command.forEach(new DirectWriteCheck(command.bytes(), Math.min(MAX_TIMER_BYTES, maxEntryBytes - FAILURE_BYTES)));
     }
   }
 
@@ -31,7 +32,7 @@ record DirectWriteCheck(byte[] bytes) implements CommandView.Visitor<RuntimeExce
 
   @Override
   public void setTimer(int id, int idLength, int timer, int timerLength, long atMs) {
-    if (atMs == 0 || idLength < 1 || idLength > StoredTimer.MAX_ID_BYTES || timerLength > MAX_TIMER_BYTES
+    if (atMs == 0 || idLength < 1 || idLength > StoredTimer.MAX_ID_BYTES || timerLength > maxTimerBytes
         || !StoredTimer.isNew(Buffer.buffer(timerLength).appendBytes(bytes, timer, timerLength))) {
       throw ErrorCode.INVALID_ARGUMENT.failure("the write sets a timer that is malformed or too large");
     }

@@ -19,6 +19,7 @@ import io.borough.TypedTurn;
 import io.borough.codec.Codec;
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
+import io.borough.error.Failures;
 import io.borough.error.HandlerException;
 import io.borough.options.RequestOptions;
 import io.borough.testing.LongTest;
@@ -135,6 +136,8 @@ class TurnsTest {
         turn.put(KEY, Buffer.buffer("half"));
         yield Future.failedFuture(new HandlerException(409, "FULL", "no room"));
       }
+      case "list all" -> turn.list(new ScanOptions()).map("listed")
+          .otherwise(cause -> Failures.of(cause).code().name()).map(Payload::of);
       case "misuse" -> Future.failedFuture(ErrorCode.KEY_TOO_LARGE.failure("a key of the turn"));
       case "hold" -> {
         turn.put(KEY, Buffer.buffer("turn"));
@@ -384,5 +387,14 @@ class TurnsTest {
     }
     assertThat(await(cluster.node(0).request("counter-plain", Payload.of("echo"))).<String>body()).isEqualTo("echo");
     assertThat(await(cluster.node(0).request(name("counter-"), Payload.of("echo"))).<String>body()).isEqualTo("1");
+  }
+
+  @Test
+  void aTurnsListThatIsLargerThanABatchIsRefused() {
+    String partition = name("turns-");
+    for (int i = 0; i < 5; i++) {
+      await(cluster.node(0).partition(partition).put(Buffer.buffer("k" + i), Buffer.buffer(new byte[1 << 20])));
+    }
+    assertThat(await(ask(partition, "list all")).<String>body()).isEqualTo("BATCH_TOO_LARGE");
   }
 }

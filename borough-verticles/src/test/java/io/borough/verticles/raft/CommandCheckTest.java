@@ -3,15 +3,18 @@ package io.borough.verticles.raft;
 import static io.borough.testing.Ids.busId;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.borough.codec.BodyCodec;
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.error.RejectedException;
 import io.borough.error.UnavailableException;
+import io.borough.impl.client.StoredTimer;
 import io.borough.impl.command.Command;
 import io.borough.impl.command.Command.Mutation;
 import io.borough.impl.command.CommandResult;
 import io.borough.impl.command.CommandView;
 import io.borough.impl.command.WriteId;
+import io.borough.impl.message.HandlerMessages.PayloadParts;
 import io.borough.impl.message.RaftMessages.WriteRequest;
 import io.borough.impl.topology.FeatureLevel;
 import io.borough.impl.topology.ShardId;
@@ -272,6 +275,10 @@ class CommandCheckTest {
     assertRefused(ErrorCode.INVALID_ARGUMENT, Command.of("p", new Mutation.SetTimer(KEY, KEY, 5)).toBytes());
     assertRefused(ErrorCode.INVALID_ARGUMENT, Command.of("p", TestNode.timer("t", 0)).toBytes());
     assertRefused(ErrorCode.INVALID_ARGUMENT, Command.of("p", TestNode.timer("t".repeat(65), 5)).toBytes());
+    Buffer malformed = new StoredTimer(0, 0, 0, null,
+        new PayloadParts(BodyCodec.KIND_NULL, "T", Buffer.buffer(), List.of(), List.of())).toBuffer();
+    malformed.setByte(malformed.toString("ISO-8859-1").indexOf('T'), (byte) 0xff); // no UTF-8
+    assertRefused(ErrorCode.INVALID_ARGUMENT, Command.of("p", new Mutation.SetTimer(KEY, malformed, 5)).toBytes());
     assertRefused(ErrorCode.FORBIDDEN, Command.of("p", new Mutation.StoreReply(KEY, KEY, 5)).toBytes());
     assertThat(add(Command.of("p", TestNode.timer("t", 5)).toBytes()).future().isComplete()).isFalse();
   }

@@ -186,7 +186,13 @@ final class BatchClient implements WriteBatch {
     return command.add(last).build();
   }
 
-  private void refuse(BoroughException reason) {
+  /** Returns the size of the collected write. */
+  long bytes() {
+    return bytes;
+  }
+
+  /** Refuses the whole write, unless the reason is null. The first reason counts. */
+  void refuse(BoroughException reason) {
     if (bad == null) {
       bad = reason;
     }

@@ -45,6 +45,8 @@ import java.util.Objects;
  * {@code STOPPED}. Partitions made from it may be kept over restarts. The constructor does no I/O. Thread: any.
  */
 public final class ClientRuntime {
+  private static final double TURN_WRITES_SHARE = 0.25;
+
   private final BoroughOptions options;
   private final SizeLimits limits;
   private volatile Session session;
@@ -52,8 +54,8 @@ public final class ClientRuntime {
 
   /** The parts that exist from {@link #open} to {@link #close}. */
   private record Session(Vertx vertx, BusMessenger messenger, Membership directory, RoutingTable routes,
-      BusStreams streams,
-      RequestRouter router, RequestClient requests, ClientSessions writes) {}
+      BusStreams streams, RequestRouter router, RequestClient requests, ClientSessions writes,
+      ByteBudget.Account turnWrites) {}
 
   public ClientRuntime(BoroughOptions options) {
     this.options = options;
@@ -101,7 +103,8 @@ public final class ClientRuntime {
         options.getStream().getMaxPendingCalls());
     session = new Session(vertx, messenger, directory, routes, streams, router,
         new RequestClient(vertx, router, streams, limits.maxBatchBytes(),
-            partition -> directory.turnsOf(partition) != null), new ClientSessions());
+            partition -> directory.turnsOf(partition) != null), new ClientSessions(),
+        messenger.budget().account(TURN_WRITES_SHARE));
     stopped = false;
   }
 
@@ -239,6 +242,11 @@ public final class ClientRuntime {
 
   ClientSessions clientSessions() {
     return session().writes;
+  }
+
+  /** Returns the account of the writes that open turns have collected. */
+  ByteBudget.Account turnWrites() {
+    return session().turnWrites;
   }
 
   SizeLimits limits() {

@@ -19,7 +19,6 @@ import io.borough.impl.transport.CallerContext;
 import io.borough.impl.transport.Inbound;
 import io.borough.options.RequestOptions;
 import io.vertx.core.Future;
-import io.vertx.core.Promise;
 import io.vertx.core.buffer.Buffer;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -38,8 +37,6 @@ import java.util.Set;
 public class ReadView extends ReceivedCall implements ReadTurn {
   /** The most turns that wait for one another. */
   static final int MAX_CHAIN = 32;
-  /** The most entries that {@link #list} returns. */
-  static final int MAX_LISTED = 10_000;
 
   private static final long READ_MS = 10_000; // of one read of this node's own disk
 
@@ -184,12 +181,9 @@ public class ReadView extends ReceivedCall implements ReadTurn {
     if (hasEnded() || options == null) {
       return Future.failedFuture(refusedScan());
     }
-    long limit = options.getLimit() < 0 ? MAX_LISTED : Math.min(MAX_LISTED, options.getLimit());
-    Promise<List<Entry>> read = CallerContext.promise(node.vertx());
-    List<Entry> found = new ArrayList<>();
-    scan(new ScanOptions(options).setKeys(true).setValues(true).setLimit(limit))
-        .exceptionHandler(read::fail).endHandler(end -> read.complete(found)).handler(found::add);
-    return read.future();
+    ScanOptions listed =
+        new ScanOptions(options).setKeys(true).setValues(true).setLimit(ScanList.limit(options.getLimit()));
+    return ScanList.of(CallerContext.promise(node.vertx()), scan(listed), node.limits());
   }
 
   @Override
@@ -227,7 +221,7 @@ public class ReadView extends ReceivedCall implements ReadTurn {
 
   /** Ends the read or the turn with its scans: whatever the actor still does with this view fails from now on. */
   @Override
-  public final void end() {
+  public void end() {
     super.end();
     if (scans != null) {
       List.copyOf(scans).forEach(TurnPages::close);

@@ -111,7 +111,8 @@ public record StoredTimer(long dueMs, long everyMs, int failures, String lastFai
     try {
       StoredTimer timer = of(stored);
       return timer.dueMs == 0 && timer.failures == 0 && timer.payload.streams().isEmpty()
-          && (timer.everyMs == 0 || timer.everyMs >= MIN_EVERY_MS && timer.everyMs <= MAX_MS);
+          && (timer.everyMs == 0 || timer.everyMs >= MIN_EVERY_MS && timer.everyMs <= MAX_MS)
+          && timer.toBuffer().equals(stored); // malformed text would grow when the timer is written again
     } catch (WireFormatException e) {
       return false;
     }

@@ -7,10 +7,12 @@ import io.borough.Timer;
 import io.borough.Turn;
 import io.borough.TypedTurn;
 import io.borough.codec.Codec;
+import io.borough.error.ErrorCode;
 import io.borough.error.HandlerException;
 import io.borough.impl.command.Command;
 import io.borough.impl.message.HandlerMessages.HandlerRequest;
 import io.borough.impl.message.MembershipMessages.LeaderHint;
+import io.borough.impl.transport.ByteBudget;
 import io.borough.impl.transport.Inbound;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
@@ -31,6 +33,9 @@ public final class TurnView extends ReadView implements Turn {
   private final Overlay own;
   private final Timer timer;
   private final List<Handler<Long>> commitHandlers = new ArrayList<>();
+  private final ByteBudget.Account account;
+  private final long formerBytes; // the writes of former turns, which stay in memory while this turn is open
+  private long reservedBytes;
   private HandlerException aborted; // null unless the actor has called abort
 
   /**
@@ -59,6 +64,12 @@ public final class TurnView extends ReadView implements Turn {
     this.own = own;
     this.timer = timer;
     this.batch = new BatchClient(client());
+    this.account = node.turnWrites();
+    this.formerBytes = before.bytes();
+    if (formerBytes >= ByteBudget.COUNTED_BYTES) {
+      reservedBytes = formerBytes;
+      account.reserve(reservedBytes);
+    }
   }
 
   @Override
@@ -170,9 +181,40 @@ public final class TurnView extends ReadView implements Turn {
       throw isOver();
     }
     write.run();
+    if (batch.refusal() == null && !reserve(formerBytes + batch.bytes())) {
+      batch.refuse(ByteBudget.exhausted());
+    }
     if (batch.refusal() != null) {
       throw batch.refusal();
     }
+  }
+
+  /** Raises the reservation, or returns false. Reserves all at once, so that a lone turn may exceed its share. */
+  private synchronized boolean reserve(long bytes) {
+    if (bytes - reservedBytes < ByteBudget.COUNTED_BYTES || hasEnded()) { // an actor may write on another thread
+      return true;
+    }
+    account.release(reservedBytes);
+    if (!account.tryReserve(bytes)) {
+      account.reserve(reservedBytes);
+      return false;
+    }
+    reservedBytes = bytes;
+    return true;
+  }
+
+  /** Returns whether a write was refused because the node holds too many bytes. */
+  public boolean isOverloaded() {
+    return batch.refusal() != null && batch.refusal().code() == ErrorCode.OVERLOADED;
+  }
+
+  @Override
+  public synchronized void end() {
+    if (reservedBytes > 0) {
+      account.release(reservedBytes); // the request that carries the writes to the log is counted by itself
+      reservedBytes = 0;
+    }
+    super.end();
   }
 
   @Override

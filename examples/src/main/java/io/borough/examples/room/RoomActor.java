@@ -7,13 +7,14 @@ import io.borough.ServiceActor;
 import io.borough.Subscribers;
 import io.borough.Timer;
 import io.borough.codec.Codec;
+import io.borough.examples.room.Room.Draft;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
+import io.vertx.core.eventbus.Message;
 import io.vertx.core.streams.ReadStream;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
@@ -88,9 +89,9 @@ public final class RoomActor extends ServiceActor implements Room {
 
   @Override
   protected Future<Void> timer(Timer timer) { // an hour after the first message that no digest has
-    return turn().list(new ScanOptions().setGt(key(digest)).setPrefix(MESSAGES)).map(entries -> {
-      Map<String, Long> counts = entries.stream().collect(
-          Collectors.groupingBy(entry -> message(entry).said().user(), TreeMap::new, Collectors.counting()));
+    return turn().scan(new ScanOptions().setGt(key(digest)).setPrefix(MESSAGES)).collect(
+        Collectors.groupingBy(entry -> message(entry).said().user(), TreeMap::new, Collectors.counting())
+    ).map(counts -> {
       say(new Draft("digest", "messages of the last hour: " + counts, null));
       digest = last;
       turn().put(DIGEST, Buffer.buffer().appendLong(digest));

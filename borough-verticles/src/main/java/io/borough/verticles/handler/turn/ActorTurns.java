@@ -10,6 +10,7 @@ import io.borough.impl.message.HandlerMessages.HandlerReply;
 import io.borough.impl.message.HandlerMessages.PayloadParts;
 import io.borough.impl.message.MembershipMessages.LeaderHint;
 import io.borough.impl.message.RaftMessages.WriteReply;
+import io.borough.impl.transport.ByteBudget;
 import io.borough.verticles.handler.turn.Activation.End;
 import io.vertx.core.AsyncResult;
 import io.vertx.core.Future;
@@ -196,7 +197,7 @@ final class ActorTurns {
           end(End.FAILED); // it has gone on, and may have changed its fields
           throw view.aborted();
         } else if (reply.failed()) {
-          throw Failures.of(reply.cause());
+          throw view.isOverloaded() ? ByteBudget.exhausted() : Failures.of(reply.cause());
         }
         PayloadParts parts = call.encoded(reply.result(), active, queue::next);
         if (view.hasWrites()) {

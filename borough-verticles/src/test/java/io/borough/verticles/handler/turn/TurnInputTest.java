@@ -14,6 +14,7 @@ import io.borough.impl.message.MembershipMessages.LeaderHint;
 import io.borough.impl.topology.BusId;
 import io.borough.impl.topology.NodeId;
 import io.borough.impl.topology.ShardId;
+import io.borough.impl.transport.ByteBudget;
 import io.borough.options.RequestOptions;
 import io.borough.testing.UnitTest;
 import io.vertx.core.Context;
@@ -118,5 +119,29 @@ class TurnInputTest {
       assertThat(Failures.of(cause).code()).isEqualTo(ErrorCode.PARTITION_MOVED);
       test.completeNow();
     })));
+  }
+
+  @Test
+  void anOpenTurnsWritesCountInTheBudgetAndThoseThatDoNotFitAreRefused(Vertx vertx) {
+    node.close();
+    Promise<Payload> slow = Promise.promise();
+    node = new ActorNode(vertx, () -> new PartitionActor() {
+      @Override
+      public Future<Payload> turn(Turn turn) {
+        turn.put(KEY, Buffer.buffer(new byte[1 << 20]));
+        return slow.future();
+      }
+    });
+    ByteBudget budget = node.client.budget();
+    Future<Payload> open = node.turn("");
+    Awaitility.await().until(() -> budget.reserved() >= 1 << 20);
+    long others = budget.maxBytes() - budget.reserved() - 100_000;
+    budget.account(1).reserve(others);
+    Future<Payload> refused = node.client.request("actor-b", Payload.of(""), new RequestOptions());
+    Awaitility.await().until(refused::isComplete);
+    assertThat(Failures.of(refused.cause()).code()).isEqualTo(ErrorCode.OVERLOADED);
+    slow.complete();
+    node.answered(open);
+    Awaitility.await().until(() -> budget.reserved() == others);
   }
 }
