@@ -247,7 +247,7 @@ public interface Borough {
   Future<String> deploy(String partitions, Supplier<? extends RequestVerticle> handler, DeploymentOptions options);
 
   /**
-   * Has a function answer the requests to partitions, one after the other for each partition: a {@link PartitionActor}
+   * Lets a function answer the requests to partitions, one after the other for each partition: a {@link PartitionActor}
    * without memory. To be called on every node, before or after it has started.
    *
    * <pre>{@code
@@ -270,7 +270,7 @@ public interface Borough {
   Borough turns(String partitions, Function<Turn, Future<Payload>> turn);
 
   /**
-   * Has functions answer the requests to partitions, as {@link #turns(String, Function)} does, with a second one for
+   * Lets functions answer the requests to partitions, as {@link #turns(String, Function)} does, with a second one for
    * requests that only read: see {@link PartitionActor#read}.
    *
    * @param partitions the partitions' names

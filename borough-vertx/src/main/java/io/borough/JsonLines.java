@@ -65,7 +65,7 @@ final class JsonLines {
     stream.handler(null).resume(); // gives up one that another node sends
   }
 
-  /** Has the thread of its items, as they have their demand. */
+  /** Runs on the thread of its items, and passes the demand on to them. */
   private static final class Writer<T> implements ReadStream<Buffer> {
     private final ReadStream<T> items;
     private final Type type;

@@ -163,7 +163,7 @@ final class ServiceInterface {
       }
     }
     if (result == ReadStream.class) {
-      throw refused("has a method whose stream does not say of what: " + method.getName());
+      throw refused("has a method whose stream has no element type: " + method.getName());
     }
   }
 

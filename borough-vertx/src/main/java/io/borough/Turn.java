@@ -104,7 +104,7 @@ public interface Turn extends ReadTurn {
   Turn cancelTimer(String id);
 
   /**
-   * Has a handler called when the turn has taken effect: the place to tell others of it, such as the readers of an
+   * Calls a handler when the turn has taken effect: the place to tell others of it, such as the readers of an
    * earlier reply's stream. It is not called when the turn fails, and may not be called when the node is lost.
    *
    * @param handler called once on the actor's context, before the reply is sent, perhaps while a later turn is open;

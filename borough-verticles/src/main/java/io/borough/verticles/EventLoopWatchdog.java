@@ -44,7 +44,7 @@ final class EventLoopWatchdog implements AutoCloseable {
   EventLoopWatchdog(long blockedMs, Runnable whenBlocked) {
     this.whenBlocked = whenBlocked;
     long lookMs = Math.max(1, blockedMs / LOOKS);
-    thread.scheduleWithFixedDelay(this::look, lookMs, lookMs, TimeUnit.MILLISECONDS);
+    thread.scheduleWithFixedDelay(this::poll, lookMs, lookMs, TimeUnit.MILLISECONDS);
   }
 
   /** Watches the event loop of a context. */
@@ -57,11 +57,11 @@ final class EventLoopWatchdog implements AutoCloseable {
     return blocked;
   }
 
-  private void look() {
+  private void poll() {
     String found = null;
     boolean isDue = false;
     for (Watched loop : loops.values()) {
-      loop.look();
+      loop.poll();
       if (loop.missed >= LOOKS) {
         found = loop.thread.getName();
         isDue |= loop.missed % LOOKS == 0;
@@ -94,10 +94,10 @@ final class EventLoopWatchdog implements AutoCloseable {
 
     Watched(EventLoop loop) {
       this.loop = loop;
-      look(); // so that the loop's thread is known before the loop can be blocked
+      poll(); // so that the loop's thread is known before the loop can be blocked
     }
 
-    void look() {
+    void poll() {
       if (!ran) {
         missed++;
         if (missed == LOOKS / 2 || missed == LOOKS) {

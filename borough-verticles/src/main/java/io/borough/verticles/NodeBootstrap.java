@@ -80,7 +80,7 @@ final class NodeBootstrap implements NodeLifecycle.Run {
   private final Consumer<Throwable> failures;
   private final OpenFailures openFailures;
   private final PortGuards guards = new PortGuards();
-  private final ResourceStack closers = new ResourceStack();
+  private final ResourceStack resources = new ResourceStack();
   private volatile HostAddress host;
   private volatile Vertx vertx;
   private NodeParts parts;
@@ -122,25 +122,25 @@ final class NodeBootstrap implements NodeLifecycle.Run {
   /** Starts all parts. Completes when the node is UP in the ring. */
   @Override
   public Future<Void> start() {
-    return closers.open(this::openCloseHook)
-        .compose(hooked -> closers.open(() -> DedicatedThread.run("start", this::openFolder)))
+    return resources.open(this::openCloseHook)
+        .compose(hooked -> resources.open(() -> DedicatedThread.run("start", this::openFolder)))
         .onSuccess(opened -> identified.accept(opened.node().nodeId()))
-        .compose(opened -> closers.open(this::openNetwork))
-        .compose(opened -> closers.open(this::deployData))
-        .compose(self -> closers.open(() -> deployFront(self)))
-        .compose(self -> CallerContext.returning(closers.whileOpen(deployments.get())).map(self))
-        .compose(self -> closers.open(() -> deployRing(self)))
-        .compose(deployed -> closers.whileOpen(deployed.admitted()))
-        .compose(admitted -> closers.open(() -> parts.deploy(new PlacementVerticle(folder.node().nodeId(),
-            options.getPlacement(), client.messenger(), client.routes(), client.directory()::byNodeId, openFailures))))
-        .compose(deployed -> closers.whileOpen(failingWithoutSeeds(ring.ready())))
+        .compose(opened -> resources.open(this::openNetwork))
+        .compose(opened -> resources.open(this::deployData))
+        .compose(self -> resources.open(() -> deployFront(self)))
+        .compose(self -> CallerContext.returning(resources.whileOpen(deployments.get())).map(self))
+        .compose(self -> resources.open(() -> deployRing(self)))
+        .compose(deployed -> resources.whileOpen(deployed.admitted()))
+        .compose(admitted -> resources.open(() -> parts.deploy(new PlacementVerticle(folder.node().nodeId(),
+            options.getPlacement(), client.messenger(), client.routes(), client.membership()::byNodeId, openFailures))))
+        .compose(deployed -> resources.whileOpen(failingWithoutSeeds(ring.ready())))
         .onSuccess(ready -> front.started())
         .timeout(options.getStartTimeoutMs(), TimeUnit.MILLISECONDS)
         .recover(cause -> Future.failedFuture(cause instanceof TimeoutException ? lateness() : failure(cause)));
   }
 
   private Future<Void> openCloseHook() {
-    return closeHook == null ? Future.succeededFuture() : closeHook.open(closers, stopNode);
+    return closeHook == null ? Future.succeededFuture() : closeHook.open(resources, stopNode);
   }
 
   private BoroughException failure(Throwable cause) {
@@ -177,7 +177,7 @@ final class NodeBootstrap implements NodeLifecycle.Run {
       checkPorts(host.bound());
     }
     folder = DataFolder.open(path, options.getClusterName());
-    closers.add(() -> DedicatedThread.run("close", () -> {
+    resources.add(() -> DedicatedThread.run("close", () -> {
       folder.close();
       return null;
     }));
@@ -191,7 +191,7 @@ final class NodeBootstrap implements NodeLifecycle.Run {
   private void openCertificates() {
     certificates = NodeCertificates.open(options);
     if (certificates != null) {
-      closers.add(() -> {
+      resources.add(() -> {
         certificates.close();
         return Future.succeededFuture();
       });
@@ -210,7 +210,7 @@ final class NodeBootstrap implements NodeLifecycle.Run {
 
   private Future<Void> openNetwork() {
     NodeNetwork network =
-        new NodeNetwork(options, given, names, client, folder, host, certificates, guards, closers);
+        new NodeNetwork(options, given, names, client, folder, host, certificates, guards, resources);
     return network.open().map(opened -> {
       vertx = opened.vertx();
       ports = opened.ports();
@@ -220,10 +220,10 @@ final class NodeBootstrap implements NodeLifecycle.Run {
 
   /** Deploys storage and Raft. Returns this node's row of the ring, still without the gateway's port. */
   private Future<RingNode> deployData() {
-    parts = new NodeParts(vertx, client.messengerContext(), closers,
+    parts = new NodeParts(vertx, client.messengerContext(), resources,
         new EventLoopWatchdog(2 * options.getRaft().getElectionTimeoutMs(), this::stepDownOnStall));
     stores = new RocksStores(options.getStorage());
-    closers.add(() -> DedicatedThread.run("close", () -> {
+    resources.add(() -> DedicatedThread.run("close", () -> {
       stores.close();
       return null;
     }));
@@ -234,7 +234,7 @@ final class NodeBootstrap implements NodeLifecycle.Run {
         own ? advertised(options.getAdvertisedBusPort(), ports.busPort()) : ports.busPort(),
         0, -1, options.getZone(), options.getWeight(), NodeState.UP, FeatureLevel.NEWEST, record.life());
     PeerAddressUpdater.begin(self.nodeId(), client);
-    LivePeers peers = new LivePeers(client.directory(), client.routes());
+    LivePeers peers = new LivePeers(client.membership(), client.routes());
     ReadBounds reads =
         ReadBounds.of(options.getMaxBatchBytes(), options.getMaxValueBytes(), client.budget().maxBytes());
     return parts.deploy(new StorageVerticle(client.messenger(), stores, options.getStorage(), reads))
@@ -261,13 +261,13 @@ final class NodeBootstrap implements NodeLifecycle.Run {
   private Future<RingNode> deployFront(RingNode self) {
     front = new RequestDispatcherVerticle(client, self.nodeId(), handlers, turns, options.getMaxRequestsInFlight(),
         () -> SeparateEventLoops.forHandlers(() -> CallerContext.ofNode(vertx)));
-    turns.onChange(client.directory()::setPatterns);
+    turns.onChange(client.membership()::setPatterns);
     return parts.deploy(front)
         .compose(deployed -> parts.deploy(new EventBusBridgeVerticle(options.getClusterName(), client)))
         .compose(deployed -> {
           List<GatewayNode.Gauge> gauges =
               NodeGauges.of(raft, stores, front, client, certificates, guards, openFailures);
-          closers.add(NodeGauges.publish(gauges, given, self.nodeId()));
+          resources.add(NodeGauges.publish(gauges, given, self.nodeId()));
           if (options.getHttpPort() < 0) {
             return Future.succeededFuture(self);
           }
@@ -295,7 +295,7 @@ final class NodeBootstrap implements NodeLifecycle.Run {
     int httpPort = options.getHttpPort() < 0 ? -1 : ports.httpPort();
     ports = new NodeRecord.Ports(ports.port(), ports.busPort(), raft.raftPort(), httpPort);
     HostResolver others = names.ofNodesLike(host.ip());
-    ring = new RingVerticle(options, self, folder, client.messenger(), client.directory(), client.routes(),
+    ring = new RingVerticle(options, self, folder, client.messenger(), client.membership(), client.routes(),
         new BaseNames(options, host.ipText(), base -> SeedAddresses.of(base, others).all()), failures);
     ring.left().onSuccess(done -> left.run());
     return DedicatedThread.run("start", () -> {
@@ -320,7 +320,7 @@ final class NodeBootstrap implements NodeLifecycle.Run {
    */
   @Override
   public Future<Void> stop() {
-    return retire().transform(retired -> closers.closeAll());
+    return retire().transform(retired -> resources.closeAll());
   }
 
   private Future<Void> retire() {

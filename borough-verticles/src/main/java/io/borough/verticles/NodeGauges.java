@@ -9,9 +9,9 @@ import io.borough.verticles.access.PortGuards;
 import io.borough.verticles.gateway.GatewayNode.Gauge;
 import io.borough.verticles.gateway.NodeMeters;
 import io.borough.verticles.handler.RequestDispatcherVerticle;
-import io.borough.verticles.handler.turn.TurnNumbers;
+import io.borough.verticles.handler.turn.TurnMetrics;
 import io.borough.verticles.placement.OpenFailures;
-import io.borough.verticles.raft.RaftNumbers;
+import io.borough.verticles.raft.RaftMetrics;
 import io.borough.verticles.raft.RaftVerticle;
 import io.borough.verticles.storage.RocksStores;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -89,7 +89,7 @@ final class NodeGauges {
             guards.messages()::count));
   }
 
-  private static List<Gauge> ofWork(RaftNumbers raft, RocksStores stores, StreamTransport streams) {
+  private static List<Gauge> ofWork(RaftMetrics raft, RocksStores stores, StreamTransport streams) {
     return List.of(
         new Gauge("borough.shards.held", "Shards that the node has a replica of", raft::held),
         new Gauge("borough.shards.led", "Shards that the node leads", raft::led),
@@ -110,7 +110,7 @@ final class NodeGauges {
             () -> streams.stats().unreadBytes()));
   }
 
-  private static List<Gauge> ofActors(TurnNumbers turns) {
+  private static List<Gauge> ofActors(TurnMetrics turns) {
     return List.of(
         new Gauge("borough.turns.total", "Times that actors were called for a turn", turns::turns),
         new Gauge("borough.turns.failed.total", "Turns that failed, but for those that actors refused",
@@ -131,7 +131,7 @@ final class NodeGauges {
         new Gauge("borough.actors.undeployed.total", "Actors that were undeployed", turns::undeployed));
   }
 
-  private static List<Gauge> ofParts(RaftNumbers raft, RocksStores stores, RequestDispatcherVerticle handlers,
+  private static List<Gauge> ofParts(RaftMetrics raft, RocksStores stores, RequestDispatcherVerticle handlers,
       FeatureLevel features) {
     return List.of(
         new Gauge("borough.feature.level", "The feature level of the cluster's ring", features::level),

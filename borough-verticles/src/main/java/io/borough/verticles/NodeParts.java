@@ -15,21 +15,21 @@ final class NodeParts {
   private static final String WORKERS = "borough-worker";
 
   private final Vertx vertx;
-  private final ResourceStack closers;
+  private final ResourceStack resources;
   private final EventLoopWatchdog watchdog;
 
   /**
    * Creates the parts of a node without any.
    *
    * @param messenger the context of the node's messenger, whose event loop is watched too
-   * @param closers close each part, and at last the watchdog
+   * @param resources close each part, and at last the watchdog
    */
-  NodeParts(Vertx vertx, Context messenger, ResourceStack closers, EventLoopWatchdog watchdog) {
+  NodeParts(Vertx vertx, Context messenger, ResourceStack resources, EventLoopWatchdog watchdog) {
     this.vertx = vertx;
-    this.closers = closers;
+    this.resources = resources;
     this.watchdog = watchdog;
     watchdog.watch(messenger);
-    closers.add(() -> {
+    resources.add(() -> {
       watchdog.close();
       return Future.succeededFuture();
     });
@@ -49,7 +49,7 @@ final class NodeParts {
       }
     };
     return vertx.deployVerticle(watched, new DeploymentOptions().setWorkerPoolName(WORKERS)).map(id -> {
-      closers.addDeployed(vertx, id);
+      resources.addDeployed(vertx, id);
       return null;
     });
   }

@@ -27,9 +27,9 @@ final class PeerAddressUpdater {
 
   /** Begins to follow the ring and the membership. Changes of the membership arrive on the current context. */
   static void begin(NodeId self, ClientRuntime client) {
-    PeerAddressUpdater updater = new PeerAddressUpdater(self, client.directory());
+    PeerAddressUpdater updater = new PeerAddressUpdater(self, client.membership());
     client.routes().onRing(updater::update);
-    client.directory().onChange(changed -> updater.updateAll());
+    client.membership().onChange(changed -> updater.updateAll());
     updater.updateAll();
   }
 

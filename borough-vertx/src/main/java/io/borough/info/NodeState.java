@@ -10,6 +10,6 @@ public enum NodeState {
   DRAINING,
   /** Silent for {@code downAfterMs}; its data is assumed to be intact. */
   DOWN,
-  /** Has left for good and holds nothing. */
+  /** The node has left for good and holds nothing. */
   LEFT
 }

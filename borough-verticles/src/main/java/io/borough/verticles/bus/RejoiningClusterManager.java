@@ -73,11 +73,6 @@ final class RejoiningClusterManager implements ClusterManager {
     return config;
   }
 
-  /** Returns whether this Vert.x is a member of the cluster. */
-  boolean isJoined() {
-    return joined;
-  }
-
   /** Ends the present Hazelcast for good and without waiting for other members. Blocks. */
   void terminate() {
     synchronized (this) {
@@ -267,7 +262,7 @@ final class RejoiningClusterManager implements ClusterManager {
   }
 
   /**
-   * Has the event bus connect to other nodes on an event loop of this node. It connects on the context of the first
+   * Makes the event bus connect to other nodes on an event loop of this node. It connects on the context of the first
    * sender, and that may be a handler, which would later delay the node's own messages.
    *
    * <p>Waits a little for the address of a new member, which this node can see later than the member itself. Vert.x

@@ -10,14 +10,14 @@ import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** Has a node start from a copy of its data folder. */
+/** Lets a node start from a copy of its data folder. */
 @Command(
     name = "adopt",
     mixinStandardHelpOptions = true,
     exitCodeOnInvalidInput = ExitCodes.FAILED,
     exitCodeOnExecutionException = ExitCodes.FAILED,
     description = {
-      "Has a node start from a copy of its data folder, for example on a new disk. Without this the start is refused",
+      "Lets a node start from a copy of its data folder, for example on a new disk. Without this the start is refused",
       "(DATA_DIR_COPIED). Only when the original will not run again and has written nothing since the copy was made:",
       "a copy that lacks acknowledged writes can bring old values back."
     })

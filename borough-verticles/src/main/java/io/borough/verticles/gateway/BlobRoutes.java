@@ -28,15 +28,15 @@ final class BlobRoutes {
   private final Vertx vertx;
   private final GatewayNode node;
   private final BodyReader bodies;
-  private final StreamRooms uploads;
-  private final StreamRooms responses;
+  private final StreamMemory uploads;
+  private final StreamMemory responses;
 
   /**
    * Creates the routes.
    *
    * @param uploads have room for {@link #UPLOAD_BYTES} each
    */
-  BlobRoutes(Vertx vertx, GatewayNode node, BodyReader bodies, StreamRooms uploads, StreamRooms responses) {
+  BlobRoutes(Vertx vertx, GatewayNode node, BodyReader bodies, StreamMemory uploads, StreamMemory responses) {
     this.vertx = vertx;
     this.node = node;
     this.bodies = bodies;
@@ -47,13 +47,13 @@ final class BlobRoutes {
   void get(HttpExchange exchange, PartitionRoutes.Target target) {
     target.parameters().end();
     Preconditions conditions = Preconditions.ofRead(exchange.request().headers());
-    StreamRooms.Room room = responses.of(exchange, CHUNK_BYTES);
+    StreamMemory.Room room = responses.of(exchange, CHUNK_BYTES);
     room.begin(() -> partition(exchange, target).getBlob(target.key())
         .onSuccess(blob -> found(exchange, conditions, blob, room))
         .onFailure(exchange::fail));
   }
 
-  private void found(HttpExchange exchange, Preconditions conditions, BlobStream blob, StreamRooms.Room room) {
+  private void found(HttpExchange exchange, Preconditions conditions, BlobStream blob, StreamMemory.Room room) {
     if (blob == null) {
       exchange.fail(ErrorCode.NOT_FOUND.failure("there is no such blob"));
       return;
@@ -78,7 +78,7 @@ final class BlobRoutes {
     refuseConditions(exchange, target);
     HttpServerRequest request = exchange.request();
     RequestBodyStream body = bodies.stream(context(), exchange, Buffer.buffer());
-    StreamRooms.Room room = uploads.of(exchange, 0);
+    StreamMemory.Room room = uploads.of(exchange, 0);
     room.receives(body);
     room.begin(() -> {
       exchange.releaseReadAhead(); // the room counts from now on

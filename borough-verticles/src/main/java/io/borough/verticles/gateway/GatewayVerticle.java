@@ -135,9 +135,9 @@ public final class GatewayVerticle extends VerticleBase {
     LargeReads reads = new LargeReads(vertx);
     HeldResponses whole = new HeldResponses(vertx, responses);
     JsonArrayReader json = new JsonArrayReader(vertx, options.getMaxBatchBytes());
-    StreamRooms streams = new StreamRooms(vertx, responses, options.getStorage().getScanPageBytes());
-    StreamRooms uploads =
-        new StreamRooms(vertx, node.budget().account(UPLOADS_SHARE), BlobRoutes.UPLOAD_BYTES);
+    StreamMemory streams = new StreamMemory(vertx, responses, options.getStorage().getScanPageBytes());
+    StreamMemory uploads =
+        new StreamMemory(vertx, node.budget().account(UPLOADS_SHARE), BlobRoutes.UPLOAD_BYTES);
     PartitionRoutes partitions = new PartitionRoutes(
         new EntryRoutes(node, bodies, reads, whole, options.getMaxValueBytes()),
         new ScanRoute(vertx, node, streams, options.getMaxValueBytes()),

@@ -10,7 +10,7 @@ import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
 
 /**
- * Has the reads of large values wait as {@link LargeRequests} do. The size of a value is known only afterwards, so a
+ * Makes the reads of large values wait as {@link LargeRequests} do. The size of a value is known only afterwards, so a
  * read is taken to be as large as the last one of the same keys. Belongs to the event loop.
  */
 final class LargeReads {

@@ -15,7 +15,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /**
- * Has large requests wait for room in a {@link CongestionWindow}, so that small requests and the nodes' signs of life
+ * Makes large requests wait for room in a {@link CongestionWindow}, so that small requests and the nodes' signs of life
  * do not wait behind them. A request that has waited for half of its time fails with {@code OVERLOADED}.
  *
  * <p>Belongs to the event loop. Bound: the open requests of the gateway.
@@ -113,11 +113,11 @@ final class LargeRequests {
         System.nanoTime() + (TimeUnit.MILLISECONDS.toNanos(exchange.remainingMs()) - exchange.elapsedNanos()) / 2;
     Waiting next = new Waiting(exchange, bytes, untilNanos, Promise.promise());
     queue.add(next);
-    lookLater();
+    checkLater();
     return next.admitted.future();
   }
 
-  private void lookLater() {
+  private void checkLater() {
     if (!looking && !(ready.isEmpty() && unread.isEmpty())) {
       looking = true;
       vertx.setTimer(LOOK_MS, timer -> {
@@ -125,7 +125,7 @@ final class LargeRequests {
         admit();
         expire(ready);
         expire(unread);
-        lookLater();
+        checkLater();
       });
     }
   }

@@ -13,10 +13,10 @@ import io.vertx.core.http.HttpServerResponse;
 final class ScanRoute {
   private final Vertx vertx;
   private final GatewayNode node;
-  private final StreamRooms rooms;
+  private final StreamMemory rooms;
   private final long maxValueBytes;
 
-  ScanRoute(Vertx vertx, GatewayNode node, StreamRooms rooms, long maxValueBytes) {
+  ScanRoute(Vertx vertx, GatewayNode node, StreamMemory rooms, long maxValueBytes) {
     this.vertx = vertx;
     this.node = node;
     this.rooms = rooms;
@@ -28,7 +28,7 @@ final class ScanRoute {
     ScanOptions options = target.parameters().scan(encoding);
     target.parameters().end();
     EntryJson lines = new EntryJson(encoding, options.isKeys(), options.isValues());
-    StreamRooms.Room room = rooms.of(exchange, options.isValues() ? maxValueBytes : 0);
+    StreamMemory.Room room = rooms.of(exchange, options.isValues() ? maxValueBytes : 0);
     room.begin(() -> {
       EntryStream entries = node.partition(target.partition(), exchange.remainingMs()).scan(options);
       new ScanResponse(vertx.getOrCreateContext(), exchange, entries, lines, room).begin();
@@ -51,14 +51,14 @@ final class ScanRoute {
     private final HttpServerResponse response;
     private final EntryStream entries;
     private final EntryJson lines;
-    private final StreamRooms.Room room;
+    private final StreamMemory.Room room;
     private Buffer chunk = Buffer.buffer();
     private boolean flushing;
     private boolean growing; // an entry waits for room, and the scan is paused
     private boolean complete; // there are no more entries
 
     ScanResponse(Context context, HttpExchange exchange, EntryStream entries, EntryJson lines,
-        StreamRooms.Room room) {
+        StreamMemory.Room room) {
       this.context = context;
       this.exchange = exchange;
       this.response = exchange.response();

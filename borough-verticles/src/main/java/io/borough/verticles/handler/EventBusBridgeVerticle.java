@@ -47,14 +47,14 @@ public final class EventBusBridgeVerticle extends VerticleBase {
 
   @Override
   public Future<?> start() {
-    client.directory().onChange(changed -> registerClusterAddress());
+    client.membership().onChange(changed -> registerClusterAddress());
     return Future.all(registerClusterAddress(),
         vertx.eventBus().<Object>consumer(address, this::requestToAnyCluster).completion());
   }
 
   /** Registers the address with the cluster's id as soon as this node knows the id. */
   private Future<Void> registerClusterAddress() {
-    String clusterId = client.directory().clusterId();
+    String clusterId = client.membership().clusterId();
     if (registered || clusterId.isEmpty()) {
       return Future.succeededFuture();
     }
@@ -64,12 +64,12 @@ public final class EventBusBridgeVerticle extends VerticleBase {
 
   /** Refuses requests while two clusters of one name share the address, because either could receive them. */
   private void requestToAnyCluster(Message<Object> message) {
-    List<NodeAnnouncement> foreign = client.directory().foreign();
+    List<NodeAnnouncement> foreign = client.membership().foreign();
     if (foreign.isEmpty() || message.headers().contains(CLUSTER)) {
       request(message);
       return;
     }
-    String clusterId = client.directory().clusterId();
+    String clusterId = client.membership().clusterId();
     fail(message, ErrorCode.WRONG_CLUSTER.failure("two clusters of one name serve " + address + ": " + clusterId
         + " and " + foreign.get(0).clusterId() + "; name one by the address " + address + "." + clusterId
         + " or by the header " + CLUSTER));
@@ -77,9 +77,9 @@ public final class EventBusBridgeVerticle extends VerticleBase {
 
   private void request(Message<Object> message) {
     String wanted = message.headers().get(CLUSTER);
-    if (wanted != null && !wanted.equals(client.directory().clusterId())) {
+    if (wanted != null && !wanted.equals(client.membership().clusterId())) {
       fail(message, ErrorCode.WRONG_CLUSTER.failure("the request is for cluster " + wanted
-          + ", but this node belongs to " + client.directory().clusterId()));
+          + ", but this node belongs to " + client.membership().clusterId()));
       return;
     }
     MultiMap headers = MultiMap.caseInsensitiveMultiMap().addAll(message.headers());

@@ -24,7 +24,7 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * Has a node's handlers answer requests: each goes to the freest handler, and its reply or failure to the caller.
+ * Passes requests to a node's handlers: each goes to the freest handler, and its reply or failure to the caller.
  *
  * <p>Thread: the dispatcher's event loop, except where a method says otherwise.
  */
@@ -59,7 +59,7 @@ final class HandlerRunner {
     this.functionContext = functionContext;
   }
 
-  /** Has a handler answer a request, or fails it with an error that says that nothing happened. */
+  /** Passes a request to a handler, or fails it with an error that says that nothing happened. */
   void take(Inbound<HandlerRequest> inbound, LeaderHint leader) {
     setFunctionInstance(handlers.function());
     if (handlers.isEmpty()) {
@@ -69,7 +69,7 @@ final class HandlerRunner {
     take(inbound, leader, handlers);
   }
 
-  /** Has one of a pool's handlers answer a request, or fails it when all of them are at their limits. */
+  /** Passes a request to one of a pool's handlers, or fails it when all of them are at their limits. */
   void take(Inbound<HandlerRequest> inbound, LeaderHint leader, HandlerPool pool) {
     HandlerPool.Instance instance = pool.acquire();
     if (instance == null) {

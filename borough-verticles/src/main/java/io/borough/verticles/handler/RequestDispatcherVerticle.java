@@ -16,7 +16,7 @@ import io.borough.impl.transport.Inbound;
 import io.borough.impl.transport.MessageDispatcher;
 import io.borough.options.ActorOptions;
 import io.borough.verticles.handler.turn.TurnHandlers;
-import io.borough.verticles.handler.turn.TurnNumbers;
+import io.borough.verticles.handler.turn.TurnMetrics;
 import io.borough.verticles.handler.turn.TurnRequest;
 import io.borough.verticles.handler.turn.TurnRunner;
 import io.vertx.core.Context;
@@ -124,7 +124,7 @@ public final class RequestDispatcherVerticle extends VerticleBase {
   }
 
   /** Returns what this node's actors have done. */
-  public TurnNumbers turns() {
+  public TurnMetrics turns() {
     return turns.numbers();
   }
 
@@ -163,7 +163,7 @@ public final class RequestDispatcherVerticle extends VerticleBase {
     HandlerPool pool = kind == null ? handlers : handlers.of(kind);
     boolean missing = lacking != null || pool == null;
     boolean mayCome = kind == null && handlers.isEmpty() && handlers.function() == null
-        || missing && client.directory().turnsOf(request.partition()) == null; // the caller of a turn asks again
+        || missing && client.membership().turnsOf(request.partition()) == null; // the caller of a turn asks again
     if (mayCome && isStarting() && !inbound.expiresWithin(2 * DEPLOYING_MS)) {
       awaitHandlers(inbound);
     } else if (missing) {
@@ -227,8 +227,8 @@ public final class RequestDispatcherVerticle extends VerticleBase {
    * take the partition's data for its own. Where nodes have handlers and actors for one pattern, the actors count.
    */
   private String lacking(String partition, TurnHandlers.Kind kind) {
-    String wanted = client.directory().patternOf(partition);
-    boolean yields = kind != null && kind.isHandler() && kind.pattern().equals(client.directory().turnsOf(partition));
+    String wanted = client.membership().patternOf(partition);
+    boolean yields = kind != null && kind.isHandler() && kind.pattern().equals(client.membership().turnsOf(partition));
     return yields ? kind.pattern() : TurnHandlers.answers(kind, wanted) ? null : wanted;
   }
 
@@ -243,7 +243,7 @@ public final class RequestDispatcherVerticle extends VerticleBase {
       return;
     }
     String partition = inbound.message().partition();
-    TurnHandlers.Kind kind = turns.kindOfTimers(partition, client.directory().patternOf(partition));
+    TurnHandlers.Kind kind = turns.kindOfTimers(partition, client.membership().patternOf(partition));
     if (kind == null) {
       inbound.fail(ErrorCode.NO_HANDLER.failure("node " + nodeId + " has no actors for the timer yet"));
     } else {

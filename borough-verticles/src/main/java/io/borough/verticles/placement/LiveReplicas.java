@@ -48,8 +48,8 @@ record LiveReplicas(NodeId nodeId, Messenger messenger, RoutingTable routes,
 
   /** Returns the bus id of a live node of a ring's cluster, or null. */
   BusId busIdOf(NodeId other, Ring ring) {
-    NodeAnnouncement hello = liveNodes.apply(other);
-    return hello != null && hello.clusterId().equals(ring.clusterId()) ? hello.busId() : null;
+    NodeAnnouncement peer = liveNodes.apply(other);
+    return peer != null && peer.clusterId().equals(ring.clusterId()) ? peer.busId() : null;
   }
 
   /** Asks a node for the state of its replica of a shard. */

@@ -24,7 +24,7 @@ final class ArcProposer {
   }
 
   /** Proposes the arc of a group that this node leads, if the group's store does not have it. */
-  void look(HostedGroup group) {
+  void poll(HostedGroup group) {
     Ring ring = routes.ring();
     int level = features.level();
     if (ring == null || level < FeatureLevel.ENTRY_KINDS || group.isSettingArc() || group.isRetiring()
@@ -35,7 +35,7 @@ final class ArcProposer {
     if (row != null && row.groupId().equals(group.groupId())) {
       Arc arc = ring.arcOf(group.shard());
       group.setSettingArc(true);
-      group.commit().propose(timeMs -> LogEntry.setArc(level, timeMs, arc), () -> group.setSettingArc(false));
+      group.batcher().propose(timeMs -> LogEntry.setArc(level, timeMs, arc), () -> group.setSettingArc(false));
     }
   }
 }

@@ -34,14 +34,14 @@ final class ClockLagProposer {
    * Returns whether a shard's log does not know yet that its clock is far behind the voters'. When it is told, the time
    * by which timers run jumps ahead, so that none may be set before.
    */
-  static boolean isUntold(LedShard shard) {
+  static boolean isUnrecorded(LedShard shard) {
     Long lagMs = shard.clockLagMs();
     return lagMs != null && lagMs != LogEntry.UNKNOWN_LAG_MS
         && lagMs >= LogEntry.timersMs(0, shard.appliedClockLagMs()) + 2 * MAX_ERROR_MS;
   }
 
   /** Proposes the lag of a shard's clock, if this node leads the shard and the log says another one. */
-  void look(LedShard shard) {
+  void poll(LedShard shard) {
     int level = features.level();
     if (level < FeatureLevel.ENTRY_KINDS || !shard.mayPropose() || proposing.contains(shard)) {
       return;

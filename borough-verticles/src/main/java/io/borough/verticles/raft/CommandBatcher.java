@@ -54,7 +54,7 @@ final class CommandBatcher {
   private final IntPredicate clockAllows;
   private final Consumer<InFlightEntry> proposer;
   private final ArrayDeque<Waiting> queue = new ArrayDeque<>();
-  private final Set<InFlightEntry> flights = new HashSet<>();
+  private final Set<InFlightEntry> openEntries = new HashSet<>();
   private final PartitionGates gates = new PartitionGates();
   private long queuedBytes;
   private long queuedWrites; // so far: the number of the last write
@@ -126,7 +126,7 @@ final class CommandBatcher {
   }
 
   /**
-   * Has a turn begin: direct writes to its partition wait from now on, and the turn for those that came before. The
+   * Begins a turn: direct writes to its partition wait from now on, and the turn for those that came before. The
    * shard's time and revision are read when the turn has waited.
    */
   void begin(Inbound<BeginTurn> turn, LongSupplier nowMs, LongSupplier revision) {
@@ -159,7 +159,7 @@ final class CommandBatcher {
   /** Returns the number of the oldest write that is not applied; {@link Long#MAX_VALUE} when all are. */
   private long oldestWrite() {
     long oldest = queue.isEmpty() ? Long.MAX_VALUE : queue.peek().number();
-    for (InFlightEntry flight : flights) {
+    for (InFlightEntry flight : openEntries) {
       oldest = Math.min(oldest, flight.firstWrite());
     }
     return oldest;
@@ -196,7 +196,7 @@ final class CommandBatcher {
       List<Inbound<WriteRequest>> writes = nextEntry();
       if (!writes.isEmpty()) {
         InFlightEntry flight = new InFlightEntry(writes, first, features.level());
-        flights.add(flight);
+        openEntries.add(flight);
         proposer.accept(flight);
       }
     }
@@ -210,7 +210,7 @@ final class CommandBatcher {
    */
   void propose(LongFunction<byte[]> encoder, Runnable ended) {
     InFlightEntry flight = new InFlightEntry(encoder, ended);
-    flights.add(flight);
+    openEntries.add(flight);
     proposer.accept(flight);
   }
 
@@ -219,8 +219,8 @@ final class CommandBatcher {
    * share an entry.
    */
   private boolean mayBegin() {
-    return flights.isEmpty()
-        || flights.size() < maxEntriesInFlight && queuedBytes >= LARGE_ENTRY_BYTES;
+    return openEntries.isEmpty()
+        || openEntries.size() < maxEntriesInFlight && queuedBytes >= LARGE_ENTRY_BYTES;
   }
 
   private List<Inbound<WriteRequest>> nextEntry() {
@@ -245,18 +245,18 @@ final class CommandBatcher {
 
   /** Replies to every write of an applied entry, and proposes the writes that wait. */
   void applied(InFlightEntry flight) {
-    flights.remove(flight);
+    openEntries.remove(flight);
     flight.reply();
     flush();
-    gates.look(oldestWrite());
+    gates.poll(oldestWrite());
   }
 
   /** Fails an entry that, as far as is known, was not applied, and proposes the writes that wait. */
   void failed(InFlightEntry flight, BoroughException failure) {
-    flights.remove(flight);
+    openEntries.remove(flight);
     flight.fail(failure);
     flush();
-    gates.look(oldestWrite());
+    gates.poll(oldestWrite());
   }
 
   /** Fails every write that was not proposed yet, and ends the open turns. */
@@ -270,8 +270,8 @@ final class CommandBatcher {
 
   /** Fails every entry in flight, because this node will not know whether it is applied. */
   void abandon(BoroughException failure) {
-    flights.forEach(flight -> flight.fail(failure));
-    flights.clear();
+    openEntries.forEach(flight -> flight.fail(failure));
+    openEntries.clear();
   }
 
   /** Fails the writes whose deadline has passed. */
@@ -285,9 +285,9 @@ final class CommandBatcher {
       }
     }
     gates.expire(RaftReplica.REPLY_MARGIN_MS, write -> write.fail(waitedTooLong())).forEach(this::add);
-    flights.forEach(InFlightEntry::expire);
+    openEntries.forEach(InFlightEntry::expire);
     flush();
-    gates.look(oldestWrite());
+    gates.poll(oldestWrite());
   }
 
   private static BoroughException waitedTooLong() {
@@ -301,13 +301,13 @@ final class CommandBatcher {
 
   /** Returns whether no write waits for an answer. */
   boolean isIdle() {
-    return queue.isEmpty() && flights.isEmpty() && gates.isEmpty();
+    return queue.isEmpty() && openEntries.isEmpty() && gates.isEmpty();
   }
 
   /** Returns when the oldest entry in flight was sent, by {@link System#nanoTime}; the present when there is none. */
   long oldestFlightNanos() {
     long oldest = System.nanoTime();
-    for (InFlightEntry flight : flights) {
+    for (InFlightEntry flight : openEntries) {
       oldest = Math.min(oldest, flight.sentNanos());
     }
     return oldest;

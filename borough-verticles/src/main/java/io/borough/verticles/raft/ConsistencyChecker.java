@@ -86,7 +86,7 @@ final class ConsistencyChecker {
   }
 
   /** Compares the replicas of each group that this node leads. */
-  void look(Collection<HostedGroup> groups) {
+  void poll(Collection<HostedGroup> groups) {
     for (HostedGroup group : groups) {
       if (group.role().ready() && group.isMember()) {
         of(group);

@@ -25,7 +25,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Has another leader elected as soon as a leader's process has ended, instead of after an election timeout.
+ * Starts an election as soon as a leader's process has ended, instead of after an election timeout.
  *
  * <p>A leader sends to each follower on streams that stay open. When one ends, this node connects to the leader's
  * Raft port. A refused connection shows that nothing listens there any more: the process has ended. A leader that
@@ -41,7 +41,7 @@ import org.slf4j.LoggerFactory;
 final class DeadLeaders {
   private static final Logger LOG = LoggerFactory.getLogger(DeadLeaders.class);
   private static final int CONNECT_MS = 300;
-  private static final long LOOK_AGAIN_MS = 50;
+  private static final long POLL_MS = 50;
   private static final int LOOKS = 20; // in a second, which is the election timeout unless it is set
   private static final long PRE_VOTE_MS = 1_000;
 
@@ -73,12 +73,12 @@ final class DeadLeaders {
 
   private void watch(String peerId) {
     if (!led(peerId).isEmpty() && looks.put(peerId, LOOKS) == null) {
-      look(peerId);
+      poll(peerId);
     }
   }
 
   /** Connects to a peer, again and again because a process closes its sockets one after the other when it ends. */
-  private void look(String peerId) {
+  private void poll(String peerId) {
     int left = looks.get(peerId) - 1;
     if (left < 0 || led(peerId).isEmpty()) {
       looks.remove(peerId);
@@ -89,7 +89,7 @@ final class DeadLeaders {
       if (ended) {
         led(peerId).forEach(group -> askForPreVotes(group, peerId));
       }
-    }).onComplete(looked -> vertx.setTimer(LOOK_AGAIN_MS, later -> eventLoop.execute(() -> look(peerId))));
+    }).onComplete(polled -> vertx.setTimer(POLL_MS, later -> eventLoop.execute(() -> poll(peerId))));
   }
 
   /** Returns whether a peer's process has ended. Completes on the event loop. */
@@ -155,7 +155,7 @@ final class DeadLeaders {
     if (isLedBy(group, leader) && group.preVotes().stand(term, group.self().toString())) {
       LOG.info("Shard {}: the process of the leader {} has ended, and this node stands for election", group.shard(),
           leader);
-      group.lane().execute(() -> elections.electInPlaceOf(group.division(), RaftPeerId.valueOf(leader)));
+      group.executor().execute(() -> elections.electInPlaceOf(group.division(), RaftPeerId.valueOf(leader)));
       giveUp(leader);
     }
   }
@@ -206,7 +206,7 @@ final class DeadLeaders {
     return new Candidate(group.self().toString(), last);
   }
 
-  /** Has the calls to the ended process fail now, so that callers turn to the next leader. */
+  /** Fails the calls to the ended process now, so that callers turn to the next leader. */
   private void giveUp(String peerId) {
     BusId busId = peers.busIdOf(peerId);
     if (busId != null) {

@@ -10,7 +10,7 @@ import org.slf4j.LoggerFactory;
  * room again when a quarter more than the bound is free, so that the decision does not change with every file that a
  * compaction removes.
  *
- * <p>Thread: {@link #look()} on a worker, one at a time; the other methods on any.
+ * <p>Thread: {@link #poll()} on a worker, one at a time; the other methods on any.
  */
 final class DiskSpaceGuard {
   /** Reads the disk's free space. Blocks. */
@@ -27,7 +27,7 @@ final class DiskSpaceGuard {
   private boolean looking; // whether the free space is being read; belongs to the context that asks
 
   /**
-   * Creates a guard whose disk has room until {@link #look()} is called.
+   * Creates a guard whose disk has room until {@link #poll()} is called.
    *
    * @param minBytes the bytes that must be free; 0 when the disk never counts as full
    */
@@ -37,7 +37,7 @@ final class DiskSpaceGuard {
   }
 
   /** Reads the free space. When it cannot be read, the decision stays as it was. */
-  void look() {
+  void poll() {
     try {
       bytes = source.usableBytes();
     } catch (IOException e) {
@@ -57,17 +57,17 @@ final class DiskSpaceGuard {
    * Reads the free space on a worker, unless that is being done already.
    *
    * @param context the caller's
-   * @param looked called on the context after the reading
+   * @param polled called on the context after the reading
    */
-  void look(Context context, Runnable looked) {
+  void poll(Context context, Runnable polled) {
     if (!looking) {
       looking = true;
       context.executeBlocking(() -> {
-        look();
+        poll();
         return null;
       }, false).onComplete(done -> {
         looking = false;
-        looked.run();
+        polled.run();
       });
     }
   }
@@ -76,7 +76,7 @@ final class DiskSpaceGuard {
     return full;
   }
 
-  /** Returns the free bytes that {@link #look()} read last. */
+  /** Returns the free bytes that {@link #poll()} read last. */
   long bytes() {
     return bytes;
   }

@@ -7,8 +7,8 @@ import java.util.HashSet;
 import java.util.Set;
 
 /**
- * Has the shards that this node leads remove what has expired: proposes an entry of the log for it, which every replica
- * applies alike.
+ * Makes the shards that this node leads remove what has expired: proposes an entry of the log for it, which every
+ * replica applies alike.
  *
  * <p>Paced, so that ordinary writes go on while millions of entries are due: after an entry that removes some, a pause
  * follows. While something is left due, the next entry removes more, up to a bound, and from there on the pauses get
@@ -27,7 +27,7 @@ final class ExpiryDriver {
 
   /** Runs a task later, on the event loop. */
   @FunctionalInterface
-  interface Timer {
+  interface Scheduler {
     void after(long ms, Runnable task);
   }
 
@@ -41,7 +41,7 @@ final class ExpiryDriver {
     }
   }
 
-  private final Timer timer;
+  private final Scheduler timer;
   private final FeatureLevel features;
   private final long lookMs;
   private final Set<LedShard> planned = new HashSet<>(); // with a timer or an entry in flight
@@ -49,16 +49,16 @@ final class ExpiryDriver {
   /**
    * Creates a driver.
    *
-   * @param lookMs the time between two calls of {@link #look}
+   * @param lookMs the time between two calls of {@link #poll}
    */
-  ExpiryDriver(Timer timer, FeatureLevel features, long lookMs) {
+  ExpiryDriver(Scheduler timer, FeatureLevel features, long lookMs) {
     this.timer = timer;
     this.features = features;
     this.lookMs = lookMs;
   }
 
   /** Plans the removal of what expires before the next call. Entries that are written meanwhile wait for that call. */
-  void look(LedShard shard) {
+  void poll(LedShard shard) {
     if (!planned.contains(shard)) {
       plan(shard, Pace.FIRST, 0);
     }

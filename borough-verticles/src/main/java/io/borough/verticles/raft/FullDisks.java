@@ -108,7 +108,7 @@ final class FullDisks {
    *
    * @param keepsUp whether a voter is the leader, or follows it closely
    */
-  void look(UUID group, Quorum voters, Predicate<RaftPeerId> keepsUp) {
+  void poll(UUID group, Quorum voters, Predicate<RaftPeerId> keepsUp) {
     Set<RaftPeerId> full = full(voters);
     if (full.isEmpty() || blocks(voters, keepsUp, full)) {
       heldBack.remove(group);

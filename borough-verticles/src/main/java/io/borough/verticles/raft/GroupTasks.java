@@ -71,7 +71,7 @@ final class GroupTasks {
    * Runs a task as soon as there is a lane for it. The group must not be busy.
    *
    * @param work may block, and must not throw; returns what to do then on the event loop, where the group is free again
-   * @param late called at every {@link #look} for as long as the task is late
+   * @param late called at every {@link #poll} for as long as the task is late
    */
   void start(UUID group, Supplier<Runnable> work, Runnable late) {
     Task task = new Task(group, work, late);
@@ -113,7 +113,7 @@ final class GroupTasks {
   }
 
   /** Looks for late tasks. Call it a few times a second. */
-  void look() {
+  void poll() {
     for (Task task : byGroup.values().toArray(new Task[0])) {
       if (task.runs && !task.isLate && clock.getAsLong() - task.begunNanos > LIMIT_NANOS) {
         LOG.warn("Group {}: its files take longer than {} s to open or to delete; other groups go on", task.group,

@@ -13,7 +13,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Has another voter elected in the shards that this node leads while the disk of their logs hangs. Such a leader goes
+ * Gives up the leadership of the shards that this node leads while the disk of their logs hangs. Such a leader goes
  * on with its heartbeats, so that nobody else stands for election, and commits nothing, because Ratis commits only what
  * the leader's own log has written.
  *
@@ -41,17 +41,17 @@ final class HangingLogs {
   }
 
   /** Looks at the logs of the shards that this node leads. Called a few times a second. */
-  void look(Collection<HostedGroup> open) {
+  void poll(Collection<HostedGroup> open) {
     long now = System.nanoTime();
     if (now - lookedNanos > TimeUnit.MILLISECONDS.toNanos(electionTimeoutMs)) {
       stalls.clear(); // this process was paused, and its log with it
     }
     lookedNanos = now;
     stalls.keySet().retainAll(open);
-    open.forEach(group -> look(group, now));
+    open.forEach(group -> poll(group, now));
   }
 
-  private void look(HostedGroup group, long now) {
+  private void poll(HostedGroup group, long now) {
     long written = group.division().getRaftLog().getFlushIndex();
     Stall stall = stalls.get(group);
     if (group.isClosed() || !isBehind(group.division(), written)) {

@@ -25,7 +25,7 @@ import org.apache.ratis.server.RaftServer;
  * One shard's open group on this node, with the writes that wait for it.
  *
  * <p>Thread: the event loop, except where a method says otherwise. There it reads only fields of Ratis that have no
- * lock; every call that may wait goes through {@link #lane}.
+ * lock; every call that may wait goes through {@link #executor}.
  */
 final class HostedGroup implements RaftReplica, LedShard {
   /** Stands for the term of a replica that does not lead. */
@@ -40,14 +40,14 @@ final class HostedGroup implements RaftReplica, LedShard {
   private final ShardStateMachine stateMachine;
   private final LeadershipTracker leadership;
   private final Executor eventLoop;
-  private final SerialExecutor lane;
-  private final CommandBatcher commit;
+  private final SerialExecutor executor;
+  private final CommandBatcher batcher;
   private final LogClock clock;
   private final LastLogEntry lastEntry;
   private final PreVotes preVotes = new PreVotes();
   private long ledTerm = NO_TERM; // the term in which this replica leads, as noted in the routes
-  private boolean readingRole; // whether the lane is reading role and term
-  private boolean retiring;
+  private boolean readingRole; // whether the executor is reading role and term
+  private boolean steppingDown;
   private int failedPauses;
   private boolean settingArc; // whether an entry with the shard's arc is in flight
   private boolean writable; // whether callers' writes are taken while this replica leads
@@ -63,11 +63,11 @@ final class HostedGroup implements RaftReplica, LedShard {
     this.stateMachine = stateMachine;
     this.leadership = leadership;
     this.eventLoop = eventLoop;
-    this.lane = new SerialExecutor(workers);
-    this.lastEntry = LastLogEntry.of(division, lane, eventLoop);
+    this.executor = new SerialExecutor(workers);
+    this.lastEntry = LastLogEntry.of(division, executor, eventLoop);
     this.clock = new TermClock(setup.clock(), heard, this::appliedClockLagMs, () -> clocks.median(peers(), self()));
-    this.commit = new CommandBatcher(setup.options(), setup.features(), level -> clock.isSet(role().term())
-        && (level < FeatureLevel.TIMERS || !ClockLagProposer.isUntold(this)), this::propose);
+    this.batcher = new CommandBatcher(setup.options(), setup.features(), level -> clock.isSet(role().term())
+        && (level < FeatureLevel.TIMERS || !ClockLagProposer.isUnrecorded(this)), this::enqueue);
   }
 
   @Override
@@ -88,13 +88,13 @@ final class HostedGroup implements RaftReplica, LedShard {
     return stateMachine;
   }
 
-  CommandBatcher commit() {
-    return commit;
+  CommandBatcher batcher() {
+    return batcher;
   }
 
   @Override
   public boolean mayPropose() {
-    return !retiring && role().ready();
+    return !steppingDown && role().ready();
   }
 
   @Override
@@ -147,12 +147,12 @@ final class HostedGroup implements RaftReplica, LedShard {
 
   @Override
   public void propose(LongFunction<byte[]> encoder, Runnable ended) {
-    commit.propose(encoder, ended);
+    batcher.propose(encoder, ended);
   }
 
   /** Returns the executor for calls to Ratis that may wait; it keeps their order. */
-  SerialExecutor lane() {
-    return lane;
+  SerialExecutor executor() {
+    return executor;
   }
 
   RoleSnapshot role() {
@@ -202,7 +202,7 @@ final class HostedGroup implements RaftReplica, LedShard {
    * an entry has been in flight for longer than one election timeout, or when the replica is cut off already.
    */
   void checkMajority(long electionTimeoutMs) {
-    long inFlightNanos = System.nanoTime() - commit.oldestFlightNanos();
+    long inFlightNanos = System.nanoTime() - batcher.oldestFlightNanos();
     if (cutOff || inFlightNanos > TimeUnit.MILLISECONDS.toNanos(electionTimeoutMs)) {
       cutOff = division.getInfo().isLeader() && !Quorum.repliedWithin(division, 2 * electionTimeoutMs);
     }
@@ -229,12 +229,12 @@ final class HostedGroup implements RaftReplica, LedShard {
   }
 
   boolean isRetiring() {
-    return retiring;
+    return steppingDown;
   }
 
   /** Notes whether a transfer of leadership is under way, during which no writes are taken. */
   void setRetiring(boolean next) {
-    retiring = next;
+    steppingDown = next;
   }
 
   /** Returns how many transfers of leadership in a row were prevented by requests that did not end. */
@@ -311,15 +311,15 @@ final class HostedGroup implements RaftReplica, LedShard {
     };
   }
 
-  private void propose(InFlightEntry entry) {
+  private void enqueue(InFlightEntry entry) {
     try {
-      lane.execute(() -> submit(entry));
+      executor.execute(() -> submit(entry));
     } catch (RejectedExecutionException e) { // later: failed() calls flush(), which is running
-      eventLoop.execute(() -> commit.failed(entry, RaftFailures.notDone(e)));
+      eventLoop.execute(() -> batcher.failed(entry, RaftFailures.notDone(e)));
     }
   }
 
-  /** Encodes the entry and passes it to Ratis, which may wait for locks and for its log's queue. Runs on the lane. */
+  /** Encodes the entry and passes it to Ratis, which may wait for locks and its log's queue. Runs on the executor. */
   private void submit(InFlightEntry entry) {
     CompletableFuture<RaftClientReply> reply;
     try {
@@ -333,9 +333,9 @@ final class HostedGroup implements RaftReplica, LedShard {
 
   private void finish(InFlightEntry entry, Throwable failure) {
     if (failure != null) {
-      commit.failed(entry, RaftFailures.ofWrite(failure, entry.isAppended()));
+      batcher.failed(entry, RaftFailures.ofWrite(failure, entry.isAppended()));
     } else {
-      commit.applied(entry);
+      batcher.applied(entry);
     }
   }
 }

@@ -164,8 +164,8 @@ final class HostedGroups {
   }
 
   /** Looks for groups that do not open. Call it a few times a second. */
-  void look() {
-    tasks.look();
+  void poll() {
+    tasks.poll();
   }
 
   /** Closes a group to which this node does not belong any more, and deletes the replica's folder. */
@@ -239,7 +239,7 @@ final class HostedGroups {
     }
     new Events(group.shard()).changed(); // reports during the opening found no group
     opening.remove(group.groupId()).forEach(message -> message.reply(new Ack()));
-    group.lane().execute(group.stateMachine().hasFailed() ? group.division()::close
+    group.executor().execute(group.stateMachine().hasFailed() ? group.division()::close
         : () -> server.elections().electAlone(group.division()));
   }
 

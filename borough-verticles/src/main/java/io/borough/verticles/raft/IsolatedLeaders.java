@@ -56,7 +56,7 @@ final class IsolatedLeaders {
   }
 
   /** Asks the voters, and transfers the shards of which too few have replied. Called a few times a second. */
-  void look(Collection<HostedGroup> open) {
+  void poll(Collection<HostedGroup> open) {
     long now = System.nanoTime();
     List<HostedGroup> led = open.stream().filter(group -> group.role().ready() && group.isMember()).toList();
     attempts.keySet().retainAll(open);

@@ -23,7 +23,7 @@ final class LastLogEntry {
   static final long VALID_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
   private final Supplier<TermIndex> log;
-  private final Executor lane;
+  private final Executor executor;
   private final Executor eventLoop;
   private final LongSupplier clock;
   private Promise<TermIndex> open; // null when no read is open
@@ -33,19 +33,19 @@ final class LastLogEntry {
    * Creates the reader of one log.
    *
    * @param log returns the last entry, or null for an empty log; may wait
-   * @param lane runs what may wait
+   * @param executor runs what may wait
    * @param clock as {@link System#nanoTime()}
    */
-  LastLogEntry(Supplier<TermIndex> log, Executor lane, Executor eventLoop, LongSupplier clock) {
+  LastLogEntry(Supplier<TermIndex> log, Executor executor, Executor eventLoop, LongSupplier clock) {
     this.log = log;
-    this.lane = lane;
+    this.executor = executor;
     this.eventLoop = eventLoop;
     this.clock = clock;
   }
 
-  static LastLogEntry of(RaftServer.Division division, Executor lane, Executor eventLoop) {
+  static LastLogEntry of(RaftServer.Division division, Executor executor, Executor eventLoop) {
     return new LastLogEntry(
-        () -> division.getRaftLog().getLastEntryTermIndex(), lane, eventLoop, System::nanoTime);
+        () -> division.getRaftLog().getLastEntryTermIndex(), executor, eventLoop, System::nanoTime);
   }
 
   /** Returns whether a read is open. */
@@ -65,14 +65,14 @@ final class LastLogEntry {
     open = read;
     openedNanos = clock.getAsLong();
     try {
-      lane.execute(this::readNow);
+      executor.execute(this::readNow);
     } catch (RejectedExecutionException e) { // this node is stopping
       finish(null, e);
     }
     return read.future();
   }
 
-  /** Runs on the lane. */
+  /** Runs on the executor. */
   private void readNow() {
     try {
       TermIndex last = log.get();

@@ -78,7 +78,7 @@ final class LeadershipTracker {
       return;
     }
     group.setReadingRole(true);
-    group.lane().execute(() -> {
+    group.executor().execute(() -> {
       RoleSnapshot role = RoleSnapshot.exactly(group.division());
       eventLoop.execute(() -> {
         group.setReadingRole(false);

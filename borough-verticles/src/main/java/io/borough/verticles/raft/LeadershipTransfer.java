@@ -115,19 +115,19 @@ final class LeadershipTransfer {
 
   private Future<Void> drain(HostedGroup group) {
     group.setRetiring(true);
-    group.commit().endTurns(group::refuse); // they have written nothing, and are sent to the next leader
+    group.batcher().endTurns(group::refuse); // they have written nothing, and are sent to the next leader
     Promise<Void> idle = Promise.promise();
     awaitIdle(group, System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(DRAIN_MS), idle);
     return idle.future();
   }
 
   private void awaitIdle(HostedGroup group, long untilNanos, Promise<Void> idle) {
-    if (group.commit().isIdle()) {
+    if (group.batcher().isIdle()) {
       idle.complete();
     } else if (System.nanoTime() - untilNanos >= 0) {
       idle.fail(ErrorCode.UNAVAILABLE.failure("writes of shard " + group.shard() + " have not ended yet"));
     } else {
-      vertx.setTimer(LOOK_MS, look -> awaitIdle(group, untilNanos, idle));
+      vertx.setTimer(LOOK_MS, poll -> awaitIdle(group, untilNanos, idle));
     }
   }
 

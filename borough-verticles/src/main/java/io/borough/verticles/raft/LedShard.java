@@ -8,7 +8,7 @@ interface LedShard {
   /** Returns whether this node leads the shard, and may add entries of its own. */
   boolean mayPropose();
 
-  /** Returns whether callers may write too, as {@link WriteHandler#look} has found it last: not to a full disk. */
+  /** Returns whether callers may write too, as {@link WriteHandler#poll} has found it last: not to a full disk. */
   boolean mayWrite();
 
   /** See {@link io.borough.verticles.statemachine.ShardStore#nextExpiryMs}. */

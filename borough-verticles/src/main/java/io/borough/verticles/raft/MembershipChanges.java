@@ -125,7 +125,7 @@ final class MembershipChanges {
 
   /** Makes Ratis take a snapshot. After a failure, the state machine requests another one later. */
   void snapshot(HostedGroup group, long timeoutMs) {
-    group.lane().execute(() -> server.snapshot(group.groupId(), timeoutMs).whenComplete((reply, thrown) -> {
+    group.executor().execute(() -> server.snapshot(group.groupId(), timeoutMs).whenComplete((reply, thrown) -> {
       Throwable failure = RaftFailures.of(reply, thrown);
       if (failure != null) {
         group.stateMachine().snapshotFailed(failure);
@@ -134,7 +134,7 @@ final class MembershipChanges {
   }
 
   private void ask(HostedGroup group, Inbound<ChangeGroup> message, Supplier<CompletableFuture<RaftClientReply>> call) {
-    group.lane().execute(() -> call.get().whenComplete((reply, thrown) -> eventLoop.execute(() -> {
+    group.executor().execute(() -> call.get().whenComplete((reply, thrown) -> eventLoop.execute(() -> {
       Throwable failure = RaftFailures.of(reply, thrown);
       if (failure == null) {
         message.reply(new Ack());

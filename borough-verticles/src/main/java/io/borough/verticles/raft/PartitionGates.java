@@ -20,7 +20,7 @@ import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
 /**
- * Has the turns of a partition and the direct writes to it happen one after the other, on the leader of their shard.
+ * Makes the turns of a partition and the direct writes to it happen one after the other, on the leader of their shard.
  *
  * <p>A turn begins when every write to its partition that came before is applied, so that it reads the current state.
  * From then on direct writes to the partition are held back until the turn has ended. A turn that writes ends when its
@@ -150,7 +150,7 @@ final class PartitionGates {
   }
 
   /**
-   * Has a turn begin when the writes before it are applied: now, or in {@link #look}.
+   * Begins a turn when the writes before it are applied: now, or in {@link #poll}.
    *
    * @param oldest the number of the oldest write that is not applied yet
    */
@@ -172,7 +172,7 @@ final class PartitionGates {
    *
    * @param oldest the number of the oldest write that is not applied yet
    */
-  void look(long oldest) {
+  void poll(long oldest) {
     gates.values().forEach(gate -> gate.beginIfApplied(oldest));
   }
 

@@ -54,7 +54,7 @@ final class PreVotes {
   }
 
   /**
-   * Has this replica stand if it still has its own pre-vote of a term. From then on it gives it to no other.
+   * Makes this replica stand if it still has its own pre-vote of a term. From then on it gives it to no other.
    *
    * @return false also when it stands already
    */

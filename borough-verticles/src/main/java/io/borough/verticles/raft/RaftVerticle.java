@@ -71,7 +71,7 @@ public final class RaftVerticle extends VerticleBase {
   private final FullDisks fullDisks;
   private final ClockLagProposer lags;
   private final TimerDriver timers;
-  private final RaftNumbers numbers;
+  private final RaftMetrics numbers;
 
   private volatile RatisServer server; // null until it has started
   private volatile Running running; // null until the server has started
@@ -109,7 +109,7 @@ public final class RaftVerticle extends VerticleBase {
     this.lags = new ClockLagProposer(setup.features());
     this.timers = new TimerDriver((ms, task) -> vertx.setTimer(ms, timer -> runUnlessStopped(task)),
         new TimerDriver.OwnServices(messenger), watchMs());
-    this.numbers = new RaftNumbers(space, rate, resumer, audit, timers);
+    this.numbers = new RaftMetrics(space, rate, resumer, audit, timers);
   }
 
   @Override
@@ -120,10 +120,10 @@ public final class RaftVerticle extends VerticleBase {
           server = started;
           routes.onRing(ring -> started.expectReplicas(options, setup.expectedReplicas(ring)));
           running = new Running();
-          watch = vertx.setPeriodic(watchMs(), timer -> running.lookAgain());
+          watch = vertx.setPeriodic(watchMs(), timer -> running.pollGroups());
           spaceWatch = vertx.setPeriodic(0, SPACE_MS, timer ->
-              space.look(context, () -> fullDisks.tell(space, running.groups.all())));
-          auditWatch = vertx.setPeriodic(options.getAuditMs(), timer -> audit.look(running.groups.all()));
+              space.poll(context, () -> fullDisks.tell(space, running.groups.all())));
+          auditWatch = vertx.setPeriodic(options.getAuditMs(), timer -> audit.poll(running.groups.all()));
           return messenger.handle(running.dispatcher());
         })
         .recover(failure -> stop().transform(closed -> Future.failedFuture(failure)));
@@ -162,7 +162,7 @@ public final class RaftVerticle extends VerticleBase {
   }
 
   /** Returns what this node's Raft part counts. Any thread. */
-  public RaftNumbers numbers() {
+  public RaftMetrics numbers() {
     return numbers;
   }
 
@@ -278,26 +278,26 @@ public final class RaftVerticle extends VerticleBase {
     }
 
     /** Checks every group, because Ratis reports most changes but not all. */
-    void lookAgain() {
-      groups.look();
-      numbers.look(groups.all());
-      clocks.look(groups.all());
+    void pollGroups() {
+      groups.poll();
+      numbers.poll(groups.all());
+      clocks.poll(groups.all());
       for (HostedGroup group : groups.all()) {
         changed(group);
-        fullDisks.look(group.groupId(), group.quorum(), voter -> group.keepsUp(voter, options.getElectionTimeoutMs()));
+        fullDisks.poll(group.groupId(), group.quorum(), voter -> group.keepsUp(voter, options.getElectionTimeoutMs()));
         group.checkMajority(options.getElectionTimeoutMs());
-        arcs.look(group);
-        lags.look(group);
-        expiries.look(group);
-        writes.look(group);
-        timers.look(group);
+        arcs.poll(group);
+        lags.poll(group);
+        expiries.poll(group);
+        writes.poll(group);
+        timers.poll(group);
       }
       timers.measure(groups.all());
-      isolated.look(groups.all());
-      silent.look(groups.all());
-      restarted.look(groups.all().stream().map(HostedGroup::peers).toList());
-      hanging.look(groups.all());
-      stuck.look(groups.all());
+      isolated.poll(groups.all());
+      silent.poll(groups.all());
+      restarted.poll(groups.all().stream().map(HostedGroup::peers).toList());
+      hanging.poll(groups.all());
+      stuck.poll(groups.all());
     }
 
     Future<Void> retire(long patienceMs) {
@@ -336,7 +336,7 @@ public final class RaftVerticle extends VerticleBase {
     public void failed(HostedGroup group) {
       numbers.replicaFailed();
       reads.barrier().closed(group);
-      group.lane().execute(() -> group.division().close());
+      group.executor().execute(() -> group.division().close());
     }
 
     @Override

@@ -48,8 +48,8 @@ final class RatisThreads implements Executor {
   }
 
   /**
-   * Has Ratis open several groups at once. It has one thread for that, on which a group whose disk hangs would hold up
-   * all others, and no option for more. The groups that it finds when it starts it opens in parallel itself.
+   * Makes Ratis open several groups at once. It has one thread for that, on which a group whose disk hangs would hold
+   * up all others, and no option for more. The groups that it finds when it starts it opens in parallel itself.
    *
    * <p>Bound: a thread for each call, which waits for it. Call it before the server's first group is added.
    */

@@ -28,7 +28,7 @@ final class ReadHandler {
   private final Messenger messenger;
   private final HostedGroups groups;
   private final NodeClock clock;
-  private final RaftNumbers numbers;
+  private final RaftMetrics numbers;
   private final ReadIndexBarrier barrier;
 
   /**
@@ -39,7 +39,7 @@ final class ReadHandler {
    * @param callTimeoutMs how long a voter's reply is awaited
    */
   ReadHandler(Messenger messenger, PeerDirectory peers, HostedGroups groups, NodeClock clock,
-      RaftNumbers numbers, int maxReads, long callTimeoutMs) {
+      RaftMetrics numbers, int maxReads, long callTimeoutMs) {
     this.messenger = messenger;
     this.groups = groups;
     this.clock = clock;
@@ -107,7 +107,7 @@ final class ReadHandler {
     if (group != null && group.role().term() != confirm.term()) {
       group.refuse(read);
     } else if (group != null) {
-      read.reply(new ReadsConfirmed(group.commit().directWrites(confirm.partitions())));
+      read.reply(new ReadsConfirmed(group.batcher().directWrites(confirm.partitions())));
     }
     return true;
   }

@@ -63,7 +63,7 @@ final class ReplicaContinuity {
     long applied = store.appliedIndex();
     if (applied < snapshotIndex) { // Ratis continues after the snapshot
       throw damaged("shard " + shard + ": the newest snapshot is of entry " + snapshotIndex
-          + ", and what can be read is only the state of " + applied);
+          + ", but the readable store ends at entry " + applied);
     }
     long first = SegmentFile.firstIndex(log);
     if (first > applied + 1) {

@@ -35,7 +35,7 @@ final class RestartedPeers {
   }
 
   /** Looks at the peers of the groups that this node has. Called a few times a second. */
-  void look(Collection<? extends Collection<RaftPeer>> groups) {
+  void poll(Collection<? extends Collection<RaftPeer>> groups) {
     Set<RaftPeerId> members = new HashSet<>();
     groups.forEach(group -> group.forEach(peer -> members.add(peer.getId())));
     known.keySet().retainAll(members);

@@ -46,7 +46,7 @@ final class SilentPeers {
   }
 
   /** Replaces the connections to each voter that is needed, and has replied in no shard that this node leads. */
-  void look(Collection<HostedGroup> open) {
+  void poll(Collection<HostedGroup> open) {
     long now = System.nanoTime();
     List<HostedGroup> members = open.stream().filter(HostedGroup::isMember).toList();
     List<HostedGroup> led = members.stream().filter(group -> group.role().role() == RaftPeerRole.LEADER).toList();

@@ -15,8 +15,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Has replicas begin anew as followers whose part in Raft has stopped, while nothing that the other voters see of them
- * has ended. Without this a shard could stay without a working leader although a majority of its replicas is whole:
+ * Makes replicas begin anew as followers whose part in Raft has stopped, while nothing that the other voters see of
+ * them has ended. Without this a shard could stay without a working leader although a majority of its replicas is
+ * whole:
  *
  * <ul>
  *   <li>An error, such as a lack of memory, ends the thread with which Ratis's leader commits entries. Its heartbeats
@@ -60,7 +61,7 @@ final class StuckReplicas {
   }
 
   /** Looks at this node's replicas. Called a few times a second. */
-  void look(Collection<HostedGroup> open) {
+  void poll(Collection<HostedGroup> open) {
     standstills.begin(open, System.nanoTime());
     for (HostedGroup group : open) {
       ReplicaSymptom symptom = symptomOf(group);

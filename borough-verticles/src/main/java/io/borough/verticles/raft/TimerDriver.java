@@ -18,8 +18,8 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Has the timers of the shards that this node leads run their turns when they are due, the oldest first. Their time is
- * that of the voters' clocks: the log's clock with its lag, which can be hours for days after an outage.
+ * Makes the timers of the shards that this node leads run their turns when they are due, the oldest first. Their time
+ * is that of the voters' clocks: the log's clock with its lag, which can be hours for days after an outage.
  *
  * <p>Paced, so that requests go on while millions of timers are due after a night without a cluster: a shard begins at
  * most {@link #MAX_ROUND} of them in {@link #ROUND_MS}. A timer that was refused, because its node has no actors yet or
@@ -52,7 +52,7 @@ final class TimerDriver {
     }
   }
 
-  private final ExpiryDriver.Timer timer;
+  private final ExpiryDriver.Scheduler timer;
   private final Services services;
   private final long lookMs;
   private final Set<LedShard> planned = new HashSet<>(); // whose due timers are about to be read
@@ -63,16 +63,16 @@ final class TimerDriver {
   /**
    * Creates a driver.
    *
-   * @param lookMs the time between two calls of {@link #look}
+   * @param lookMs the time between two calls of {@link #poll}
    */
-  TimerDriver(ExpiryDriver.Timer timer, Services services, long lookMs) {
+  TimerDriver(ExpiryDriver.Scheduler timer, Services services, long lookMs) {
     this.timer = timer;
     this.services = services;
     this.lookMs = lookMs;
   }
 
   /** Plans the timers that are due before the next call. Those that are set meanwhile wait for that call. */
-  void look(LedShard shard) {
+  void poll(LedShard shard) {
     if (!planned.contains(shard)) {
       plan(shard, 0);
     }

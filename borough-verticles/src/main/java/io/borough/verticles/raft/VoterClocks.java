@@ -42,7 +42,7 @@ final class VoterClocks {
   }
 
   /** Asks the voters of these groups for their clocks, each once in a while. */
-  void look(Collection<HostedGroup> groups) {
+  void poll(Collection<HostedGroup> groups) {
     Set<RaftPeerId> wanted = new HashSet<>();
     for (HostedGroup group : groups) {
       group.peers().forEach(peer -> wanted.add(peer.getId()));

@@ -14,7 +14,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Has a voter elected in place of this node, which leads the group. It asks the voter to stand for election as soon as
+ * Gets a voter elected in place of this node, which leads the group. It asks the voter to stand for election as soon as
  * the voter has confirmed the last entry of the log. Entries that are added later may cost the voter the election.
  *
  * <p>Ratis has a transfer of its own, which is not used: when the request to the voter fails at once, that leader
@@ -47,7 +47,7 @@ final class VoterElection {
   }
 
   /**
-   * Has a voter elected.
+   * Gets a voter elected.
    *
    * @return completes on any thread when this node follows the voter. Fails with {@code UNAVAILABLE} when another one
    *     was elected, perhaps this node again, or when the time is over; this node may then still lead
@@ -63,10 +63,10 @@ final class VoterElection {
 
   private void start() {
     untilNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(timeoutMs);
-    look();
+    poll();
   }
 
-  private void look() {
+  private void poll() {
     if (elected.isDone()) {
       return; // given up, and this node takes writes again
     }
@@ -79,7 +79,7 @@ final class VoterElection {
       giveUp();
     } else {
       ask();
-      later.execute(this::look);
+      later.execute(this::poll);
     }
   }
 

@@ -41,7 +41,7 @@ final class WatchedNegotiator implements ProtocolNegotiator {
   }
 
   /**
-   * Has a server's connections watched.
+   * Watches a server's connections.
    *
    * @param certificates with them, every connection must show the certificate of a node; null for plain text
    */

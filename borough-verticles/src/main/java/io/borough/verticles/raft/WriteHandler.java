@@ -17,16 +17,16 @@ import java.util.List;
  * <p>Thread: the event loop.
  */
 final class WriteHandler {
-  private final RaftConfig setup;
+  private final RaftConfig config;
   private final HostedGroups groups;
   private final DiskSpaceGuard space;
   private final FullDisks fullDisks;
-  private final RaftNumbers numbers;
+  private final RaftMetrics numbers;
   private List<HostedGroup> written = new ArrayList<>(); // groups with writes in the current batch of messages
 
-  WriteHandler(RaftConfig setup, HostedGroups groups, DiskSpaceGuard space, FullDisks fullDisks,
-      RaftNumbers numbers) {
-    this.setup = setup;
+  WriteHandler(RaftConfig config, HostedGroups groups, DiskSpaceGuard space, FullDisks fullDisks,
+      RaftMetrics numbers) {
+    this.config = config;
     this.groups = groups;
     this.space = space;
     this.fullDisks = fullDisks;
@@ -49,7 +49,7 @@ final class WriteHandler {
       return;
     }
     numbers.wrote();
-    group.commit().add(message);
+    group.batcher().add(message);
     noteWritten(group);
   }
 
@@ -61,10 +61,10 @@ final class WriteHandler {
     } else if (shard.isSystem()) {
       return null; // the ring must stay writable to make room
     } else if (space.isFull()) {
-      return ErrorCode.DISK_FULL.failure("the disk of node " + setup.nodeId() + " has " + space.bytes()
-          + " bytes free, less than storage.minFreeBytes = " + setup.minFreeBytes());
+      return ErrorCode.DISK_FULL.failure("the disk of node " + config.nodeId() + " has " + space.bytes()
+          + " bytes free, less than storage.minFreeBytes = " + config.minFreeBytes());
     } else if (fullDisks.blocks(group.quorum(),
-        voter -> group.isLive(voter, setup.options().getElectionTimeoutMs()))) {
+        voter -> group.isLive(voter, config.options().getElectionTimeoutMs()))) {
       return ErrorCode.DISK_FULL.failure("disks are full, and the replicas of shard " + shard
           + " that have room and can be reached are no majority");
     }
@@ -72,7 +72,7 @@ final class WriteHandler {
   }
 
   /** Notes whether a group takes writes now. */
-  void look(HostedGroup group) {
+  void poll(HostedGroup group) {
     group.setWritable(refusal(group) == null);
   }
 
@@ -94,13 +94,13 @@ final class WriteHandler {
     if (refusal != null) {
       message.fail(refusal);
     } else {
-      group.commit().begin(message, () -> nowMs(group), () -> group.stateMachine().store().revision());
+      group.batcher().begin(message, () -> nowMs(group), () -> group.stateMachine().store().revision());
     }
   }
 
   private long nowMs(HostedGroup group) {
     long clockMs = group.clockMs(); // 0 while a new leader does not know the time of a majority
-    return clockMs == 0 ? Math.max(group.appliedMs(), setup.clock().wallMs())
+    return clockMs == 0 ? Math.max(group.appliedMs(), config.clock().wallMs())
         : LogEntry.timersMs(clockMs, group.appliedClockLagMs());
   }
 
@@ -108,7 +108,7 @@ final class WriteHandler {
   void end(Inbound<EndTurn> message) {
     HostedGroup group = groups.led(message, message.message().shard());
     if (group != null) {
-      group.commit().end(message, group.role().term());
+      group.batcher().end(message, group.role().term());
       noteWritten(group);
     }
   }
@@ -123,36 +123,36 @@ final class WriteHandler {
   void flush() {
     List<HostedGroup> due = written;
     written = new ArrayList<>();
-    due.forEach(group -> group.commit().flush());
+    due.forEach(group -> group.batcher().flush());
   }
 
   /** Fails writes at their deadline. */
   void expire() {
-    groups.all().forEach(group -> group.commit().expire());
+    groups.all().forEach(group -> group.batcher().expire());
   }
 
   /** Returns whether no write waits. */
   boolean isIdle() {
-    return groups.all().stream().allMatch(group -> group.commit().isIdle());
+    return groups.all().stream().allMatch(group -> group.batcher().isIdle());
   }
 
   /** Refuses the writes of a group that this node has stopped leading, but not those that were proposed. */
   void leaderLost(HostedGroup group) {
-    group.commit().failQueued(group::refuse);
+    group.batcher().failQueued(group::refuse);
   }
 
   /** Fails every write of a group that is not open any more. */
   void removed(HostedGroup group) {
     leaderLost(group);
-    group.commit().abandon(ErrorCode.LEADERSHIP_LOST.failure(
+    group.batcher().abandon(ErrorCode.LEADERSHIP_LOST.failure(
         "the replica of shard " + group.shard() + " was closed before the write was committed"));
   }
 
   /** Fails every write before this node stops. */
   void stop() {
     for (HostedGroup group : groups.all()) {
-      group.commit().failQueued(write -> write.fail(ErrorCode.STOPPED.failure("this node is stopping")));
-      group.commit().abandon(ErrorCode.LEADERSHIP_LOST.failure("this node stopped before the write was committed"));
+      group.batcher().failQueued(write -> write.fail(ErrorCode.STOPPED.failure("this node is stopping")));
+      group.batcher().abandon(ErrorCode.LEADERSHIP_LOST.failure("this node stopped before the write was committed"));
     }
   }
 }

@@ -60,7 +60,7 @@ final class BootstrapDecision {
       return new Choice(Step.WAIT, null, "this node belongs to cluster " + own.clusterId() + " already");
     }
     List<NodeAnnouncement> others = new ArrayList<>();
-    announced.stream().filter(hello -> hello.data() && !hello.busId().equals(own.busId())).forEach(others::add);
+    announced.stream().filter(peer -> peer.data() && !peer.busId().equals(own.busId())).forEach(others::add);
     others.sort(BY_ADDRESS);
     Set<HostAndPort> base = addresses(own.base());
     List<NodeAnnouncement> members = members(base, others, announced);
@@ -74,7 +74,7 @@ final class BootstrapDecision {
     if (unresolved.isPresent()) {
       return new Choice(Step.WAIT, null, "base " + unresolved.get() + " is a name without a known address");
     }
-    Optional<NodeAnnouncement> other = others.stream().filter(hello -> !hello.clusterId().isEmpty()).findFirst();
+    Optional<NodeAnnouncement> other = others.stream().filter(peer -> !peer.clusterId().isEmpty()).findFirst();
     if (other.isPresent()) {
       return new Choice(Step.WAIT, null, "cluster " + other.get().clusterId() + " of this name exists at "
           + other.get().node().address() + ", and no node of base belongs to it");
@@ -86,11 +86,11 @@ final class BootstrapDecision {
   private static List<NodeAnnouncement> members(Set<HostAndPort> base, List<NodeAnnouncement> others,
       Collection<NodeAnnouncement> announced) {
     Set<String> named = announced.stream()
-        .filter(hello -> base.isEmpty() || base.contains(hello.address()))
+        .filter(peer -> base.isEmpty() || base.contains(peer.address()))
         .map(NodeAnnouncement::clusterId)
         .filter(clusterId -> !clusterId.isEmpty())
         .collect(Collectors.toSet());
-    return others.stream().filter(hello -> named.contains(hello.clusterId())).toList();
+    return others.stream().filter(peer -> named.contains(peer.clusterId())).toList();
   }
 
   /** Returns whether a node founds rather than another one: it has the lower address. */
@@ -115,7 +115,7 @@ final class BootstrapDecision {
           + "), so it can only join; no node of a cluster has answered");
     }
     Map<HostAndPort, NodeAnnouncement> answers = new HashMap<>();
-    others.forEach(hello -> answers.put(hello.address(), hello));
+    others.forEach(peer -> answers.put(peer.address(), peer));
     answers.put(ownAddress, own);
     for (HostAndPort address : base) {
       NodeAnnouncement answer = answers.get(address);
@@ -145,7 +145,7 @@ final class BootstrapDecision {
    * @param founding whether this node is about to found one
    */
   static String objection(NodeAnnouncement own, boolean founding, BusId asking, Collection<NodeAnnouncement> all) {
-    NodeAnnouncement asker = all.stream().filter(hello -> hello.busId().equals(asking)).findFirst().orElse(null);
+    NodeAnnouncement asker = all.stream().filter(peer -> peer.busId().equals(asking)).findFirst().orElse(null);
     String node = "node " + own.node().nodeId();
     if (!own.clusterId().isEmpty()) {
       return node + " belongs to cluster " + own.clusterId();

@@ -49,7 +49,7 @@ final class ClusterJoin {
   private boolean systemGroupOpen;
   private boolean confirmed; // the coordinator has seen this node's row since this start
   private boolean closed;
-  private final TwinCheck twin;
+  private final DuplicateNodeCheck twin;
   private BoroughException refusal;
   private volatile String waitingFor = "the node is starting";
 
@@ -63,7 +63,7 @@ final class ClusterJoin {
     this.node = node;
     this.replicator = replicator;
     this.ready = ready;
-    this.twin = new TwinCheck(node, this::step);
+    this.twin = new DuplicateNodeCheck(node, this::step);
     this.announcements = new AnnouncementCheck(context, node.liveNodes(), this::step);
     this.life = new LifeCheck(node, replicator, this::step);
     ready.future().onFailure(admitted::tryFail);
@@ -155,7 +155,7 @@ final class ClusterJoin {
 
   private void baseChanged() {
     if (!closed) {
-      node.liveNodes().setSelf(node.hello());
+      node.liveNodes().setSelf(node.announcement());
       step();
     }
   }
@@ -185,7 +185,7 @@ final class ClusterJoin {
   }
 
   private BootstrapDecision.Choice decide() {
-    return BootstrapDecision.decide(node.hello(), node.liveNodes().all());
+    return BootstrapDecision.decide(node.announcement(), node.liveNodes().all());
   }
 
   private void lookForCluster() {
@@ -260,7 +260,7 @@ final class ClusterJoin {
 
   /** Promises another node without a cluster not to found one now, unless this node founds one or comes first. */
   void mayBootstrap(Inbound<BootstrapRequest> inbound) {
-    String refused = BootstrapDecision.objection(node.hello(), founding, inbound.from(), node.liveNodes().all());
+    String refused = BootstrapDecision.objection(node.announcement(), founding, inbound.from(), node.liveNodes().all());
     if (refused == null) {
       inbound.reply(new Ack());
     } else {
@@ -274,7 +274,7 @@ final class ClusterJoin {
       node.folder().save(record);
       return null;
     }).recover(failure -> Future.failedFuture(ErrorCode.DATA_DIR_UNUSABLE.failure("dataDir: " + failure.getMessage(),
-        failure))).onSuccess(saved -> node.liveNodes().setSelf(node.hello()));
+        failure))).onSuccess(saved -> node.liveNodes().setSelf(node.announcement()));
   }
 
   private Future<?> join(NodeAnnouncement member) {

@@ -138,7 +138,7 @@ public final class DataFolder implements AutoCloseable {
       }
       if (record.hasCluster() && !names(readIfThere(ownerFile()), owner(record))) {
         throw ErrorCode.CORRUPT_DATA.failure("dataDir: " + shards() + " is not that of node " + record.nodeId()
-            + " (" + ownerFile().getFileName() + "): without its replicas a node must not come back as who it was;"
+            + " (" + ownerFile().getFileName() + "): a node without its replicas must not rejoin with its old id;"
             + " give it an empty dataDir, so that it joins as a new one");
       }
       if (record.hasCluster() && FolderIdentity.differs(record.folder(), FolderIdentity.of(folder))) {

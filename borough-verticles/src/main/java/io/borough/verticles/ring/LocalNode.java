@@ -56,7 +56,7 @@ record LocalNode(BoroughOptions options, RingNode own, DataFolder folder, Messen
   }
 
   /** Returns what this node announces about itself, with the cluster that its folder belongs to. */
-  NodeAnnouncement hello() {
+  NodeAnnouncement announcement() {
     return new NodeAnnouncement(busId(), true, own, clusterId(), base.addresses(), true).withIp(base.ip());
   }
 
@@ -75,8 +75,8 @@ record LocalNode(BoroughOptions options, RingNode own, DataFolder folder, Messen
     if (leader.nodeId().equals(nodeId())) {
       return busId();
     }
-    NodeAnnouncement hello = liveNodes.byNodeId(leader.nodeId());
-    return hello != null && hello.clusterId().equals(clusterId) ? hello.busId() : null;
+    NodeAnnouncement peer = liveNodes.byNodeId(leader.nodeId());
+    return peer != null && peer.clusterId().equals(clusterId) ? peer.busId() : null;
   }
 
   /** Returns the bus id of a node that knows a cluster's ring: its coordinator, else any live member, else null. */
@@ -92,19 +92,19 @@ record LocalNode(BoroughOptions options, RingNode own, DataFolder folder, Messen
   /** Returns the other live data nodes of a cluster; of no cluster when the id is empty. */
   List<NodeAnnouncement> members(String clusterId) {
     return liveNodes.all().stream()
-        .filter(hello -> hello.data() && hello.clusterId().equals(clusterId) && !hello.busId().equals(busId()))
+        .filter(peer -> peer.data() && peer.clusterId().equals(clusterId) && !peer.busId().equals(busId()))
         .toList();
   }
 
   /** Returns what the live data nodes of this node's cluster have announced, this node among them. */
   List<NodeAnnouncement> announcements() {
-    return liveNodes.all().stream().filter(hello -> hello.data() && hello.clusterId().equals(clusterId())).toList();
+    return liveNodes.all().stream().filter(peer -> peer.data() && peer.clusterId().equals(clusterId())).toList();
   }
 
   /** Returns the feature levels that the live data nodes of this node's cluster read, its own among them. */
   Map<NodeId, Integer> featureLevels() {
     Map<NodeId, Integer> levels = new HashMap<>();
-    members(clusterId()).forEach(hello -> levels.put(hello.node().nodeId(), hello.node().featureLevel()));
+    members(clusterId()).forEach(peer -> levels.put(peer.node().nodeId(), peer.node().featureLevel()));
     levels.put(nodeId(), own.featureLevel());
     return levels;
   }
@@ -112,7 +112,7 @@ record LocalNode(BoroughOptions options, RingNode own, DataFolder folder, Messen
   /** Returns the ids of the live data nodes of this node's cluster, its own among them. */
   Set<NodeId> live() {
     Set<NodeId> live = new HashSet<>();
-    members(clusterId()).forEach(hello -> live.add(hello.node().nodeId()));
+    members(clusterId()).forEach(peer -> live.add(peer.node().nodeId()));
     live.add(nodeId());
     return live;
   }

@@ -107,9 +107,9 @@ final class RingReplicator {
     pushed = ring;
     RingChanged news = new RingChanged(ring);
     node.liveNodes().all().stream()
-        .filter(hello -> hello.clusterId().equals(ring.clusterId()))
-        .filter(hello -> !hello.busId().equals(node.busId()))
-        .forEach(hello -> node.messenger().send(hello.busId(), news));
+        .filter(peer -> peer.clusterId().equals(ring.clusterId()))
+        .filter(peer -> !peer.busId().equals(node.busId()))
+        .forEach(peer -> node.messenger().send(peer.busId(), news));
     context.owner().setTimer(PUSH_MS, timer -> {
       pushing = false;
       if (node.coordinates()) {

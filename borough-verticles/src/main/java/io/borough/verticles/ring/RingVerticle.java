@@ -98,7 +98,7 @@ public final class RingVerticle extends VerticleBase {
     return node.messenger().handle(requests.dispatcher()).onSuccess(served -> {
       node.routes().onRing(ring -> loop.runOnContext(news -> step()));
       node.liveNodes().onChange(changed -> step());
-      node.liveNodes().setSelf(node.hello());
+      node.liveNodes().setSelf(node.announcement());
       if (node.folder().ring() != null) {
         replicator.take(node.folder().ring());
       }

@@ -133,7 +133,7 @@ public final class StoppedFolder implements AutoCloseable {
   }
 
   /**
-   * Has the next start take this folder for the node's own, although it is a copy.
+   * Makes the next start take this folder for the node's own, although it is a copy.
    *
    * @param always whether every later start shall, too
    * @return the node that it belongs to

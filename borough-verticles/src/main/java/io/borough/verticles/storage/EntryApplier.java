@@ -116,21 +116,21 @@ final class EntryApplier {
     sessions.begin(index, timeMs);
     indexes.begin();
     List<CommandView> commands = decoded.commands();
-    CommandApplier stage = CommandApplier.begin(db, entry, commands, term, timeMs,
+    CommandApplier applier = CommandApplier.begin(db, entry, commands, term, timeMs,
         LogEntry.timersMs(timeMs, clockLagMs), applied.revision(), sessions, indexes, arc);
     List<CommandResult> outcomes = new ArrayList<>(Math.max(1, commands.size()));
     for (CommandView command : commands) {
-      outcomes.add(stage.add(command));
+      outcomes.add(applier.add(command));
     }
     switch (decoded.kind()) {
       case LogEntry.COMMANDS -> { }
-      case LogEntry.EXPIRE -> outcomes.add(stage.expire(decoded.limit()));
+      case LogEntry.EXPIRE -> outcomes.add(applier.expire(decoded.limit()));
       case LogEntry.SET_ARC, LogEntry.SET_CLOCK_LAG -> outcomes.add(new CommandResult(Status.APPLIED, 0));
       default -> outcomes.add(new CommandResult(Status.UNSUPPORTED, 0));
     }
     long digest = AppliedDigestChain.next(applied.digest(), index, entry, outcomes);
-    AppliedState next = new AppliedState(term, index, stage.revision(), timeMs, digest);
-    RawWriteBatch changes = stage.finish();
+    AppliedState next = new AppliedState(term, index, applier.revision(), timeMs, digest);
+    RawWriteBatch changes = applier.finish();
     changes.put(KeyLayout.APPLIED_KEY, next.toBytes());
     if (decoded.arc() != null && (arc == null || decoded.arc().epoch() > arc.epoch())) {
       changes.put(KeyLayout.ARC_KEY, WireWriter.bytesOf(decoded.arc()));

@@ -57,7 +57,7 @@ class SlowClientsTest {
   @Test
   void anUploadWhoseClientSendsNothingLosesItsMemoryToThoseWhoWait() {
     ByteBudget budget = new ByteBudget(16L << 20);
-    StreamRooms uploads = new StreamRooms(vertx, budget.account(1), BlobRoutes.UPLOAD_BYTES);
+    StreamMemory uploads = new StreamMemory(vertx, budget.account(1), BlobRoutes.UPLOAD_BYTES);
     BlobRoutes blobs = new BlobRoutes(
         vertx, new MemoryNode(), new BodyReader(vertx, null, ByteBudget.ofHeap().account(1)), uploads, null);
     int port = serve(exchange -> blobs.put(exchange,

@@ -71,7 +71,7 @@ class RequestDispatcherVerticleTest {
     this.vertx = vertx;
     await(client.open(vertx, "c1"));
     RingNode self = new RingNode(nodeId("n1"), "i1", "127.0.0.1", 1, 2, 3, -1, "", 1, NodeState.UP);
-    client.directory().setSelf(new NodeAnnouncement(client.messenger().busId(), true, self, "c1", List.of(), false));
+    client.membership().setSelf(new NodeAnnouncement(client.messenger().busId(), true, self, "c1", List.of(), false));
     client.routes().setRing(Ring.founded("borough", "c1", self, UUID.randomUUID(), 1, UUID::randomUUID));
     client.routes().setLeader(new LeaderHint(ShardId.of(1), nodeId("n1"), 7));
     front = new RequestDispatcherVerticle(client, nodeId("n1"), handlers, new TurnHandlers(), MAX_OPEN,
@@ -166,8 +166,8 @@ class RequestDispatcherVerticleTest {
   /** The others' actors have their own idea of the partition's entries. */
   @Test
   void aNodeWithoutThePartitionsActorsRefusesAndNamesThem() {
-    client.directory().setPatterns(List.of("ord*"), List.of()); // as if another node had them
-    Awaitility.await().until(() -> client.directory().turnsOf("orders") != null);
+    client.membership().setPatterns(List.of("ord*"), List.of()); // as if another node had them
+    Awaitility.await().until(() -> client.membership().turnsOf("orders") != null);
     Future<Payload> request = ask("hello");
     assertThat(failure(request)).isEqualTo(ErrorCode.NO_HANDLER);
     assertThat(request.cause()).hasMessageContaining("\"ord*\"");

@@ -17,19 +17,19 @@ class ClockLagProposerTest {
   @Test
   void theLogIsToldOnceWhatItDoesNotSay() {
     shard.lagMs = 3_600_000L;
-    proposer.look(shard);
-    proposer.look(shard);
+    proposer.poll(shard);
+    proposer.poll(shard);
     assertThat(shard.proposed).extracting(LogEntry::clockLagMs).containsExactly(3_600_000L);
     shard.appliedLagMs = 3_600_000;
     shard.apply();
     for (long near : new long[] {3_600_999, 3_599_001}) {
       shard.lagMs = near;
-      proposer.look(shard);
+      proposer.poll(shard);
     }
     assertThat(shard.proposed).hasSize(1);
     for (long wrong : new long[] {3_601_000, 3_599_000}) {
       shard.lagMs = wrong;
-      proposer.look(shard);
+      proposer.poll(shard);
       shard.end();
     }
     assertThat(shard.proposed).hasSize(3);
@@ -38,31 +38,31 @@ class ClockLagProposerTest {
   /** A delay of an hour that began at a clock an hour behind would end at once, when the log hears of the lag. */
   @Test
   void noTimerIsSetBeforeTheLogKnowsItsLag() {
-    assertThat(ClockLagProposer.isUntold(shard)).isFalse();
+    assertThat(ClockLagProposer.isUnrecorded(shard)).isFalse();
     shard.lagMs = 3_600_000L;
-    assertThat(ClockLagProposer.isUntold(shard)).isTrue();
+    assertThat(ClockLagProposer.isUnrecorded(shard)).isTrue();
     shard.appliedLagMs = LogEntry.UNKNOWN_LAG_MS;
-    assertThat(ClockLagProposer.isUntold(shard)).isTrue();
+    assertThat(ClockLagProposer.isUnrecorded(shard)).isTrue();
     shard.appliedLagMs = 3_599_000;
-    assertThat(ClockLagProposer.isUntold(shard)).isFalse();
+    assertThat(ClockLagProposer.isUnrecorded(shard)).isFalse();
     shard.lagMs = LogEntry.UNKNOWN_LAG_MS;
-    assertThat(ClockLagProposer.isUntold(shard)).isFalse();
+    assertThat(ClockLagProposer.isUnrecorded(shard)).isFalse();
     shard.lagMs = null;
-    assertThat(ClockLagProposer.isUntold(shard)).isFalse();
+    assertThat(ClockLagProposer.isUnrecorded(shard)).isFalse();
   }
 
   @Test
   void aClockThatIsRightOrUnknownCostsNoEntry() {
-    proposer.look(shard);
+    proposer.poll(shard);
     shard.lagMs = null;
     shard.appliedLagMs = 5_000;
-    proposer.look(shard);
+    proposer.poll(shard);
     shard.lagMs = 0L;
     shard.leads = false;
-    proposer.look(shard);
+    proposer.poll(shard);
     shard.leads = true;
     level = FeatureLevel.BASE;
-    proposer.look(shard);
+    proposer.poll(shard);
     assertThat(shard.proposed).isEmpty();
   }
 }

@@ -18,7 +18,7 @@ class DiskSpaceGuardTest {
     long[][] steps = {{1_000, 0}, {999, 1}, {1_000, 1}, {1_249, 1}, {1_250, 0}, {1_000, 0}, {0, 1}};
     for (long[] step : steps) {
       free.set(step[0]);
-      space.look();
+      space.poll();
       assertThat(space.isFull()).as("%d bytes free", step[0]).isEqualTo(step[1] == 1);
       assertThat(space.bytes()).isEqualTo(step[0]);
     }
@@ -27,7 +27,7 @@ class DiskSpaceGuardTest {
   @Test
   void withoutABoundThereIsAlwaysRoom() {
     DiskSpaceGuard space = new DiskSpaceGuard(0, () -> 0);
-    space.look();
+    space.poll();
     assertThat(space.isFull()).isFalse();
   }
 
@@ -40,9 +40,9 @@ class DiskSpaceGuardTest {
       }
       return free.get();
     });
-    space.look();
+    space.poll();
     free.set(-1);
-    space.look();
+    space.poll();
     assertThat(space.isFull()).isTrue();
   }
 }

@@ -34,20 +34,20 @@ class ExpiryDriverTest {
 
   @Test
   void anEntryIsRemovedAtItsTimeAndNotBefore() {
-    driver.look(shard);
+    driver.poll(shard);
     shard.nextExpiryMs = shard.nowMs + 251;
-    driver.look(shard);
+    driver.poll(shard);
     assertThat(pauses).as("the next look is early enough").isEmpty();
     shard.nextExpiryMs = shard.nowMs + 70;
-    driver.look(shard);
-    driver.look(shard);
+    driver.poll(shard);
+    driver.poll(shard);
     assertThat(pauses).containsExactly(70L);
     assertThat(shard.proposed).isEmpty();
     fire();
     assertThat(shard.proposed).extracting(LogEntry::limit).containsExactly(ExpiryDriver.FIRST_LIMIT);
     shard.nextExpiryMs = ShardStore.NEVER;
     shard.apply();
-    driver.look(shard);
+    driver.poll(shard);
     assertThat(shard.proposed).hasSize(1);
   }
 
@@ -55,7 +55,7 @@ class ExpiryDriverTest {
   @Test
   void aShardThatIsBehindRemovesMoreAndMoreOften() {
     shard.nextExpiryMs = shard.nowMs - 1;
-    driver.look(shard);
+    driver.poll(shard);
     for (int i = 0; i < 12; i++) {
       shard.apply();
       fire();
@@ -75,14 +75,14 @@ class ExpiryDriverTest {
   @Test
   void whoeverLosesTheLeadershipStopsAndMayBeginAgain() {
     shard.nextExpiryMs = shard.nowMs;
-    driver.look(shard);
+    driver.poll(shard);
     shard.leads = false;
     shard.end();
     assertThat(timer).isNull();
-    driver.look(shard);
+    driver.poll(shard);
     assertThat(shard.proposed).hasSize(1);
     shard.leads = true;
-    driver.look(shard);
+    driver.poll(shard);
     assertThat(shard.proposed).hasSize(2);
     shard.end();
     assertThat(pauses).as("an entry that fails is not proposed again at once").containsExactly(100L);
@@ -92,12 +92,12 @@ class ExpiryDriverTest {
   @Test
   void theLogIsNotSilentWhileAnythingExpires() {
     shard.nextExpiryMs = shard.nowMs + 86_400_000;
-    driver.look(shard);
+    driver.poll(shard);
     shard.nowMs += ExpiryDriver.MAX_SILENCE_MS;
-    driver.look(shard);
+    driver.poll(shard);
     assertThat(shard.proposed).hasSize(1);
     shard.apply();
-    driver.look(shard);
+    driver.poll(shard);
     assertThat(shard.proposed).hasSize(1);
     assertThat(timer).isNull();
   }

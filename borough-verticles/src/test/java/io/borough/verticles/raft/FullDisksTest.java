@@ -75,17 +75,17 @@ class FullDisksTest {
   void followersWithoutRoomAreHeldBackWhileTheOthersAreAMajority() {
     UUID group = new UUID(0, 1);
     full("b");
-    disks.look(group, voters("a", "b", "c"), this::isLive);
+    disks.poll(group, voters("a", "b", "c"), this::isLive);
     assertThat(disks.isHeldBack(group, "b")).isTrue();
     assertThat(disks.isHeldBack(group, "c")).isFalse();
     assertThat(disks.isHeldBack(new UUID(0, 2), "b")).isFalse();
     full("c");
-    disks.look(group, voters("a", "b", "c"), this::isLive);
+    disks.poll(group, voters("a", "b", "c"), this::isLive);
     assertThat(disks.isHeldBack(group, "b")).isFalse();
     now.addAndGet(FullDisks.VALID_NANOS);
     full("b");
     now.incrementAndGet();
-    disks.look(group, voters("a", "b", "c"), this::isLive);
+    disks.poll(group, voters("a", "b", "c"), this::isLive);
     assertThat(disks.isHeldBack(group, "b")).isTrue();
   }
 
@@ -95,10 +95,10 @@ class FullDisksTest {
     UUID group = new UUID(0, 1);
     full("b");
     dead.add("c");
-    disks.look(group, voters("a", "b", "c"), this::isLive);
+    disks.poll(group, voters("a", "b", "c"), this::isLive);
     assertThat(disks.isHeldBack(group, "b")).isFalse();
     assertThat(blocks(voters("a", "b", "c"))).as("new writes would take the last room").isTrue();
-    disks.look(group, voters("a", "b", "c", "d", "e"), this::isLive);
+    disks.poll(group, voters("a", "b", "c", "d", "e"), this::isLive);
     assertThat(disks.isHeldBack(group, "b")).isTrue();
     assertThat(blocks(voters("a", "b", "c", "d", "e"))).isFalse();
   }
@@ -110,7 +110,7 @@ class FullDisksTest {
     full("b");
     dead.add("c");
     Quorum voters = Quorum.of(peers("a", "b", "d"), peers("a", "b", "c"));
-    disks.look(group, voters, this::isLive);
+    disks.poll(group, voters, this::isLive);
     assertThat(disks.isHeldBack(group, "b")).isFalse();
     assertThat(blocks(voters)).isTrue();
   }

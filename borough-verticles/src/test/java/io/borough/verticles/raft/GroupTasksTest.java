@@ -71,10 +71,10 @@ class GroupTasksTest {
   void aTaskThatGetsNoThreadWaitsForTheNextLook() {
     hasThreads = false;
     tasks.start(new UUID(0, 1), () -> () -> done.add("done"), () -> { });
-    tasks.look();
+    tasks.poll();
     assertThat(tasks.isBusy(new UUID(0, 1))).isTrue();
     hasThreads = true;
-    tasks.look();
+    tasks.poll();
     runOne();
     assertThat(done).containsExactly("done");
   }
@@ -86,10 +86,10 @@ class GroupTasksTest {
     }
     tasks.start(new UUID(1, 1), () -> () -> done.add("other"), () -> { });
     nanos.addAndGet(GroupTasks.LIMIT_NANOS);
-    tasks.look();
+    tasks.poll();
     assertThat(late).isZero();
     nanos.incrementAndGet();
-    tasks.look();
+    tasks.poll();
     assertThat(late).isEqualTo(GroupTasks.LANES);
     runOne();
     assertThat(done).containsExactly("other");

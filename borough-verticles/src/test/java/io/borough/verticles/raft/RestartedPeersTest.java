@@ -19,42 +19,42 @@ class RestartedPeersTest {
   private final List<RaftPeerId> reconnected = new ArrayList<>();
   private final RestartedPeers peers = new RestartedPeers(live::get, reconnected::add);
 
-  private void look(String... members) {
-    peers.look(List.of(List.of(members).stream().map(id -> RaftPeer.newBuilder().setId(id).build()).toList()));
+  private void poll(String... members) {
+    peers.poll(List.of(List.of(members).stream().map(id -> RaftPeer.newBuilder().setId(id).build()).toList()));
   }
 
   @Test
   void aPeerIsConnectedToAnewWhenItIsBackInAnotherProcess() {
     live.put("a", busId("a1"));
     live.put("b", busId("b1"));
-    look("a", "b");
+    poll("a", "b");
     live.remove("a");
-    look("a", "b");
+    poll("a", "b");
     assertThat(reconnected).isEmpty();
     live.put("a", busId("a2"));
-    look("a", "b");
-    look("a", "b");
+    poll("a", "b");
+    poll("a", "b");
     assertThat(reconnected).containsExactly(RaftPeerId.valueOf("a"));
   }
 
   @Test
   void aPeerThatWasDownFromTheBeginningIsConnectedToWhenItComes() {
-    look("a");
+    poll("a");
     assertThat(reconnected).isEmpty();
     live.put("a", busId("a1"));
-    look("a");
-    look("a");
+    poll("a");
+    poll("a");
     assertThat(reconnected).containsExactly(RaftPeerId.valueOf("a"));
   }
 
   @Test
   void aPeerThatWasOnlyOutOfSightKeepsItsConnections() {
     live.put("a", busId("a1"));
-    look("a");
+    poll("a");
     live.remove("a");
-    look("a");
+    poll("a");
     live.put("a", busId("a1"));
-    look("a");
+    poll("a");
     assertThat(reconnected).isEmpty();
   }
 }

@@ -119,7 +119,7 @@ final class SimulatedLog {
   void lead(Machine next) {
     leader = next;
     term++;
-    look();
+    poll();
   }
 
   /** Has one of the machines lead that may, if there is a majority. */
@@ -134,11 +134,11 @@ final class SimulatedLog {
   /** Lets time pass without any write. */
   void pass(long ms) {
     trueMs += ms;
-    look();
+    poll();
   }
 
   /** Does what {@link ClockLagProposer} does. */
-  void look() {
+  void poll() {
     Long lagMs = leader == null ? null : leader.clock.lagMs(term);
     if (lagMs != null && ClockLagProposer.isWrong(leader.lagMs, lagMs)) {
       append(lagMs);

@@ -152,7 +152,7 @@ class TermClockTest {
       log.pass(random.nextLong(HOUR_MS));
       write();
       all = List.of(founder, log.join(healthy()), log.join(healthy()));
-      log.look();
+      log.poll();
     }
 
     private long healthy() {
@@ -195,7 +195,7 @@ class TermClockTest {
         case 1 -> -24 * HOUR_MS;
         default -> random.nextLong(-log.trueMs(), log.trueMs());
       });
-      log.look();
+      log.poll();
     }
 
     private void restart() {
@@ -206,7 +206,7 @@ class TermClockTest {
       write();
       log.pass(random.nextLong(HOUR_MS));
       restarted.start();
-      log.look();
+      log.poll();
     }
 
     /** All are down, and one of them comes back late. */
@@ -225,7 +225,7 @@ class TermClockTest {
       log.pass(random.nextLong(30_000));
       write();
       all.get(late).start();
-      log.look();
+      log.poll();
     }
 
     private void install() {
@@ -235,7 +235,7 @@ class TermClockTest {
       log.pass(random.nextLong(12 * HOUR_MS));
       write();
       cut.install(log.leader());
-      log.look();
+      log.poll();
     }
   }
 }

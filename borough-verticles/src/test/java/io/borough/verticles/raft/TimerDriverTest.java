@@ -63,7 +63,7 @@ class TimerDriverTest {
   @Test
   void whatIsLateOrStuckIsMeasured() {
     set(2, shard.nowMs);
-    driver.look(shard);
+    driver.poll(shard);
     pass(3_000);
     driver.measure(List.of(shard));
     assertThat(driver.stats()).extracting(TimerStats::due, TimerStats::lateSeconds, TimerStats::stuck)
@@ -90,11 +90,11 @@ class TimerDriverTest {
   @Test
   void aTimerRunsAtItsTimeAndNotBefore() {
     set(1, shard.nowMs + 251);
-    driver.look(shard);
+    driver.poll(shard);
     assertThat(tasks).as("the next look is early enough").isEmpty();
     pass(200);
-    driver.look(shard);
-    driver.look(shard);
+    driver.poll(shard);
+    driver.poll(shard);
     pass(50);
     assertThat(fired).isEmpty();
     pass(1);
@@ -113,7 +113,7 @@ class TimerDriverTest {
     shard.lagMs = hourMs;
     shard.appliedLagMs = hourMs + 50;
     set(1, shard.nowMs + hourMs + 50);
-    driver.look(shard);
+    driver.poll(shard);
     pass(49);
     assertThat(fired).as("before the voters' time, though the log says a larger lag").isEmpty();
     pass(1);
@@ -125,7 +125,7 @@ class TimerDriverTest {
     shard.lagMs = null;
     shard.appliedLagMs = LogEntry.UNKNOWN_LAG_MS;
     set(1, shard.nowMs + 50);
-    driver.look(shard);
+    driver.poll(shard);
     assertThat(fired).isEmpty();
     pass(50);
     assertThat(fired).hasSize(1);
@@ -135,7 +135,7 @@ class TimerDriverTest {
   @Test
   void manyTimersRunInTheirOrderAndAtAPace() {
     set(1_000, shard.nowMs - 5);
-    driver.look(shard);
+    driver.poll(shard);
     pass(10);
     assertThat(fired).hasSize(TimerDriver.MAX_ROUND);
     pass(10_000);
@@ -153,7 +153,7 @@ class TimerDriverTest {
   @Test
   void aTimerThatCouldNotRunComesAgainAfterAPause() {
     set(1, shard.nowMs);
-    driver.look(shard);
+    driver.poll(shard);
     fired.values().iterator().next().fail(ErrorCode.NO_HANDLER.failure("not yet"));
     fired.clear();
     pass(TimerDriver.AGAIN_MS - 1);
@@ -172,7 +172,7 @@ class TimerDriverTest {
   void timersThatAreRefusedHoldUpNoOthers() {
     set(300, shard.nowMs);
     stored.add(new DueTimer("other", Buffer.buffer("t"), shard.nowMs + 1));
-    driver.look(shard);
+    driver.poll(shard);
     int refusals = 0;
     for (int i = 0; i < 100; i++) {
       for (FireTimer timer : List.copyOf(fired.keySet())) {
@@ -193,11 +193,11 @@ class TimerDriverTest {
   void noTimerRunsWhileItsOutcomeCouldNotBeWritten() {
     set(1, shard.nowMs);
     shard.writable = false;
-    driver.look(shard);
+    driver.poll(shard);
     pass(10_000);
     assertThat(fired).isEmpty();
     shard.writable = true;
-    driver.look(shard);
+    driver.poll(shard);
     assertThat(fired).hasSize(1);
   }
 }

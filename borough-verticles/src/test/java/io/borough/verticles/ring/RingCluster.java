@@ -175,7 +175,7 @@ final class RingCluster implements AfterEachCallback {
     /** What it says of itself. */
     NodeAnnouncement hello() {
       BaseNames base = new BaseNames(options(), own.host(), found -> found);
-      return new LocalNode(options(), own, folder, messenger, this, routes, base).hello();
+      return new LocalNode(options(), own, folder, messenger, this, routes, base).announcement();
     }
 
     NodeId nodeId() {

@@ -49,11 +49,11 @@ public final class ClientRuntime {
 
   private final BoroughOptions options;
   private final SizeLimits limits;
-  private volatile Session session;
+  private volatile OpenState state;
   private volatile boolean stopped;
 
   /** The parts that exist from {@link #open} to {@link #close}. */
-  private record Session(Vertx vertx, BusMessenger messenger, Membership directory, RoutingTable routes,
+  private record OpenState(Vertx vertx, BusMessenger messenger, Membership membership, RoutingTable routes,
       BusStreams streams, RequestRouter router, RequestClient requests, ClientSessions writes,
       ByteBudget.Account turnWrites) {}
 
@@ -81,29 +81,29 @@ public final class ClientRuntime {
     return BusMessenger.open(vertx, carrier, clusterId, options.getStream())
         .compose(messenger -> RoutingTable.open(vertx, messenger)
             .compose(routes -> Membership.open(vertx, messenger)
-                .compose(directory -> BusStreams.open(vertx, messenger, options.getStream())
-                    .onSuccess(streams -> begin(vertx, messenger, directory, routes, streams))
-                    .recover(failure -> directory.close().transform(closed -> Future.failedFuture(failure)))))
+                .compose(membership -> BusStreams.open(vertx, messenger, options.getStream())
+                    .onSuccess(streams -> begin(vertx, messenger, membership, routes, streams))
+                    .recover(failure -> membership.close().transform(closed -> Future.failedFuture(failure)))))
             .<Void>mapEmpty()
             .recover(failure -> messenger.close().transform(closed -> Future.failedFuture(failure))));
   }
 
   /** Returns host:port of the nodes in the ring that have not left it; empty while the ring is not known. */
   public List<String> ringAddresses() {
-    Session now = session;
+    OpenState now = state;
     Ring ring = now == null ? null : now.routes().ring();
     return ring == null ? List.of()
         : ring.nodes().stream().filter(node -> node.state() != NodeState.LEFT).map(RingNode::address).toList();
   }
 
   private void begin(
-      Vertx vertx, BusMessenger messenger, Membership directory, RoutingTable routes, BusStreams streams) {
+      Vertx vertx, BusMessenger messenger, Membership membership, RoutingTable routes, BusStreams streams) {
     messenger.onLateReply((from, reply) -> releaseLate(messenger, from, reply));
-    RequestRouter router = new RequestRouter(vertx, messenger, directory, routes,
+    RequestRouter router = new RequestRouter(vertx, messenger, membership, routes,
         options.getStream().getMaxPendingCalls());
-    session = new Session(vertx, messenger, directory, routes, streams, router,
+    state = new OpenState(vertx, messenger, membership, routes, streams, router,
         new RequestClient(vertx, router, streams, limits.maxBatchBytes(),
-            partition -> directory.turnsOf(partition) != null), new ClientSessions(),
+            partition -> membership.turnsOf(partition) != null), new ClientSessions(),
         messenger.budget().account(TURN_WRITES_SHARE));
     stopped = false;
   }
@@ -120,25 +120,25 @@ public final class ClientRuntime {
 
   /** Leaves the bus. Open calls fail. */
   public Future<Void> close() {
-    Session closing = session;
+    OpenState closing = state;
     if (closing == null) {
       return Future.succeededFuture();
     }
     stopped = true;
-    session = null;
+    state = null;
     closing.router().close();
     return closing.streams().close()
-        .transform(done -> closing.directory().close())
+        .transform(done -> closing.membership().close())
         .transform(done -> closing.messenger().close());
   }
 
   /** Returns whether calls can be sent. */
   boolean isOpen() {
-    return session != null;
+    return state != null;
   }
 
-  private Session session() {
-    Session now = session;
+  private OpenState state() {
+    OpenState now = state;
     if (now == null) {
       throw stopped ? ErrorCode.STOPPED.failure("the node has stopped")
           : ErrorCode.NOT_STARTED.failure("the node was not started");
@@ -210,7 +210,7 @@ public final class ClientRuntime {
       return failed(ErrorCode.NAME_INVALID.failure(e.getMessage()));
     }
     try {
-      return session().requests.request(partition, payload, requestOptions, chain);
+      return state().requests.request(partition, payload, requestOptions, chain);
     } catch (RuntimeException e) {
       return failed(Failures.of(e));
     }
@@ -221,7 +221,7 @@ public final class ClientRuntime {
     try {
       Ring ring = routes().ring();
       return ring == null ? failed(ErrorCode.NO_RING.failure("this node does not know the ring yet"))
-          : CallerContext.succeeded(vertx(), routes().info(ring, directory()));
+          : CallerContext.succeeded(vertx(), routes().info(ring, membership()));
     } catch (BoroughException e) {
       return failed(e);
     }
@@ -235,18 +235,18 @@ public final class ClientRuntime {
 
   /** Returns a failed future, on the caller's context while the node is open. */
   <T> Future<T> failed(BoroughException failure) {
-    Session now = session;
+    OpenState now = state;
     return now == null ? Future.failedFuture(failure)
         : CallerContext.failed(now.vertx(), failure);
   }
 
   ClientSessions clientSessions() {
-    return session().writes;
+    return state().writes;
   }
 
   /** Returns the account of the writes that open turns have collected. */
   ByteBudget.Account turnWrites() {
-    return session().turnWrites;
+    return state().turnWrites;
   }
 
   SizeLimits limits() {
@@ -254,30 +254,30 @@ public final class ClientRuntime {
   }
 
   public Vertx vertx() {
-    return session().vertx;
+    return state().vertx;
   }
 
   /** Returns the context on which the messenger sends and receives frames. */
   public Context messengerContext() {
-    return session().messenger.context();
+    return state().messenger.context();
   }
 
   public Messenger messenger() {
-    return session().messenger;
+    return state().messenger;
   }
 
   /** Returns the record of the frames and messages that this node refuses. */
   public RefusalLog refusals() {
-    return session().messenger.refusals();
+    return state().messenger.refusals();
   }
 
   /** Returns the budget in which every part of this node counts the bytes that it holds for others. */
   public ByteBudget budget() {
-    return session().messenger.budget();
+    return state().messenger.budget();
   }
 
-  public Membership directory() {
-    return session().directory;
+  public Membership membership() {
+    return state().membership;
   }
 
   /** Throws {@code UNSUPPORTED} while the cluster's feature level is lower than a call needs. */
@@ -288,14 +288,14 @@ public final class ClientRuntime {
   }
 
   public RoutingTable routes() {
-    return session().routes;
+    return state().routes;
   }
 
   public StreamTransport streams() {
-    return session().streams;
+    return state().streams;
   }
 
   RequestRouter router() {
-    return session().router;
+    return state().router;
   }
 }

@@ -29,7 +29,7 @@ public final class LeadershipBroadcaster {
   private LeadershipBroadcaster(NodeId nodeId, ClientRuntime client) {
     this.nodeId = nodeId;
     this.messenger = client.messenger();
-    this.membership = client.directory();
+    this.membership = client.membership();
     this.routes = client.routes();
   }
 

@@ -47,7 +47,7 @@ public class ReceivedCall implements Call {
 
   @Override
   public final String caller() {
-    NodeAnnouncement sender = inbound == null || !node.isOpen() ? null : node.directory().byBusId(inbound.from());
+    NodeAnnouncement sender = inbound == null || !node.isOpen() ? null : node.membership().byBusId(inbound.from());
     if (sender == null) {
       return null;
     }
@@ -65,21 +65,21 @@ public class ReceivedCall implements Call {
     if (cancelled == null) {
       cancelled = node.isOpen() ? CallerContext.promise(node.vertx()) : Promise.promise();
       if (inbound != null && !(over && answeredInTime)) {
-        look();
+        checkCaller();
       }
     }
     return cancelled.future();
   }
 
   /** Looks whether the caller has gone. A node that was never known is not lost: its announcement may be on its way. */
-  private void look() {
+  private void checkCaller() {
     if (isLate() || caller() == null && wasKnown || !node.isOpen()) {
       cancelled.tryComplete();
       return;
     }
     node.vertx().setTimer(Math.min(LOOK_MS, inbound.remainingMs() + 1), timer -> {
       if (!over) {
-        look();
+        checkCaller();
       }
     });
   }

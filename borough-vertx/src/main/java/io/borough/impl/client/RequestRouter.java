@@ -60,7 +60,7 @@ public final class RequestRouter {
     this.rings = new RingRefresher(messenger, routes);
     this.maxWaiting = maxWaiting;
     this.clock = CallerContext.ofNode(vertx);
-    routes.onLeader(this::turnTo);
+    routes.onLeader(this::redirectTo);
     routes.onRing(newer -> waiting.wake(ShardId.SYSTEM));
   }
 
@@ -86,7 +86,7 @@ public final class RequestRouter {
       return context.failedFuture(ErrorCode.OVERLOADED.failure(maxWaiting + " calls of this node wait for a leader"));
     }
     RoutedCall<R> call = new RoutedCall<>(this, context, partition, point, request, kind, fence, timeoutMs);
-    if (fence == null && kind.mayTurn()) {
+    if (fence == null && kind.mayRedirect()) {
       asking.add(call); // until it completes
       checkLater();
     }
@@ -119,11 +119,11 @@ public final class RequestRouter {
    * Sends the calls of a shard to its new leader at once: those that wait for their next attempt, and open ones,
    * because the former leader may hang.
    */
-  private void turnTo(LeaderHint leader) {
+  private void redirectTo(LeaderHint leader) {
     NodeAnnouncement node = membership.byNodeId(leader.nodeId());
     if (node != null && !closed) {
       waiting.wake(leader.shard());
-      asking.forEach(call -> call.turnTo(leader.shard(), node.busId()));
+      asking.forEach(call -> call.redirectTo(leader.shard(), node.busId()));
     }
   }
 
@@ -150,7 +150,7 @@ public final class RequestRouter {
     }
   }
 
-  /** Has a call wait for its next attempt, which begins after this time at the latest. */
+  /** Makes a call wait for its next attempt, which begins after this time at the latest. */
   void retryLater(ShardId shard, WaitingCalls.Waiter call, long waitMs) {
     waiting.add(shard, call);
     try {

@@ -97,7 +97,7 @@ enum RetryPolicy {
   }
 
   /** Returns whether the call may be sent to a second node while the first has not replied. */
-  boolean mayTurn() {
+  boolean mayRedirect() {
     return this == READ || this == LOCAL_READ || this == WRITE || this == TURN || this == READ_TURN;
   }
 

@@ -56,7 +56,7 @@ final class RingFollower extends VerticleBase {
   /**
    * Makes a follower that resolves names with the resolver of this machine.
    *
-   * @param self the hello of the client while it has no cluster
+   * @param self the peer of the client while it has no cluster
    */
   RingFollower(ClientRuntime node, NodeAnnouncement self) {
     this(node, self, RingFollower::resolved);
@@ -81,7 +81,7 @@ final class RingFollower extends VerticleBase {
 
   @Override
   public Future<?> start() {
-    node.directory().setSelf(self);
+    node.membership().setSelf(self);
     lookUp();
     return node.messenger()
         .handle(new MessageDispatcher(Service.RING).on(RingChanged.class, this::ringChanged))
@@ -100,7 +100,7 @@ final class RingFollower extends VerticleBase {
 
   private void ask(long waitMs) {
     vertx.setTimer(waitMs, timer -> {
-      if (node.directory().clusterId().isEmpty()) {
+      if (node.membership().clusterId().isEmpty()) {
         choose();
       } else {
         askRing();
@@ -121,16 +121,16 @@ final class RingFollower extends VerticleBase {
   /** Chooses the cluster before any request is sent, from all nodes on the bus and not from the first to reply. */
   private void choose() {
     lookUp();
-    Future<List<String>> search = node.directory().absent().timeout(ROLL_CALL_MS, TimeUnit.MILLISECONDS);
+    Future<List<String>> search = node.membership().absent().timeout(ROLL_CALL_MS, TimeUnit.MILLISECONDS);
     search.onComplete(looked -> context.runOnContext(now -> {
       if (stopped) {
         return;
       }
       absent = looked.succeeded() ? looked.result() : List.of("the members of the Vert.x cluster");
       try {
-        String clusterId = clusterOf(named, node.directory().all(), absent.isEmpty() && base.isComplete());
+        String clusterId = clusterOf(named, node.membership().all(), absent.isEmpty() && base.isComplete());
         if (clusterId != null) {
-          node.directory()
+          node.membership()
               .setSelf(new NodeAnnouncement(self.busId(), false, self.node(), clusterId, self.base(), true));
         }
         ask(FIRST_ASK_MS);
@@ -141,7 +141,7 @@ final class RingFollower extends VerticleBase {
   }
 
   /**
-   * Returns the nodes that have not sent a hello, described in words. While there are any, the clusters on the bus are
+   * Returns the nodes that have not sent a peer, described in words. While there are any, the clusters on the bus are
    * not known.
    */
   List<String> absent() {
@@ -172,11 +172,11 @@ final class RingFollower extends VerticleBase {
   }
 
   private void askRing() {
-    node.directory().foreign().stream().filter(hello -> warned.size() < MAX_WARNED && warned.add(hello.clusterId()))
-        .forEach(hello -> LOG.warn("Another cluster of this name is on this bus: " + hello.clusterId() + " at "
-            + hello.node().address() + "; this client belongs to " + node.directory().clusterId() + " and ignores it"));
-    List<NodeAnnouncement> dataNodes = node.directory().all().stream()
-        .filter(hello -> hello.data() && node.directory().isOurs(hello))
+    node.membership().foreign().stream().filter(peer -> warned.size() < MAX_WARNED && warned.add(peer.clusterId()))
+        .forEach(peer -> LOG.warn("Another cluster of this name is on this bus: " + peer.clusterId() + " at "
+            + peer.node().address() + "; this client belongs to " + node.membership().clusterId() + " and ignores it"));
+    List<NodeAnnouncement> dataNodes = node.membership().all().stream()
+        .filter(peer -> peer.data() && node.membership().isOurs(peer))
         .toList();
     Ring known = node.routes().ring();
     if (dataNodes.isEmpty()) {
@@ -197,7 +197,7 @@ final class RingFollower extends VerticleBase {
   }
 
   private void take(Ring ring) {
-    if (ring.clusterId().equals(node.directory().clusterId())) {
+    if (ring.clusterId().equals(node.membership().clusterId())) {
       node.routes().setRing(ring);
       ready.tryComplete();
     }

@@ -165,12 +165,12 @@ final class RoutedCall<R extends WireMessage> implements WaitingCalls.Waiter {
     }
     BusId next = target(ring.shardAt(point), last.number + 1);
     if (next != null) {
-      turnTo(last.shard, next);
+      redirectTo(last.shard, next);
     }
   }
 
   /** Sends the call to another node if its last attempt is open and went to a different node. Thread: any. */
-  void turnTo(ShardId shard, BusId busId) {
+  void redirectTo(ShardId shard, BusId busId) {
     Asked last = asked;
     if (last == null || !last.shard.equals(shard) || last.busId.equals(busId)
         || kind == RetryPolicy.TURN && !onlyTurns) {

@@ -40,7 +40,7 @@ final class Successors {
     return !one.ip().equals(other.ip()) || one.node().raftPort() != other.node().raftPort();
   }
 
-  /** Has a successor wait. The caller asks the known process for its announcement. */
+  /** Makes a successor wait. The caller asks the known process for its announcement. */
   void add(BusId known, NodeAnnouncement successor) {
     waiting.merge(known, successor,
         (before, next) -> before.busId().equals(next.busId()) && before.serial() > next.serial() ? before : next);

@@ -164,7 +164,7 @@ public sealed interface HandlerMessages extends RecordMessage {
   }
 
   /**
-   * Has a timer run its turn, on the node that leads the partition's shard; answered with {@link TimerFired} when the
+   * Makes a timer run its turn, on the node that leads the partition's shard; answered with {@link TimerFired} when the
    * outcome of the turn is stored.
    *
    * @param atMs the time at which the timer is due: another one means that it was replaced
@@ -176,7 +176,7 @@ public sealed interface HandlerMessages extends RecordMessage {
   record TimerFired(int failures) implements HandlerMessages {}
 
   /**
-   * Has a node take no more requests for the partitions of a shard, because another node is to lead it; answered with
+   * Makes a node take no more requests for the partitions of a shard, because another node is to lead it; answered with
    * {@link Ack} when no request is open.
    *
    * @param forMs the longest time of the pause; 0 ends a pause

@@ -10,7 +10,7 @@ public enum RaftRole {
   CANDIDATE,
   /** Takes entries but is not named by the group's configuration, so that it has no vote. */
   LEARNER,
-  /** Has stopped: because of its disk, or because it was removed from its group. */
+  /** The replica has stopped: because of its disk, or because it was removed from its group. */
   CLOSED,
   /** Did not reply, so that its role is not known. */
   UNREACHABLE;

@@ -39,7 +39,7 @@ public final class BusCarrier implements Carrier {
   private final VertxInternal vertx;
   private final String prefix;
   private final ClusterManagerView membership;
-  private final BusSpeakers speakers;
+  private final BusSenders speakers;
   private Receiver receiver; // this and all below are set by open
   private ContextInternal context;
   private BusId own;
@@ -52,7 +52,7 @@ public final class BusCarrier implements Carrier {
     this.vertx = vertx;
     this.prefix = "borough." + clusterName + ".";
     this.membership = new ClusterManagerView(vertx);
-    this.speakers = new BusSpeakers(membership::nodes);
+    this.speakers = new BusSenders(membership::nodes);
   }
 
   @Override

@@ -43,7 +43,7 @@ public final class BusMessenger implements Messenger {
   private final Carrier carrier;
   private final ByteBudget budget = ByteBudget.ofHeap();
   private final PendingCalls pending;
-  private final PeerConnections links;
+  private final PeerConnections connections;
   private final Map<Service, ServiceInbox> inboxes = new EnumMap<>(Service.class);
   private volatile boolean stopped;
   private Future<Void> closing; // guarded by this
@@ -56,7 +56,7 @@ public final class BusMessenger implements Messenger {
     RANDOM.nextBytes(random);
     busId = new BusId(carrier.instance() + "." + HexFormat.of().formatHex(random));
     pending = new PendingCalls(options.getMaxPendingCalls(), budget.account(OWN_SHARE));
-    links = new PeerConnections(vertx, carrier, busId, cluster, pending, options, budget, this::deliverAll);
+    connections = new PeerConnections(vertx, carrier, busId, cluster, pending, options, budget, this::deliverAll);
     for (Service service : Service.values()) {
       String name = service.name().toLowerCase(Locale.ROOT);
       inboxes.put(service, new ServiceInbox(vertx, "borough." + name + "." + busId));
@@ -86,7 +86,7 @@ public final class BusMessenger implements Messenger {
    */
   public static Future<BusMessenger> open(Vertx vertx, Carrier carrier, String clusterId, StreamOptions options) {
     BusMessenger messenger = new BusMessenger((VertxInternal) vertx, carrier, clusterId, options);
-    return messenger.links.open().map(messenger);
+    return messenger.connections.open().map(messenger);
   }
 
   /**
@@ -96,7 +96,7 @@ public final class BusMessenger implements Messenger {
    */
   public void belongTo(String clusterId) {
     if (cluster.join(clusterId)) {
-      links.joined();
+      connections.joined();
     }
   }
 
@@ -115,22 +115,22 @@ public final class BusMessenger implements Messenger {
   }
 
   public RefusalLog refusals() {
-    return links.refusals();
+    return connections.refusals();
   }
 
   /** Stops to exchange messages with a node of another cluster. */
   public void block(BusId peer) {
-    links.block(peer);
+    connections.block(peer);
   }
 
   /** Exchanges messages again with a node that has announced that it belongs to this cluster. */
   public void unblock(BusId peer) {
-    links.unblock(peer);
+    connections.unblock(peer);
   }
 
   /** Sets the check whether a bus id is of a node of this cluster; it is called on the messenger's event loop. */
   public void memberCheck(Predicate<BusId> known) {
-    links.memberCheck(known);
+    connections.memberCheck(known);
   }
 
   @Override
@@ -145,7 +145,7 @@ public final class BusMessenger implements Messenger {
 
   /** Returns the messenger's event loop, for services that share it. */
   public Context context() {
-    return links.context();
+    return connections.context();
   }
 
   @Override
@@ -168,7 +168,7 @@ public final class BusMessenger implements Messenger {
     if (to.equals(busId)) {
       deliver(call.carry(message));
     } else {
-      links.request(call, message);
+      connections.request(call, message);
     }
     if (stopped) { // closed meanwhile: nothing else may find the call any more
       call.fail(ErrorCode.CONNECTION_LOST.failure("this node stopped before the reply came"));
@@ -184,7 +184,7 @@ public final class BusMessenger implements Messenger {
     if (to.equals(busId)) {
       deliver(new Inbound.OneWay<>(busId, MessageType.of(message), message));
     } else {
-      links.send(to, message);
+      connections.send(to, message);
     }
   }
 
@@ -227,7 +227,7 @@ public final class BusMessenger implements Messenger {
 
   @Override
   public void onPeerLost(Handler<BusId> handler) {
-    links.events().peerLost.add(handler);
+    connections.events().peerLost.add(handler);
   }
 
   /**
@@ -235,7 +235,7 @@ public final class BusMessenger implements Messenger {
    * lost. Calls in them have failed by then. Anything else that needs every message in order must start over.
    */
   public void onLinkBroken(Handler<BusId> handler) {
-    links.events().linkBroken.add(handler);
+    connections.events().linkBroken.add(handler);
   }
 
   /**
@@ -252,17 +252,17 @@ public final class BusMessenger implements Messenger {
    * was given up.
    */
   public void onPeerConnected(Handler<BusId> handler) {
-    links.events().peerConnected.add(handler);
+    connections.events().peerConnected.add(handler);
   }
 
   /** Calls back on the current context with the id of a process that can be reached from now on. */
   public void onNodeJoined(Handler<String> handler) {
-    links.events().nodeJoined.add(handler);
+    connections.events().nodeJoined.add(handler);
   }
 
   /** Calls back on the current context with the id of a process that cannot be reached any more. */
   public void onNodeLeft(Handler<String> handler) {
-    links.events().nodeLeft.add(handler);
+    connections.events().nodeLeft.add(handler);
   }
 
   /**
@@ -270,21 +270,21 @@ public final class BusMessenger implements Messenger {
    * {@link #unwatch}. For a node that cannot be reached, {@link #onPeerLost} is called soon.
    */
   public void watch(BusId peer) {
-    links.watch(peer, 1);
+    connections.watch(peer, 1);
   }
 
   public void unwatch(BusId peer) {
-    links.watch(peer, -1);
+    connections.watch(peer, -1);
   }
 
   /** Returns the ids of all processes that can be reached, at most half a second old. */
   public Set<String> nodes() {
-    return links.nodes();
+    return connections.nodes();
   }
 
   @Override
   public void disconnect(BusId peer, String reason) {
-    links.disconnect(peer, reason);
+    connections.disconnect(peer, reason);
   }
 
   /**
@@ -296,7 +296,7 @@ public final class BusMessenger implements Messenger {
   public synchronized Future<Void> close() {
     if (closing == null) {
       stopped = true; // before the open calls are failed, so that none is added unseen after that
-      closing = links.close().eventually(() -> {
+      closing = connections.close().eventually(() -> {
         List<Future<Void>> inboxesClosed = new ArrayList<>();
         inboxes.values().forEach(inbox -> inboxesClosed.add(inbox.close()));
         return Future.join(inboxesClosed);

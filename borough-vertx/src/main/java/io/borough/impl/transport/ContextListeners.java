@@ -12,9 +12,9 @@ import java.util.concurrent.CopyOnWriteArrayList;
  */
 public final class ContextListeners<T> {
   private final VertxInternal vertx;
-  private final List<Entry<T>> entries = new CopyOnWriteArrayList<>();
+  private final List<Registration<T>> entries = new CopyOnWriteArrayList<>();
 
-  private record Entry<T>(ContextInternal context, Handler<T> handler) {}
+  private record Registration<T>(ContextInternal context, Handler<T> handler) {}
 
   public ContextListeners(VertxInternal vertx) {
     this.vertx = vertx;
@@ -22,7 +22,7 @@ public final class ContextListeners<T> {
 
   public void add(Handler<T> handler) {
     ContextInternal context = vertx.getOrCreateContext();
-    Entry<T> entry = new Entry<>(context, handler);
+    Registration<T> entry = new Registration<>(context, handler);
     entries.add(entry);
     if (context.isDeployment()) { // the hooks of other contexts run when the Vert.x begins to close, before any stop
       context.addCloseHook(completion -> {
@@ -33,7 +33,7 @@ public final class ContextListeners<T> {
   }
 
   public void fire(T event) {
-    for (Entry<T> entry : entries) {
+    for (Registration<T> entry : entries) {
       entry.context.emit(event, entry.handler);
     }
   }

@@ -138,7 +138,7 @@ final class FrameSender {
     if (lane.outboxBytes() <= 2 * maxOneWayBytes) {
       return true;
     }
-    if (!table.disconnect(lane.link(), "it does not read what it asks for") && (lane.hasFrame() || lane.seq() > 0)) {
+    if (!table.disconnect(lane.link(), "the peer does not read its replies") && (lane.hasFrame() || lane.seq() > 0)) {
       breakOff(lane);
     }
     return false;

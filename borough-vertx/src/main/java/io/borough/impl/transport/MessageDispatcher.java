@@ -89,7 +89,7 @@ public final class MessageDispatcher {
     return this;
   }
 
-  /** Has each message of a batch handled. */
+  /** Passes each message of a batch to its handler. */
   public void dispatch(List<? extends Inbound<?>> batch) {
     BoroughException why = refusal.get();
     if (why != null) {

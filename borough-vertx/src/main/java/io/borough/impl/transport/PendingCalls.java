@@ -152,8 +152,8 @@ final class PendingCalls {
       on.link().callSent();
     }
 
-    boolean isSentOn(PeerConnection link) {
-      return lane != null && lane.link() == link;
+    boolean isSentOn(PeerConnection connection) {
+      return lane != null && lane.link() == connection;
     }
 
     boolean isSentOn(PeerLane other) {

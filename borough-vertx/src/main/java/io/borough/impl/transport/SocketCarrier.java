@@ -226,7 +226,7 @@ public final class SocketCarrier implements Carrier {
 
   @Override
   public boolean disconnect(BusId peer) {
-    receiver.refused(peer.text(), "it does not read what it asks for");
+    receiver.refused(peer.text(), "the peer does not read its replies");
     peers.giveUp(peer);
     return true;
   }

@@ -70,11 +70,6 @@ final class SocketDialer {
     next.remove(new Way(address, lane));
   }
 
-  /** Returns whether a connection is being made. */
-  boolean isDialing(String address, int lane) {
-    return dialing.contains(new Way(address, lane));
-  }
-
   /** Forgets when other addresses were tried. */
   void retain(Set<String> addresses) {
     next.keySet().removeIf(way -> !addresses.contains(way.address));

@@ -187,8 +187,8 @@ class CallOutcomesTest {
   /** While a cluster is upgraded, the leader may be of a build that cannot read the message. */
   @Test
   void aReadOfAnActorWaitsForALeaderThatKnowsSuchReads() {
-    node.client.directory().setPatterns(List.of("orders"), List.of());
-    Awaitility.await().until(() -> node.client.directory().turnsOf("orders") != null);
+    node.client.membership().setPatterns(List.of("orders"), List.of());
+    Awaitility.await().until(() -> node.client.membership().turnsOf("orders") != null);
     AtomicInteger asked = new AtomicInteger();
     node.serve(Service.HANDLER, inbound -> {
       if (asked.incrementAndGet() == 1) {
@@ -278,7 +278,7 @@ class CallOutcomesTest {
   /** A second node on the same Vert.x, which the first has come to know. */
   private AloneNode other() {
     AloneNode other = new AloneNode(new BoroughOptions(), node.vertx, nodeId("n2"));
-    Awaitility.await().until(() -> node.client.directory().byNodeId(nodeId("n2")) != null);
+    Awaitility.await().until(() -> node.client.membership().byNodeId(nodeId("n2")) != null);
     return other;
   }
 

@@ -41,7 +41,7 @@ class LocalReadTest {
   void start() {
     node = new AloneNode(new BoroughOptions());
     other = new AloneNode(new BoroughOptions(), node.vertx, OTHER_ID);
-    Awaitility.await().until(() -> node.client.directory().byNodeId(OTHER_ID) != null);
+    Awaitility.await().until(() -> node.client.membership().byNodeId(OTHER_ID) != null);
     replicas(AloneNode.NODE_ID, OTHER_ID);
     node.client.routes().setLeader(new LeaderHint(ShardId.of(1), OTHER_ID, 8));
     node.serve(Service.RAFT, inbound -> {

@@ -35,7 +35,7 @@ class RingFollowerTest {
           base -> Set.of(lookUps.incrementAndGet() == 1 ? "later:1" : "127.0.0.1:1"));
       await(member.vertx.deployVerticle(follower));
       await(follower.ready());
-      assertThat(client.directory().clusterId()).isEqualTo("c1");
+      assertThat(client.membership().clusterId()).isEqualTo("c1");
       assertThat(lookUps).hasValueGreaterThan(1);
       await(client.close());
       await(silent.close());

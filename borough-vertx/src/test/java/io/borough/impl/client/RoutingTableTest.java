@@ -54,8 +54,8 @@ class RoutingTableTest {
     LeaderHint claim = new LeaderHint(SHARD, nodeId("n2"), 8);
     try (AloneNode one = new AloneNode(new BoroughOptions());
         AloneNode other = new AloneNode(new BoroughOptions(), one.vertx, nodeId("n2"))) {
-      await().until(() -> one.client.directory().byNodeId(nodeId("n2")) != null
-          && other.client.directory().byNodeId(AloneNode.NODE_ID) != null);
+      await().until(() -> one.client.membership().byNodeId(nodeId("n2")) != null
+          && other.client.membership().byNodeId(AloneNode.NODE_ID) != null);
       other.client.messenger().send(one.client.messenger().busId(), claim);
       await().until(() -> claim.equals(one.client.routes().leaderOf(SHARD)));
     }

@@ -69,7 +69,7 @@ record Credentials(Path folder, String token) {
     return new SecurityOptions().setCertPath(file("cert.pem")).setKeyPath(file("key.pem")).setTrustPath(file("ca.pem"));
   }
 
-  /** Has an HTTP client speak as the gateways do. It shows no certificate, but the token. */
+  /** Configures an HTTP client for the gateways. It shows no certificate, but the token. */
   HttpClientOptions http(HttpClientOptions options) {
     return folder == null ? options
         : options.setSsl(true).setTrustOptions(new PemTrustOptions().addCertPath(file("ca.pem")));

@@ -29,12 +29,12 @@ public final class CounterVerticle extends RequestVerticle {
       long next = entry == null ? 1 : entry.value() + 1;
       long revision = entry == null ? 0 : entry.revision(); // 0: must still be absent
       return partition.compareAndPut(COUNT, next, revision).map(next);
-    }).recover(failure -> cameSecond(failure) && tries > 1
+    }).recover(failure -> isRevisionMismatch(failure) && tries > 1
         ? increment(partition, tries - 1)
         : Future.failedFuture(failure));
   }
 
-  private static boolean cameSecond(Throwable failure) {
+  private static boolean isRevisionMismatch(Throwable failure) {
     return failure instanceof RejectedException rejected && rejected.code() == ErrorCode.REVISION_MISMATCH;
   }
   // end

@@ -23,7 +23,7 @@ import org.slf4j.LoggerFactory;
 final class Activation {
   private static final Logger LOG = LoggerFactory.getLogger(Activation.class);
 
-  private final TurnNumbers numbers;
+  private final TurnMetrics numbers;
   private final String partition;
   private final PartitionActor actor;
   private final LeaderHint leader;
@@ -57,7 +57,7 @@ final class Activation {
    * @param directWrite the number of the last direct write that it can know
    * @param maxStreams the most streams that it may have open
    */
-  Activation(TurnNumbers numbers, String partition, PartitionActor actor, LeaderHint leader, long directWrite,
+  Activation(TurnMetrics numbers, String partition, PartitionActor actor, LeaderHint leader, long directWrite,
       int maxStreams) {
     this.maxStreams = maxStreams;
     this.numbers = numbers;

@@ -227,7 +227,7 @@ final class ActivePartition {
     }
   }
 
-  /** Has the actor answer a read. Turns wait for it. */
+  /** Passes a read to the actor. Turns wait for it. */
   private void read(TurnRequest request) {
     ActorCall call = callOrFail(request);
     if (call != null) {
@@ -242,7 +242,7 @@ final class ActivePartition {
     }
   }
 
-  /** Has the second actor answer a read. It has no streams, because it would never hear of later turns. */
+  /** Passes a read to the second actor. It has no streams, because it would never hear of later turns. */
   private void read(TurnRequest request, ReadOnlyActor reader) {
     ActorCall call = callOrFail(request);
     if (call != null) {

@@ -106,8 +106,8 @@ final class ActorCall {
 
   /** Calls the actor for a turn, as {@link #run} does, and counts it. */
   <T> Future<T> runTurn(Supplier<Future<T>> call) {
-    TurnNumbers numbers = runner.numbers();
-    TurnNumbers.Open turn = numbers.begun();
+    TurnMetrics numbers = runner.numbers();
+    TurnMetrics.Open turn = numbers.begun();
     inTurn = true;
     turnBegunNanos = System.nanoTime();
     return run(call, true).onComplete(done -> {

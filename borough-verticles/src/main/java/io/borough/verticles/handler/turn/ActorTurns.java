@@ -224,7 +224,7 @@ final class ActorTurns {
     return ending == null ? Future.failedFuture(TurnChain.over(name)) : ending.end(call.request());
   }
 
-  /** Has a turn's writes logged with its reply, which is sent when they are applied. */
+  /** Proposes a turn's writes with its reply, which is sent when they are applied. */
   private void write(ActorCall call, TurnView view, PayloadParts reply) {
     if (chain == null) { // a former write was not applied
       throw TurnChain.over(name);

@@ -10,13 +10,13 @@ import java.util.function.Predicate;
  * <p>Thread: the runner's context.
  */
 final class RequestQueue {
-  private final TurnNumbers numbers;
+  private final TurnMetrics numbers;
   private final ArrayDeque<TurnRequest> ordered = new ArrayDeque<>(2);
   private final ArrayDeque<TurnRequest> aside = new ArrayDeque<>(0);
   private final ArrayDeque<TurnRequest> deferred = new ArrayDeque<>(0); // aside too, but not for a second actor
   private int reads; // that may share, in all queues
 
-  RequestQueue(TurnNumbers numbers) {
+  RequestQueue(TurnMetrics numbers) {
     this.numbers = numbers;
   }
 

@@ -135,7 +135,7 @@ final class TurnChain {
   }
 
   /**
-   * Has a turn's writes logged.
+   * Proposes a turn's writes.
    *
    * @param nextMs how long the partition is kept for the next turn; 0 ends the chain
    */
@@ -166,7 +166,7 @@ final class TurnChain {
     return Command.of(partition, mutation).withTerm(leader.term());
   }
 
-  /** Has a write logged that ends the chain. */
+  /** Proposes a write that ends the chain. */
   Future<WriteReply> writeLast(TurnRequest request, Command command) {
     return log(request, command.toBytes(), 0);
   }

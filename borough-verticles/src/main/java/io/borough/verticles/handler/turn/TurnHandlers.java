@@ -28,7 +28,7 @@ import java.util.function.Supplier;
 public final class TurnHandlers {
   private static final long SETTLED_MS = 30_000; // an application has deployed its actors by then
 
-  private final TurnNumbers numbers = new TurnNumbers();
+  private final TurnMetrics numbers = new TurnMetrics();
   private final Map<String, Kind> kinds = new ConcurrentSkipListMap<>();
   private final Kind missing = new Kind("", Missing::new, 0, false);
   private volatile BiConsumer<List<String>, List<String>> listener = (turns, handlers) -> { };
@@ -151,7 +151,7 @@ public final class TurnHandlers {
   }
 
   /** Returns what all actors have done. */
-  public TurnNumbers numbers() {
+  public TurnMetrics numbers() {
     return numbers;
   }
 

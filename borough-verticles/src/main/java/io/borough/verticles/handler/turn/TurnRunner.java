@@ -43,7 +43,7 @@ public final class TurnRunner {
   private final ActorOptions options;
   private final int maxOpen;
   private final ReadConfirmer confirmer;
-  private final TurnNumbers numbers;
+  private final TurnMetrics numbers;
   private final AtomicInteger open = new AtomicInteger();
   private final Map<String, ActivePartition> active = new HashMap<>(); // with requests
   private final IdleActors idle = new IdleActors(); // without requests
@@ -58,7 +58,7 @@ public final class TurnRunner {
    * @param numbers counts what the actors do
    * @param maxOpen the most requests that may wait or be open
    */
-  public TurnRunner(ClientRuntime client, Context context, TurnNumbers numbers, TurnHandlers.Kind kind,
+  public TurnRunner(ClientRuntime client, Context context, TurnMetrics numbers, TurnHandlers.Kind kind,
       ActorOptions options, int maxOpen) {
     this.numbers = numbers;
     this.client = client;
@@ -89,7 +89,7 @@ public final class TurnRunner {
     return ErrorCode.UNAVAILABLE.failure("the partition's actors have just been undeployed");
   }
 
-  /** Has a read run again, alone. */
+  /** Runs a read again, alone. */
   void again(TurnRequest read) {
     enqueue(read.again());
   }
@@ -102,7 +102,7 @@ public final class TurnRunner {
     return options;
   }
 
-  TurnNumbers numbers() {
+  TurnMetrics numbers() {
     return numbers;
   }
 

@@ -110,7 +110,7 @@ public final class ThrottledGrpc implements RpcType {
       checkProgressIn(getServer().properties().maxRpcTimeoutMs()); // so long Ratis waits too when the group is idle
     }
 
-    /** Has Ratis look again whether the new replica has what it needs, and give it up when it has been silent. */
+    /** Makes Ratis look again whether the new replica has what it needs, and give it up when it has been silent. */
     private void checkProgressIn(long delayMs) {
       if (isRunning() && !isVoter()) {
         CompletableFuture.delayedExecutor(delayMs, TimeUnit.MILLISECONDS).execute(() -> {

@@ -52,7 +52,7 @@ final class ActorNode implements AutoCloseable {
   volatile long directWrite; // the number of the last one
   final TurnHandlers turns = new TurnHandlers();
   final HandlerPool handlers = new HandlerPool();
-  final TurnNumbers numbers;
+  final TurnMetrics numbers;
   final TurnHandlers.Kind kind;
   private final Vertx vertx;
   private final String deployment;
@@ -65,11 +65,11 @@ final class ActorNode implements AutoCloseable {
     this.vertx = vertx;
     await(client.open(vertx, "c1"));
     RingNode self = new RingNode(nodeId("n1"), "i1", "127.0.0.1", 1, 2, 3, -1, "", 1, NodeState.UP);
-    client.directory().setSelf(new NodeAnnouncement(client.messenger().busId(), true, self, "c1", List.of(), false));
+    client.membership().setSelf(new NodeAnnouncement(client.messenger().busId(), true, self, "c1", List.of(), false));
     client.routes().setRing(Ring.founded("borough", "c1", self, UUID.randomUUID(), 1, UUID::randomUUID));
     lead(7);
     numbers = turns.numbers();
-    turns.onChange(client.directory()::setPatterns);
+    turns.onChange(client.membership()::setPatterns);
     await(vertx.deployVerticle(new RequestDispatcherVerticle(
         client, nodeId("n1"), handlers, turns, 100, vertx::getOrCreateContext)));
     kind = turns.add(PATTERN, actors, 1);
@@ -81,7 +81,7 @@ final class ActorNode implements AutoCloseable {
         .on(ReadRequest.class, read -> read.reply(new ReadReply(List.of())))
         .on(WriteRequest.class, writes::add)
         .on(ConfirmReads.class, questions::add)));
-    Awaitility.await().until(() -> client.directory().turnsOf("actor-a") != null);
+    Awaitility.await().until(() -> client.membership().turnsOf("actor-a") != null);
   }
 
   void lead(long term) {

@@ -90,8 +90,8 @@ class HandlerPatternsTest {
     deploy("cart/*");
     node.turns.addHandlers("deploying/*");
     // as if another node had them
-    node.client.directory().setPatterns(List.of(ActorNode.PATTERN, "cart/*"), List.of("img/*", "actor-b*"));
-    Awaitility.await().until(() -> node.client.directory().patternOf("img/1") != null);
+    node.client.membership().setPatterns(List.of(ActorNode.PATTERN, "cart/*"), List.of("img/*", "actor-b*"));
+    Awaitility.await().until(() -> node.client.membership().patternOf("img/1") != null);
     assertRefused("img/1", "img/*");
     assertRefused("actor-b", "actor-b*");
     assertRefused("cart/1", "cart/*");

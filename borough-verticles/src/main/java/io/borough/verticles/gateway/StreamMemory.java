@@ -17,7 +17,7 @@ import java.util.function.LongUnaryOperator;
  * gives back what its entries do not need. A stream without room waits for its turn. Meanwhile clients that have read
  * nothing for long, or sent nothing of an upload, lose their rooms. Belongs to the event loop.
  */
-final class StreamRooms {
+final class StreamMemory {
   private static final long LOOK_MS = 20; // others share the budget, and do not tell when they release bytes
   private static final int COPIES = 3;
 
@@ -35,7 +35,7 @@ final class StreamRooms {
    * @param budget counts the bytes of all streams
    * @param pageBytes of a page with small entries
    */
-  StreamRooms(Vertx vertx, ByteBudget.Account budget, long pageBytes) {
+  StreamMemory(Vertx vertx, ByteBudget.Account budget, long pageBytes) {
     this.vertx = vertx;
     this.budget = budget;
     this.pageBytes = pageBytes;
@@ -71,19 +71,19 @@ final class StreamRooms {
       looking = true;
       vertx.setTimer(LOOK_MS, timer -> {
         looking = false;
-        look();
+        admitWaiting();
       });
     }
   }
 
-  private void lookSoon() {
+  private void admitSoon() {
     if (!waiting.isEmpty()) {
-      vertx.runOnContext(now -> look());
+      vertx.runOnContext(now -> admitWaiting());
     }
   }
 
   /** Lets in those that fit, in their order. */
-  private void look() {
+  private void admitWaiting() {
     endStalled(System.nanoTime());
     int count = waiting.size();
     for (int i = 0; i < count && !waiting.isEmpty(); i++) {
@@ -145,7 +145,7 @@ final class StreamRooms {
       }
     }
 
-    /** Has this be the room of an upload, which waits for its client when the body does. */
+    /** Assigns this memory to an upload, which waits for its client when the body does. */
     void receives(RequestBodyStream body) {
       waited = body::waitedNanos;
     }
@@ -176,7 +176,7 @@ final class StreamRooms {
         beyond = this;
       } else if (more < 0) {
         budget.release(-more);
-        lookSoon();
+        admitSoon();
       }
       bytes += more;
       if (first) {
@@ -196,7 +196,7 @@ final class StreamRooms {
       if (beyond == this) {
         beyond = null;
       }
-      lookSoon();
+      admitSoon();
     }
   }
 }

@@ -17,8 +17,8 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Thread: the ring verticle's event loop.
  */
-final class TwinCheck {
-  private static final Logger LOG = LoggerFactory.getLogger(TwinCheck.class);
+final class DuplicateNodeCheck {
+  private static final Logger LOG = LoggerFactory.getLogger(DuplicateNodeCheck.class);
   private static final long ASK_MS = 2_000;
 
   private final LocalNode node;
@@ -33,7 +33,7 @@ final class TwinCheck {
    *
    * @param changed runs when {@link #mayStart} or {@link #failure} returns something else
    */
-  TwinCheck(LocalNode node, Runnable changed) {
+  DuplicateNodeCheck(LocalNode node, Runnable changed) {
     this.node = node;
     this.changed = changed;
   }

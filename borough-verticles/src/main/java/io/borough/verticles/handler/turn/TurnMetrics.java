@@ -10,7 +10,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 
 /** What a node's actors have done, for its metrics. Any thread. */
-public final class TurnNumbers {
+public final class TurnMetrics {
   private final LongAdder turns = new LongAdder();
   private final LongAdder failures = new LongAdder();
   private final LongAdder reads = new LongAdder();
@@ -26,7 +26,7 @@ public final class TurnNumbers {
     private final long sinceNanos = System.nanoTime();
   }
 
-  TurnNumbers() {
+  TurnMetrics() {
     for (End why : End.values()) {
       ends.put(why, new LongAdder());
     }

@@ -6,7 +6,7 @@ import java.util.Collection;
 import java.util.concurrent.atomic.LongAdder;
 
 /** What a node's Raft part counts. Written by the event loop; any thread may read. */
-public final class RaftNumbers {
+public final class RaftMetrics {
   private final DiskSpaceGuard space;
   private final SnapshotRateLimiter rate;
   private final SnapshotResumer resumer;
@@ -20,7 +20,7 @@ public final class RaftNumbers {
   private volatile int held;
   private volatile int waitingWrites;
 
-  RaftNumbers(DiskSpaceGuard space, SnapshotRateLimiter rate, SnapshotResumer resumer, ConsistencyChecker audit,
+  RaftMetrics(DiskSpaceGuard space, SnapshotRateLimiter rate, SnapshotResumer resumer, ConsistencyChecker audit,
       TimerDriver timers) {
     this.space = space;
     this.rate = rate;
@@ -43,12 +43,12 @@ public final class RaftNumbers {
   }
 
   /** Counts the groups and what waits in them. */
-  void look(Collection<HostedGroup> groups) {
+  void poll(Collection<HostedGroup> groups) {
     int leading = 0;
     int waiting = 0;
     for (HostedGroup group : groups) {
       leading += group.role().ready() ? 1 : 0;
-      waiting += group.commit().waiting();
+      waiting += group.batcher().waiting();
     }
     held = groups.size();
     led = leading;

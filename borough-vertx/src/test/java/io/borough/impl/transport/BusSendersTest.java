@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 
 /** In whose name the holder of a client's certificate may send messages over the event bus. */
 @UnitTest
-class BusSpeakersTest {
+class BusSendersTest {
   private static final String ONE = "borough://test/client/one";
   private static final String OTHER = "borough://test/client/other";
   private static final BusId NODE = busId("node.0000000000000001");

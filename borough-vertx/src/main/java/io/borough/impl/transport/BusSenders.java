@@ -13,7 +13,7 @@ import java.util.function.Supplier;
  *
  * <p>Thread: the messenger's.
  */
-final class BusSpeakers {
+final class BusSenders {
   private static final int MAX_PROCESSES = 4_096;
   private static final String NODE = ""; // all nodes are believed alike
 
@@ -25,7 +25,7 @@ final class BusSpeakers {
    *
    * @param processes returns the processes that can be reached; others are forgotten when there are too many
    */
-  BusSpeakers(Supplier<Set<String>> processes) {
+  BusSenders(Supplier<Set<String>> processes) {
     this.processes = processes;
   }
 
