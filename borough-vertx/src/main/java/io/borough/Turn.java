@@ -14,6 +14,8 @@ import java.time.Instant;
  * The writes are kept in memory and become one entry of the log, together with the reply, when the actor's future has
  * completed. So they take effect all or not at all, and once, also when the caller's node sends the request again.
  *
+ * <p>A write throws {@code OVERLOADED} when the node holds too many bytes in memory. The turn then writes nothing.
+ *
  * <p>Thread: the actor's context.
  */
 public interface Turn extends ReadTurn {

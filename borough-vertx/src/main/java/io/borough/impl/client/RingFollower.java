@@ -56,7 +56,7 @@ final class RingFollower extends VerticleBase {
   /**
    * Makes a follower that resolves names with the resolver of this machine.
    *
-   * @param self the peer of the client while it has no cluster
+   * @param self the announcement of the client while it has no cluster
    */
   RingFollower(ClientRuntime node, NodeAnnouncement self) {
     this(node, self, RingFollower::resolved);
@@ -141,8 +141,8 @@ final class RingFollower extends VerticleBase {
   }
 
   /**
-   * Returns the nodes that have not sent a peer, described in words. While there are any, the clusters on the bus are
-   * not known.
+   * Returns the nodes that have not sent an announcement, described in words. While there are any, the clusters on the
+   * bus are not known.
    */
   List<String> absent() {
     return absent;

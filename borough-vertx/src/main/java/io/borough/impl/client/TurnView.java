@@ -35,7 +35,8 @@ public final class TurnView extends ReadView implements Turn {
   private final List<Handler<Long>> commitHandlers = new ArrayList<>();
   private final ByteBudget.Account account;
   private final long formerBytes; // the writes of former turns, which stay in memory while this turn is open
-  private long reservedBytes;
+  private long reservedBytes; // guarded by this, because an actor may write on another thread
+  private boolean released;
   private HandlerException aborted; // null unless the actor has called abort
 
   /**
@@ -191,7 +192,7 @@ public final class TurnView extends ReadView implements Turn {
 
   /** Raises the reservation, or returns false. Reserves all at once, so that a lone turn may exceed its share. */
   private synchronized boolean reserve(long bytes) {
-    if (bytes - reservedBytes < ByteBudget.COUNTED_BYTES || hasEnded()) { // an actor may write on another thread
+    if (bytes - reservedBytes < ByteBudget.COUNTED_BYTES || released) {
       return true;
     }
     account.release(reservedBytes);
@@ -208,12 +209,17 @@ public final class TurnView extends ReadView implements Turn {
     return batch.refusal() != null && batch.refusal().code() == ErrorCode.OVERLOADED;
   }
 
-  @Override
-  public synchronized void end() {
-    if (reservedBytes > 0) {
-      account.release(reservedBytes); // the request that carries the writes to the log is counted by itself
-      reservedBytes = 0;
+  /** Takes the turn out of the node's budget for good. */
+  public synchronized void releaseMemory() {
+    if (!released && reservedBytes > 0) {
+      account.release(reservedBytes);
     }
+    released = true;
+  }
+
+  @Override
+  public void end() {
+    releaseMemory(); // the request that carries the writes to the log is counted by itself
     super.end();
   }
 

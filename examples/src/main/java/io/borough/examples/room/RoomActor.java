@@ -7,10 +7,8 @@ import io.borough.ServiceActor;
 import io.borough.Subscribers;
 import io.borough.Timer;
 import io.borough.codec.Codec;
-import io.borough.examples.room.Room.Draft;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
-import io.vertx.core.eventbus.Message;
 import io.vertx.core.streams.ReadStream;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -92,7 +90,7 @@ public final class RoomActor extends ServiceActor implements Room {
     return turn().scan(new ScanOptions().setGt(key(digest)).setPrefix(MESSAGES)).collect(
         Collectors.groupingBy(entry -> message(entry).said().user(), TreeMap::new, Collectors.counting())
     ).map(counts -> {
-      say(new Draft("digest", "messages of the last hour: " + counts, null));
+      say(new Draft("digest", "messages of the last hour: %.3900s".formatted(counts), null));
       digest = last;
       turn().put(DIGEST, Buffer.buffer().appendLong(digest));
       return null;

@@ -87,6 +87,7 @@ final class ActivePartition {
     for (TurnRequest request = queue.poll(); request != null; request = queue.poll()) {
       runner.fail(request, TurnRunner.undeployed());
     }
+    turns.stop();
     end(End.UNDEPLOYED);
   }
 

@@ -21,6 +21,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /**
  * One request while its partition's actor answers it: calls the actor within the request's deadline, and ends the
@@ -151,7 +152,9 @@ final class ActorCall {
     } else if (cause instanceof DeadlinePassed) {
       return ErrorCode.TURN_FAILED.failure("the actor had not finished within its time; nothing was written");
     }
-    LOG.warn("a turn of partition {} failed; nothing was written", request.message().partition(), cause);
+    boolean isOverload = cause instanceof BoroughException known && known.code() == ErrorCode.OVERLOADED;
+    LOG.atLevel(isOverload ? Level.DEBUG : Level.WARN).setCause(cause)
+        .log("a turn of partition {} failed; nothing was written", request.message().partition());
     return ErrorCode.TURN_FAILED.failure(Failures.messageOf(cause), cause);
   }
 

@@ -42,6 +42,8 @@ final class ActorTurns {
   private int unapplied; // turns whose writes were sent and not answered
   private Future<?> written = Future.succeededFuture(); // the last of these writes
   private long writesSent;
+  private TurnView open; // null unless the actor is in a turn
+  private boolean stopped;
 
   ActorTurns(TurnRunner runner, ClientRuntime client, ActivePartition queue, String name) {
     this.runner = runner;
@@ -88,6 +90,20 @@ final class ActorTurns {
     if (active != null) {
       active.end(why);
     }
+  }
+
+  /** Releases the memory of the open turn, which may never end: undeploying cancels the timer of its deadline. */
+  void stop() {
+    stopped = true;
+    opened(open);
+  }
+
+  private TurnView opened(TurnView view) {
+    open = view;
+    if (stopped && view != null) {
+      view.releaseMemory();
+    }
+    return view;
   }
 
   /** Gives up the actor. */
@@ -188,9 +204,10 @@ final class ActorTurns {
     if (call.request().isLate()) { // nobody waits for it any more, and nothing has happened yet
       return Future.failedFuture(ActivePartition.late());
     }
-    TurnView view = views.ofTurn(chain, call);
+    TurnView view = opened(views.ofTurn(chain, call));
     return call.runTurn(() -> active.actor().turn(view)).transform(reply -> {
       view.end();
+      open = null;
       try {
         if (view.aborted() != null) {
           call.discard(reply);
@@ -274,7 +291,8 @@ final class ActorTurns {
     return begun(call.request())
         .compose(ready -> turn.begin(chain))
         .compose(due -> !due ? Future.succeededFuture()
-            : activated(call).compose(ready -> turn.run(active.actor(), chain, views::dated)))
+            : activated(call).compose(ready -> turn.run(active.actor(), chain, view -> opened(views.dated(view)))))
+        .andThen(ended -> open = null)
         .<Void>map(done -> {
           TurnChain writing = chain;
           chain = null;
@@ -296,8 +314,10 @@ final class ActorTurns {
 
   private void failed(TimerTurn turn, ActorCall call, Throwable cause) {
     TurnRequest storing = turn.afterFailure(Failures.of(cause));
-    if (storing != null) {
+    if (storing != null || turn.hasCalledActor()) {
       end(End.FAILED); // the actor's fields may have changed before it failed
+    }
+    if (storing != null) {
       queue.addFirst(storing);
     } else {
       call.fail(Failures.of(cause));

@@ -82,6 +82,10 @@ final class TimerTurn {
         });
   }
 
+  boolean hasCalledActor() {
+    return view != null;
+  }
+
   /** Returns the write that ends the turn. */
   Command command() {
     return command;

@@ -1,20 +1,31 @@
 package io.borough.verticles.handler.turn;
 
+import static io.borough.testing.Futures.await;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.borough.PartitionActor;
 import io.borough.Payload;
 import io.borough.Subscribers;
+import io.borough.Timer;
 import io.borough.Turn;
 import io.borough.error.ErrorCode;
 import io.borough.error.Failures;
+import io.borough.impl.client.StoredTimer;
+import io.borough.impl.message.HandlerMessages.FireTimer;
 import io.borough.impl.message.HandlerMessages.HandlerReply;
 import io.borough.impl.message.HandlerMessages.HandlerRequest;
 import io.borough.impl.message.MembershipMessages.LeaderHint;
+import io.borough.impl.message.Service;
+import io.borough.impl.message.StorageMessages.ReadReply;
+import io.borough.impl.message.StorageMessages.ReadResult;
+import io.borough.impl.message.StorageMessages.StoredTimerRequest;
 import io.borough.impl.topology.BusId;
 import io.borough.impl.topology.NodeId;
 import io.borough.impl.topology.ShardId;
 import io.borough.impl.transport.ByteBudget;
+import io.borough.impl.transport.MessageDispatcher;
+import io.borough.impl.transport.Messenger;
 import io.borough.options.RequestOptions;
 import io.borough.testing.UnitTest;
 import io.vertx.core.Context;
@@ -143,5 +154,48 @@ class TurnInputTest {
     slow.complete();
     node.answered(open);
     Awaitility.await().until(() -> budget.reserved() == others);
+  }
+
+  @Test
+  void undeployingReleasesTheWritesOfATurnThatNeverEnds(Vertx vertx) {
+    node.close();
+    node = new ActorNode(vertx, () -> new PartitionActor() {
+      @Override
+      public Future<Payload> turn(Turn turn) {
+        turn.put(KEY, Buffer.buffer(new byte[1 << 20]));
+        return Promise.<Payload>promise().future();
+      }
+    });
+    node.turn("");
+    Awaitility.await().until(() -> node.client.budget().reserved() >= 1 << 20);
+    node.undeploy();
+    Awaitility.await().until(() -> node.client.budget().reserved() == 0);
+  }
+
+  @Test
+  void anActorThatIgnoresARefusedWriteOfItsTimerIsGivenUp(Vertx vertx) {
+    node.close();
+    node = new ActorNode(vertx, () -> new PartitionActor() {
+      @Override
+      public Future<Payload> turn(Turn turn) {
+        return Future.succeededFuture();
+      }
+
+      @Override
+      public Future<Void> timer(Turn turn, Timer timer) {
+        catchThrowable(() -> turn.put(KEY, Buffer.buffer(new byte[1 << 20])));
+        return Future.succeededFuture();
+      }
+    });
+    Messenger messenger = node.client.messenger();
+    Buffer timer = new StoredTimer(0, 0, 0, null,
+        node.client.payloadStreams(messenger.busId()).send(Payload.of(null))).toBuffer();
+    await(messenger.handle(new MessageDispatcher(Service.STORAGE)
+        .on(StoredTimerRequest.class, read -> read.reply(new ReadReply(List.of(new ReadResult(timer, 1, 1)))))));
+    node.client.budget().account(1).reserve(node.client.budget().maxBytes() - 100_000);
+    FireTimer due = new FireTimer(ShardId.of(1), "actor-a", KEY, 1, 1);
+    Throwable refusal = catchThrowable(() -> await(messenger.request(messenger.busId(), due, 60_000)));
+    assertThat(Failures.of(refusal).code()).as("%s", refusal).isEqualTo(ErrorCode.OVERLOADED);
+    Awaitility.await().until(() -> node.numbers.actors() == 0);
   }
 }
