@@ -74,7 +74,7 @@ public final class AccessControl {
       file.reload();
     }
     if (webTokens != null) {
-      webTokens.reload();
+      webTokens.reload(System.nanoTime());
     }
   }
 

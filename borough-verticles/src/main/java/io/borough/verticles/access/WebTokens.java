@@ -110,12 +110,12 @@ final class WebTokens {
         + encoder.encodeToString(claims.toBuffer().getBytes());
   }
 
-  void reload() {
+  /** Looks at the file, or asks the provider if that is due at {@code now}, a time of {@link System#nanoTime}. */
+  void reload(long now) {
     if (file != null) {
       file.reload();
       return;
     }
-    long now = System.nanoTime();
     if (now - nextFetchNanos < 0) {
       return;
     }

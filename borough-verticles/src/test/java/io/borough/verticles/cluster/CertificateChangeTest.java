@@ -53,7 +53,9 @@ class CertificateChangeTest {
           Certificates.replace(files.get(i), authority.issue("after-" + i));
           String name = "CN=after-" + i;
           NodeInfo node = info(cluster.node(i));
-          Awaitility.await().atMost(60, TimeUnit.SECONDS).until(() -> subject(probe, node, files.get(0)).equals(name));
+          Awaitility.await().atMost(60, TimeUnit.SECONDS).until(() ->
+              subject(probe, node.host(), node.raftPort(), files.get(0)).equals(name)
+                  && subject(probe, node.host(), node.port(), files.get(0)).equals(name));
           load.awaitServed(500);
         }
         cluster.add(cluster.options(NODES).setSecurity(authority.issue("new"))); // new connections to and from all
@@ -73,13 +75,13 @@ class CertificateChangeTest {
         .orElseThrow();
   }
 
-  /** Returns whose certificate a node shows on its Raft port. */
-  private static String subject(Vertx vertx, NodeInfo node, SecurityOptions files) throws Exception {
+  /** Returns whose certificate a node shows on the port of Raft or of its sockets. */
+  private static String subject(Vertx vertx, String host, int port, SecurityOptions files) throws Exception {
     NetClient client = vertx.createNetClient(new NetClientOptions().setSsl(true).setTrustAll(true)
-        .setHostnameVerificationAlgorithm("").setUseAlpn(true).setApplicationLayerProtocols(List.of("h2"))
+        .setHostnameVerificationAlgorithm("").setUseAlpn(true).setApplicationLayerProtocols(List.of("h2", "borough/1"))
         .setKeyCertOptions(new PemKeyCertOptions().setCertPath(files.getCertPath()).setKeyPath(files.getKeyPath())));
     try {
-      NetSocket socket = await(client.connect(node.raftPort(), node.host()));
+      NetSocket socket = await(client.connect(port, host));
       return ((X509Certificate) socket.sslSession().getPeerCertificates()[0]).getSubjectX500Principal().getName();
     } finally {
       await(client.close());

@@ -3,6 +3,7 @@ package io.borough.verticles.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.borough.info.ShardInfo;
+import io.borough.options.Transport;
 import io.borough.testing.LongTest;
 import io.borough.testing.ProcessTest;
 import io.borough.verticles.kit.ForkedCluster;
@@ -27,13 +28,15 @@ import org.junit.jupiter.params.provider.MethodSource;
 /**
  * What gateways answer while one node's ports, or the whole node, are cut off from the others, and after the cut heals.
  * Prints when each gateway failed. {@code -Dborough.cutMs=60000} makes longer cuts, and
- * {@code -Dborough.cuts=all,bus+Raft} only these.
+ * {@code -Dborough.cuts=all,bus+Raft} only these. With {@code -Dborough.transport=SOCKETS} the nodes have sockets of
+ * their own on the cluster's port, and no bus.
  */
 @ProcessTest
 @LongTest
 @Timeout(value = 6, unit = TimeUnit.MINUTES)
 class NetworkCutTest {
   private static final long CUT_MS = Long.getLong("borough.cutMs", 12_000);
+  private static final Transport TRANSPORT = Transport.valueOf(System.getProperty("borough.transport", "BUS"));
   private static final int CLUSTER = 15_701;
   private static final int BUS = 15_702;
   private static final int RAFT = 15_703;
@@ -50,7 +53,7 @@ class NetworkCutTest {
   static void start() {
     network = Network.of(NODES).orElse(null);
     Assumptions.assumeTrue(network != null, "network namespaces cannot be made here");
-    cluster = new ForkedCluster(folder);
+    cluster = new ForkedCluster(folder, "--transport", TRANSPORT.name());
     cluster.start(IntStream.range(0, NODES).mapToObj(i -> cluster.make("--insecure", "--host", network.address(i),
         "--port", "" + CLUSTER, "--bus-port", "" + BUS, "--raft-port", "" + RAFT)
         .startedBy(network.command(i))).toList());
@@ -65,8 +68,9 @@ class NetworkCutTest {
   }
 
   private static List<String> cuts() {
-    return List.of(
-        System.getProperty("borough.cuts", "all,bus,cluster,Raft,bus+cluster,bus+Raft,cluster+Raft").split(","));
+    String every = TRANSPORT == Transport.SOCKETS ? "all,cluster,Raft"
+        : "all,bus,cluster,Raft,bus+cluster,bus+Raft,cluster+Raft";
+    return List.of(System.getProperty("borough.cuts", every).split(","));
   }
 
   @ParameterizedTest(name = "{0}")

@@ -9,6 +9,7 @@ import io.borough.Entry;
 import io.borough.EntryIterator;
 import io.borough.KeyRange;
 import io.borough.Partition;
+import io.borough.Payload;
 import io.borough.ScanOptions;
 import io.borough.TypedPartition;
 import io.borough.codec.Codec;
@@ -101,6 +102,30 @@ class PartitionOperationsTest {
     for (Duration wrong : new Duration[] {null, Duration.ZERO, Duration.ofSeconds(-1)}) {
       assertThatThrownBy(() -> await(partition.put(bytes("k"), bytes("v"), wrong))).hasMessageContaining("ttl");
     }
+  }
+
+  /** The entries that live for an hour show that the others were written at all, and with which time. */
+  @Test
+  void entriesOfTurnsTransactionsAndTypedComparisonsExpire() {
+    Partition partition = cluster.node(1).partition("expiring");
+    cluster.nodes().forEach(node -> node.turns(partition.name(), turn -> {
+      Duration ttl = Duration.parse(turn.payload().<String>body());
+      turn.put(bytes("turn " + ttl), bytes("v"), ttl);
+      turn.as(Codec.string(), Codec.string()).put("typed turn " + ttl, "v", ttl);
+      return Future.succeededFuture(Payload.of(null));
+    }));
+    for (Duration ttl : List.of(Duration.ofMillis(200), Duration.ofHours(1))) {
+      await(cluster.node(0).request(partition.name(), Payload.of(ttl.toString())));
+      await(partition.transact(transaction -> {
+        transaction.put(bytes("transaction " + ttl), bytes("v"), ttl);
+        return Future.succeededFuture();
+      }));
+      await(partition.as(Codec.string(), Codec.string()).compareAndPut("compared " + ttl, "v", 0, ttl));
+    }
+    Awaitility.await().untilAsserted(() -> assertThat(keys(partition, new ScanOptions()))
+        .containsExactly("compared PT1H", "transaction PT1H", "turn PT1H", "typed turn PT1H"));
+    assertThat(entries(partition, new ScanOptions())).allSatisfy(kept ->
+        assertThat(kept.expiresAt()).isBetween(Instant.now().plusSeconds(3_500), Instant.now().plusSeconds(3_700)));
   }
 
   @Test

@@ -25,9 +25,11 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -152,6 +154,25 @@ class TimersTest {
     assertThat(await(partition.timers(null, 10))).isEmpty();
     assertThat(runs).isEqualTo(2 + FIRED.size());
     FIRED.clear();
+  }
+
+  @Test
+  void aPeriodicTimerThatATurnSetsRunsAgainAndAgain() {
+    List<Timer> runs = new CopyOnWriteArrayList<>();
+    node.turns("periodic", turn -> {
+      if (turn.timer() == null) {
+        turn.setPeriodic("t", Duration.ofMillis(100), Payload.of("tick"));
+      } else {
+        runs.add(turn.timer());
+      }
+      return Future.succeededFuture(Payload.of(null));
+    });
+    await(node.request("periodic", Payload.of(null)));
+    Awaitility.await().until(() -> runs.size() >= 3);
+    await(node.partition("periodic").cancelTimer("t"));
+    assertThat(runs).extracting(timer -> timer.payload().<String>body()).containsOnly("tick");
+    assertThat(runs).extracting(timer -> Duration.between(runs.get(0).due(), timer.due()).toMillis())
+        .isSorted().doesNotHaveDuplicates().allMatch(ms -> ms % 100 == 0);
   }
 
   /** Who cancels a timer while its turn runs waits for the turn; who sets it anew meanwhile gets the new one. */

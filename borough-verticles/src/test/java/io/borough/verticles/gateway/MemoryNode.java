@@ -48,6 +48,7 @@ final class MemoryNode implements GatewayNode {
   volatile boolean lastWasRead;
   volatile int writes;
   volatile boolean ready = true;
+  volatile String blockedLoop;
   volatile Future<Void> quorum = Future.succeededFuture();
 
   MemoryNode() {
@@ -56,6 +57,11 @@ final class MemoryNode implements GatewayNode {
 
   MemoryNode(ByteBudget budget) {
     this.budget = budget;
+  }
+
+  @Override
+  public String blockedLoop() {
+    return blockedLoop;
   }
 
   @Override

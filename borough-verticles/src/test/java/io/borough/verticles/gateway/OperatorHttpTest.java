@@ -75,6 +75,17 @@ class OperatorHttpTest {
     assertThat(ready.json().getString("message")).contains("quorum: shards [2] have no leader");
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"/health/live", "/health/ready"})
+  void aProbeFailsWhileAnEventLoopIsBlocked(String probe) {
+    gateway.node().blockedLoop = "raft";
+    RawHttp.Answer blocked = gateway.ask("GET", probe);
+    assertThat(blocked.status()).isEqualTo(503);
+    assertThat(blocked.json().getString("message")).contains("event loop raft is blocked");
+    gateway.node().blockedLoop = null;
+    assertThat(gateway.ask("GET", probe).status()).isEqualTo(200);
+  }
+
   /** A probe that hangs is worse than one that says no. */
   @Test
   void aCheckThatHangsIsDown() {

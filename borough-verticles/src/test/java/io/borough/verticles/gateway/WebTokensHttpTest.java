@@ -24,7 +24,10 @@ import java.security.KeyPairGenerator;
 import java.security.interfaces.ECPrivateKey;
 import java.security.interfaces.ECPublicKey;
 import java.security.spec.ECPoint;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.Base64;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -121,6 +124,21 @@ class WebTokensHttpTest {
       assertThat(put("cart1", token)).as(token).isEqualTo(401);
     }
     assertThat(RawHttp.ask(gateway.port(), "GET", "/ring").status()).isEqualTo(401);
+  }
+
+  private static String tokenThatEnded(int secondsAgo) {
+    return provider.generateToken(
+        new JsonObject().put("borough", new JsonObject(SHOP)).put("exp", Instant.now().getEpochSecond() - secondsAgo),
+        valid().setExpiresInSeconds(0).setAlgorithm("ES256"));
+  }
+
+  /** Clocks may differ by 10 seconds. A token that is known is not checked by a worker again. */
+  @Test
+  void anExpiredTokenIsRefusedAlsoWhenItWasAcceptedBefore() {
+    assertThat(put("cart2", tokenThatEnded(11))).isEqualTo(401);
+    String accepted = Awaitility.await() // a slow machine may miss the last seconds of a token
+        .until(() -> tokenThatEnded(8), token -> put("cart2", token) == 204);
+    Awaitility.await().pollInterval(Duration.ofMillis(100)).until(() -> put("cart2", accepted) == 401);
   }
 
   /** Without a key that it knows, Vert.x would accept what nobody has signed. */

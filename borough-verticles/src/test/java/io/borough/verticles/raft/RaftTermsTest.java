@@ -13,6 +13,7 @@ import io.borough.verticles.FakeBus;
 import io.vertx.core.Vertx;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -187,6 +188,29 @@ class RaftTermsTest {
     RaftServerProtocolServiceStub stream = RaftServerProtocolServiceGrpc.newStub(channel);
     assertThatThrownBy(() -> send(stream::appendEntries, append)).hasMessageContaining("a-former is not here");
     assertThatThrownBy(() -> peer().requestVote(vote)).hasMessageContaining("a-former is not here");
+  }
+
+  /** An old copy of a data folder has forgotten votes and entries that the others count on. */
+  @Test
+  void votesAndEntriesFromOrForAnOutdatedLifeAreRefused() {
+    long term = node.state().term();
+    RaftRpcRequestProto other = header().toBuilder().setRequestorId(ByteString.copyFromUtf8("b-i")).build();
+    AppendEntriesRequestProto append = append(term + 1, term).toBuilder().clearEntries().setServerRequest(other)
+        .build();
+    RequestVoteRequestProto vote = vote(term + 1, false).toBuilder().setServerRequest(other).build();
+    RaftServerProtocolServiceStub stream = RaftServerProtocolServiceGrpc.newStub(channel);
+
+    Map.of("b-i", " runs from an outdated data folder", TestNode.peerId(node.nodeId()), " is not here")
+        .forEach((outdated, why) -> {
+          node.outdated().add(outdated);
+          assertThatThrownBy(() -> peer().requestVote(vote)).hasMessage("UNAVAILABLE: " + outdated + why);
+          assertThatThrownBy(() -> send(stream::appendEntries, append)).hasMessage("UNAVAILABLE: " + outdated + why);
+          node.outdated().clear();
+        });
+    assertThat(node.state().term()).isEqualTo(term);
+
+    send(stream::appendEntries, append);
+    await().until(() -> node.state().term() > term);
   }
 
   /** Its configuration would count, although the snapshot itself does not: two majorities would be possible. */

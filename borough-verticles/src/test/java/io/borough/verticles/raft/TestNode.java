@@ -53,14 +53,16 @@ import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Set;
 import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 /** A node's Raft and storage parts, and the calls that tests make. */
-final class TestNode {
+final class TestNode implements PeerDirectory {
   static final ShardId SHARD = ShardId.of(1);
   static final String PARTITION = "orders";
   private static final long CALL_MS = 5_000;
@@ -70,6 +72,7 @@ final class TestNode {
   private final NodeId nodeId;
   private final BusId busId; // the same text
   private final Path folder;
+  private final Set<String> outdated = ConcurrentHashMap.newKeySet();
   private final RaftOptions options;
   private final List<LeaderHint> claims = new CopyOnWriteArrayList<>();
   private Messenger messenger;
@@ -172,7 +175,7 @@ final class TestNode {
         new RaftConfig(nodeId, peerId(nodeId), "127.0.0.1", port, folder, options, minFreeBytes,
             snapshotBytesPerSecond, certificates, () -> FeatureLevel.NEWEST, clock, handshakes,
             new MessageRefusals(new AuditLog(audited::add, System::nanoTime))),
-        messenger, wrapped(), this::busIdOf, routes);
+        messenger, wrapped(), this, routes);
     try {
       storageId = await(vertx.deployVerticle(new StorageVerticle(messenger, stores, new StorageOptions(),
           new ReadBounds(1 << 22, 24))));
@@ -221,9 +224,20 @@ final class TestNode {
     return nodeId + "-i";
   }
 
-  private BusId busIdOf(String peerId) {
+  @Override
+  public BusId busIdOf(String peerId) {
     BusId node = new BusId(peerId.substring(0, peerId.length() - 2));
     return bus.has(node) ? node : null;
+  }
+
+  @Override
+  public boolean isOutdated(String peerId) {
+    return outdated.contains(peerId);
+  }
+
+  /** Returns the peers whose data folders this node takes for outdated, for the test to change. */
+  Set<String> outdated() {
+    return outdated;
   }
 
   long differing() {

@@ -16,6 +16,7 @@ import io.borough.impl.topology.BusId;
 import io.borough.impl.topology.HostAndPort;
 import io.borough.impl.topology.ShardId;
 import io.borough.impl.wire.WireReader;
+import io.borough.impl.wire.WireWriter;
 import io.borough.options.BoroughOptions;
 import io.borough.options.Role;
 import io.borough.options.SecurityOptions;
@@ -28,7 +29,9 @@ import io.vertx.core.buffer.Buffer;
 import io.vertx.core.internal.ContextInternal;
 import io.vertx.core.internal.VertxInternal;
 import io.vertx.core.net.NetClient;
+import io.vertx.core.net.NetClientOptions;
 import io.vertx.core.net.NetSocket;
+import io.vertx.core.net.PemKeyCertOptions;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -125,6 +128,34 @@ class SocketAccessTest {
     assertThat(node.nodes()).containsExactlyInAnyOrder(
         node.busId().instance(), friend.busId().instance(), client.busId().instance());
     assertThat(await(client.<Ack>request(node.busId(), ASK, 20_000))).isEqualTo(new Ack());
+  }
+
+  /** The certificate and the hello are right each time, as the last connection shows. */
+  @Test
+  void onlyTls13ForThisVersionOfTheProtocolIsLetIn() throws IOException {
+    BusMessenger node = open(authority.issue("q", "borough://test/node/q"), "test", true);
+    SecurityOptions client = authority.issue("r", "borough://test/client/r");
+    assertThat(isGreeted(node, client, "TLSv1.2", "borough/1")).isFalse();
+    assertThat(isGreeted(node, client, "TLSv1.3", "borough/2")).isFalse();
+    assertThat(isGreeted(node, client, "TLSv1.3")).isFalse();
+    assertThat(isGreeted(node, client, "TLSv1.3", "borough/1")).isTrue();
+  }
+
+  /** Says hello over a version of TLS that offers {@code protocols}; returns whether the node says hello, too. */
+  private boolean isGreeted(BusMessenger node, SecurityOptions files, String tls, String... protocols) {
+    WireWriter hello = new WireWriter().int8(SocketConnection.HELLO);
+    new SocketHello("test", busId("greeter.0000000000000001"), false, 0, "").writeTo(hello);
+    NetClient client = vertx.createNetClient(new NetClientOptions().setSsl(true).setTrustAll(true)
+        .setHostnameVerificationAlgorithm("").setEnabledSecureTransportProtocols(Set.of(tls))
+        .setUseAlpn(protocols.length > 0).setApplicationLayerProtocols(List.of(protocols))
+        .setKeyCertOptions(new PemKeyCertOptions().setCertPath(files.getCertPath()).setKeyPath(files.getKeyPath())));
+    Promise<Boolean> greeted = Promise.promise();
+    client.connect(((SocketCarrier) node.carrier()).port(), "127.0.0.1").compose(socket -> socket
+        .handler(packet -> greeted.tryComplete(packet.getByte(Integer.BYTES) == SocketConnection.HELLO))
+        .closeHandler(end -> greeted.tryComplete(false))
+        .write(Buffer.buffer().appendInt(hello.length()).appendBuffer(hello.toBuffer())))
+        .onFailure(cause -> greeted.tryComplete(false));
+    return await(greeted.future().eventually(client::close));
   }
 
   /** A client's certificate is in many hands: with it nobody may change the ring or replicas. */
