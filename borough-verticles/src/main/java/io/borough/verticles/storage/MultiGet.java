@@ -9,18 +9,28 @@ import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.Snapshot;
 
-/** Reads stored keys as they all were at one moment. Any thread; the caller keeps the database open. */
+/** Reads several stored keys by one call. Any thread; the caller keeps the database open. */
 final class MultiGet {
   private MultiGet() {}
 
   /**
-   * Returns the results in the order of the keys.
+   * Returns the results in the order of the keys, as they all were at one moment.
    *
    * @param bounds of all values together; not checked for a single key
    * @throws io.borough.error.RejectedException {@code BATCH_TOO_LARGE} when the values have more bytes
    */
   static List<ReadResult> read(RocksDB db, List<byte[]> keys, ReadBounds bounds) throws RocksDBException {
-    return keys.size() == 1 ? List.of(KeyLayout.found(db.get(keys.get(0)))) : readMany(db, keys, bounds);
+    return keys.size() == 1 ? readEach(db, keys) : readMany(db, keys, bounds);
+  }
+
+  /** Reads keys of different callers, which need no common moment and therefore no snapshot. */
+  static List<ReadResult> readEach(RocksDB db, List<byte[]> keys) throws RocksDBException {
+    if (keys.size() == 1) {
+      return List.of(KeyLayout.found(db.get(keys.get(0))));
+    }
+    try (ReadOptions options = new ReadOptions()) {
+      return getSome(db, options, keys);
+    }
   }
 
   private static List<ReadResult> readMany(RocksDB db, List<byte[]> keys, ReadBounds bounds) throws RocksDBException {

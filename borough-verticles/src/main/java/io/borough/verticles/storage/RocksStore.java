@@ -269,6 +269,12 @@ final class RocksStore implements ShardStore {
         : onCurrent(current -> current.getMany("read shard " + shard, keys, readBounds));
   }
 
+  /** Reads the keys of different callers, each at a moment of its own. */
+  List<ReadResult> getEach(List<byte[]> keys) {
+    return keys.isEmpty() ? List.of()
+        : onCurrent(current -> current.use("read shard " + shard, rocks -> MultiGet.readEach(rocks, keys)));
+  }
+
   /** Opens a scan over the current state. */
   ScanCursor scan(ScanOpen request, int pageBytes, BusId owner) {
     return onCurrent(current -> new ScanCursor(current, request, pageBytes, owner, e -> failed(current, e)));

@@ -59,7 +59,6 @@ public final class StorageVerticle extends VerticleBase {
   private final RocksStores stores;
   private final StorageOptions options;
   private final StoreQueries requests;
-  private final int readsATask;
   private final Map<ShardId, List<Inbound<ReadRequest>>> gathered = new LinkedHashMap<>(); // of the batch, by shard
   private WorkerExecutor readers;
   private WorkerExecutor scanners;
@@ -83,7 +82,6 @@ public final class StorageVerticle extends VerticleBase {
     this.stores = stores;
     this.options = options;
     this.requests = new StoreQueries(stores, bounds);
-    this.readsATask = Math.min(ReadBounds.READS_A_TASK, bounds.valuesAtOnce());
   }
 
   @Override
@@ -134,8 +132,8 @@ public final class StorageVerticle extends VerticleBase {
 
   /** Splits the reads of a shard into tasks, so that several workers read at once. */
   private void read(ShardId shard, List<Inbound<ReadRequest>> reads) {
-    for (int from = 0; from < reads.size(); from += readsATask) {
-      List<Inbound<ReadRequest>> some = reads.subList(from, Math.min(reads.size(), from + readsATask));
+    for (int from = 0; from < reads.size(); from += ReadBounds.READS_A_TASK) {
+      List<Inbound<ReadRequest>> some = reads.subList(from, Math.min(reads.size(), from + ReadBounds.READS_A_TASK));
       work(readers, some, () -> requests.read(shard, some));
     }
   }

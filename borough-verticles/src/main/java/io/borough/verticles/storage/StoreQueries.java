@@ -51,13 +51,19 @@ final class StoreQueries {
   }
 
   /**
-   * Answers the reads of one shard. Reads of one key share one call to the store; each read of several keys makes its
-   * own.
+   * Answers the reads of one shard. Reads of one key share calls to the store, as many as may be in memory at once;
+   * each read of several keys makes its own.
    */
   void read(ShardId shard, List<Inbound<ReadRequest>> reads) {
+    Prefixes prefixes = new Prefixes();
+    for (int from = 0; from < reads.size(); from += bounds.valuesAtOnce()) {
+      readTogether(shard, reads.subList(from, Math.min(reads.size(), from + bounds.valuesAtOnce())), prefixes);
+    }
+  }
+
+  private void readTogether(ShardId shard, List<Inbound<ReadRequest>> reads, Prefixes prefixes) {
     List<Inbound<ReadRequest>> asked = new ArrayList<>(reads.size());
     List<byte[]> keys = new ArrayList<>(reads.size());
-    Prefixes prefixes = new Prefixes();
     for (Inbound<ReadRequest> inbound : reads) {
       guarded(inbound, () -> {
         List<byte[]> wanted = prefixes.keysOf(inbound.message());
@@ -74,7 +80,7 @@ final class StoreQueries {
     }
     try {
       RocksStore store = store(shard);
-      answer(store, asked, keys, store.getMany(keys));
+      answer(store, asked, keys, store.getEach(keys));
     } catch (RuntimeException e) {
       asked.forEach(inbound -> fail(inbound, e));
     }
