@@ -5,6 +5,7 @@ import io.borough.impl.command.CommandResult;
 import io.borough.impl.command.CommandView;
 import io.borough.impl.command.RangeCondition;
 import io.borough.impl.topology.Arc;
+import io.borough.impl.topology.FeatureLevel;
 import io.vertx.core.buffer.Buffer;
 import java.util.Arrays;
 import java.util.List;
@@ -169,10 +170,13 @@ final class CommandApplier implements CommandView.Visitor<RocksDBException> {
   /**
    * Removes expired entries, under one revision, and stored replies. Returns that revision, or 0 when no entry was
    * removed.
+   *
+   * @param level the feature level of the log entry
    */
-  CommandResult expire(int limit) throws RocksDBException {
-    replies.remove(db, batch, timeMs, limit);
-    boolean removed = expiries.remove(db, batch, timeMs, limit) > 0;
+  CommandResult expire(int limit, int level) throws RocksDBException {
+    // A request with a stored reply gets no second turn, so a reply is never replaced and its pointer never stale.
+    replies.remove(db, batch, timeMs, limit, level < FeatureLevel.UNREAD_REPLIES);
+    boolean removed = expiries.remove(db, batch, timeMs, limit, true) > 0;
     revision += removed ? 1 : 0;
     return new CommandResult(CommandResult.Status.APPLIED, removed ? revision : 0);
   }

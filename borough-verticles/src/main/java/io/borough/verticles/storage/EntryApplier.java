@@ -124,7 +124,7 @@ final class EntryApplier {
     }
     switch (decoded.kind()) {
       case LogEntry.COMMANDS -> { }
-      case LogEntry.EXPIRE -> outcomes.add(applier.expire(decoded.limit()));
+      case LogEntry.EXPIRE -> outcomes.add(applier.expire(decoded.limit(), decoded.level()));
       case LogEntry.SET_ARC, LogEntry.SET_CLOCK_LAG -> outcomes.add(new CommandResult(Status.APPLIED, 0));
       default -> outcomes.add(new CommandResult(Status.UNSUPPORTED, 0));
     }

@@ -102,9 +102,10 @@ final class ExpiryIndex {
    *
    * @param upToMs the log's clock
    * @param limit how many pointers it follows at most; fewer when their values are large
+   * @param mayBeStale false when no entry is written anew before its expiry, so that none has to be read
    * @return how many entries it removes
    */
-  int remove(RocksDB db, RawWriteBatch changes, long upToMs, int limit) throws RocksDBException {
+  int remove(RocksDB db, RawWriteBatch changes, long upToMs, int limit, boolean mayBeStale) throws RocksDBException {
     int removed = 0;
     byte[] last = from;
     try (RangeIterator range = RangeIterator.toEndOfSpace(db, from)) {
@@ -117,7 +118,7 @@ final class ExpiryIndex {
         }
         last = pointer;
         byte[] key = kind.pointedTo(pointer);
-        if (expiryOf(db, key) == expiresMs) {
+        if (!mayBeStale || expiryOf(db, key) == expiresMs) {
           changes.delete(key);
           removed++;
         }

@@ -13,7 +13,11 @@ import io.borough.impl.command.LogEntry;
 import io.borough.impl.topology.FeatureLevel;
 import io.borough.testing.UnitTest;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Replies that are stored with the writes of their turns. */
 @UnitTest
@@ -42,16 +46,28 @@ class StoredRepliesTest extends OpenStore {
     assertThat(reply("d")).isNull();
   }
 
-  @Test
-  void aReplyIsForgottenAndItsWritesStay() {
+  @ParameterizedTest
+  @ValueSource(ints = {FeatureLevel.TURNS, FeatureLevel.UNREAD_REPLIES})
+  void aReplyIsForgottenAndItsWritesStay(int level) {
     apply(1_000, turn("a", "1", null));
     assertThat(store.nextExpiryMs()).isEqualTo(1_100);
     stores.close();
     open();
     assertThat(store.nextExpiryMs()).isEqualTo(1_100);
-    apply(LogEntry.expire(FeatureLevel.TURNS, 1_100, 10));
+    apply(LogEntry.expire(level, 1_100, 10));
     assertThat(reply("a")).isNull();
     assertThat(text(store, "p", "k")).isEqualTo("1");
     assertThat(store.nextExpiryMs()).isEqualTo(ExpiryIndex.NEVER);
+  }
+
+  /** A replica of the former version stops at the bound of what it reads; this version must keep the same replies. */
+  @ParameterizedTest
+  @CsvSource({FeatureLevel.LIVES + ", 4", FeatureLevel.UNREAD_REPLIES + ", 0"})
+  void theLevelOfAnEntryDecidesHowManyLargeRepliesItRemoves(int level, int left) {
+    List<String> ids = IntStream.range(0, 20).mapToObj(i -> "request " + i).toList();
+    String large = "x".repeat((int) ExpiryIndex.MAX_READ_BYTES / 16);
+    ids.forEach(id -> apply(1_000, turn(id, large, null)));
+    apply(LogEntry.expire(level, 1_100, 100));
+    assertThat(ids.stream().filter(id -> reply(id) != null)).hasSize(left);
   }
 }

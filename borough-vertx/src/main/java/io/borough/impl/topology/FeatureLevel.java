@@ -32,8 +32,11 @@ public interface FeatureLevel {
   /** The life of each node in the ring. */
   int LIVES = 5;
 
+  /** Stored replies are removed at their time without being read, so that an entry may remove more large ones. */
+  int UNREAD_REPLIES = 6;
+
   /** The highest level that this version reads. */
-  int NEWEST = LIVES;
+  int NEWEST = UNREAD_REPLIES;
 
   /** Returns the highest level that every node of the cluster can read. */
   int level();
