@@ -83,7 +83,7 @@ final class NodeBootstrap implements NodeLifecycle.Run {
   private final ResourceStack resources = new ResourceStack();
   private volatile HostAddress host;
   private volatile Vertx vertx;
-  private NodeParts parts;
+  private PartDeployer parts;
   private volatile RaftVerticle raft;
   private NodeCertificates certificates; // null without
   private RocksStores stores;
@@ -220,7 +220,7 @@ final class NodeBootstrap implements NodeLifecycle.Run {
 
   /** Deploys storage and Raft. Returns this node's row of the ring, still without the gateway's port. */
   private Future<RingNode> deployData() {
-    parts = new NodeParts(vertx, client.messengerContext(), resources,
+    parts = new PartDeployer(vertx, client.messengerContext(), resources,
         new EventLoopWatchdog(2 * options.getRaft().getElectionTimeoutMs(), this::stepDownOnStall));
     stores = new RocksStores(options.getStorage());
     resources.add(() -> DedicatedThread.run("close", () -> {

@@ -64,7 +64,7 @@ public final class PrivateFiles {
    * Returns the name or number of the user who owns a folder, and can therefore replace whatever is in it. Returns null
    * if that is this process's user or root, if there is no such folder, and where the system does not tell.
    */
-  public static String strangerOwning(Path folder) throws IOException {
+  public static String foreignOwner(Path folder) throws IOException {
     Path status = Path.of("/proc/self/status");
     if (!hasPermissions(folder) || !Files.isDirectory(folder) || !Files.isReadable(status)) {
       return null;

@@ -121,15 +121,15 @@ final class PeerOnlyInterceptor implements ServerInterceptor {
       if (refused) {
         return;
       }
-      String stranger = certificate.refusal(request);
+      String denial = certificate.refusal(request);
       RaftRpcRequestProto header = SenderCertificate.header(request);
-      String absent = stranger == null && header != null ? absence(header, request) : null;
+      String absent = denial == null && header != null ? absence(header, request) : null;
       if (absent != null) {
         refused = true;
         call.close(Status.UNAVAILABLE.withDescription(absent), new Metadata()); // the sender tries again
         return;
       }
-      String refusal = stranger == null ? terms.refusal(request) : stranger;
+      String refusal = denial == null ? terms.refusal(request) : denial;
       if (refusal == null) {
         if (request instanceof AppendEntriesRequestProto append) {
           take(append);
@@ -139,7 +139,7 @@ final class PeerOnlyInterceptor implements ServerInterceptor {
       }
       refused = true;
       report(call, refusal);
-      call.close((stranger == null ? Status.OUT_OF_RANGE : Status.PERMISSION_DENIED).withDescription(refusal),
+      call.close((denial == null ? Status.OUT_OF_RANGE : Status.PERMISSION_DENIED).withDescription(refusal),
           new Metadata());
     }
 

@@ -229,8 +229,8 @@ final class ClusterJoin {
       return;
     }
     Optional<NodeAnnouncement> other = node.liveNodes().all().stream()
-        .filter(hello -> hello.data() && !hello.clusterId().isEmpty())
-        .filter(hello -> !hello.clusterId().equals(member.clusterId()))
+        .filter(peer -> peer.data() && !peer.clusterId().isEmpty())
+        .filter(peer -> !peer.clusterId().equals(member.clusterId()))
         .findFirst();
     if (other.isPresent()) {
       refuse("starting", OtherClusters.failure(node, "base names nodes of cluster " + member.clusterId(), other.get()));
@@ -250,9 +250,9 @@ final class ClusterJoin {
 
   private Future<?> requestPromises() {
     List<Future<?>> replies = new ArrayList<>();
-    for (NodeAnnouncement hello : node.members("")) {
-      replies.add(node.messenger().<Ack>request(hello.busId(), new BootstrapRequest(), CALL_TIMEOUT_MS).recover(cause ->
-          Future.failedFuture(ErrorCode.UNAVAILABLE.failure(hello.node().address() + " does not let this node found: "
+    for (NodeAnnouncement peer : node.members("")) {
+      replies.add(node.messenger().<Ack>request(peer.busId(), new BootstrapRequest(), CALL_TIMEOUT_MS).recover(cause ->
+          Future.failedFuture(ErrorCode.UNAVAILABLE.failure(peer.node().address() + " does not let this node found: "
               + Failures.messageOf(cause)))));
     }
     return Future.all(replies);

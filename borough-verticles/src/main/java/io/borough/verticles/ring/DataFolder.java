@@ -87,9 +87,9 @@ public final class DataFolder implements AutoCloseable {
   private static FileChannel lock(Path folder) {
     FileChannel file = null;
     try {
-      String stranger = PrivateFiles.strangerOwning(folder);
-      if (stranger != null) {
-        throw ErrorCode.DATA_DIR_UNUSABLE.failure("dataDir: " + folder + " belongs to user " + stranger
+      String owner = PrivateFiles.foreignOwner(folder);
+      if (owner != null) {
+        throw ErrorCode.DATA_DIR_UNUSABLE.failure("dataDir: " + folder + " belongs to user " + owner
             + ", who could read and replace all data in it. Run the node as that user, or give it the folder");
       }
       PrivateFiles.makeFolder(folder);

@@ -26,8 +26,8 @@ public sealed interface MembershipMessages extends RecordMessage {
    * @param clusterId the cluster that the node's data folder belongs to, or empty
    * @param base the configured peers; a data node gives the addresses that their names resolve to
    * @param answer whether the receiver should announce itself to the sender
-   * @param serial how often the node's facts have changed since it started. Hellos can overtake each other; only the
-   *     one with the highest serial counts
+   * @param serial how often the node's facts have changed since it started. Announcements can overtake each other;
+   *     only the one with the highest serial counts
    * @param turns the patterns of the partitions whose requests turns answer on the node; empty from an earlier build
    * @param ip the IP address of the host in {@code node}, which may be a name; earlier builds do not send it, and their
    *     host is an address
@@ -35,7 +35,10 @@ public sealed interface MembershipMessages extends RecordMessage {
    */
   record NodeAnnouncement(BusId busId, boolean data, RingNode node, String clusterId, List<String> base,
       boolean answer, long serial, List<String> turns, String ip, List<String> handlers) implements MembershipMessages {
-    /** The version of published hellos. 1 had no serial; the fields of 2, 3 and 4 are the same, the frames are not. */
+    /**
+     * The version of published announcements. 1 had no serial; the fields of 2, 3 and 4 are the same, the frames are
+     * not.
+     */
     public static final int VERSION = 4;
 
     private static final int OLDEST = 2;
@@ -47,7 +50,7 @@ public sealed interface MembershipMessages extends RecordMessage {
       handlers = List.copyOf(handlers);
     }
 
-    /** Creates a hello without a serial; the sender sets one. */
+    /** Creates an announcement without a serial; the sender sets one. */
     public NodeAnnouncement(BusId busId, boolean data, RingNode node, String clusterId, List<String> base,
         boolean answer) {
       this(busId, data, node, clusterId, base, answer, 0);
@@ -106,7 +109,7 @@ public sealed interface MembershipMessages extends RecordMessage {
     }
 
     /**
-     * Reads the version of a published hello; {@link #readFrom} reads the rest.
+     * Reads the version of a published announcement; {@link #readFrom} reads the rest.
      *
      * @return this version or an earlier one with the same fields
      * @throws WireFormatException when it is another version

@@ -11,7 +11,7 @@ import io.vertx.core.Vertx;
  * Deploys the verticles that a node consists of, on worker threads that no verticle of the application can take, and
  * has a watchdog check their event loops. Thread: any; one deployment at a time.
  */
-final class NodeParts {
+final class PartDeployer {
   private static final String WORKERS = "borough-worker";
 
   private final Vertx vertx;
@@ -19,12 +19,12 @@ final class NodeParts {
   private final EventLoopWatchdog watchdog;
 
   /**
-   * Creates the parts of a node without any.
+   * Creates a deployer that has deployed nothing yet.
    *
    * @param messenger the context of the node's messenger, whose event loop is watched too
    * @param resources close each part, and at last the watchdog
    */
-  NodeParts(Vertx vertx, Context messenger, ResourceStack resources, EventLoopWatchdog watchdog) {
+  PartDeployer(Vertx vertx, Context messenger, ResourceStack resources, EventLoopWatchdog watchdog) {
     this.vertx = vertx;
     this.resources = resources;
     this.watchdog = watchdog;
