@@ -33,9 +33,4 @@ final class CreditWindow {
     granted = next;
     return granted;
   }
-
-  /** Returns the bytes that may be in flight or wait here. */
-  long outstanding() {
-    return granted - consumed;
-  }
 }

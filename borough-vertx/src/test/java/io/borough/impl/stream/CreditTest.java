@@ -27,7 +27,9 @@ class CreditTest {
       Random random = values.random();
       SendCredit credit = new SendCredit();
       CreditWindow window = new CreditWindow();
-      List<Long> grants = new ArrayList<>(List.of(window.open(largest)));
+      long granted = window.open(largest);
+      long consumed = 0;
+      List<Long> grants = new ArrayList<>(List.of(granted));
       Deque<Integer> unread = new ArrayDeque<>();
       int unreadCost = 0;
       for (int i = 0; i < 2_000; i++) {
@@ -52,15 +54,17 @@ class CreditTest {
           default -> {
             if (!unread.isEmpty()) {
               unreadCost -= SendCredit.cost(unread.element());
+              consumed += SendCredit.cost(unread.element());
               long grant = window.consume(unread.poll(), 1_024 + random.nextInt(largest - 1_023));
               if (grant >= 0) {
+                granted = grant;
                 grants.add(grant);
               }
             }
           }
         }
         assertThat(unreadCost).isLessThanOrEqualTo(largest);
-        assertThat(window.outstanding()).isLessThanOrEqualTo(largest);
+        assertThat(granted - consumed).as("in flight or unread").isLessThanOrEqualTo(largest);
       }
     });
   }
