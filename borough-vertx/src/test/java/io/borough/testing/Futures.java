@@ -1,12 +1,17 @@
 package io.borough.testing;
 
+import io.borough.error.BoroughException;
+import io.borough.error.ErrorCode;
 import io.vertx.core.Future;
+import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import org.awaitility.Awaitility;
 
 /** Waits for futures on the test's thread. */
 public final class Futures {
   private static final long SECONDS = 90;
+  private static final Duration FAILURE_LIMIT = Duration.ofSeconds(10);
 
   private Futures() {
   }
@@ -22,5 +27,29 @@ public final class Futures {
     } catch (TimeoutException e) {
       throw new AssertionError("not complete after " + SECONDS + " s: " + future, e);
     }
+  }
+
+  /** Returns what a future fails with; throws when it succeeds, or is not complete after 10 s. */
+  public static BoroughException failure(Future<?> future) {
+    return failure(future, FAILURE_LIMIT);
+  }
+
+  /** Returns what a future fails with; throws when it succeeds, or is not complete within the limit. */
+  public static BoroughException failure(Future<?> future, Duration limit) {
+    Awaitility.await().pollInSameThread().atMost(limit).until(future::isComplete);
+    if (future.cause() instanceof BoroughException failure) {
+      return failure;
+    }
+    throw new AssertionError("did not fail with a BoroughException: " + future, future.cause());
+  }
+
+  /** Returns the code of {@link #failure(Future)}. */
+  public static ErrorCode failureCode(Future<?> future) {
+    return failure(future).code();
+  }
+
+  /** Returns the code of {@link #failure(Future, Duration)}. */
+  public static ErrorCode failureCode(Future<?> future, Duration limit) {
+    return failure(future, limit).code();
   }
 }

@@ -1,6 +1,7 @@
 package io.borough.verticles.cluster;
 
 import static io.borough.testing.Futures.await;
+import static io.borough.testing.Futures.failureCode;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -32,12 +33,11 @@ import io.vertx.core.buffer.Buffer;
 import io.vertx.core.streams.ReadStream;
 import java.net.ServerSocket;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
-import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -50,6 +50,7 @@ import org.junit.jupiter.api.io.TempDir;
 @NodeTest
 @ExtendWith(BlockedThreads.class)
 class NodeLifeTest {
+  private static final Duration LIMIT = Duration.ofSeconds(30); // for a call to fail
   private static final String CLUSTER = "lives";
 
   @TempDir
@@ -103,12 +104,6 @@ class NodeLifeTest {
     for (OwnVertx own : BUSES) {
       await(own.close());
     }
-  }
-
-  private static ErrorCode failure(Future<?> future) {
-    Awaitility.await().atMost(30, TimeUnit.SECONDS).until(future::isComplete);
-    assertThat(future.failed()).as("%s", future).isTrue();
-    return ((BoroughException) future.cause()).code();
   }
 
   /** Everything a node that holds nothing is for. */
@@ -169,7 +164,7 @@ class NodeLifeTest {
   void aClientOnAGivenVertxOutlivesTheVerticleThatStartedIt() {
     Vertx third = vertx("127.0.0.1:" + BUSES.get(0).port());
     Borough client = Borough.create(third, new BoroughOptions().setClusterName(CLUSTER).setRole(Role.CLIENT));
-    assertThat(failure(client.request("p", Payload.of("x")))).isEqualTo(ErrorCode.NOT_STARTED);
+    assertThat(failureCode(client.request("p", Payload.of("x")), LIMIT)).isEqualTo(ErrorCode.NOT_STARTED);
     int deployments = third.deploymentIDs().size();
     String id = await(third.deployVerticle(new VerticleBase() {
       @Override
@@ -182,7 +177,7 @@ class NodeLifeTest {
     use(client, "given-client", third);
     await(client.stop());
     assertThat(third.deploymentIDs()).hasSize(deployments);
-    assertThat(failure(client.partition("p").get(Buffer.buffer("k")))).isEqualTo(ErrorCode.STOPPED);
+    assertThat(failureCode(client.partition("p").get(Buffer.buffer("k")), LIMIT)).isEqualTo(ErrorCode.STOPPED);
     await(client.start());
     assertThat(await(client.partition("given-client").get(Buffer.buffer("k1")))).isEqualTo(Buffer.buffer("v1"));
     await(client.stop());
@@ -196,7 +191,7 @@ class NodeLifeTest {
     await(client.start());
     use(client, "own-client", first);
     await(client.stop());
-    assertThat(failure(client.ring())).isEqualTo(ErrorCode.STOPPED);
+    assertThat(failureCode(client.ring(), LIMIT)).isEqualTo(ErrorCode.STOPPED);
   }
 
   @Test
@@ -204,12 +199,12 @@ class NodeLifeTest {
     Borough lost = Borough.create(new BoroughOptions().setClusterName("nobody").setRole(Role.CLIENT)
         .setStartTimeoutMs(1_000));
     Future<Void> started = lost.start();
-    assertThat(failure(started)).isEqualTo(ErrorCode.NO_RING);
+    assertThat(failureCode(started, LIMIT)).isEqualTo(ErrorCode.NO_RING);
     assertThat(lost.start()).isSameAs(started);
     await(lost.stop());
     Future<Void> again = lost.start();
     await(lost.stop());
-    assertThat(failure(again)).isEqualTo(ErrorCode.STOPPED);
+    assertThat(failureCode(again, LIMIT)).isEqualTo(ErrorCode.STOPPED);
   }
 
   /** Its Vert.x would go on in a process that believes it has stopped, and its folder could not be opened again. */
@@ -221,19 +216,19 @@ class NodeLifeTest {
     Future<Void> second = node.start();
     Future<Void> stoppedAgain = node.stop();
     Future<Void> third = node.start();
-    assertThat(failure(interrupted)).isEqualTo(ErrorCode.STOPPED);
-    assertThat(failure(second)).isEqualTo(ErrorCode.STOPPED);
+    assertThat(failureCode(interrupted, LIMIT)).isEqualTo(ErrorCode.STOPPED);
+    assertThat(failureCode(second, LIMIT)).isEqualTo(ErrorCode.STOPPED);
     await(stopped);
     await(stoppedAgain);
     await(third);
     String nodeId = node.nodeId();
     await(node.partition("p").put(Buffer.buffer("k"), Buffer.buffer("v")));
-    assertThat(failure(node.join(List.of("127.0.0.1:1")))).isEqualTo(ErrorCode.UNSUPPORTED);
+    assertThat(failureCode(node.join(List.of("127.0.0.1:1")), LIMIT)).isEqualTo(ErrorCode.UNSUPPORTED);
     await(node.stop());
-    assertThat(failure(node.deploy(Echo::new, new DeploymentOptions()))).isEqualTo(ErrorCode.STOPPED);
+    assertThat(failureCode(node.deploy(Echo::new, new DeploymentOptions()), LIMIT)).isEqualTo(ErrorCode.STOPPED);
     Borough same = Borough.create(options("stopped").setClusterName("stopped"));
     await(node.start());
-    assertThat(failure(same.start())).isEqualTo(ErrorCode.DATA_DIR_IN_USE);
+    assertThat(failureCode(same.start(), LIMIT)).isEqualTo(ErrorCode.DATA_DIR_IN_USE);
     assertThat(node.nodeId()).isEqualTo(nodeId);
     assertThat(await(node.partition("p").get(Buffer.buffer("k")))).isEqualTo(Buffer.buffer("v"));
     await(node.stop());
@@ -246,11 +241,11 @@ class NodeLifeTest {
   @Test
   void joinRefusesBadAddressesAndThrowsNothing() {
     Borough node = Borough.create(options("unjoined"));
-    assertThat(failure(node.join(null))).isEqualTo(ErrorCode.INVALID_ARGUMENT);
-    assertThat(failure(node.join(List.of()))).isEqualTo(ErrorCode.INVALID_ARGUMENT);
-    assertThat(failure(node.join(List.of("nowhere")))).isEqualTo(ErrorCode.INVALID_ARGUMENT);
-    assertThat(failure(node.deploy(Echo::new, null))).isEqualTo(ErrorCode.INVALID_ARGUMENT);
-    assertThat(failure(node.deploy(Echo::new, new DeploymentOptions()))).isEqualTo(ErrorCode.NOT_STARTED);
+    assertThat(failureCode(node.join(null), LIMIT)).isEqualTo(ErrorCode.INVALID_ARGUMENT);
+    assertThat(failureCode(node.join(List.of()), LIMIT)).isEqualTo(ErrorCode.INVALID_ARGUMENT);
+    assertThat(failureCode(node.join(List.of("nowhere")), LIMIT)).isEqualTo(ErrorCode.INVALID_ARGUMENT);
+    assertThat(failureCode(node.deploy(Echo::new, null), LIMIT)).isEqualTo(ErrorCode.INVALID_ARGUMENT);
+    assertThat(failureCode(node.deploy(Echo::new, new DeploymentOptions()), LIMIT)).isEqualTo(ErrorCode.NOT_STARTED);
   }
 
   /** A handler that echoes and says on which thread. */
@@ -274,7 +269,7 @@ class NodeLifeTest {
     await(node.start());
     assertThat(await(node.request("p", Payload.of("x"))).<String>body()).contains("worker");
     await(first.undeploy(id));
-    assertThat(failure(node.request("p", Payload.of("x")))).isEqualTo(ErrorCode.NO_HANDLER);
+    assertThat(failureCode(node.request("p", Payload.of("x")), LIMIT)).isEqualTo(ErrorCode.NO_HANDLER);
     await(node.stop());
   }
 

@@ -1,6 +1,7 @@
 package io.borough.verticles.cluster;
 
 import static io.borough.testing.Futures.await;
+import static io.borough.testing.Futures.failure;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -122,11 +123,6 @@ class RequestsTest {
     Payload payload = Payload.of(body);
     payload.headers().set("do", what);
     return payload;
-  }
-
-  private static BoroughException failure(Future<?> future) {
-    Awaitility.await().until(future::isComplete);
-    return (BoroughException) future.cause();
   }
 
   @Test

@@ -1,6 +1,7 @@
 package io.borough.verticles.cluster;
 
 import static io.borough.testing.Futures.await;
+import static io.borough.testing.Futures.failureCode;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.borough.Borough;
@@ -8,7 +9,6 @@ import io.borough.Partition;
 import io.borough.Payload;
 import io.borough.Request;
 import io.borough.RequestVerticle;
-import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.impl.transport.VertxCluster;
 import io.borough.info.NodeState;
@@ -35,6 +35,7 @@ import io.vertx.launcher.application.VertxApplicationHooks;
 import io.vertx.spi.cluster.hazelcast.HazelcastClusterManager;
 import java.lang.reflect.Field;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -55,6 +56,8 @@ import org.junit.jupiter.api.io.TempDir;
 /** Nodes on an application's own Vert.x, which is closed under them: they stop as {@link Borough#stop()} stops them. */
 @NodeTest
 class VertxCloseTest {
+  private static final Duration LIMIT = Duration.ofSeconds(30); // for a call to fail
+
   @RegisterExtension
   static final BlockedThreads LOGGED = new BlockedThreads(List.of("did not close cleanly", "Unknown deployment"));
 
@@ -255,17 +258,11 @@ class VertxCloseTest {
     assertIsOver(nodes[0], 0);
   }
 
-  private static ErrorCode failure(Future<?> future) {
-    Awaitility.await().atMost(30, TimeUnit.SECONDS).until(future::isComplete);
-    assertThat(future.failed()).as("%s", future).isTrue();
-    return ((BoroughException) future.cause()).code();
-  }
-
   /** A node that has stopped with its Vert.x: nothing is left to stop, and its folder is anybody's. */
   private void assertIsOver(Borough node, int folderOf) {
     assertThat(node.stop().isComplete()).isTrue();
     assertThat(node.stop().succeeded()).isTrue();
-    assertThat(failure(node.start())).isEqualTo(ErrorCode.STOPPED);
+    assertThat(failureCode(node.start(), LIMIT)).isEqualTo(ErrorCode.STOPPED);
     DataFolder.open(folder.resolve("n" + folderOf), new BoroughOptions().getClusterName()).close();
   }
 
@@ -302,7 +299,7 @@ class VertxCloseTest {
     await(Future.all(vertx.close(), stopped, second.stop(), first.stop(), closed));
     assertIsOver(first, 0);
     assertIsOver(second, 1);
-    assertThat(failure(client.start())).isEqualTo(ErrorCode.STOPPED);
+    assertThat(failureCode(client.start(), LIMIT)).isEqualTo(ErrorCode.STOPPED);
   }
 
   /** A process that is ended while it starts leaves no lock behind, and the start is told why it failed. */
@@ -317,7 +314,7 @@ class VertxCloseTest {
       Future<Void> closed = vertx.close();
       Awaitility.await().atMost(30, TimeUnit.SECONDS).until(started::isComplete);
       if (started.failed() || progress < 3) { // with most of its parts deployed it may be up by then
-        assertThat(failure(started)).isEqualTo(ErrorCode.STOPPED);
+        assertThat(failureCode(started, LIMIT)).isEqualTo(ErrorCode.STOPPED);
       }
       await(closed);
       assertIsOver(node, 0);
@@ -333,6 +330,6 @@ class VertxCloseTest {
     Awaitility.await().until(() -> !vertx.deploymentIDs().isEmpty());
     await(Future.join(vertx.deploymentIDs().stream().map(vertx::undeploy).toList()));
     await(lost.stop());
-    assertThat(failure(started)).isEqualTo(ErrorCode.STOPPED);
+    assertThat(failureCode(started, LIMIT)).isEqualTo(ErrorCode.STOPPED);
   }
 }

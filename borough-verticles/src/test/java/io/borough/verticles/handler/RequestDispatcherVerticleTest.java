@@ -1,13 +1,13 @@
 package io.borough.verticles.handler;
 
 import static io.borough.testing.Futures.await;
+import static io.borough.testing.Futures.failureCode;
 import static io.borough.testing.Ids.nodeId;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.borough.Payload;
 import io.borough.Request;
 import io.borough.RequestVerticle;
-import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.error.HandlerException;
 import io.borough.impl.client.ClientRuntime;
@@ -21,6 +21,7 @@ import io.borough.impl.topology.ShardId;
 import io.borough.info.NodeState;
 import io.borough.options.BoroughOptions;
 import io.borough.options.RequestOptions;
+import io.borough.testing.Futures;
 import io.borough.testing.TestSource;
 import io.borough.testing.UnitTest;
 import io.borough.verticles.handler.turn.TurnHandlers;
@@ -31,10 +32,10 @@ import io.vertx.core.ThreadingModel;
 import io.vertx.core.Vertx;
 import io.vertx.core.eventbus.DeliveryOptions;
 import io.vertx.junit5.VertxExtension;
+import io.vertx.junit5.VertxTestContext;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
-import java.time.Duration;
 import java.util.List;
 import java.util.Queue;
 import java.util.UUID;
@@ -67,7 +68,7 @@ class RequestDispatcherVerticleTest {
   private RequestDispatcherVerticle front;
 
   @BeforeEach
-  void start(Vertx vertx) {
+  void start(Vertx vertx, VertxTestContext test) {
     this.vertx = vertx;
     await(client.open(vertx, "c1"));
     RingNode self = new RingNode(nodeId("n1"), "i1", "127.0.0.1", 1, 2, 3, -1, "", 1, NodeState.UP);
@@ -76,8 +77,9 @@ class RequestDispatcherVerticleTest {
     client.routes().setLeader(new LeaderHint(ShardId.of(1), nodeId("n1"), 7));
     front = new RequestDispatcherVerticle(client, nodeId("n1"), handlers, new TurnHandlers(), MAX_OPEN,
         vertx::getOrCreateContext);
-    await(vertx.deployVerticle(front));
-    handlers.setFunction(this::serve);
+    vertx.deployVerticle(front)
+        .onSuccess(id -> handlers.setFunction(this::serve))
+        .onComplete(test.succeedingThenComplete());
   }
 
   @AfterEach
@@ -114,19 +116,14 @@ class RequestDispatcherVerticleTest {
     return ask(Payload.of(what));
   }
 
-  private static ErrorCode failure(Future<?> future) {
-    Awaitility.await().pollInSameThread().pollDelay(Duration.ZERO).until(future::isComplete);
-    return ((BoroughException) future.cause()).code();
-  }
-
   /** Each would hold its slot for as long as the node lives, and in the end nobody could ask. */
   @Test
   void futuresThatNeverCompleteDoNotEndInOverloadedForGood() {
     List<Future<Payload>> hung = IntStream.range(0, MAX_OPEN)
         .mapToObj(i -> ask(Payload.of("hang"), TIMEOUT_OF_MANY_MS)).toList();
-    assertThat(failure(ask("hello"))).isEqualTo(ErrorCode.OVERLOADED); // messages keep their order
+    assertThat(failureCode(ask("hello"))).isEqualTo(ErrorCode.OVERLOADED); // messages keep their order
     Awaitility.await().until(() -> hung.stream().allMatch(Future::isComplete));
-    hung.forEach(each -> assertThat(failure(each)).isEqualTo(ErrorCode.TIMEOUT));
+    hung.forEach(each -> assertThat(failureCode(each)).isEqualTo(ErrorCode.TIMEOUT));
     Awaitility.await().until(() -> handlers.open() == 0);
     assertThat(await(ask(Payload.of("hello"), 60_000)).<String>body()).isEqualTo("hello");
     assertThat(front.outlived()).isEqualTo(MAX_OPEN);
@@ -153,8 +150,8 @@ class RequestDispatcherVerticleTest {
       return late.future();
     });
     TestSource asked = TestSource.endless(vertx);
-    assertThat(failure(ask(Payload.of("x").stream("in", asked)))).isEqualTo(ErrorCode.TIMEOUT);
-    assertThat(failure(told.future())).isEqualTo(ErrorCode.STREAM_RESET);
+    assertThat(failureCode(ask(Payload.of("x").stream("in", asked)))).isEqualTo(ErrorCode.TIMEOUT);
+    assertThat(failureCode(told.future())).isEqualTo(ErrorCode.STREAM_RESET);
     Awaitility.await().until(() -> front.outlived() == 1);
     TestSource answered = TestSource.endless(vertx);
     late.complete(Payload.of("late").stream("out", answered));
@@ -169,7 +166,7 @@ class RequestDispatcherVerticleTest {
     client.membership().setPatterns(List.of("ord*"), List.of()); // as if another node had them
     Awaitility.await().until(() -> client.membership().turnsOf("orders") != null);
     Future<Payload> request = ask("hello");
-    assertThat(failure(request)).isEqualTo(ErrorCode.NO_HANDLER);
+    assertThat(failureCode(request)).isEqualTo(ErrorCode.NO_HANDLER);
     assertThat(request.cause()).hasMessageContaining("\"ord*\"");
   }
 
@@ -188,7 +185,7 @@ class RequestDispatcherVerticleTest {
     List<Future<Payload>> early =
         IntStream.rangeClosed(0, MAX_OPEN).mapToObj(i -> ask(Payload.of("hello"), 60_000)).toList();
     Awaitility.await().until(() -> early.stream().anyMatch(Future::isComplete));
-    assertThat(early.stream().filter(Future::isComplete).map(RequestDispatcherVerticleTest::failure))
+    assertThat(early.stream().filter(Future::isComplete).map(Futures::failureCode))
         .containsOnly(ErrorCode.OVERLOADED);
   }
 
@@ -217,7 +214,7 @@ class RequestDispatcherVerticleTest {
       first = ask("a");
     }
     Future<Payload> second = ask("b");
-    assertThat(List.of(failure(first), failure(second))).containsOnly(ErrorCode.TIMEOUT);
+    assertThat(List.of(failureCode(first), failureCode(second))).containsOnly(ErrorCode.TIMEOUT);
     Awaitility.await().until(() -> handlers.open() == 0);
     goOn.countDown();
     await(ask("c").otherwiseEmpty());
@@ -241,10 +238,10 @@ class RequestDispatcherVerticleTest {
   void aFailureIsLoggedWithItsStackAndCountedAndARefusalIsNot() {
     String log = logOf(() -> {
       for (String what : List.of("throw", "fail")) {
-        assertThat(failure(client.request("or\nders", Payload.of(what), new RequestOptions())))
+        assertThat(failureCode(client.request("or\nders", Payload.of(what), new RequestOptions())))
             .isEqualTo(ErrorCode.HANDLER_FAILED);
       }
-      assertThat(failure(ask("refuse"))).isEqualTo(ErrorCode.HANDLER_REFUSED);
+      assertThat(failureCode(ask("refuse"))).isEqualTo(ErrorCode.HANDLER_REFUSED);
     });
     assertThat(log).contains("ERROR", "for partition or?ders", "requestHandler " + getClass().getName(),
         "IllegalStateException: thrown on purpose", "IllegalArgumentException: failed on purpose",
@@ -255,7 +252,7 @@ class RequestDispatcherVerticleTest {
   /** Its codes mean nothing to a caller who has asked this one. */
   @Test
   void theRefusalOfAnotherHandlerIsNoAnswer() {
-    String log = logOf(() -> assertThat(failure(ask("ask"))).isEqualTo(ErrorCode.HANDLER_FAILED));
+    String log = logOf(() -> assertThat(failureCode(ask("ask"))).isEqualTo(ErrorCode.HANDLER_FAILED));
     assertThat(log).contains("refused on purpose");
   }
 

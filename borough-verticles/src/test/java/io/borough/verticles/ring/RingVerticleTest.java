@@ -217,8 +217,8 @@ class RingVerticleTest {
       node.setSelf(new NodeAnnouncement(busId("other" + port), true, other, "", List.of(), false));
       Future<?> asked = messenger.request(node.busId, new BootstrapRequest(), 5_000);
       if (port == 100) {
-        await().until(() -> messenger.request(node.busId, new BootstrapRequest(), 5_000).transform(answer ->
-            Future.succeededFuture(answer.succeeded())).toCompletionStage().toCompletableFuture().get());
+        await().until(() ->
+            await(messenger.request(node.busId, new BootstrapRequest(), 5_000).map(true).otherwise(false)));
       } else {
         assertFails(asked, ErrorCode.UNAVAILABLE);
       }

@@ -1,6 +1,7 @@
 package io.borough.impl.client;
 
 import static io.borough.testing.Futures.await;
+import static io.borough.testing.Futures.failureCode;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.borough.Payload;
@@ -18,13 +19,13 @@ import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import java.time.Duration;
 import java.util.List;
-import org.awaitility.Awaitility;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The encoded body of a request, and of a reply, may have as many bytes as {@code maxBatchBytes} says. */
 @UnitTest
 class BodyBoundTest {
+  private static final Duration LIMIT = Duration.ofSeconds(20); // for a call to fail
   private static final String TOO_LARGE = "a reply that is too large, please";
 
   @ParameterizedTest
@@ -44,18 +45,13 @@ class BodyBoundTest {
       });
       Future<Payload> echoed = ask(node, largest);
       assertThat(await(echoed).<Buffer>body().length()).isEqualTo(maxBatchBytes);
-      assertThat(failure(ask(node, larger))).isEqualTo(ErrorCode.PAYLOAD_TOO_LARGE);
-      assertThat(failure(ask(node, TOO_LARGE))).isEqualTo(ErrorCode.PAYLOAD_TOO_LARGE);
+      assertThat(failureCode(ask(node, larger), LIMIT)).isEqualTo(ErrorCode.PAYLOAD_TOO_LARGE);
+      assertThat(failureCode(ask(node, TOO_LARGE), LIMIT)).isEqualTo(ErrorCode.PAYLOAD_TOO_LARGE);
     }
   }
 
   private static Future<Payload> ask(AloneNode node, Object body) {
     return node.client.request("orders", Payload.of(body), new RequestOptions());
-  }
-
-  private static ErrorCode failure(Future<?> future) {
-    Awaitility.await().atMost(Duration.ofSeconds(20)).until(future::isComplete);
-    return ((BoroughException) future.cause()).code();
   }
 
   /** Each of them is a map in memory, for as long as the request is open. */

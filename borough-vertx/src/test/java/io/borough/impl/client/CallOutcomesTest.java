@@ -1,6 +1,7 @@
 package io.borough.impl.client;
 
 import static io.borough.testing.Futures.await;
+import static io.borough.testing.Futures.failure;
 import static io.borough.testing.Ids.nodeId;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -65,12 +66,6 @@ class CallOutcomesTest {
   @AfterEach
   void stop() {
     node.close();
-  }
-
-  private static BoroughException failure(Future<?> future) {
-    Awaitility.await().until(future::isComplete);
-    assertThat(future.failed()).as("%s", future).isTrue();
-    return (BoroughException) future.cause();
   }
 
   /** Its copy would compete with it for the node's queue, which is full just then, and its refusal end the call. */

@@ -1,6 +1,7 @@
 package io.borough.impl.client;
 
 import static io.borough.testing.Futures.await;
+import static io.borough.testing.Futures.failureCode;
 import static io.borough.testing.Ids.nodeId;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
@@ -78,12 +79,6 @@ class OpenCallsTest {
     node.close();
   }
 
-  private static ErrorCode failure(Future<?> future) {
-    Awaitility.await().until(future::isComplete);
-    assertThat(future.failed()).as("%s", future).isTrue();
-    return ((BoroughException) future.cause()).code();
-  }
-
   /** Its timer would end with the Vert.x that closes next, and the caller would wait for ever. */
   @Test
   void aReadThatWaitsToAskAgainHearsThatTheNodeStopped() {
@@ -96,8 +91,8 @@ class OpenCallsTest {
     Future<Long> write = partition.put(KEY, KEY);
     Awaitility.await().until(() -> asked.get() > 8); // most of the time it waits
     await(node.client.close());
-    assertThat(failure(read)).isEqualTo(ErrorCode.STOPPED);
-    assertThat(failure(write)).isEqualTo(ErrorCode.STOPPED);
+    assertThat(failureCode(read)).isEqualTo(ErrorCode.STOPPED);
+    assertThat(failureCode(write)).isEqualTo(ErrorCode.STOPPED);
   }
 
   @Test
@@ -108,8 +103,8 @@ class OpenCallsTest {
     Future<Long> write = partition.put(KEY, KEY);
     Awaitility.await().until(() -> asked.get() == 2);
     await(node.client.close());
-    assertThat(failure(read)).isEqualTo(ErrorCode.STOPPED);
-    assertThat(failure(write)).isEqualTo(ErrorCode.CONNECTION_LOST);
+    assertThat(failureCode(read)).isEqualTo(ErrorCode.STOPPED);
+    assertThat(failureCode(write)).isEqualTo(ErrorCode.CONNECTION_LOST);
   }
 
   private String undeployable(ThreadingModel model, Runnable onItsContext) {
@@ -156,8 +151,9 @@ class OpenCallsTest {
   @Test
   void aRequestThatCannotBeMadeFails() {
     Payload bad = Payload.received(new Object(), Payload.of(null).headers(), Map.of());
-    assertThat(failure(node.client.request("orders", bad, new RequestOptions()))).isEqualTo(ErrorCode.INVALID_ARGUMENT);
-    assertThat(failure(node.client.request("orders", null, null))).isEqualTo(ErrorCode.INVALID_ARGUMENT);
+    assertThat(failureCode(node.client.request("orders", bad, new RequestOptions())))
+        .isEqualTo(ErrorCode.INVALID_ARGUMENT);
+    assertThat(failureCode(node.client.request("orders", null, null))).isEqualTo(ErrorCode.INVALID_ARGUMENT);
   }
 
   @Test
@@ -166,28 +162,28 @@ class OpenCallsTest {
         partition.getMany(null), partition.put(null, KEY), partition.put(KEY, null), partition.delete(null),
         partition.clear(null), partition.batch().clear(null).write(), partition.approximateSize(null),
         partition.compact(null), partition.property(null), partition.iterator(null).next());
-    refused.forEach(each -> assertThat(failure(each)).isEqualTo(ErrorCode.INVALID_ARGUMENT));
+    refused.forEach(each -> assertThat(failureCode(each)).isEqualTo(ErrorCode.INVALID_ARGUMENT));
     Promise<Void> told = Promise.promise();
     partition.scan(null).handler(entry -> { }).exceptionHandler(told::fail);
-    assertThat(failure(told.future())).isEqualTo(ErrorCode.INVALID_ARGUMENT);
+    assertThat(failureCode(told.future())).isEqualTo(ErrorCode.INVALID_ARGUMENT);
   }
 
   @Test
   void aScanOfANodeThatDoesNotRunSaysSoAndThrowsNothing() {
     Partition early = new ClientRuntime(new BoroughOptions()).partition("orders");
     assertThat(scanFailure(early)).isEqualTo(ErrorCode.NOT_STARTED);
-    assertThat(failure(early.iterator(new ScanOptions()).next())).isEqualTo(ErrorCode.NOT_STARTED);
+    assertThat(failureCode(early.iterator(new ScanOptions()).next())).isEqualTo(ErrorCode.NOT_STARTED);
     assertThat(await(early.scan(new ScanOptions()).close())).isNull();
     await(node.client.close());
     assertThat(scanFailure(partition)).isEqualTo(ErrorCode.STOPPED);
-    assertThat(failure(partition.iterator(new ScanOptions()).next())).isEqualTo(ErrorCode.STOPPED);
+    assertThat(failureCode(partition.iterator(new ScanOptions()).next())).isEqualTo(ErrorCode.STOPPED);
   }
 
   private static ErrorCode scanFailure(Partition partition) {
     Promise<Void> told = Promise.promise();
     EntryStream scan = partition.scan(new ScanOptions());
     scan.handler(entry -> { }).exceptionHandler(told::fail).endHandler(told::complete);
-    return failure(told.future());
+    return failureCode(told.future());
   }
 
   /** A page of one entry that is not the last, whatever is asked. */
@@ -222,9 +218,9 @@ class OpenCallsTest {
     stream.exceptionHandler(told::fail).endHandler(told::complete).handler(each -> entry.complete());
     await(entry.future());
     await(node.client.close());
-    assertThat(failure(open)).isIn(ErrorCode.STOPPED, ErrorCode.SCAN_EXPIRED);
-    assertThat(failure(told.future())).isIn(ErrorCode.STOPPED, ErrorCode.SCAN_EXPIRED);
-    assertThat(failure(untouched.next())).isEqualTo(ErrorCode.STOPPED);
+    assertThat(failureCode(open)).isIn(ErrorCode.STOPPED, ErrorCode.SCAN_EXPIRED);
+    assertThat(failureCode(told.future())).isIn(ErrorCode.STOPPED, ErrorCode.SCAN_EXPIRED);
+    assertThat(failureCode(untouched.next())).isEqualTo(ErrorCode.STOPPED);
     await(iterator.close());
     await(stream.close());
   }
@@ -237,7 +233,7 @@ class OpenCallsTest {
     EntryStream stream = partition.scan(new ScanOptions());
     await(node.client.close());
     await(node.vertx.close());
-    assertThat(failure(iterator.next())).isIn(ErrorCode.STOPPED, ErrorCode.SCAN_EXPIRED);
+    assertThat(failureCode(iterator.next())).isIn(ErrorCode.STOPPED, ErrorCode.SCAN_EXPIRED);
     await(iterator.close());
     assertThatCode(() -> stream.pause().handler(entry -> { })).doesNotThrowAnyException();
     await(stream.close());
@@ -250,8 +246,8 @@ class OpenCallsTest {
     EntryIterator iterator = partition.iterator(new ScanOptions());
     await(iterator.next());
     Awaitility.await().pollDelay(Duration.ofMillis(100)).until(() -> true); // the page ahead has failed
-    assertThat(failure(iterator.next())).isEqualTo(ErrorCode.STORAGE_FAILED);
-    assertThat(failure(iterator.next())).isEqualTo(ErrorCode.SCAN_EXPIRED);
+    assertThat(failureCode(iterator.next())).isEqualTo(ErrorCode.STORAGE_FAILED);
+    assertThat(failureCode(iterator.next())).isEqualTo(ErrorCode.SCAN_EXPIRED);
   }
 
   /** A snapshot that nobody knows of would be kept for ten minutes, and a node has room for so many. */
@@ -263,7 +259,7 @@ class OpenCallsTest {
     node.serve(Service.STORAGE, inbound -> closed.add(((ScanClose) inbound.message()).scanId()));
     Awaitility.await().until(() -> { // a call whose deadline passes before it is sent, on a busy machine, shows nothing
       EntryIterator iterator = node.client.partition("orders", 200).iterator(new ScanOptions());
-      assertThat(failure(iterator.next())).isEqualTo(ErrorCode.READ_TIMEOUT);
+      assertThat(failureCode(iterator.next())).isEqualTo(ErrorCode.READ_TIMEOUT);
       return !opened.isEmpty();
     });
     assertThat(opened).allMatch(inbound -> inbound.message() instanceof ScanOpen);
@@ -276,7 +272,7 @@ class OpenCallsTest {
   void theStreamsOfAReplyThatComesTooLateAreGivenUp() {
     Queue<Inbound<?>> asked = new ConcurrentLinkedQueue<>();
     node.serve(Service.HANDLER, asked::add);
-    assertThat(failure(node.client.request("orders", Payload.of("x"), new RequestOptions().setTimeoutMs(100))))
+    assertThat(failureCode(node.client.request("orders", Payload.of("x"), new RequestOptions().setTimeoutMs(100))))
         .isEqualTo(ErrorCode.TIMEOUT);
     Inbound<?> request = asked.poll();
     assertThat(request.message()).isInstanceOf(HandlerRequest.class);
@@ -321,7 +317,7 @@ class OpenCallsTest {
       inbound.fail(ErrorCode.NOT_LEADER.failure("no longer"));
     });
     Partition local = node.client.localPartition("orders", new LeaderHint(ShardId.of(1), AloneNode.NODE_ID, 7));
-    assertThat(failure(local.put(KEY, KEY))).isEqualTo(ErrorCode.NOT_LEADER);
+    assertThat(failureCode(local.put(KEY, KEY))).isEqualTo(ErrorCode.NOT_LEADER);
     assertThat(asked).hasValue(1);
   }
 
@@ -369,12 +365,12 @@ class OpenCallsTest {
   @Test
   void aWriteOfASessionThatNobodyTakesHasNotHappened() {
     node.serveAll(Service.RAFT, inbound -> inbound.fail(ErrorCode.LEADERSHIP_LOST.failure("?")));
-    assertThat(failure(node.client.partition("orders", 600).put(KEY, KEY))).isEqualTo(ErrorCode.NO_QUORUM);
+    assertThat(failureCode(node.client.partition("orders", 600).put(KEY, KEY))).isEqualTo(ErrorCode.NO_QUORUM);
     try (AloneNode full = new AloneNode(new BoroughOptions())) {
       full.serveAll(Service.RAFT, inbound -> inbound.fail(ErrorCode.DISK_FULL.failure("no room")));
       Partition refused = full.client.partition("orders");
-      assertThat(failure(refused.put(KEY, KEY))).isEqualTo(ErrorCode.DISK_FULL);
-      assertThat(failure(refused.put(KEY, KEY))).isEqualTo(ErrorCode.DISK_FULL);
+      assertThat(failureCode(refused.put(KEY, KEY))).isEqualTo(ErrorCode.DISK_FULL);
+      assertThat(failureCode(refused.put(KEY, KEY))).isEqualTo(ErrorCode.DISK_FULL);
     }
   }
 
@@ -384,7 +380,7 @@ class OpenCallsTest {
     AtomicInteger asked = new AtomicInteger();
     node.serve(Service.RAFT, inbound -> inbound.fail(asked.incrementAndGet() == 1
         ? ErrorCode.LEADERSHIP_LOST.failure("?") : ErrorCode.NO_QUORUM.failure("nobody")));
-    assertThat(failure(node.client.partition("orders", 600).put(KEY, KEY))).isEqualTo(ErrorCode.LEADERSHIP_LOST);
+    assertThat(failureCode(node.client.partition("orders", 600).put(KEY, KEY))).isEqualTo(ErrorCode.LEADERSHIP_LOST);
     assertThat(asked.get()).isGreaterThan(1);
   }
 
@@ -394,7 +390,7 @@ class OpenCallsTest {
     AtomicInteger asked = new AtomicInteger();
     node.serve(Service.RAFT, inbound -> inbound.fail(asked.incrementAndGet() == 1
         ? ErrorCode.LEADERSHIP_LOST.failure("?") : ErrorCode.mismatch(7, "another")));
-    assertThat(failure(partition.compareAndPut(KEY, KEY, 3))).isEqualTo(ErrorCode.REVISION_MISMATCH);
+    assertThat(failureCode(partition.compareAndPut(KEY, KEY, 3))).isEqualTo(ErrorCode.REVISION_MISMATCH);
   }
 
   /** A client that wrote nothing for an hour must not hear that nothing is known of what it has only begun. */
@@ -412,7 +408,8 @@ class OpenCallsTest {
       }
     });
     await(partition.put(KEY, KEY)); // 1 and 2
-    assertThat(failure(partition.put(KEY, KEY))).isEqualTo(ErrorCode.LEADERSHIP_LOST); // 3 begins anew with 4; then 5
+    // 3 begins anew with 4; then 5
+    assertThat(failureCode(partition.put(KEY, KEY))).isEqualTo(ErrorCode.LEADERSHIP_LOST);
     assertThat(ids.get(3).session()).isNotEqualTo(ids.get(0).session());
     assertThat(ids.get(3).sequence()).isEqualTo(1);
   }
@@ -428,7 +425,7 @@ class OpenCallsTest {
         inbound.reply(new HandlerReply(((HandlerRequest) inbound.message()).payload()));
       }
     });
-    assertThat(failure(node.client.request("orders", Payload.of("x"), new RequestOptions())))
+    assertThat(failureCode(node.client.request("orders", Payload.of("x"), new RequestOptions())))
         .isEqualTo(ErrorCode.CONNECTION_LOST);
     assertThat(asked).hasValue(1);
     asked.set(0);
@@ -459,7 +456,7 @@ class OpenCallsTest {
           asked.incrementAndGet();
           inbound.fail(code.failure("?"));
         });
-        assertThat(failure(other.client.partition("orders").put(KEY, KEY))).isEqualTo(code);
+        assertThat(failureCode(other.client.partition("orders").put(KEY, KEY))).isEqualTo(code);
         assertThat(asked).hasValue(1);
       }
     }

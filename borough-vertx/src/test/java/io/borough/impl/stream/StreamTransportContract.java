@@ -10,6 +10,7 @@ import io.borough.error.HandlerException;
 import io.borough.impl.topology.BusId;
 import io.borough.impl.transport.BusMessenger;
 import io.borough.options.StreamOptions;
+import io.borough.testing.Futures;
 import io.borough.testing.TestSource;
 import io.borough.testing.WorkerThreads;
 import io.vertx.core.Context;
@@ -89,9 +90,7 @@ abstract class StreamTransportContract {
   }
 
   static BoroughException failure(Future<?> future) {
-    await().atMost(Duration.ofSeconds(30)).until(future::isComplete);
-    assertThat(future.failed()).as("failed").isTrue();
-    return (BoroughException) future.cause();
+    return Futures.failure(future, Duration.ofSeconds(30));
   }
 
   static void assertFailed(TestReader reader, ErrorCode code) {

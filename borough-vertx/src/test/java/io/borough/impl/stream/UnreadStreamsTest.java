@@ -1,6 +1,7 @@
 package io.borough.impl.stream;
 
 import static io.borough.testing.Futures.await;
+import static io.borough.testing.Futures.failure;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -12,7 +13,6 @@ import io.borough.options.StreamOptions;
 import io.borough.testing.TestSource;
 import io.borough.testing.UnitTest;
 import io.vertx.core.Context;
-import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.junit5.VertxExtension;
@@ -55,11 +55,6 @@ class UnreadStreamsTest {
   private BusInboundStream receive(OutboundStream stream) {
     return (BusInboundStream) StreamTransportContract.on(
         TestSource.context(vertx), () -> streams.receive(busId, stream.streamId()));
-  }
-
-  private static BoroughException failure(Future<?> future) {
-    await().until(future::isComplete);
-    return (BoroughException) future.cause();
   }
 
   private void assertEnded(TestSource source, OutboundStream stream) {

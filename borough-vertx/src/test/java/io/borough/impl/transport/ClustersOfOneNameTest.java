@@ -1,13 +1,13 @@
 package io.borough.impl.transport;
 
 import static io.borough.testing.Futures.await;
+import static io.borough.testing.Futures.failureCode;
 import static io.borough.testing.Ids.busId;
 import static io.borough.testing.Ids.nodeId;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.impl.membership.Membership;
 import io.borough.impl.message.Ack;
@@ -95,11 +95,6 @@ class ClustersOfOneNameTest {
     return node;
   }
 
-  private static ErrorCode failure(Future<?> future) {
-    await().until(future::isComplete);
-    return ((BoroughException) future.cause()).code();
-  }
-
   /** A read would be answered, and a write taken, by the wrong cluster: nobody could ever tell the two apart again. */
   @Test
   void aFrameOfAnotherClusterIsNotReadAndNotAnswered() {
@@ -107,8 +102,8 @@ class ClustersOfOneNameTest {
     Node theirs = node(THEIRS);
     Future<WireMessage> lost = ours.request(theirs, ASK);
     await().until(() -> theirs.messenger.refusals().count() > 0);
-    assertThat(failure(theirs.request(ours, ASK))).isEqualTo(ErrorCode.NODE_UNREACHABLE); // it sends none any more
-    assertThat(failure(lost)).isEqualTo(ErrorCode.CONNECTION_LOST); // it says nothing
+    assertThat(failureCode(theirs.request(ours, ASK))).isEqualTo(ErrorCode.NODE_UNREACHABLE); // it sends none any more
+    assertThat(failureCode(lost)).isEqualTo(ErrorCode.CONNECTION_LOST); // it says nothing
     assertThat(theirs.read).isEmpty();
     assertThat(ours.read).isEmpty();
     assertThat(ours.messenger.refusals().count()).isZero();
@@ -133,8 +128,8 @@ class ClustersOfOneNameTest {
     Node joiner = node("");
     JoinRequest join = new JoinRequest(joiner.hello("n2", "").node(), "");
     assertThat(await(joiner.<Ack>request(ours, join))).isEqualTo(new Ack());
-    assertThat(failure(joiner.request(ours, ASK))).isEqualTo(ErrorCode.WRONG_CLUSTER);
-    assertThat(failure(ours.request(joiner, ASK))).isEqualTo(ErrorCode.WRONG_CLUSTER);
+    assertThat(failureCode(joiner.request(ours, ASK))).isEqualTo(ErrorCode.WRONG_CLUSTER);
+    assertThat(failureCode(ours.request(joiner, ASK))).isEqualTo(ErrorCode.WRONG_CLUSTER);
     assertThat(ours.read).containsExactly(join);
     assertThat(joiner.read).isEmpty();
     joiner.messenger.belongTo(OURS);
@@ -151,7 +146,7 @@ class ClustersOfOneNameTest {
     List<BusId> gone = new CopyOnWriteArrayList<>();
     ours.messenger.onPeerLost(gone::add);
     joiner.messenger.belongTo(THEIRS);
-    assertThat(failure(joiner.request(ours, ASK))).isEqualTo(ErrorCode.NODE_UNREACHABLE);
+    assertThat(failureCode(joiner.request(ours, ASK))).isEqualTo(ErrorCode.NODE_UNREACHABLE);
     FrameWriter frame = new FrameWriter(joiner.messenger.busId(), 1, 5); // as if one had been on its way
     frame.oneWay(ASK);
     send(ours, frame.toFrame(ClusterIdentity.keyOf(THEIRS)));
@@ -242,7 +237,7 @@ class ClustersOfOneNameTest {
     send(ours, frame.toFrame(ClusterIdentity.keyOf(OURS)));
     await().until(() -> ours.messenger.refusals().count() == 2);
     assertThat(ours.read).isEmpty();
-    assertThat(failure(other.request(ours, MessageSamples.of(type)))).isEqualTo(ErrorCode.UNSUPPORTED);
+    assertThat(failureCode(other.request(ours, MessageSamples.of(type)))).isEqualTo(ErrorCode.UNSUPPORTED);
   }
 
   private void send(Node to, Object frame) {

@@ -21,6 +21,7 @@ import io.borough.impl.topology.NodeId;
 import io.borough.impl.topology.ShardId;
 import io.borough.impl.wire.WireMessage;
 import io.borough.options.StreamOptions;
+import io.borough.testing.Futures;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
@@ -404,9 +405,7 @@ abstract class MessengerContract {
   }
 
   static BoroughException failure(Future<?> future) {
-    await().atMost(Duration.ofSeconds(30)).until(future::isComplete);
-    assertThat(future.failed()).as("failed").isTrue();
-    return (BoroughException) future.cause();
+    return Futures.failure(future, Duration.ofSeconds(30));
   }
 
   /** Serves the store's part in a verticle. */

@@ -1,6 +1,7 @@
 package io.borough.impl.transport;
 
 import static io.borough.testing.Futures.await;
+import static io.borough.testing.Futures.failureCode;
 import static io.borough.testing.Ids.busId;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -70,9 +71,8 @@ class ServiceInboxTest {
     Future<Void> closed = inbox.close();
     busy.countDown();
     await(closed);
-    await().until(waiting::isComplete);
-    assertThat(BusMessengerTest.failure(waiting).code()).isEqualTo(ErrorCode.UNAVAILABLE);
-    assertThat(BusMessengerTest.failure(add()).code()).isEqualTo(ErrorCode.UNAVAILABLE);
+    assertThat(failureCode(waiting)).isEqualTo(ErrorCode.UNAVAILABLE);
+    assertThat(failureCode(add())).isEqualTo(ErrorCode.UNAVAILABLE);
     open(batch -> batch.forEach(inbound -> inbound.reply(new Ack())));
     assertThat(await(add())).isEqualTo(new Ack());
   }
@@ -84,8 +84,8 @@ class ServiceInboxTest {
       throw new IllegalStateException("cannot");
     });
     vertx.exceptionHandler(reported -> { });
-    assertThat(BusMessengerTest.failure(add()).code()).isEqualTo(ErrorCode.INTERNAL);
-    assertThat(BusMessengerTest.failure(add()).code()).isEqualTo(ErrorCode.INTERNAL);
+    assertThat(failureCode(add())).isEqualTo(ErrorCode.INTERNAL);
+    assertThat(failureCode(add())).isEqualTo(ErrorCode.INTERNAL);
   }
 
   /** A batch has the messages of many senders: one that no handler was ready for must not fail the others' writes. */
@@ -108,7 +108,7 @@ class ServiceInboxTest {
     });
     await().until(() -> count.get() == 3);
     assertThat(await(asked.get(0))).isEqualTo(new Ack());
-    assertThat(BusMessengerTest.failure(asked.get(1)).code()).isEqualTo(ErrorCode.INTERNAL);
+    assertThat(failureCode(asked.get(1))).isEqualTo(ErrorCode.INTERNAL);
     assertThat(await(asked.get(2))).isEqualTo(new Ack());
     assertThat(reported).hasSize(1);
   }
