@@ -16,6 +16,7 @@ import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.streams.ReadStream;
+import io.vertx.junit5.VertxExtension;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
 import java.nio.file.Path;
@@ -24,9 +25,11 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 @NodeTest
+@ExtendWith(VertxExtension.class)
 class BlobClientTest {
   private static final Buffer KEY = Buffer.buffer("photo");
 
@@ -34,15 +37,14 @@ class BlobClientTest {
   private static LocalCluster cluster;
 
   @BeforeAll
-  static void start(@TempDir Path folder) {
-    vertx = Vertx.vertx();
+  static void start(@TempDir Path folder, Vertx shared) {
+    vertx = shared;
     cluster = new LocalCluster(folder).start(1);
   }
 
   @AfterAll
   static void stop() {
     cluster.close();
-    await(vertx.close());
   }
 
   /** Stores 100,000 bytes with a partition that loses replies, and returns the code of the failure. */

@@ -15,6 +15,7 @@ import io.vertx.core.net.PemTrustOptions;
 import io.vertx.ext.auth.JWTOptions;
 import io.vertx.ext.auth.jwt.JWTAuth;
 import io.vertx.ext.auth.jwt.JWTAuthOptions;
+import io.vertx.junit5.VertxExtension;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
@@ -26,6 +27,7 @@ import javax.net.ssl.SSLSocketFactory;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -34,6 +36,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** The keys of JSON web tokens come from an identity provider's HTTPS server. */
 @UnitTest
 @Isolated("it changes whom the JVM's HTTPS connections trust")
+@ExtendWith(VertxExtension.class)
 class FetchedKeysTest {
   private static final Duration RETRY = Duration.ofSeconds(10);
   private static final Duration REFRESH = Duration.ofMinutes(5);
@@ -42,12 +45,12 @@ class FetchedKeysTest {
 
   @TempDir
   private Path folder;
-  private final Vertx vertx = Vertx.vertx();
   private final SSLSocketFactory usual = HttpsURLConnection.getDefaultSSLSocketFactory();
   private final Map<JsonObject, String> signed = new HashMap<>(); // one token for each key, so that it becomes known
   private final AtomicInteger fetches = new AtomicInteger();
   private volatile int status = 200;
   private volatile String published = keySet(FIRST);
+  private Vertx vertx;
   private WebTokens tokens;
   private long nowNanos;
 
@@ -60,7 +63,8 @@ class FetchedKeysTest {
   }
 
   @BeforeEach
-  void start() throws Exception {
+  void start(Vertx vertx) throws Exception {
+    this.vertx = vertx;
     SecurityOptions files = new Certificates(folder).issue("provider");
     int port = await(vertx.createHttpServer(new HttpServerOptions().setSsl(true)
         .setKeyCertOptions(new PemKeyCertOptions().setCertPath(files.getCertPath()).setKeyPath(files.getKeyPath())))
@@ -79,7 +83,6 @@ class FetchedKeysTest {
   @AfterEach
   void stop() {
     HttpsURLConnection.setDefaultSSLSocketFactory(usual);
-    await(vertx.close());
   }
 
   private void reloadAfter(Duration time) {

@@ -1,6 +1,5 @@
 package io.borough.verticles.gateway;
 
-import static io.borough.testing.Futures.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.borough.options.BoroughOptions;
@@ -11,6 +10,7 @@ import io.borough.verticles.access.Grant;
 import io.borough.verticles.access.Tokens;
 import io.vertx.core.Vertx;
 import io.vertx.junit5.VertxExtension;
+import io.vertx.junit5.VertxTestContext;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.EnumMap;
@@ -18,7 +18,6 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -33,30 +32,23 @@ class RolesHttpTest {
   private static final Map<AccessRole, String> TOKENS = new EnumMap<>(AccessRole.class);
   private static String cartToken;
   private static GatewayVerticle gateway;
-  private static Vertx vertx;
 
   @BeforeAll
-  static void start(@TempDir Path folder) throws IOException {
+  static void start(@TempDir Path folder, Vertx vertx, VertxTestContext test) throws IOException {
     Path file = folder.resolve("tokens");
     for (AccessRole role : AccessRole.values()) {
       TOKENS.put(role, add(file, new Grant("a " + role, EnumSet.of(role), List.of())));
     }
     cartToken = add(file, new Grant("shop", EnumSet.of(AccessRole.WRITER, AccessRole.CALLER), List.of("cart/", "x")));
-    vertx = Vertx.vertx();
     gateway = new GatewayVerticle(new MemoryNode(), new BoroughOptions().setHttpPort(0)
         .setSecurity(new SecurityOptions().setTokensPath(file.toString())));
-    await(vertx.deployVerticle(gateway));
+    vertx.deployVerticle(gateway).onComplete(test.succeedingThenComplete());
   }
 
   private static String add(Path file, Grant grant) throws IOException {
     String token = Tokens.create();
     Tokens.append(file, Tokens.line(token, grant));
     return token;
-  }
-
-  @AfterAll
-  static void stop() {
-    await(vertx.close());
   }
 
   private static int status(String method, String path, String token) {

@@ -15,26 +15,30 @@ import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpServer;
 import io.vertx.core.internal.ContextInternal;
 import io.vertx.core.internal.VertxInternal;
+import io.vertx.junit5.VertxExtension;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.awaitility.Awaitility;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Which clients count as slow when others wait for the memory that their streams hold. */
 @UnitTest
+@ExtendWith(VertxExtension.class)
 class SlowClientsTest {
   private static final String CHUNKED = "Transfer-Encoding: chunked";
 
-  private final Vertx vertx = Vertx.vertx();
-  private final ContextInternal context = ((VertxInternal) vertx).createEventLoopContext();
+  private Vertx vertx;
+  private ContextInternal context;
 
-  @AfterEach
-  void close() {
-    await(vertx.close());
+  @BeforeEach
+  void open(Vertx vertx) {
+    this.vertx = vertx;
+    context = ((VertxInternal) vertx).createEventLoopContext();
   }
 
   /** Returns the port of a server on the context, which answers each request as it is told. */

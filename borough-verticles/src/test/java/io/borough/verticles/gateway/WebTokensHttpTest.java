@@ -13,6 +13,8 @@ import io.vertx.core.json.JsonObject;
 import io.vertx.ext.auth.JWTOptions;
 import io.vertx.ext.auth.jwt.JWTAuth;
 import io.vertx.ext.auth.jwt.JWTAuthOptions;
+import io.vertx.junit5.VertxExtension;
+import io.vertx.junit5.VertxTestContext;
 import java.io.IOException;
 import java.math.BigInteger;
 import java.nio.charset.StandardCharsets;
@@ -28,29 +30,28 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Base64;
 import org.awaitility.Awaitility;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** JSON web tokens of an identity provider. */
 @UnitTest
+@ExtendWith(VertxExtension.class)
 class WebTokensHttpTest {
   private static final String SHOP = "{\"roles\":[\"writer\"],\"prefixes\":[\"cart\"]}";
 
   @TempDir
   private static Path folder;
 
-  private static Vertx vertx;
   private static JWTAuth provider;
   private static JWTAuth stranger;
   private static GatewayVerticle gateway;
 
   @BeforeAll
-  static void start() throws IOException, GeneralSecurityException {
-    vertx = Vertx.vertx();
+  static void start(Vertx vertx, VertxTestContext test) throws IOException, GeneralSecurityException {
     JsonObject key = newKey();
     provider = JWTAuth.create(vertx, new JWTAuthOptions().addJwk(key));
     stranger = JWTAuth.create(vertx, new JWTAuthOptions().addJwk(newKey()));
@@ -60,7 +61,7 @@ class WebTokensHttpTest {
         new JsonObject().put("keys", new JsonArray().add(published)).encode());
     gateway = new GatewayVerticle(new MemoryNode(), new BoroughOptions().setHttpPort(0).setSecurity(
         new SecurityOptions().setJwtKeys(file.toString()).setJwtIssuer("https://id.example")));
-    await(vertx.deployVerticle(gateway));
+    vertx.deployVerticle(gateway).onComplete(test.succeedingThenComplete());
   }
 
   private static JsonObject newKey() throws GeneralSecurityException {
@@ -75,11 +76,6 @@ class WebTokensHttpTest {
 
   private static String text(BigInteger number) {
     return Base64.getUrlEncoder().withoutPadding().encodeToString(number.toByteArray());
-  }
-
-  @AfterAll
-  static void stop() {
-    await(vertx.close());
   }
 
   private static String token(JWTAuth signer, String grant, JWTOptions options) {
@@ -144,7 +140,7 @@ class WebTokensHttpTest {
   /** Without a key that it knows, Vert.x would accept what nobody has signed. */
   @ParameterizedTest
   @ValueSource(strings = {"{}", "{\"keys\":[]}", "{\"keys\":[{\"kty\":\"new\"}]}", "secret", "{\"keys\":[1]}"})
-  void aKeySetWithoutUsableKeysIsRefused(String content) throws IOException {
+  void aKeySetWithoutUsableKeysIsRefused(String content, Vertx vertx) throws IOException {
     Path file = Files.writeString(Files.createTempFile(folder, "bad", ""), content);
     BoroughOptions options = new BoroughOptions().setHttpPort(0)
         .setSecurity(new SecurityOptions().setJwtKeys(file.toString()));

@@ -40,6 +40,7 @@ import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.junit5.VertxExtension;
+import io.vertx.junit5.VertxTestContext;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -67,15 +68,16 @@ class StorageVerticleTest {
   private String deployment;
 
   @BeforeEach
-  void deploy(Vertx vertx) throws Exception {
+  void deploy(Vertx vertx, VertxTestContext test) throws Exception {
     this.vertx = vertx;
     stores = new RocksStores(options);
     for (ShardId shard : List.of(SHARD, ShardId.of(2))) {
       stores.open(shard, root.resolve("s" + shard), null);
       stores.find(shard).apply(1, 1, entry(put("p", "a", "1"), put("p", "b", "2"), put("q", "a", "s" + shard)));
     }
-    deployment = await(vertx.deployVerticle(
-        new StorageVerticle(messenger, stores, options, new ReadBounds(MAX_REPLY_BYTES, 24))));
+    vertx.deployVerticle(new StorageVerticle(messenger, stores, options, new ReadBounds(MAX_REPLY_BYTES, 24)))
+        .onSuccess(id -> deployment = id)
+        .onComplete(test.succeedingThenComplete());
   }
 
   @AfterEach

@@ -18,17 +18,19 @@ import io.vertx.core.net.NetClientOptions;
 import io.vertx.core.net.NetServer;
 import io.vertx.core.net.NetServerOptions;
 import io.vertx.core.net.NetSocket;
+import io.vertx.junit5.VertxExtension;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import javax.net.ssl.SSLPeerUnverifiedException;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Certificates on real connections: each end learns who the other is, and changed files need no restart. */
 @UnitTest
+@ExtendWith(VertxExtension.class)
 class NodeCertificatesTest {
   @TempDir
   private static Path folder;
@@ -39,16 +41,11 @@ class NodeCertificatesTest {
   private static SecurityOptions client;
 
   @BeforeAll
-  static void open() throws Exception {
-    vertx = Vertx.vertx();
+  static void open(Vertx shared) throws Exception {
+    vertx = shared;
     authority = new Certificates(folder.resolve("ca"));
     node = authority.issue("node", "borough://borough/node/one");
     client = authority.issue("client", "borough://borough/client/shop");
-  }
-
-  @AfterAll
-  static void close() {
-    await(vertx.close());
   }
 
   private static NodeCertificates load(SecurityOptions files, Role role) {

@@ -17,14 +17,17 @@ import io.borough.options.StreamOptions;
 import io.borough.testing.UnitTest;
 import io.vertx.core.Vertx;
 import io.vertx.core.eventbus.DeliveryOptions;
+import io.vertx.junit5.VertxExtension;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 
 /** In whose name the holder of a client's certificate may send messages over the event bus. */
 @UnitTest
+@ExtendWith(VertxExtension.class)
 class BusSendersTest {
   private static final String ONE = "borough://test/client/one";
   private static final String OTHER = "borough://test/client/other";
@@ -38,8 +41,8 @@ class BusSendersTest {
   private long links = 1;
 
   @BeforeEach
-  void open() {
-    vertx = Vertx.vertx();
+  void open(Vertx vertx) {
+    this.vertx = vertx;
     messenger = await(BusMessenger.open(vertx, "test", "c1", new StreamOptions()));
     await(messenger.handle(OneHandler.of(Service.STORAGE, inbound -> {
       read.add(((PropertyRequest) inbound.message()).property());
@@ -52,7 +55,6 @@ class BusSendersTest {
   @AfterEach
   void close() {
     await(messenger.close());
-    await(vertx.close());
   }
 
   private static DeliveryOptions by(String client) {
