@@ -10,7 +10,7 @@ import org.junit.jupiter.api.parallel.Isolated;
 /**
  * Marks a test class that runs nodes, Raft groups or a clustered event bus in this JVM.
  *
- * <p>It runs alone, because its elections and heartbeats are timed.
+ * <p>It runs alone in its JVM, because its elections and heartbeats are timed. Other JVMs run tests meanwhile.
  */
 @Tag("node")
 @Isolated

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.parallel.Isolated;
 /**
  * Marks a test class that starts other processes.
  *
- * <p>It runs alone, because its processes take the cores.
+ * <p>It runs alone in its JVM, because its processes take the cores. Other JVMs run tests meanwhile.
  */
 @Tag("process")
 @Isolated

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Tag;
 /**
  * Marks a test class whose tests are pure or run in memory: no cluster, no Raft group, no other process.
  *
- * <p>Unit test classes run side by side, and {@code mvn -Pquick verify} runs them alone.
+ * <p>Unit test classes run side by side, and {@code mvn -Pquick verify} runs only them.
  */
 @Tag("unit")
 @Target(ElementType.TYPE)
