@@ -10,6 +10,7 @@ import io.borough.verticles.kit.disk.CrashedDisk.Loss;
 import io.borough.verticles.kit.disk.RecordedFolder;
 import io.borough.verticles.kit.disk.RecordingClassLoader;
 import io.borough.verticles.raft.log.LogRepair;
+import io.borough.verticles.raft.log.Tears;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -158,13 +159,15 @@ public final class LogCrashSequence implements ObjLongConsumer<Map<String, Long>
 
   /**
    * Returns whether a tear cannot be told from damage to an acknowledged record, so that the replica is rightly
-   * rebuilt: other records were written with the torn one, or less than four of its bytes are in a sector.
+   * rebuilt: other records were written with the torn one, less than four of its bytes are in a sector, or a changed
+   * byte explains its checksum by chance.
    */
-  private boolean looksDamaged(FileProblem tear) {
+  private boolean looksDamaged(FileProblem tear) throws IOException {
     int bytes = entries.get(entries.size() - 1).getSerializedSize();
     long end = tear.offset() + (bytes < 128 ? 1 : 2) + bytes + Integer.BYTES;
     return tear.file().getFileName().toString().startsWith("log_inprogress")
-        && (steps.get(steps.size() - 1) == Kind.APPEND_SEVERAL || tear.offset() % 512 > 508 || end % 512 < 4);
+        && (steps.get(steps.size() - 1) == Kind.APPEND_SEVERAL || tear.offset() % 512 > 508 || end % 512 < 4
+            || Tears.looksLikeAChangedByte(tear));
   }
 
   /** Opens a repaired disk as a node does, compares it with what was acknowledged, and appends to it. */

@@ -5,6 +5,7 @@ import java.io.RandomAccessFile;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.BitSet;
 import java.util.zip.CRC32C;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -16,7 +17,10 @@ import org.slf4j.LoggerFactory;
  * wherever that is; after a power cut of all nodes that could be a majority of the replicas. A disk writes whole
  * sectors, and the file holds zeros behind its records. So a record is torn when at least one of its sectors is zero or
  * lies behind the end of the file, and no other record follows it. Any other bad record stays: what was acknowledged
- * may be in it. Blocks; one thread.
+ * may be in it.
+ *
+ * <p>An entry may hold sectors of zeros itself. So a record is not torn either when one changed byte in its other
+ * sectors explains its checksum. Blocks; one thread.
  */
 final class TornTail {
   private static final Logger LOG = LoggerFactory.getLogger(TornTail.class);
@@ -25,6 +29,13 @@ final class TornTail {
   private static final int CHECKSUM_BYTES = 4;
   private static final int MAX_VARINT_BYTES = 5;
   private static final byte TERM_TAG = 0x08; // the first byte of every entry: its term is its first field
+  private static final int POLYNOMIAL = 0x82f63b78; // of CRC-32C, with the lowest bit first
+
+  /**
+   * A true tear looks like a changed byte by a chance of 255 in 2^32 for each byte that was written: one in 1,000 at
+   * this size. In larger records only a flipped bit counts, for which the chance is 8 in 2^32.
+   */
+  private static final int MAX_BYTES_FOR_ANY_CHANGE = 16 * 1024;
 
   private TornTail() {}
 
@@ -69,13 +80,51 @@ final class TornTail {
     if (end > tail.length) {
       return beginsAsAnEntry(tail); // the file's new length was lost; the former one may end within a sector
     }
+    return !zeroSectors(tail, start, end).isEmpty() && !hasChangedByte(tail, start);
+  }
+
+  /** Returns the offsets of a record's bytes that lie in sectors of zeros. */
+  private static BitSet zeroSectors(byte[] tail, long start, int end) {
+    BitSet zeros = new BitSet();
     int from = 0;
     while (from < end) {
       int next = (int) Math.min(end, from + SECTOR_BYTES - (start + from) % SECTOR_BYTES);
       if (next - from >= MIN_ZERO_BYTES && isZero(tail, from, next)) {
-        return true;
+        zeros.set(from, next);
       }
       from = next;
+    }
+    return zeros;
+  }
+
+  /**
+   * Returns whether a record is whole but for one byte outside its sectors of zeros. Within them a changed byte means
+   * nothing: a missing sector may have held a single byte.
+   *
+   * <p>A CRC is linear: the difference of the two checksums is the checksum of the change alone. Running the CRC
+   * backwards over the record leaves a single byte of that difference at the place of the change.
+   */
+  static boolean hasChangedByte(byte[] tail, long start) {
+    int end = recordEnd(tail, 0);
+    if (end < 0 || end > tail.length) {
+      return false;
+    }
+    BitSet zeros = zeroSectors(tail, start, end);
+    int maxBits = end - zeros.cardinality() <= MAX_BYTES_FOR_ANY_CHANGE ? Byte.SIZE : 1;
+    int difference = checksumDifference(tail, 0, end);
+    for (int at = end - 1; at >= 0; at--) {
+      int change;
+      if (at >= end - CHECKSUM_BYTES) {
+        change = Integer.rotateRight(difference, Byte.SIZE * (end - 1 - at));
+      } else {
+        for (int bit = 0; bit < Byte.SIZE; bit++) {
+          difference = difference < 0 ? (difference ^ POLYNOMIAL) << 1 | 1 : difference << 1;
+        }
+        change = difference;
+      }
+      if (change >>> Byte.SIZE == 0 && Integer.bitCount(change) <= maxBits && !zeros.get(at)) {
+        return true;
+      }
     }
     return false;
   }
@@ -140,9 +189,14 @@ final class TornTail {
     if (end < 0 || end > tail.length || tail[entry + 1] != TERM_TAG) { // nearly all offsets end here
       return false;
     }
+    return checksumDifference(tail, at, end) == 0;
+  }
+
+  /** Returns the bits in which a record's stored checksum differs from the checksum of its bytes. */
+  private static int checksumDifference(byte[] tail, int at, int end) {
     CRC32C checksum = new CRC32C();
     checksum.update(tail, at, end - CHECKSUM_BYTES - at);
-    return ByteBuffer.wrap(tail, end - CHECKSUM_BYTES, CHECKSUM_BYTES).getInt() == (int) checksum.getValue();
+    return ByteBuffer.wrap(tail, end - CHECKSUM_BYTES, CHECKSUM_BYTES).getInt() ^ (int) checksum.getValue();
   }
 
   /** Returns where a record ends by its own length, perhaps behind the end of the file; -1 when it has no length. */

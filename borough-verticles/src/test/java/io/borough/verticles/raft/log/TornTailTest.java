@@ -40,6 +40,7 @@ class TornTailTest {
   private byte[] log;
   private int lastStart;
   private int lastEnd;
+  private int zeroBytes; // with which the data of each entry begins
 
   @BeforeEach
   void begin() throws IOException {
@@ -50,6 +51,7 @@ class TornTailTest {
   private byte[] record(long index, int bytes) {
     byte[] noise = new byte[bytes];
     random.nextBytes(noise);
+    Arrays.fill(noise, 0, Math.min(bytes, zeroBytes), (byte) 0);
     byte[] entry = LogEntryProto.newBuilder().setTerm(1).setIndex(index)
         .setStateMachineLogEntry(StateMachineLogEntryProto.newBuilder().setLogData(ByteString.copyFrom(noise)))
         .build().toByteArray();
@@ -118,6 +120,7 @@ class TornTailTest {
   /** A disk may write the sectors of a record in any order, and any of them may be missing. */
   @Test
   void aRecordOfWhichAnySectorsAreMissingIsRemoved() throws IOException {
+    int byChance = 0;
     for (int round = 0; round < 300; round++) {
       write(1 + random.nextInt(6), 600 + random.nextInt(6_000));
       int before = countBefore();
@@ -133,7 +136,12 @@ class TornTailTest {
         torn |= missing;
         something |= !missing;
       }
-      assertThat(remove()).as("seed %d, round %d", seed, round).isEqualTo(torn && something);
+      boolean removed = remove();
+      if (torn && something && !removed && Tears.looksLikeAChangedByte(new FileProblem(file, lastStart, ""))) {
+        assertThat(++byChance).as("seed %d: about one tear in 10,000 looks so", seed).isLessThan(5);
+        continue;
+      }
+      assertThat(removed).as("seed %d, round %d", seed, round).isEqualTo(torn && something);
       assertThat(readable()).as("seed %d, round %d", seed, round).hasSize(torn ? before - 1 : before);
       Files.delete(file);
     }
@@ -214,6 +222,43 @@ class TornTailTest {
       log[at] ^= (byte) (1 << random.nextInt(8));
       assertThat(remove()).as("seed %d, round %d, byte %d", seed, round, at).isFalse();
     }
+  }
+
+  /** The zeros are the entry's own, and look like sectors that a power cut has kept from the disk. */
+  @Test
+  void aChangedByteBesideSectorsOfZerosIsNoTear() {
+    zeroBytes = 2_048;
+    write(1, 3_000);
+    byte[] tail = Arrays.copyOfRange(log, lastStart, lastEnd + SECTOR);
+    for (int at = 0; at < lastEnd - lastStart; at += at < 20 || at > 2_990 ? 1 : 17) {
+      byte whole = tail[at];
+      tail[at] ^= (byte) (1 + random.nextInt(255));
+      assertThat(TornTail.isTorn(tail, lastStart)).as("seed %d, byte %d", seed, at).isFalse();
+      tail[at] = whole;
+    }
+  }
+
+  @Test
+  void aFlippedBitBesideSectorsOfZerosIsNoTearInALargeRecord() throws IOException {
+    zeroBytes = 2_048;
+    write(1, 60_000);
+    log[lastEnd - 1 - random.nextInt(50_000)] ^= (byte) (1 << random.nextInt(8));
+    assertThat(remove()).as("seed %d", seed).isFalse();
+  }
+
+  /** One changed bit explains the checksum here, too, but the bit is in the sector that is missing. */
+  @Test
+  void aMissingSectorThatHeldOneBitIsATear() {
+    byte[] tail = new byte[4 * SECTOR];
+    System.arraycopy(record(0, 2_000), 0, tail, 0, SECTOR);
+    tail[SECTOR + 7] = 1;
+    log = tail;
+    int checksumAt = lengthAt(0) - 4;
+    CRC32C checksum = new CRC32C();
+    checksum.update(tail, 0, checksumAt);
+    ByteBuffer.wrap(tail).putInt(checksumAt, (int) checksum.getValue());
+    tail[SECTOR + 7] = 0;
+    assertThat(TornTail.isTorn(tail, 0)).as("seed %d", seed).isTrue();
   }
 
   /** A wrong length may reach over the zeros behind the log, which then look like sectors of the record. */
