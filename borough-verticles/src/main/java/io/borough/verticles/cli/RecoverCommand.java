@@ -37,8 +37,8 @@ final class RecoverCommand implements Callable<Integer> {
   private List<Path> data;
 
   @Option(names = "--shard", paramLabel = "SHARD", description = {
-    "A shard to recover; may be repeated. By default all shards that have a copy in the folders, but no majority.",
-    "The system shard, 0, is always recovered with them, because it holds the ring."
+    "A shard to recover; may be repeated. By default all shards that have a copy in the folders, but no majority of",
+    "whole copies. The system shard, 0, is always recovered with them, because it holds the ring."
   })
   private List<Integer> shards = List.of();
 
@@ -96,6 +96,7 @@ final class RecoverCommand implements Callable<Integer> {
             .put("appliedIndex", copy.replica().store() == null ? null : copy.replica().store().index())
             .put("revision", copy.replica().store() == null ? null : copy.replica().store().revision())
             .put("problems", copy.replica().problems().size())
+            .put("whole", copy.replica().isWhole())
             .put("chosen", plan.chosen().contains(copy))).toList()))
         .put("absent", new JsonArray(plan.absent().stream().map(node -> node.nodeId().text()).toList()))
         .put("kept", new JsonArray(kept.stream().map(Path::toString).toList()));
@@ -118,6 +119,9 @@ final class RecoverCommand implements Callable<Integer> {
     text.append("Not given: the folders of nodes ").append(absent.isEmpty() ? "-" : absent)
         .append(". Entries behind LAST that only they have are lost, even acknowledged ones.\n")
         .append("It cannot be known from here whether those nodes still run somewhere; they must not.\n");
+    plan.chosen().stream().filter(copy -> !copy.replica().isWhole()).forEach(copy -> text.append("The copy of shard ")
+        .append(copy.replica().shard()).append(" is damaged, and is used up to the damage. Entries behind LAST are")
+        .append(" lost, even acknowledged ones.\n"));
     kept.forEach(path -> text.append("the former copy is kept until you delete it: ").append(path).append('\n'));
     return text.append(confirmed ? "recovered; start the nodes" : "nothing was written; --yes recovers").toString();
   }

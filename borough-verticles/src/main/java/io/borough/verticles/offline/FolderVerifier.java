@@ -86,8 +86,10 @@ public final class FolderVerifier {
     StoppedGroup.Vote vote = attempt(root, new StoppedGroup.Vote(0, ""), () -> files.vote(problems::add));
     StoppedGroup.Log empty = new StoppedGroup.Log(0, -1, 0, -1, 0, List.of());
     long[] appliedTerm = {-1, -1}; // the store's index, and the term that the log has there
+    int problemsBeforeStore = problems.size();
     Path active = StoreVerifier.active(root, problems::add);
     StoreVerifier.Content store = active == null ? null : stores.verify(active);
+    boolean isStoreWhole = problems.size() == problemsBeforeStore;
     appliedTerm[0] = store == null ? -1 : store.index();
     StoppedGroup.Log log = attempt(root, empty, () -> files.log(problems::add, (term, index, commands) -> {
       if (index == appliedTerm[0]) {
@@ -96,10 +98,15 @@ public final class FolderVerifier {
     }));
     log.files().forEach(this::isNew); // they are read, and count
     List<StoppedGroup.Snapshot> snapshots = attempt(root, List.of(), () -> files.snapshots());
+    List<Boolean> wholeSnapshots = new ArrayList<>();
     for (StoppedGroup.Snapshot snapshot : snapshots) {
-      verify(snapshot, stores);
+      wholeSnapshots.add(verify(snapshot, stores));
     }
-    compare(root, vote, log, store, appliedTerm[1], snapshots);
+    boolean fits = compare(root, vote, log, store, appliedTerm[1], snapshots);
+    // A node replaces a store that does not open, or is behind, by the newest snapshot; without one, by the log.
+    boolean needsNoSnapshot = snapshots.isEmpty() || store != null && store.index() >= snapshots.get(0).index();
+    boolean hasState = (store == null || isStoreWhole) && (needsNoSnapshot || wholeSnapshots.get(0));
+    boolean isWhole = fits && hasState && opens(files);
     List<Path> used = new ArrayList<>(List.of(root, root.resolve("current"), root.resolve("db")));
     snapshots.forEach(snapshot -> used.add(snapshot.folder()));
     if (active != null) {
@@ -108,37 +115,52 @@ public final class FolderVerifier {
     used.forEach(this::readRest);
     return new Verification.Replica(shardOf(ring, group), group,
         node == null ? null : node.nodeId() + "-" + node.incarnation(), vote, log, store, snapshots,
-        bytes - bytesBefore, List.copyOf(problems.subList(problemsBefore, problems.size())));
+        bytes - bytesBefore, List.copyOf(problems.subList(problemsBefore, problems.size())), isWhole);
   }
 
-  private void verify(StoppedGroup.Snapshot snapshot, StoreVerifier stores) {
+  private static boolean opens(StoppedGroup files) {
+    try {
+      return files.opens();
+    } catch (IOException e) {
+      return false; // nor can a node read the file
+    }
+  }
+
+  /** Returns whether the snapshot is whole. */
+  private boolean verify(StoppedGroup.Snapshot snapshot, StoreVerifier stores) {
+    int problemsBefore = problems.size();
     StoreVerifier.Content content = stores.verify(snapshot.folder());
     if (content != null && (content.index() != snapshot.index() || content.term() != snapshot.term())) {
       problems.add(new FileProblem(snapshot.folder(), FileProblem.UNKNOWN, "the snapshot holds the state of entry "
           + content.index() + " of term " + content.term() + ", and its name says another"));
     }
+    return problems.size() == problemsBefore;
   }
 
-  /** Compares the parts of a replica with each other. */
-  private void compare(Path root, StoppedGroup.Vote vote, StoppedGroup.Log log, StoreVerifier.Content store,
+  /** Compares the parts of a replica with each other. Returns whether the log can go on from the state. */
+  private boolean compare(Path root, StoppedGroup.Vote vote, StoppedGroup.Log log, StoreVerifier.Content store,
       long logTermAtApplied, List<StoppedGroup.Snapshot> snapshots) {
     long applied = store == null ? -1 : store.index();
     long snapshot = snapshots.isEmpty() ? -1 : snapshots.get(0).index();
     long state = Math.max(applied, snapshot);
+    Path current = root.resolve("current"); // what is wrong with the vote or the log says nothing against the state
     if (vote.term() < log.lastTerm()) {
-      add(root, "the vote file is of term " + vote.term() + ", and the log has an entry of term " + log.lastTerm());
+      add(current, "the vote file is of term " + vote.term() + ", and the log has an entry of term " + log.lastTerm());
     }
-    if (log.firstIndex() > state + 1 && log.firstIndex() > 0) {
+    boolean hasGap = log.firstIndex() > state + 1 && log.firstIndex() > 0;
+    if (hasGap) {
       add(root, "entries " + (state + 1) + " to " + (log.firstIndex() - 1)
           + " are missing: neither the store nor a snapshot has them, and the log begins behind them");
     }
     if (applied > snapshot && log.lastIndex() < applied) {
-      add(root, "the store has applied entry " + applied + ", and the log ends with " + log.lastIndex());
+      add(current, "the store has applied entry " + applied + ", and the log ends with " + log.lastIndex());
     }
-    if (logTermAtApplied >= 0 && logTermAtApplied != store.term()) {
+    boolean differs = logTermAtApplied >= 0 && logTermAtApplied != store.term();
+    if (differs) {
       add(root, "the store has applied entry " + applied + " of term " + store.term() + ", and the log has one of term "
           + logTermAtApplied + " there");
     }
+    return !hasGap && !differs;
   }
 
   private void add(Path root, String problem) {

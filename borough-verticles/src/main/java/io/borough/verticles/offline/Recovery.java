@@ -56,7 +56,7 @@ public final class Recovery {
   /**
    * Reads every byte of the folders and plans. Writes nothing.
    *
-   * @param wanted the shards to recover; none for all that have no majority in the folders
+   * @param wanted the shards to recover; none for all that have no majority of whole copies in the folders
    * @throws io.borough.error.RejectedException {@code INVALID_ARGUMENT}; the message says why
    */
   public static RecoveryPlan plan(List<StoppedFolder> folders, Collection<ShardId> wanted) throws IOException {
@@ -189,7 +189,7 @@ public final class Recovery {
       }
       store.snapshot(seed.snapshot(store.term(), store.index()));
     }
-    seed.finish(copy.replica().vote().term() + LEAP);
+    seed.finish(Math.max(copy.replica().vote().term(), copy.lastTerm()) + LEAP); // the vote may be damaged
     return next;
   }
 

@@ -17,6 +17,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Which copies of which shards are in the data folders that were given, and which of them would be recovered. Pure but
@@ -67,20 +69,24 @@ public record RecoveryPlan(Ring ring, List<Copy> copies, List<Copy> chosen, List
    * Plans.
    *
    * @param lives of the folders that were given
-   * @param wanted the shards to recover; none for all that have no majority in the folders
+   * @param wanted the shards to recover; none for all that have no majority of whole copies in the folders
    * @throws io.borough.error.RejectedException {@code INVALID_ARGUMENT} when a shard cannot or need not be recovered
    */
   static RecoveryPlan of(Ring ring, List<Copy> all, Map<NodeId, Life> lives, Collection<ShardId> wanted) {
-    Set<NodeId> given = new HashSet<>(lives.keySet()); // without outdated folders, whose nodes do not start
-    given.removeIf(id -> ring.node(id) != null && ring.node(id).life().outdates(lives.get(id)));
+    Set<NodeId> starting = new HashSet<>(lives.keySet()); // without outdated folders, whose nodes do not start
+    starting.removeIf(id -> ring.node(id) != null && ring.node(id).life().outdates(lives.get(id)));
     List<Copy> copies = all.stream().filter(copy -> copy.replica().shard() != null).sorted(
         Comparator.comparing((Copy copy) -> copy.replica().shard())
             .thenComparing(Comparator.comparingLong(Copy::lastTerm).thenComparingLong(Copy::lastIndex).reversed())
             .thenComparing(copy -> copy.unusable() != null))
         .toList();
+    Map<ShardId, Set<NodeId>> whole = copies.stream()
+        .filter(copy -> copy.replica().isWhole() && starting.contains(copy.nodeId()))
+        .collect(Collectors.groupingBy(copy -> copy.replica().shard(),
+            Collectors.mapping(Copy::nodeId, Collectors.toSet())));
     Set<ShardId> shards = new TreeSet<>(wanted);
     for (RingShard row : ring.shards()) {
-      if (wanted.isEmpty() && !hasMajority(row, given) && newest(copies, row.shard()) != null) {
+      if (wanted.isEmpty() && !hasMajority(row, whole) && newest(copies, row.shard()) != null) {
         shards.add(row.shard());
       }
     }
@@ -89,15 +95,15 @@ public record RecoveryPlan(Ring ring, List<Copy> copies, List<Copy> chosen, List
       if (row == null) {
         throw refused("--shard: the ring has no shard " + shard);
       }
-      if (hasMajority(row, given)) {
+      if (hasMajority(row, whole)) {
         throw refused("--shard: these folders hold a majority of shard " + shard + ", replicas " + row.replicas()
             + ": start their nodes, and it serves");
       }
     }
     for (RingShard row : ring.shards()) { // an outdated folder will start again, and must not vote in a former group
-      if (row.replicasDuringMove().stream().anyMatch(id -> lives.containsKey(id) && !given.contains(id))
+      if (row.replicasDuringMove().stream().anyMatch(id -> lives.containsKey(id) && !starting.contains(id))
           && newest(copies, row.shard()) != null) {
-        if (!shards.contains(row.shard()) && !row.shard().isSystem() && !hasMajority(row, given)) {
+        if (!shards.contains(row.shard()) && !row.shard().isSystem() && !hasMajority(row, whole)) {
           throw refused("--shard: an outdated folder also holds shard " + row.shard() + ", which must be recovered"
               + " with it. Give the folders of its replicas " + row.replicas() + ", which may have newer writes, or"
               + " add --shard " + row.shard());
@@ -126,8 +132,17 @@ public record RecoveryPlan(Ring ring, List<Copy> copies, List<Copy> chosen, List
     return new RecoveryPlan(ring, copies, chosen, absent);
   }
 
-  private static boolean hasMajority(RingShard row, Set<NodeId> given) {
-    return 2 * row.replicas().stream().filter(given::contains).count() > row.replicas().size();
+  /**
+   * Returns whether a shard serves when the nodes start. The row does not say how far its move has come, so that the
+   * whole copies must be a majority at every step of the move.
+   *
+   * @param whole for each shard, the nodes that start and whose copies open
+   */
+  private static boolean hasMajority(RingShard row, Map<ShardId, Set<NodeId>> whole) {
+    Set<NodeId> holders = whole.getOrDefault(row.shard(), Set.of());
+    return Stream.of(row.replicas(), row.replicasDuringMove(), row.replicasWithoutRemoved(), row.replicasAfterMove())
+        .filter(voters -> !voters.isEmpty())
+        .allMatch(voters -> 2 * voters.stream().filter(holders::contains).count() > voters.size());
   }
 
   private static Copy newest(List<Copy> copies, ShardId shard) {

@@ -27,7 +27,9 @@ public record Verification(
    * @param store null when there is none or it cannot be opened
    * @param snapshots that are complete, the newest first
    * @param problems of this replica's files
+   * @param isWhole whether the replica opens and serves when its node starts, which repairs some problems
    */
   public record Replica(ShardId shard, UUID group, String peer, StoppedGroup.Vote vote, StoppedGroup.Log log,
-      StoreVerifier.Content store, List<StoppedGroup.Snapshot> snapshots, long bytes, List<FileProblem> problems) {}
+      StoreVerifier.Content store, List<StoppedGroup.Snapshot> snapshots, long bytes, List<FileProblem> problems,
+      boolean isWhole) {}
 }

@@ -9,6 +9,7 @@ import io.borough.testing.NodeTest;
 import io.borough.verticles.io.DurableFiles;
 import io.borough.verticles.raft.log.LogRepair;
 import io.borough.verticles.raft.log.SegmentFile;
+import io.borough.verticles.raft.log.SegmentReader;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
@@ -45,7 +46,7 @@ class VerifyCommandTest {
   static void runANode() {
     whole = folder.resolve("whole");
     for (int life = 0; life < 2; life++) {
-      Borough node = node();
+      Borough node = node(whole);
       try {
         await(node.start());
         for (int i = 0; i < 50; i++) {
@@ -63,9 +64,9 @@ class VerifyCommandTest {
     }
   }
 
-  private static Borough node() {
+  private static Borough node(Path data) {
     return Borough.create(new BoroughOptions().setClusterName("verified").setHttpPort(-1).setShards(2)
-        .setStartTimeoutMs(40_000).setDataDir(whole.toString()));
+        .setStartTimeoutMs(40_000).setDataDir(data.toString()));
   }
 
   private static Run verify(Path data) {
@@ -158,6 +159,51 @@ class VerifyCommandTest {
 
     Files.delete(copy.resolve("shards").resolve("owner"));
     assertProblem(copy, copy.resolve("shards").resolve("owner"), "missing");
+  }
+
+  /** The node keeps such a replica closed, and no other copy can replace it. The store is ahead of the damage. */
+  @Test
+  void theOnlyCopyOfAShardIsRecoveredWhenItsLogIsDamaged() throws IOException {
+    Path copy = copy();
+    Path log = largest(copy, path -> path.getFileName().toString().startsWith("log_") && records(path) > 200);
+    flip(log, 200);
+    Files.write(log.resolveSibling("raft-meta"), new byte[0]); // nor does a vote that is gone spoil the store
+
+    Run run = Run.of("recover", "--data", copy.toString(), "--yes");
+
+    assertThat(run.err()).isEmpty();
+    assertThat(run.out()).contains("is damaged, and is used up to the damage", "recovered; start the nodes");
+    Borough node = node(copy);
+    try {
+      await(node.start());
+      for (int i = 0; i < 50; i++) {
+        assertThat(await(node.partition("p" + i % 5).get(Buffer.buffer("1-" + i)))).hasToString("value " + i);
+      }
+    } finally {
+      await(node.stop());
+    }
+  }
+
+  @Test
+  void whatANodeRepairsWhenItStartsNeedsNoRecovery() throws IOException {
+    Path copy = copy();
+    Path log = largest(copy, path -> path.getFileName().toString().startsWith("log_inprogress"));
+    Path group = log.getParent().getParent();
+    long[] end = new long[1];
+    new SegmentReader(log, problem -> { }).read((offset, entry) -> {
+      end[0] = offset;
+      return true;
+    });
+    try (RandomAccessFile bytes = new RandomAccessFile(log.toFile(), "rw")) {
+      bytes.setLength(end[0] + 3); // the last record is torn
+    }
+    Files.write(log.resolveSibling("raft-meta"), new byte[0]);
+    DurableFiles.delete(group.resolve("db")); // the snapshot replaces it
+    Map<String, String> before = listing(copy);
+
+    assertThat(verify(copy).exitCode()).isEqualTo(ExitCodes.DAMAGED);
+    assertThat(Run.of("recover", "--data", copy.toString()).out()).contains("nothing to recover");
+    assertThat(listing(copy)).isEqualTo(before);
   }
 
   @Test

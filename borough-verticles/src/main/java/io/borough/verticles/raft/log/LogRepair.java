@@ -40,10 +40,21 @@ public final class LogRepair {
    */
   public static FileProblem repair(Path current, long snapshotIndex) throws IOException {
     FileProblem vote = new VoteFiles(current).repair();
-    if (vote != null) {
-      return vote;
+    return vote != null ? vote : read(current, snapshotIndex, true);
+  }
+
+  /** Returns what {@link #repair} would return. Writes nothing. */
+  public static FileProblem damage(Path current, long snapshotIndex) throws IOException {
+    FileProblem vote = new VoteFiles(current).damage();
+    return vote != null ? vote : read(current, snapshotIndex, false);
+  }
+
+  private static FileProblem read(Path current, long snapshotIndex, boolean repairs) throws IOException {
+    List<SegmentFile> all = SegmentFile.list(current);
+    List<SegmentFile> segments = SegmentFile.withoutPurged(all, snapshotIndex);
+    if (repairs) {
+      endPurge(current, all.subList(0, all.size() - segments.size()));
     }
-    List<SegmentFile> segments = endPurge(current, SegmentFile.list(current), snapshotIndex);
     long next = segments.isEmpty() ? 0 : segments.get(0).first();
     for (SegmentFile segment : segments) {
       if (segment.first() != next) {
@@ -56,63 +67,63 @@ public final class LogRepair {
       reader.read(order);
       if (order.problem != null) {
         return order.problem;
-      } else if (order.surplus > 0) {
+      } else if (order.surplus > 0 && repairs) {
         LOG.info("{}: the entries that a new leader has replaced are cut off again", segment.path());
         cut(segment, order.surplus);
       }
       if (!problems.isEmpty() && !(segment.isOpen() && reader.end() > 0
-          && TornTail.remove(segment.path(), reader.end()))) {
+          && (repairs ? TornTail.remove(segment.path(), reader.end())
+              : TornTail.isTorn(segment.path(), reader.end())))) {
         return problems.get(0);
       }
       next = order.next;
-      if (segment.isOpen()) { // Ratis closes the others after a sync
-        if (segment.first() < next && next <= snapshotIndex) {
-          close(segment, next - 1, reader.end());
-        } else {
-          DurableFiles.sync(segment.path());
-        }
-      } else if (next != segment.last() + 1 && !isCutOff(segments, segment, next, reader.end())) {
+      if (!segment.isOpen() && next != segment.last() + 1 && !isCutOff(segments, segment, next, reader.end())) {
         return new FileProblem(segment.path(), reader.end(),
             "the file ends with entry " + (next - 1) + ", and not with " + segment.last());
+      }
+      if (repairs) {
+        finish(segment, next, reader.end(), snapshotIndex);
       }
     }
     return null;
   }
 
   /**
-   * Ends a purge that a crash has cut off. Ratis deletes the newest of the purged files first, so that older ones may
-   * be left before a gap. Nobody needs them when a snapshot holds all entries before the end of the gap.
+   * Gives a file that is not damaged the name that it should have, or syncs the open file.
    *
-   * @return the files that are left
+   * @param next the index behind the file's last entry
+   * @param end offset of the end of the last entry
    */
-  private static List<SegmentFile> endPurge(Path current, List<SegmentFile> segments, long snapshotIndex)
-      throws IOException {
-    for (int i = segments.size() - 1; i > 0; i--) {
-      SegmentFile before = segments.get(i - 1);
-      long first = segments.get(i).first();
-      if (!before.isOpen() && before.last() + 1 < first && snapshotIndex >= first - 1) {
-        for (SegmentFile purged : segments.subList(0, i)) { // the oldest first, which never leaves a gap
-          LOG.info("{}: deleted, because a snapshot holds its entries and those that follow are purged", purged.path());
-          Files.delete(purged.path());
-        }
-        DurableFiles.sync(current);
-        return segments.subList(i, segments.size());
+  private static void finish(SegmentFile segment, long next, long end, long snapshotIndex) throws IOException {
+    if (!segment.isOpen()) { // Ratis has closed it after a sync
+      if (next != segment.last() + 1) {
+        rename(segment, next - 1);
       }
+    } else if (segment.first() < next && next <= snapshotIndex) {
+      close(segment, next - 1, end);
+    } else {
+      DurableFiles.sync(segment.path());
     }
-    return segments;
+  }
+
+  /** Ends a purge that a crash has cut off. Deletes the oldest file first, which never leaves a gap. */
+  private static void endPurge(Path current, List<SegmentFile> purged) throws IOException {
+    for (SegmentFile segment : purged) {
+      LOG.info("{}: deleted, because a snapshot holds its entries and those that follow are purged", segment.path());
+      Files.delete(segment.path());
+    }
+    if (!purged.isEmpty()) {
+      DurableFiles.sync(current);
+    }
   }
 
   /**
-   * Renames the last file when Ratis was about to do so: it has cut off entries that a new leader does not have, and
-   * the process ended before the file got the name that says so.
+   * Returns whether Ratis was about to rename the last file: it has cut off entries that a new leader does not have,
+   * and the process ended before the file got the name that says so.
    */
   private static boolean isCutOff(List<SegmentFile> segments, SegmentFile segment, long next, long end)
       throws IOException {
-    if (segment != segments.get(segments.size() - 1) || next == segment.first() || end != Files.size(segment.path())) {
-      return false;
-    }
-    DurableFiles.move(segment.path(), segment.path().resolveSibling("log_" + segment.first() + "-" + (next - 1)));
-    return true;
+    return segment == segments.get(segments.size() - 1) && next != segment.first() && end == Files.size(segment.path());
   }
 
   /**
@@ -124,6 +135,10 @@ public final class LogRepair {
    */
   private static void close(SegmentFile segment, long last, long end) throws IOException {
     cut(segment, end);
+    rename(segment, last);
+  }
+
+  private static void rename(SegmentFile segment, long last) throws IOException {
     DurableFiles.move(segment.path(), segment.path().resolveSibling("log_" + segment.first() + "-" + last));
   }
 

@@ -42,6 +42,24 @@ public record SegmentFile(Path path, long first, long last) {
   }
 
   /**
+   * Returns the files of a log without those that a purge has left when a crash cut it off. Ratis deletes the newest of
+   * the purged files first, so that older ones may be left before a gap. Nobody needs them when a snapshot holds all
+   * entries before the end of the gap.
+   *
+   * @param snapshotIndex of the last entry that the newest snapshot holds; -1 without a snapshot
+   */
+  public static List<SegmentFile> withoutPurged(List<SegmentFile> segments, long snapshotIndex) {
+    for (int i = segments.size() - 1; i > 0; i--) {
+      SegmentFile before = segments.get(i - 1);
+      long first = segments.get(i).first();
+      if (!before.isOpen() && before.last() + 1 < first && snapshotIndex >= first - 1) {
+        return segments.subList(i, segments.size());
+      }
+    }
+    return segments;
+  }
+
+  /**
    * Returns the lowest index that a log may have an entry for; -1 when it has no files.
    *
    * @param current the folder of the log, which may be missing

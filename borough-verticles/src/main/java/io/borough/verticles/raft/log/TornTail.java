@@ -3,7 +3,6 @@ package io.borough.verticles.raft.log;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.ByteBuffer;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.BitSet;
 import java.util.zip.CRC32C;
@@ -47,9 +46,7 @@ final class TornTail {
    */
   static boolean remove(Path file, long start) throws IOException {
     try (RandomAccessFile log = new RandomAccessFile(file.toFile(), "rw")) {
-      byte[] tail = new byte[(int) (Files.size(file) - start)];
-      log.seek(start);
-      log.readFully(tail);
+      byte[] tail = read(log, start);
       if (!isTorn(tail, start)) {
         return false;
       }
@@ -58,6 +55,20 @@ final class TornTail {
     }
     LOG.warn("{}: the record at offset {} was not written to its end before a power cut, and is removed", file, start);
     return true;
+  }
+
+  /** Returns whether {@link #remove} would remove the record. Writes nothing. */
+  static boolean isTorn(Path file, long start) throws IOException {
+    try (RandomAccessFile log = new RandomAccessFile(file.toFile(), "r")) {
+      return isTorn(read(log, start), start);
+    }
+  }
+
+  private static byte[] read(RandomAccessFile log, long start) throws IOException {
+    byte[] tail = new byte[(int) (log.length() - start)];
+    log.seek(start);
+    log.readFully(tail);
+    return tail;
   }
 
   /**

@@ -119,12 +119,21 @@ public final class VoteFiles {
    * @return what is damaged beyond that; null when Ratis can read the files
    */
   public synchronized FileProblem repair() throws IOException {
-    FileProblem damage = repairVote();
-    return damage != null ? damage : repairConfiguration();
+    return read(true);
   }
 
-  private FileProblem repairVote() throws IOException {
-    byte[] found = restored(vote);
+  /** Returns what {@link #repair} would return. Writes nothing. */
+  synchronized FileProblem damage() throws IOException {
+    return read(false);
+  }
+
+  private FileProblem read(boolean repairs) throws IOException {
+    FileProblem damage = readVote(repairs);
+    return damage != null ? damage : readConfiguration(repairs);
+  }
+
+  private FileProblem readVote(boolean repairs) throws IOException {
+    byte[] found = restored(vote, repairs);
     if (found == null) {
       return null;
     }
@@ -132,7 +141,9 @@ public final class VoteFiles {
     Vote now = Vote.of(found);
     Vote former = copied == null ? null : Vote.of(copied);
     if (now == null && former != null) { // whoever counted on a later vote would have waited for its copy
-      restore(vote, copied);
+      if (repairs) {
+        restore(vote, copied);
+      }
       return null;
     }
     return now != null && (former == null || now.mayFollow(former)) ? null : new FileProblem(vote.path(),
@@ -140,8 +151,8 @@ public final class VoteFiles {
   }
 
   /** Ratis reads from the log which configurations came after the one in the file. */
-  private FileProblem repairConfiguration() throws IOException {
-    byte[] found = restored(configuration);
+  private FileProblem readConfiguration(boolean repairs) throws IOException {
+    byte[] found = restored(configuration, repairs);
     if (found == null) {
       return null;
     }
@@ -149,15 +160,17 @@ public final class VoteFiles {
     long now = indexOf(found);
     long former = indexOf(copied);
     if (former >= 0 && former >= now) {
-      if (!Arrays.equals(found, copied)) {
+      if (repairs && !Arrays.equals(found, copied)) {
         restore(configuration, copied);
       }
     } else if (now < 0) {
       if (SegmentFile.firstIndex(configuration.path().getParent()) != RaftLog.LEAST_VALID_LOG_INDEX) {
         return new FileProblem(configuration.path(), FileProblem.UNKNOWN, "the file holds no configuration");
       }
-      LOG.warn("{}: deleted, because it holds no configuration, and the log has them all", configuration.path());
-      Files.delete(configuration.path());
+      if (repairs) {
+        LOG.warn("{}: deleted, because it holds no configuration, and the log has them all", configuration.path());
+        Files.delete(configuration.path());
+      }
     }
     return null;
   }
@@ -168,7 +181,10 @@ public final class VoteFiles {
     DurableFiles.replace(file.path(), copied);
   }
 
-  private static byte[] restored(GuardedFile file) throws IOException {
+  private static byte[] restored(GuardedFile file, boolean repairs) throws IOException {
+    if (!repairs) {
+      return file.changedByte() >= 0 ? file.copied() : file.bytes();
+    }
     int offset = file.restore();
     if (offset >= 0) {
       LOG.warn("{}: the byte at offset {} had changed on the disk, and was restored from the file's copy", file.path(),

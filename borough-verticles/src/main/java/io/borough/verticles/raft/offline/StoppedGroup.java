@@ -6,6 +6,7 @@ import io.borough.impl.wire.WireFormatException;
 import io.borough.verticles.io.DurableFiles;
 import io.borough.verticles.io.FileProblem;
 import io.borough.verticles.io.GuardedFile;
+import io.borough.verticles.raft.log.LogRepair;
 import io.borough.verticles.raft.log.SegmentFile;
 import io.borough.verticles.raft.log.SegmentReader;
 import java.io.IOException;
@@ -108,6 +109,16 @@ public final class StoppedGroup {
     return found;
   }
 
+  private long snapshotIndex() throws IOException {
+    return snapshots().stream().mapToLong(Snapshot::index).findFirst().orElse(-1);
+  }
+
+  /** Returns whether a node that starts can open the vote and the log, after it has repaired what can be repaired. */
+  public boolean opens() throws IOException {
+    Path current = folder.resolve("current");
+    return Files.exists(current.resolve("raft-meta")) && LogRepair.damage(current, snapshotIndex()) == null;
+  }
+
   /**
    * Reads the whole log: each record's checksum, the order of indexes and terms, and the commands in each entry. Stops
    * at the first record that is bad, since nothing behind it can be trusted.
@@ -138,7 +149,8 @@ public final class StoppedGroup {
     }
 
     Log read() throws IOException {
-      List<SegmentFile> segments = SegmentFile.list(folder.resolve("current"));
+      List<SegmentFile> segments =
+          SegmentFile.withoutPurged(SegmentFile.list(folder.resolve("current")), snapshotIndex());
       for (SegmentFile segment : segments) {
         if (!bad) {
           read(segment);

@@ -7,6 +7,7 @@ import io.borough.verticles.io.DurableFiles;
 import io.borough.verticles.io.FileProblem;
 import io.borough.verticles.kit.disk.CrashedDisk;
 import io.borough.verticles.kit.disk.RecordedFolder;
+import io.borough.verticles.raft.offline.StoppedGroup;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -348,6 +349,16 @@ class TornTailTest {
     assertThat(LogRepair.repair(group.resolve("current"), 19)).isNull();
     assertThat(purged).noneMatch(Files::exists);
     assertThat(kept).exists();
+  }
+
+  /** A recovery would otherwise drop the entries behind the gap, which the node itself keeps. */
+  @Test
+  void theFilesThatAPurgeHasLeftAreNotReadWhileTheNodeIsStopped() throws IOException {
+    segment(0, 4);
+    Path kept = segment(20, 24);
+    Files.createDirectories(group.resolve("sm").resolve("1_19"));
+    assertThat(new StoppedGroup(group).log(problem -> { }, (term, index, commands) -> { }).files())
+        .containsExactly(kept);
   }
 
   @Test
