@@ -183,7 +183,7 @@ public final class Recovery {
         }
       });
       if (shard.isSystem()) {
-        next = recovered(ringIn(store), rows);
+        next = recovered(plan, ringIn(store), rows);
         store.put(RING_PARTITION, RING_KEY, new WireWriter(4_096).message(next).toBuffer(),
             System.currentTimeMillis());
       }
@@ -206,20 +206,23 @@ public final class Recovery {
     return snapshots.get(0).folder();
   }
 
+  /** Returns the ring in a store of the system shard; null when its log is damaged before the first ring. */
   private static Ring ringIn(StoreSeed store) {
     Buffer stored = store.get(RING_PARTITION, RING_KEY);
-    if (stored == null) {
-      throw refused("--data: the newest copy of the system shard holds no ring");
-    }
-    return Ring.readStored(new WireReader(stored));
+    return stored == null ? null : Ring.readStored(new WireReader(stored));
   }
 
-  /** Returns the ring with the recovered rows, and a tombstone for each other replica of their former groups. */
-  private Ring recovered(Ring stored, List<RingShard> rows) {
-    List<RingShard> next = new ArrayList<>(stored.shards());
-    List<Tombstone> tombstones = new ArrayList<>(stored.tombstones());
+  /**
+   * Returns the newest ring with the recovered rows, and a tombstone for each other replica of their former groups.
+   *
+   * @param stored the ring in the system shard's copy, which may be older or newer than the plan's; or null
+   */
+  static Ring recovered(RecoveryPlan plan, Ring stored, List<RingShard> rows) {
+    Ring newest = stored == null || stored.epoch() < plan.ring().epoch() ? plan.ring() : stored;
+    List<RingShard> next = new ArrayList<>(newest.shards());
+    List<Tombstone> tombstones = new ArrayList<>(newest.tombstones());
     for (RingShard row : rows) {
-      RingShard former = stored.shard(row.shard());
+      RingShard former = newest.shard(row.shard());
       RingShard planned = plan.ring().shard(row.shard());
       if (former == null || !former.groupId().equals(planned.groupId())) {
         throw refused("the ring in the system shard and " + plan.ring() + ", which was planned with, name other groups"
@@ -233,12 +236,9 @@ public final class Recovery {
       others.stream().sorted().forEach(
           nodeId -> tombstones.add(new Tombstone(row.shard(), former.groupId(), nodeId, row.epoch())));
     }
-    long epoch = Math.max(stored.epoch(), plan.ring().epoch()) + LEAP;
-    Map<NodeId, Life> kept = new HashMap<>(); // the folders that were given count from now on, however old they are
-    plan.absent().forEach(node -> kept.put(node.nodeId(), node.life()));
-    List<RingNode> nodes =
-        stored.nodes().stream().map(node -> node.withLife(kept.getOrDefault(node.nodeId(), Life.NONE))).toList();
-    return stored.withFeatureLevel(stored.featureLevel(), nodes).withEpoch(epoch).withShards(next)
+    List<RingNode> nodes = newest.nodes().stream() // the folders that were given count, however old they are
+        .map(node -> plan.given().contains(node.nodeId()) ? node.withLife(Life.NONE) : node).toList();
+    return newest.withFeatureLevel(newest.featureLevel(), nodes).withEpoch(newest.epoch() + LEAP).withShards(next)
         .withTombstones(tombstones);
   }
 }

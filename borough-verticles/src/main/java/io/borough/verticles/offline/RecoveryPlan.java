@@ -27,9 +27,10 @@ import java.util.stream.Stream;
  * @param ring the newest copy of the ring in the folders
  * @param copies all copies of the ring's shards, ordered by shard, the newest copy of a shard first
  * @param chosen the copies that would become their shards' only ones; the system shard's is the last
+ * @param given the nodes whose folders were given
  * @param absent the nodes of the ring whose folders were not given
  */
-public record RecoveryPlan(Ring ring, List<Copy> copies, List<Copy> chosen, List<RingNode> absent) {
+public record RecoveryPlan(Ring ring, List<Copy> copies, List<Copy> chosen, Set<NodeId> given, List<RingNode> absent) {
   /**
    * One replica in one folder.
    *
@@ -129,7 +130,7 @@ public record RecoveryPlan(Ring ring, List<Copy> copies, List<Copy> chosen, List
     chosen.sort(Comparator.comparing((Copy copy) -> copy.replica().shard()).reversed());
     List<RingNode> absent = ring.nodes().stream().filter(node -> !lives.containsKey(node.nodeId()))
         .toList();
-    return new RecoveryPlan(ring, copies, chosen, absent);
+    return new RecoveryPlan(ring, copies, chosen, Set.copyOf(lives.keySet()), absent);
   }
 
   /**

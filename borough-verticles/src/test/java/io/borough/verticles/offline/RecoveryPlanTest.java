@@ -4,6 +4,7 @@ import static io.borough.testing.Ids.nodeId;
 import static io.borough.testing.Ids.nodeIds;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.borough.impl.topology.FeatureLevel;
 import io.borough.impl.topology.Life;
 import io.borough.impl.topology.NodeId;
 import io.borough.impl.topology.Ring;
@@ -11,6 +12,7 @@ import io.borough.impl.topology.RingNode;
 import io.borough.impl.topology.RingShard;
 import io.borough.impl.topology.ShardId;
 import io.borough.impl.topology.ShardMove;
+import io.borough.impl.topology.Tombstone;
 import io.borough.info.NodeState;
 import io.borough.testing.UnitTest;
 import io.borough.verticles.raft.offline.StoppedGroup;
@@ -109,5 +111,44 @@ class RecoveryPlanTest {
     Ring moving = ring.withNode(node("d"))
         .withShard(ring.shard(SHARD).withMove(new ShardMove(nodeId("d"), nodeId("c"))));
     assertThat(plan(moving).chosen()).contains(newest);
+  }
+
+  /** The system shard's copy was behind: by its ring, the shard would be looked for where it was deleted. */
+  @Test
+  void theRecoveredRingIsTheNewestOneThoughTheSystemShardHasAnOlder() {
+    give("a");
+    Ring joined = ring.withNode(node("d"));
+    Ring newest = joined.withFeatureLevel(FeatureLevel.NEWEST, joined.nodes())
+        .withShard(row(SHARD, "b", "c", "d"), new Tombstone(SHARD, new UUID(7, 1), nodeId("a"), 2));
+
+    for (Ring recovered : List.of(recovered(newest, ring), recovered(ring, newest))) {
+      assertThat(recovered.shard(SHARD)).isEqualTo(newest.shard(SHARD));
+      assertThat(recovered.nodes()).isEqualTo(newest.nodes());
+      assertThat(recovered.featureLevel()).isEqualTo(FeatureLevel.NEWEST);
+      assertThat(recovered.tombstones()).containsAll(newest.tombstones()).hasSize(3);
+      assertThat(recovered.shard(ShardId.SYSTEM).replicas()).containsExactly(nodeId("a"));
+      assertThat(recovered.epoch()).isGreaterThan(newest.epoch() + Recovery.LEAP);
+    }
+  }
+
+  @Test
+  void aSystemShardWhoseLogIsDamagedBeforeItsFirstRingGetsThatOfTheFolders() {
+    give("a");
+    assertThat(recovered(ring, null).shard(SHARD)).isEqualTo(ring.shard(SHARD));
+  }
+
+  /** With the life of an older ring, an outdated folder of the absent node would start. */
+  @Test
+  void anAbsentNodeKeepsItsLastLifeAndAGivenOneLosesIt() {
+    give("a");
+    Life last = new Life(4, 17);
+    Ring stored =
+        ring.withFeatureLevel(FeatureLevel.NEWEST, ring.nodes().stream().map(node -> node.withLife(last)).toList());
+    assertThat(recovered(ring, stored).nodes()).extracting(RingNode::life).containsExactly(Life.NONE, last, last);
+  }
+
+  private Ring recovered(Ring inFolders, Ring stored) {
+    RingShard system = new RingShard(ShardId.SYSTEM, 0, new UUID(8, 0), 2, nodeId("a"), nodeIds("a"), null);
+    return Recovery.recovered(plan(inFolders), stored, List.of(system));
   }
 }
