@@ -72,8 +72,18 @@ record LiveReplicas(NodeId nodeId, Messenger messenger, RoutingTable routes,
     return messenger.<ReadReply>request(node, barrier, ASK_TIMEOUT_MS).compose(leads -> describe(node, row));
   }
 
+  /**
+   * Returns the state of a shard's leader, whose committed configuration is without this node. Fails otherwise: the
+   * target of a move that was given up may have become a voter all the same.
+   */
+  Future<GroupState> confirmRemoval(RingShard row) {
+    return findLeader(row).compose(leader -> leader.committed() && !leader.peers().contains(nodeId)
+        ? Future.succeededFuture(leader) : Future.failedFuture(ErrorCode.UNAVAILABLE.failure(
+            "node " + nodeId + " may be a voter of shard " + row.shard() + ", which is on " + leader.peers())));
+  }
+
   /** Returns the state of the replica that leads a shard now. Fails with {@code NO_QUORUM} when none is found. */
-  Future<GroupState> findLeader(RingShard row) {
+  private Future<GroupState> findLeader(RingShard row) {
     Promise<GroupState> found = Promise.promise();
     Future.join(row.replicasDuringMove().stream().map(node -> busIdOf(node, routes.ring())).filter(Objects::nonNull)
         .map(node -> describeLeader(node, row).map(state ->

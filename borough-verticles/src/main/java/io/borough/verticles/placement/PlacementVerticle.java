@@ -331,7 +331,7 @@ public final class PlacementVerticle extends VerticleBase {
       UUID group = tombstone.groupId();
       Future<CloseGroup> close = row == null || !row.groupId().equals(group)
           ? Future.succeededFuture(new CloseGroup(group))
-          : replicas.findLeader(row).map(leader -> new CloseGroup(group, leader.term(), leader.commitIndex()));
+          : replicas.confirmRemoval(row).map(leader -> new CloseGroup(group, leader.term(), leader.commitIndex()));
       return close.compose(request -> messenger.<Ack>request(messenger.busId(), request, OPEN_TIMEOUT_MS))
           .onSuccess(closed -> LOG.info("Shard {}: the removed replica of this node is deleted", tombstone.shard()))
           .compose(closed -> messenger.<Ack>request(messenger.busId(), new ReplicaDeleted(tombstone), ASK_TIMEOUT_MS));

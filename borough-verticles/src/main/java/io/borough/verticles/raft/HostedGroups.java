@@ -19,6 +19,7 @@ import java.util.UUID;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import org.apache.ratis.protocol.RaftPeer;
+import org.apache.ratis.server.RaftConfiguration;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.slf4j.Logger;
@@ -180,33 +181,58 @@ final class HostedGroups {
       message.fail(ErrorCode.UNAVAILABLE.failure("group " + groupId + " is led by this node"));
       return;
     }
-    tasks.start(groupId, () -> {
-      BoroughException failure = discard(message.message());
-      return () -> {
-        if (failure != null) {
-          message.fail(failure);
-          return;
-        }
-        if (group != null) {
-          byId.remove(groupId, group);
-          byShard.remove(group.shard(), group);
-          observer.removed(group);
-        }
-        reopening.forget(groupId);
-        message.reply(new Ack());
-      };
-    }, () -> { });
+    tasks.start(groupId, () -> discard(message, group), () -> { });
   }
 
-  /** Runs on the task's thread. */
-  private BoroughException discard(CloseGroup request) {
+  /**
+   * Runs on the task's thread. A leader may have added the replica since the sender asked it. The group is closed
+   * before that is checked, so that the replica acknowledges nothing between the check and the deletion.
+   *
+   * @param group null when the group is not open
+   */
+  private Runnable discard(Inbound<CloseGroup> message, HostedGroup group) {
+    CloseGroup request = message.message();
+    UUID groupId = request.groupId();
     try {
-      server.folders().floors().raise(request.groupId(), TermIndex.valueOf(request.term(), request.index()));
-      server.discard(request.groupId());
-      return null;
+      server.close(groupId);
+      if (group != null && request.term() > 0 && isMemberAfter(group, request)) {
+        return keep(message, group);
+      }
+      server.folders().floors().raise(groupId, TermIndex.valueOf(request.term(), request.index()));
+      server.discard(groupId);
     } catch (RuntimeException | Error e) {
-      return Failures.of(e);
+      return () -> message.fail(Failures.of(e));
     }
+    return () -> {
+      if (group != null) {
+        byId.remove(groupId, group);
+        byShard.remove(group.shard(), group);
+        observer.removed(group);
+      }
+      reopening.forget(groupId);
+      message.reply(new Ack());
+    };
+  }
+
+  /** Returns whether a replica has a configuration with itself in it that is later than the request's entry. */
+  private static boolean isMemberAfter(HostedGroup group, CloseGroup request) {
+    RaftConfiguration conf = group.division().getRaftConf();
+    return group.division().getInfo().getCurrentTerm() >= request.term() && conf.getLogEntryIndex() > request.index()
+        && conf.getPeer(group.self()) != null;
+  }
+
+  /** Runs on the task's thread. Opens a voter again, unless it has failed: its group may need it for a majority. */
+  private Runnable keep(Inbound<CloseGroup> message, HostedGroup group) {
+    BoroughException refusal = ErrorCode.UNAVAILABLE.failure("this node is a voter of group " + group.groupId());
+    if (group.stateMachine().hasFailed()) {
+      return () -> message.fail(refusal);
+    }
+    Runnable opened = openNow(new OpenGroup(group.shard(), group.groupId(), List.of()), false);
+    return () -> {
+      opening.put(group.groupId(), new ArrayList<>()); // nobody waits for the opening
+      opened.run();
+      message.fail(refusal);
+    };
   }
 
   /** Runs on the task's thread. */

@@ -114,14 +114,14 @@ final class RingTransitions {
    * none    the replicas                          -                 unchanged: the report was repeated
    * none    the replicas and more nodes           -                 the row takes the reported nodes over
    * a move  replicas + added - removed            any               the move is done; tombstone for the removed node
-   * a move  the replicas                          not UP or failed  the move is given up
-   * a move  replicas - removed, not yet + added   not UP or failed  the node is removed, and no other is added
+   * a move  the replicas                          not UP or failed  the move is given up; tombstone for the added node
+   * a move  replicas - removed, not yet + added   not UP or failed  tombstones for both nodes; none is added
    * a move  replicas + added, not yet - removed   not UP            the row takes the reported nodes over
    * other                                                           STALE_EPOCH
    * </pre>
    *
    * <p>A row takes nodes over because the group's configuration counts: a change that was given up may still have been
-   * committed. The planner removes replicas that are too many.
+   * committed. Such a node loses its tombstone. The planner removes replicas that are too many.
    *
    * @throws io.borough.error.BoroughException {@code STALE_EPOCH} also when the row has changed since the report;
    *     {@code NOT_FOUND} when there is no such shard
@@ -144,7 +144,10 @@ final class RingTransitions {
   private static Ring withoutMove(Ring ring, RingShard row, MoveCompleted report, Set<NodeId> reported) {
     boolean known = reported.stream().allMatch(nodeId -> ring.node(nodeId) != null);
     if (known && reported.containsAll(row.replicas())) {
-      return ring.withShard(row.withReplicas(inOrder(row, reported)));
+      Ring next = ring.withShard(row.withReplicas(inOrder(row, reported)));
+      List<Tombstone> kept = ring.tombstones().stream()
+          .filter(each -> !each.groupId().equals(row.groupId()) || !reported.contains(each.nodeId())).toList();
+      return kept.equals(ring.tombstones()) ? next : next.withTombstones(kept);
     }
     throw stale(row, report);
   }
@@ -159,17 +162,29 @@ final class RingTransitions {
     boolean addedIsNotUp = move.add() != null && !ring.isUp(move.add());
     if (addedIsNotUp || report.targetFailed()) {
       if (reported.equals(Set.copyOf(row.replicas()))) {
-        return ring.withShard(row.withMove(null));
+        return givenUp(ring, row.withMove(null), move.add());
       }
       if (reported.equals(Set.copyOf(row.replicasWithoutRemoved()))) {
         RingShard next = row.withReplicas(row.replicasWithoutRemoved());
-        return ring.withShard(next, new Tombstone(row.shard(), row.groupId(), move.remove(), next.epoch()));
+        Tombstone removed = new Tombstone(row.shard(), row.groupId(), move.remove(), next.epoch());
+        return givenUp(ring.withShard(next, removed), next, move.add());
       }
     }
     if (addedIsNotUp && reported.equals(Set.copyOf(row.replicasDuringMove()))) {
       return ring.withShard(row.withReplicas(inOrder(row, reported)));
     }
     throw stale(row, report);
+  }
+
+  /**
+   * Returns the ring with the row of a move that was given up. The target deletes what it has copied: that may be
+   * damaged, so that every later move to the target would fail, too.
+   *
+   * @param target null for a move that adds no node
+   */
+  private static Ring givenUp(Ring ring, RingShard next, NodeId target) {
+    return target == null || ring.featureLevel() < FeatureLevel.TARGET_TOMBSTONES ? ring.withShard(next)
+        : ring.withShard(next, new Tombstone(next.shard(), next.groupId(), target, next.epoch()));
   }
 
   /** Returns the replicas after the move: the added node in the place of the removed one, or at the end. */

@@ -333,6 +333,17 @@ class PlacementVerticleTest {
     assertThat(bus.sent(CloseGroup.class)).containsExactly(new CloseGroup(tombstone.groupId(), 1, 5_000));
   }
 
+  /** The move was given up, and its change of the configuration was committed all the same. */
+  @Test
+  void aVoterIsNotDeletedForItsTombstone() {
+    groups.set(SHARD, "a", "a", "b");
+    a.reportsFail = true;
+    tell(ring(3, row(SHARD, 3, null, "a"))
+        .withTombstones(List.of(new Tombstone(SHARD, new UUID(7, 1), nodeId("b"), 3))));
+    await().until(() -> bus.sent(ReadRing.class).size() > 2 || !bus.sent(CloseGroup.class).isEmpty());
+    assertThat(bus.sent(CloseGroup.class)).isEmpty();
+  }
+
   /** The replica was made anew since: an old copy of the ring, after a restart, must not be the end of it. */
   @Test
   void whatIsBuriedOnlyInAnOldCopyOfTheRingIsNotDeleted() {

@@ -9,8 +9,10 @@ import io.borough.error.Failures;
 import io.borough.error.UnavailableException;
 import io.borough.error.UnknownOutcomeException;
 import io.borough.impl.message.RaftMessages.CloseGroup;
+import io.borough.impl.message.RaftMessages.GroupState;
 import io.borough.impl.message.RaftMessages.WriteReply;
 import io.borough.impl.message.StorageMessages.ReadReply;
+import io.borough.impl.wire.WireMessage;
 import io.borough.testing.NodeTest;
 import io.borough.testing.WatchedVertx;
 import io.borough.verticles.FakeBus;
@@ -88,5 +90,26 @@ class ReplicaMadeAnewTest {
     assertThat(node.get("k")).isNull();
     await(node.put("k", "w"));
     assertThat(node.get("k")).isEqualTo("w");
+  }
+
+  /** The leader was asked before it added the replica, which may have acknowledged entries since. */
+  @Test
+  void aReplicaThatHasBecomeAVoterSinceItsRemovalIsNotDeleted() {
+    node = new TestNode(vertx, bus, "a", folder.resolve("a"), TestNode.options()).start();
+    TestNode target = new TestNode(vertx, bus, "b", folder.resolve("b"), TestNode.options()).start();
+    try {
+      lead();
+      GroupState without = node.state();
+      node.grow(GROUP, target);
+      await(node.put("k", "v"));
+
+      Future<WireMessage> closed = target.answer(new CloseGroup(GROUP, without.term(), without.commitIndex()));
+      await(closed.otherwiseEmpty());
+
+      assertThat(closed.cause()).isInstanceOf(UnavailableException.class);
+      await().atMost(PATIENCE).ignoreExceptions().until(() -> "v".equals(target.getLocal("k")));
+    } finally {
+      target.stop();
+    }
   }
 }

@@ -11,6 +11,7 @@ import io.borough.error.ErrorCode;
 import io.borough.impl.message.RingMessages.JoinRequest;
 import io.borough.impl.message.RingMessages.MoveCompleted;
 import io.borough.impl.message.RingMessages.ReplicaLost;
+import io.borough.impl.topology.FeatureLevel;
 import io.borough.impl.topology.NodeId;
 import io.borough.impl.topology.Ring;
 import io.borough.impl.topology.RingNode;
@@ -164,6 +165,41 @@ class RingTransitionsTest {
     assertThat(ended.shard(SHARD).replicas()).containsExactly(nodeId("n1"));
     assertThat(ended.shard(SHARD).move()).isNull();
     assertThat(ended.tombstones()).anyMatch(tombstone -> tombstone.nodeId().equals(nodeId("n3")));
+  }
+
+  /** What the target has copied may be damaged: every later move to it would meet the same folder, and fail. */
+  @Test
+  void theTargetOfAMoveThatIsGivenUpGetsATombstone() {
+    Ring ring = moving.withFeatureLevel(FeatureLevel.NEWEST, moving.nodes());
+    Tombstone target = new Tombstone(SHARD, ring.shard(SHARD).groupId(), nodeId("n2"), 3);
+    assertThat(RingTransitions.reported(ring, new MoveCompleted(SHARD, 2, nodeIds("n1"), true)).tombstones())
+        .containsExactly(target);
+    Ring down = RingTransitions.down(ring, nodeIds("n2"));
+    assertThat(RingTransitions.reported(down, new MoveCompleted(SHARD, 2, nodeIds("n1"))).tombstones())
+        .containsExactly(target);
+
+    Ring replacing = ring.withShard(
+        ring.shard(SHARD).withReplicas(nodeIds("n1", "n3")).withMove(new ShardMove(nodeId("n2"), nodeId("n3"))));
+    MoveCompleted removed = new MoveCompleted(SHARD, replacing.shard(SHARD).epoch(), nodeIds("n1"), true);
+    assertThat(RingTransitions.reported(replacing, removed).tombstones()).extracting(Tombstone::nodeId)
+        .containsExactlyInAnyOrder(nodeId("n2"), nodeId("n3"));
+  }
+
+  /** An earlier version deletes its replica without asking whether it has become a voter after all. */
+  @Test
+  void theTargetGetsNoTombstoneBesideEarlierVersions() {
+    Ring ring = moving.withFeatureLevel(FeatureLevel.LIVES, moving.nodes());
+    assertThat(RingTransitions.reported(ring, new MoveCompleted(SHARD, 2, nodeIds("n1"), true)).tombstones()).isEmpty();
+  }
+
+  @Test
+  void aTargetThatBecameAVoterAfterAllLosesItsTombstone() {
+    RingShard row = two.shard(SHARD);
+    Tombstone other = new Tombstone(ShardId.SYSTEM, new UUID(1, 1), nodeId("n2"), 1);
+    Ring givenUp = two.withTombstones(List.of(new Tombstone(SHARD, row.groupId(), nodeId("n2"), row.epoch()), other));
+    Ring taken = RingTransitions.reported(givenUp, new MoveCompleted(SHARD, row.epoch(), nodeIds("n1", "n2")));
+    assertThat(taken.shard(SHARD).replicas()).containsExactly(nodeId("n1"), nodeId("n2"));
+    assertThat(taken.tombstones()).containsExactly(other);
   }
 
   /** A failed target is remembered for the move that failed, and for ten minutes. */

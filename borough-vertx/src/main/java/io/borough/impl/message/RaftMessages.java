@@ -161,7 +161,7 @@ public sealed interface RaftMessages extends RecordMessage {
   /**
    * Closes a group that this node is no longer a member of, and deletes the group's folder; answered with {@link Ack},
    * also when nothing is left of the group. The sender knows that the group's committed configuration is without this
-   * node.
+   * node. Fails with {@code UNAVAILABLE} when the replica has become a voter behind the given entry.
    *
    * @param term with {@code index}, an entry that was committed at or after the node's removal; 0 for a group that the
    *     node has never voted in, or that has ended

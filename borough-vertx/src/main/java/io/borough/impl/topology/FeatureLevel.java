@@ -35,8 +35,11 @@ public interface FeatureLevel {
   /** Stored replies are removed at their time without being read, so that an entry may remove more large ones. */
   int UNREAD_REPLIES = 6;
 
+  /** Tombstones for the targets of moves that were given up: a node first makes sure that it has not become a voter. */
+  int TARGET_TOMBSTONES = 7;
+
   /** The highest level that this version reads. */
-  int NEWEST = UNREAD_REPLIES;
+  int NEWEST = TARGET_TOMBSTONES;
 
   /** Returns the highest level that every node of the cluster can read. */
   int level();

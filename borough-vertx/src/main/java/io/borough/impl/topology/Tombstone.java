@@ -6,8 +6,8 @@ import io.borough.impl.wire.WireWriter;
 import java.util.UUID;
 
 /**
- * The record of a replica that was removed from its group for good. Its folder may be deleted; until the node has
- * reported the deletion, it gets no other replica of that group.
+ * The record of a replica that was removed from its group for good, or whose move was given up. Its folder may be
+ * deleted while it is no voter; until the node has reported the deletion, it gets no other replica of that group.
  *
  * @param nodeId the node that had the replica
  * @param epoch the epoch of the shard's row without the replica

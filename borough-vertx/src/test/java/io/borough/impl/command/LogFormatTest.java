@@ -103,13 +103,13 @@ class LogFormatTest {
   @Test
   void anEntryIsTheseBytes() {
     String commands = " 0000018bcfe56800 00000002 0000001a 00 " + PUT_BYTES + " 0000001a 01" + ID_BYTES + PUT_BYTES;
-    byte[] bytes = hex("03 00 06" + commands);
+    byte[] bytes = hex("03 00 07" + commands);
     CommandBatch entry = new CommandBatch(1_700_000_000_000L, List.of(
         new CommandBatch.Item(null, hex(PUT_BYTES)), new CommandBatch.Item(ID, hex(PUT_BYTES))));
     assertThat(entry.toBytes()).isEqualTo(bytes).hasSize(CommandBatch.HEADER_BYTES
         + CommandBatch.lengthOf(null, PUT.toBytes().length) + CommandBatch.lengthOf(ID, PUT.toBytes().length));
     assertThat(entry.toBytes(0)).as("while a node of the former version may read it").isEqualTo(hex("02" + commands));
-    for (String version : List.of("02", "03 00 01", "03 00 04")) {
+    for (String version : List.of("02", "03 00 01", "03 00 04", "03 00 05")) {
       LogEntry read = LogEntry.of(hex(version + commands));
       assertThat(read.timeMs()).isEqualTo(1_700_000_000_000L);
       assertThat(read.commands()).extracting(CommandView::id).containsExactly(null, ID);
@@ -190,7 +190,7 @@ class LogFormatTest {
   /** A replica that refused what others of a later version apply would differ from them. */
   @Test
   void anEntryOfALaterLevelIsNotRead() {
-    for (String later : List.of("04", "03 00 07 0000000000000000 00000000", "03 09 07 0000000000000000")) {
+    for (String later : List.of("04", "03 00 08 0000000000000000 00000000", "03 09 08 0000000000000000")) {
       assertThatThrownBy(() -> LogEntry.of(hex(later))).as(later).isInstanceOfSatisfying(RejectedException.class,
           e -> assertThat(e.code()).isEqualTo(ErrorCode.FORMAT_TOO_NEW));
     }
