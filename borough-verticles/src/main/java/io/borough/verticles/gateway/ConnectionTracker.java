@@ -3,6 +3,7 @@ package io.borough.verticles.gateway;
 import com.sun.management.UnixOperatingSystemMXBean;
 import io.borough.impl.security.CertificateIdentity;
 import io.borough.impl.security.NodeCertificates;
+import io.borough.impl.transport.ForcedClose;
 import io.vertx.core.http.HttpConnection;
 import io.vertx.core.http.HttpVersion;
 import java.lang.management.ManagementFactory;
@@ -62,13 +63,16 @@ final class ConnectionTracker {
 
   void opened(HttpConnection connection) {
     if (open.size() >= maxConnections) {
-      connection.close();
+      ForcedClose.now(connection);
       return;
     }
     open.put(connection, new Use(identify(connection)));
     connection.closeHandler(closed -> open.remove(connection));
     if (connection.protocolVersion() != HttpVersion.HTTP_2) { // which calls the close handler in any case
-      connection.exceptionHandler(failed -> open.remove(connection)); // a reset or malformed HTTP
+      connection.exceptionHandler(failed -> { // a reset or malformed HTTP
+        open.remove(connection);
+        ForcedClose.unlessFlushed(connection, HeldResponses.PATIENCE_NANOS); // no sweep finds it any more
+      });
     }
   }
 
@@ -105,12 +109,15 @@ final class ConnectionTracker {
     return open.size();
   }
 
-  /** Closes the connections that were idle for too long. */
-  void sweep() {
-    long now = System.nanoTime();
-    List<HttpConnection> idle = open.entrySet().stream()
-        .filter(each -> each.getValue().exchanges == 0 && now - each.getValue().idleSinceNanos > idleNanos)
+  /** Closes the connections that were idle for too long. A client has as long again to read its last response. */
+  void sweep(long nowNanos) {
+    idleSince(nowNanos - idleNanos).forEach(HttpConnection::close); // removes it from the map
+    idleSince(nowNanos - 2 * idleNanos).forEach(ForcedClose::now);
+  }
+
+  private List<HttpConnection> idleSince(long nanos) {
+    return open.entrySet().stream()
+        .filter(each -> each.getValue().exchanges == 0 && nanos - each.getValue().idleSinceNanos > 0)
         .map(Map.Entry::getKey).toList();
-    idle.forEach(HttpConnection::close); // removes it from the map
   }
 }

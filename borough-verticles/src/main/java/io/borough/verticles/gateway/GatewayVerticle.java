@@ -109,7 +109,7 @@ public final class GatewayVerticle extends VerticleBase {
         .requestHandler(gatewayHandler(exchanges, connections, bodies, responses, access, audit));
     vertx.setPeriodic(AccessControl.RELOAD_MS, tick -> reload(access));
     vertx.setPeriodic(OpenExchanges.SWEEP_MS, tick -> exchanges.sweep());
-    vertx.setPeriodic(ConnectionTracker.SWEEP_MS, tick -> connections.sweep());
+    vertx.setPeriodic(ConnectionTracker.SWEEP_MS, tick -> connections.sweep(System.nanoTime()));
     return server.listen()
         .onSuccess(bound -> port = bound.actualPort())
         .recover(cause -> {

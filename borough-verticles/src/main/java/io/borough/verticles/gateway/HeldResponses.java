@@ -1,6 +1,7 @@
 package io.borough.verticles.gateway;
 
 import io.borough.impl.transport.ByteBudget;
+import io.borough.impl.transport.ForcedClose;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import java.util.LinkedHashMap;
@@ -68,11 +69,13 @@ final class HeldResponses {
 
   private void refuse(HttpExchange exchange) {
     exchange.fail(ByteBudget.exhausted());
-    long now = System.nanoTime();
+    endStalled(System.nanoTime());
+  }
+
+  /** Disconnects the clients whose responses have waited for longer than {@link #PATIENCE_NANOS}. */
+  void endStalled(long now) {
     sinceNanos.entrySet().stream()
         .takeWhile(each -> now - each.getValue() > PATIENCE_NANOS)
-        .map(each -> each.getKey().request().connection())
-        .toList() // closing a connection removes its response
-        .forEach(connection -> connection.close());
+        .forEach(each -> ForcedClose.now(each.getKey().request().connection()));
   }
 }

@@ -2,10 +2,12 @@ package io.borough.verticles.gateway;
 
 import io.borough.error.ErrorCode;
 import io.borough.impl.transport.ByteBudget;
+import io.borough.impl.transport.ForcedClose;
 import io.borough.verticles.access.Grant;
 import io.borough.verticles.access.Permission;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.http.HttpServerResponse;
+import io.vertx.core.http.HttpVersion;
 import io.vertx.core.json.JsonObject;
 
 /**
@@ -185,11 +187,16 @@ final class HttpExchange {
 
   /**
    * Resets the connection, or with HTTP/2 the stream, of a started response, so that the client does not take it for
-   * complete.
+   * complete. What the client has not read is dropped; with HTTP/2 the connection ends if the reset cannot be sent.
    */
   void reset() {
     if (!response().ended() && !response().closed()) {
       response().reset(INTERNAL_ERROR);
+      if (request.version() == HttpVersion.HTTP_2) {
+        ForcedClose.unlessFlushed(request.connection(), HeldResponses.PATIENCE_NANOS);
+      } else {
+        ForcedClose.now(request.connection());
+      }
     }
     end();
   }

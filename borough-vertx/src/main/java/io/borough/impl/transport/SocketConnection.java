@@ -152,8 +152,11 @@ final class SocketConnection {
     return givenUp;
   }
 
+  /** Closes the connection without waiting for the other end to read. */
   void close() {
-    givenUp = true; // nothing that still arrives is read
-    socket.close();
+    if (!givenUp) {
+      givenUp = true; // nothing that still arrives is read
+      ForcedClose.now(socket);
+    }
   }
 }
