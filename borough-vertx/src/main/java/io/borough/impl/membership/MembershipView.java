@@ -15,6 +15,7 @@ import java.util.function.Predicate;
 /** The nodes that have sent a {@code NodeAnnouncement}, at one moment. Immutable and of bounded size. */
 final class MembershipView {
   static final int MAX_NODES = 4_096;
+  static final int MAX_WITH_CLIENTS = 3_072; // the rest is kept for data nodes
   static final MembershipView EMPTY = new MembershipView(Map.of());
 
   private final Map<BusId, NodeAnnouncement> byBusId;
@@ -43,7 +44,7 @@ final class MembershipView {
   MembershipView with(NodeAnnouncement announcement) {
     NodeAnnouncement before = byBusId.get(announcement.busId());
     boolean known = before != null && before.serial() >= announcement.serial();
-    if (known || before == null && byBusId.size() >= MAX_NODES) {
+    if (known || before == null && byBusId.size() >= (announcement.data() ? MAX_NODES : MAX_WITH_CLIENTS)) {
       return this;
     }
     Map<BusId, NodeAnnouncement> next = new HashMap<>(byBusId);

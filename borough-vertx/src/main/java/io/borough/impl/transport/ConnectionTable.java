@@ -103,6 +103,11 @@ final class ConnectionTable {
     return nodes.contains(node) ? meet(peer) : null;
   }
 
+  /** Returns whether one more client leaves room for nodes. */
+  boolean hasRoomForClient() {
+    return links.size() < ClientQuota.MAX_CLIENTS;
+  }
+
   /** Makes a connection to a node; returns null when there are too many. */
   PeerConnection meet(BusId peer) {
     if (links.size() >= MAX_PEERS) {

@@ -70,7 +70,7 @@ final class FrameReceiver {
       table.block(new BusId(reader.sender()));
       return;
     }
-    PeerConnection link = linkTo(reader.sender());
+    PeerConnection link = linkTo(reader.sender(), identity);
     if (link == null) {
       return;
     }
@@ -95,9 +95,13 @@ final class FrameReceiver {
     inboxes.accept(contents.arrived);
   }
 
-  private PeerConnection linkTo(String sender) {
+  private PeerConnection linkTo(String sender, PeerIdentity identity) {
     PeerConnection link = table.find(sender);
     if (link == null && !tasks.isClosed()) {
+      if (identity != null && !identity.isNode() && !table.hasRoomForClient()) {
+        refusals.forbidden(sender, "the node has no room for one more client");
+        return null;
+      }
       BusId peer = new BusId(sender);
       link = table.meet(peer);
       if (link != null) {

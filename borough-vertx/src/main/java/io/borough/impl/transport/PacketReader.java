@@ -80,7 +80,9 @@ final class PacketReader {
       bytes = buffer.getBytes();
     } else {
       if (end + count > bytes.length) {
-        bytes = Arrays.copyOf(bytes, Math.max(end + count, Math.min(2 * end, PREFIX + maxBytes)));
+        int free = UnfinishedFrames.FREE_BYTES; // past these, the room grows with the bytes that are counted
+        int doubled = end <= free ? Math.min(2 * end, free) : 2 * end - free;
+        bytes = Arrays.copyOf(bytes, Math.max(end + count, Math.min(doubled, PREFIX + maxBytes)));
       }
       buffer.getBytes(bytes, end);
     }

@@ -36,6 +36,7 @@ public final class SocketCarrier implements Carrier {
 
   private final VertxInternal vertx;
   private final SocketConfig config;
+  private final ClientQuota quota;
   private final String instance = UUID.randomUUID().toString();
   private final UnfinishedFrames unfinished = new UnfinishedFrames();
   private volatile SocketPeers peers; // this and all below are set by open
@@ -48,8 +49,14 @@ public final class SocketCarrier implements Carrier {
 
   /** Makes a carrier; {@link #open} opens its port. */
   public SocketCarrier(VertxInternal vertx, SocketConfig config) {
+    this(vertx, config, Runtime.getRuntime().maxMemory());
+  }
+
+  /** Makes a carrier that admits as many clients as a heap of that size has room for. */
+  SocketCarrier(VertxInternal vertx, SocketConfig config, long heapBytes) {
     this.vertx = vertx;
     this.config = config;
+    quota = new ClientQuota(heapBytes);
   }
 
   @Override
@@ -174,6 +181,10 @@ public final class SocketCarrier implements Carrier {
     PeerIdentity other = identify(connection.socket(), hello, isDialed);
     if (!peers.admit(other)) {
       throw new WireFormatException("somebody else is connected as " + hello.busId());
+    }
+    String noRoom = quota.refusal(peers.all(), other, isDialed ? connection.lane() : hello.lane());
+    if (noRoom != null) {
+      throw new WireFormatException(noRoom);
     }
     if (!isDialed) {
       connection.setLane(hello.lane());

@@ -69,14 +69,18 @@ final class SocketPeer {
     }
   }
 
-  /** Adds a connection; returns false when there are too many. */
-  boolean add(SocketConnection connection) {
-    Way way = ways.get(connection.lane());
-    if (way.open.size() >= MAX_CONNECTIONS) {
-      return false;
-    }
-    way.open.add(connection);
-    return true;
+  /** Returns whether a lane has as many connections as it may have. */
+  boolean isFull(int lane) {
+    return ways.get(lane).open.size() >= MAX_CONNECTIONS;
+  }
+
+  int connectionCount() {
+    return ways.stream().mapToInt(way -> way.open.size()).sum();
+  }
+
+  /** Adds a connection to a lane that is not full. */
+  void add(SocketConnection connection) {
+    ways.get(connection.lane()).open.add(connection);
   }
 
   /** Returns the connection that frames of a lane take. */

@@ -26,7 +26,6 @@ import javax.net.ssl.SSLException;
  * <p>Thread: the messenger's, except for {@link #instances}.
  */
 final class SocketPeers {
-  private static final int MAX_PEERS = 4_096;
   private static final int MAX_STRANGERS = 256;
   private static final long TICK_MS = 250;
   private static final long STALL_MS = 500;
@@ -39,7 +38,7 @@ final class SocketPeers {
   private final String instance;
   private final Carrier.Receiver receiver;
   private final SocketDialer dialer;
-  private final Map<BusId, SocketPeer> peers = new HashMap<>();
+  private final Map<BusId, SocketPeer> peers = new HashMap<>(); // bounded by ClientQuota
   private final Set<SocketConnection> strangers = new LinkedHashSet<>(); // connections without a hello yet
   private final Set<String> ownAddresses = new HashSet<>();
   private Set<String> known = Set.of(); // addresses to connect to
@@ -93,6 +92,11 @@ final class SocketPeers {
   /** Returns the ids of the processes that can be reached, with this one's. Thread: any. */
   Set<String> instances() {
     return instances;
+  }
+
+  /** Returns all that were admitted and not given up. */
+  Collection<SocketPeer> all() {
+    return peers.values();
   }
 
   /** Returns the nodes that can be reached. */
@@ -149,15 +153,8 @@ final class SocketPeers {
   void met(SocketConnection connection, PeerIdentity other, String address) {
     strangers.remove(connection);
     dialed(connection);
-    SocketPeer peer = peers.get(other.busId());
-    if (peer == null && peers.size() < MAX_PEERS) {
-      peer = new SocketPeer(other);
-      peers.put(other.busId(), peer);
-    }
-    if (peer == null || !peer.add(connection)) {
-      connection.close();
-      return;
-    }
+    SocketPeer peer = peers.computeIfAbsent(other.busId(), busId -> new SocketPeer(other));
+    peer.add(connection);
     peer.addAddress(connection.dialed());
     peer.addAddress(other.isNode() ? address : ""); // nobody connects to a client
     replaceFormer(peer);

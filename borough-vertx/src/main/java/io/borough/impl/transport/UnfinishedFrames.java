@@ -11,7 +11,9 @@ public final class UnfinishedFrames {
   /** The reason for which a connection is closed. */
   public static final String REFUSAL = "clients have sent too many bytes of frames that they have not finished";
 
-  private static final int FREE_BYTES = 128 * 1_024; // so that large frames keep no small ones out
+  /** Not counted for each connection, so that large frames keep no small ones out. */
+  static final int FREE_BYTES = 128 * 1_024;
+
   private static final int HEAP_SHARE = 8; // a growing buffer is up to twice as large as its bytes
 
   private final ByteBudget.Account account =

@@ -63,6 +63,16 @@ class MembershipViewTest {
         .isEqualTo(busId("v.1"));
   }
 
+  @Test
+  void clientsLeaveRoomForNodes() {
+    MembershipView nodes = MembershipView.EMPTY;
+    RingNode chosen = hello("v.0", "client").node();
+    for (int i = 0; i < MembershipView.MAX_NODES; i++) {
+      nodes = nodes.with(new NodeAnnouncement(busId("v." + i), false, chosen, "", List.of(), false));
+    }
+    assertThat(nodes.with(hello("v.new", "new")).byNodeId(nodeId("new"))).isNotNull();
+  }
+
   /** What a node said first may arrive last, and would be believed until it speaks again. */
   @Test
   void whatWasOvertakenChangesNothing() {

@@ -1,0 +1,57 @@
+package io.borough.impl.transport;
+
+import java.util.Collection;
+
+/**
+ * Decides whether a {@link SocketCarrier} has room for one more connection. A client chooses its bus id, so one
+ * certificate can be any number of clients: they share a bound, and take no room from nodes.
+ *
+ * <p>A client counts with one connection for each {@link Lane} from its first hello until it is given up, so that a
+ * client that was admitted gets all its lanes. Immutable.
+ */
+final class ClientQuota {
+  /** The most clients, whatever the heap: every table of peers has room for 1,024 nodes beside them. */
+  static final int MAX_CLIENTS = 3_072;
+
+  private static final int MAX_NODES = 1_024;
+  private static final int LANES = Lane.values().length;
+
+  /** The unfinished frames that no budget counts take a quarter of the heap at most. */
+  private static final int HEAP_BYTES_PER_CONNECTION = 4 * UnfinishedFrames.FREE_BYTES;
+
+  private final long maxConnections;
+  private final long maxHolderConnections;
+
+  ClientQuota(long heapBytes) {
+    maxConnections = Math.min(MAX_CLIENTS * LANES, heapBytes / HEAP_BYTES_PER_CONNECTION);
+    maxHolderConnections = maxConnections * 3 / 4; // all processes of an application may share one certificate
+  }
+
+  /**
+   * Returns why there is no room for a connection, or null when there is room.
+   *
+   * @param peers all that have been admitted and were not given up
+   */
+  String refusal(Collection<SocketPeer> peers, PeerIdentity next, int lane) {
+    SocketPeer known = peers.stream().filter(peer -> peer.identity().equals(next)).findAny().orElse(null);
+    if (known != null && known.isFull(lane)) {
+      return next.busId() + " has too many connections of one lane";
+    }
+    if (next.isNode()) {
+      return known == null && peers.stream().filter(peer -> peer.identity().isNode()).count() >= MAX_NODES
+          ? MAX_NODES + " nodes are connected already" : null;
+    }
+    int all = known == null ? LANES : known.connectionCount() < LANES ? 0 : 1;
+    int ofHolder = all;
+    for (SocketPeer peer : peers) {
+      int count = peer.identity().isNode() ? 0 : Math.max(LANES, peer.connectionCount());
+      all += count;
+      ofHolder += peer.identity().holder().equals(next.holder()) ? count : 0;
+    }
+    if (all > maxConnections) {
+      return "the node has room for " + maxConnections + " connections of clients, " + LANES + " for each";
+    }
+    return next.holder().isEmpty() || ofHolder <= maxHolderConnections ? null
+        : "the node has room for " + maxHolderConnections + " connections of " + next.holder();
+  }
+}
