@@ -41,15 +41,17 @@ public final class BusMessenger implements Messenger {
   private final BusId busId;
   private final ClusterIdentity cluster = new ClusterIdentity();
   private final Carrier carrier;
-  private final ByteBudget budget = ByteBudget.ofHeap();
+  private final ByteBudget budget;
   private final PendingCalls pending;
   private final PeerConnections connections;
   private final Map<Service, ServiceInbox> inboxes = new EnumMap<>(Service.class);
   private volatile boolean stopped;
   private Future<Void> closing; // guarded by this
 
-  private BusMessenger(VertxInternal vertx, Carrier carrier, String clusterId, StreamOptions options) {
+  private BusMessenger(VertxInternal vertx, Carrier carrier, String clusterId, StreamOptions options,
+      ByteBudget budget) {
     this.vertx = vertx;
+    this.budget = budget;
     this.carrier = carrier;
     cluster.join(clusterId);
     byte[] random = new byte[8];
@@ -85,7 +87,13 @@ public final class BusMessenger implements Messenger {
    * @return completes when other nodes can reach this one; fails as the carrier does
    */
   public static Future<BusMessenger> open(Vertx vertx, Carrier carrier, String clusterId, StreamOptions options) {
-    BusMessenger messenger = new BusMessenger((VertxInternal) vertx, carrier, clusterId, options);
+    return open(vertx, carrier, clusterId, options, ByteBudget.ofHeap());
+  }
+
+  /** Opens a messenger with another budget than that of this process's heap. */
+  static Future<BusMessenger> open(Vertx vertx, Carrier carrier, String clusterId, StreamOptions options,
+      ByteBudget budget) {
+    BusMessenger messenger = new BusMessenger((VertxInternal) vertx, carrier, clusterId, options, budget);
     return messenger.connections.open().map(messenger);
   }
 

@@ -109,7 +109,17 @@ public final class ByteBudget {
 
     /** Returns whether bytes that could not be refused have taken half of the budget besides the budget itself. */
     public boolean isOverdrawn() {
-      return reserved.get() > maxBytes + maxBytes / 2;
+      return reserved.get() > overdraftBytes();
+    }
+
+    /** Returns the bytes of all accounts past which the budget is overdrawn. */
+    long overdraftBytes() {
+      return maxBytes + maxBytes / 2;
+    }
+
+    /** Returns whether others may need this account's bytes: it has its whole share, or half of the budget is taken. */
+    boolean isScarce() {
+      return held.get() >= maxAccountBytes || reserved.get() >= maxBytes / 2;
     }
 
     public long maxBytes() {

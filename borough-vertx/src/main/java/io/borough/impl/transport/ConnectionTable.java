@@ -5,6 +5,9 @@ import io.borough.impl.topology.BusId;
 import io.borough.options.StreamOptions;
 import io.vertx.core.internal.ContextInternal;
 import io.vertx.core.internal.VertxInternal;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -17,7 +20,7 @@ import java.util.function.Predicate;
 
 /**
  * The connections to other nodes. A node is given up when its process cannot be reached any more or when it is
- * silent for too long.
+ * silent for too long, and disconnected when it takes no frames for as long while their memory is needed.
  *
  * <p>Thread: the messenger's, except for {@link #nodes}.
  */
@@ -44,6 +47,7 @@ final class ConnectionTable {
     }
   };
   private final Set<BusId> blocked = new HashSet<>(); // nodes of other clusters, until their process leaves
+  private final List<PeerConnection> abandoned = new ArrayList<>(); // given up since the last sweep, frames unwritten
   private volatile Set<String> nodes = Set.of();
   private volatile Predicate<BusId> isMember = peer -> false;
   private long pollNanos;
@@ -162,6 +166,9 @@ final class ConnectionTable {
       return;
     }
     removed.put(link.busId().text(), link.inbound());
+    if (link.hasUnwrittenFrames()) {
+      abandoned.add(link);
+    }
     pending.failAll(call -> call.isSentOn(link),
         ErrorCode.CONNECTION_LOST.failure(link.busId() + " was lost: " + reason));
     events.peerLost.fire(link.busId());
@@ -199,12 +206,14 @@ final class ConnectionTable {
   }
 
   /**
-   * Gives up the nodes that have left or are silent.
+   * Gives up the nodes that have left, are silent, or do not read.
    *
    * @param lateNanos how long this process was paused before this check, or 0
    * @param ping sends a ping to a node that has been silent
    */
   void sweep(long nowNanos, long lateNanos, Consumer<PeerConnection> ping) {
+    disconnectAbandoned();
+    boundAnswers();
     if (nowNanos - pollNanos >= POLL_MS * 1_000_000) {
       poll();
     }
@@ -212,11 +221,36 @@ final class ConnectionTable {
       if (lateNanos > STALL_MS * 1_000_000) {
         link.forgive(lateNanos); // this process was paused, not the peer
       }
+      boolean isStalled = link.stalledMs(nowNanos) >= idleTimeoutMs && link.account().isScarce();
+      if (isStalled && disconnect(link, "it has read nothing for " + idleTimeoutMs + " ms")) {
+        continue;
+      }
       long silentMs = link.silentMs(watched.containsKey(link.busId()), nowNanos);
       if (silentMs >= idleTimeoutMs) {
         remove(link, "it has sent nothing for " + silentMs + " ms");
       } else if (link.isPingDue(silentMs, nowNanos, pingMs)) {
         ping.accept(link);
+      }
+    }
+  }
+
+  /** Disconnects the node with the most unread answers while all have three shares: one client may have many ids. */
+  private void boundAnswers() {
+    while (!links.isEmpty()) {
+      PeerConnection worst = Collections.max(links.values(), Comparator.comparingLong(PeerConnection::answerBytes));
+      long allBytes = links.values().stream().mapToLong(PeerConnection::answerBytes).sum();
+      if (allBytes <= 3 * worst.account().maxBytes() || !disconnect(worst, "it has the most unread replies")) {
+        return;
+      }
+    }
+  }
+
+  /** Frees the frames of nodes that were given up: such a node's next frame begins with an empty account. */
+  private void disconnectAbandoned() {
+    while (!abandoned.isEmpty()) {
+      PeerConnection link = abandoned.remove(abandoned.size() - 1);
+      if (link.hasUnwrittenFrames()) {
+        carrier.disconnect(link.busId());
       }
     }
   }

@@ -170,7 +170,8 @@ final class FrameReceiver {
       int bytes = Math.max(ByteBudget.costOf(message), isSized ? length : 0);
       ByteBudget.Account account = link.account();
       boolean hasUnreadReplies = type.service() == Service.HANDLER && account.reserved() > account.maxBytes();
-      if (hasUnreadReplies || bytes > 0 && !account.tryReserve(bytes)) {
+      boolean hasUnreadAnswers = link.answerBytes() > account.maxBytes() && type.sender().mayBeClient();
+      if (hasUnreadReplies || hasUnreadAnswers || bytes > 0 && !account.tryReserve(bytes)) {
         tasks.add(() -> sender.fail(link.busId(), lane.number(), callId, ByteBudget.exhausted()));
         return;
       }

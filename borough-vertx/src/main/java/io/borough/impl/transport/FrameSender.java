@@ -21,7 +21,7 @@ import java.util.function.Consumer;
  * Fills one frame per tick for each lane of each node and sends it.
  *
  * <p>Thread: the messenger's. A sent frame waits in the carrier until the socket accepts it. The waiting bytes are
- * bounded here, for each lane, because the carriers have no bound.
+ * bounded here, because the carriers have no bound: messages for each lane, and answers for each node.
  */
 final class FrameSender {
   static final int MAX_FRAME_BYTES = 1 << 20; // a larger frame is sent before the end of the tick
@@ -78,7 +78,7 @@ final class FrameSender {
       return;
     }
     PeerLane lane = link.lane(MessageType.of(message));
-    if (lane.outboxBytes() > maxOneWayBytes) {
+    if (isOverfull(lane)) {
       breakOff(lane);
       return;
     }
@@ -101,15 +101,23 @@ final class FrameSender {
       return;
     }
     PeerLane lane = link.lane(MessageType.of(reply));
-    if (lane.outboxBytes() > maxOneWayBytes) {
+    if (isOverfull(lane)) {
       fail(to, lane.number(), callId,
           ErrorCode.CONNECTION_LOST.failure("too much waits to be sent for the answer to be"));
       return;
     }
+    boolean isSmall = ByteBudget.costOf(reply) == 0; // the budget has admitted a large reply already
+    if (isSmall && !hasRoom(lane)) {
+      return;
+    }
+    int before = frame(lane).length();
     try {
       frame(lane).reply(callId, reply);
     } catch (RuntimeException e) { // the call took effect; only its reply cannot be sent
       frame(lane).fail(callId, ErrorCode.INTERNAL.failure("the reply cannot be sent: " + e.getMessage(), e));
+    }
+    if (isSmall) {
+      lane.answered(before);
     }
     flushIfFull(lane);
   }
@@ -117,28 +125,37 @@ final class FrameSender {
   /** Sends a failure as {@link #reply} sends a reply, on the lane on which the call came. */
   void fail(BusId to, int lane, long callId, BoroughException failure) {
     PeerConnection link = table.find(to);
-    if (link != null && hasRoom(link.lanes().get(lane))) {
-      frame(link.lanes().get(lane)).fail(callId, failure);
-      flushIfFull(link.lanes().get(lane));
+    if (link != null) {
+      write(link.lanes().get(lane), frame -> frame.fail(callId, failure));
     }
   }
 
   /** Writes an envelope without a message, unless the node was given up. */
   void write(PeerLane lane, Consumer<FrameWriter> envelope) {
     if (table.isCurrent(lane.link()) && hasRoom(lane)) {
+      int before = frame(lane).length();
       envelope.accept(frame(lane));
+      lane.answered(before);
+      flushIfFull(lane);
     }
+  }
+
+  /** Returns whether a lane holds more than its options explain, or than the node's heap has room for. */
+  private boolean isOverfull(PeerLane lane) {
+    return lane.outboxBytes() > Math.min(maxOneWayBytes, lane.link().account().overdraftBytes());
   }
 
   /**
    * Returns whether a lane takes one more of the small answers, which are never refused. A node that makes this one
    * answer, and does not read, is given up; on the event bus its answers are lost, which it hears when it reads again.
+   * Calls and streams to the node do not count against its share here: a healthy node under load has many of those.
    */
   private boolean hasRoom(PeerLane lane) {
-    if (lane.outboxBytes() <= 2 * maxOneWayBytes) {
+    PeerConnection link = lane.link();
+    if (link.answerBytes() <= 2 * link.account().maxBytes() && lane.outboxBytes() <= 2 * maxOneWayBytes) {
       return true;
     }
-    if (!table.disconnect(lane.link(), "the peer does not read its replies") && (lane.hasFrame() || lane.seq() > 0)) {
+    if (!table.disconnect(link, "the peer does not read its replies") && (lane.hasFrame() || lane.seq() > 0)) {
       breakOff(lane);
     }
     return false;

@@ -25,6 +25,7 @@ final class PeerConnection {
   private long receivedNanos;
   private long interestNanos;
   private long pingedNanos;
+  private long answerBytes;
   private int calls;
   private boolean seenInCluster;
 
@@ -65,6 +66,27 @@ final class PeerConnection {
   /** Returns the account of what waits here for the peer: frames, large replies, and the peer's own calls. */
   ByteBudget.Account account() {
     return account;
+  }
+
+  /**
+   * Returns the bytes of small replies, failures and other answers that wait for the peer on all lanes. The peer alone
+   * decides how many of them there are, and none can be refused.
+   */
+  long answerBytes() {
+    return answerBytes;
+  }
+
+  void addAnswerBytes(long change) {
+    answerBytes += change;
+  }
+
+  boolean hasUnwrittenFrames() {
+    return lanes.stream().anyMatch(PeerLane::hasUnwrittenFrames);
+  }
+
+  /** Returns the longest time in milliseconds for which a lane has written none of its frames. */
+  long stalledMs(long nowNanos) {
+    return lanes.stream().mapToLong(lane -> lane.stalledMs(nowNanos)).max().orElse(0);
   }
 
   List<PeerLane> lanes() {
@@ -149,6 +171,7 @@ final class PeerConnection {
   void forgive(long nanos) {
     receivedNanos += nanos;
     interestNanos += nanos;
+    lanes.forEach(lane -> lane.forgive(nanos));
   }
 
   /**

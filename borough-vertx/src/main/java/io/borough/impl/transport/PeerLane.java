@@ -10,6 +10,9 @@ import java.util.function.LongSupplier;
  * <p>Thread: the messenger's, alone.
  */
 final class PeerLane {
+  /** What a waiting frame or packet costs besides its bytes: its header, buffer, promises and place in a queue. */
+  static final int WRITE_OVERHEAD_BYTES = 512;
+
   private final PeerConnection link;
   private final int number;
   private final Carrier.Output output;
@@ -19,6 +22,9 @@ final class PeerLane {
   private long nextSeq;
   private FrameWriter frame;
   private long unflushedBytes;
+  private int frameAnswerBytes; // of the frame that is being filled
+  private boolean written; // a frame, since the last call of stalledMs
+  private long movedNanos = System.nanoTime();
   private boolean ended;
 
   PeerLane(PeerConnection link, int number, Carrier.Output output, LongSupplier linkIds) {
@@ -73,12 +79,42 @@ final class PeerLane {
     BusFrame next = link.finish(frame);
     frame = null;
     nextSeq++;
-    unflushedBytes += next.length();
-    link.account().reserve(next.length());
-    return output.write(next).onComplete(written -> {
-      unflushedBytes -= next.length();
-      link.account().release(next.length());
+    int length = next.length(); // the handler below must not keep the frame: the carrier has a copy
+    int answerBytes = frameAnswerBytes;
+    frameAnswerBytes = 0;
+    unflushedBytes += length;
+    link.account().reserve(length);
+    return output.write(next).onComplete(done -> {
+      written = true;
+      unflushedBytes -= length;
+      link.account().release(length);
+      link.addAnswerBytes(-answerBytes);
     });
+  }
+
+  /** Counts what the frame has grown by as an answer that was not reserved in the budget before it was made. */
+  void answered(int lengthBefore) {
+    int bytes = frame.length() - lengthBefore + (frameAnswerBytes == 0 ? WRITE_OVERHEAD_BYTES : 0);
+    frameAnswerBytes += bytes;
+    link.addAnswerBytes(bytes);
+  }
+
+  boolean hasUnwrittenFrames() {
+    return unflushedBytes > 0;
+  }
+
+  /** Returns the milliseconds for which frames have waited and none was written. To be called at every sweep. */
+  long stalledMs(long nowNanos) {
+    if (written || !hasUnwrittenFrames()) {
+      written = false;
+      movedNanos = nowNanos;
+    }
+    return (nowNanos - movedNanos) / 1_000_000;
+  }
+
+  /** Ignores a time during which this process was paused. */
+  void forgive(long nanos) {
+    movedNanos += nanos;
   }
 
   /** Notes that the peer sends nothing more on this lane; returns whether that is so on all its lanes. */

@@ -172,10 +172,10 @@ public final class SocketCarrier implements Carrier {
     if (hello.busId().equals(own)) {
       if (isDialed) {
         peers.isOwn(connection.dialed());
-        connection.close();
       } else {
-        greet(connection); // the other end is this node, too, and closes the connection
+        greet(connection); // the other end is this node, too, or somebody who was not identified
       }
+      connection.close();
       return;
     }
     PeerIdentity other = identify(connection.socket(), hello, isDialed);

@@ -6,6 +6,7 @@ import io.borough.impl.wire.WireWriter;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.net.NetSocket;
+import java.nio.channels.ClosedChannelException;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
@@ -29,6 +30,7 @@ final class SocketConnection {
   static final int LEAVING = 6;
 
   private static final int MAX_HELLO_BYTES = 4_096;
+  private static final int MAX_WAITING_BYTES = 256 * 1_024; // of packets without a frame, which no budget counts
 
   private final NetSocket socket;
   private final PacketReader reader;
@@ -38,6 +40,7 @@ final class SocketConnection {
   private final long bornNanos = System.nanoTime();
   private long heardNanos = bornNanos;
   private long spokeNanos = bornNanos;
+  private long waitingBytes; // of packets without a frame
   private boolean givenUp;
 
   /**
@@ -115,12 +118,18 @@ final class SocketConnection {
     return write(packet);
   }
 
-  /** Sends a packet without a frame. */
+  /** Sends a packet without a frame, or closes the connection when too many such packets wait in it. */
   Future<Void> packet(int kind, Consumer<WireWriter> contents) {
+    if (waitingBytes > MAX_WAITING_BYTES) {
+      close();
+      return Future.failedFuture(new ClosedChannelException());
+    }
     WireWriter wire = new WireWriter().int32(0).int8(kind);
     contents.accept(wire);
     wire.patchInt32(0, wire.length() - 4);
-    return write(wire.toBuffer());
+    int bytes = wire.length() + PeerLane.WRITE_OVERHEAD_BYTES;
+    waitingBytes += bytes;
+    return write(wire.toBuffer()).onComplete(written -> waitingBytes -= bytes);
   }
 
   private Future<Void> write(Buffer packet) {

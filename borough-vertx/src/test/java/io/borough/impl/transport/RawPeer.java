@@ -75,11 +75,11 @@ final class RawPeer implements AutoCloseable {
     return new FrameWriter(id, 1, seq++);
   }
 
-  /** Sends a frame on the first connection. */
-  void send(FrameWriter frame) {
+  /** Sends a frame on a connection. */
+  void send(int connection, FrameWriter frame) {
     Buffer packet = Buffer.buffer().appendByte((byte) SocketConnection.FRAME);
     frame.toFrame(ClusterIdentity.keyOf("c1")).appendTo(packet);
-    write(sockets.get(0), packet);
+    write(sockets.get(connection), packet);
   }
 
   /** Sends a sign of life on each connection, so that the node closes none for its silence. */
