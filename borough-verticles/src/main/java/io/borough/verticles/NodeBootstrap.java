@@ -272,8 +272,7 @@ final class NodeBootstrap implements NodeLifecycle.Run {
             return Future.succeededFuture(self);
           }
           return FreePorts.bind(options.getHttpPort(), ports.httpPort(), port -> {
-            String name = options.getAdvertisedHost().isEmpty() ? options.getHost() : options.getAdvertisedHost();
-            BoroughOptions http = new BoroughOptions(options).setHttpPort(port).setHost(name); // what clients call it
+            BoroughOptions http = new BoroughOptions(options).setHttpPort(port);
             GatewayVerticle gateway = new GatewayVerticle(new GatewayNodeView(self.nodeId(), client, () -> ring,
                 parts::blockedLoop, gauges, ApplicationRegistry.of(given)), http, host.boundText(), certificates);
             return parts.deploy(gateway).map(up -> {

@@ -38,21 +38,21 @@ final class CrossSiteGuard {
   /**
    * Creates a guard.
    *
-   * @param host the host that the gateway binds
+   * @param hosts the host that the gateway binds, and the advertised one, which may be empty
    * @param httpHosts further names, each with or without a port, or {@code *} for all
    * @param httpCors the origins of sites whose pages are let in
    */
-  CrossSiteGuard(String host, List<String> httpHosts, List<String> httpCors) {
+  CrossSiteGuard(List<String> hosts, List<String> httpHosts, List<String> httpCors) {
     any = httpHosts.contains(ANY);
     origins = Set.copyOf(httpCors);
     add(LOCALHOST);
-    add(host);
+    hosts.forEach(this::add);
     httpHosts.forEach(this::add);
   }
 
   private void add(String text) {
     Authority name = Authority.parse(text);
-    if (name != null) { // null for an IPv6 address without brackets; addresses need no entry
+    if (name != null) { // null for an empty text, and for an IPv6 address without brackets, which needs no entry
       names.add(name);
     }
   }

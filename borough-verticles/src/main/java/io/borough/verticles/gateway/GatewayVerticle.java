@@ -11,6 +11,7 @@ import io.borough.verticles.access.AuditLog;
 import io.vertx.core.Future;
 import io.vertx.core.VerticleBase;
 import io.vertx.core.http.HttpServer;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -55,15 +56,15 @@ public final class GatewayVerticle extends VerticleBase {
    * Creates a gateway that binds the option {@code host}.
    *
    * @param node the node it serves
-   * @param options the node's options; reads {@code host}, {@code httpPort}, {@code httpHosts}, the sizes and {@code
-   *     security}
+   * @param options the node's options; reads {@code host}, {@code advertisedHost}, {@code httpPort}, {@code httpHosts},
+   *     the sizes and {@code security}
    */
   public GatewayVerticle(GatewayNode node, BoroughOptions options) {
     this(node, options, options.getHost(), null);
   }
 
   /**
-   * Creates a gateway that binds an address and accepts the option {@code host} as its name.
+   * Creates a gateway that binds an address and accepts {@code host} and {@code advertisedHost} as its names.
    *
    * @param address the IP address of the option {@code host}
    * @param certificates closed by their owner; null for none. Not used when {@code security.httpTls} is off
@@ -147,7 +148,8 @@ public final class GatewayVerticle extends VerticleBase {
         new ListRoutes(node),
         new BlobRoutes(vertx, node, bodies, uploads, streams));
     OperatorRoutes operators = new OperatorRoutes(vertx, node, metrics, new HealthProbes(vertx, node));
-    CrossSiteGuard guard = new CrossSiteGuard(options.getHost(), options.getHttpHosts(), options.getHttpCors());
+    CrossSiteGuard guard = new CrossSiteGuard(
+        List.of(options.getHost(), options.getAdvertisedHost()), options.getHttpHosts(), options.getHttpCors());
     return new GatewayHandler(exchanges, connections, guard, partitions, operators, MAX_REQUESTS, access, audit);
   }
 

@@ -39,6 +39,18 @@ class CrossSiteGuardTest {
     assertThat(status(new BoroughOptions().setHost("0.0.0.0"), "Host: node-1")).isEqualTo(421);
   }
 
+  @Test
+  void theAdvertisedHostIsLetInBesideTheBoundOne() throws Exception {
+    BoroughOptions options = new BoroughOptions().setHost("inner.example").setAdvertisedHost("n1.example");
+    GatewayVerticle gateway = new GatewayVerticle(new MemoryNode(), options.setHttpPort(0), "127.0.0.1", null);
+    await(vertx.deployVerticle(gateway));
+    assertThat(List.of("n1.example:8001", "inner.example", "n2.example")).map(host -> {
+      try (RawHttp http = new RawHttp(gateway.port())) {
+        return http.send("GET /ring HTTP/1.1\r\nHost: " + host + "\r\n\r\n").read().status();
+      }
+    }).containsExactly(200, 200, 421);
+  }
+
   /** For a gateway behind something that checks: then its name may be any, and still no page of another site. */
   @Test
   void anAsteriskLetsEveryNameIn() throws Exception {
