@@ -20,7 +20,7 @@ spec:
     - {name: raft, port: 7003}
     - {name: http, port: 8080}
 ---
-# The address of the gateways for clients: http://borough:8080
+# The address of the gateways, for pods with the label borough-client=true: http://borough:8080
 apiVersion: v1
 kind: Service
 metadata:
@@ -31,7 +31,8 @@ spec:
   ports:
     - {name: http, port: 8080}
 ---
-# Without certificates, whoever reaches the ports of the nodes reads and writes everything.
+# Without certificates, whoever reaches the ports of the nodes reads and writes everything. Without tokens, so does
+# whoever reaches a gateway, and can have nodes leave: give the label borough-client only to pods that may do that.
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata:
@@ -46,7 +47,8 @@ spec:
         - podSelector:
             matchLabels: {app.kubernetes.io/name: borough}
     - from:
-        - podSelector: {}
+        - podSelector:
+            matchLabels: {borough-client: "true"}
       ports:
         - {port: 8080}
 ---
@@ -159,8 +161,9 @@ spec:
             - name: BOROUGH_CONFIG
               value: /etc/borough/borough.json
             # For commands in the container: kubectl exec borough-0 -- borough status
+            # By name, because a certificate names no address, and an IPv6 address would need brackets.
             - name: BOROUGH_URL
-              value: http://$(POD_IP):8080
+              value: http://$(POD_NAME).borough-nodes:8080
             # Java remembers for 30 s what a name stood for, but a pod that was replaced has another address.
             - name: JAVA_OPTS
               value: -Dsun.net.inetaddr.ttl=5 -Dsun.net.inetaddr.negative.ttl=1

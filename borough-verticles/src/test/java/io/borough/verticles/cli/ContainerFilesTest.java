@@ -94,6 +94,24 @@ class ContainerFilesTest {
         .getJsonObject("matchLabels")).isEqualTo(labels);
   }
 
+  /** Without tokens, whoever reaches a gateway reads and writes everything, and has nodes leave. */
+  @Test
+  void onlyPodsWithALabelReachANode() {
+    JsonArray rules = manifest.object("NetworkPolicy", "borough").getJsonObject("spec").getJsonArray("ingress");
+    assertThat(rules).isEqualTo(new JsonArray("""
+        [{"from": [{"podSelector": {"matchLabels": {"app.kubernetes.io/name": "borough"}}}]},
+         {"from": [{"podSelector": {"matchLabels": {"borough-client": "true"}}}], "ports": [{"port": 8080}]}]
+        """));
+  }
+
+  /** A pod's certificate does not name its address, and an IPv6 address would need brackets. */
+  @Test
+  void commandsInAPodCallItsGatewayByTheAdvertisedName() throws IOException {
+    BoroughOptions options = optionsOf(1, "fd00::1");
+    assertThat(manifest.environment(1, "fd00::1"))
+        .containsEntry("BOROUGH_URL", "http://" + options.getAdvertisedHost() + ":" + options.getHttpPort());
+  }
+
   @Test
   void aPodHasTimeToStartAndToStopAndItsUserMayWriteTheVolume() throws IOException {
     JsonObject container = manifest.container();

@@ -161,7 +161,8 @@ class PodsTest {
   private void awaitProbes(String probe) {
     String path = manifest.container().getJsonObject(probe).getJsonObject("httpGet").getString("path");
     for (int i = 0; i < PODS; i++) {
-      HttpApi gateway = new HttpApi(manifest.environment(i, network.address(i)).get("BOROUGH_URL"));
+      String port = manifest.environment(i, network.address(i)).get("BOROUGH_HTTP_PORT");
+      HttpApi gateway = new HttpApi("http://" + network.address(i) + ":" + port); // Kubernetes probes the address
       ForkedNode pod = cluster.node(i);
       try {
         Awaitility.await().atMost(90, TimeUnit.SECONDS)
