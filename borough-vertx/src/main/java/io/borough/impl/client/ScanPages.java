@@ -12,6 +12,7 @@ import io.borough.impl.message.StorageMessages.ScanNext;
 import io.borough.impl.message.StorageMessages.ScanOpen;
 import io.borough.impl.message.StorageMessages.ScanPage;
 import io.borough.impl.topology.BusId;
+import io.borough.impl.topology.ShardId;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import java.time.Instant;
@@ -20,6 +21,7 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Fetches a scan page by page: opens it on the shard's leader and continues on the same node, which has the snapshot.
+ * An actor's scan is opened on this node's replica, without a read barrier, as its other reads are.
  *
  * <p>Thread: one caller at a time, one page at a time.
  */
@@ -32,6 +34,7 @@ final class ScanPages implements PageSource {
   private final ScanOptions options;
   private final boolean hold;
   private final long timeoutMs;
+  private ShardId localShard; // null unless the scan is an actor's
   private BusId busId; // of the node with the snapshot, after the scan was opened
   private long scanId;
   private boolean closed;
@@ -47,6 +50,12 @@ final class ScanPages implements PageSource {
     this.options = options;
     this.hold = hold;
     this.timeoutMs = timeoutMs;
+  }
+
+  /** Makes a scan that is not open yet read this node's replica of a shard as it is. Returns this. */
+  ScanPages onOwnReplica(ShardId shard) {
+    localShard = shard;
+    return this;
   }
 
   @Override
@@ -93,13 +102,21 @@ final class ScanPages implements PageSource {
     if (range.isEmpty() || options.getLimit() == 0) {
       return Future.succeededFuture(NOTHING);
     }
+    if (localShard != null) {
+      BusId self = node.messenger().busId();
+      return node.messenger().<ScanPage>request(self, opening(localShard), timeoutMs)
+          .recover(cause -> Future.failedFuture(asRead(Failures.of(cause))))
+          .map(page -> opened(self, page));
+    }
     return node.router()
-        .<ScanPage>call(partition,
-            (shard, target) -> new ScanOpen(shard, false, partition, range.startInclusive(), range.endExclusive(),
-                options.isReverse(), hold ? -1 : options.getLimit(), options.isKeys(), options.isValues(),
-                pageEntries(), hold),
-            RetryPolicy.READ, null, timeoutMs)
-        .map(this::opened);
+        .<ScanPage>call(partition, (shard, target) -> opening(shard), RetryPolicy.READ, null, timeoutMs)
+        .map(answer -> opened(answer.busId(), answer.reply()));
+  }
+
+  private ScanOpen opening(ShardId shard) {
+    KeyRange range = options.getRange();
+    return new ScanOpen(shard, localShard != null, partition, range.startInclusive(), range.endExclusive(),
+        options.isReverse(), hold ? -1 : options.getLimit(), options.isKeys(), options.isValues(), pageEntries(), hold);
   }
 
   @Override
@@ -112,13 +129,13 @@ final class ScanPages implements PageSource {
     return options.getLimit();
   }
 
-  private ScanPage opened(RequestRouter.Answer<ScanPage> answer) {
-    busId = answer.busId();
-    scanId = answer.reply().scanId();
+  private ScanPage opened(BusId holder, ScanPage first) {
+    busId = holder;
+    scanId = first.scanId();
     if (closed) {
       release(); // closed while the first page was being fetched
     }
-    return answer.reply();
+    return first;
   }
 
   /** Returns a page's failure as that of a read. */

@@ -52,7 +52,8 @@ final class TurnPages implements PageSource {
     // Each write may hide one stored entry, and a clear any number.
     long needed = writes.hasCleared() || remaining > Integer.MAX_VALUE ? ScanOptions.DEFAULT_LIMIT
         : remaining + writes.written().size();
-    stored = view.client().pages(new ScanOptions(options).setKeys(true).setLimit(needed), hold);
+    stored = view.client().pages(new ScanOptions(options).setKeys(true).setLimit(needed), hold)
+        .onOwnReplica(view.leader().shard());
   }
 
   @Override

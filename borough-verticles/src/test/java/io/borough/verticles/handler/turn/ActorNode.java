@@ -5,8 +5,14 @@ import static io.borough.testing.Ids.nodeId;
 
 import io.borough.PartitionActor;
 import io.borough.Payload;
+import io.borough.codec.BodyCodec;
+import io.borough.error.ErrorCode;
+import io.borough.error.Failures;
 import io.borough.impl.client.ClientRuntime;
 import io.borough.impl.message.Ack;
+import io.borough.impl.message.HandlerMessages.HandlerRequest;
+import io.borough.impl.message.HandlerMessages.PayloadParts;
+import io.borough.impl.message.HandlerMessages.ReadTurnRequest;
 import io.borough.impl.message.MembershipMessages.LeaderHint;
 import io.borough.impl.message.MembershipMessages.NodeAnnouncement;
 import io.borough.impl.message.RaftMessages.BeginTurn;
@@ -19,6 +25,7 @@ import io.borough.impl.message.RaftMessages.WriteRequest;
 import io.borough.impl.message.Service;
 import io.borough.impl.message.StorageMessages.ReadReply;
 import io.borough.impl.message.StorageMessages.ReadRequest;
+import io.borough.impl.message.StorageMessages.ScanOpen;
 import io.borough.impl.topology.Ring;
 import io.borough.impl.topology.RingNode;
 import io.borough.impl.topology.ShardId;
@@ -33,11 +40,13 @@ import io.borough.verticles.handler.RequestDispatcherVerticle;
 import io.vertx.core.DeploymentOptions;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
+import io.vertx.core.buffer.Buffer;
 import java.util.Collections;
 import java.util.List;
 import java.util.Queue;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import org.awaitility.Awaitility;
 
@@ -49,6 +58,8 @@ final class ActorNode implements AutoCloseable {
   final ClientRuntime client = new ClientRuntime(new BoroughOptions());
   final Queue<Inbound<WriteRequest>> writes = new ConcurrentLinkedQueue<>();
   final Queue<Inbound<ConfirmReads>> questions = new ConcurrentLinkedQueue<>();
+  final Queue<Inbound<ScanOpen>> scans = new ConcurrentLinkedQueue<>();
+  final AtomicInteger closedGates = new AtomicInteger(); // chains of turns that have begun, less those ended by EndTurn
   volatile long directWrite; // the number of the last one
   final TurnHandlers turns = new TurnHandlers();
   final HandlerPool handlers = new HandlerPool();
@@ -62,6 +73,10 @@ final class ActorNode implements AutoCloseable {
   }
 
   ActorNode(Vertx vertx, Supplier<? extends PartitionActor> actors, DeploymentOptions options) {
+    this(vertx, actors, options, 100);
+  }
+
+  ActorNode(Vertx vertx, Supplier<? extends PartitionActor> actors, DeploymentOptions options, int maxOpen) {
     this.vertx = vertx;
     await(client.open(vertx, "c1"));
     RingNode self = new RingNode(nodeId("n1"), "i1", "127.0.0.1", 1, 2, 3, -1, "", 1, NodeState.UP);
@@ -74,10 +89,17 @@ final class ActorNode implements AutoCloseable {
         client, nodeId("n1"), handlers, turns, 100, vertx::getOrCreateContext)));
     kind = turns.add(PATTERN, actors, 1);
     deployment = await(vertx.deployVerticle(
-        new ActorVerticle(client, turns, kind, new ActorOptions(options), 100), options));
+        new ActorVerticle(client, turns, kind, new ActorOptions(options), maxOpen), options));
     await(client.messenger().handle(new MessageDispatcher(Service.RAFT)
-        .on(BeginTurn.class, begin -> begin.reply(new TurnBegun(1, directWrite, NOW_MS, 1)))
-        .on(EndTurn.class, end -> end.reply(new Ack()))
+        .on(BeginTurn.class, begin -> {
+          closedGates.incrementAndGet();
+          begin.reply(new TurnBegun(1, directWrite, NOW_MS, 1));
+        })
+        .on(EndTurn.class, end -> {
+          closedGates.decrementAndGet();
+          end.reply(new Ack());
+        })
+        .on(ScanOpen.class, scans::add)
         .on(ReadRequest.class, read -> read.reply(new ReadReply(List.of())))
         .on(WriteRequest.class, writes::add)
         .on(ConfirmReads.class, questions::add)));
@@ -102,6 +124,21 @@ final class ActorNode implements AutoCloseable {
 
   Future<Payload> read(String body) {
     return client.request("actor-a", Payload.of(body), new RequestOptions().setRead(true));
+  }
+
+  /** Sends a request without a body that is not sent again, whatever its failure. */
+  Future<?> sendOnce(String partition, boolean read, long timeoutMs) {
+    PayloadParts nothing = new PayloadParts(BodyCodec.KIND_NULL, "", Buffer.buffer(), List.of(), List.of());
+    HandlerRequest request = new HandlerRequest(ShardId.of(1), partition, nothing,
+        Buffer.buffer(UUID.randomUUID().toString()), false, true, List.of(), 7);
+    return client.messenger().request(client.messenger().busId(), read ? new ReadTurnRequest(request) : request,
+        timeoutMs);
+  }
+
+  /** Waits for a request to fail. */
+  static ErrorCode failureOf(Future<?> request) {
+    Awaitility.await().until(request::failed);
+    return Failures.of(request.cause()).code();
   }
 
   /** Sends a request whose caller soon waits no longer, until the actor has taken it. */
