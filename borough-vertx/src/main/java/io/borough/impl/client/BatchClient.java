@@ -64,10 +64,11 @@ final class BatchClient implements WriteBatch {
     if (bad != null) {
       return this;
     }
-    Mutation clear = range.isEmpty()
-        ? new Mutation.Clear(Buffer.buffer(), Buffer.buffer()) // nothing is below the empty key
-        : new Mutation.Clear(range.startInclusive(), range.endExclusive());
-    return add(clear, 2L * MUTATION_OVERHEAD_BYTES);
+    boolean isEmpty = range.isEmpty();
+    Buffer from = isEmpty ? Buffer.buffer() : range.startInclusive();
+    Buffer to = isEmpty ? Buffer.buffer() : range.endExclusive(); // nothing is below the empty key
+    return add(new Mutation.Clear(from, to),
+        2L * MUTATION_OVERHEAD_BYTES + from.length() + (to == null ? 0 : to.length()));
   }
 
   /**

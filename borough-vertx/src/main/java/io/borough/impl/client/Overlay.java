@@ -36,9 +36,17 @@ public final class Overlay {
     bytes += key.length() + (value == null ? 0 : value.length());
   }
 
+  /** Notes a clear. Keeps only the two bounds that decide, since a batch counts no others. */
   void clear(KeyRange range) {
-    written.keySet().removeIf(range::contains);
-    cleared.add(range);
+    if (range.isEmpty()) {
+      return;
+    }
+    Buffer from = range.startInclusive();
+    Buffer to = range.endExclusive();
+    KeyRange kept = KeyRange.all().gte(from).lt(to);
+    written.keySet().removeIf(kept::contains);
+    cleared.add(kept);
+    bytes += from.length() + (to == null ? 0 : to.length());
   }
 
   /** Notes later writes. */
@@ -71,7 +79,7 @@ public final class Overlay {
     return written.isEmpty() && cleared.isEmpty();
   }
 
-  /** Returns the bytes of all keys and values that were written, also of those that were written again. */
+  /** Returns the bytes of all keys, values and bounds of clears, also of those that were written again. */
   public long bytes() {
     return bytes;
   }
