@@ -210,7 +210,7 @@ public final class TurnView extends ReadView implements Turn {
   }
 
   /** Takes the turn out of the node's budget for good. */
-  public synchronized void releaseMemory() {
+  private synchronized void releaseMemory() {
     if (!released && reservedBytes > 0) {
       account.release(reservedBytes);
     }

@@ -39,7 +39,6 @@ final class ActivePartition {
   private ReadOnlyActor second; // of that turn; null for none
   private boolean activating; // a second actor is being activated, perhaps for a turn that has ended
   private Timer watch; // for the reads that wait for a turn; null for none
-  private boolean stopped;
   private boolean beginning; // reads are being called
   private int reading; // reads that are called and have not ended
   private int unanswered; // these, and those that wait until it is known that they are current
@@ -82,12 +81,10 @@ final class ActivePartition {
 
   /** Fails the requests that wait, and ends the actor. */
   void stop() {
-    stopped = true;
     queue.takeBack();
     for (TurnRequest request = queue.poll(); request != null; request = queue.poll()) {
       runner.fail(request, TurnRunner.undeployed());
     }
-    turns.stop();
     end(End.UNDEPLOYED);
   }
 
@@ -263,7 +260,7 @@ final class ActivePartition {
   }
 
   private void defer(TurnRequest read) {
-    if (stopped) {
+    if (runner.isStopped()) {
       runner.fail(read, TurnRunner.undeployed());
     } else {
       queue.defer(read);
@@ -287,7 +284,9 @@ final class ActivePartition {
   /** Sends a read's reply when this node is found to lead, and nobody has written directly; or has it run again. */
   private void confirm(ActorCall call, AsyncResult<Payload> reply, Activation reader) {
     TurnRequest request = call.request();
-    runner.confirmer().confirm(request.leader(), name, request.inbound().remainingMs()).onComplete(current -> {
+    Future<Long> confirmed = runner.isStopped() ? Future.failedFuture(TurnRunner.undeployed())
+        : runner.confirmer().confirm(request.leader(), name, request.inbound().remainingMs());
+    confirmed.onComplete(current -> {
       if (current.failed()) {
         call.discard(reply);
         call.fail(Failures.of(current.cause()));

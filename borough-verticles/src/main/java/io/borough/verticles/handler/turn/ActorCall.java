@@ -17,7 +17,6 @@ import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.internal.ContextInternal;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -31,11 +30,6 @@ import org.slf4j.event.Level;
  */
 final class ActorCall {
   private static final Logger LOG = LoggerFactory.getLogger(ActorCall.class);
-
-  /** The request's deadline has passed, and not a time limit that the actor has set itself. */
-  private static final class DeadlinePassed extends TimeoutException {
-    private static final long serialVersionUID = 1L;
-  }
 
   private final TurnRunner runner;
   private final ClientRuntime client;
@@ -76,10 +70,15 @@ final class ActorCall {
   }
 
   private <T> Future<T> run(Supplier<Future<T>> call, boolean turn) {
+    if (runner.isStopped()) {
+      return Future.failedFuture(TurnRunner.undeployed());
+    }
     long untilNanos = turn ? System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(callMs()) : 0;
     Promise<T> ended = context.promise();
-    // An actor on another thread than an event loop may wait for a future within the call.
-    long early = context.isEventLoopContext() ? -1 : deadline(ended);
+    boolean mayBlock = !context.isEventLoopContext(); // then the time within the call counts too
+    if (mayBlock) {
+      setDeadline(ended);
+    }
     try {
       Future<T> done = call.get();
       if (done == null) {
@@ -87,7 +86,7 @@ final class ActorCall {
       } else {
         done.onFailure(ended::tryFail).onSuccess(reply -> {
           if (turn && System.nanoTime() - untilNanos > 0) { // a turn that blocks its context holds up the timer too
-            ended.tryFail(new DeadlinePassed());
+            ended.tryFail(new CallDeadlines.Passed());
           }
           if (!ended.tryComplete(reply) && reply instanceof Payload late) {
             CallerContext.run(context, () -> streams.discard(late));
@@ -98,9 +97,8 @@ final class ActorCall {
       ended.tryFail(thrown);
     }
     Future<T> result = ended.future();
-    if (early >= 0 || !result.isComplete()) {
-      long timer = early >= 0 ? early : deadline(ended);
-      result.onComplete(done -> client.vertx().cancelTimer(timer));
+    if (!mayBlock && !result.isComplete()) {
+      setDeadline(ended);
     }
     return result.recover(cause -> Future.failedFuture(failure(cause)));
   }
@@ -142,14 +140,16 @@ final class ActorCall {
     return Math.min(request.callMs(), runner.options().getTurnTimeoutMs());
   }
 
-  private long deadline(Promise<?> ended) {
-    return client.vertx().setTimer(callMs(), timer -> ended.tryFail(new DeadlinePassed()));
+  private void setDeadline(Promise<?> ended) {
+    runner.deadlines().add(client.vertx(), ended, callMs());
   }
 
   private BoroughException failure(Throwable cause) {
     if (Refusals.isAnswer(cause)) {
       return (HandlerException) cause; // the actor's reply, not a failure
-    } else if (cause instanceof DeadlinePassed) {
+    } else if (runner.isStopped()) {
+      return TurnRunner.undeployed();
+    } else if (cause instanceof CallDeadlines.Passed) {
       return ErrorCode.TURN_FAILED.failure("the actor had not finished within its time; nothing was written");
     }
     boolean isOverload = cause instanceof BoroughException known && known.code() == ErrorCode.OVERLOADED;

@@ -42,8 +42,6 @@ final class ActorTurns {
   private int unapplied; // turns whose writes were sent and not answered
   private Future<?> written = Future.succeededFuture(); // the last of these writes
   private long writesSent;
-  private TurnView open; // null unless the actor is in a turn
-  private boolean stopped;
 
   ActorTurns(TurnRunner runner, ClientRuntime client, ActivePartition queue, String name) {
     this.runner = runner;
@@ -90,20 +88,6 @@ final class ActorTurns {
     if (active != null) {
       active.end(why);
     }
-  }
-
-  /** Releases the memory of the open turn, which may never end: undeploying cancels the timer of its deadline. */
-  void stop() {
-    stopped = true;
-    opened(open);
-  }
-
-  private TurnView opened(TurnView view) {
-    open = view;
-    if (stopped && view != null) {
-      view.releaseMemory();
-    }
-    return view;
   }
 
   /** Gives up the actor. */
@@ -204,10 +188,9 @@ final class ActorTurns {
     if (call.request().isLate()) { // nobody waits for it any more, and nothing has happened yet
       return Future.failedFuture(ActivePartition.late());
     }
-    TurnView view = opened(views.ofTurn(chain, call));
+    TurnView view = views.ofTurn(chain, call);
     return call.runTurn(() -> active.actor().turn(view)).transform(reply -> {
       view.end();
-      open = null;
       try {
         if (view.aborted() != null) {
           call.discard(reply);
@@ -236,6 +219,10 @@ final class ActorTurns {
 
   /** Ends the chain, because the reply to a request depends on what its turn has read. */
   private Future<Void> confirmed(ActorCall call) {
+    if (runner.isStopped()) { // an undeployed context may never get the answer
+      endChain();
+      return Future.failedFuture(TurnRunner.undeployed());
+    }
     TurnChain ending = chain;
     chain = null;
     return ending == null ? Future.failedFuture(TurnChain.over(name)) : ending.end(call.request());
@@ -291,8 +278,7 @@ final class ActorTurns {
     return begun(call.request())
         .compose(ready -> turn.begin(chain))
         .compose(due -> !due ? Future.succeededFuture()
-            : activated(call).compose(ready -> turn.run(active.actor(), chain, view -> opened(views.dated(view)))))
-        .andThen(ended -> open = null)
+            : activated(call).compose(ready -> turn.run(active.actor(), chain, views::dated)))
         .<Void>map(done -> {
           TurnChain writing = chain;
           chain = null;

@@ -49,6 +49,7 @@ public final class TurnRunner {
   private final IdleActors idle = new IdleActors(); // without requests
   private final Map<ShardId, Long> currentTerms = new HashMap<>(); // see isCurrent
   private final FailedActivations failedActivations = new FailedActivations();
+  private final CallDeadlines deadlines = new CallDeadlines();
   private long sweep = -1; // the timer while there are idle actors
   private boolean stopped;
 
@@ -112,6 +113,14 @@ public final class TurnRunner {
 
   ReadConfirmer confirmer() {
     return confirmer;
+  }
+
+  CallDeadlines deadlines() {
+    return deadlines;
+  }
+
+  boolean isStopped() {
+    return stopped;
   }
 
   private void enqueue(TurnRequest request) {
@@ -212,8 +221,8 @@ public final class TurnRunner {
   }
 
   /**
-   * Gives up all actors. Requests that wait fail, and are sent to another node; an open turn ends by itself. Any
-   * thread.
+   * Gives up all actors. Requests that wait and open calls fail, have written nothing, and are sent again. Writes that
+   * are on their way to the log go on. Any thread.
    */
   public void stop() {
     CallerContext.run(context, this::stopActors);
@@ -223,5 +232,7 @@ public final class TurnRunner {
     stopped = true;
     idle.removeIf(null, each -> true).forEach(each -> each.giveUp(End.UNDEPLOYED));
     List.copyOf(active.values()).forEach(ActivePartition::stop);
+    deadlines.failAll(undeployed());
+    List.copyOf(active.values()).forEach(ActivePartition::next); // now: the context may take no later task
   }
 }
