@@ -110,7 +110,8 @@ public interface Turn extends ReadTurn {
    * earlier reply's stream. It is not called when the turn fails, and may not be called when the node is lost.
    *
    * @param handler called once on the actor's context, before the reply is sent, perhaps while a later turn is open;
-   *     gets the revision of what the turn has written, or 0 when that is nothing
+   *     gets the revision of what the turn has written, or 0 when that is nothing. When it awaits a future on a virtual
+   *     thread, the reply does not wait for it
    * @return this
    */
   Turn onCommit(Handler<Long> handler);

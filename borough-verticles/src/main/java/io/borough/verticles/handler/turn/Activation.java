@@ -6,6 +6,9 @@ import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.impl.message.MembershipMessages.LeaderHint;
 import io.borough.impl.stream.OutboundStream;
+import io.borough.impl.transport.CallerContext;
+import io.vertx.core.Context;
+import io.vertx.core.Vertx;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -125,6 +128,15 @@ final class Activation {
 
   /** Tells the actor that it has ended. */
   void deactivate() {
+    Context context = Vertx.currentContext();
+    if (ActorCall.mayAwait(context)) {
+      CallerContext.runLater(context, this::callDeactivate);
+    } else {
+      callDeactivate();
+    }
+  }
+
+  private void callDeactivate() {
     try {
       actor.deactivate(end.told);
     } catch (Throwable thrown) { // user code; the other actors must go on

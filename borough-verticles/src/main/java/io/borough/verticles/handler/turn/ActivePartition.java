@@ -192,7 +192,7 @@ final class ActivePartition {
       watchReads();
     } else if (reader.isCurrent() && queue.hasReads()) {
       queue.setAside(this::mayShare);
-      while (reader == second && mayShare(queue.peekAside())) { // on a virtual thread the turn may end meanwhile
+      while (reader == second && mayShare(queue.peekAside())) { // a read may end the turn
         read(queue.pollAside(), reader);
       }
     }

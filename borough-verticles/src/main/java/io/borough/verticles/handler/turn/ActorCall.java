@@ -8,13 +8,16 @@ import io.borough.error.HandlerException;
 import io.borough.impl.client.ClientRuntime;
 import io.borough.impl.client.PayloadStreams;
 import io.borough.impl.client.ReadView;
+import io.borough.impl.client.TurnView;
 import io.borough.impl.message.HandlerMessages.HandlerReply;
 import io.borough.impl.message.HandlerMessages.PayloadParts;
-import io.borough.impl.message.HandlerMessages.TimerFired;
 import io.borough.impl.transport.CallerContext;
+import io.borough.impl.wire.WireMessage;
 import io.vertx.core.AsyncResult;
+import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
+import io.vertx.core.ThreadingModel;
 import io.vertx.core.internal.ContextInternal;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
@@ -79,6 +82,22 @@ final class ActorCall {
     if (mayBlock) {
       setDeadline(ended);
     }
+    if (mayAwait(context)) {
+      CallerContext.runLater(context, () -> call(call, ended, turn, untilNanos));
+    } else {
+      call(call, ended, turn, untilNanos);
+    }
+    Future<T> result = ended.future();
+    if (!mayBlock && !result.isComplete()) {
+      setDeadline(ended);
+    }
+    return result.recover(cause -> Future.failedFuture(failure(cause)));
+  }
+
+  private <T> void call(Supplier<Future<T>> call, Promise<T> ended, boolean turn, long untilNanos) {
+    if (mayAwait(context) && ended.future().isComplete()) {
+      return; // the call has failed while its task waited
+    }
     try {
       Future<T> done = call.get();
       if (done == null) {
@@ -96,11 +115,14 @@ final class ActorCall {
     } catch (Throwable thrown) { // user code; the caller must see any failure
       ended.tryFail(thrown);
     }
-    Future<T> result = ended.future();
-    if (!mayBlock && !result.isComplete()) {
-      setDeadline(ended);
-    }
-    return result.recover(cause -> Future.failedFuture(failure(cause)));
+  }
+
+  /**
+   * Returns whether an actor's code may await a future on a context. It then needs a task of its own, because whatever
+   * has called it would wait with it.
+   */
+  static boolean mayAwait(Context context) {
+    return context != null && context.threadingModel() == ThreadingModel.VIRTUAL_THREAD;
   }
 
   /** Calls the actor for a turn, as {@link #run} does, and counts it. */
@@ -199,16 +221,25 @@ final class ActorCall {
     }
   }
 
-  void reply(HandlerReply reply) {
+  void reply(WireMessage reply) {
     request.inbound().reply(reply);
     streams.abandonAfterSent();
     runner.answered();
   }
 
-  /** Ends a timer's turn, which has no streams. */
-  void end(TimerFired fired) {
-    request.inbound().reply(fired);
-    runner.answered();
+  /** Ends a turn that has taken effect: calls its commit handlers, and then replies. */
+  void committed(TurnView view, long revision, WireMessage reply) {
+    if (mayAwait(context)) {
+      CallerContext.runLater(context, () -> callCommitHandlers(view, revision));
+      CallerContext.runLater(context, () -> reply(reply));
+    } else {
+      callCommitHandlers(view, revision);
+      reply(reply);
+    }
+  }
+
+  private void callCommitHandlers(TurnView view, long revision) {
+    view.committed(revision, cause -> LOG.warn("a commit handler of partition {} failed", view.partition(), cause));
   }
 
   /** Ends a read with the actor's reply or failure. */

@@ -15,8 +15,6 @@ import io.borough.verticles.handler.turn.Activation.End;
 import io.vertx.core.AsyncResult;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The actor of one partition and its turns, which {@link ActivePartition} calls one after the other.
@@ -30,8 +28,6 @@ import org.slf4j.LoggerFactory;
  * <p>Thread: the runner's context.
  */
 final class ActorTurns {
-  private static final Logger LOG = LoggerFactory.getLogger(ActorTurns.class);
-
   private final TurnRunner runner;
   private final ClientRuntime client;
   private final ActivePartition queue;
@@ -155,8 +151,9 @@ final class ActorTurns {
       return confirmed(call).compose(ended -> Future.failedFuture(recent));
     }
     ReadView state = views.ofActivation(chain.leader(), call, chain.pending());
+    TurnChain begun = chain; // on a virtual thread the chain may end before the actor is called
     return call.run(() -> {
-      active = new Activation(runner.numbers(), name, runner.newActor(), chain.leader(), chain.directWrite(),
+      active = new Activation(runner.numbers(), name, runner.newActor(), begun.leader(), begun.directWrite(),
           Math.max(1, client.maxStreams() / 2)); // so that one partition leaves room for the others
       return active.actor().activate(state);
     }).transform(done -> {
@@ -165,8 +162,7 @@ final class ActorTurns {
         return Future.succeededFuture();
       }
       end(End.FAILED);
-      TurnChain tried = chain;
-      return confirmed(call).compose(ended -> Future.failedFuture(call.notActivated(tried, done.cause())));
+      return confirmed(call).compose(ended -> Future.failedFuture(call.notActivated(begun, done.cause())));
     });
   }
 
@@ -204,10 +200,7 @@ final class ActorTurns {
           write(call, view, StoredReply.dated(call.request(), parts));
           return Future.succeededFuture();
         }
-        return confirmed(call).onSuccess(ended -> {
-          committed(view, 0);
-          call.reply(new HandlerReply(parts));
-        });
+        return confirmed(call).onSuccess(ended -> call.committed(view, 0, new HandlerReply(parts)));
       } catch (BoroughException refusal) { // it tells what the turn has read, so that it has to be current too
         if (!(refusal instanceof HandlerException) || view.hasWrites()) {
           end(End.FAILED); // its fields may have changed before it failed
@@ -244,8 +237,7 @@ final class ActorTurns {
     }
     sent(writing, applied, done -> {
       if (done.succeeded()) {
-        committed(view, done.result().revision());
-        call.reply(StoredReply.written(reply, done.result().revision()));
+        call.committed(view, done.result().revision(), StoredReply.written(reply, done.result().revision()));
       } else {
         call.fail(TurnChain.failureOf(name, done.cause()));
       }
@@ -316,10 +308,6 @@ final class ActorTurns {
       chain.abandon();
       chain = null;
     }
-  }
-
-  private void committed(TurnView view, long revision) {
-    view.committed(revision, cause -> LOG.warn("a commit handler of partition {} failed", name, cause));
   }
 
   /** A write may not be in the log: what builds on it must be run again. */

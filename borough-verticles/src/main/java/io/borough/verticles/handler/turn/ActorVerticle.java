@@ -39,6 +39,7 @@ public final class ActorVerticle extends VerticleBase {
   public Future<?> stop() {
     handlers.remove(kind);
     runner.stop();
-    return Future.succeededFuture();
+    // On virtual threads the actors are deactivated by the tasks before this one.
+    return Future.future(stopped -> context.runOnContext(now -> stopped.complete()));
   }
 }

@@ -17,8 +17,6 @@ import io.borough.impl.message.HandlerMessages.FireTimer;
 import io.borough.impl.message.HandlerMessages.TimerFired;
 import io.vertx.core.Future;
 import java.util.function.UnaryOperator;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The turn of a timer that is due. It always ends with one write, which has the turn's writes and what becomes of the
@@ -30,8 +28,6 @@ import org.slf4j.LoggerFactory;
  * <p>Thread: the context of the partition's actor.
  */
 final class TimerTurn {
-  private static final Logger LOG = LoggerFactory.getLogger(TimerTurn.class);
-
   private final ClientRuntime client;
   private final ActorCall call;
   private final FireTimer due;
@@ -94,9 +90,10 @@ final class TimerTurn {
   /** Tells that the write is applied, with its revision. */
   void end(long revision) {
     if (view != null) {
-      view.committed(revision, cause -> LOG.warn("a commit handler of partition {} failed", due.partition(), cause));
+      call.committed(view, revision, new TimerFired(failures));
+    } else {
+      call.reply(new TimerFired(failures));
     }
-    call.end(new TimerFired(failures));
   }
 
   /**
