@@ -56,6 +56,9 @@ final class ActivePartition {
   /** Queues a request, or fails it when too many wait. */
   void add(TurnRequest request) {
     if (queue.size() >= runner.options().getMaxQueued()) {
+      failExpired();
+    }
+    if (queue.size() >= runner.options().getMaxQueued()) {
       runner.fail(request, ErrorCode.OVERLOADED.failure(queue.size() + " requests to partition " + name
           + " wait already"));
     } else {
@@ -63,6 +66,21 @@ final class ActivePartition {
       resting = false;
       next();
     }
+  }
+
+  /** Returns how many requests are queued. */
+  int waiting() {
+    return queue.size();
+  }
+
+  /** Fails the queued requests whose callers wait no longer. */
+  void failExpired() {
+    queue.pollExpired().forEach(request -> runner.fail(request, late()));
+  }
+
+  /** Fails the last request of the queue, which is not empty. */
+  void failLast(BoroughException failure) {
+    runner.fail(queue.pollLast(), failure);
   }
 
   /** Queues a request before all others. */
@@ -176,7 +194,7 @@ final class ActivePartition {
       passing = turns.written();
     }
     beginning = true; // a read may end at once, and then next() is called
-    while (mayShare(queue.peek())) {
+    while (reading < runner.maxReads() && mayShare(queue.peek())) {
       if (turns.isApplied()) {
         read(queue.poll());
       } else {
@@ -192,7 +210,8 @@ final class ActivePartition {
       watchReads();
     } else if (reader.isCurrent() && queue.hasReads()) {
       queue.setAside(this::mayShare);
-      while (reader == second && mayShare(queue.peekAside())) { // a read may end the turn
+      // A read may end the turn, and with it the second actor.
+      while (reader == second && reader.openReads() < runner.maxReads() && mayShare(queue.peekAside())) {
         read(queue.pollAside(), reader);
       }
     }

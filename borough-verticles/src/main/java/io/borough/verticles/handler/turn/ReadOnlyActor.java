@@ -68,6 +68,11 @@ final class ReadOnlyActor {
     release();
   }
 
+  /** Returns how many reads the actor is answering, while it is activated and the turn is open. */
+  int openReads() {
+    return users - 1;
+  }
+
   void retain() {
     users++;
   }

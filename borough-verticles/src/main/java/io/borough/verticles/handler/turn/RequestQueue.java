@@ -1,6 +1,8 @@
 package io.borough.verticles.handler.turn;
 
 import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.function.Predicate;
 
 /**
@@ -15,6 +17,7 @@ final class RequestQueue {
   private final ArrayDeque<TurnRequest> aside = new ArrayDeque<>(0);
   private final ArrayDeque<TurnRequest> deferred = new ArrayDeque<>(0); // aside too, but not for a second actor
   private int reads; // that may share, in all queues
+  private long earliestNanos; // no request in the queues has an earlier deadline
 
   RequestQueue(TurnMetrics numbers) {
     this.numbers = numbers;
@@ -89,8 +92,47 @@ final class RequestQueue {
     }
   }
 
+  /** Removes the request that would be answered last, or returns null. */
+  TurnRequest pollLast() {
+    return counted((!ordered.isEmpty() ? ordered : !aside.isEmpty() ? aside : deferred).pollLast(), -1);
+  }
+
+  /** Removes and returns the requests whose deadline has passed. Goes through the queues only when there may be one. */
+  List<TurnRequest> pollExpired() {
+    long nowNanos = System.nanoTime();
+    if (nowNanos - earliestNanos < 0) {
+      return List.of();
+    }
+    earliestNanos = nowNanos + Long.MAX_VALUE / 2;
+    List<TurnRequest> expired = new ArrayList<>();
+    for (ArrayDeque<TurnRequest> queue : List.of(ordered, aside, deferred)) {
+      for (int left = queue.size(); left > 0; left--) {
+        TurnRequest request = queue.poll();
+        if (nowNanos - request.inbound().deadlineNanos() >= 0) {
+          expired.add(counted(request, -1));
+        } else {
+          noteDeadline(request);
+          queue.add(request);
+        }
+      }
+    }
+    return expired;
+  }
+
+  private void noteDeadline(TurnRequest request) {
+    long deadlineNanos = request.inbound().deadlineNanos();
+    if (deadlineNanos - earliestNanos < 0) {
+      earliestNanos = deadlineNanos;
+    }
+  }
+
   private TurnRequest counted(TurnRequest request, int change) {
     if (request != null) {
+      if (size() == 0 && change > 0) {
+        earliestNanos = request.inbound().deadlineNanos();
+      } else if (change > 0) {
+        noteDeadline(request);
+      }
       numbers.queued(change);
       reads += request.mayShare() ? change : 0;
     }

@@ -19,7 +19,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
@@ -41,10 +40,9 @@ public final class TurnRunner {
   private final Supplier<? extends PartitionActor> actors;
   private final boolean keepsIdle;
   private final ActorOptions options;
-  private final int maxOpen;
+  private final RequestSlots slots;
   private final ReadConfirmer confirmer;
   private final TurnMetrics numbers;
-  private final AtomicInteger open = new AtomicInteger();
   private final Map<String, ActivePartition> active = new HashMap<>(); // with requests
   private final IdleActors idle = new IdleActors(); // without requests
   private final Map<ShardId, Long> currentTerms = new HashMap<>(); // see isCurrent
@@ -68,21 +66,29 @@ public final class TurnRunner {
     this.keepsIdle = kind.isKept();
     this.options = options;
     this.confirmer = new ReadConfirmer(client, this.context);
-    this.maxOpen = maxOpen;
+    this.slots = new RequestSlots(maxOpen);
   }
 
   /** Queues a request, or fails it with an error that says that nothing happened. Any thread. */
   public void take(TurnRequest request) {
-    // Timers leave half of the places to callers: after an outage many are due, and they come again by themselves.
-    if (open.incrementAndGet() > (request.timer() == null ? maxOpen : Math.max(1, maxOpen / 2))) {
-      open.decrementAndGet();
-      request.inbound().fail(ErrorCode.OVERLOADED.failure("the actors have reached maxRequestsInFlight"));
-      return;
+    if (slots.tryTake(request)) {
+      try {
+        context.runOnContext(now -> enqueue(request));
+      } catch (RejectedExecutionException e) { // its verticle is being undeployed
+        fail(request, undeployed());
+      }
+    } else if (!slots.mayContend()) {
+      request.inbound().fail(RequestSlots.exhausted());
+    } else if (!CallerContext.runLater(context, () -> contend(request))) {
+      request.inbound().fail(undeployed());
     }
-    try {
-      context.runOnContext(now -> enqueue(request));
-    } catch (RejectedExecutionException e) { // its verticle is being undeployed
-      fail(request, undeployed());
+  }
+
+  private void contend(TurnRequest request) {
+    if (slots.contend(request, active.get(request.message().partition()))) {
+      enqueue(request);
+    } else {
+      request.inbound().fail(RequestSlots.exhausted());
     }
   }
 
@@ -119,6 +125,10 @@ public final class TurnRunner {
     return deadlines;
   }
 
+  int maxReads() {
+    return slots.maxReads();
+  }
+
   boolean isStopped() {
     return stopped;
   }
@@ -136,6 +146,7 @@ public final class TurnRunner {
       active.put(name, partition);
     }
     partition.add(request);
+    slots.queued(partition);
   }
 
   /** Fails a request. */
@@ -153,7 +164,7 @@ public final class TurnRunner {
 
   /** Notes that a request has its reply or its failure. */
   void answered() {
-    open.decrementAndGet();
+    slots.release();
   }
 
   /**
@@ -171,6 +182,7 @@ public final class TurnRunner {
   /** Called by a partition that has no requests any more. */
   void rest(String name, ActivePartition partition) {
     active.remove(name, partition);
+    slots.forget(partition);
     if (!keepsIdle || stopped || !partition.hasActor()) {
       partition.giveUp(stopped ? End.UNDEPLOYED : End.IDLE);
       return;
