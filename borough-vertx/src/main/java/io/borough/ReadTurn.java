@@ -10,6 +10,14 @@ import java.util.List;
 /**
  * A partition as a {@link PartitionActor} reads it: as it was at one moment, with all that was acknowledged before.
  *
+ * <p>The one exception is expiry, which does not wait for turns or reads. An entry with a time to live may be found by
+ * one read and be absent for the next read of the same call, and so may another entry with the same time. One {@link
+ * #getMany}, {@link #list} or {@link #scan} sees the store at one moment: use it for entries that must agree.
+ *
+ * <p>Entries that the turn has written have the revision 0 and no time of expiry in lists, scans and iterators. So may
+ * entries that the turns just before it have written: while turns follow each other without waiting for the log, their
+ * writes are read from memory, where they do not expire either.
+ *
  * <p>Thread: the actor's context. Every read is local to this node and needs no other one. After the turn is over,
  * reads fail with {@code TURN_OVER}; other failures are those of a {@link Partition}.
  */
@@ -58,14 +66,15 @@ public interface ReadTurn extends Call {
    * Reads entries in the order of their keys.
    *
    * @param options the range, the direction and the limit; at most 10,000 entries are returned, whatever the limit
-   * @return the entries, with the turn's own writes, whose revision is 0; fails with {@code BATCH_TOO_LARGE} when they
-   *     are larger together than {@code maxBatchBytes}
+   * @return the entries, with the turn's own writes; these, and perhaps those of the turns just before it, have the
+   *     revision 0 and no time of expiry. Fails with {@code BATCH_TOO_LARGE} when the entries are larger together than
+   *     {@code maxBatchBytes}
    */
   Future<List<Entry>> list(ScanOptions options);
 
   /**
-   * Reads any number of entries, a page at a time. The scan has what the turn has written before this call, with the
-   * revision 0, and nothing that the turn writes later.
+   * Reads any number of entries, a page at a time. The scan has what the turn has written before this call, as {@link
+   * #list} has it, and nothing that the turn writes later.
    *
    * <p>The scan is closed when the turn ends, and its next page fails with {@code TURN_OVER}. So it cannot be the
    * stream of a reply.
