@@ -52,6 +52,7 @@ class TurnsTest {
   private static LocalCluster cluster = LocalCluster.ofThree();
 
   private static volatile Promise<Void> held = Promise.promise();
+  private static volatile Promise<Void> holding = Promise.promise(); // completed by the turn that waits for held
   private static volatile EntryIterator forgotten;
 
   /** Counts without a compare-and-put, in a field as well: a turn would show when the two differ. */
@@ -141,6 +142,7 @@ class TurnsTest {
       case "misuse" -> Future.failedFuture(ErrorCode.KEY_TOO_LARGE.failure("a key of the turn"));
       case "hold" -> {
         turn.put(KEY, Buffer.buffer("turn"));
+        holding.tryComplete();
         yield held.future().map(done -> Payload.of("held"));
       }
       case "circle" -> { // asks another partition to ask this one
@@ -268,7 +270,9 @@ class TurnsTest {
   void aDirectWriteWaitsForAnOpenTurn() {
     String partition = name("turns-");
     held = Promise.promise();
+    holding = Promise.promise();
     Future<Payload> turn = ask(partition, "hold");
+    await(holding.future());
     Future<Payload> next = ask(partition, "get");
     await(cluster.node(0).partition(partition + "-other").put(KEY, KEY)); // other partitions do not wait
     Future<Long> write = cluster.node(1).partition(partition).put(KEY, Buffer.buffer("direct"));
