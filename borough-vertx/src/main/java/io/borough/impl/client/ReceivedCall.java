@@ -88,7 +88,8 @@ public class ReceivedCall implements Call {
     return inbound != null && inbound.expiresWithin(1); // the timer that ends a read counts whole milliseconds
   }
 
-  final boolean hasEnded() {
+  /** Returns whether the handler or the actor has answered, or has no more time. */
+  public final boolean hasEnded() {
     return over;
   }
 

@@ -231,11 +231,13 @@ final class ActorCall {
   void committed(TurnView view, long revision, WireMessage reply) {
     if (mayAwait(context)) {
       CallerContext.runLater(context, () -> callCommitHandlers(view, revision));
-      CallerContext.runLater(context, () -> reply(reply));
+      if (CallerContext.runLater(context, () -> reply(reply))) {
+        return;
+      }
     } else {
       callCommitHandlers(view, revision);
-      reply(reply);
     }
+    reply(reply);
   }
 
   private void callCommitHandlers(TurnView view, long revision) {

@@ -1,5 +1,6 @@
 package io.borough.verticles.handler.turn;
 
+import io.borough.PartitionActor;
 import io.borough.error.BoroughException;
 import io.borough.error.Failures;
 import io.borough.error.HandlerException;
@@ -153,9 +154,13 @@ final class ActorTurns {
     ReadView state = views.ofActivation(chain.leader(), call, chain.pending());
     TurnChain begun = chain; // on a virtual thread the chain may end before the actor is called
     return call.run(() -> {
-      active = new Activation(runner.numbers(), name, runner.newActor(), begun.leader(), begun.directWrite(),
+      PartitionActor actor = runner.newActor();
+      if (state.hasEnded()) { // the supplier has awaited past the deadline, and another actor may be active by now
+        return Future.<Void>succeededFuture();
+      }
+      active = new Activation(runner.numbers(), name, actor, begun.leader(), begun.directWrite(),
           Math.max(1, client.maxStreams() / 2)); // so that one partition leaves room for the others
-      return active.actor().activate(state);
+      return actor.activate(state);
     }).transform(done -> {
       state.end();
       if (done.succeeded()) {

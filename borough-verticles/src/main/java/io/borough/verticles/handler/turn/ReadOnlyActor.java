@@ -37,7 +37,8 @@ final class ReadOnlyActor {
     retain();
     return turn.<Void>run(() -> {
       PartitionActor actor = runner.newActor();
-      if (actor == first.actor()) { // the supplier returns one object, whose fields the turn is using
+      // The supplier may return one object, whose fields the turn is using; or may have awaited past the turn's end.
+      if (actor == first.actor() || state.hasEnded()) {
         return Future.succeededFuture();
       }
       activation = new Activation(runner.numbers(), state.partition(), actor, first.leader(), first.directWrite(), 0);

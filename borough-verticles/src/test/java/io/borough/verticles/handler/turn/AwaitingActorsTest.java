@@ -18,8 +18,10 @@ import io.vertx.core.Promise;
 import io.vertx.core.ThreadingModel;
 import io.vertx.core.Vertx;
 import io.vertx.junit5.VertxExtension;
+import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -105,6 +107,36 @@ class AwaitingActorsTest {
   void anActivationEndsAtItsTime(Vertx vertx) {
     start(vertx, "activate", SHORT_MS);
     assertThat(failure(node.turn(""))).isEqualTo(ErrorCode.ACTIVATION_FAILED);
+  }
+
+  /** The late actor was never activated: with its empty fields it could overwrite what is stored. */
+  @Test
+  void anActorThatIsMadeTooLateGetsNoTurn(Vertx vertx) {
+    Promise<Void> made = Promise.promise();
+    AtomicInteger actors = new AtomicInteger();
+    node = new ActorNode(vertx, () -> {
+      int number = actors.incrementAndGet();
+      if (number == 1) {
+        node.directWrite++; // so that the next activation is tried at once
+        made.future().await();
+        awaiting.add("made");
+      }
+      return new PartitionActor() {
+        @Override
+        public Future<Payload> turn(Turn turn) {
+          awaiting.add("turn of actor " + number);
+          return Future.succeededFuture();
+        }
+      };
+    }, new ActorOptions().setTurnTimeoutMs(SHORT_MS).setThreadingModel(ThreadingModel.VIRTUAL_THREAD));
+    Future<Payload> first = node.turn("");
+    Future<Payload> queued = node.turn("");
+    assertThat(failure(first)).isEqualTo(ErrorCode.ACTIVATION_FAILED);
+    node.answered(queued);
+    made.complete();
+    assertThat(List.of(take(awaiting), take(awaiting))).containsExactly("turn of actor 2", "made");
+    node.answered(node.turn(""));
+    assertThat(take(awaiting)).isEqualTo("turn of actor 2");
   }
 
   @Test
