@@ -111,7 +111,7 @@ final class ConnectionTracker {
 
   /** Closes the connections that were idle for too long. A client has as long again to read its last response. */
   void sweep(long nowNanos) {
-    idleSince(nowNanos - idleNanos).forEach(HttpConnection::close); // removes it from the map
+    idleSince(nowNanos - idleNanos).forEach(HttpConnection::close);
     idleSince(nowNanos - 2 * idleNanos).forEach(ForcedClose::now);
   }
 

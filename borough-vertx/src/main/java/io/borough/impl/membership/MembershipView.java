@@ -4,6 +4,7 @@ import io.borough.impl.message.MembershipMessages.NodeAnnouncement;
 import io.borough.impl.topology.BusId;
 import io.borough.impl.topology.NamePattern;
 import io.borough.impl.topology.NodeId;
+import io.borough.impl.transport.ClientQuota;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.HashMap;
@@ -15,7 +16,6 @@ import java.util.function.Predicate;
 /** The nodes that have sent a {@code NodeAnnouncement}, at one moment. Immutable and of bounded size. */
 final class MembershipView {
   static final int MAX_NODES = 4_096;
-  static final int MAX_WITH_CLIENTS = 3_072; // the rest is kept for data nodes
   static final MembershipView EMPTY = new MembershipView(Map.of());
 
   private final Map<BusId, NodeAnnouncement> byBusId;
@@ -44,7 +44,8 @@ final class MembershipView {
   MembershipView with(NodeAnnouncement announcement) {
     NodeAnnouncement before = byBusId.get(announcement.busId());
     boolean known = before != null && before.serial() >= announcement.serial();
-    if (known || before == null && byBusId.size() >= (announcement.data() ? MAX_NODES : MAX_WITH_CLIENTS)) {
+    int maxSize = announcement.data() ? MAX_NODES : ClientQuota.MAX_PEERS_WITH_CLIENTS;
+    if (known || before == null && byBusId.size() >= maxSize) {
       return this;
     }
     Map<BusId, NodeAnnouncement> next = new HashMap<>(byBusId);

@@ -9,11 +9,15 @@ import java.util.Collection;
  * <p>A client counts with one connection for each {@link Lane} from its first hello until it is given up, so that a
  * client that was admitted gets all its lanes. Immutable.
  */
-final class ClientQuota {
-  /** The most clients, whatever the heap: every table of peers has room for 1,024 nodes beside them. */
-  static final int MAX_CLIENTS = 3_072;
+public final class ClientQuota {
+  /** A table of peers takes no further client when it has so many peers: its other places are kept for nodes. */
+  public static final int MAX_PEERS_WITH_CLIENTS = 3_072;
 
   private static final int MAX_NODES = 1_024;
+
+  /** The most clients, whatever the heap. Each has a place in every table, however many nodes are connected. */
+  static final int MAX_CLIENTS = MAX_PEERS_WITH_CLIENTS - MAX_NODES;
+
   private static final int LANES = Lane.values().length;
 
   /** The unfinished frames that no budget counts take a quarter of the heap at most. */

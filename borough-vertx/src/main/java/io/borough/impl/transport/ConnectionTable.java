@@ -109,7 +109,7 @@ final class ConnectionTable {
 
   /** Returns whether one more client leaves room for nodes. */
   boolean hasRoomForClient() {
-    return links.size() < ClientQuota.MAX_CLIENTS;
+    return links.size() < ClientQuota.MAX_PEERS_WITH_CLIENTS;
   }
 
   /** Makes a connection to a node; returns null when there are too many. */

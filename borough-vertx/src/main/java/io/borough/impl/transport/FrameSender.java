@@ -101,12 +101,12 @@ final class FrameSender {
       return;
     }
     PeerLane lane = link.lane(MessageType.of(reply));
-    if (isOverfull(lane)) {
+    boolean isSmall = ByteBudget.costOf(reply) == 0; // the budget has admitted a large reply already
+    if (!isSmall && isOverfull(lane)) {
       fail(to, lane.number(), callId,
           ErrorCode.CONNECTION_LOST.failure("too much waits to be sent for the answer to be"));
       return;
     }
-    boolean isSmall = ByteBudget.costOf(reply) == 0; // the budget has admitted a large reply already
     if (isSmall && !hasRoom(lane)) {
       return;
     }

@@ -177,7 +177,7 @@ class FrameSenderTest {
     });
   }
 
-  /** The event bus queues without bound: calls are refused first, then streams broken, then answers left out. */
+  /** The event bus queues without bound: calls are refused first, then streams broken, then large replies. */
   @Test
   void whatTheSocketDoesNotTakeIsBounded() {
     call(LARGE);
@@ -193,12 +193,14 @@ class FrameSenderTest {
     assertThat(broken).containsExactly(PEER);
     int before = bus.frames.size();
     go(() -> {
-      sender.reply(PEER, 77, new WriteReply(1));
+      sender.reply(PEER, 77, LARGE);
+      sender.reply(PEER, 78, new WriteReply(1));
       sender.flushAll();
     });
     List<String> said = new ArrayList<>();
     new FrameReader(bus.frames.get(before).reader()).read(new FrameFormatTest.Words(said));
-    assertThat(said).containsExactly("fail 77 CONNECTION_LOST too much waits to be sent for the answer to be");
+    assertThat(said).containsExactly("fail 77 CONNECTION_LOST too much waits to be sent for the answer to be",
+        "reply 78 WriteReply[revision=1]");
     go(() -> bus.writes.forEach(Promise::tryComplete));
     assertThat(call(new Ack()).isComplete()).as("room again").isFalse();
   }

@@ -8,12 +8,15 @@ import io.borough.impl.message.RaftMessages.WriteRequest;
 import io.borough.impl.message.Service;
 import io.borough.impl.message.StorageMessages.PropertyReply;
 import io.borough.impl.message.StorageMessages.PropertyRequest;
+import io.borough.impl.message.StorageMessages.ReadReply;
+import io.borough.impl.message.StorageMessages.ReadResult;
 import io.borough.impl.topology.BusId;
 import io.borough.impl.topology.ShardId;
 import io.borough.options.StreamOptions;
 import io.borough.testing.UnitTest;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
+import io.vertx.core.buffer.Buffer;
 import io.vertx.core.internal.VertxInternal;
 import java.io.IOException;
 import java.time.Duration;
@@ -157,6 +160,21 @@ class UnreadSocketsTest {
         assertThat(peer.read(Lane.DATA.ordinal())).isPositive();
       }
       assertThat(gone).isEmpty();
+    }
+  }
+
+  /** A failure in place of a small reply would save no memory, and leave the caller with an unknown outcome. */
+  @Test
+  void smallRepliesAreSentBehindMoreThanALaneTakesOfOtherMessages() throws IOException {
+    ReadReply small = new ReadReply(List.of(new ReadResult(Buffer.buffer(new byte[500]), 1)));
+    open(new StreamOptions(), inbound -> inbound.reply(small));
+    try (RawPeer peer = connect("deaf")) {
+      WriteRequest huge = new WriteRequest(ShardId.of(1), null, new byte[14 * MIB]); // more than a socket holds
+      node.send(peer.id(), huge);
+      node.send(peer.id(), huge);
+      until(peer, () -> budget.reserved() > 28 * MIB);
+      call(peer, 500);
+      until(peer, () -> budget.reserved() > 28 * MIB + 500 * 500);
     }
   }
 
