@@ -123,6 +123,9 @@ sealed interface ReconcileAction {
       if (real.equals(Set.copyOf(between))) {
         return remove(move, between, after);
       }
+      if (real.containsAll(row.replicas()) && !between.containsAll(real)) {
+        return new Report(state.peers()); // the target of a move that was given up has become a voter after all
+      }
       List<NodeId> rest = row.replicasWithoutRemoved();
       if (real.equals(Set.copyOf(row.replicas()))) {
         boolean isDead = !rest.equals(row.replicas()) && !ring.isUp(move.remove()) && !live.contains(move.remove());

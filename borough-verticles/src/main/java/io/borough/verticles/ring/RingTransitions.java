@@ -117,6 +117,7 @@ final class RingTransitions {
    * a move  the replicas                          not UP or failed  the move is given up; tombstone for the added node
    * a move  replicas - removed, not yet + added   not UP or failed  tombstones for both nodes; none is added
    * a move  replicas + added, not yet - removed   not UP            the row takes the reported nodes over
+   * a move  the replicas and another node         any               as without a move, which ends
    * other                                                           STALE_EPOCH
    * </pre>
    *
@@ -138,10 +139,11 @@ final class RingTransitions {
     if (row.epoch() != report.epoch()) {
       throw stale(row, report);
     }
-    return row.move() == null ? withoutMove(ring, row, report, reported) : withMove(ring, row, report, reported);
+    return row.move() != null && row.replicasDuringMove().containsAll(reported)
+        ? withMove(ring, row, report, reported) : takenOver(ring, row, report, reported);
   }
 
-  private static Ring withoutMove(Ring ring, RingShard row, MoveCompleted report, Set<NodeId> reported) {
+  private static Ring takenOver(Ring ring, RingShard row, MoveCompleted report, Set<NodeId> reported) {
     boolean known = reported.stream().allMatch(nodeId -> ring.node(nodeId) != null);
     if (known && reported.containsAll(row.replicas())) {
       Ring next = ring.withShard(row.withReplicas(inOrder(row, reported)));

@@ -146,9 +146,16 @@ class ReconcileActionTest {
     assertThat(step(row(3, null, "a", "b"), leader("a"), "a")).isEqualTo(ReconcileAction.NONE);
   }
 
+  /** The next move may be planned before that change comes through. No step of this move would ever fit the group. */
   @Test
-  void aConfigurationThatIsNeitherOldNorNewIsLeftAlone() {
+  void aReplicaThatNeitherTheRowNorItsMoveHasIsReported() {
     assertThat(step(row(2, new ShardMove(nodeId("b"), null), "a"), leader("a", "c"), "a"))
+        .isEqualTo(new ReconcileAction.Report(nodeIds("a", "c")));
+  }
+
+  @Test
+  void aConfigurationThatLacksAReplicaOfTheRowIsLeftAlone() {
+    assertThat(step(row(2, new ShardMove(nodeId("b"), null), "a", "d"), leader("a", "c"), "a"))
         .isEqualTo(ReconcileAction.NONE);
   }
 

@@ -193,6 +193,16 @@ class RingTransitionsTest {
   }
 
   @Test
+  void aTargetThatBecameAVoterAfterAllEndsTheMoveToAnotherNode() {
+    Ring ring = moving.withNode(node("n3"));
+    ring = ring.withTombstones(List.of(new Tombstone(SHARD, ring.shard(SHARD).groupId(), nodeId("n3"), 1)));
+    Ring taken = RingTransitions.reported(ring, new MoveCompleted(SHARD, 2, nodeIds("n1", "n3")));
+    assertThat(taken.shard(SHARD).replicas()).containsExactly(nodeId("n1"), nodeId("n3"));
+    assertThat(taken.shard(SHARD).move()).isNull();
+    assertThat(taken.tombstones()).isEmpty();
+  }
+
+  @Test
   void aTargetThatBecameAVoterAfterAllLosesItsTombstone() {
     RingShard row = two.shard(SHARD);
     Tombstone other = new Tombstone(ShardId.SYSTEM, new UUID(1, 1), nodeId("n2"), 1);
