@@ -5,6 +5,8 @@ import io.borough.impl.transport.ByteBudget;
 import io.borough.impl.transport.ForcedClose;
 import io.borough.verticles.access.Grant;
 import io.borough.verticles.access.Permission;
+import io.vertx.core.Future;
+import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.http.HttpServerResponse;
 import io.vertx.core.http.HttpVersion;
@@ -23,6 +25,7 @@ final class HttpExchange {
 
   /** What Vert.x reads of a body that is paused: sixteen chunks. */
   private static final long READ_AHEAD_BYTES = 512 * 1_024;
+  private static final long MAX_UNWRITTEN_BYTES = 128 * 1_024; // the socket's own buffer keeps the line busy
 
   private final OpenExchanges exchanges;
   private final HttpServerRequest request;
@@ -35,6 +38,7 @@ final class HttpExchange {
   private boolean isOperatorCall;
   private boolean bodyPaused;
   private String partition;
+  private long unwrittenBytes;
   private boolean ended;
   private Runnable onEnd;
   private Runnable readAhead; // releases what reserveReadAhead has reserved; null for nothing
@@ -178,6 +182,22 @@ final class HttpExchange {
   /** Returns whether a response can still be started. */
   boolean isOpen() {
     return !ended && HttpResponses.isOpen(response());
+  }
+
+  /**
+   * Writes a part of a streamed response.
+   *
+   * @return completes when the operating system has taken the bytes, or the connection has ended
+   */
+  Future<Void> write(Buffer chunk) {
+    int bytes = chunk.length();
+    unwrittenBytes += bytes;
+    return response().write(chunk).andThen(done -> unwrittenBytes -= bytes);
+  }
+
+  /** Returns whether a streamed response must pause. Vert.x alone would queue sixteen chunks of any size. */
+  boolean isWriteQueueFull() {
+    return !response().ended() && (unwrittenBytes >= MAX_UNWRITTEN_BYTES || response().writeQueueFull());
   }
 
   /** Sends an error response if no response was started. */

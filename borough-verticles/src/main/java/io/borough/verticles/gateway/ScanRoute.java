@@ -4,6 +4,7 @@ import io.borough.Entry;
 import io.borough.EntryStream;
 import io.borough.ScanOptions;
 import io.vertx.core.Context;
+import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpHeaders;
@@ -98,7 +99,7 @@ final class ScanRoute {
     }
 
     private void resume() {
-      if (!growing && !response.writeQueueFull()) {
+      if (!growing && !exchange.isWriteQueueFull()) {
         entries.resume();
       }
     }
@@ -117,10 +118,7 @@ final class ScanRoute {
     private void beginResponse() {
       if (!response.headWritten()) {
         response.putHeader(HttpHeaders.CONTENT_TYPE, NDJSON).setChunked(true);
-        response.drainHandler(drained -> {
-          room.read();
-          resume();
-        });
+        response.drainHandler(ready -> drained());
         response.writeHead();
       }
     }
@@ -132,11 +130,19 @@ final class ScanRoute {
       }
       Buffer full = chunk;
       chunk = Buffer.buffer();
-      response.write(full);
-      if (response.writeQueueFull()) {
+      Future<Void> written = exchange.write(full);
+      if (exchange.isWriteQueueFull()) {
         entries.pause();
+        written.onSuccess(done -> drained());
       } else {
         room.read();
+      }
+    }
+
+    private void drained() {
+      if (!exchange.isEnded()) {
+        room.read();
+        resume();
       }
     }
 

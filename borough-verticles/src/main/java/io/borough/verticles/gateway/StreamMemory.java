@@ -126,7 +126,7 @@ final class StreamMemory {
     private Room(HttpExchange exchange, long firstEntryBytes) {
       this.exchange = exchange;
       this.firstEntryBytes = firstEntryBytes;
-      this.waited = now -> exchange.response().writeQueueFull() ? now - readNanos : 0; // not for an entry or for room
+      this.waited = now -> exchange.isWriteQueueFull() ? now - readNanos : 0; // not for an entry or for room
     }
 
     private boolean isNew() {

@@ -1,5 +1,6 @@
 package io.borough.verticles.gateway;
 
+import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpServerResponse;
 import io.vertx.core.internal.ContextInternal;
@@ -30,10 +31,7 @@ final class StreamedResponse {
    * @param read called each time that the client has read what was written, or keeps up with it
    */
   void begin(Runnable read) {
-    response.drainHandler(ready -> {
-      read.run();
-      body.resume();
-    });
+    response.drainHandler(ready -> drained(read));
     response.writeHead();
     body.exceptionHandler(cause -> onContext(exchange::reset));
     body.endHandler(end -> onContext(() -> {
@@ -47,11 +45,21 @@ final class StreamedResponse {
 
   private void write(Buffer chunk, Runnable read) {
     if (!exchange.isEnded()) {
-      response.write(chunk);
-      if (response.writeQueueFull()) {
+      Future<Void> written = exchange.write(chunk);
+      if (exchange.isWriteQueueFull()) {
         body.pause();
+        written.onSuccess(done -> drained(read));
       } else {
         read.run();
+      }
+    }
+  }
+
+  private void drained(Runnable read) {
+    if (!exchange.isEnded()) {
+      read.run();
+      if (!exchange.isWriteQueueFull()) {
+        body.resume();
       }
     }
   }

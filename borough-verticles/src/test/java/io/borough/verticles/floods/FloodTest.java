@@ -64,7 +64,7 @@ class FloodTest {
       Certificates authority = new Certificates(folder.resolve("ca"));
       List<ForkedNode> nodes = new ArrayList<>();
       for (int i = 0; i < 3; i++) {
-        nodes.add(cluster.make(authority.issue("node-" + i)));
+        nodes.add(cluster.make(authority.issue("node-" + i).setHttpTls(false))); // the attackers speak plain HTTP
       }
       cluster.start(nodes);
       options.setSecurity(authority.issue("client"));

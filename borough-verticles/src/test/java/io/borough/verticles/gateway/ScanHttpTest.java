@@ -142,6 +142,22 @@ class ScanHttpTest {
     }
   }
 
+  /** Vert.x's write queue is full at sixteen chunks, however large they are: four such scans filled half a heap. */
+  @Test
+  void aReaderThatStopsIsSentNoMoreLargeEntriesThanItsSocketTakes() throws Exception {
+    for (int i = 0; i < 30; i++) {
+      put(Buffer.buffer("slow/" + i), Buffer.buffer("x".repeat(1 << 20)));
+    }
+    try (RawHttp http = new RawHttp(gateway.port(), 16_384)) {
+      http.request("GET", ENTRIES + "?prefix=slow/&encoding=utf8", null);
+      Awaitility.await().during(Duration.ofMillis(300)).atMost(Duration.ofSeconds(20))
+          .until(() -> gateway.node().lastScan != null && gateway.node().lastScan.paused);
+      assertThat(gateway.node().lastScan.given).isLessThan(12);
+      RawHttp.Answer head = http.readHead();
+      assertThat(keys(http.readBody(head.status(), head.headers()))).hasSize(30);
+    }
+  }
+
   /** A snapshot that nobody frees keeps RocksDB from dropping old versions. */
   @Test
   void aReaderThatGoesAwayFreesTheSnapshot() {
