@@ -130,12 +130,13 @@ final class ScanRoute {
       }
       Buffer full = chunk;
       chunk = Buffer.buffer();
+      if (!exchange.isWriteQueueFull()) {
+        room.read(); // the client has kept up so far, however long this chunk took to come
+      }
       Future<Void> written = exchange.write(full);
       if (exchange.isWriteQueueFull()) {
         entries.pause();
         written.onSuccess(done -> drained());
-      } else {
-        room.read();
       }
     }
 

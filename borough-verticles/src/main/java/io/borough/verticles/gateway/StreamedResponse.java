@@ -45,12 +45,13 @@ final class StreamedResponse {
 
   private void write(Buffer chunk, Runnable read) {
     if (!exchange.isEnded()) {
+      if (!exchange.isWriteQueueFull()) {
+        read.run(); // the client has kept up so far, however long this chunk took to come
+      }
       Future<Void> written = exchange.write(chunk);
       if (exchange.isWriteQueueFull()) {
         body.pause();
         written.onSuccess(done -> drained(read));
-      } else {
-        read.run();
       }
     }
   }
