@@ -18,6 +18,7 @@ import io.vertx.core.VertxOptions;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.eventbus.EventBusOptions;
 import io.vertx.core.internal.VertxInternal;
+import io.vertx.core.net.NetClient;
 import io.vertx.core.net.NetClientOptions;
 import io.vertx.core.net.NetServer;
 import io.vertx.core.net.NetServerOptions;
@@ -163,12 +164,14 @@ class BusStrangersTest {
     NetClientOptions options = new NetClientOptions().setSsl(true).setHostnameVerificationAlgorithm("")
         .setKeyCertOptions(certificate(trusted))
         .setTrustOptions(new PemTrustOptions().addCertPath(trusted.getTrustPath()));
-    NetSocket socket = await(plain.createNetClient(options).connect(node.busPort(), "127.0.0.1"));
+    NetClient client = plain.createNetClient(options); // Vert.x closes a client that is collected as garbage
+    NetSocket socket = await(client.connect(node.busPort(), "127.0.0.1"));
     Promise<Void> closed = Promise.promise();
     socket.closeHandler(closed::complete);
     socket.write(Buffer.buffer().appendInt(Integer.MAX_VALUE));
 
     await(closed.future());
+    await(client.close());
   }
 
   /** A member of the bus that has others send what is for it to another port. */
