@@ -16,6 +16,7 @@ import io.netty.handler.ssl.SslHandler;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.ClientAuth;
 import io.vertx.core.json.JsonObject;
+import io.vertx.core.net.NetClient;
 import io.vertx.core.net.NetClientOptions;
 import io.vertx.core.net.NetServer;
 import io.vertx.core.net.NetServerOptions;
@@ -50,6 +51,7 @@ class HandshakeWatchTest {
   private final PortGuards guards = new PortGuards();
   private final OwnPlainVertx own = new OwnPlainVertx(new NodeTransport(guards));
   private final AtomicInteger served = new AtomicInteger();
+  private final List<NetClient> clients = new ArrayList<>(); // Vert.x closes a client that is collected as garbage
   private Certificates authority;
   private Vertx vertx;
   private NetServer server;
@@ -86,7 +88,9 @@ class HandshakeWatchTest {
   }
 
   private void connect(NetClientOptions options) {
-    vertx.createNetClient(options).connect(server.actualPort(), "127.0.0.1");
+    NetClient client = vertx.createNetClient(options);
+    clients.add(client);
+    client.connect(server.actualPort(), "127.0.0.1");
   }
 
   private void awaitRefusals(int count) {

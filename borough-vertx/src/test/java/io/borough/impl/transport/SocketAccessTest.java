@@ -369,6 +369,7 @@ class SocketAccessTest {
     }
     await().until(() -> closed.size() >= 40);
     assertThat(List.copyOf(closed).subList(0, 40)).allMatch(number -> number < 60);
+    await(stranger.close()); // not before: Vert.x closes a client that is collected as garbage
   }
 
   /** Any program may reach the port, and a length alone must not cost memory. */
@@ -379,14 +380,16 @@ class SocketAccessTest {
     List<Buffer> garbage = List.of(Buffer.buffer("GET / HTTP/1.1\r\n\r\n"), Buffer.buffer("HZC"), Buffer.buffer()
         .appendInt(Integer.MAX_VALUE), Buffer.buffer().appendInt(0), Buffer.buffer().appendInt(1).appendByte((byte) 3),
         Buffer.buffer().appendInt(20).appendBytes(new byte[20]));
+    NetClient stranger = vertx.createNetClient();
     for (int i = 0; i < garbage.size(); i++) {
       AtomicBoolean closed = new AtomicBoolean();
-      NetSocket socket = await(vertx.createNetClient().connect(port, "127.0.0.1"));
+      NetSocket socket = await(stranger.connect(port, "127.0.0.1"));
       socket.closeHandler(end -> closed.set(true));
       socket.write(garbage.get(i).copy().appendInt(0));
       int refused = i + 1;
       await().until(() -> closed.get() && node.refusals().count() == refused);
     }
+    await(stranger.close());
   }
 
   /** Other nodes connect again to the address in the hello, and the bound one may mean nothing to them. */
