@@ -5,6 +5,7 @@ import static io.borough.testing.Futures.await;
 import io.borough.Borough;
 import io.borough.info.NodeState;
 import io.borough.info.RingInfo;
+import io.borough.info.ShardInfo;
 import io.borough.options.BoroughOptions;
 import io.borough.options.Role;
 import io.borough.options.SecurityOptions;
@@ -17,6 +18,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionTimeoutException;
@@ -28,6 +30,7 @@ import org.awaitility.core.ConditionTimeoutException;
 public final class ForkedCluster implements AutoCloseable {
   private static final String OPTIONS = "{\"placement\":{\"tickMs\":100}}";
   private static final long SETTLE_SECONDS = 120;
+  private static final int LOG_LINES = 30;
 
   private final Path folder;
   private final List<String> flags;
@@ -120,9 +123,25 @@ public final class ForkedCluster implements AutoCloseable {
         });
       });
     } catch (ConditionTimeoutException e) {
-      throw new AssertionError("not settled: " + nodes.stream().filter(ForkedNode::isAlive)
-          .map(node -> node.api().ring().toJson() + "\n" + node.errors()).toList(), e);
+      List<ForkedNode> alive = nodes.stream().filter(ForkedNode::isAlive).toList();
+      throw new AssertionError(Stream.concat(alive.stream().map(ForkedCluster::viewOf),
+          alive.stream().map(ForkedCluster::lastLinesOf)).collect(Collectors.joining("\n", "not settled:\n", "")), e);
     }
+  }
+
+  private static String viewOf(ForkedNode node) {
+    RingInfo ring = node.api().ring();
+    return node.nodeId() + " sees epoch " + ring.epoch() + ", "
+        + ring.nodes().stream().map(each -> each.nodeId() + " " + each.state()).toList() + ", "
+        + ring.shards().stream().map(ShardInfo::toJson).toList();
+  }
+
+  /** Returns the end of a node's log without stack traces, so that a report that is cut short shows every node. */
+  private static String lastLinesOf(ForkedNode node) {
+    List<String> lines = node.errors().lines().filter(line -> !line.startsWith("\t"))
+        .filter(line -> !line.contains("Failed appendEntries") && !line.contains("ServerNotReadyException")).toList();
+    return "log of " + node.nodeId() + ":\n"
+        + String.join("\n", lines.subList(Math.max(0, lines.size() - LOG_LINES), lines.size()));
   }
 
   /** Starts a client of the cluster in this JVM, which stops with the cluster at the latest. */
