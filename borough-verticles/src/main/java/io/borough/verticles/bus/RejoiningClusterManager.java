@@ -20,11 +20,10 @@ import io.vertx.core.spi.cluster.NodeListener;
 import io.vertx.core.spi.cluster.RegistrationInfo;
 import io.vertx.core.spi.cluster.RegistrationListener;
 import io.vertx.spi.cluster.hazelcast.HazelcastClusterManager;
-import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -47,7 +46,7 @@ final class RejoiningClusterManager implements ClusterManager {
   private static final int INFO_TRIES = 20;
 
   private final Config config;
-  private final Set<Consumer> consumers = new HashSet<>(); // those of this Vert.x; guarded by itself
+  private final Set<Consumer> consumers = ConcurrentHashMap.newKeySet(); // those of this Vert.x
   private volatile HazelcastClusterManager now;
   private volatile boolean joined; // false while there is no Hazelcast that runs
   private boolean left; // guarded by this
@@ -67,10 +66,6 @@ final class RejoiningClusterManager implements ClusterManager {
   /** Returns the manager of the present Hazelcast, which another one replaces after that has ended. */
   HazelcastClusterManager current() {
     return now;
-  }
-
-  Config getConfig() {
-    return config;
   }
 
   /** Ends the present Hazelcast for good and without waiting for other members. Blocks. */
@@ -177,7 +172,7 @@ final class RejoiningClusterManager implements ClusterManager {
     }
     watch(instance);
     registrationListener.registrationsLost(); // those that it remembers are of the former members
-    for (Consumer each : own()) {
+    for (Consumer each : List.copyOf(consumers)) {
       next.addRegistration(each.address(), each.registration(), (added, failure) -> {
         if (failure != null) {
           LOG.warn("The consumer of {} is not published again: {}", each.address(), Failures.messageOf(failure));
@@ -186,12 +181,6 @@ final class RejoiningClusterManager implements ClusterManager {
     }
     LOG.warn("The node has joined its event bus again");
     return true;
-  }
-
-  private List<Consumer> own() {
-    synchronized (consumers) {
-      return new ArrayList<>(consumers);
-    }
   }
 
   private interface Step {
@@ -253,7 +242,7 @@ final class RejoiningClusterManager implements ClusterManager {
   @Override
   public void setNodeInfo(NodeInfo info, Completable<Void> done) {
     nodeInfo = info;
-    now.setNodeInfo(info, done);
+    LostCalls.repeat(vertx.getOrCreateContext(), attempt -> now.setNodeInfo(info, attempt), () -> !hasLeft(), done);
   }
 
   @Override
@@ -294,23 +283,24 @@ final class RejoiningClusterManager implements ClusterManager {
 
   @Override
   public void addRegistration(String address, RegistrationInfo registration, Completable<Void> done) {
-    synchronized (consumers) {
-      consumers.add(new Consumer(address, registration));
-    }
-    now.addRegistration(address, registration, done);
+    Consumer consumer = new Consumer(address, registration);
+    consumers.add(consumer);
+    LostCalls.repeat(vertx.getOrCreateContext(), attempt -> now.addRegistration(address, registration, attempt),
+        () -> !hasLeft() && consumers.contains(consumer), done);
   }
 
   @Override
   public void removeRegistration(String address, RegistrationInfo registration, Completable<Void> done) {
-    synchronized (consumers) {
-      consumers.remove(new Consumer(address, registration));
-    }
-    now.removeRegistration(address, registration, done);
+    Consumer consumer = new Consumer(address, registration);
+    consumers.remove(consumer);
+    LostCalls.repeat(vertx.getOrCreateContext(), attempt -> now.removeRegistration(address, registration, attempt),
+        () -> !hasLeft() && !consumers.contains(consumer), done);
   }
 
   @Override
   public void getRegistrations(String address, Completable<List<RegistrationInfo>> found) {
-    now.getRegistrations(address, found);
+    LostCalls.repeat(vertx.getOrCreateContext(), attempt -> now.getRegistrations(address, attempt), () -> !hasLeft(),
+        found);
   }
 
   @Override

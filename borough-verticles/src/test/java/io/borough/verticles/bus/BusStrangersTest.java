@@ -145,7 +145,7 @@ class BusStrangersTest {
     List<String> members = List.of("127.0.0.1:" + node.port());
     return new HazelcastClusterManager(HazelcastVertx.manager(
         CLUSTER, BusEndpoint.of("127.0.0.1", new FreePorts("127.0.0.1").choose("port", 0, 0)), () -> members)
-        .getConfig());
+        .current().getConfig());
   }
 
   /** Counts its runs, in this JVM. */

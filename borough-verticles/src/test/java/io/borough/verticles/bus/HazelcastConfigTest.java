@@ -67,7 +67,8 @@ class HazelcastConfigTest {
   }
 
   private static Config config() {
-    return HazelcastVertx.manager("c", BusEndpoint.of("127.0.0.1", 5701), () -> List.of("127.0.0.1:5702")).getConfig();
+    return HazelcastVertx.manager("c", BusEndpoint.of("127.0.0.1", 5701), () -> List.of("127.0.0.1:5702")).current()
+        .getConfig();
   }
 
   private static String xml(Config config) {

@@ -33,7 +33,7 @@ class OwnVertxTest {
   @Test
   void aNodeThatTheMembersRefuseSaysSo() {
     int port = new FreePorts(HOST).choose("port", 0, 0);
-    Config config = HazelcastVertx.manager("opens", BusEndpoint.of(HOST, port), List::of).getConfig();
+    Config config = HazelcastVertx.manager("opens", BusEndpoint.of(HOST, port), List::of).current().getConfig();
     config.setProperty("hazelcast.partition.count", "31");
     HazelcastInstance older = Hazelcast.newHazelcastInstance(config);
     try {
