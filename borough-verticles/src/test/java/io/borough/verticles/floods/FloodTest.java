@@ -163,25 +163,13 @@ class FloodTest {
   @EnumSource
   @Timeout(value = 30, unit = TimeUnit.MINUTES)
   void nodesLiveThroughAFlood(Flood flood) {
-    check(flood.name(), () -> {
-      try (Attacker attacker = new Attacker(httpPorts())) {
-        flood.begin(attacker);
-        rest(SECONDS);
-        return attacker.answers();
-      }
-    });
+    check(flood.name(), () -> FloodProcess.run(List.of(flood), httpPorts(), () -> rest(SECONDS)));
   }
 
   @Test
   @Timeout(value = 30, unit = TimeUnit.MINUTES)
   void nodesLiveThroughAllFloodsAtOnce() {
-    check("ALL_AT_ONCE", () -> {
-      try (Attacker attacker = new Attacker(httpPorts())) {
-        Stream.of(Flood.values()).forEach(flood -> flood.begin(attacker));
-        rest(SECONDS);
-        return attacker.answers();
-      }
-    });
+    check("ALL_AT_ONCE", () -> FloodProcess.run(List.of(Flood.values()), httpPorts(), () -> rest(SECONDS)));
   }
 
   private static void check(String name, Supplier<String> flood) {
