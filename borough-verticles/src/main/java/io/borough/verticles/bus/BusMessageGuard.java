@@ -101,6 +101,15 @@ final class BusMessageGuard extends ByteToMessageDecoder {
     }
   }
 
+  /** Closes a connection whose peer does not read: Vert.x writes only the answers to pings there, without a bound. */
+  @Override
+  public void channelWritabilityChanged(ChannelHandlerContext context) {
+    if (!refused && !context.channel().isWritable()) {
+      refuse(context, Unpooled.EMPTY_BUFFER, "it does not read the answers to its pings");
+    }
+    context.fireChannelWritabilityChanged();
+  }
+
   @Override
   protected void handlerRemoved0(ChannelHandlerContext context) {
     unfinished.hold(0);

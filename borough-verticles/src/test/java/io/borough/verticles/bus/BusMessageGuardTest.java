@@ -53,6 +53,15 @@ class BusMessageGuardTest {
     assertThat(frames.connection().hold(BusMessageGuard.MAX_MESSAGE_BYTES)).as("room afterwards").isTrue();
   }
 
+  /** Vert.x answers each ping with a byte, and keeps every byte that the socket does not take. */
+  @Test
+  void aConnectionThatReadsNoAnswersToItsPingsIsClosed() {
+    for (int i = 0; i < 10_000 && connection.isOpen(); i++) {
+      connection.write(Unpooled.wrappedBuffer(new byte[1]));
+    }
+    assertThat(connection.isOpen()).isFalse();
+  }
+
   @Test
   void theLongestMessageIsTaken() {
     ByteBuf longest = message().writeByte(12).writeByte(0).writeInt(1).writeByte('a').writeInt(0).writeInt(0)

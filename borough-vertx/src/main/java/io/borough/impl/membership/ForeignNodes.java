@@ -19,11 +19,14 @@ import java.util.function.Predicate;
  * <p>Thread: any may read; the messenger's thread writes.
  */
 final class ForeignNodes {
+  private static final long CLIENT_ANSWER_NANOS = 1_000_000_000;
+
   private final ContextInternal context;
   private final Announcements announcements;
   private final Set<BusId> missed = new HashSet<>(); // bus ids that were not there at the last check
   private volatile MembershipView known = MembershipView.EMPTY;
   private boolean checking;
+  private long answeredNanos = System.nanoTime() - CLIENT_ANSWER_NANOS; // when a client was last answered
 
   ForeignNodes(ContextInternal context, Announcements announcements) {
     this.context = context;
@@ -34,11 +37,22 @@ final class ForeignNodes {
     return known.all();
   }
 
-  /** Adds a node; returns true when its bus id is new. */
+  /**
+   * Adds a node; returns whether to publish this node's announcement for it. A new bus id is answered, but those of
+   * clients once a second: a client invents ids at will, and what is published waits for all that do not read.
+   */
   boolean add(NodeAnnouncement announcement) {
     boolean isNew = known.byBusId(announcement.busId()) == null;
     known = known.with(announcement);
-    return isNew;
+    if (!isNew || announcement.data()) {
+      return isNew;
+    }
+    long now = System.nanoTime();
+    if (now - answeredNanos < CLIENT_ANSWER_NANOS) {
+      return false;
+    }
+    answeredNanos = now;
+    return true;
   }
 
   /** Removes the nodes whose bus ids match; returns true when there were any. */

@@ -224,6 +224,9 @@ public final class Membership implements LiveNodes {
       }
       return;
     }
+    if (announcement.data()) {
+      messenger.addDataNode(announcement.busId());
+    }
     if (isOurs(announcement)) {
       messenger.unblock(announcement.busId());
       changed(foreign.remove(announcement.busId()::equals));
@@ -296,10 +299,10 @@ public final class Membership implements LiveNodes {
   /** Records a foreign node and exchanges no frames with it; that node finds this one by published announcements. */
   private void acceptForeign(NodeAnnouncement announcement) {
     messenger.block(announcement.busId());
-    boolean isNew = foreign.add(announcement.withAnswer(false));
+    boolean isToBeAnswered = foreign.add(announcement.withAnswer(false));
     remove(announcement.busId()::equals);
     changed(true);
-    if (isNew) {
+    if (isToBeAnswered) {
       publish();
     }
   }

@@ -44,8 +44,7 @@ final class MembershipView {
   MembershipView with(NodeAnnouncement announcement) {
     NodeAnnouncement before = byBusId.get(announcement.busId());
     boolean known = before != null && before.serial() >= announcement.serial();
-    int maxSize = announcement.data() ? MAX_NODES : ClientQuota.MAX_PEERS_WITH_CLIENTS;
-    if (known || before == null && byBusId.size() >= maxSize) {
+    if (known || before == null && !hasPlace(announcement)) {
       return this;
     }
     Map<BusId, NodeAnnouncement> next = new HashMap<>(byBusId);
@@ -55,6 +54,16 @@ final class MembershipView {
     }
     next.put(announcement.busId(), announcement);
     return new MembershipView(next);
+  }
+
+  private boolean hasPlace(NodeAnnouncement announcement) {
+    if (announcement.data()) {
+      return byBusId.size() < MAX_NODES;
+    }
+    String process = announcement.busId().instance();
+    return byBusId.size() < ClientQuota.MAX_PEERS_WITH_CLIENTS
+        && all().stream().filter(other -> !other.data() && other.busId().instance().equals(process)).count()
+            < ClientQuota.MAX_CLIENTS_OF_PROCESS;
   }
 
   /** Returns the nodes without those whose bus ids match. The same object when there are none. */

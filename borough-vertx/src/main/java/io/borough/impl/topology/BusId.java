@@ -7,6 +7,8 @@ import io.borough.impl.wire.WireWriter;
 
 /** The address of a running node on the event bus: a new one at every start. Written as text. */
 public record BusId(String text) implements WireValue, Comparable<BusId> {
+  private static final int MAX_READ_LENGTH = 512; // a host's name fits twice; tables keep thousands of ids
+
   /**
    * Makes an id of its text.
    *
@@ -30,11 +32,24 @@ public record BusId(String text) implements WireValue, Comparable<BusId> {
   }
 
   public static BusId readFrom(WireReader wire) {
-    String text = wire.text();
+    String text = readText(wire);
     if (text.isEmpty()) {
       throw new WireFormatException("a bus id is empty");
     }
     return new BusId(text);
+  }
+
+  /**
+   * Reads the text of an id, which may be empty.
+   *
+   * @throws WireFormatException when the text is longer than that of any node
+   */
+  public static String readText(WireReader wire) {
+    String text = wire.text();
+    if (text.length() > MAX_READ_LENGTH) {
+      throw new WireFormatException("a bus id of " + text.length() + " characters");
+    }
+    return text;
   }
 
   @Override

@@ -145,6 +145,11 @@ public final class BusCarrier implements Carrier {
   }
 
   @Override
+  public boolean sharesConnections() {
+    return true;
+  }
+
+  @Override
   public Future<Void> close() {
     vertx.cancelTimer(timer);
     registrations.close();

@@ -136,6 +136,11 @@ public final class BusMessenger implements Messenger {
     connections.unblock(peer);
   }
 
+  /** Notes that a peer has announced itself as a data node. On the event bus all others have the bounds of clients. */
+  public void addDataNode(BusId peer) {
+    connections.addDataNode(peer);
+  }
+
   /** Sets the check whether a bus id is of a node of this cluster; it is called on the messenger's event loop. */
   public void memberCheck(Predicate<BusId> known) {
     connections.memberCheck(known);

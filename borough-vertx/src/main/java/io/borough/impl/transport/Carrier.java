@@ -38,6 +38,11 @@ public interface Carrier {
    */
   boolean disconnect(BusId peer);
 
+  /** Returns whether {@link #disconnect} can close nothing, so that frames wait for as long as a peer does not read. */
+  default boolean sharesConnections() {
+    return false;
+  }
+
   /** Returns the announcements, which are exchanged also with nodes of other clusters of the same name. */
   Announcements announcements();
 

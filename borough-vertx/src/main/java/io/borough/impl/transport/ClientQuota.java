@@ -13,6 +13,9 @@ public final class ClientQuota {
   /** A table of peers takes no further client when it has so many peers: its other places are kept for nodes. */
   public static final int MAX_PEERS_WITH_CLIENTS = 3_072;
 
+  /** The most bus ids of clients that a table takes of one process, so that other processes find places. */
+  public static final int MAX_CLIENTS_OF_PROCESS = 256;
+
   private static final int MAX_NODES = 1_024;
 
   /** The most clients, whatever the heap. Each has a place in every table, however many nodes are connected. */

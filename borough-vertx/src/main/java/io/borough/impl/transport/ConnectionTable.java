@@ -33,6 +33,7 @@ final class ConnectionTable {
 
   private final ContextInternal context;
   private final Carrier carrier;
+  private final ClientBacklog backlog;
   private final PendingCalls pending;
   private final Listeners events;
   private final Function<BusId, PeerConnection> newLink;
@@ -52,10 +53,11 @@ final class ConnectionTable {
   private volatile Predicate<BusId> isMember = peer -> false;
   private long pollNanos;
 
-  ConnectionTable(ContextInternal context, Carrier carrier, PendingCalls pending, Listeners events,
-      StreamOptions options, Function<BusId, PeerConnection> newLink) {
+  ConnectionTable(ContextInternal context, Carrier carrier, ClientBacklog backlog, PendingCalls pending,
+      Listeners events, StreamOptions options, Function<BusId, PeerConnection> newLink) {
     this.context = context;
     this.carrier = carrier;
+    this.backlog = backlog;
     this.pending = pending;
     this.events = events;
     this.newLink = newLink;
@@ -104,12 +106,17 @@ final class ConnectionTable {
     if (!nodes.contains(node) && (System.nanoTime() - pollNanos) / 1_000_000 >= MIN_POLL_MS) {
       poll(); // it may have joined since the last check
     }
-    return nodes.contains(node) ? meet(peer) : null;
+    return nodes.contains(node) && hasPlace(peer) ? meet(peer) : null;
   }
 
   /** Returns whether one more client leaves room for nodes. */
   boolean hasRoomForClient() {
     return links.size() < ClientQuota.MAX_PEERS_WITH_CLIENTS;
+  }
+
+  /** Returns whether the bounds of {@link ClientBacklog} let a peer without a connection have one. */
+  boolean hasPlace(BusId peer) {
+    return backlog.hasPlace(peer, links.values(), nodes);
   }
 
   /** Makes a connection to a node; returns null when there are too many. */
@@ -267,6 +274,7 @@ final class ConnectionTable {
       return;
     }
     nodes = now;
+    backlog.retain(now);
     for (PeerConnection link : all()) {
       if (link.hasLeft(now.contains(link.busId().instance()), pollNanos, GRACE_MS)) {
         remove(link, "it has left the bus");

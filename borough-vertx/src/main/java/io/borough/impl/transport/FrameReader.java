@@ -3,6 +3,7 @@ package io.borough.impl.transport;
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.impl.message.MessageType;
+import io.borough.impl.topology.BusId;
 import io.borough.impl.wire.WireFormatException;
 import io.borough.impl.wire.WireMessage;
 import io.borough.impl.wire.WireReader;
@@ -59,7 +60,7 @@ final class FrameReader {
     this.wire = wire;
     int version = wire.int8();
     cluster = version == 1 ? ClusterIdentity.NONE : new UUID(wire.int64(), wire.int64());
-    sender = wire.text();
+    sender = BusId.readText(wire);
     if (version != FrameWriter.VERSION) {
       throw new UnsupportedVersionException(version, sender);
     }

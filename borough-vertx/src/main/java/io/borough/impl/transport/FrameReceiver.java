@@ -98,11 +98,11 @@ final class FrameReceiver {
   private PeerConnection linkTo(String sender, PeerIdentity identity) {
     PeerConnection link = table.find(sender);
     if (link == null && !tasks.isClosed()) {
-      if (identity != null && !identity.isNode() && !table.hasRoomForClient()) {
+      BusId peer = new BusId(sender);
+      if (identity != null && !identity.isNode() && !table.hasRoomForClient() || !table.hasPlace(peer)) {
         refusals.forbidden(sender, "the node has no room for one more client");
         return null;
       }
-      BusId peer = new BusId(sender);
       link = table.meet(peer);
       if (link != null) {
         events.peerConnected.fire(peer);
@@ -129,6 +129,7 @@ final class FrameReceiver {
     private final UUID from;
     private final PeerIdentity identity; // null when only the frame says who has sent it
     private final List<Inbound<?>> arrived = new ArrayList<>();
+    private final boolean isBehind;
     private boolean pinged;
 
     Contents(PeerLane lane, UUID from, PeerIdentity identity) {
@@ -136,6 +137,7 @@ final class FrameReceiver {
       this.link = lane.link();
       this.from = from;
       this.identity = identity;
+      isBehind = sender.isBehind(lane);
     }
 
     private boolean isForged(WireMessage message) {
@@ -170,7 +172,8 @@ final class FrameReceiver {
       int bytes = Math.max(ByteBudget.costOf(message), isSized ? length : 0);
       ByteBudget.Account account = link.account();
       boolean hasUnreadReplies = type.service() == Service.HANDLER && account.reserved() > account.maxBytes();
-      boolean hasUnreadAnswers = link.answerBytes() > account.maxBytes() && type.sender().mayBeClient();
+      boolean hasUnreadAnswers = (isBehind || link.answerBytes() > account.maxBytes())
+          && type.sender().mayBeClient();
       if (hasUnreadReplies || hasUnreadAnswers || bytes > 0 && !account.tryReserve(bytes)) {
         tasks.add(() -> sender.fail(link.busId(), lane.number(), callId, ByteBudget.exhausted()));
         return;

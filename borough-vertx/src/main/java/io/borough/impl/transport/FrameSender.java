@@ -7,13 +7,16 @@ import io.borough.impl.message.MessageType;
 import io.borough.impl.topology.BusId;
 import io.borough.impl.wire.WireMessage;
 import io.borough.options.StreamOptions;
+import io.vertx.core.Future;
 import io.vertx.core.eventbus.ReplyException;
 import io.vertx.core.eventbus.ReplyFailure;
 import io.vertx.core.internal.ContextInternal;
 import java.net.ConnectException;
 import java.net.NoRouteToHostException;
 import java.net.UnknownHostException;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
 
@@ -21,7 +24,9 @@ import java.util.function.Consumer;
  * Fills one frame per tick for each lane of each node and sends it.
  *
  * <p>Thread: the messenger's. A sent frame waits in the carrier until the socket accepts it. The waiting bytes are
- * bounded here, because the carriers have no bound: messages for each lane, and answers for each node.
+ * bounded here, because the carriers have no bound: messages for each lane, and answers for each node. On the
+ * event bus a lane to a client is cut off when {@link ClientBacklog} has no room for a frame: all its frames are
+ * dropped until {@link #resume} tells the client so.
  */
 final class FrameSender {
   static final int MAX_FRAME_BYTES = 1 << 20; // a larger frame is sent before the end of the tick
@@ -29,16 +34,19 @@ final class FrameSender {
 
   private final ContextInternal context;
   private final ConnectionTable table;
+  private final ClientBacklog backlog;
   private final PendingCalls pending;
   private final ConnectionTable.Listeners events;
   private final long maxOutboxBytes;
   private final long maxOneWayBytes;
   private final Set<PeerLane> filling = new LinkedHashSet<>(); // those with a frame that is not sent yet
+  private final Set<PeerLane> cutOff = new HashSet<>();
 
-  FrameSender(ContextInternal context, ConnectionTable table, PendingCalls pending, ConnectionTable.Listeners events,
-      StreamOptions options) {
+  FrameSender(ContextInternal context, ConnectionTable table, ClientBacklog backlog, PendingCalls pending,
+      ConnectionTable.Listeners events, StreamOptions options) {
     this.context = context;
     this.table = table;
+    this.backlog = backlog;
     this.pending = pending;
     this.events = events;
     maxOutboxBytes = options.getMaxOutboxBytes();
@@ -169,6 +177,31 @@ final class FrameSender {
     }
   }
 
+  /** Returns whether the calls that come on a lane are to be refused, because their answers may find no room. */
+  boolean isBehind(PeerLane lane) {
+    String process = processOf(lane);
+    return process != null && (cutOff.contains(lane) || backlog.isBehind(process));
+  }
+
+  /** Tells the clients that were cut off, and have room again, that frames were lost. To be called at every sweep. */
+  void resume() {
+    cutOff.removeIf(lane -> !table.isCurrent(lane.link()));
+    for (PeerLane lane : List.copyOf(cutOff)) {
+      String process = processOf(lane);
+      if (process == null || !backlog.isBehind(process)) {
+        cutOff.remove(lane);
+        frame(lane).ping(); // a peer fails its calls only at a gap after a frame that it has received
+        breakOff(lane);
+        frame(lane).ping();
+        flush(lane);
+      }
+    }
+  }
+
+  private String processOf(PeerLane lane) {
+    return backlog.processOf(lane.link().busId(), table.nodes());
+  }
+
   /** Sends every frame that is being filled. */
   void flushAll() {
     while (!filling.isEmpty()) {
@@ -214,11 +247,25 @@ final class FrameSender {
 
   private void flush(PeerLane lane) {
     filling.remove(lane);
-    if (table.isCurrent(lane.link())) {
-      long linkId = lane.linkId();
-      long seq = lane.seq();
-      lane.flush().onFailure(cause -> unsent(lane, linkId, seq, cause));
+    if (!table.isCurrent(lane.link())) {
+      return;
     }
+    String process = processOf(lane);
+    int bytes = lane.frame().length() + PeerLane.WRITE_OVERHEAD_BYTES + lane.link().busId().text().length();
+    if (process != null && (cutOff.contains(lane) || !backlog.tryReserve(process, bytes))) {
+      lane.drop();
+      if (cutOff.add(lane)) {
+        events.linkBroken.fire(lane.link().busId());
+      }
+      return;
+    }
+    long linkId = lane.linkId();
+    long seq = lane.seq();
+    Future<Void> written = lane.flush();
+    if (process != null) {
+      written.onComplete(done -> backlog.release(process, bytes));
+    }
+    written.onFailure(cause -> unsent(lane, linkId, seq, cause));
   }
 
   /** Handles a frame that was not written completely. */

@@ -37,6 +37,7 @@ final class PeerConnections {
   private final ClusterIdentity cluster;
   private final RefusalLog refusals = new RefusalLog();
   private final ConnectionTable.Listeners events;
+  private final ClientBacklog backlog;
   private final ConnectionTable table;
   private final FrameSender sender;
   private final FrameReceiver receiver;
@@ -60,8 +61,9 @@ final class PeerConnections {
     this.pending = pending;
     this.budget = budget;
     events = new ConnectionTable.Listeners(vertx);
-    table = new ConnectionTable(context, carrier, pending, events, options, this::newLink);
-    sender = new FrameSender(context, table, pending, events, options);
+    backlog = new ClientBacklog(carrier, budget);
+    table = new ConnectionTable(context, carrier, backlog, pending, events, options, this::newLink);
+    sender = new FrameSender(context, table, backlog, pending, events, options);
     tasks = new EventLoopMailbox(context, sender::flushAll);
     receiver = new FrameReceiver(tasks, table, sender, pending, events, cluster, refusals, inboxes);
     maxOneWay = (int) Math.max(MIN_ONE_WAY, 16L * options.getMaxStreams());
@@ -99,6 +101,10 @@ final class PeerConnections {
 
   void unblock(BusId peer) {
     tasks.add(() -> table.unblock(peer));
+  }
+
+  void addDataNode(BusId peer) {
+    tasks.add(() -> backlog.addDataNode(peer));
   }
 
   void memberCheck(Predicate<BusId> known) {
@@ -187,6 +193,7 @@ final class PeerConnections {
     sweepNanos = now;
     pending.expire(now);
     table.sweep(now, lateNanos, link -> tasks.add(() -> sender.write(link.lanes().get(0), FrameWriter::ping)));
+    sender.resume();
   }
 
   /** Receives what the carrier brings. */

@@ -92,6 +92,14 @@ final class PeerLane {
     });
   }
 
+  /** Drops the frame. Its number is not used again, so that the peer notices the gap. */
+  void drop() {
+    link.addAnswerBytes(-frameAnswerBytes);
+    frameAnswerBytes = 0;
+    frame = null;
+    nextSeq++;
+  }
+
   /** Counts what the frame has grown by as an answer that was not reserved in the budget before it was made. */
   void answered(int lengthBefore) {
     int bytes = frame.length() - lengthBefore + (frameAnswerBytes == 0 ? WRITE_OVERHEAD_BYTES : 0);

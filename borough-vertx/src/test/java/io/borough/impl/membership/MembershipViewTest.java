@@ -68,7 +68,7 @@ class MembershipViewTest {
     MembershipView nodes = MembershipView.EMPTY;
     RingNode chosen = hello("v.0", "client").node();
     for (int i = 0; i < MembershipView.MAX_NODES; i++) {
-      nodes = nodes.with(new NodeAnnouncement(busId("v." + i), false, chosen, "", List.of(), false));
+      nodes = nodes.with(new NodeAnnouncement(busId("v" + i + ".a"), false, chosen, "", List.of(), false));
     }
     assertThat(nodes.with(hello("v.new", "new")).byNodeId(nodeId("new"))).isNotNull();
   }

@@ -53,10 +53,12 @@ class FrameSenderTest {
     ConnectionTable.Listeners events = new ConnectionTable.Listeners((VertxInternal) vertx);
     StreamOptions options = new StreamOptions().setMaxOutboxBytes(1 << 20).setPeerBudgetBytes(1 << 16).setMaxStreams(1)
         .setWindowBytes(1 << 16);
-    table = new ConnectionTable(context, new BusCarrier((VertxInternal) vertx, "test"), pending, events, options,
+    Carrier carrier = new BusCarrier((VertxInternal) vertx, "test");
+    ClientBacklog backlog = new ClientBacklog(carrier, new ByteBudget(1 << 30));
+    table = new ConnectionTable(context, carrier, backlog, pending, events, options,
         peer -> new PeerConnection(peer, busId("local.0000000000000000"), new ClusterIdentity(),
             List.of(bus), () -> ++lastLinkId, new ByteBudget(1 << 30).account(1), System.nanoTime()));
-    sender = new FrameSender(context, table, pending, events, options);
+    sender = new FrameSender(context, table, backlog, pending, events, options);
     go(() -> {
       table.open();
       events.linkBroken.add(broken::add);

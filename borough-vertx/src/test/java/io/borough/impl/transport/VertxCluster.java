@@ -52,9 +52,14 @@ public final class VertxCluster implements AfterAllCallback, AutoCloseable {
 
   /** Starts one more instance and waits until all are in one cluster. */
   public Vertx start() {
+    return start(new EventBusOptions().setPort(0));
+  }
+
+  /** Does what {@link #start()} does, with the given ports of the event bus. */
+  public Vertx start(EventBusOptions bus) {
     HazelcastClusterManager manager = manager(name, firstMember);
     VertxOptions options = new VertxOptions()
-        .setEventBusOptions(new EventBusOptions().setHost("127.0.0.1").setPort(0))
+        .setEventBusOptions(bus.setHost("127.0.0.1"))
         .setEventLoopPoolSize(2);
     Vertx vertx = await(Vertx.builder().with(options).withClusterManager(manager).buildClustered());
     if (firstMember == null) {
