@@ -10,6 +10,7 @@ import io.borough.impl.client.ClientRuntime;
 import io.borough.impl.message.MembershipMessages.NodeAnnouncement;
 import io.borough.impl.stream.InboundStream;
 import io.borough.impl.transport.BusCarrier;
+import io.borough.impl.transport.PlainReplies;
 import io.borough.options.RequestOptions;
 import io.vertx.core.Future;
 import io.vertx.core.MultiMap;
@@ -38,6 +39,7 @@ public final class EventBusBridgeVerticle extends VerticleBase {
 
   private final String address;
   private final ClientRuntime client;
+  private PlainReplies replies; // set by start
   private boolean registered; // at the address with the cluster's id
 
   public EventBusBridgeVerticle(String clusterName, ClientRuntime client) {
@@ -47,6 +49,7 @@ public final class EventBusBridgeVerticle extends VerticleBase {
 
   @Override
   public Future<?> start() {
+    replies = new PlainReplies(vertx, client.budget(), client.refusals());
     client.membership().onChange(changed -> registerClusterAddress());
     return Future.all(registerClusterAddress(),
         vertx.eventBus().<Object>consumer(address, this::requestToAnyCluster).completion());
@@ -76,6 +79,9 @@ public final class EventBusBridgeVerticle extends VerticleBase {
   }
 
   private void request(Message<Object> message) {
+    if (!replies.admit(message)) {
+      return;
+    }
     String wanted = message.headers().get(CLUSTER);
     if (wanted != null && !wanted.equals(client.membership().clusterId())) {
       fail(message, ErrorCode.WRONG_CLUSTER.failure("the request is for cluster " + wanted
@@ -109,7 +115,7 @@ public final class EventBusBridgeVerticle extends VerticleBase {
         .onFailure(cause -> fail(message, Failures.of(cause)));
   }
 
-  private static void reply(Message<Object> message, Payload reply) {
+  private void reply(Message<Object> message, Payload reply) {
     Object body = reply.body();
     boolean standard = body == null || body instanceof Buffer || body instanceof String || body instanceof JsonObject
         || body instanceof JsonArray;
@@ -124,11 +130,11 @@ public final class EventBusBridgeVerticle extends VerticleBase {
     DeliveryOptions options = new DeliveryOptions();
     reply.headers().forEach(header -> options.addHeader(header.getKey(), header.getValue()));
     reply.streamNames().forEach(name -> ((InboundStream) reply.stream(name)).abandon()); // not sent
-    message.reply(body, options);
+    replies.reply(message, body, options);
   }
 
-  private static void fail(Message<Object> message, BoroughException failure) {
-    message.fail(failure.code().number(),
+  private void fail(Message<Object> message, BoroughException failure) {
+    replies.fail(message, failure.code(),
         failure instanceof HandlerException refusal ? refusal.toJson().encode() : failure.getMessage());
   }
 }
