@@ -1,5 +1,6 @@
 package io.borough.verticles.gateway;
 
+import io.borough.error.BoroughException;
 import io.borough.impl.transport.ByteBudget;
 import io.borough.impl.transport.ForcedClose;
 import io.vertx.core.Vertx;
@@ -47,12 +48,21 @@ final class HeldResponses {
           })
           .onFailure(exchange::fail);
     } else {
-      refuse(exchange);
+      refuse(exchange, ByteBudget.exhausted());
     }
   }
 
   /** Sends a response with a body, or {@code OVERLOADED} when the body does not fit. */
   void send(HttpExchange exchange, String contentType, Buffer body) {
+    send(exchange, contentType, body, ByteBudget::exhausted);
+  }
+
+  /** Sends a handler's reply, or {@code CONNECTION_LOST}: {@code OVERLOADED} would say that the handler has not run. */
+  void sendReply(HttpExchange exchange, String contentType, Buffer body) {
+    send(exchange, contentType, body, ByteBudget::dropped);
+  }
+
+  private void send(HttpExchange exchange, String contentType, Buffer body, Supplier<BoroughException> noRoom) {
     int bytes = body.length();
     if (bytes < ByteBudget.COUNTED_BYTES) {
       HttpResponses.send(exchange.request(), 200, contentType, body);
@@ -63,12 +73,12 @@ final class HeldResponses {
         budget.release(bytes);
       });
     } else {
-      refuse(exchange);
+      refuse(exchange, noRoom.get());
     }
   }
 
-  private void refuse(HttpExchange exchange) {
-    exchange.fail(ByteBudget.exhausted());
+  private void refuse(HttpExchange exchange, BoroughException failure) {
+    exchange.fail(failure);
     endStalled(System.nanoTime());
   }
 

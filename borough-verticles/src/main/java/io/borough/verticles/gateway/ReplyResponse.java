@@ -63,7 +63,7 @@ final class ReplyResponse {
       HttpResponses.empty(exchange.request(), 200);
       return;
     }
-    responses.send(exchange, contentType(), BodyCodec.encode(body).bytes());
+    responses.sendReply(exchange, contentType(), BodyCodec.encode(body).bytes());
   }
 
   private void stream(ReadStream<Buffer> body) {

@@ -14,6 +14,7 @@ import io.borough.impl.message.HandlerMessages.HandlerReply;
 import io.borough.impl.message.HandlerMessages.HandlerRequest;
 import io.borough.impl.message.MembershipMessages.LeaderHint;
 import io.borough.impl.topology.NodeId;
+import io.borough.impl.transport.ByteBudget;
 import io.borough.impl.transport.Inbound;
 import io.borough.verticles.handler.turn.Refusals;
 import io.vertx.core.AsyncResult;
@@ -114,6 +115,10 @@ final class HandlerRunner {
     }
     if (request.inbound().expiresWithin(LEAST_MS)) {
       end(request, ErrorCode.UNAVAILABLE.failure("the handler's context was busy until the request's deadline"));
+      return;
+    }
+    if (request.inbound().hasUnreadReplies()) { // a burst is admitted before its first reply is made
+      end(request, ByteBudget.exhausted());
       return;
     }
     HandlerRequest message = request.message();

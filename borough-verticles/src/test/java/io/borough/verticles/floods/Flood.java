@@ -8,7 +8,7 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
-/** Ways to ask a node for more than it can hold. The partition {@code large} has values of 1 MiB. */
+/** Ways to ask a node for more than it can hold. The partition {@code large} has values and replies of 1 MiB. */
 enum Flood {
   /** A tree of the whole text would be 30 times as large as the text. */
   ARRAYS_OF_OBJECTS(on -> on.ask(16, always(json("/partitions/p/reads", repeated("{},"))))),
@@ -22,6 +22,9 @@ enum Flood {
   LARGE_VALUES_AT_ONCE(on -> on.ask(300, () -> request("PUT", large(), "Content-Length: " + Flood.MIB)
       .appendBytes(new byte[Flood.MIB]))),
   LARGE_READS_AT_ONCE(on -> on.ask(300, () -> request("GET", large()))),
+  LARGE_REPLIES_AT_ONCE(on -> on.ask(1_000, always(
+      request("POST", "/partitions/large/requests", "Content-Type: text/plain", "Content-Length: 5")
+          .appendString("later")))),
   BODIES_THAT_DO_NOT_END(on -> on.drip(500, 1_000, () -> request("PUT", large() + "?timeoutMs=60000",
       "Content-Length: " + Flood.MIB).appendBytes(new byte[Flood.MIB / 2]))),
   BLOBS_THAT_DO_NOT_END(on -> on.drip(1_500, 1_000, always(request("PUT", "/partitions/p/blobs/b?timeoutMs=60000",

@@ -30,6 +30,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Three nodes with a heap of 256 MiB get more than they can hold, for as many seconds as the system property {@code
@@ -58,7 +59,7 @@ class FloodTest {
 
   @BeforeAll
   static void start() throws IOException {
-    cluster = new ForkedCluster(folder);
+    cluster = new ForkedCluster(folder, "--handler", "large=" + FrozenClient.LargeReplies.class.getName());
     BoroughOptions options = new BoroughOptions();
     if (SECURE) {
       Certificates authority = new Certificates(folder.resolve("ca"));
@@ -111,14 +112,15 @@ class FloodTest {
   }
 
   /** Three values in four are still with the nodes when the client hangs, and go nowhere. */
-  @Test
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
   @Timeout(value = 30, unit = TimeUnit.MINUTES)
-  void clientsThatHangWithManyLargeReadsOpenHarmNobody() {
+  void clientsThatHangWithManyLargeReadsOpenHarmNobody(boolean plain) {
     assumeTrue(!SECURE, "the hanging client has no certificate");
-    check("CLIENTS_THAT_HANG", () -> {
+    check(plain ? "PLAIN_CALLERS_THAT_HANG" : "CLIENTS_THAT_HANG", () -> {
       List<String> base = cluster.nodes().stream().map(ForkedNode::address).toList();
       for (long left = SECONDS; left > 0; left -= HANGING_SECONDS) {
-        Process hanging = FrozenClient.launch(base);
+        Process hanging = FrozenClient.launch(base, plain);
         rest(HANGING_SECONDS);
         hanging.destroyForcibly();
       }

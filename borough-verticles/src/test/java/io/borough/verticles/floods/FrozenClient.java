@@ -3,24 +3,42 @@ package io.borough.verticles.floods;
 import static io.borough.testing.Futures.await;
 
 import io.borough.Borough;
+import io.borough.Payload;
+import io.borough.Request;
+import io.borough.RequestVerticle;
 import io.borough.options.BoroughOptions;
 import io.borough.options.Role;
+import io.vertx.core.Future;
+import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
+import io.vertx.core.eventbus.DeliveryOptions;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
-/** A client that asks for many large values at once and then hangs, until it is killed. */
-final class FrozenClient {
+/** A client that asks for many large values at once, by gets or plain event-bus requests, and then hangs. */
+public final class FrozenClient {
   private static final int GETS = 600;
+  private static final int PLAIN_REQUESTS = 1_200;
 
   private FrozenClient() {}
 
+  /** Answers with 1 MiB: at once, or after a while when the request's body is "later". */
+  public static final class LargeReplies extends RequestVerticle {
+    private final Buffer large = Buffer.buffer(new byte[Flood.MIB]);
+
+    @Override
+    protected Future<Payload> handle(Request request) {
+      boolean waits = "later".equals(request.payload().body());
+      return (waits ? vertx.timer(200) : Future.succeededFuture()).map(now -> Payload.of(large));
+    }
+  }
+
   /** Begins to start one, which joins the cluster of these addresses. */
-  static Process launch(List<String> base) {
+  static Process launch(List<String> base, boolean plain) {
     List<String> command = new ArrayList<>(List.of(Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-        "-XX:TieredStopAtLevel=1", "-Xmx1g", "-cp", System.getProperty("java.class.path"),
+        "-XX:TieredStopAtLevel=1", "-Xmx1g", "-Dplain=" + plain, "-cp", System.getProperty("java.class.path"),
         FrozenClient.class.getName()));
     command.addAll(base);
     try {
@@ -35,9 +53,17 @@ final class FrozenClient {
   public static void main(String[] base) throws IOException, InterruptedException {
     Borough client = Borough.create(new BoroughOptions().setRole(Role.CLIENT).setBase(List.of(base)));
     await(client.start());
-    await(client.partition("large").get(Buffer.buffer("k0")));
-    for (int i = 0; i < GETS; i++) {
-      client.partition("large").get(Buffer.buffer("k" + i % Flood.LARGE_VALUES));
+    Vertx vertx = await(client.partition("large").get(Buffer.buffer("k0")).map(got -> Vertx.currentContext().owner()));
+    if (Boolean.getBoolean("plain")) {
+      DeliveryOptions toLarge = new DeliveryOptions().addHeader("partition", "large");
+      await(vertx.eventBus().request("borough.borough", "", toLarge));
+      for (int i = 0; i < PLAIN_REQUESTS; i++) {
+        vertx.eventBus().request("borough.borough", i % 2 == 0 ? "" : "later", toLarge);
+      }
+    } else {
+      for (int i = 0; i < GETS; i++) {
+        client.partition("large").get(Buffer.buffer("k" + i % Flood.LARGE_VALUES));
+      }
     }
     new ProcessBuilder("kill", "-STOP", Long.toString(ProcessHandle.current().pid())).start().waitFor();
   }

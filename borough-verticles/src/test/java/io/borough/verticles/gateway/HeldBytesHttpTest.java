@@ -3,9 +3,11 @@ package io.borough.verticles.gateway;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.borough.Entry;
+import io.borough.Payload;
 import io.borough.impl.transport.ByteBudget;
 import io.borough.options.BoroughOptions;
 import io.borough.testing.UnitTest;
+import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -62,6 +64,19 @@ class HeldBytesHttpTest {
 
     assertThat(gateway.send("PUT", "/partitions/p/entries/k", "v".repeat(2_000)).status()).isEqualTo(429);
     assertThat(gateway.send("PUT", "/partitions/p/entries/k", "v".repeat(100)).status()).isEqualTo(204);
+    gateway.awaitIdle();
+  }
+
+  /** After {@code OVERLOADED} a client would send the request again, and the handler would run twice. */
+  @Test
+  void aHandlersReplyThatFindsNoRoomEndsAsUnknown() {
+    gateway.node().handler = request -> {
+      budget.account(1).reserve(budget.maxBytes());
+      return Future.succeededFuture(Payload.of(Buffer.buffer(new byte[2_000])));
+    };
+
+    assertThat(gateway.send("POST", "/partitions/p/requests", "{}", "Content-Type: application/json").code())
+        .isEqualTo("CONNECTION_LOST");
     gateway.awaitIdle();
   }
 

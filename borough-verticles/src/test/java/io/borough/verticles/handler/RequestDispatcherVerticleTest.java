@@ -30,7 +30,9 @@ import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.ThreadingModel;
 import io.vertx.core.Vertx;
+import io.vertx.core.buffer.Buffer;
 import io.vertx.core.eventbus.DeliveryOptions;
+import io.vertx.core.internal.VertxInternal;
 import io.vertx.junit5.VertxExtension;
 import io.vertx.junit5.VertxTestContext;
 import java.io.ByteArrayOutputStream;
@@ -129,6 +131,31 @@ class RequestDispatcherVerticleTest {
     assertThat(front.outlived()).isEqualTo(MAX_OPEN);
     held.forEach(each -> each.complete(Payload.of("late"))); // an answer must not give a slot back twice
     assertThat(handlers.open()).isZero();
+  }
+
+  /** All of them are admitted while no reply is made yet. Their caller is busy until the handler has seen them all. */
+  @Test
+  void aBurstOfRequestsWithLargeRepliesIsRefusedOnceItsRepliesHaveTheCallersShare() {
+    Buffer large = Buffer.buffer(new byte[1 << 20]);
+    int count = (int) (client.budget().maxBytes() / large.length());
+    AtomicInteger ran = new AtomicInteger();
+    handlers.setFunction(request -> {
+      ran.incrementAndGet();
+      return Future.succeededFuture(Payload.of(large));
+    });
+    Promise<List<Future<Void>>> asked = Promise.promise();
+    ((VertxInternal) vertx).createWorkerContext().runOnContext(busy -> {
+      List<Future<Void>> all = IntStream.range(0, count).mapToObj(i -> ask(Payload.of("x"), 60_000).<Void>mapEmpty())
+          .toList();
+      Awaitility.await().atMost(60, TimeUnit.SECONDS)
+          .until(() -> client.budget().reserved() > client.budget().maxBytes() / 2 && handlers.open() == 0);
+      asked.complete(all);
+    });
+
+    List<Future<Void>> all = await(asked.future());
+    Awaitility.await().until(() -> all.stream().allMatch(Future::isComplete));
+    assertThat(all).filteredOn(Future::failed).isNotEmpty().hasSize(count - ran.get())
+        .allMatch(refused -> failureCode(refused) == ErrorCode.OVERLOADED);
   }
 
   /** A leadership is handed over once nothing is open, and a node leaves once it leads nothing. */

@@ -3,15 +3,17 @@ package io.borough.impl.transport;
 import io.borough.impl.wire.WireFormatException;
 import io.borough.impl.wire.WireReader;
 import io.borough.impl.wire.WireWriter;
+import io.netty.buffer.ByteBuf;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.eventbus.MessageCodec;
+import io.vertx.core.internal.buffer.BufferInternal;
 
-/** A frame as the event bus carries it. Immutable after it was written, so threads may share it. */
+/** A frame as the event bus carries it. It is sent once, and its sender does not use it afterwards. */
 public final class BusFrame {
   /** The length of the longest frame: a frame just below the limit, plus one largest message. */
   public static final int MAX_BYTES = FrameSender.MAX_FRAME_BYTES + FrameWriter.MAX_MESSAGE_BYTES;
 
-  private final WireWriter wire;
+  private WireWriter wire; // null once the event bus has encoded the frame
 
   BusFrame(WireWriter wire) {
     this.wire = wire;
@@ -35,8 +37,14 @@ public final class BusFrame {
 
     @Override
     public void encodeToWire(Buffer buffer, BusFrame frame) {
+      ByteBuf bytes = ((BufferInternal) buffer).unwrap();
+      int needed = buffer.length() + Integer.BYTES + frame.length();
+      if (needed > bytes.capacity()) { // Netty would round up to a power of two, and the budget counts the length
+        bytes.capacity(needed);
+      }
       buffer.appendInt(frame.length());
       frame.appendTo(buffer);
+      frame.wire = null; // Vert.x keeps the message, besides this copy, until the socket has taken the copy
     }
 
     @Override

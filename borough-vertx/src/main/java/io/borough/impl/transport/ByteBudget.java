@@ -66,6 +66,11 @@ public final class ByteBudget {
     return ErrorCode.OVERLOADED.failure("the node holds as many bytes in memory for its callers as it may");
   }
 
+  /** Returns the failure of a call that has run, and whose reply finds no room. */
+  public static BoroughException dropped() {
+    return ErrorCode.CONNECTION_LOST.failure("the reply was dropped: the node holds too many bytes that were not read");
+  }
+
   /** The bytes that one party holds. */
   public final class Account {
     private final long maxAccountBytes;

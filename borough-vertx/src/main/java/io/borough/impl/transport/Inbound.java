@@ -49,6 +49,14 @@ public interface Inbound<M extends WireMessage> {
     return true;
   }
 
+  /**
+   * Returns whether earlier replies to the caller have taken more than its share of the budget. A service that cannot
+   * refuse its reply asks before it begins, and then fails the call with {@link ByteBudget#exhausted}.
+   */
+  default boolean hasUnreadReplies() {
+    return false;
+  }
+
   /** Returns whether this is another node's call for an application, which may be refused under load. */
   default boolean isOfRemoteCaller() {
     return false;

@@ -2,6 +2,7 @@ package io.borough.impl.transport;
 
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
+import io.borough.impl.message.HandlerMessages.HandlerReply;
 import io.borough.impl.message.MessageType;
 import io.borough.impl.topology.BusId;
 import io.borough.impl.wire.WireMessage;
@@ -170,13 +171,21 @@ final class PendingCalls {
     }
 
     @Override
+    public boolean hasUnreadReplies() {
+      return account.reserved() - bytes > account.maxBytes();
+    }
+
+    @Override
     public void reply(WireMessage reply) {
+      int size = ByteBudget.costOf(reply);
+      if (size > 0 && reply instanceof HandlerReply && account.isOverdrawn()) {
+        fail(ByteBudget.dropped()); // and the reply is late then, which resets its streams
+      }
       Promise<WireMessage> promise = end();
       if (promise == null) {
         lateReply(busId, reply);
         return;
       }
-      int size = ByteBudget.costOf(reply);
       if (size > 0) { // the caller's thread may be behind
         account.reserve(size);
       }

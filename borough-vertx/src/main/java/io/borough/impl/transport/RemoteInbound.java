@@ -14,9 +14,6 @@ import java.util.function.Consumer;
 
 /** A call from another node, whose bytes are reserved until it is answered. Any thread may answer. */
 final class RemoteInbound<M extends WireMessage> implements Inbound<M> {
-  private static final BoroughException DROPPED =
-      ErrorCode.CONNECTION_LOST.failure("the reply was dropped: the node holds too many bytes that were not read");
-
   private final Outlets to;
   private final long callId;
   private final PeerLane lane;
@@ -67,6 +64,11 @@ final class RemoteInbound<M extends WireMessage> implements Inbound<M> {
   }
 
   @Override
+  public boolean hasUnreadReplies() {
+    return account.reserved() - bytes > account.maxBytes();
+  }
+
+  @Override
   public boolean isOfRemoteCaller() {
     return type.sender().mayBeClient();
   }
@@ -82,7 +84,7 @@ final class RemoteInbound<M extends WireMessage> implements Inbound<M> {
       return;
     }
     if (type.service() == Service.HANDLER && account.isOverdrawn()) {
-      to.tasks.add(() -> to.sender.fail(from(), lane.number(), callId, DROPPED));
+      to.tasks.add(() -> to.sender.fail(from(), lane.number(), callId, ByteBudget.dropped()));
       resetStreams(reply);
       return;
     } else if (type != MessageType.READ_REQUEST) {
@@ -109,7 +111,7 @@ final class RemoteInbound<M extends WireMessage> implements Inbound<M> {
     if (reply instanceof HandlerReply dropped) {
       to.inboxes.accept(dropped.payload().streams().stream().<Inbound<?>>map(stream -> new Inbound.OneWay<>(from(),
           MessageType.STREAM_RESET, new StreamReset(stream.streamId(), false, ErrorCode.STREAM_RESET.number(),
-              DROPPED.getMessage()))).toList());
+              ByteBudget.dropped().getMessage()))).toList());
     }
   }
 

@@ -21,6 +21,7 @@ import io.borough.impl.wire.WireWriter;
 import io.borough.testing.Trials;
 import io.borough.testing.UnitTest;
 import io.vertx.core.buffer.Buffer;
+import io.vertx.core.internal.buffer.BufferInternal;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
@@ -99,6 +100,16 @@ class FrameFormatTest {
         .isInstanceOf(WireFormatException.class);
     assertThatThrownBy(() -> codec.decodeFromWire(0, Buffer.buffer().appendInt(-1)))
         .isInstanceOf(WireFormatException.class);
+  }
+
+  /** The budget counts a waiting frame once. With Vert.x's message and Netty's spare room it took four times that. */
+  @Test
+  void aFrameThatWaitsForItsSocketTakesItsLengthOnce() {
+    BusFrame frame = new BusFrame(WireWriter.over(new byte[1 << 20]));
+    Buffer wire = Buffer.buffer("header");
+    new BusFrame.Codec().encodeToWire(wire, frame);
+    assertThat(((BufferInternal) wire).unwrap().capacity()).isEqualTo(wire.length());
+    assertThat(frame).extracting("wire").isNull();
   }
 
   /** One message that cannot be written must not spoil those that share its frame. */

@@ -1,13 +1,21 @@
 package io.borough.impl.transport;
 
+import static io.borough.testing.Futures.failureCode;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.borough.codec.BodyCodec;
+import io.borough.error.ErrorCode;
 import io.borough.impl.message.Ack;
+import io.borough.impl.message.HandlerMessages.HandlerReply;
+import io.borough.impl.message.HandlerMessages.PayloadParts;
 import io.borough.impl.topology.BusId;
 import io.borough.impl.wire.WireMessage;
 import io.borough.testing.UnitTest;
 import io.vertx.core.Promise;
+import io.vertx.core.buffer.Buffer;
 import java.lang.ref.WeakReference;
+import java.util.ArrayList;
+import java.util.List;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 
@@ -24,6 +32,26 @@ class PendingCallsTest {
       return reply.get() == null;
     });
     assertThat(call.isPending()).isFalse();
+  }
+
+  /** The node's own gateway and verticles are callers too, and may take their replies slower than they are made. */
+  @Test
+  void aHandlersReplyFarBeyondTheBudgetIsDroppedAndItsStreamsAreReleased() {
+    ByteBudget budget = new ByteBudget(1 << 20);
+    PendingCalls calls = new PendingCalls(1, budget.account(1));
+    List<WireMessage> released = new ArrayList<>();
+    calls.onLateReply((from, reply) -> released.add(reply));
+    Promise<WireMessage> caller = Promise.promise();
+    PendingCalls.Call call = calls.add(new BusId("a.1"), System.nanoTime(), caller, new Ack());
+    budget.account(1).reserve(2 << 20);
+    HandlerReply reply = new HandlerReply(
+        new PayloadParts(BodyCodec.KIND_BUFFER, "", Buffer.buffer(new byte[100_000]), List.of(), List.of()));
+
+    call.reply(reply);
+
+    assertThat(failureCode(caller.future())).isEqualTo(ErrorCode.CONNECTION_LOST);
+    assertThat(released).containsExactly(reply);
+    assertThat(budget.reserved()).isEqualTo(2 << 20);
   }
 
   private static WeakReference<WireMessage> answer(PendingCalls.Call call) {
