@@ -173,7 +173,7 @@ final class RejoiningClusterManager implements ClusterManager {
     watch(instance);
     registrationListener.registrationsLost(); // those that it remembers are of the former members
     for (Consumer each : List.copyOf(consumers)) {
-      next.addRegistration(each.address(), each.registration(), (added, failure) -> {
+      addRegistration(each.address(), each.registration(), (added, failure) -> {
         if (failure != null) {
           LOG.warn("The consumer of {} is not published again: {}", each.address(), Failures.messageOf(failure));
         }

@@ -151,7 +151,9 @@ final class RequestClient {
         return streams.receive(parts);
       } catch (RuntimeException e) {
         streams.refuse(parts);
-        throw e;
+        // The code of a rejection would say that the request had no effect.
+        throw ErrorCode.INTERNAL.failure("the request has run, but its reply cannot be read: " + Failures.messageOf(e),
+            e);
       }
     }
 
