@@ -1,8 +1,10 @@
 package io.borough.verticles.gateway;
 
 import io.borough.error.BoroughException;
+import io.borough.error.Failures;
 import io.borough.impl.transport.ByteBudget;
 import io.borough.impl.transport.ForcedClose;
+import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import java.util.LinkedHashMap;
@@ -54,21 +56,37 @@ final class HeldResponses {
 
   /** Sends a response with a body, or {@code OVERLOADED} when the body does not fit. */
   void send(HttpExchange exchange, String contentType, Buffer body) {
-    send(exchange, contentType, body, ByteBudget::exhausted);
+    hold(exchange, body.length(), () -> HttpResponses.send(exchange.request(), 200, contentType, body),
+        ByteBudget::exhausted);
   }
 
-  /** Sends a handler's reply, or {@code CONNECTION_LOST}: {@code OVERLOADED} would say that the handler has not run. */
+  /**
+   * Sends a handler's reply, whose headers are set, or {@code CONNECTION_LOST} when it does not fit: {@code OVERLOADED}
+   * would say that the handler has not run.
+   *
+   * @param body null for none
+   */
   void sendReply(HttpExchange exchange, String contentType, Buffer body) {
-    send(exchange, contentType, body, ByteBudget::dropped);
+    int bytes = body == null ? 0 : body.length();
+    for (Map.Entry<String, String> header : exchange.response().headers()) {
+      bytes += header.getKey().length() + header.getValue().length();
+    }
+    hold(exchange, bytes, () -> body == null ? HttpResponses.empty(exchange.request(), 200)
+        : HttpResponses.send(exchange.request(), 200, contentType, body), ByteBudget::dropped);
   }
 
-  private void send(HttpExchange exchange, String contentType, Buffer body, Supplier<BoroughException> noRoom) {
-    int bytes = body.length();
+  /** Sends the failure of a request as {@link #sendReply} sends a reply: a handler may give its failure a body. */
+  void sendFailure(HttpExchange exchange, Throwable cause) {
+    hold(exchange, HttpErrors.json(Failures.of(cause)).toBuffer().length(),
+        () -> HttpErrors.send(exchange.request(), cause), ByteBudget::dropped);
+  }
+
+  private void hold(HttpExchange exchange, int bytes, Supplier<Future<Void>> write, Supplier<BoroughException> noRoom) {
     if (bytes < ByteBudget.COUNTED_BYTES) {
-      HttpResponses.send(exchange.request(), 200, contentType, body);
+      write.get();
     } else if (budget.tryReserve(bytes)) {
       sinceNanos.put(exchange, System.nanoTime());
-      HttpResponses.send(exchange.request(), 200, contentType, body).onComplete(sent -> {
+      write.get().onComplete(sent -> {
         sinceNanos.remove(exchange);
         budget.release(bytes);
       });

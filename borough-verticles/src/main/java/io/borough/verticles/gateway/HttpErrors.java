@@ -5,6 +5,7 @@ import io.borough.error.ErrorCode;
 import io.borough.error.Failures;
 import io.borough.error.HandlerException;
 import io.borough.error.RejectedException;
+import io.vertx.core.Future;
 import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.http.HttpServerResponse;
@@ -58,11 +59,15 @@ final class HttpErrors {
     return json;
   }
 
-  /** Sends an error response, unless a response was started or the client has disconnected. */
-  static void send(HttpServerRequest request, Throwable cause) {
+  /**
+   * Sends an error response, unless a response was started or the client has disconnected.
+   *
+   * @return completes when nothing of the response waits any more
+   */
+  static Future<Void> send(HttpServerRequest request, Throwable cause) {
     BoroughException failure = Failures.of(cause);
     if (!HttpResponses.isOpen(request.response())) {
-      return;
+      return Future.succeededFuture();
     }
     if (failure.code() == ErrorCode.INTERNAL) {
       LOG.warn("A request failed with an unexpected exception", cause);
@@ -75,8 +80,8 @@ final class HttpErrors {
       case REVISION_MISMATCH -> putCurrent(response, failure);
       default -> { }
     }
-    HttpResponses.json(request, failure instanceof HandlerException refusal ? refusal.status()
-        : statusOf(failure.code()), json(failure).toBuffer());
+    return HttpResponses.send(request, failure instanceof HandlerException refusal ? refusal.status()
+        : statusOf(failure.code()), HttpResponses.JSON, json(failure).toBuffer());
   }
 
   /** Responds that a path does not allow the request's method. */

@@ -81,10 +81,10 @@ final class HttpResponses {
   }
 
   /** Sends a response without a body; the response must be open. */
-  static void empty(HttpServerRequest request, int status) {
+  static Future<Void> empty(HttpServerRequest request, int status) {
     request.response().setStatusCode(status);
     closeIfBodyIsUnread(request);
-    request.response().end();
+    return request.response().end();
   }
 
   /** Writes the last bytes of a streamed response and ends it. */

@@ -59,11 +59,7 @@ final class ReplyResponse {
   }
 
   private void whole(Object body) {
-    if (body == null) {
-      HttpResponses.empty(exchange.request(), 200);
-      return;
-    }
-    responses.sendReply(exchange, contentType(), BodyCodec.encode(body).bytes());
+    responses.sendReply(exchange, contentType(), body == null ? null : BodyCodec.encode(body).bytes());
   }
 
   private void stream(ReadStream<Buffer> body) {

@@ -60,7 +60,7 @@ final class RequestRoute {
     } else if (kind == ContentKind.BYTES || BodyReader.declaredLength(request) > maxBodyBytes) {
       RequestBodyStream body = bodies.stream(context(), exchange, Buffer.buffer());
       BodyReader.sendContinue(request);
-      send(exchange, target, Payload.of(null), body).onFailure(exchange::fail);
+      send(exchange, target, Payload.of(null), body).onFailure(cause -> responses.sendFailure(exchange, cause));
     } else {
       bodies
           .start(exchange, maxBodyBytes, start -> decoding(start.whole() ? kind : null, start.bytes(), () -> {
@@ -69,7 +69,7 @@ final class RequestRoute {
                 : bodies.stream(context(), exchange, start.bytes());
             return send(exchange, target, Payload.of(body), stream);
           }))
-          .onFailure(exchange::fail);
+          .onFailure(cause -> responses.sendFailure(exchange, cause));
     }
   }
 
@@ -85,7 +85,7 @@ final class RequestRoute {
           RequestBodyStream read = new RequestBodyStream(context(), exchange.request(), Buffer.buffer(), true);
           return send(exchange, target, Payload.of(body), read, true);
         }))
-        .onFailure(exchange::fail);
+        .onFailure(cause -> responses.sendFailure(exchange, cause));
   }
 
   private Future<Void> send(HttpExchange exchange, PartitionRoutes.Target target, Payload payload,

@@ -25,6 +25,9 @@ enum Flood {
   LARGE_REPLIES_AT_ONCE(on -> on.ask(1_000, always(
       request("POST", "/partitions/large/requests", "Content-Type: text/plain", "Content-Length: 5")
           .appendString("later")))),
+  LARGE_READ_TURNS_AT_ONCE(on -> on.ask(1_000, always(
+      request("POST", "/partitions/actor/requests", "Borough-Read: true", "Content-Type: text/plain",
+          "Content-Length: 1").appendString("x")))),
   BODIES_THAT_DO_NOT_END(on -> on.drip(500, 1_000, () -> request("PUT", large() + "?timeoutMs=60000",
       "Content-Length: " + Flood.MIB).appendBytes(new byte[Flood.MIB / 2]))),
   BLOBS_THAT_DO_NOT_END(on -> on.drip(1_500, 1_000, always(request("PUT", "/partitions/p/blobs/b?timeoutMs=60000",

@@ -3,9 +3,12 @@ package io.borough.verticles.floods;
 import static io.borough.testing.Futures.await;
 
 import io.borough.Borough;
+import io.borough.PartitionActor;
 import io.borough.Payload;
+import io.borough.ReadTurn;
 import io.borough.Request;
 import io.borough.RequestVerticle;
+import io.borough.Turn;
 import io.borough.options.BoroughOptions;
 import io.borough.options.Role;
 import io.vertx.core.Future;
@@ -26,13 +29,28 @@ public final class FrozenClient {
 
   /** Answers with 1 MiB: at once, or after a while when the request's body is "later". */
   public static final class LargeReplies extends RequestVerticle {
-    private final Buffer large = Buffer.buffer(new byte[Flood.MIB]);
-
     @Override
     protected Future<Payload> handle(Request request) {
       boolean waits = "later".equals(request.payload().body());
-      return (waits ? vertx.timer(200) : Future.succeededFuture()).map(now -> Payload.of(large));
+      return (waits ? vertx.timer(200) : Future.succeededFuture()).map(now -> large());
     }
+  }
+
+  /** Answers every read with 1 MiB. */
+  public static final class LargeReads extends PartitionActor {
+    @Override
+    public Future<Payload> turn(Turn turn) {
+      return Future.succeededFuture();
+    }
+
+    @Override
+    public Future<Payload> read(ReadTurn read) {
+      return Future.succeededFuture(large());
+    }
+  }
+
+  private static Payload large() {
+    return Payload.of(Buffer.buffer(new byte[Flood.MIB]));
   }
 
   /** Begins to start one, which joins the cluster of these addresses. */

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.borough.Entry;
 import io.borough.Payload;
+import io.borough.error.HandlerException;
 import io.borough.impl.transport.ByteBudget;
 import io.borough.options.BoroughOptions;
 import io.borough.testing.UnitTest;
@@ -14,6 +15,8 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A gateway whose node may hold 16 MiB for its callers, a quarter of it in responses: one page of large values. */
 @UnitTest
@@ -68,11 +71,16 @@ class HeldBytesHttpTest {
   }
 
   /** After {@code OVERLOADED} a client would send the request again, and the handler would run twice. */
-  @Test
-  void aHandlersReplyThatFindsNoRoomEndsAsUnknown() {
+  @ParameterizedTest
+  @ValueSource(strings = {"body", "header", "failure"})
+  void aHandlersAnswerThatFindsNoRoomEndsAsUnknown(String large) {
+    String text = "x".repeat(2_000);
     gateway.node().handler = request -> {
       budget.account(1).reserve(budget.maxBytes());
-      return Future.succeededFuture(Payload.of(Buffer.buffer(new byte[2_000])));
+      Payload reply = Payload.of(large.equals("body") ? text : null);
+      reply.headers().add("X-Large", large.equals("header") ? text : "no");
+      return large.equals("failure") ? Future.failedFuture(new HandlerException(409, "TAKEN", text))
+          : Future.succeededFuture(reply);
     };
 
     assertThat(gateway.send("POST", "/partitions/p/requests", "{}", "Content-Type: application/json").code())

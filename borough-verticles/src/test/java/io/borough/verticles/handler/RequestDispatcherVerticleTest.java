@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.borough.Payload;
 import io.borough.Request;
 import io.borough.RequestVerticle;
+import io.borough.codec.Codec;
 import io.borough.error.ErrorCode;
 import io.borough.error.HandlerException;
 import io.borough.impl.client.ClientRuntime;
@@ -100,7 +101,7 @@ class RequestDispatcherVerticleTest {
       case "throw" -> throw new IllegalStateException("thrown on purpose");
       case "fail" -> Future.failedFuture(new IllegalArgumentException("failed on purpose"));
       case "refuse" -> Future.failedFuture(new HandlerException(403, "NOT_YOURS", "refused on purpose"));
-      case "ask" -> ask("refuse"); // another partition's handler, perhaps
+      case "ask" -> askPatiently("refuse"); // another partition's handler, perhaps
       case "stream" -> Future.succeededFuture(Payload.of("body").stream("endless", TestSource.endless(vertx)));
       default -> Future.succeededFuture(Payload.of(what));
     };
@@ -116,6 +117,10 @@ class RequestDispatcherVerticleTest {
 
   private Future<Payload> ask(String what) {
     return ask(Payload.of(what));
+  }
+
+  private Future<Payload> askPatiently(String what) {
+    return ask(Payload.of(what), 60_000);
   }
 
   /** Each would hold its slot for as long as the node lives, and in the end nobody could ask. */
@@ -156,6 +161,26 @@ class RequestDispatcherVerticleTest {
     Awaitility.await().until(() -> all.stream().allMatch(Future::isComplete));
     assertThat(all).filteredOn(Future::failed).isNotEmpty().hasSize(count - ran.get())
         .allMatch(refused -> failureCode(refused) == ErrorCode.OVERLOADED);
+  }
+
+  /** A rejection would say that the handler has not run. */
+  @Test
+  void aReplyThatTheCallerCannotDecodeIsNoRejection() {
+    record Unreadable() {}
+
+    Codec.register(Unreadable.class, new Codec<>() {
+      @Override
+      public Buffer encode(Unreadable value) {
+        return Buffer.buffer();
+      }
+
+      @Override
+      public Unreadable decode(Buffer bytes) {
+        throw new IllegalArgumentException("thrown on purpose");
+      }
+    });
+    handlers.setFunction(request -> Future.succeededFuture(Payload.of(new Unreadable())));
+    assertThat(failureCode(ask(Payload.of("x"), 60_000))).isEqualTo(ErrorCode.INTERNAL);
   }
 
   /** A leadership is handed over once nothing is open, and a node leaves once it leads nothing. */
@@ -268,7 +293,7 @@ class RequestDispatcherVerticleTest {
         assertThat(failureCode(client.request("or\nders", Payload.of(what), new RequestOptions())))
             .isEqualTo(ErrorCode.HANDLER_FAILED);
       }
-      assertThat(failureCode(ask("refuse"))).isEqualTo(ErrorCode.HANDLER_REFUSED);
+      assertThat(failureCode(askPatiently("refuse"))).isEqualTo(ErrorCode.HANDLER_REFUSED);
     });
     assertThat(log).contains("ERROR", "for partition or?ders", "requestHandler " + getClass().getName(),
         "IllegalStateException: thrown on purpose", "IllegalArgumentException: failed on purpose",
@@ -279,7 +304,7 @@ class RequestDispatcherVerticleTest {
   /** Its codes mean nothing to a caller who has asked this one. */
   @Test
   void theRefusalOfAnotherHandlerIsNoAnswer() {
-    String log = logOf(() -> assertThat(failureCode(ask("ask"))).isEqualTo(ErrorCode.HANDLER_FAILED));
+    String log = logOf(() -> assertThat(failureCode(askPatiently("ask"))).isEqualTo(ErrorCode.HANDLER_FAILED));
     assertThat(log).contains("refused on purpose");
   }
 
@@ -287,7 +312,7 @@ class RequestDispatcherVerticleTest {
   void aFloodOfFailuresIsCountedAndNotLogged() {
     int many = 5 * HandlerFailureLog.LINES;
     String log = logOf(() -> {
-      List<Future<Payload>> failed = IntStream.range(0, many).mapToObj(i -> ask("throw")).toList();
+      List<Future<Payload>> failed = IntStream.range(0, many).mapToObj(i -> askPatiently("throw")).toList();
       Awaitility.await().until(() -> failed.stream().allMatch(Future::isComplete));
     });
     assertThat(front.failures()).isEqualTo(many);

@@ -53,15 +53,27 @@ public final class PayloadStreams {
    *     cannot be encoded; then no stream was touched
    */
   public PayloadParts send(Payload payload) {
-    BodyCodec.Encoded body = encoded(payload.body());
-    List<PayloadHeader> headers = headers(payload.headers());
+    return send(payload, encode(payload));
+  }
+
+  /** Sends the streams of a payload, and adds them to what {@link #encode} has returned for it. */
+  public PayloadParts send(Payload payload, PayloadParts encoded) {
+    if (payload.streamNames().isEmpty()) {
+      return encoded;
+    }
     List<StreamRef> refs = new ArrayList<>();
-    for (String name : payload.streamNames()) { // last: a payload that is refused keeps its streams
+    for (String name : payload.streamNames()) {
       OutboundStream stream = transport.send(peerBusId, payload.stream(name));
       sent.add(stream);
       refs.add(new StreamRef(name, stream.streamId()));
     }
-    return new PayloadParts(body.kind(), body.typeName(), body.bytes(), headers, refs);
+    return new PayloadParts(encoded.kind(), encoded.typeName(), encoded.body(), encoded.headers(), refs);
+  }
+
+  /** Encodes a payload's body and headers as they are now, without its streams. Fails as {@link #send} does. */
+  public PayloadParts encode(Payload payload) {
+    BodyCodec.Encoded body = encoded(payload.body());
+    return new PayloadParts(body.kind(), body.typeName(), body.bytes(), headers(payload.headers()), List.of());
   }
 
   private BodyCodec.Encoded encoded(Object body) {

@@ -154,6 +154,11 @@ public sealed interface HandlerMessages extends RecordMessage {
           body == null ? null : body.encode());
     }
 
+    @Override
+    public int heldBytes() {
+      return text.length() + (body == null ? 0 : body.length());
+    }
+
     /** Returns the exception for the caller. */
     public BoroughException toException() {
       JsonObject json = body == null ? null : new JsonObject(body);

@@ -21,6 +21,7 @@ import java.util.Set;
 final class ClientBacklog {
   private static final int MAX_DATA_NODES = 4_096;
   private static final int SPARE_BYTES = 8 << 10; // a process that is not behind has room for a few small frames
+  private static final int REPLY_SPARE_BYTES = 64 << 10;
   private static final String UNLISTED = ""; // any process can listen for bus ids with invented processes
 
   private final boolean applies;
@@ -79,11 +80,20 @@ final class ClientBacklog {
 
   /** Counts a frame, or returns false. A frame that is alone always fits, so that none is too large for ever. */
   boolean tryReserve(String process, long bytes) {
-    if (allBytes > 0 && waiting.getOrDefault(process, 0L) > 2 * (maxBytes - allBytes - bytes)) {
+    if (!fits(process, bytes)) {
       return false;
     }
     add(process, bytes);
     return true;
+  }
+
+  /** Returns whether a frame with a large reply fits, and leaves room for the failures of further calls. */
+  boolean takesReply(String process, long bytes) {
+    return fits(process, 2 * bytes + REPLY_SPARE_BYTES);
+  }
+
+  private boolean fits(String process, long bytes) {
+    return allBytes == 0 || waiting.getOrDefault(process, 0L) <= 2 * (maxBytes - allBytes - bytes);
   }
 
   void release(String process, long bytes) {

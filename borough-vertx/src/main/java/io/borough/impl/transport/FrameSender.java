@@ -109,8 +109,9 @@ final class FrameSender {
       return;
     }
     PeerLane lane = link.lane(MessageType.of(reply));
-    boolean isSmall = ByteBudget.costOf(reply) == 0; // the budget has admitted a large reply already
-    if (!isSmall && isOverfull(lane)) {
+    int bytes = ByteBudget.costOf(reply);
+    boolean isSmall = bytes == 0; // the budget has admitted a large reply already
+    if (!isSmall && (isOverfull(lane) || wouldCutOff(lane, bytes))) {
       fail(to, lane.number(), callId,
           ErrorCode.CONNECTION_LOST.failure("too much waits to be sent for the answer to be"));
       return;
@@ -151,6 +152,12 @@ final class FrameSender {
   /** Returns whether a lane holds more than its options explain, or than the node's heap has room for. */
   private boolean isOverfull(PeerLane lane) {
     return lane.outboxBytes() > Math.min(maxOneWayBytes, lane.link().account().overdraftBytes());
+  }
+
+  /** Returns whether a reply would cost a client all its open calls and streams, instead of one call. */
+  private boolean wouldCutOff(PeerLane lane, int replyBytes) {
+    String process = processOf(lane);
+    return process != null && !backlog.takesReply(process, replyBytes + (lane.hasFrame() ? lane.frame().length() : 0));
   }
 
   /**

@@ -57,6 +57,9 @@ public interface Inbound<M extends WireMessage> {
     return false;
   }
 
+  /** Counts a reply that must wait on the caller's account, until the call ends or another reply is counted. */
+  default void holdReply(int bytes) {}
+
   /** Returns whether this is another node's call for an application, which may be refused under load. */
   default boolean isOfRemoteCaller() {
     return false;

@@ -2,6 +2,7 @@ package io.borough.impl.transport;
 
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
+import io.borough.impl.message.HandlerMessages.HandlerRefusal;
 import io.borough.impl.message.HandlerMessages.HandlerReply;
 import io.borough.impl.message.MessageType;
 import io.borough.impl.topology.BusId;
@@ -99,7 +100,7 @@ final class PendingCalls {
     final BusId busId;
     final long deadlineNanos;
     private Promise<WireMessage> waiting; // null when the call has ended: a service may keep the call for long
-    private final int bytes; // that are reserved for the message
+    private final CallBytes bytes;
     private MessageType type; // null in a call to another node, as is the message
     private WireMessage message;
     private PeerLane lane; // which has sent the call, or null before that
@@ -111,7 +112,7 @@ final class PendingCalls {
       this.busId = busId;
       this.deadlineNanos = deadlineNanos;
       this.waiting = promise;
-      this.bytes = bytes;
+      this.bytes = new CallBytes(account, bytes);
     }
 
     /** Makes this call the message that a service of this node receives. */
@@ -172,13 +173,18 @@ final class PendingCalls {
 
     @Override
     public boolean hasUnreadReplies() {
-      return account.reserved() - bytes > account.maxBytes();
+      return bytes.hasUnreadReplies();
+    }
+
+    @Override
+    public void holdReply(int replyBytes) {
+      bytes.holdReply(replyBytes);
     }
 
     @Override
     public void reply(WireMessage reply) {
       int size = ByteBudget.costOf(reply);
-      if (size > 0 && reply instanceof HandlerReply && account.isOverdrawn()) {
+      if (size > 0 && (reply instanceof HandlerReply || reply instanceof HandlerRefusal) && account.isOverdrawn()) {
         fail(ByteBudget.dropped()); // and the reply is late then, which resets its streams
       }
       Promise<WireMessage> promise = end();
@@ -226,9 +232,7 @@ final class PendingCalls {
         return null;
       }
       count.decrementAndGet();
-      if (bytes > 0) {
-        account.release(bytes);
-      }
+      bytes.end();
       if (lane != null) {
         lane.link().callEnded();
       }

@@ -1,5 +1,6 @@
 package io.borough.impl.transport;
 
+import io.borough.codec.BodyCodec;
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.vertx.core.Future;
@@ -27,6 +28,7 @@ import java.util.Map;
 public final class PlainReplies {
   private static final double SHARE = 0.25;
   private static final int LEAST_FREE_BYTES = 64 << 10;
+  private static final int MAX_NAME_LENGTH = 512; // of a reply's address and process; those of Vert.x have some 50
   private static final int REFUSES_AT = 1; // these three: what waits for a process, in multiples of what is free
   private static final int FAILS_AT = 2;
   private static final int DROPS_AT = 4;
@@ -47,10 +49,10 @@ public final class PlainReplies {
     this.refusals = refusals;
   }
 
-  /** Returns whether a request may run. Otherwise the request has been failed with {@code OVERLOADED}. */
+  /** Returns whether a request may run. Otherwise it has failed with {@code OVERLOADED}, or counted as refused. */
   public boolean admit(Message<?> request) {
     RemoteRequest remote = RemoteRequest.of(request);
-    if (remote == null || !isBehind(remote, REFUSES_AT)) {
+    if (remote == null || !hasLongNames(remote) && !isBehind(remote, REFUSES_AT)) {
       return true;
     }
     fail(request, ErrorCode.OVERLOADED.failure("too many replies wait to be read by the caller's process"));
@@ -70,7 +72,7 @@ public final class PlainReplies {
       fail(request, ErrorCode.CONNECTION_LOST.failure(
           "the request has run, but too many replies wait to be read by the caller's process"));
     } else {
-      send(remote, body, options, lengthOf(body) + lengthOf(options));
+      send(remote, body, options, heldBytes(body) + lengthOf(options));
     }
   }
 
@@ -83,23 +85,30 @@ public final class PlainReplies {
     RemoteRequest remote = RemoteRequest.of(request);
     if (remote == null) {
       request.fail(code.number(), text);
+    } else if (hasLongNames(remote)) {
+      refusals.forbidden("a caller", "the address or the process for its reply has too long a name");
     } else if (isBehind(remote, DROPS_AT)) {
       refusals.forbidden(remote.process(), "it does not read the replies to its requests, and gets no more answers");
     } else {
       send(remote, new ReplyException(ReplyFailure.RECIPIENT_FAILURE, code.number(), text), new DeliveryOptions(),
-          lengthOf(text));
+          heldBytes(text));
     }
   }
 
-  /** One large reply may take the whole share. Other processes are still served then, until twice the share is held. */
+  private static boolean hasLongNames(RemoteRequest request) {
+    return Math.max(request.process().length(), request.message().replyAddress().length()) > MAX_NAME_LENGTH;
+  }
+
+  /** Large replies may take more than the share. Other processes are still served then, and at last only refused. */
   private boolean isBehind(RemoteRequest request, int multiple) {
     long free = Math.max(LEAST_FREE_BYTES, account.maxBytes() - account.reserved());
-    return waiting.getOrDefault(request.process(), 0L) > multiple * free || account.reserved() > 2 * account.maxBytes();
+    return waiting.getOrDefault(request.process(), 0L) > multiple * free
+        || account.reserved() > Math.max(FAILS_AT, multiple) * account.maxBytes();
   }
 
   private void send(RemoteRequest request, Object body, DeliveryOptions options, long length) {
     String process = request.process();
-    long bytes = length + PeerLane.WRITE_OVERHEAD_BYTES + lengthOf(process) + request.message().replyAddress().length();
+    long bytes = length + PeerLane.WRITE_OVERHEAD_BYTES + process.length() + request.message().replyAddress().length();
     Future<?> written = request.reply(vertx, body, options);
     count(process, bytes);
     written.onComplete(done -> count(process, -bytes));
@@ -115,14 +124,14 @@ public final class PlainReplies {
         .mapToLong(header -> header.getKey().length() + header.getValue().length()).sum();
   }
 
-  private static long lengthOf(Object body) {
+  /** Vert.x keeps a body, besides the encoded copy, until the copy is written. */
+  private static long heldBytes(Object body) {
     if (body instanceof Buffer buffer) {
-      return buffer.length();
-    } else if (body instanceof JsonObject object) {
-      return object.toBuffer().length();
-    } else if (body instanceof JsonArray array) {
-      return array.toBuffer().length();
+      return 2L * buffer.length();
+    } else if (body instanceof JsonObject || body instanceof JsonArray) {
+      Buffer json = BodyCodec.encode(body).bytes();
+      return 2L * json.length() + BodyCodec.treeBytes(json);
     }
-    return body instanceof String text ? text.length() : 0;
+    return body instanceof String text ? 2L * text.length() : 0;
   }
 }

@@ -9,7 +9,6 @@ import io.borough.impl.message.StreamMessages.StreamReset;
 import io.borough.impl.topology.BusId;
 import io.borough.impl.wire.WireMessage;
 import java.util.List;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 
 /** A call from another node, whose bytes are reserved until it is answered. Any thread may answer. */
@@ -20,9 +19,8 @@ final class RemoteInbound<M extends WireMessage> implements Inbound<M> {
   private final ByteBudget.Account account;
   private final MessageType type;
   private final M message;
-  private final int bytes; // that are reserved for the message
+  private final CallBytes bytes;
   private final long deadlineNanos;
-  private final AtomicBoolean answered = new AtomicBoolean();
 
   /** Where answers go: by tasks of the messenger to the sender of frames, and resets to this node's streams. */
   record Outlets(EventLoopMailbox tasks, FrameSender sender, Consumer<List<Inbound<?>>> inboxes) {}
@@ -34,7 +32,7 @@ final class RemoteInbound<M extends WireMessage> implements Inbound<M> {
     this.account = lane.link().account();
     this.type = type;
     this.message = message;
-    this.bytes = bytes;
+    this.bytes = new CallBytes(account, bytes);
     this.deadlineNanos = deadlineNanos;
   }
 
@@ -65,7 +63,12 @@ final class RemoteInbound<M extends WireMessage> implements Inbound<M> {
 
   @Override
   public boolean hasUnreadReplies() {
-    return account.reserved() - bytes > account.maxBytes();
+    return bytes.hasUnreadReplies();
+  }
+
+  @Override
+  public void holdReply(int replyBytes) {
+    bytes.holdReply(replyBytes);
   }
 
   @Override
@@ -75,7 +78,7 @@ final class RemoteInbound<M extends WireMessage> implements Inbound<M> {
 
   @Override
   public void reply(WireMessage reply) {
-    if (!answer()) {
+    if (!bytes.end()) {
       return;
     }
     int size = ByteBudget.costOf(reply);
@@ -101,7 +104,7 @@ final class RemoteInbound<M extends WireMessage> implements Inbound<M> {
 
   @Override
   public void fail(BoroughException failure) {
-    if (answer()) {
+    if (bytes.end()) {
       to.tasks.add(() -> to.sender.fail(from(), lane.number(), callId, failure));
     }
   }
@@ -113,16 +116,5 @@ final class RemoteInbound<M extends WireMessage> implements Inbound<M> {
           MessageType.STREAM_RESET, new StreamReset(stream.streamId(), false, ErrorCode.STREAM_RESET.number(),
               ByteBudget.dropped().getMessage()))).toList());
     }
-  }
-
-  /** Returns whether this is the first answer, which releases the message. */
-  private boolean answer() {
-    if (!answered.compareAndSet(false, true)) {
-      return false;
-    }
-    if (bytes > 0) {
-      account.release(bytes);
-    }
-    return true;
   }
 }

@@ -6,12 +6,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.borough.error.ErrorCode;
 import io.borough.testing.NodeTest;
 import io.vertx.core.Future;
+import io.vertx.core.Handler;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
+import io.vertx.core.eventbus.DeliveryContext;
 import io.vertx.core.eventbus.DeliveryOptions;
 import io.vertx.core.eventbus.EventBusOptions;
 import io.vertx.core.eventbus.Message;
 import io.vertx.core.eventbus.ReplyException;
+import io.vertx.core.eventbus.impl.MessageImpl;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -27,7 +30,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** A process that sends plain requests over a clustered event bus and reads no replies, at a budget of 16 MiB. */
+/** A process that sends plain requests over a clustered event bus and reads no replies, at a budget of 32 MiB. */
 @NodeTest
 class PlainRepliesTest {
   private static final int MIB = 1 << 20;
@@ -43,7 +46,7 @@ class PlainRepliesTest {
   private static Vertx healthy;
 
   private final String address = UUID.randomUUID().toString();
-  private final ByteBudget budget = new ByteBudget(16 * MIB);
+  private final ByteBudget budget = new ByteBudget(32 * MIB);
   private final RefusalLog refusals = new RefusalLog();
   private final PlainReplies replies = new PlainReplies(node, budget, refusals);
   private final AtomicInteger received = new AtomicInteger();
@@ -110,7 +113,7 @@ class PlainRepliesTest {
     List<Future<Message<Buffer>>> asked = askUnread(200, "now");
     int refused = 201 - ran.get();
 
-    assertThat(budget.reserved()).isBetween(1L, 4L * MIB);
+    assertThat(budget.reserved()).isBetween(1L, 8L * MIB);
     assertThat(await(ask(healthy, "now")).body()).isEqualTo(LARGE);
     assertThat(failureCodesOf(asked)).isNotEmpty().hasSize(refused).containsOnly(ErrorCode.OVERLOADED.number());
     assertThat(await(ask(deaf, "now")).body()).isEqualTo(LARGE);
@@ -121,7 +124,7 @@ class PlainRepliesTest {
     List<Future<Message<Buffer>>> asked = askUnread(200, "hold");
     askUnread(1, "now");
 
-    assertThat(budget.reserved()).isBetween(1L, 4L * MIB);
+    assertThat(budget.reserved()).isBetween(1L, 8L * MIB);
     assertThat(failureCodesOf(asked)).isNotEmpty().containsOnly(ErrorCode.CONNECTION_LOST.number());
   }
 
@@ -131,17 +134,34 @@ class PlainRepliesTest {
     await(node.eventBus().consumer(address + ".huge", request -> replies.reply(request, huge, new DeliveryOptions()))
         .completion());
     Future<Message<Buffer>> unread = deaf.eventBus().request(address + ".huge", "", PATIENT);
-    Awaitility.await().until(() -> budget.reserved() > 4 * MIB);
+    Awaitility.await().until(() -> budget.reserved() > 8 * MIB);
 
     assertThat(await(ask(healthy, "now")).body()).isEqualTo(LARGE);
     assertThat(failureCodesOf(List.of(unread))).isEmpty();
   }
 
+  /** The address is part of every answer, also of a failure. */
+  @Test
+  void aRequestWithAVeryLongReplyAddressIsNotRunAndNotAnswered() {
+    deaf.eventBus().addOutboundInterceptor(new Handler<>() {
+      @Override
+      public void handle(DeliveryContext<Object> delivery) {
+        deaf.eventBus().removeOutboundInterceptor(this);
+        ((MessageImpl<?, ?>) delivery.message()).setReplyAddress("x".repeat(MIB));
+        delivery.next();
+      }
+    });
+    askUnread(1, "now");
+
+    assertThat(ran).hasValue(1);
+    assertThat(refusals.count()).isEqualTo(1);
+  }
+
   @Test
   void failuresAreBoundedTooAndThoseThatAreDroppedAreCounted() {
-    askUnread(4_000, "now");
+    askUnread(8_000, "now");
 
-    assertThat(budget.reserved()).isLessThan(4L * MIB);
+    assertThat(budget.reserved()).isLessThan(8L * MIB);
     assertThat(refusals.count()).isPositive();
     assertThat(await(ask(healthy, "now")).body()).isEqualTo(LARGE);
   }

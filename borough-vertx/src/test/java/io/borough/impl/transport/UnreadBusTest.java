@@ -4,10 +4,16 @@ import static io.borough.testing.Futures.await;
 import static io.borough.testing.Ids.nodeId;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.borough.codec.BodyCodec;
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.impl.membership.Membership;
+import io.borough.impl.message.Ack;
+import io.borough.impl.message.HandlerMessages.HandlerReply;
+import io.borough.impl.message.HandlerMessages.PayloadParts;
 import io.borough.impl.message.MembershipMessages.NodeAnnouncement;
+import io.borough.impl.message.MessageSamples;
+import io.borough.impl.message.MessageType;
 import io.borough.impl.message.RaftMessages.WriteRequest;
 import io.borough.impl.message.Service;
 import io.borough.impl.message.StorageMessages.PropertyReply;
@@ -218,6 +224,25 @@ class UnreadBusTest {
     until(call::isComplete);
     assertThat(call.cause()).isInstanceOfSatisfying(BoroughException.class,
         failure -> assertThat(failure.code()).isEqualTo(ErrorCode.OVERLOADED));
+  }
+
+  @Test
+  void largeRepliesWithoutRoomCostAClientOnlyTheirOwnCalls() {
+    List<Inbound<?>> open = new CopyOnWriteArrayList<>();
+    await(node.handle(OneHandler.of(Service.HANDLER, open::add)));
+    Future<WireMessage> last = ask(paused, MessageSamples.of(MessageType.HANDLER_REQUEST));
+    for (int i = 0; i < 20; i++) {
+      ask(paused, MessageSamples.of(MessageType.HANDLER_REQUEST));
+    }
+    settle();
+    until(() -> open.size() == 21);
+    PayloadParts large =
+        new PayloadParts(BodyCodec.KIND_BUFFER, "", Buffer.buffer(new byte[MIB]), List.of(), List.of());
+    open.subList(1, 21).forEach(call -> call.reply(new HandlerReply(large)));
+    open.get(0).reply(new Ack());
+    settle();
+    port.resume();
+    await(last);
   }
 
   /** The second client has not received a frame yet, so that it cannot tell a gap from a beginning. */

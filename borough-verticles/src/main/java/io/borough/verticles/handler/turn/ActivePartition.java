@@ -8,6 +8,7 @@ import io.borough.impl.client.ClientRuntime;
 import io.borough.impl.message.MembershipMessages.LeaderHint;
 import io.borough.impl.topology.NamePattern;
 import io.borough.impl.topology.ShardId;
+import io.borough.impl.transport.ByteBudget;
 import io.borough.impl.transport.CallerContext;
 import io.borough.verticles.handler.turn.Activation.End;
 import io.vertx.core.AsyncResult;
@@ -287,13 +288,16 @@ final class ActivePartition {
     CallerContext.runLater(context, this::next);
   }
 
-  /** Returns the call of a request; or fails the request and returns null, when it is late or the node has stopped. */
+  /** Returns the call of a request; or fails the request and returns null, when it cannot begin. */
   private ActorCall callOrFail(TurnRequest request) {
     try {
-      if (!request.isLate()) {
+      if (request.isLate()) {
+        runner.fail(request, late());
+      } else if (request.timer() == null && request.inbound().hasUnreadReplies()) {
+        runner.fail(request, ByteBudget.exhausted());
+      } else {
         return new ActorCall(runner, client, context, request);
       }
-      runner.fail(request, late());
     } catch (RuntimeException e) {
       runner.fail(request, Failures.of(e));
     }

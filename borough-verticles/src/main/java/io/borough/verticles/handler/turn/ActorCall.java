@@ -11,6 +11,7 @@ import io.borough.impl.client.ReadView;
 import io.borough.impl.client.TurnView;
 import io.borough.impl.message.HandlerMessages.HandlerReply;
 import io.borough.impl.message.HandlerMessages.PayloadParts;
+import io.borough.impl.transport.ByteBudget;
 import io.borough.impl.transport.CallerContext;
 import io.borough.impl.wire.WireMessage;
 import io.vertx.core.AsyncResult;
@@ -18,7 +19,9 @@ import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.ThreadingModel;
+import io.vertx.core.buffer.Buffer;
 import io.vertx.core.internal.ContextInternal;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
@@ -39,6 +42,7 @@ final class ActorCall {
   private final ContextInternal context;
   private final TurnRequest request;
   private final PayloadStreams streams;
+  private PayloadParts replyParts; // without streams; null until the actor has replied
   private long turnBegunNanos;
   private boolean inTurn;
 
@@ -155,7 +159,32 @@ final class ActorCall {
       return Future.failedFuture(e);
     }
     runner.numbers().read();
-    return run(() -> reader.actor().read(view)).onComplete(ended -> view.end());
+    return run(() -> reader.actor().read(view)).onComplete(ended -> view.end()).map(this::encodeAtOnce);
+  }
+
+  /** Encodes a reply before the actor is called again: a later turn may change a field that is the reply's body. */
+  private Payload encodeAtOnce(Payload reply) {
+    Payload payload = reply == null ? Payload.of(null) : reply;
+    try {
+      replyParts = streams.encode(payload);
+    } catch (BoroughException e) {
+      streams.discard(payload);
+      throw e;
+    }
+    if (payload.body() instanceof Buffer field) { // the only body that is its own encoding
+      replyParts =
+          new PayloadParts(replyParts.kind(), replyParts.typeName(), field.copy(), replyParts.headers(), List.of());
+    }
+    hold(replyParts);
+    return payload;
+  }
+
+  /** Counts a reply in the node's budget while it waits for the log or for a confirmation. */
+  void hold(PayloadParts reply) {
+    int bytes = reply.heldBytes();
+    if (bytes >= ByteBudget.COUNTED_BYTES) {
+      request.inbound().holdReply(bytes);
+    }
   }
 
   private long callMs() {
@@ -198,10 +227,10 @@ final class ActorCall {
    * @throws BoroughException when it cannot be sent
    */
   PayloadParts encoded(Payload reply, Activation writer, Runnable ended) {
-    Payload payload = reply == null ? Payload.of(null) : reply;
+    Payload payload = replyParts == null ? encodeAtOnce(reply) : reply;
     PayloadParts parts;
     try {
-      parts = streams.send(payload);
+      parts = streams.send(payload, replyParts);
     } catch (BoroughException e) {
       streams.discard(payload);
       throw e;

@@ -173,6 +173,7 @@ final class ActorTurns {
 
   private Future<Void> replay(ActorCall call, HandlerReply known) {
     call.refuse();
+    call.hold(known.payload());
     runner.numbers().replayed();
     return confirmed(call).onSuccess(ended -> call.reply(known));
   }

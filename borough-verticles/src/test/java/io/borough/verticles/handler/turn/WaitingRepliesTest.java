@@ -1,0 +1,97 @@
+package io.borough.verticles.handler.turn;
+
+import static io.borough.verticles.handler.turn.ActorNode.failureOf;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.borough.PartitionActor;
+import io.borough.Payload;
+import io.borough.ReadTurn;
+import io.borough.Turn;
+import io.borough.error.ErrorCode;
+import io.borough.options.RequestOptions;
+import io.borough.testing.UnitTest;
+import io.vertx.core.Future;
+import io.vertx.core.Vertx;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.json.JsonObject;
+import io.vertx.junit5.VertxExtension;
+import java.util.List;
+import java.util.stream.Stream;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Replies of reads between the actor's answer and the confirmation that this node still leads. */
+@UnitTest
+@ExtendWith(VertxExtension.class)
+class WaitingRepliesTest {
+  private static final Buffer KEY = Buffer.buffer("key");
+  private static final int LARGE_BYTES = 4 << 20;
+
+  private ActorNode node;
+
+  /** Answers reads with the very objects in which it counts its turns, or with many bytes. */
+  private static final class Counter extends PartitionActor {
+    private final JsonObject state = new JsonObject().put("turns", 0);
+    private final Buffer marks = Buffer.buffer();
+    private final Buffer large = Buffer.buffer(new byte[LARGE_BYTES]);
+
+    @Override
+    public Future<Payload> turn(Turn turn) {
+      state.put("turns", state.getInteger("turns") + 1);
+      marks.appendString("x");
+      turn.put(KEY, KEY);
+      return Future.succeededFuture();
+    }
+
+    @Override
+    public Future<Payload> read(ReadTurn read) {
+      return Future.succeededFuture(Payload.of(switch (read.payload().<String>body()) {
+        case "large" -> large;
+        case "marks" -> marks;
+        default -> state;
+      }));
+    }
+  }
+
+  @BeforeEach
+  void start(Vertx vertx) {
+    node = new ActorNode(vertx, Counter::new);
+    node.answered(node.turn(""));
+  }
+
+  @AfterEach
+  void stop() {
+    node.close();
+  }
+
+  private Future<Payload> read(String body) {
+    return node.client.request("actor-a", Payload.of(body), new RequestOptions().setRead(true).setTimeoutMs(60_000));
+  }
+
+  /** The turn's write may never be applied. */
+  @ParameterizedTest
+  @CsvSource({"state, {\"turns\":1}", "marks, x"})
+  void aReplyDoesNotShowWhatALaterTurnHasDoneToItsBody(String field, String expected) {
+    Future<Payload> read = read(field);
+    Awaitility.await().until(() -> !node.questions.isEmpty());
+    node.turn("");
+    Awaitility.await().until(() -> !node.writes.isEmpty());
+
+    assertThat(node.answered(read).<Object>body()).hasToString(expected);
+  }
+
+  @Test
+  void readsAreRefusedOnceTheRepliesThatWaitHaveTheCallersShare() {
+    long count = node.client.budget().maxBytes() / 2 / LARGE_BYTES + 2;
+    List<Future<Payload>> reads = Stream.generate(() -> read("large")).limit(count).toList();
+
+    assertThat(failureOf(reads.get(reads.size() - 1))).isEqualTo(ErrorCode.OVERLOADED);
+    reads.subList(0, reads.size() - 1).forEach(node::answered);
+    Awaitility.await().until(() -> node.client.budget().reserved() == 0);
+  }
+}
