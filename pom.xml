@@ -80,8 +80,9 @@
     <!-- Unit test classes that run at the same time in one JVM: twice the cores, since they mostly wait. -->
     <tests.parallelism>4</tests.parallelism>
     <!-- A test's JVM lives for minutes: the second compiler, and a collector that works beside the tests, would cost more
-         processor time than they bring. -->
-    <tests.jvmFlags>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC</tests.jvmFlags>
+         processor time than they bring. With room from the start there are few full collections: beside the other JVMs
+         one of them can take seconds, in which the nodes of a test lose their leaders. -->
+    <tests.jvmFlags>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Xms1g -XX:MetaspaceSize=256m</tests.jvmFlags>
 
     <!-- What tests. JUnit 5.14 is the line of vertx-junit5. -->
     <junit.version>5.14.4</junit.version>

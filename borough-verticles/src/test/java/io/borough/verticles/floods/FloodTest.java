@@ -190,6 +190,7 @@ class FloodTest {
     cluster.nodes().forEach(node -> assertThat(node.isAlive()).as(node.errors()).isTrue());
     cluster.nodes().forEach(node -> assertThat(node.errors()).doesNotContain("OutOfMemoryError", "Transport failed"));
     cluster.awaitSettled();
+    System.out.printf("%s: MiB of the heaps afterwards %s, at first %s%n", name, heaps(), heaps);
     Awaitility.await().atMost(60, TimeUnit.SECONDS).untilAsserted(() -> heaps().forEach((node, mib) ->
         assertThat(mib).as("MiB of the heap of " + node).isLessThanOrEqualTo(heaps.get(node) + HEAP_SLACK_MIB)));
     assertThat(calm.failures()).as("puts after the flood before this one").isEmpty();

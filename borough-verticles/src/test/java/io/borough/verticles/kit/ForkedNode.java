@@ -116,6 +116,7 @@ public final class ForkedNode implements AutoCloseable {
       command.addAll(java());
       command.addAll(archiveFlags == null ? ClassArchive.flags() : archiveFlags);
       command.addAll(List.of("-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC")); // for a quick start
+      command.add("-XX:MetaspaceSize=128m"); // otherwise loading classes causes full collections, which pause the node
       command.addAll(jvmFlags);
       command.addAll(List.of("-Djava.io.tmpdir=" + temporary));
       command.addAll(List.of("-cp", classPath == null ? ClassArchive.classPath() : classPath,
