@@ -173,7 +173,7 @@ final class RejoiningClusterManager implements ClusterManager {
     watch(instance);
     registrationListener.registrationsLost(); // those that it remembers are of the former members
     for (Consumer each : List.copyOf(consumers)) {
-      addRegistration(each.address(), each.registration(), (added, failure) -> {
+      publish(each, (added, failure) -> {
         if (failure != null) {
           LOG.warn("The consumer of {} is not published again: {}", each.address(), Failures.messageOf(failure));
         }
@@ -285,7 +285,12 @@ final class RejoiningClusterManager implements ClusterManager {
   public void addRegistration(String address, RegistrationInfo registration, Completable<Void> done) {
     Consumer consumer = new Consumer(address, registration);
     consumers.add(consumer);
-    LostCalls.repeat(vertx.getOrCreateContext(), attempt -> now.addRegistration(address, registration, attempt),
+    publish(consumer, done);
+  }
+
+  private void publish(Consumer consumer, Completable<Void> done) {
+    LostCalls.repeat(vertx.getOrCreateContext(),
+        attempt -> now.addRegistration(consumer.address(), consumer.registration(), attempt),
         () -> !hasLeft() && consumers.contains(consumer), done);
   }
 

@@ -3,6 +3,7 @@ package io.borough.impl.transport;
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.error.Failures;
+import io.borough.impl.message.HandlerMessages.HandlerReply;
 import io.borough.impl.message.MessageType;
 import io.borough.impl.topology.BusId;
 import io.borough.impl.wire.WireMessage;
@@ -102,22 +103,23 @@ final class FrameSender {
   /**
    * Sends a reply. A reply to a node that was given up is dropped; when that node sends again, it is informed that
    * frames were lost.
+   *
+   * @return false when a failure was sent in place of a large reply
    */
-  void reply(BusId to, long callId, WireMessage reply) {
+  boolean reply(BusId to, long callId, WireMessage reply) {
     PeerConnection link = table.find(to);
     if (link == null) {
-      return;
+      return true;
     }
     PeerLane lane = link.lane(MessageType.of(reply));
-    int bytes = ByteBudget.costOf(reply);
-    boolean isSmall = bytes == 0; // the budget has admitted a large reply already
-    if (!isSmall && (isOverfull(lane) || wouldCutOff(lane, bytes))) {
+    boolean isSmall = ByteBudget.costOf(reply) == 0; // the budget has admitted a large reply already
+    if (!isSmall && (isOverfull(lane) || wouldCutOff(lane, reply))) {
       fail(to, lane.number(), callId,
           ErrorCode.CONNECTION_LOST.failure("too much waits to be sent for the answer to be"));
-      return;
+      return false;
     }
     if (isSmall && !hasRoom(lane)) {
-      return;
+      return true;
     }
     int before = frame(lane).length();
     try {
@@ -129,6 +131,7 @@ final class FrameSender {
       lane.answered(before);
     }
     flushIfFull(lane);
+    return true;
   }
 
   /** Sends a failure as {@link #reply} sends a reply, on the lane on which the call came. */
@@ -155,9 +158,14 @@ final class FrameSender {
   }
 
   /** Returns whether a reply would cost a client all its open calls and streams, instead of one call. */
-  private boolean wouldCutOff(PeerLane lane, int replyBytes) {
+  private boolean wouldCutOff(PeerLane lane, WireMessage reply) {
     String process = processOf(lane);
-    return process != null && !backlog.takesReply(process, replyBytes + (lane.hasFrame() ? lane.frame().length() : 0));
+    if (process == null) {
+      return false;
+    }
+    // What JSON holds in memory includes its tree, which a frame does not have.
+    long replyBytes = reply instanceof HandlerReply answer ? answer.payload().body().length() : reply.heldBytes();
+    return !backlog.takesReply(process, replyBytes + (lane.hasFrame() ? lane.frame().length() : 0));
   }
 
   /**

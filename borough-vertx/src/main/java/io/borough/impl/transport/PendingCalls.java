@@ -183,6 +183,7 @@ final class PendingCalls {
 
     @Override
     public void reply(WireMessage reply) {
+      bytes.end(); // a reply that has waited does not count against itself
       int size = ByteBudget.costOf(reply);
       if (size > 0 && (reply instanceof HandlerReply || reply instanceof HandlerRefusal) && account.isOverdrawn()) {
         fail(ByteBudget.dropped()); // and the reply is late then, which resets its streams

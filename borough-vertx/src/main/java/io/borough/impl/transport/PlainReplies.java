@@ -20,8 +20,8 @@ import java.util.Map;
  * queue any number of replies for a process that does not read.
  *
  * <p>All processes share a quarter of the budget. When a process has more waiting than is still free of that quarter,
- * its requests are refused. At twice that, failures take the place of its replies. At four times that it gets no
- * answers, so that its requests end by their own time-outs.
+ * its requests are refused. At twice that, failures take the place of its replies. When its unread failures take a
+ * quarter of the share, it gets no more of them, so that its requests end by their own time-outs.
  *
  * <p>Thread: one context.
  */
@@ -29,14 +29,15 @@ public final class PlainReplies {
   private static final double SHARE = 0.25;
   private static final int LEAST_FREE_BYTES = 64 << 10;
   private static final int MAX_NAME_LENGTH = 512; // of a reply's address and process; those of Vert.x have some 50
-  private static final int REFUSES_AT = 1; // these three: what waits for a process, in multiples of what is free
+  private static final int REFUSES_AT = 1; // these two: what waits for a process, in multiples of what is free
   private static final int FAILS_AT = 2;
-  private static final int DROPS_AT = 4;
 
   private final Vertx vertx;
   private final ByteBudget.Account account;
   private final RefusalLog refusals;
   private final Map<String, Long> waiting = new HashMap<>(); // by the process; none is 0
+  private final Map<String, Long> failures = new HashMap<>(); // the part of those bytes that failures have
+  private long allFailureBytes;
 
   /**
    * Creates the replies of a node.
@@ -87,7 +88,8 @@ public final class PlainReplies {
       request.fail(code.number(), text);
     } else if (hasLongNames(remote)) {
       refusals.forbidden("a caller", "the address or the process for its reply has too long a name");
-    } else if (isBehind(remote, DROPS_AT)) {
+    } else if (failures.getOrDefault(remote.process(), 0L) > account.maxBytes() / 4
+        || allFailureBytes > account.maxBytes()) {
       refusals.forbidden(remote.process(), "it does not read the replies to its requests, and gets no more answers");
     } else {
       send(remote, new ReplyException(ReplyFailure.RECIPIENT_FAILURE, code.number(), text), new DeliveryOptions(),
@@ -99,24 +101,32 @@ public final class PlainReplies {
     return Math.max(request.process().length(), request.message().replyAddress().length()) > MAX_NAME_LENGTH;
   }
 
-  /** Large replies may take more than the share. Other processes are still served then, and at last only refused. */
+  /** Large replies may take more than the share. Other processes are still served then, until twice the share. */
   private boolean isBehind(RemoteRequest request, int multiple) {
     long free = Math.max(LEAST_FREE_BYTES, account.maxBytes() - account.reserved());
-    return waiting.getOrDefault(request.process(), 0L) > multiple * free
-        || account.reserved() > Math.max(FAILS_AT, multiple) * account.maxBytes();
+    return waiting.getOrDefault(request.process(), 0L) > multiple * free || account.reserved() > 2 * account.maxBytes();
   }
 
   private void send(RemoteRequest request, Object body, DeliveryOptions options, long length) {
     String process = request.process();
     long bytes = length + PeerLane.WRITE_OVERHEAD_BYTES + process.length() + request.message().replyAddress().length();
     Future<?> written = request.reply(vertx, body, options);
-    count(process, bytes);
-    written.onComplete(done -> count(process, -bytes));
+    boolean isFailure = body instanceof ReplyException;
+    count(process, bytes, isFailure);
+    written.onComplete(done -> count(process, -bytes, isFailure));
   }
 
-  private void count(String process, long bytes) {
+  private void count(String process, long bytes, boolean isFailure) {
     account.reserve(bytes);
-    waiting.merge(process, bytes, (before, more) -> before + more == 0 ? null : Long.valueOf(before + more));
+    add(waiting, process, bytes);
+    if (isFailure) {
+      add(failures, process, bytes);
+      allFailureBytes += bytes;
+    }
+  }
+
+  private static void add(Map<String, Long> counts, String process, long bytes) {
+    counts.merge(process, bytes, (before, more) -> before + more == 0 ? null : Long.valueOf(before + more));
   }
 
   private static long lengthOf(DeliveryOptions options) {

@@ -98,7 +98,9 @@ final class RemoteInbound<M extends WireMessage> implements Inbound<M> {
     }
     to.tasks.add(() -> {
       account.release(size); // the frame counts from now on
-      to.sender.reply(from(), callId, reply);
+      if (!to.sender.reply(from(), callId, reply)) {
+        resetStreams(reply);
+      }
     });
   }
 

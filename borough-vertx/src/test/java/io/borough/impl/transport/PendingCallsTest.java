@@ -54,6 +54,20 @@ class PendingCallsTest {
     assertThat(budget.reserved()).isEqualTo(2 << 20);
   }
 
+  @Test
+  void aReplyThatHasWaitedDoesNotCountAgainstItself() {
+    Promise<WireMessage> caller = Promise.promise();
+    PendingCalls.Call call = new PendingCalls(1, new ByteBudget(1_000).account(1))
+        .add(new BusId("a.1"), System.nanoTime(), caller, new Ack());
+    HandlerReply reply = new HandlerReply(
+        new PayloadParts(BodyCodec.KIND_BUFFER, "", Buffer.buffer(new byte[100_000]), List.of(), List.of()));
+    call.holdReply(reply.heldBytes());
+
+    call.reply(reply);
+
+    assertThat(caller.future().result()).isSameAs(reply);
+  }
+
   private static WeakReference<WireMessage> answer(PendingCalls.Call call) {
     WireMessage reply = new Ack();
     call.reply(reply);

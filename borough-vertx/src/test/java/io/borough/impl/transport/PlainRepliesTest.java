@@ -137,7 +137,8 @@ class PlainRepliesTest {
     Awaitility.await().until(() -> budget.reserved() > 8 * MIB);
 
     assertThat(await(ask(healthy, "now")).body()).isEqualTo(LARGE);
-    assertThat(failureCodesOf(List.of(unread))).isEmpty();
+    Future<Message<Buffer>> behindIt = askUnread(1, "now").get(0);
+    assertThat(failureCodesOf(List.of(unread, behindIt))).containsExactly(ErrorCode.OVERLOADED.number());
   }
 
   /** The address is part of every answer, also of a failure. */
