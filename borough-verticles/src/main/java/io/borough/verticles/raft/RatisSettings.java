@@ -24,7 +24,7 @@ final class RatisSettings {
   private static final int ENTRY_FRAME_BYTES = 64 * 1024;
 
   /** Each group may keep so much of its log in memory twice: the open segment, and closed ones for followers. */
-  private static final int CACHED_HEAP_SHARE = 32;
+  private static final int CACHED_HEAP_SHARE = 64;
 
   /** What is on its way to one follower may take that part of the heap when all entries are of the largest size. */
   private static final int APPENDS_HEAP_SHARE = 16;
@@ -60,9 +60,12 @@ final class RatisSettings {
     return settings.properties;
   }
 
-  /** Sets how much of its log a group keeps in memory, so that all replicas together take a quarter of the heap. */
+  /**
+   * Sets how much of its log a group keeps in memory, so that all replicas together keep an eighth of the heap. Ratis
+   * counts the bytes in the files; in memory each entry takes some 300 bytes more.
+   */
   static void shareLogMemory(RaftProperties properties, RaftOptions options, long replicas) {
-    long share = Runtime.getRuntime().maxMemory() / Math.max(CACHED_HEAP_SHARE, 8 * replicas);
+    long share = Runtime.getRuntime().maxMemory() / Math.max(CACHED_HEAP_SHARE, 16 * replicas);
     long segment = Math.min(options.getSegmentBytes(), Math.max(MIB, share)); // the open one is in memory
     Log.setSegmentSizeMax(properties, SizeInBytes.valueOf(segment)); // a larger entry ends its segment
     Log.setSegmentCacheSizeMax(properties, SizeInBytes.valueOf(Math.min(2 * segment, share)));

@@ -48,7 +48,7 @@ final class ShardStateMachine extends GroupStateMachine {
 
   private final ShardId shard;
   private final ShardStores stores;
-  private final long snapshotLogBytes;
+  private final SnapshotSchedule schedule;
   private final ReplicaClock clock;
   private final SnapshotStore snapshots = new SnapshotStore();
   private final Object lock = new Object();
@@ -56,7 +56,6 @@ final class ShardStateMachine extends GroupStateMachine {
   private volatile ShardStore store; // null before it is opened; changed under the lock
   private long passed = -1; // the last index that Ratis has passed to this instance
   private long pausedNanos; // when this state machine was paused, if it is
-  private long bytesSinceSnapshot;
   private boolean snapshotAsked;
   private volatile long awaitedIndex = NOBODY;
   private volatile long lastOnOpening = Long.MAX_VALUE; // index of the last entry that the log had when it was opened
@@ -66,7 +65,7 @@ final class ShardStateMachine extends GroupStateMachine {
     super(listener);
     this.shard = shard;
     this.stores = stores;
-    this.snapshotLogBytes = snapshotLogBytes;
+    this.schedule = new SnapshotSchedule(snapshotLogBytes, Runtime.getRuntime().maxMemory());
     this.clock = clock;
   }
 
@@ -203,8 +202,7 @@ final class ShardStateMachine extends GroupStateMachine {
   }
 
   private void countBytes(int bytes) {
-    bytesSinceSnapshot += bytes;
-    if (bytesSinceSnapshot >= snapshotLogBytes && !snapshotAsked) {
+    if (schedule.add(bytes) && !snapshotAsked) {
       snapshotAsked = true;
       listener().snapshotDue();
     }
@@ -215,7 +213,7 @@ final class ShardStateMachine extends GroupStateMachine {
     LOG.warn("shard {}: no snapshot was taken, the log stays: {}", shard, Failures.messageOf(cause));
     synchronized (lock) {
       snapshotAsked = false;
-      bytesSinceSnapshot = 0;
+      schedule.reset();
     }
   }
 
@@ -229,7 +227,7 @@ final class ShardStateMachine extends GroupStateMachine {
       if (store.appliedIndex() > snapshots.newestIndex()) {
         snapshots.add(storeIndex(), folder -> checkpoint(folder));
       }
-      bytesSinceSnapshot = 0;
+      schedule.reset();
       return snapshots.newestIndex();
     }
   }
@@ -279,7 +277,7 @@ final class ShardStateMachine extends GroupStateMachine {
       clock.heard(store.timeMs(), false);
       snapshots.received().forget(true);
       passed = store.appliedIndex();
-      bytesSinceSnapshot = 0;
+      schedule.reset();
       setLastAppliedTermIndex(storeIndex());
       getLifeCycle().transition(LifeCycle.State.STARTING);
       getLifeCycle().transition(LifeCycle.State.RUNNING);

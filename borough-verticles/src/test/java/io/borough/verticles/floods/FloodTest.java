@@ -47,7 +47,7 @@ class FloodTest {
   private static final boolean SECURE = Boolean.getBoolean("borough.secure"); // sockets with TLS between the nodes
   private static final long CALM_SECONDS = Math.max(5, SECONDS / 15);
   private static final long HEAP_SLACK_MIB = 50;
-  private static final long LOG_MIB = 64; // the logs of the puts, which may have a quarter of the heap at any time
+  private static final long LOG_MIB = 64; // what Ratis may keep of the logs of the puts at any time
   private static final int FILES_SLACK = 20;
   private static final int HANGING_SECONDS = 15; // longer than a node waits for a silent one
 

@@ -22,12 +22,12 @@ class RatisSettingsTest {
   }
 
   @Test
-  void theLogsOfManyReplicasTakeAQuarterOfTheHeapTogether() {
+  void theLogsOfManyReplicasTakeAnEighthOfTheHeapTogether() {
     RaftProperties properties = new RaftProperties();
     long heap = Runtime.getRuntime().maxMemory();
     long replicas = heap / (16 << 20);
     RatisSettings.shareLogMemory(properties, new RaftOptions(), replicas);
     assertThat(replicas * (RaftServerConfigKeys.Log.segmentSizeMax(properties).getSize()
-        + RaftServerConfigKeys.Log.segmentCacheSizeMax(properties).getSize())).isBetween(heap / 5, heap / 4);
+        + RaftServerConfigKeys.Log.segmentCacheSizeMax(properties).getSize())).isBetween(heap / 10, heap / 8);
   }
 }
