@@ -76,6 +76,7 @@ class RequestDispatcherVerticleTest {
     await(client.open(vertx, "c1"));
     RingNode self = new RingNode(nodeId("n1"), "i1", "127.0.0.1", 1, 2, 3, -1, "", 1, NodeState.UP);
     client.membership().setSelf(new NodeAnnouncement(client.messenger().busId(), true, self, "c1", List.of(), false));
+    Awaitility.await().until(() -> client.membership().byNodeId(self.nodeId()) != null); // or requests are sent again
     client.routes().setRing(Ring.founded("borough", "c1", self, UUID.randomUUID(), 1, UUID::randomUUID));
     client.routes().setLeader(new LeaderHint(ShardId.of(1), nodeId("n1"), 7));
     front = new RequestDispatcherVerticle(client, nodeId("n1"), handlers, new TurnHandlers(), MAX_OPEN,
