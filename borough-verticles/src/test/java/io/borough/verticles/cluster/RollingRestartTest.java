@@ -8,7 +8,6 @@ import io.borough.Payload;
 import io.borough.Request;
 import io.borough.RequestVerticle;
 import io.borough.options.BoroughOptions;
-import io.borough.options.RequestOptions;
 import io.borough.testing.ProcessTest;
 import io.borough.verticles.kit.ForkedCluster;
 import io.borough.verticles.kit.ForkedNode;
@@ -32,8 +31,6 @@ import org.junit.jupiter.api.io.TempDir;
 @ProcessTest
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class RollingRestartTest {
-  private static final long PATIENCE_MS = 30_000;
-
   @TempDir
   private static Path folder;
 
@@ -66,23 +63,19 @@ class RollingRestartTest {
 
   private static SteadyLoad load(Borough client) {
     SteadyLoad load = SteadyLoad.ofEntries(client);
-    RequestOptions patient = new RequestOptions().setTimeoutMs(PATIENCE_MS);
     for (int i = 0; i < 8; i++) {
       String name = "p" + i;
-      load.add("request " + name, n -> client.request(name, Payload.of("r" + n), patient));
+      load.add("request " + name, n -> client.request(name, Payload.of("r" + n)));
     }
     return load;
   }
 
-  /**
-   * An upgrade is a rolling restart: if each of its stops failed requests, nobody would dare to. The client is patient,
-   * because on a machine that runs other tests too, one election can take longer than the default deadline.
-   */
+  /** An upgrade is a rolling restart: if each of its stops failed requests, nobody would dare to. */
   @Test
   @Order(1)
   @Timeout(value = 4, unit = TimeUnit.MINUTES)
   void aRollingRestartFailsNoRequest() {
-    Borough client = cluster.client(new BoroughOptions().setRequestTimeoutMs(PATIENCE_MS));
+    Borough client = cluster.client(new BoroughOptions());
     try (SteadyLoad load = load(client)) {
       load.awaitServed(200);
       for (ForkedNode node : cluster.nodes()) {

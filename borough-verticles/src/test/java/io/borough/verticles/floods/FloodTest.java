@@ -47,7 +47,6 @@ class FloodTest {
   private static final boolean SECURE = Boolean.getBoolean("borough.secure"); // sockets with TLS between the nodes
   private static final long CALM_SECONDS = Math.max(5, SECONDS / 15);
   private static final long HEAP_SLACK_MIB = 50;
-  private static final long LOG_MIB = 64; // what Ratis may keep of the logs of the puts at any time
   private static final int FILES_SLACK = 20;
   private static final int HANGING_SECONDS = 15; // longer than a node waits for a silent one
 
@@ -193,8 +192,7 @@ class FloodTest {
     cluster.awaitSettled();
     System.out.printf("%s: MiB of the heaps afterwards %s, at first %s%n", name, heaps(), heaps);
     Awaitility.await().atMost(60, TimeUnit.SECONDS).untilAsserted(() -> heaps().forEach((node, mib) ->
-        assertThat(mib).as("MiB of the heap of " + node)
-            .isLessThanOrEqualTo(heaps.get(node) + HEAP_SLACK_MIB + LOG_MIB)));
+        assertThat(mib).as("MiB of the heap of " + node).isLessThanOrEqualTo(heaps.get(node) + HEAP_SLACK_MIB)));
     assertThat(calm.failures()).as("puts after the flood before this one").isEmpty();
   }
 }

@@ -102,7 +102,7 @@ class RequestDispatcherVerticleTest {
       case "throw" -> throw new IllegalStateException("thrown on purpose");
       case "fail" -> Future.failedFuture(new IllegalArgumentException("failed on purpose"));
       case "refuse" -> Future.failedFuture(new HandlerException(403, "NOT_YOURS", "refused on purpose"));
-      case "ask" -> askPatiently("refuse"); // another partition's handler, perhaps
+      case "ask" -> ask("refuse"); // another partition's handler, perhaps
       case "stream" -> Future.succeededFuture(Payload.of("body").stream("endless", TestSource.endless(vertx)));
       default -> Future.succeededFuture(Payload.of(what));
     };
@@ -118,10 +118,6 @@ class RequestDispatcherVerticleTest {
 
   private Future<Payload> ask(String what) {
     return ask(Payload.of(what));
-  }
-
-  private Future<Payload> askPatiently(String what) {
-    return ask(Payload.of(what), 60_000);
   }
 
   /** Each would hold its slot for as long as the node lives, and in the end nobody could ask. */
@@ -294,7 +290,7 @@ class RequestDispatcherVerticleTest {
         assertThat(failureCode(client.request("or\nders", Payload.of(what), new RequestOptions())))
             .isEqualTo(ErrorCode.HANDLER_FAILED);
       }
-      assertThat(failureCode(askPatiently("refuse"))).isEqualTo(ErrorCode.HANDLER_REFUSED);
+      assertThat(failureCode(ask("refuse"))).isEqualTo(ErrorCode.HANDLER_REFUSED);
     });
     assertThat(log).contains("ERROR", "for partition or?ders", "requestHandler " + getClass().getName(),
         "IllegalStateException: thrown on purpose", "IllegalArgumentException: failed on purpose",
@@ -305,7 +301,7 @@ class RequestDispatcherVerticleTest {
   /** Its codes mean nothing to a caller who has asked this one. */
   @Test
   void theRefusalOfAnotherHandlerIsNoAnswer() {
-    String log = logOf(() -> assertThat(failureCode(askPatiently("ask"))).isEqualTo(ErrorCode.HANDLER_FAILED));
+    String log = logOf(() -> assertThat(failureCode(ask("ask"))).isEqualTo(ErrorCode.HANDLER_FAILED));
     assertThat(log).contains("refused on purpose");
   }
 
@@ -313,7 +309,7 @@ class RequestDispatcherVerticleTest {
   void aFloodOfFailuresIsCountedAndNotLogged() {
     int many = 5 * HandlerFailureLog.LINES;
     String log = logOf(() -> {
-      List<Future<Payload>> failed = IntStream.range(0, many).mapToObj(i -> askPatiently("throw")).toList();
+      List<Future<Payload>> failed = IntStream.range(0, many).mapToObj(i -> ask("throw")).toList();
       Awaitility.await().until(() -> failed.stream().allMatch(Future::isComplete));
     });
     assertThat(front.failures()).isEqualTo(many);
