@@ -21,8 +21,10 @@ import io.borough.options.BoroughOptions;
 import io.vertx.core.Handler;
 import io.vertx.core.Vertx;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.List;
 import java.util.UUID;
+import org.awaitility.Awaitility;
 
 /** A node's asking side that leads its only shard, with a test in the place of the parts that answer. */
 final class AloneNode implements AutoCloseable {
@@ -49,6 +51,8 @@ final class AloneNode implements AutoCloseable {
     await(client.open(vertx, "c1"));
     RingNode self = new RingNode(nodeId, "i1", "127.0.0.1", 1, 2, 3, -1, "", 1, NodeState.UP);
     client.membership().setSelf(new NodeAnnouncement(client.messenger().busId(), true, self, "c1", List.of(), false));
+    Awaitility.await().pollInterval(Duration.ofMillis(1))
+        .until(() -> client.membership().byNodeId(nodeId) != null); // or requests are sent again
     client.routes().setRing(Ring.founded("borough", "c1", self, UUID.randomUUID(), 1, UUID::randomUUID));
     client.routes().setLeader(new LeaderHint(ShardId.of(1), nodeId, 7));
   }
