@@ -13,6 +13,11 @@
   <module name="NewlineAtEndOfFile">
     <property name="lineSeparator" value="lf"/>
   </module>
+  <module name="RegexpMultiline">
+    <property name="format" value="\blong (\w+);(?=.*\.cancelTimer\((this\.)?\1\))"/>
+    <property name="matchAcrossLines" value="true"/>
+    <property name="message" value="A field for the id of a timer begins at -1: 0 is the first timer of a Vert.x."/>
+  </module>
   <module name="JavadocPackage"/>
   <module name="SuppressionSingleFilter">
     <property name="checks" value="JavadocPackage|MissingJavadocType"/>

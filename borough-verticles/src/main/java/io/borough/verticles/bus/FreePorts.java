@@ -7,10 +7,23 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntFunction;
 
-/** Chooses ports for a node: the configured one, else the one of the last start, else any free port. */
+/**
+ * Chooses ports for a node: the configured one, else the one of the last start, else a free port.
+ *
+ * <p>A free port is chosen below the ports that operating systems give to outgoing connections and to a bind of port 0.
+ * Other nodes look for a restarted node at its former ports, and any connection could otherwise have taken one of them.
+ */
 public final class FreePorts {
+  private static final int FIRST_PORT = 12_000;
+  private static final int PORTS = 18_000; // Kubernetes' node ports begin at 30,000, Linux's ephemeral ones at 32,768
+  private static final int CANDIDATES = 8; // then the operating system chooses
+  // Counts up from a random port, so that a process does not give the port of one of its stopped nodes to another.
+  private static final AtomicInteger NEXT = new AtomicInteger(ThreadLocalRandom.current().nextInt(PORTS));
+
   private final InetAddress host;
 
   /**
@@ -59,6 +72,12 @@ public final class FreePorts {
     if (before > 0 && isFree(before)) {
       return before;
     }
+    for (int tried = 0; tried < CANDIDATES; tried++) {
+      int candidate = nextCandidate();
+      if (isFree(candidate)) {
+        return candidate;
+      }
+    }
     try (ServerSocket socket = new ServerSocket(0, 1, host)) {
       return socket.getLocalPort();
     } catch (IOException e) {
@@ -68,17 +87,22 @@ public final class FreePorts {
   }
 
   /**
-   * Binds the configured port. Without one, binds the port of the last start if it is free, otherwise any port.
+   * Binds the configured port. Without one, binds the port of the last start if it is free, otherwise a free port.
    *
    * @param attempt binds a port, 0 for any, and fails with {@code ADDRESS_IN_USE} when it is not free
    */
   public static <T> Future<T> bind(int wanted, int before, IntFunction<Future<T>> attempt) {
-    if (wanted > 0 || before <= 0) {
-      return attempt.apply(Math.max(0, wanted));
-    }
-    return attempt.apply(before).recover(cause -> Failures.of(cause).code() == ErrorCode.ADDRESS_IN_USE
-        ? attempt.apply(0)
-        : Future.failedFuture(cause));
+    return wanted > 0 ? attempt.apply(wanted) : bindFree(before > 0 ? before : nextCandidate(), CANDIDATES, attempt);
+  }
+
+  private static <T> Future<T> bindFree(int port, int candidatesLeft, IntFunction<Future<T>> attempt) {
+    return attempt.apply(port).recover(cause -> port == 0 || Failures.of(cause).code() != ErrorCode.ADDRESS_IN_USE
+        ? Future.failedFuture(cause)
+        : bindFree(candidatesLeft > 0 ? nextCandidate() : 0, candidatesLeft - 1, attempt));
+  }
+
+  private static int nextCandidate() {
+    return FIRST_PORT + NEXT.getAndUpdate(offset -> (offset + 1) % PORTS);
   }
 
   private boolean isFree(int port) {

@@ -27,7 +27,7 @@ final class UnreadBodyDrain {
   private final HttpServerRequest request;
   private final boolean closeAtEnd;
   private long bytes;
-  private long timer;
+  private long timer = -1; // no timer: the ids of Vert.x begin at 0
 
   private UnreadBodyDrain(Vertx vertx, HttpServerRequest request) {
     this.vertx = vertx;

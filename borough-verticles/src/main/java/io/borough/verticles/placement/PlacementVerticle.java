@@ -76,7 +76,7 @@ public final class PlacementVerticle extends VerticleBase {
   private boolean reconciling;
   private boolean reconcileAgain;
   private int firstRow; // the first to be handled changes each time, so that failing steps do not starve others
-  private long timer;
+  private long timer = -1; // no timer: the ids of Vert.x begin at 0
   private boolean stopped;
 
   /**

@@ -75,9 +75,9 @@ public final class RaftVerticle extends VerticleBase {
 
   private volatile RatisServer server; // null until it has started
   private volatile Running running; // null until the server has started
-  private long watch;
-  private long spaceWatch;
-  private long auditWatch;
+  private long watch = -1; // no timer: the ids of Vert.x begin at 0
+  private long spaceWatch = -1;
+  private long auditWatch = -1;
   private boolean stopped;
 
   /**

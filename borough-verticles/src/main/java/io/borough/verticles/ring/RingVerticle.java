@@ -64,7 +64,7 @@ public final class RingVerticle extends VerticleBase {
   private boolean redundancyCompared; // whether this node's option was compared with the ring's
   private PlanInput settled; // the last input whose plan had no step, or null
   private boolean planning;
-  private long timer;
+  private long timer = -1; // no timer: the ids of Vert.x begin at 0
   private final Promise<Void> left = Promise.promise();
   private boolean leaving; // the folder is being marked as left
   private boolean stopped;

@@ -65,8 +65,8 @@ public final class StorageVerticle extends VerticleBase {
   private WorkerExecutor compactors;
   private WorkerExecutor scrubbers;
   private StoreScrubber scrubber;
-  private long scrub;
-  private long sweep;
+  private long scrub = -1; // no timer: the ids of Vert.x begin at 0
+  private long sweep = -1;
   private int waitingRequests;
   private int waitingCompactions;
   private Promise<Void> stopping; // completes when no work is left; null while running

@@ -50,7 +50,7 @@ public final class Membership implements LiveNodes {
   private volatile NodeAnnouncement self; // changed under this lock
   private volatile NodeAnnouncement twin; // of this node's node id
 
-  private long checkTimer;
+  private long checkTimer = -1; // no timer: the ids of Vert.x begin at 0
   private long waitMs = FIRST_WAIT_MS;
   private long timer = -1; // no timer: the ids of Vert.x begin at 0
   private boolean introduced;

@@ -45,7 +45,7 @@ public final class BusCarrier implements Carrier {
   private BusId own;
   private MessageConsumer<Object> consumer;
   private RegistrationRepair registrations;
-  private long timer;
+  private long timer = -1; // no timer: the ids of Vert.x begin at 0
 
   /** Makes a carrier between nodes with the same cluster name. */
   public BusCarrier(VertxInternal vertx, String clusterName) {
@@ -169,7 +169,7 @@ public final class BusCarrier implements Carrier {
     private final List<MessageConsumer<Object>> consumers = new ArrayList<>();
     private final RegistrationRepair repair = new RegistrationRepair(context, membership, address);
     private final UnannouncedNodes unannounced = new UnannouncedNodes(context, membership, address, formerAddress);
-    private long checks;
+    private long checks = -1;
 
     @Override
     public Future<Void> open(Listener listener) {

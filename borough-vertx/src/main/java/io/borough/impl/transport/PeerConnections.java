@@ -49,7 +49,7 @@ final class PeerConnections {
 
   private long lastLinkId;
   private long sweepNanos;
-  private long timer;
+  private long timer = -1; // no timer: the ids of Vert.x begin at 0
 
   PeerConnections(VertxInternal vertx, Carrier carrier, BusId busId, ClusterIdentity cluster, PendingCalls pending,
       StreamOptions options, ByteBudget budget, Consumer<List<Inbound<?>>> inboxes) {

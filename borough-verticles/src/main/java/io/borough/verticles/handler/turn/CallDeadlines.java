@@ -28,7 +28,7 @@ final class CallDeadlines {
     private final Promise<?> call;
     private Deadline before = this;
     private Deadline after = this;
-    private long timer;
+    private long timer = -1; // no timer: the ids of Vert.x begin at 0
 
     Deadline(Vertx vertx, Promise<?> call) {
       this.vertx = vertx;
