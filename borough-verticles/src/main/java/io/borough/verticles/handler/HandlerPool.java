@@ -17,6 +17,7 @@ public final class HandlerPool {
   private final List<Instance> instances = new CopyOnWriteArrayList<>();
   private final Map<TurnHandlers.Kind, HandlerPool> kinds = new ConcurrentHashMap<>();
   private final AtomicInteger next = new AtomicInteger();
+  private final ReplyForecast replies = new ReplyForecast();
 
   private volatile Function<Request, Future<Payload>> function;
 
@@ -59,8 +60,17 @@ public final class HandlerPool {
 
   /** Returns the number of open requests of all handlers. */
   int open() {
-    return instances.stream().mapToInt(Instance::open).sum()
-        + kinds.values().stream().mapToInt(HandlerPool::open).sum();
+    return openWithoutPatterns() + kinds.values().stream().mapToInt(HandlerPool::open).sum();
+  }
+
+  /** Returns the number of open requests of this pool's own handlers. */
+  int openWithoutPatterns() {
+    return instances.stream().mapToInt(Instance::open).sum();
+  }
+
+  /** Returns the forecast for the replies of this pool's own handlers. */
+  ReplyForecast replies() {
+    return replies;
   }
 
   /**

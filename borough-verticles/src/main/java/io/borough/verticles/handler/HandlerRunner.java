@@ -72,13 +72,18 @@ final class HandlerRunner {
 
   /** Passes a request to one of a pool's handlers, or fails it when all of them are at their limits. */
   void take(Inbound<HandlerRequest> inbound, LeaderHint leader, HandlerPool pool) {
+    if (!pool.replies().hasRoom(pool::openWithoutPatterns, client.budget())) {
+      inbound.fail(ErrorCode.OVERLOADED.failure(
+          "the replies to the open requests of node " + nodeId + " will take as much memory as they may"));
+      return;
+    }
     HandlerPool.Instance instance = pool.acquire();
     if (instance == null) {
       inbound.fail(ErrorCode.OVERLOADED.failure(
           "every handler of node " + nodeId + " has reached maxRequestsInFlight"));
       return;
     }
-    OpenRequest opened = new OpenRequest(instance, inbound, client);
+    OpenRequest opened = new OpenRequest(instance, pool.replies(), inbound, client);
     requests.begin(opened);
     try {
       instance.context().runOnContext(ready -> handle(opened, leader));
@@ -167,6 +172,7 @@ final class HandlerRunner {
     Payload payload = result == null ? Payload.of(null) : result;
     try {
       HandlerReply reply = new HandlerReply(streams.send(payload));
+      request.forecast().replied(reply.heldBytes(), client.budget());
       request.inbound().reply(reply);
       streams.abandonAfterSent(); // resets unread streams of the request after the reply was sent
     } catch (RuntimeException e) { // the caller must receive a failure

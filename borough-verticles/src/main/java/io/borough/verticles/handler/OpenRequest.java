@@ -16,6 +16,7 @@ import java.util.concurrent.atomic.AtomicReference;
  */
 final class OpenRequest {
   private final HandlerPool.Instance instance;
+  private final ReplyForecast forecast;
   private final Inbound<HandlerRequest> inbound;
   private final PayloadStreams streams;
   private final AtomicReference<State> state = new AtomicReference<>(State.WAITING);
@@ -37,14 +38,20 @@ final class OpenRequest {
     CALLED
   }
 
-  OpenRequest(HandlerPool.Instance instance, Inbound<HandlerRequest> inbound, ClientRuntime client) {
+  OpenRequest(HandlerPool.Instance instance, ReplyForecast forecast, Inbound<HandlerRequest> inbound,
+      ClientRuntime client) {
     this.instance = instance;
+    this.forecast = forecast;
     this.inbound = inbound;
     this.streams = client.payloadStreams(inbound.from());
   }
 
   HandlerPool.Instance instance() {
     return instance;
+  }
+
+  ReplyForecast forecast() {
+    return forecast;
   }
 
   Inbound<HandlerRequest> inbound() {

@@ -28,6 +28,9 @@ enum Flood {
   LARGE_READ_TURNS_AT_ONCE(on -> on.ask(1_000, always(
       request("POST", "/partitions/actor/requests", "Borough-Read: true", "Content-Type: text/plain",
           "Content-Length: 1").appendString("x")))),
+  LARGE_TURN_REPLIES_AT_ONCE(on -> on.ask(1_000, () -> request("POST",
+      "/partitions/actor-" + ThreadLocalRandom.current().nextInt(1_000) + "/requests", "Content-Type: text/plain",
+      "Content-Length: 1").appendString("x"))),
   BODIES_THAT_DO_NOT_END(on -> on.drip(500, 1_000, () -> request("PUT", large() + "?timeoutMs=60000",
       "Content-Length: " + Flood.MIB).appendBytes(new byte[Flood.MIB / 2]))),
   BLOBS_THAT_DO_NOT_END(on -> on.drip(1_500, 1_000, always(request("PUT", "/partitions/p/blobs/b?timeoutMs=60000",

@@ -36,11 +36,11 @@ public final class FrozenClient {
     }
   }
 
-  /** Answers every read with 1 MiB. */
+  /** Answers with 1 MiB: a read at once, a turn after a while. */
   public static final class LargeReads extends PartitionActor {
     @Override
     public Future<Payload> turn(Turn turn) {
-      return Future.succeededFuture();
+      return Vertx.currentContext().owner().timer(200).map(now -> large());
     }
 
     @Override

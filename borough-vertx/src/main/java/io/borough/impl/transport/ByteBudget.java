@@ -61,6 +61,11 @@ public final class ByteBudget {
     return maxBytes;
   }
 
+  /** Returns whether the accounts together have the whole budget. */
+  public boolean isFull() {
+    return reserved.get() >= maxBytes;
+  }
+
   /** Returns the failure of a call whose bytes do not fit; the call had no effect. */
   public static BoroughException exhausted() {
     return ErrorCode.OVERLOADED.failure("the node holds as many bytes in memory for its callers as it may");
@@ -109,17 +114,17 @@ public final class ByteBudget {
 
     /** Returns whether nothing more should be begun that ends with bytes on this account. */
     public boolean isFull() {
-      return held.get() >= maxAccountBytes || reserved.get() >= maxBytes;
+      return held.get() >= maxAccountBytes || ByteBudget.this.isFull();
     }
 
-    /** Returns whether bytes that could not be refused have taken half of the budget besides the budget itself. */
+    /** Returns whether bytes that could not be refused have taken an eighth of the budget besides the budget itself. */
     public boolean isOverdrawn() {
       return reserved.get() > overdraftBytes();
     }
 
     /** Returns the bytes of all accounts past which the budget is overdrawn. */
     long overdraftBytes() {
-      return maxBytes + maxBytes / 2;
+      return maxBytes + maxBytes / 8;
     }
 
     /** Returns whether others may need this account's bytes: it has its whole share, or half of the budget is taken. */

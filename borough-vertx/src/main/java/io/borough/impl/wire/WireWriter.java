@@ -14,6 +14,7 @@ public final class WireWriter {
   private static final VarHandle INT16 = MethodHandles.byteArrayViewVarHandle(short[].class, ByteOrder.BIG_ENDIAN);
   private static final VarHandle INT32 = MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.BIG_ENDIAN);
   private static final VarHandle INT64 = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
+  private static final int SPARE_BYTES = 64; // the few fields that follow a large one do not double the array
 
   private byte[] bytes;
   private int length;
@@ -184,7 +185,8 @@ public final class WireWriter {
   private void reserve(int count) {
     int needed = Math.addExact(length, count);
     if (needed > bytes.length) {
-      bytes = Arrays.copyOf(bytes, (int) Math.min(Integer.MAX_VALUE - 16L, Math.max(needed, 2L * bytes.length)));
+      long capacity = Math.max((long) needed + SPARE_BYTES, 2L * bytes.length);
+      bytes = Arrays.copyOf(bytes, (int) Math.min(Integer.MAX_VALUE - 16L, capacity));
     }
   }
 }

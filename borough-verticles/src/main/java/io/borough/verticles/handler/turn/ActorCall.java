@@ -21,7 +21,10 @@ import io.vertx.core.Promise;
 import io.vertx.core.ThreadingModel;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.internal.ContextInternal;
+import io.vertx.core.streams.ReadStream;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
@@ -162,21 +165,30 @@ final class ActorCall {
     return run(() -> reader.actor().read(view)).onComplete(ended -> view.end()).map(this::encodeAtOnce);
   }
 
-  /** Encodes a reply before the actor is called again: a later turn may change a field that is the reply's body. */
+  /**
+   * Encodes a reply before the actor is called again: a later turn may change a field that is the reply's body.
+   *
+   * @return the reply's streams without its body, which would wait in memory beside its encoding
+   * @throws BoroughException when it cannot be encoded; {@code OVERLOADED} when the budget has no room for it
+   */
   private Payload encodeAtOnce(Payload reply) {
     Payload payload = reply == null ? Payload.of(null) : reply;
+    PayloadParts parts;
     try {
-      replyParts = streams.encode(payload);
+      parts = streams.encode(payload);
+      if (client.budget().isFull() && parts.heldBytes() >= ByteBudget.COUNTED_BYTES) {
+        throw ByteBudget.exhausted();
+      }
     } catch (BoroughException e) {
       streams.discard(payload);
       throw e;
     }
-    if (payload.body() instanceof Buffer field) { // the only body that is its own encoding
-      replyParts =
-          new PayloadParts(replyParts.kind(), replyParts.typeName(), field.copy(), replyParts.headers(), List.of());
-    }
+    replyParts = payload.body() instanceof Buffer field // the only body that is its own encoding
+        ? new PayloadParts(parts.kind(), parts.typeName(), field.copy(), parts.headers(), List.of()) : parts;
     hold(replyParts);
-    return payload;
+    Map<String, ReadStream<Buffer>> ofReply = new LinkedHashMap<>();
+    payload.streamNames().forEach(name -> ofReply.put(name, payload.stream(name)));
+    return Payload.received(null, payload.headers(), ofReply);
   }
 
   /** Counts a reply in the node's budget while it waits for the log or for a confirmation. */

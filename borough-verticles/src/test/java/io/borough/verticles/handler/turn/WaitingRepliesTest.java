@@ -2,12 +2,14 @@ package io.borough.verticles.handler.turn;
 
 import static io.borough.verticles.handler.turn.ActorNode.failureOf;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.borough.PartitionActor;
 import io.borough.Payload;
 import io.borough.ReadTurn;
 import io.borough.Turn;
 import io.borough.error.ErrorCode;
+import io.borough.impl.transport.ByteBudget;
 import io.borough.options.RequestOptions;
 import io.borough.testing.UnitTest;
 import io.vertx.core.Future;
@@ -15,6 +17,7 @@ import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonObject;
 import io.vertx.junit5.VertxExtension;
+import java.lang.ref.WeakReference;
 import java.util.List;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
@@ -24,8 +27,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/** Replies of reads between the actor's answer and the confirmation that this node still leads. */
+/** Replies between the actor's answer and the confirmation that this node still leads. */
 @UnitTest
 @ExtendWith(VertxExtension.class)
 class WaitingRepliesTest {
@@ -33,9 +37,11 @@ class WaitingRepliesTest {
   private static final int LARGE_BYTES = 4 << 20;
 
   private ActorNode node;
+  private volatile WeakReference<Buffer> lastFreshBody;
+  private volatile Runnable beforeAnswer = () -> { };
 
-  /** Answers reads with the very objects in which it counts its turns, or with many bytes. */
-  private static final class Counter extends PartitionActor {
+  /** Answers with the very objects in which it counts its turns, or with many bytes. */
+  private final class Counter extends PartitionActor {
     private final JsonObject state = new JsonObject().put("turns", 0);
     private final Buffer marks = Buffer.buffer();
     private final Buffer large = Buffer.buffer(new byte[LARGE_BYTES]);
@@ -45,17 +51,30 @@ class WaitingRepliesTest {
       state.put("turns", state.getInteger("turns") + 1);
       marks.appendString("x");
       turn.put(KEY, KEY);
-      return Future.succeededFuture();
+      return answer(turn.payload().body());
     }
 
     @Override
     public Future<Payload> read(ReadTurn read) {
-      return Future.succeededFuture(Payload.of(switch (read.payload().<String>body()) {
+      return answer(read.payload().body());
+    }
+
+    private Future<Payload> answer(String wanted) {
+      beforeAnswer.run();
+      return Future.succeededFuture(Payload.of(switch (wanted) {
+        case "" -> null;
         case "large" -> large;
+        case "fresh" -> freshBody();
         case "marks" -> marks;
         default -> state;
       }));
     }
+  }
+
+  private Buffer freshBody() {
+    Buffer body = Buffer.buffer(new byte[LARGE_BYTES]);
+    lastFreshBody = new WeakReference<>(body);
+    return body;
   }
 
   @BeforeEach
@@ -83,6 +102,33 @@ class WaitingRepliesTest {
     Awaitility.await().until(() -> !node.writes.isEmpty());
 
     assertThat(node.answered(read).<Object>body()).hasToString(expected);
+  }
+
+  /** The budget counts the reply once. */
+  @Test
+  void aReplyThatWaitsDoesNotKeepTheBodyThatItWasCopiedFrom() {
+    Future<Payload> read = read("fresh");
+    Awaitility.await().until(() -> !node.questions.isEmpty());
+    Awaitility.await().until(() -> {
+      System.gc();
+      return lastFreshBody.get() == null;
+    });
+    assertThat(node.answered(read).<Buffer>body().length()).isEqualTo(LARGE_BYTES);
+  }
+
+  /** Actors that answer later have all been called before the first of their replies takes any room. */
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aLargeReplyThatFindsTheBudgetFullIsRefusedAndNothingIsWritten(boolean read) {
+    ByteBudget.Account others = node.client.budget().account(1);
+    beforeAnswer = () -> others.reserve(others.maxBytes());
+    Future<Payload> large =
+        node.client.request("actor-a", Payload.of("large"), new RequestOptions().setRead(read).setTimeoutMs(60_000));
+    Awaitility.await().until(() -> large.isComplete() || !node.questions.isEmpty() || !node.writes.isEmpty());
+    assertThat(node.writes).isEmpty();
+    assertThatThrownBy(() -> node.answered(large)).hasMessageContaining(ByteBudget.exhausted().getMessage());
+    assertThat(failureOf(large)).isEqualTo(ErrorCode.OVERLOADED);
+    Awaitility.await().until(() -> node.client.budget().reserved() == others.reserved());
   }
 
   @Test

@@ -1,0 +1,44 @@
+package io.borough.verticles.handler;
+
+import io.borough.impl.transport.ByteBudget;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.IntSupplier;
+
+/**
+ * Limits the open requests of handlers whose replies have found the node's budget full.
+ *
+ * <p>A handler that answers later is called for a whole burst before its first reply takes any room. Replies without
+ * room are dropped, which wastes the handler's work and leaves the callers with unknown outcomes. So the size of those
+ * replies is remembered, and further requests are refused while the replies to the open ones would take half of the
+ * budget. The remembered size follows smaller replies quickly, and shrinks slowly with every reply that finds room.
+ *
+ * <p>Thread: any.
+ */
+final class ReplyForecast {
+  private static final int AVERAGED_REPLIES = 8;
+  private static final int SLOW_SHRINK = 128; // with the average: 1/1024 for each reply that finds room
+
+  private final AtomicLong expectedBytes = new AtomicLong(); // of a reply; 0 while nothing is limited
+
+  /** Notes a reply that is about to be counted in the budget. */
+  void replied(int bytes, ByteBudget budget) {
+    boolean isFull = budget.isFull();
+    if (isFull || expectedBytes.get() > 0) {
+      expectedBytes.updateAndGet(expected -> {
+        long target = isFull ? bytes : Math.min(bytes, expected - expected / SLOW_SHRINK);
+        long next = expected + (target - expected) / AVERAGED_REPLIES;
+        return next <= ByteBudget.COUNTED_BYTES ? 0 : next;
+      });
+    }
+  }
+
+  /**
+   * Returns whether a handler may be called for one more request.
+   *
+   * @param open returns the number of open requests; called only while they are limited
+   */
+  boolean hasRoom(IntSupplier open, ByteBudget budget) {
+    long expected = expectedBytes.get();
+    return expected == 0 || open.getAsInt() * expected < budget.maxBytes() / 2;
+  }
+}
