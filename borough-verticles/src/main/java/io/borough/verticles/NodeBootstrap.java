@@ -238,7 +238,7 @@ final class NodeBootstrap implements NodeLifecycle.Run {
     ReadBounds reads =
         ReadBounds.of(options.getMaxBatchBytes(), options.getMaxValueBytes(), client.budget().maxBytes());
     return parts.deploy(new StorageVerticle(client.messenger(), stores, options.getStorage(), reads))
-        .compose(deployed -> FreePorts.bind(options.getRaftPort(), ports.raftPort(), port -> {
+        .compose(deployed -> new FreePorts(host.bound()).bind(options.getRaftPort(), ports.raftPort(), port -> {
           RaftConfig setup = new RaftConfig(self.nodeId(), self.peerId(), host.boundText(), port, folder.shards(),
               options.getRaft(), options.getStorage().getMinFreeBytes(),
               options.getPlacement().getSnapshotBytesPerSecond(), certificates,
@@ -271,7 +271,7 @@ final class NodeBootstrap implements NodeLifecycle.Run {
           if (options.getHttpPort() < 0) {
             return Future.succeededFuture(self);
           }
-          return FreePorts.bind(options.getHttpPort(), ports.httpPort(), port -> {
+          return new FreePorts(host.bound()).bind(options.getHttpPort(), ports.httpPort(), port -> {
             BoroughOptions http = new BoroughOptions(options).setHttpPort(port);
             GatewayVerticle gateway = new GatewayVerticle(new GatewayNodeView(self.nodeId(), client, () -> ring,
                 parts::blockedLoop, gauges, ApplicationRegistry.of(given)), http, host.boundText(), certificates);

@@ -119,7 +119,7 @@ final class NodeNetwork {
     OwnPlainVertx own = new OwnPlainVertx(new NodeTransport(guards));
     return (given == null ? own.open() : Future.succeededFuture(given)).compose(vertx -> {
       closers.add(own::close); // closes nothing when a Vert.x was given
-      return FreePorts.bind(options.getPort(), before.port(), port -> {
+      return new FreePorts(host.bound()).bind(options.getPort(), before.port(), port -> {
         SocketCarrier carrier = new SocketCarrier((VertxInternal) vertx,
             new SocketConfig(options.getClusterName(), true, host.boundText(), port,
                 new HostAndPort(host.ip(), options.getAdvertisedPort()), this::resolvedPeers, certificates));

@@ -10,6 +10,7 @@ import java.net.ServerSocket;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntFunction;
+import java.util.function.Supplier;
 
 /**
  * Chooses ports for a node: the configured one, else the one of the last start, else a free port.
@@ -89,16 +90,26 @@ public final class FreePorts {
   /**
    * Binds the configured port. Without one, binds the port of the last start if it is free, otherwise a free port.
    *
-   * @param attempt binds a port, 0 for any, and fails with {@code ADDRESS_IN_USE} when it is not free
+   * @param attempt binds a port, 0 for any, and fails with {@code ADDRESS_IN_USE} when it is not free; may be
+   *     called on another thread
    */
-  public static <T> Future<T> bind(int wanted, int before, IntFunction<Future<T>> attempt) {
-    return wanted > 0 ? attempt.apply(wanted) : bindFree(before > 0 ? before : nextCandidate(), CANDIDATES, attempt);
+  public <T> Future<T> bind(int wanted, int before, IntFunction<Future<T>> attempt) {
+    if (wanted > 0) {
+      return attempt.apply(wanted);
+    }
+    return before > 0 ? whenInUse(attempt.apply(before), () -> bindFree(attempt)) : bindFree(attempt);
   }
 
-  private static <T> Future<T> bindFree(int port, int candidatesLeft, IntFunction<Future<T>> attempt) {
-    return attempt.apply(port).recover(cause -> port == 0 || Failures.of(cause).code() != ErrorCode.ADDRESS_IN_USE
-        ? Future.failedFuture(cause)
-        : bindFree(candidatesLeft > 0 ? nextCandidate() : 0, candidatesLeft - 1, attempt));
+  /** Probes the port first: the servers of a Vert.x share ports, and each system names a failed bind differently. */
+  private <T> Future<T> bindFree(IntFunction<Future<T>> attempt) {
+    return DedicatedThread.run("ports", () -> choose("port", 0, 0))
+        .compose(port -> whenInUse(attempt.apply(port), () -> attempt.apply(0)));
+  }
+
+  private static <T> Future<T> whenInUse(Future<T> attempt, Supplier<Future<T>> next) {
+    return attempt.recover(cause -> Failures.of(cause).code() == ErrorCode.ADDRESS_IN_USE
+        ? next.get()
+        : Future.failedFuture(cause));
   }
 
   private static int nextCandidate() {

@@ -17,9 +17,18 @@ public final class HandlerPool {
   private final List<Instance> instances = new CopyOnWriteArrayList<>();
   private final Map<TurnHandlers.Kind, HandlerPool> kinds = new ConcurrentHashMap<>();
   private final AtomicInteger next = new AtomicInteger();
-  private final ReplyForecast replies = new ReplyForecast();
+  private final ReplyForecast replies;
 
   private volatile Function<Request, Future<Payload>> function;
+
+  /** Creates a pool without handlers. */
+  public HandlerPool() {
+    this(new ReplyForecast(System::nanoTime));
+  }
+
+  HandlerPool(ReplyForecast replies) {
+    this.replies = replies;
+  }
 
   /** Sets the handler function, a handler that is not a verticle; null for none. */
   public void setFunction(Function<Request, Future<Payload>> handler) {
@@ -60,11 +69,11 @@ public final class HandlerPool {
 
   /** Returns the number of open requests of all handlers. */
   int open() {
-    return openWithoutPatterns() + kinds.values().stream().mapToInt(HandlerPool::open).sum();
+    return ownOpen() + kinds.values().stream().mapToInt(HandlerPool::open).sum();
   }
 
   /** Returns the number of open requests of this pool's own handlers. */
-  int openWithoutPatterns() {
+  int ownOpen() {
     return instances.stream().mapToInt(Instance::open).sum();
   }
 

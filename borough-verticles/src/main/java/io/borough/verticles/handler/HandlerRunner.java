@@ -72,7 +72,7 @@ final class HandlerRunner {
 
   /** Passes a request to one of a pool's handlers, or fails it when all of them are at their limits. */
   void take(Inbound<HandlerRequest> inbound, LeaderHint leader, HandlerPool pool) {
-    if (!pool.replies().hasRoom(pool::openWithoutPatterns, client.budget())) {
+    if (!pool.replies().hasRoom(pool::ownOpen, client.budget())) {
       inbound.fail(ErrorCode.OVERLOADED.failure(
           "the replies to the open requests of node " + nodeId + " will take as much memory as they may"));
       return;

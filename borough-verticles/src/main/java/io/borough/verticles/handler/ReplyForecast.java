@@ -1,8 +1,10 @@
 package io.borough.verticles.handler;
 
 import io.borough.impl.transport.ByteBudget;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.IntSupplier;
+import java.util.function.LongSupplier;
 
 /**
  * Limits the open requests of handlers whose replies have found the node's budget full.
@@ -11,19 +13,35 @@ import java.util.function.IntSupplier;
  * room are dropped, which wastes the handler's work and leaves the callers with unknown outcomes. So the size of those
  * replies is remembered, and further requests are refused while the replies to the open ones would take half of the
  * budget. The remembered size follows smaller replies quickly, and shrinks slowly with every reply that finds room.
+ * It is forgotten when no such reply has come for two seconds: the open requests may be long polls with small replies.
  *
  * <p>Thread: any.
  */
 final class ReplyForecast {
   private static final int AVERAGED_REPLIES = 8;
   private static final int SLOW_SHRINK = 128; // with the average: 1/1024 for each reply that finds room
+  private static final long REMEMBERED_NANOS = TimeUnit.SECONDS.toNanos(2);
 
+  private final LongSupplier clock;
   private final AtomicLong expectedBytes = new AtomicLong(); // of a reply; 0 while nothing is limited
+  private volatile long largeNanos; // when the last reply of at least the expected size was made
+
+  /**
+   * Creates a forecast that limits nothing.
+   *
+   * @param clock returns monotonic nanoseconds
+   */
+  ReplyForecast(LongSupplier clock) {
+    this.clock = clock;
+  }
 
   /** Notes a reply that is about to be counted in the budget. */
   void replied(int bytes, ByteBudget budget) {
     boolean isFull = budget.isFull();
     if (isFull || expectedBytes.get() > 0) {
+      if (bytes >= expectedBytes.get()) {
+        largeNanos = clock.getAsLong();
+      }
       expectedBytes.updateAndGet(expected -> {
         long target = isFull ? bytes : Math.min(bytes, expected - expected / SLOW_SHRINK);
         long next = expected + (target - expected) / AVERAGED_REPLIES;
@@ -39,6 +57,10 @@ final class ReplyForecast {
    */
   boolean hasRoom(IntSupplier open, ByteBudget budget) {
     long expected = expectedBytes.get();
+    if (expected > 0 && clock.getAsLong() - largeNanos > REMEMBERED_NANOS) {
+      expectedBytes.compareAndSet(expected, 0);
+      return true;
+    }
     return expected == 0 || open.getAsInt() * expected < budget.maxBytes() / 2;
   }
 }

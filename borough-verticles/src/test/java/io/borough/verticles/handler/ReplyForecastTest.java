@@ -29,6 +29,7 @@ import java.util.List;
 import java.util.Queue;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
@@ -40,8 +41,9 @@ class ReplyForecastTest {
   private static final int MIB = 1 << 20;
   private static final int MAX_OPEN = 1_024;
 
+  private volatile long nowNanos;
   private final ByteBudget budget = new ByteBudget(64 * MIB);
-  private final ReplyForecast forecast = new ReplyForecast();
+  private final ReplyForecast forecast = new ReplyForecast(() -> this.nowNanos);
 
   private void reply(int count, int bytes) {
     for (int i = 0; i < count; i++) {
@@ -88,6 +90,18 @@ class ReplyForecastTest {
     assertThat(forecast.hasRoom(() -> 1_000_000, budget)).isTrue();
   }
 
+  /** One of the refused requests may be the one that would end the long polls. */
+  @Test
+  void longPollsAreNotLockedOutByALargeReplyOfSomeSecondsAgo() {
+    replyIntoFullBudget(MIB);
+    nowNanos += TimeUnit.SECONDS.toNanos(1);
+    reply(1, MIB);
+    nowNanos += TimeUnit.SECONDS.toNanos(2);
+    assertThat(forecast.hasRoom(() -> 300, budget)).isFalse();
+    nowNanos += 1;
+    assertThat(forecast.hasRoom(() -> 300, budget)).isTrue();
+  }
+
   @Test
   void aBurstForAHandlerThatAnswersLaterIsRefusedOnceItsRepliesHaveFoundNoRoom(Vertx vertx) {
     ClientRuntime client = new ClientRuntime(new BoroughOptions());
@@ -120,13 +134,13 @@ class ReplyForecastTest {
     return client.request("orders", Payload.of("x"), new RequestOptions().setTimeoutMs(60_000));
   }
 
-  private static HandlerPool leadOnlyShard(Vertx vertx, ClientRuntime client) {
+  private HandlerPool leadOnlyShard(Vertx vertx, ClientRuntime client) {
     RingNode self = new RingNode(nodeId("n1"), "i1", "127.0.0.1", 1, 2, 3, -1, "", 1, NodeState.UP);
     client.membership().setSelf(new NodeAnnouncement(client.messenger().busId(), true, self, "c1", List.of(), false));
     Awaitility.await().until(() -> client.membership().byNodeId(self.nodeId()) != null);
     client.routes().setRing(Ring.founded("borough", "c1", self, UUID.randomUUID(), 1, UUID::randomUUID));
     client.routes().setLeader(new LeaderHint(ShardId.of(1), self.nodeId(), 7));
-    HandlerPool handlers = new HandlerPool();
+    HandlerPool handlers = new HandlerPool(forecast);
     await(vertx.deployVerticle(new RequestDispatcherVerticle(client, self.nodeId(), handlers, new TurnHandlers(),
         MAX_OPEN, vertx::getOrCreateContext)));
     return handlers;

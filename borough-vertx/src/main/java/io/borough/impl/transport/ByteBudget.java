@@ -66,6 +66,11 @@ public final class ByteBudget {
     return reserved.get() >= maxBytes;
   }
 
+  /** Returns whether bytes that could not be refused have taken an eighth of the budget besides the budget itself. */
+  public boolean isOverdrawn() {
+    return reserved.get() > maxBytes + maxBytes / 8;
+  }
+
   /** Returns the failure of a call whose bytes do not fit; the call had no effect. */
   public static BoroughException exhausted() {
     return ErrorCode.OVERLOADED.failure("the node holds as many bytes in memory for its callers as it may");
@@ -117,14 +122,14 @@ public final class ByteBudget {
       return held.get() >= maxAccountBytes || ByteBudget.this.isFull();
     }
 
-    /** Returns whether bytes that could not be refused have taken an eighth of the budget besides the budget itself. */
-    public boolean isOverdrawn() {
-      return reserved.get() > overdraftBytes();
+    /** Returns what {@link ByteBudget#isOverdrawn} does. */
+    boolean isOverdrawn() {
+      return ByteBudget.this.isOverdrawn();
     }
 
-    /** Returns the bytes of all accounts past which the budget is overdrawn. */
-    long overdraftBytes() {
-      return maxBytes + maxBytes / 8;
+    /** Returns the bytes of the whole budget. */
+    long budgetBytes() {
+      return maxBytes;
     }
 
     /** Returns whether others may need this account's bytes: it has its whole share, or half of the budget is taken. */

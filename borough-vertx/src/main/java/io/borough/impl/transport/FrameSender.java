@@ -154,7 +154,7 @@ final class FrameSender {
 
   /** Returns whether a lane holds more than its options explain, or than the node's heap has room for. */
   private boolean isOverfull(PeerLane lane) {
-    return lane.outboxBytes() > Math.min(maxOneWayBytes, lane.link().account().overdraftBytes());
+    return lane.outboxBytes() > Math.min(maxOneWayBytes, lane.link().account().budgetBytes() / 2 * 3);
   }
 
   /** Returns whether a reply would cost a client all its open calls and streams, instead of one call. */

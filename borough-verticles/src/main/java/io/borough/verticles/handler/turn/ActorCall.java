@@ -9,6 +9,7 @@ import io.borough.impl.client.ClientRuntime;
 import io.borough.impl.client.PayloadStreams;
 import io.borough.impl.client.ReadView;
 import io.borough.impl.client.TurnView;
+import io.borough.impl.message.HandlerMessages.HandlerRefusal;
 import io.borough.impl.message.HandlerMessages.HandlerReply;
 import io.borough.impl.message.HandlerMessages.PayloadParts;
 import io.borough.impl.transport.ByteBudget;
@@ -176,7 +177,7 @@ final class ActorCall {
     PayloadParts parts;
     try {
       parts = streams.encode(payload);
-      if (client.budget().isFull() && parts.heldBytes() >= ByteBudget.COUNTED_BYTES) {
+      if (!mayHold(parts)) {
         throw ByteBudget.exhausted();
       }
     } catch (BoroughException e) {
@@ -191,9 +192,17 @@ final class ActorCall {
     return Payload.received(null, payload.headers(), ofReply);
   }
 
+  /** Returns whether the node's budget has room for a reply that waits. */
+  boolean mayHold(PayloadParts reply) {
+    return !client.budget().isOverdrawn() || reply.heldBytes() < ByteBudget.COUNTED_BYTES;
+  }
+
   /** Counts a reply in the node's budget while it waits for the log or for a confirmation. */
   void hold(PayloadParts reply) {
-    int bytes = reply.heldBytes();
+    hold(reply.heldBytes());
+  }
+
+  private void hold(int bytes) {
     if (bytes >= ByteBudget.COUNTED_BYTES) {
       request.inbound().holdReply(bytes);
     }
@@ -209,6 +218,7 @@ final class ActorCall {
 
   private BoroughException failure(Throwable cause) {
     if (Refusals.isAnswer(cause)) {
+      hold(HandlerRefusal.of((HandlerException) cause).heldBytes());
       return (HandlerException) cause; // the actor's reply, not a failure
     } else if (runner.isStopped()) {
       return TurnRunner.undeployed();

@@ -173,6 +173,9 @@ final class ActorTurns {
 
   private Future<Void> replay(ActorCall call, HandlerReply known) {
     call.refuse();
+    if (!call.mayHold(known.payload())) {
+      return Future.failedFuture(ByteBudget.dropped()); // not OVERLOADED: the turn has taken effect
+    }
     call.hold(known.payload());
     runner.numbers().replayed();
     return confirmed(call).onSuccess(ended -> call.reply(known));

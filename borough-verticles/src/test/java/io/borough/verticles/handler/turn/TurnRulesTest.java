@@ -24,6 +24,7 @@ import io.borough.impl.message.StorageMessages.ReadReply;
 import io.borough.impl.message.StorageMessages.ReadResult;
 import io.borough.impl.message.StorageMessages.StoredReplyRequest;
 import io.borough.impl.topology.ShardId;
+import io.borough.impl.transport.ByteBudget;
 import io.borough.impl.transport.Inbound;
 import io.borough.impl.transport.MessageDispatcher;
 import io.borough.options.ActorOptions;
@@ -39,6 +40,7 @@ import io.vertx.junit5.VertxExtension;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -211,5 +213,30 @@ class TurnRulesTest {
     Future<Payload> again = node.client.request("actor-a", Payload.of("key"), new RequestOptions().setRequestId("key"));
     assertThat(failure(again)).isEqualTo(ErrorCode.REPLY_HAD_STREAMS);
     assertThat(((RejectedException) again.cause()).storedBody()).contains(KEY);
+  }
+
+  @Test
+  void aStoredReplyDoesNotWaitInAnOverdrawnBudgetAndIsAskedForAgain(Vertx vertx) {
+    node = new ActorNode(vertx, Actor::new);
+    node.answered(node.turn("write"));
+    PayloadParts body = new PayloadParts(BodyCodec.KIND_STRING, "", KEY, List.of(), List.of());
+    PayloadParts large =
+        new PayloadParts(BodyCodec.KIND_BUFFER, "", Buffer.buffer(new byte[2_000]), List.of(), List.of());
+    HandlerRequest asked = new HandlerRequest(ShardId.of(1), "actor-a", body, KEY, true, true, List.of());
+    ReadResult stored = new ReadResult(StoredReply.of(asked, large, 1).reply(), 4);
+    AtomicInteger reads = new AtomicInteger();
+    await(node.client.messenger().handle(new MessageDispatcher(Service.STORAGE).on(StoredReplyRequest.class, read -> {
+      reads.incrementAndGet();
+      read.reply(new ReadReply(List.of(stored)));
+    })));
+    ByteBudget.Account others = node.client.budget().account(1);
+    others.reserve(2 * others.maxBytes());
+
+    Future<Payload> again = node.client.request("actor-a", Payload.of("key"),
+        new RequestOptions().setRequestId("key").setTimeoutMs(60_000));
+    Awaitility.await().until(() -> reads.get() > 1);
+    assertThat(node.numbers.replays()).isZero();
+    others.release(2 * others.maxBytes());
+    assertThat(node.answered(again).<Buffer>body().length()).isEqualTo(2_000);
   }
 }

@@ -9,6 +9,7 @@ import io.borough.Payload;
 import io.borough.ReadTurn;
 import io.borough.Turn;
 import io.borough.error.ErrorCode;
+import io.borough.error.HandlerException;
 import io.borough.impl.transport.ByteBudget;
 import io.borough.options.RequestOptions;
 import io.borough.testing.UnitTest;
@@ -35,6 +36,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 class WaitingRepliesTest {
   private static final Buffer KEY = Buffer.buffer("key");
   private static final int LARGE_BYTES = 4 << 20;
+  private static final int REFUSAL_BYTES = 60_000;
+  private static final int MEDIUM_BYTES = 2_000;
 
   private ActorNode node;
   private volatile WeakReference<Buffer> lastFreshBody;
@@ -50,8 +53,11 @@ class WaitingRepliesTest {
     public Future<Payload> turn(Turn turn) {
       state.put("turns", state.getInteger("turns") + 1);
       marks.appendString("x");
-      turn.put(KEY, KEY);
-      return answer(turn.payload().body());
+      String wanted = turn.payload().body();
+      if (!wanted.equals("medium")) { // a write needs room of its own
+        turn.put(KEY, KEY);
+      }
+      return answer(wanted);
     }
 
     @Override
@@ -61,10 +67,15 @@ class WaitingRepliesTest {
 
     private Future<Payload> answer(String wanted) {
       beforeAnswer.run();
+      if (wanted.equals("refusal")) {
+        JsonObject body = new JsonObject().put("why", "x".repeat(REFUSAL_BYTES));
+        return Future.failedFuture(new HandlerException(409, "REFUSED", "refused on purpose", body));
+      }
       return Future.succeededFuture(Payload.of(switch (wanted) {
         case "" -> null;
         case "large" -> large;
         case "fresh" -> freshBody();
+        case "medium" -> "x".repeat(MEDIUM_BYTES);
         case "marks" -> marks;
         default -> state;
       }));
@@ -116,12 +127,29 @@ class WaitingRepliesTest {
     assertThat(node.answered(read).<Buffer>body().length()).isEqualTo(LARGE_BYTES);
   }
 
+  @Test
+  void theBodyOfARefusalCountsWhileItWaits() {
+    Future<Payload> read = read("refusal");
+    Awaitility.await().until(() -> !node.questions.isEmpty());
+    assertThat(node.client.budget().reserved()).isGreaterThan(REFUSAL_BYTES);
+    assertThatThrownBy(() -> node.answered(read)).hasMessageContaining("refused on purpose");
+    Awaitility.await().until(() -> node.client.budget().reserved() == 0);
+  }
+
+  /** A failed turn would end the actor, and with it the streams of all its subscribers. */
+  @Test
+  void aBudgetThatOthersHaveFilledFailsNoTurnWithoutWrites() {
+    ByteBudget.Account others = node.client.budget().account(1);
+    beforeAnswer = () -> others.reserve(others.maxBytes());
+    assertThat(node.answered(node.turn("medium")).<String>body()).hasSize(MEDIUM_BYTES);
+  }
+
   /** Actors that answer later have all been called before the first of their replies takes any room. */
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
-  void aLargeReplyThatFindsTheBudgetFullIsRefusedAndNothingIsWritten(boolean read) {
+  void aLargeReplyThatFindsTheBudgetOverdrawnIsRefusedAndNothingIsWritten(boolean read) {
     ByteBudget.Account others = node.client.budget().account(1);
-    beforeAnswer = () -> others.reserve(others.maxBytes());
+    beforeAnswer = () -> others.reserve(2 * others.maxBytes());
     Future<Payload> large =
         node.client.request("actor-a", Payload.of("large"), new RequestOptions().setRead(read).setTimeoutMs(60_000));
     Awaitility.await().until(() -> large.isComplete() || !node.questions.isEmpty() || !node.writes.isEmpty());
