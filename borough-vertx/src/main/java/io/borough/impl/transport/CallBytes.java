@@ -1,14 +1,11 @@
 package io.borough.impl.transport;
 
-import java.util.concurrent.atomic.AtomicLong;
-
-/** The bytes that a call has on an account until it ends: its message, and a reply that waits. Thread: any. */
+/** The bytes that a call has on an account until it is answered: its message, and a reply that waits. Thread: any. */
 final class CallBytes {
-  private static final long ENDED = -1;
-
   private final ByteBudget.Account account;
-  private final int messageBytes;
-  private final AtomicLong held;
+  private int messageBytes; // this and all below are guarded by this
+  private int replyBytes;
+  private boolean ended;
 
   /**
    * Takes over a reservation.
@@ -18,29 +15,38 @@ final class CallBytes {
   CallBytes(ByteBudget.Account account, int messageBytes) {
     this.account = account;
     this.messageBytes = messageBytes;
-    this.held = new AtomicLong(messageBytes);
   }
 
   /** Does what {@link Inbound#holdReply} says. */
-  void holdReply(int bytes) {
-    long next = (long) messageBytes + bytes;
-    long before = held.getAndUpdate(now -> now == ENDED ? ENDED : next);
-    if (before != ENDED) {
-      account.reserve(next - before);
+  synchronized void holdReply(int bytes) {
+    if (!ended) {
+      account.reserve((long) bytes - replyBytes);
+      replyBytes = bytes;
     }
   }
 
   /** Does what {@link Inbound#hasUnreadReplies} says. The call's own bytes do not count: it may be a large one. */
-  boolean hasUnreadReplies() {
-    return account.reserved() - held.get() > account.maxBytes();
+  synchronized boolean hasUnreadReplies() {
+    return account.reserved() - messageBytes - replyBytes > account.maxBytes();
   }
 
-  /** Releases the bytes; returns false when the call had ended before. */
-  boolean end() {
-    long before = held.getAndSet(ENDED);
-    if (before > 0) {
-      account.release(before);
+  /** Releases the message's bytes. A reply goes on counting, because the service still keeps it. */
+  synchronized void releaseMessage() {
+    if (messageBytes > 0) {
+      account.release(messageBytes);
+      messageBytes = 0;
     }
-    return before != ENDED;
+  }
+
+  /** Releases all bytes; returns false when the call had been answered before. */
+  synchronized boolean end() {
+    boolean wasOpen = !ended;
+    ended = true;
+    releaseMessage();
+    if (replyBytes > 0) {
+      account.release(replyBytes);
+      replyBytes = 0;
+    }
+    return wasOpen;
   }
 }

@@ -57,7 +57,10 @@ public interface Inbound<M extends WireMessage> {
     return false;
   }
 
-  /** Counts a reply that must wait on the caller's account, until the call ends or another reply is counted. */
+  /**
+   * Counts a reply that must wait on the caller's account, until another reply is counted or the service replies or
+   * fails. The service must do that after the deadline too.
+   */
   default void holdReply(int bytes) {}
 
   /** Returns whether this is another node's call for an application, which may be refused under load. */

@@ -81,7 +81,7 @@ final class PendingCalls {
   void expire(long nowNanos) {
     for (Call call : calls.values()) {
       if (nowNanos - call.deadlineNanos >= 0) {
-        call.fail(ErrorCode.TIMEOUT.failure("no reply from " + call.busId + " in time"));
+        call.failCaller(ErrorCode.TIMEOUT.failure("no reply from " + call.busId + " in time"));
       }
     }
   }
@@ -217,6 +217,12 @@ final class PendingCalls {
 
     @Override
     public void fail(BoroughException failure) {
+      bytes.end();
+      failCaller(failure);
+    }
+
+    /** Fails the call for its caller, while a service of this node may still work on it. */
+    private void failCaller(BoroughException failure) {
       Promise<WireMessage> promise = end();
       if (promise != null) {
         try {
@@ -233,7 +239,7 @@ final class PendingCalls {
         return null;
       }
       count.decrementAndGet();
-      bytes.end();
+      bytes.releaseMessage();
       if (lane != null) {
         lane.link().callEnded();
       }

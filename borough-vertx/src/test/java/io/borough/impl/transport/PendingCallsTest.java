@@ -68,6 +68,26 @@ class PendingCallsTest {
     assertThat(caller.future().result()).isSameAs(reply);
   }
 
+  /** On a node that is too slow for its deadlines, all replies that wait are of this kind. */
+  @Test
+  void aReplyThatWaitsCountsAfterItsCallHasTimedOutUntilTheServiceGivesItUp() {
+    ByteBudget budget = new ByteBudget(1 << 20);
+    PendingCalls calls = new PendingCalls(2, budget.account(1));
+    WireMessage large = new HandlerReply(
+        new PayloadParts(BodyCodec.KIND_BUFFER, "", Buffer.buffer(new byte[100_000]), List.of(), List.of()));
+    PendingCalls.Call early = calls.add(new BusId("a.1"), 0, Promise.promise(), large);
+    PendingCalls.Call late = calls.add(new BusId("a.1"), 0, Promise.promise(), large);
+
+    early.holdReply(2_000);
+    calls.expire(1);
+    late.holdReply(3_000);
+    assertThat(budget.reserved()).isEqualTo(5_000);
+
+    early.reply(new Ack());
+    late.fail(ByteBudget.exhausted());
+    assertThat(budget.reserved()).isZero();
+  }
+
   private static WeakReference<WireMessage> answer(PendingCalls.Call call) {
     WireMessage reply = new Ack();
     call.reply(reply);
