@@ -2,6 +2,7 @@ package io.borough.verticles.handler;
 
 import io.borough.Payload;
 import io.borough.Request;
+import io.borough.verticles.handler.turn.ReplyForecast;
 import io.borough.verticles.handler.turn.TurnHandlers;
 import io.vertx.core.Context;
 import io.vertx.core.Future;

@@ -17,6 +17,7 @@ import io.borough.impl.topology.NodeId;
 import io.borough.impl.transport.ByteBudget;
 import io.borough.impl.transport.Inbound;
 import io.borough.verticles.handler.turn.Refusals;
+import io.borough.verticles.handler.turn.ReplyForecast;
 import io.vertx.core.AsyncResult;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
@@ -73,8 +74,7 @@ final class HandlerRunner {
   /** Passes a request to one of a pool's handlers, or fails it when all of them are at their limits. */
   void take(Inbound<HandlerRequest> inbound, LeaderHint leader, HandlerPool pool) {
     if (!pool.replies().hasRoom(pool::ownOpen, client.budget())) {
-      inbound.fail(ErrorCode.OVERLOADED.failure(
-          "the replies to the open requests of node " + nodeId + " will take as much memory as they may"));
+      inbound.fail(ReplyForecast.exhausted());
       return;
     }
     HandlerPool.Instance instance = pool.acquire();

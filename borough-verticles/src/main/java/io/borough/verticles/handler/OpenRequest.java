@@ -6,6 +6,7 @@ import io.borough.impl.client.ClientRuntime;
 import io.borough.impl.client.PayloadStreams;
 import io.borough.impl.message.HandlerMessages.HandlerRequest;
 import io.borough.impl.transport.Inbound;
+import io.borough.verticles.handler.turn.ReplyForecast;
 import java.util.concurrent.atomic.AtomicReference;
 
 /**

@@ -19,6 +19,7 @@ import io.borough.info.NodeState;
 import io.borough.options.BoroughOptions;
 import io.borough.options.RequestOptions;
 import io.borough.testing.UnitTest;
+import io.borough.verticles.handler.turn.ReplyForecast;
 import io.borough.verticles.handler.turn.TurnHandlers;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;

@@ -161,6 +161,7 @@ final class ActivePartition {
     running = callOrFail(request);
     try {
       if (running != null) {
+        runner.countRunningTurns(1);
         watchReads();
         return turns.run(running);
       }
@@ -172,6 +173,9 @@ final class ActivePartition {
 
   private void turnEnded() {
     ReadOnlyActor former = second;
+    if (running != null) {
+      runner.countRunningTurns(-1);
+    }
     running = null;
     second = null;
     if (former != null) {
@@ -295,6 +299,8 @@ final class ActivePartition {
         runner.fail(request, late());
       } else if (request.timer() == null && request.inbound().hasUnreadReplies()) {
         runner.fail(request, ByteBudget.exhausted());
+      } else if (request.timer() == null && !runner.expectsRoomForReply()) {
+        runner.fail(request, ReplyForecast.exhausted());
       } else {
         return new ActorCall(runner, client, context, request);
       }

@@ -175,9 +175,12 @@ final class ActorCall {
   private Payload encodeAtOnce(Payload reply) {
     Payload payload = reply == null ? Payload.of(null) : reply;
     PayloadParts parts;
+    int bytes;
     try {
       parts = streams.encode(payload);
-      if (!mayHold(parts)) {
+      bytes = parts.heldBytes();
+      runner.replied(bytes);
+      if (!mayHold(bytes)) {
         throw ByteBudget.exhausted();
       }
     } catch (BoroughException e) {
@@ -186,23 +189,19 @@ final class ActorCall {
     }
     replyParts = payload.body() instanceof Buffer field // the only body that is its own encoding
         ? new PayloadParts(parts.kind(), parts.typeName(), field.copy(), parts.headers(), List.of()) : parts;
-    hold(replyParts);
+    hold(bytes);
     Map<String, ReadStream<Buffer>> ofReply = new LinkedHashMap<>();
     payload.streamNames().forEach(name -> ofReply.put(name, payload.stream(name)));
     return Payload.received(null, payload.headers(), ofReply);
   }
 
   /** Returns whether the node's budget has room for a reply that waits. */
-  boolean mayHold(PayloadParts reply) {
-    return !client.budget().isOverdrawn() || reply.heldBytes() < ByteBudget.COUNTED_BYTES;
+  boolean mayHold(int bytes) {
+    return !client.budget().isOverdrawn() || bytes < ByteBudget.COUNTED_BYTES;
   }
 
   /** Counts a reply in the node's budget while it waits for the log or for a confirmation. */
-  void hold(PayloadParts reply) {
-    hold(reply.heldBytes());
-  }
-
-  private void hold(int bytes) {
+  void hold(int bytes) {
     if (bytes >= ByteBudget.COUNTED_BYTES) {
       request.inbound().holdReply(bytes);
     }

@@ -173,10 +173,11 @@ final class ActorTurns {
 
   private Future<Void> replay(ActorCall call, HandlerReply known) {
     call.refuse();
-    if (!call.mayHold(known.payload())) {
+    int bytes = known.heldBytes();
+    if (!call.mayHold(bytes)) {
       return Future.failedFuture(ByteBudget.dropped()); // not OVERLOADED: the turn has taken effect
     }
-    call.hold(known.payload());
+    call.hold(bytes);
     runner.numbers().replayed();
     return confirmed(call).onSuccess(ended -> call.reply(known));
   }

@@ -48,6 +48,8 @@ public final class TurnRunner {
   private final Map<ShardId, Long> currentTerms = new HashMap<>(); // see isCurrent
   private final FailedActivations failedActivations = new FailedActivations();
   private final CallDeadlines deadlines = new CallDeadlines();
+  private final ReplyForecast replies = new ReplyForecast(System::nanoTime);
+  private int runningTurns;
   private long sweep = -1; // the timer while there are idle actors
   private boolean stopped;
 
@@ -94,6 +96,21 @@ public final class TurnRunner {
 
   static BoroughException undeployed() {
     return ErrorCode.UNAVAILABLE.failure("the partition's actors have just been undeployed");
+  }
+
+  /** Counts a turn that begins, with 1, or that has ended, with -1. */
+  void countRunningTurns(int change) {
+    runningTurns += change;
+  }
+
+  /** Notes the size of an actor's reply. */
+  void replied(int bytes) {
+    replies.replied(bytes, client.budget());
+  }
+
+  /** Returns whether one more reply is likely to find room, after those of the running turns. */
+  boolean expectsRoomForReply() {
+    return replies.hasRoom(() -> runningTurns, client.budget());
   }
 
   /** Runs a read again, alone. */

@@ -14,12 +14,15 @@ import io.borough.impl.transport.ByteBudget;
 import io.borough.options.RequestOptions;
 import io.borough.testing.UnitTest;
 import io.vertx.core.Future;
+import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonObject;
 import io.vertx.junit5.VertxExtension;
 import java.lang.ref.WeakReference;
 import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
@@ -38,7 +41,9 @@ class WaitingRepliesTest {
   private static final int LARGE_BYTES = 4 << 20;
   private static final int REFUSAL_BYTES = 60_000;
   private static final int MEDIUM_BYTES = 2_000;
+  private static final int OPEN_TURNS = 90;
 
+  private final Queue<Promise<Payload>> later = new ConcurrentLinkedQueue<>();
   private ActorNode node;
   private volatile WeakReference<Buffer> lastFreshBody;
   private volatile Runnable beforeAnswer = () -> { };
@@ -54,7 +59,9 @@ class WaitingRepliesTest {
       state.put("turns", state.getInteger("turns") + 1);
       marks.appendString("x");
       String wanted = turn.payload().body();
-      if (!wanted.equals("medium")) { // a write needs room of its own
+      if (wanted.equals("later")) {
+        return Future.future(later::add);
+      } else if (!List.of("medium", "fresh").contains(wanted)) { // a write needs room of its own
         turn.put(KEY, KEY);
       }
       return answer(wanted);
@@ -157,6 +164,22 @@ class WaitingRepliesTest {
     assertThatThrownBy(() -> node.answered(large)).hasMessageContaining(ByteBudget.exhausted().getMessage());
     assertThat(failureOf(large)).isEqualTo(ErrorCode.OVERLOADED);
     Awaitility.await().until(() -> node.client.budget().reserved() == others.reserved());
+  }
+
+  @Test
+  void actorsWhoseRepliesHaveFoundTheBudgetFullBeginFewerTurns() {
+    for (int i = 0; i < OPEN_TURNS; i++) {
+      node.client.request("actor-" + i, Payload.of("later"), new RequestOptions().setTimeoutMs(60_000));
+    }
+    Awaitility.await().until(() -> later.size() == OPEN_TURNS);
+    ByteBudget.Account others = node.client.budget().account(1);
+    others.reserve(others.maxBytes());
+    Awaitility.await().untilAsserted(() -> assertThatThrownBy(() -> node.answered(node.turn("fresh")))
+        .hasMessageContaining(ReplyForecast.exhausted().getMessage()));
+
+    others.release(others.maxBytes());
+    later.forEach(Promise::complete);
+    Awaitility.await().ignoreExceptions().untilAsserted(() -> node.answered(node.turn("fresh")));
   }
 
   @Test

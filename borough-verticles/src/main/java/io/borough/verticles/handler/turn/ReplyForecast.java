@@ -1,5 +1,7 @@
-package io.borough.verticles.handler;
+package io.borough.verticles.handler.turn;
 
+import io.borough.error.BoroughException;
+import io.borough.error.ErrorCode;
 import io.borough.impl.transport.ByteBudget;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
@@ -7,17 +9,17 @@ import java.util.function.IntSupplier;
 import java.util.function.LongSupplier;
 
 /**
- * Limits the open requests of handlers whose replies have found the node's budget full.
+ * Limits the open requests of handlers or actors whose replies have found the node's budget full.
  *
  * <p>A handler that answers later is called for a whole burst before its first reply takes any room. Replies without
- * room are dropped, which wastes the handler's work and leaves the callers with unknown outcomes. So the size of those
- * replies is remembered, and further requests are refused while the replies to the open ones would take half of the
- * budget. The remembered size follows smaller replies quickly, and shrinks slowly with every reply that finds room.
+ * room are dropped, which wastes the work, and leaves an unknown outcome or ends an actor. So the size of those replies
+ * is remembered, and further requests are refused while the replies to the open ones would take half of the budget.
+ * The remembered size follows smaller replies quickly, and shrinks slowly with every reply that finds room.
  * It is forgotten when no such reply has come for two seconds: the open requests may be long polls with small replies.
  *
  * <p>Thread: any.
  */
-final class ReplyForecast {
+public final class ReplyForecast {
   private static final int AVERAGED_REPLIES = 8;
   private static final int SLOW_SHRINK = 128; // with the average: 1/1024 for each reply that finds room
   private static final long REMEMBERED_NANOS = TimeUnit.SECONDS.toNanos(2);
@@ -31,12 +33,17 @@ final class ReplyForecast {
    *
    * @param clock returns monotonic nanoseconds
    */
-  ReplyForecast(LongSupplier clock) {
+  public ReplyForecast(LongSupplier clock) {
     this.clock = clock;
   }
 
+  /** Returns the failure of a request for which {@link #hasRoom} returns false. */
+  public static BoroughException exhausted() {
+    return ErrorCode.OVERLOADED.failure("the replies to the node's open requests will take as much memory as they may");
+  }
+
   /** Notes a reply that is about to be counted in the budget. */
-  void replied(int bytes, ByteBudget budget) {
+  public void replied(int bytes, ByteBudget budget) {
     boolean isFull = budget.isFull();
     if (isFull || expectedBytes.get() > 0) {
       if (bytes >= expectedBytes.get()) {
@@ -55,7 +62,7 @@ final class ReplyForecast {
    *
    * @param open returns the number of open requests; called only while they are limited
    */
-  boolean hasRoom(IntSupplier open, ByteBudget budget) {
+  public boolean hasRoom(IntSupplier open, ByteBudget budget) {
     long expected = expectedBytes.get();
     if (expected > 0 && clock.getAsLong() - largeNanos > REMEMBERED_NANOS) {
       expectedBytes.compareAndSet(expected, 0);
