@@ -10,7 +10,6 @@ import java.net.ServerSocket;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntFunction;
-import java.util.function.Supplier;
 
 /**
  * Chooses ports for a node: the configured one, else the one of the last start, else a free port.
@@ -97,19 +96,11 @@ public final class FreePorts {
     if (wanted > 0) {
       return attempt.apply(wanted);
     }
-    return before > 0 ? whenInUse(attempt.apply(before), () -> bindFree(attempt)) : bindFree(attempt);
-  }
-
-  /** Probes the port first: the servers of a Vert.x share ports, and each system names a failed bind differently. */
-  private <T> Future<T> bindFree(IntFunction<Future<T>> attempt) {
-    return DedicatedThread.run("ports", () -> choose("port", 0, 0))
-        .compose(port -> whenInUse(attempt.apply(port), () -> attempt.apply(0)));
-  }
-
-  private static <T> Future<T> whenInUse(Future<T> attempt, Supplier<Future<T>> next) {
-    return attempt.recover(cause -> Failures.of(cause).code() == ErrorCode.ADDRESS_IN_USE
-        ? next.get()
-        : Future.failedFuture(cause));
+    // Probes first: the servers of a Vert.x share ports, and each system names a failed bind differently.
+    return DedicatedThread.run("ports", () -> choose("port", 0, before)).compose(port -> attempt.apply(port)
+        .recover(cause -> Failures.of(cause).code() == ErrorCode.ADDRESS_IN_USE
+            ? attempt.apply(0)
+            : Future.failedFuture(cause)));
   }
 
   private static int nextCandidate() {

@@ -1,14 +1,17 @@
 package io.borough.verticles.cluster;
 
 import static io.borough.testing.Futures.await;
+import static io.borough.testing.Futures.failureCode;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.borough.Borough;
+import io.borough.error.ErrorCode;
 import io.borough.info.NodeInfo;
 import io.borough.options.BoroughOptions;
 import io.borough.options.Transport;
 import io.borough.testing.NodeTest;
+import io.borough.verticles.bus.FreePorts;
 import io.borough.verticles.kit.LocalCluster;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
@@ -74,15 +77,35 @@ class TakenPortsTest {
   }
 
   @Test
-  void theFirstTimerOfTheApplicationOutlivesAFailedBind() throws IOException {
+  void theFirstTimerOfTheApplicationOutlivesAFailedBind() {
     Vertx vertx = Vertx.vertx();
     try {
       long timer = vertx.setPeriodic(1_000, tick -> { });
-      Borough node = Borough.create(vertx, new BoroughOptions().setDataDir(folder.toString()).setShards(1));
-      await(node.start());
-      restartOnOtherPorts(node);
-      await(node.stop());
+      int port = new FreePorts(InetAddress.getLoopbackAddress()).choose("port", 0, 0);
+      Borough node = Borough.create(vertx, new BoroughOptions().setDataDir(folder.toString())
+          .setTransport(Transport.SOCKETS).setPort(port).setRaftPort(port)); // the sockets bind it before Raft does
+      assertThat(failureCode(node.start())).isEqualTo(ErrorCode.ADDRESS_IN_USE);
       assertThat(vertx.cancelTimer(timer)).as("the timer was still set").isTrue();
+    } finally {
+      await(vertx.close());
+    }
+  }
+
+  /** Vert.x would let both servers listen, and give each of them every other connection. */
+  @Test
+  void theGatewayDoesNotShareItsFormerPortWithAServerOfTheApplication() {
+    Vertx vertx = Vertx.vertx();
+    try {
+      Borough node =
+          Borough.create(vertx, new BoroughOptions().setDataDir(folder.toString()).setShards(1).setHttpPort(0));
+      await(node.start());
+      int former = await(node.ring()).nodes().get(0).httpPort();
+      await(node.stop());
+      await(vertx.createHttpServer().requestHandler(request -> request.response().end()).listen(former, "127.0.0.1"));
+
+      await(node.start());
+      assertThat(portsOf(node)).doesNotContain(former);
+      await(node.stop());
     } finally {
       await(vertx.close());
     }
