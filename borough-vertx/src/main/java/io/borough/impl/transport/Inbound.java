@@ -59,7 +59,7 @@ public interface Inbound<M extends WireMessage> {
 
   /**
    * Counts a reply that must wait on the caller's account, until another reply is counted or the service replies or
-   * fails. The service must do that after the deadline too.
+   * fails. The service must reply or fail after the deadline too.
    */
   default void holdReply(int bytes) {}
 

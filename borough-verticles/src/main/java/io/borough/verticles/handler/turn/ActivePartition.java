@@ -161,7 +161,7 @@ final class ActivePartition {
     running = callOrFail(request);
     try {
       if (running != null) {
-        runner.countRunningTurns(1);
+        runner.countRunning(1);
         watchReads();
         return turns.run(running);
       }
@@ -174,7 +174,7 @@ final class ActivePartition {
   private void turnEnded() {
     ReadOnlyActor former = second;
     if (running != null) {
-      runner.countRunningTurns(-1);
+      runner.countRunning(-1);
     }
     running = null;
     second = null;
@@ -256,7 +256,7 @@ final class ActivePartition {
       Activation reader = turns.active();
       reading++;
       unanswered++;
-      call.read(reader, turns.views()).onComplete(reply -> {
+      callRead(call, reader).onComplete(reply -> {
         reading--;
         confirm(call, reply, reader);
         next();
@@ -270,7 +270,7 @@ final class ActivePartition {
     if (call != null) {
       unanswered++;
       reader.retain();
-      call.read(reader.activation(), turns.views()).onComplete(reply -> {
+      callRead(call, reader.activation()).onComplete(reply -> {
         if (reader.isCurrent() && !call.hasStreams(reply)) {
           confirm(call, reply, reader.activation());
         } else {
@@ -281,6 +281,12 @@ final class ActivePartition {
         reader.release();
       });
     }
+  }
+
+  private Future<Payload> callRead(ActorCall call, Activation reader) {
+    Future<Payload> reply = call.read(reader, turns.views());
+    runner.countRunning(1);
+    return reply.onComplete(ended -> runner.countRunning(-1));
   }
 
   private void defer(TurnRequest read) {

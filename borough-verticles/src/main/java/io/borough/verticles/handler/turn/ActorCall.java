@@ -203,7 +203,7 @@ final class ActorCall {
   /** Counts a reply in the node's budget while it waits for the log or for a confirmation. */
   void hold(int bytes) {
     if (bytes >= ByteBudget.COUNTED_BYTES) {
-      request.inbound().holdReply(bytes);
+      runner.holdReply(request, bytes);
     }
   }
 
@@ -274,7 +274,7 @@ final class ActorCall {
   void reply(WireMessage reply) {
     request.inbound().reply(reply);
     streams.abandonAfterSent();
-    runner.answered();
+    runner.answered(request);
   }
 
   /** Ends a turn that has taken effect: calls its commit handlers, and then replies. */

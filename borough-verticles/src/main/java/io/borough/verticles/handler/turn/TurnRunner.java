@@ -10,6 +10,7 @@ import io.borough.impl.message.HandlerMessages.HandlerRefusal;
 import io.borough.impl.message.MembershipMessages.LeaderHint;
 import io.borough.impl.topology.ShardId;
 import io.borough.impl.transport.CallerContext;
+import io.borough.impl.transport.Inbound;
 import io.borough.options.ActorOptions;
 import io.borough.verticles.handler.turn.Activation.End;
 import io.vertx.core.Context;
@@ -17,6 +18,8 @@ import io.vertx.core.internal.ContextInternal;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
@@ -49,7 +52,8 @@ public final class TurnRunner {
   private final FailedActivations failedActivations = new FailedActivations();
   private final CallDeadlines deadlines = new CallDeadlines();
   private final ReplyForecast replies = new ReplyForecast(System::nanoTime);
-  private int runningTurns;
+  private final Set<Inbound<?>> holding = ConcurrentHashMap.newKeySet(); // the requests whose replies are counted
+  private int running; // turns and reads
   private long sweep = -1; // the timer while there are idle actors
   private boolean stopped;
 
@@ -98,9 +102,17 @@ public final class TurnRunner {
     return ErrorCode.UNAVAILABLE.failure("the partition's actors have just been undeployed");
   }
 
-  /** Counts a turn that begins, with 1, or that has ended, with -1. */
-  void countRunningTurns(int change) {
-    runningTurns += change;
+  /** Counts a turn or read that begins, with 1, or that has ended, with -1. */
+  void countRunning(int change) {
+    running += change;
+  }
+
+  /** Counts a reply that waits in the node's budget, until its request is answered or this runner has stopped. */
+  void holdReply(TurnRequest request, int bytes) {
+    if (!stopped) {
+      holding.add(request.inbound());
+      request.inbound().holdReply(bytes);
+    }
   }
 
   /** Notes the size of an actor's reply. */
@@ -108,9 +120,9 @@ public final class TurnRunner {
     replies.replied(bytes, client.budget());
   }
 
-  /** Returns whether one more reply is likely to find room, after those of the running turns. */
+  /** Returns whether one more reply is likely to find room, after those of the running turns and reads. */
   boolean expectsRoomForReply() {
-    return replies.hasRoom(() -> runningTurns, client.budget());
+    return replies.hasRoom(() -> running, client.budget());
   }
 
   /** Runs a read again, alone. */
@@ -176,11 +188,12 @@ public final class TurnRunner {
     } else {
       request.inbound().fail(failure);
     }
-    answered();
+    answered(request);
   }
 
   /** Notes that a request has its reply or its failure. */
-  void answered() {
+  void answered(TurnRequest request) {
+    holding.remove(request.inbound());
     slots.release();
   }
 
@@ -259,6 +272,7 @@ public final class TurnRunner {
 
   private void stopActors() {
     stopped = true;
+    holding.forEach(inbound -> inbound.holdReply(0)); // an undeployed context may never get to answer them
     idle.removeIf(null, each -> true).forEach(each -> each.giveUp(End.UNDEPLOYED));
     List.copyOf(active.values()).forEach(ActivePartition::stop);
     deadlines.failAll(undeployed());

@@ -13,6 +13,7 @@ import io.borough.error.HandlerException;
 import io.borough.impl.transport.ByteBudget;
 import io.borough.options.RequestOptions;
 import io.borough.testing.UnitTest;
+import io.vertx.core.DeploymentOptions;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
@@ -39,9 +40,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 class WaitingRepliesTest {
   private static final Buffer KEY = Buffer.buffer("key");
   private static final int LARGE_BYTES = 4 << 20;
+  private static final Buffer LARGE = Buffer.buffer(new byte[LARGE_BYTES]);
   private static final int REFUSAL_BYTES = 60_000;
   private static final int MEDIUM_BYTES = 2_000;
-  private static final int OPEN_TURNS = 90;
 
   private final Queue<Promise<Payload>> later = new ConcurrentLinkedQueue<>();
   private ActorNode node;
@@ -52,16 +53,13 @@ class WaitingRepliesTest {
   private final class Counter extends PartitionActor {
     private final JsonObject state = new JsonObject().put("turns", 0);
     private final Buffer marks = Buffer.buffer();
-    private final Buffer large = Buffer.buffer(new byte[LARGE_BYTES]);
 
     @Override
     public Future<Payload> turn(Turn turn) {
       state.put("turns", state.getInteger("turns") + 1);
       marks.appendString("x");
       String wanted = turn.payload().body();
-      if (wanted.equals("later")) {
-        return Future.future(later::add);
-      } else if (!List.of("medium", "fresh").contains(wanted)) { // a write needs room of its own
+      if (!List.of("medium", "later", "fresh").contains(wanted)) { // a write needs room of its own
         turn.put(KEY, KEY);
       }
       return answer(wanted);
@@ -74,13 +72,15 @@ class WaitingRepliesTest {
 
     private Future<Payload> answer(String wanted) {
       beforeAnswer.run();
-      if (wanted.equals("refusal")) {
+      if (wanted.equals("later")) {
+        return Future.future(later::add);
+      } else if (wanted.equals("refusal")) {
         JsonObject body = new JsonObject().put("why", "x".repeat(REFUSAL_BYTES));
         return Future.failedFuture(new HandlerException(409, "REFUSED", "refused on purpose", body));
       }
       return Future.succeededFuture(Payload.of(switch (wanted) {
         case "" -> null;
-        case "large" -> large;
+        case "large" -> LARGE;
         case "fresh" -> freshBody();
         case "medium" -> "x".repeat(MEDIUM_BYTES);
         case "marks" -> marks;
@@ -97,7 +97,7 @@ class WaitingRepliesTest {
 
   @BeforeEach
   void start(Vertx vertx) {
-    node = new ActorNode(vertx, Counter::new);
+    node = new ActorNode(vertx, Counter::new, new DeploymentOptions(), 100_000);
     node.answered(node.turn(""));
   }
 
@@ -166,20 +166,38 @@ class WaitingRepliesTest {
     Awaitility.await().until(() -> node.client.budget().reserved() == others.reserved());
   }
 
-  @Test
-  void actorsWhoseRepliesHaveFoundTheBudgetFullBeginFewerTurns() {
-    for (int i = 0; i < OPEN_TURNS; i++) {
-      node.client.request("actor-" + i, Payload.of("later"), new RequestOptions().setTimeoutMs(60_000));
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void actorsWhoseRepliesHaveFoundTheBudgetFullAreCalledForFewerRequests(boolean read) {
+    int open = (int) (node.client.budget().maxBytes() / 2 / (LARGE_BYTES / 8)) + 2; // one large reply is enough then
+    RequestOptions options = new RequestOptions().setRead(read).setTimeoutMs(60_000);
+    for (int i = 0; i < open; i++) {
+      node.client.request("actor-" + i, Payload.of("later"), options);
     }
-    Awaitility.await().until(() -> later.size() == OPEN_TURNS);
+    Awaitility.await().until(() -> later.size() == open);
     ByteBudget.Account others = node.client.budget().account(1);
     others.reserve(others.maxBytes());
     Awaitility.await().untilAsserted(() -> assertThatThrownBy(() -> node.answered(node.turn("fresh")))
         .hasMessageContaining(ReplyForecast.exhausted().getMessage()));
+  }
 
-    others.release(others.maxBytes());
-    later.forEach(Promise::complete);
-    Awaitility.await().ignoreExceptions().untilAsserted(() -> node.answered(node.turn("fresh")));
+  @Test
+  void turnsAndReadsThatHaveEndedLeaveRoomForOthers() {
+    ByteBudget.Account others = node.client.budget().account(1);
+    others.reserve(others.maxBytes());
+    for (int i = 0; i < others.maxBytes() / 2 / LARGE_BYTES + 10; i++) {
+      node.answered(read("large"));
+      node.answered(node.turn("fresh"));
+    }
+  }
+
+  /** A context whose worker pool was closed runs no more tasks, and so answers nothing. */
+  @Test
+  void aReplyThatWaitsWhenItsActorIsUndeployedDoesNotCountAnyMore() {
+    read("large");
+    Awaitility.await().until(() -> !node.questions.isEmpty());
+    node.undeploy();
+    Awaitility.await().until(() -> node.client.budget().reserved() == 0);
   }
 
   @Test
