@@ -258,7 +258,7 @@ abstract class MessengerContract {
     List<BusId> gone = gone(vertxA, a);
     serve(vertxB, b, Service.STORAGE, inbound -> b.close());
     assertThat(failure(a.request(b.busId(), ASK, LONG_MS)).code()).isEqualTo(ErrorCode.CONNECTION_LOST);
-    assertThat(gone).containsExactly(b.busId());
+    await().untilAsserted(() -> assertThat(gone).containsExactly(b.busId())); // the calls fail first
     assertThat(failure(b.request(a.busId(), ASK, LONG_MS)).code()).isEqualTo(ErrorCode.STOPPED);
   }
 
@@ -272,7 +272,7 @@ abstract class MessengerContract {
     serve(vertxC, c, Service.STORAGE, inbound -> vertxC.close());
     lose(c); // it says no goodbye
     assertThat(failure(a.request(c.busId(), ASK, LONG_MS)).code()).isEqualTo(ErrorCode.CONNECTION_LOST);
-    assertThat(gone).containsExactly(c.busId());
+    await().untilAsserted(() -> assertThat(gone).containsExactly(c.busId())); // the calls fail first
     stop(vertxC);
   }
 
@@ -318,7 +318,7 @@ abstract class MessengerContract {
     List<BusId> gone = gone(vertxA, a);
     LossyCarrier hung = lose(b);
     assertThat(failure(a.request(b.busId(), ASK, LONG_MS)).code()).isEqualTo(ErrorCode.CONNECTION_LOST);
-    assertThat(gone).containsExactly(b.busId());
+    await().untilAsserted(() -> assertThat(gone).containsExactly(b.busId())); // the calls fail first
     hung.end();
     assertThat(ask(a, b, ASK)).isEqualTo(new Ack());
   }
