@@ -16,6 +16,7 @@ import io.borough.impl.topology.RingShard;
 import io.borough.impl.transport.Messenger;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
+import io.vertx.core.Vertx;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
@@ -34,6 +35,8 @@ record LiveReplicas(NodeId nodeId, Messenger messenger, RoutingTable routes,
     Function<NodeId, NodeAnnouncement> liveNodes) {
   private static final long ASK_TIMEOUT_MS = 3_000;
   private static final long MAX_LAG_ENTRIES = 1_000;
+  private static final long MAX_LAG_NANOS = 500_000_000;
+  private static final long ASK_AGAIN_MS = 100;
 
   /** Returns the nodes of a ring that can be reached now, this node among them. */
   Set<NodeId> live(Ring ring) {
@@ -59,10 +62,29 @@ record LiveReplicas(NodeId nodeId, Messenger messenger, RoutingTable routes,
 
   /** Returns whether another node is live, and its replica follows with nearly all of the committed entries applied. */
   Future<Boolean> follows(RingShard row, NodeId node, long commitIndex) {
+    return hasApplied(row, node, commitIndex - MAX_LAG_ENTRIES);
+  }
+
+  /**
+   * Returns whether another node's replica follows, and applies within half a second what is committed now. A transfer
+   * pauses its shard until the replica has every entry, and a node that has just started may be seconds behind with
+   * only a few of them.
+   */
+  Future<Boolean> keepsUp(Vertx vertx, RingShard row, NodeId node, long commitIndex) {
+    return appliesBefore(vertx, row, node, commitIndex, System.nanoTime() + MAX_LAG_NANOS);
+  }
+
+  private Future<Boolean> appliesBefore(Vertx vertx, RingShard row, NodeId node, long index, long untilNanos) {
+    return hasApplied(row, node, index).compose(applied -> applied || System.nanoTime() - untilNanos >= 0
+        ? Future.succeededFuture(applied)
+        : vertx.timer(ASK_AGAIN_MS).compose(later -> appliesBefore(vertx, row, node, index, untilNanos)));
+  }
+
+  private Future<Boolean> hasApplied(RingShard row, NodeId node, long index) {
     BusId busId = busIdOf(node, routes.ring());
     return busId == null ? Future.succeededFuture(false) : describe(busId, row)
         .map(state -> state.groupId().equals(row.groupId()) && state.role() == RaftRole.FOLLOWER
-            && state.appliedIndex() >= commitIndex - MAX_LAG_ENTRIES)
+            && state.appliedIndex() >= index)
         .otherwise(false);
   }
 

@@ -302,7 +302,9 @@ public final class PlacementVerticle extends VerticleBase {
 
   private Future<?> handOver(RingShard row, RingNode target, long commitIndex) {
     NodeId nodeId = target.nodeId();
-    Future<Ack> transferred = replicas.follows(row, nodeId, commitIndex).compose(isClose -> isClose
+    Future<Boolean> isReady = row.move() != null ? replicas.follows(row, nodeId, commitIndex)
+        : replicas.keepsUp(vertx, row, nodeId, commitIndex); // this transfer only spreads the leaders, and can wait
+    Future<Ack> transferred = isReady.compose(isClose -> isClose
         ? messenger.request(messenger.busId(), new TransferLeader(row.shard(), nodeId), HAND_OVER_TIMEOUT_MS)
         : Future.succeededFuture());
     return transferred.onFailure(cause -> transferBackoff.failed(System.nanoTime())).onSuccess(done -> {

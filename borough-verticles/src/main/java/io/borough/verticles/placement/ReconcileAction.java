@@ -40,7 +40,7 @@ sealed interface ReconcileAction {
   /** As leader: reports the configuration to the ring. */
   record Report(List<NodeId> replicas) implements ReconcileAction {}
 
-  /** As leader: transfers the leadership to one of these nodes, if it has applied nearly all committed entries. */
+  /** As leader: transfers the leadership to one of these nodes, if it has caught up. */
   record HandOver(List<RingNode> targets, long commitIndex) implements ReconcileAction {}
 
   /** Deletes this node's replica, which was removed from its group, and then its tombstone. */

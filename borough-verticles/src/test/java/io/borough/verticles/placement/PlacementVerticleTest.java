@@ -109,7 +109,7 @@ class PlacementVerticleTest {
     private final Map<ShardId, List<NodeId>> peers = new HashMap<>();
     private final Map<ShardId, NodeId> leaders = new HashMap<>();
     private final Map<ShardId, List<NodeId>> open = new HashMap<>();
-    private long followersApplied = 5_000;
+    private volatile long followersApplied = 5_000;
     private final Set<ShardId> deposed = new HashSet<>(); // whose leaders have not noticed
     private boolean transfersFail;
     private NodeId starting; // the node that has not opened its replicas yet, or null
@@ -418,6 +418,19 @@ class PlacementVerticleTest {
     tell(ring(3, row(SHARD, 3, null, "b", "a")));
     await().until(() -> bus.sent(ReplicaRequest.class).size() >= 2); // asked, put off, asked again
     assertThat(bus.sent(TransferLeader.class)).isEmpty();
+  }
+
+  /** Its node has just started, and is slow: the shard would be paused for as long as it takes to catch up. */
+  @Test
+  void aReplicaThatIsFewEntriesButMuchTimeBehindIsMadeLeaderWhenItHasCaughtUp() {
+    groups.followersApplied = 4_900;
+    groups.set(SHARD, "a", "b", "a");
+    tell(ring(3, row(SHARD, 3, null, "b", "a")));
+    await().until(() -> bus.sent(ReplicaRequest.class).size() >= 8 || !bus.sent(TransferLeader.class).isEmpty());
+    assertThat(bus.sent(TransferLeader.class)).isEmpty();
+
+    groups.followersApplied = 5_000;
+    await().until(() -> nodeId("b").equals(groups.leader(SHARD)));
   }
 
   /** Its node has just started. Counted as failed transfers, such answers put the next one off for up to a minute. */
