@@ -3,6 +3,7 @@ package io.borough.verticles.cluster;
 import static io.borough.testing.Futures.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.borough.Borough;
 import io.borough.Payload;
@@ -29,6 +30,7 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.atomic.AtomicReference;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -136,7 +138,7 @@ class OneNameTest {
     assertRefused(ask(vertx, "borough." + NAME + "." + own, theirs), own, theirs);
 
     Borough empty = Borough.create(vertx, options("c").setStartTimeoutMs(1_500));
-    assertThatThrownBy(() -> await(empty.start())).isInstanceOf(BoroughException.class)
+    assertThat(failureOfJoining(empty)).isInstanceOf(BoroughException.class)
         .hasMessageContaining("found 2 clusters of one name");
     await(other.stop());
     Awaitility.await().until(() -> ready(ours).status() == 200);
@@ -149,6 +151,20 @@ class OneNameTest {
     await(again.stop());
     await(ours.stop());
     await(vertx.close());
+  }
+
+  /**
+   * Returns why a node with a short {@code startTimeoutMs} does not start, or null when it does. A start whose time was
+   * over before the node looked for its cluster shows nothing, and is repeated.
+   */
+  private static Throwable failureOfJoining(Borough node) {
+    AtomicReference<Throwable> failure = new AtomicReference<>();
+    Awaitility.await().atMost(Duration.ofSeconds(60)).until(() -> {
+      await(node.stop());
+      failure.set(catchThrowable(() -> await(node.start())));
+      return !String.valueOf(failure.get()).contains("were still being opened");
+    });
+    return failure.get();
   }
 
   /** A process that is too busy to answer is no empty place: its cluster would have a twin without its data. */
@@ -174,7 +190,7 @@ class OneNameTest {
     }
     Borough second = Borough.create(secondVertx, options("second").setStartTimeoutMs(4_000));
     try {
-      assertThatThrownBy(() -> await(second.start())).isInstanceOf(BoroughException.class)
+      assertThat(failureOfJoining(second)).isInstanceOf(BoroughException.class)
           .hasMessageContaining("which has not said who it is");
     } finally {
       busy.countDown();
