@@ -1,5 +1,6 @@
 package io.borough.examples.peers.runner;
 
+import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -23,24 +24,40 @@ final class Jvm {
 
   private Jvm() {}
 
-  /** The command that runs a class of one of the modules beside this one. */
-  static List<String> command(String module, String mainClass, List<String> arguments) {
+  /** Returns the command that runs a class. */
+  static List<String> command(String classPath, String mainClass, List<String> arguments) {
     List<String> words = new ArrayList<>();
     words.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
     if (CORES <= 2) {
       words.add("-XX:+UseSerialGC"); // G1's threads beside the work take what two cores do not have to spare
     }
     words.addAll(FLAGS);
-    words.addAll(List.of("-cp", classPath(module), mainClass));
+    words.addAll(List.of("-cp", classPath, mainClass));
     words.addAll(arguments);
     return words;
   }
 
-  private static String classPath(String module) {
+  /**
+   * Returns the class path of Borough and its driver in another checkout. The jars are those of the checkout's
+   * distribution, because both builds install theirs under one name.
+   */
+  static String classPathOf(Path checkout) {
+    Path jars = checkout.resolve("borough-verticles/target/borough/lib");
+    Path driver = checkout.resolve("examples/peers/borough/target/classes");
+    Path harness = checkout.resolve("examples/peers/harness/target/classes");
+    for (Path folder : List.of(jars, driver, harness)) {
+      if (!Files.isDirectory(folder)) {
+        throw new IllegalStateException("--before: " + folder + " is missing: build that checkout first");
+      }
+    }
+    return String.join(File.pathSeparator, jars + File.separator + "*", driver.toString(), harness.toString());
+  }
+
+  /** Returns the class path of one of the modules beside this one. */
+  static String classPath(String module) {
     Path target = Path.of(module, "target").toAbsolutePath();
     try {
-      return target.resolve("classes") + System.getProperty("path.separator")
-          + Files.readString(target.resolve("class-path")).strip();
+      return target.resolve("classes") + File.pathSeparator + Files.readString(target.resolve("class-path")).strip();
     } catch (IOException e) {
       throw new IllegalStateException(
           target + " has no class path: build first, and run this in the folder examples/peers", e);

@@ -14,6 +14,7 @@ import java.util.stream.IntStream;
  */
 record Plan(List<List<String>> servers, boolean announced, List<String> driver) {
   static final String BOROUGH = "borough";
+  static final String BEFORE = "before";
   static final List<String> SYSTEMS = List.of(BOROUGH, "etcd", "rheakv", "imap");
 
   static final int SERVERS = 3;
@@ -24,25 +25,25 @@ record Plan(List<List<String>> servers, boolean announced, List<String> driver) 
    * Plans a system on free ports.
    *
    * @param folder where its servers keep their data
-   * @param etcd the command that runs etcd
    */
-  static Plan of(String system, Path folder, String etcd) {
+  static Plan of(String system, Path folder, Settings settings) {
     return switch (system) {
-      case BOROUGH -> borough(folder);
-      case "etcd" -> etcd(folder, etcd);
+      case BOROUGH -> borough(folder, Jvm.classPath(BOROUGH));
+      case BEFORE -> borough(folder, Jvm.classPathOf(settings.before()));
+      case "etcd" -> etcd(folder, settings.etcd());
       case "rheakv" -> rheaKv(folder);
       case "imap" -> imap();
       default -> throw new IllegalArgumentException(system);
     };
   }
 
-  private static Plan borough(Path folder) {
+  private static Plan borough(Path folder, String classPath) {
     List<Integer> ports = Ports.free(SERVERS);
     List<String> addresses = Ports.addresses(ports);
     return new Plan(
-        each(i -> Jvm.command(BOROUGH, "io.borough.verticles.cli.BoroughCommand", List.of("node",
+        each(i -> Jvm.command(classPath, "io.borough.verticles.cli.BoroughCommand", List.of("node",
             "--data", node(folder, i), "--port", ports.get(i).toString(), "--base", String.join(",", addresses)))),
-        true, Jvm.command(BOROUGH, PACKAGE + "borough.BoroughDriver", addresses));
+        true, Jvm.command(classPath, PACKAGE + "borough.BoroughDriver", addresses));
   }
 
   private static Plan etcd(Path folder, String etcd) {
@@ -55,25 +56,27 @@ record Plan(List<List<String>> servers, boolean announced, List<String> driver) 
             "--listen-peer-urls", peers.get(i), "--initial-advertise-peer-urls", peers.get(i),
             "--listen-client-urls", clients.get(i), "--advertise-client-urls", clients.get(i),
             "--initial-cluster", cluster, "--initial-cluster-state", "new")),
-        false, Jvm.command("etcd", PACKAGE + "etcd.EtcdDriver", clients));
+        false, Jvm.command(Jvm.classPath("etcd"), PACKAGE + "etcd.EtcdDriver", clients));
   }
 
   private static Plan rheaKv(Path folder) {
+    String classPath = Jvm.classPath("rheakv");
     List<Integer> ports = Ports.free(SERVERS);
     String servers = String.join(",", Ports.addresses(ports));
     return new Plan(
-        each(i -> Jvm.command("rheakv", PACKAGE + "rheakv.RheaKvServer",
+        each(i -> Jvm.command(classPath, PACKAGE + "rheakv.RheaKvServer",
             List.of(node(folder, i), ports.get(i).toString(), servers))),
-        true, Jvm.command("rheakv", PACKAGE + "rheakv.RheaKvDriver", List.of(servers)));
+        true, Jvm.command(classPath, PACKAGE + "rheakv.RheaKvDriver", List.of(servers)));
   }
 
   private static Plan imap() {
+    String classPath = Jvm.classPath("imap");
     List<Integer> ports = Ports.free(SERVERS);
     List<String> members = Ports.addresses(ports);
     return new Plan(
-        each(i -> Jvm.command("imap", PACKAGE + "imap.ImapServer",
+        each(i -> Jvm.command(classPath, PACKAGE + "imap.ImapServer",
             List.of(ports.get(i).toString(), String.join(",", members)))),
-        true, Jvm.command("imap", PACKAGE + "imap.ImapDriver", members));
+        true, Jvm.command(classPath, PACKAGE + "imap.ImapDriver", members));
   }
 
   private static List<List<String>> each(IntFunction<List<String>> command) {

@@ -23,7 +23,7 @@ final class Running {
   Running(String name, Settings settings, Children children) throws IOException, InterruptedException {
     this.name = name;
     Path folder = children.newFolder(name);
-    Plan plan = Plan.of(name, folder, settings.etcd());
+    Plan plan = Plan.of(name, folder, settings);
     long began = System.nanoTime();
     for (int i = 0; i < plan.servers().size(); i++) {
       servers.add(children.start(name + "-" + i, plan.servers().get(i)));

@@ -20,10 +20,11 @@ import java.util.stream.Stream;
  * @param keys how many entries there are
  * @param data where the folder of the servers' data is made: the disk that is measured
  * @param etcd the command that runs etcd
+ * @param before another checkout of Borough, whose build runs as the system {@code before}; null for none
  * @param json where the report is written as JSON; null for nowhere
  */
 record Settings(List<String> systems, List<Work> works, int rounds, double seconds, double warmUpSeconds, int keys,
-    Path data, String etcd, Path json) {
+    Path data, String etcd, Path before, Path json) {
   static final String USAGE = """
       Measures systems side by side; all flags are optional:
         --systems LIST    of borough,etcd,rheakv,imap; all of them by default
@@ -35,10 +36,11 @@ record Settings(List<String> systems, List<Work> works, int rounds, double secon
         --keys COUNT      how many entries there are; 100000 by default
         --data FOLDER     where the servers keep their data meanwhile; target by default
         --etcd PATH       the etcd to run; the one on the PATH by default
+        --before FOLDER   another checkout of Borough, built as this one; measured as the system "before"
         --json FILE       where the report goes as JSON too""";
 
   private static final Set<String> FLAGS = Set.of("--systems", "--work", "--rounds", "--seconds", "--warmup", "--keys",
-      "--data", "--etcd", "--json");
+      "--data", "--etcd", "--before", "--json");
   private static final String WORKS = "put/1,put/64,put/512,get/1,get/64,get/512,mixed/64";
 
   /**
@@ -55,8 +57,10 @@ record Settings(List<String> systems, List<Work> works, int rounds, double secon
       flags.put(arguments[i], arguments[i + 1]);
     }
     String json = flags.get("--json");
+    String before = flags.get("--before");
+    List<String> systems = systems(flags.getOrDefault("--systems", String.join(",", Plan.SYSTEMS)));
     return new Settings(
-        systems(flags.getOrDefault("--systems", String.join(",", Plan.SYSTEMS))),
+        before == null ? systems : Stream.concat(systems.stream(), Stream.of(Plan.BEFORE)).toList(),
         Stream.of(flags.getOrDefault("--work", WORKS).split(",")).map(Work::parse).distinct().toList(),
         number(flags, "--rounds", "3", Integer::valueOf, 1),
         number(flags, "--seconds", "5", Double::valueOf, 0.1),
@@ -64,6 +68,7 @@ record Settings(List<String> systems, List<Work> works, int rounds, double secon
         number(flags, "--keys", "100000", Integer::valueOf, 1),
         Path.of(flags.getOrDefault("--data", "target")),
         flags.getOrDefault("--etcd", "etcd"),
+        before == null ? null : Path.of(before).toAbsolutePath(),
         json == null ? null : Path.of(json));
   }
 
