@@ -3,6 +3,7 @@ package io.borough.verticles.bus;
 import com.hazelcast.core.OperationTimeoutException;
 import io.vertx.core.Completable;
 import io.vertx.core.Context;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
@@ -35,7 +36,7 @@ final class LostCalls {
 
   private static <T> void attempt(Context context, Consumer<Completable<T>> call, BooleanSupplier isWanted,
       Completable<T> done, int left) {
-    call.accept((result, failure) -> {
+    Completable<T> answered = (result, failure) -> {
       if (!(failure instanceof OperationTimeoutException) || left == 1) {
         done.complete(result, failure);
         return;
@@ -47,6 +48,11 @@ final class LostCalls {
           done.fail(failure);
         }
       });
-    });
+    };
+    try {
+      call.accept(answered);
+    } catch (RejectedExecutionException e) { // the worker pool of the caller's deployment is closed
+      done.fail(e);
+    }
   }
 }

@@ -52,7 +52,7 @@ final class RejoiningClusterManager implements ClusterManager {
   private boolean left; // guarded by this
   private Vertx vertx; // this and the next four are set before the first join
   private Context connecting; // on an event loop of the node
-  private RegistrationListener registrationListener;
+  private DeferredRemovals registrationListener;
   private NodeListener nodeListener;
   private volatile NodeInfo nodeInfo;
 
@@ -229,8 +229,8 @@ final class RejoiningClusterManager implements ClusterManager {
 
   @Override
   public void registrationListener(RegistrationListener listener) {
-    registrationListener = listener;
-    now.registrationListener(listener);
+    registrationListener = new DeferredRemovals(listener, this::getNodeId);
+    now.registrationListener(registrationListener);
   }
 
   @Override
@@ -305,7 +305,7 @@ final class RejoiningClusterManager implements ClusterManager {
   @Override
   public void getRegistrations(String address, Completable<List<RegistrationInfo>> found) {
     LostCalls.repeat(vertx.getOrCreateContext(), attempt -> now.getRegistrations(address, attempt), () -> !hasLeft(),
-        found);
+        registrationListener.lookUp(address, found));
   }
 
   @Override
