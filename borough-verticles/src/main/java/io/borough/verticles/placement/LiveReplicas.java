@@ -36,7 +36,7 @@ record LiveReplicas(NodeId nodeId, Messenger messenger, RoutingTable routes,
   private static final long ASK_TIMEOUT_MS = 3_000;
   private static final long MAX_LAG_ENTRIES = 1_000;
   private static final long MAX_LAG_NANOS = 500_000_000;
-  private static final long ASK_AGAIN_MS = 100;
+  private static final long ASK_AGAIN_MS = 50;
 
   /** Returns the nodes of a ring that can be reached now, this node among them. */
   Set<NodeId> live(Ring ring) {
@@ -75,9 +75,11 @@ record LiveReplicas(NodeId nodeId, Messenger messenger, RoutingTable routes,
   }
 
   private Future<Boolean> appliesBefore(Vertx vertx, RingShard row, NodeId node, long index, long untilNanos) {
-    return hasApplied(row, node, index).compose(applied -> applied || System.nanoTime() - untilNanos >= 0
-        ? Future.succeededFuture(applied)
-        : vertx.timer(ASK_AGAIN_MS).compose(later -> appliesBefore(vertx, row, node, index, untilNanos)));
+    return hasApplied(row, node, index).compose(applied -> {
+      boolean isLate = System.nanoTime() - untilNanos >= 0;
+      return applied || isLate ? Future.succeededFuture(!isLate)
+          : vertx.timer(ASK_AGAIN_MS).compose(later -> appliesBefore(vertx, row, node, index, untilNanos));
+    });
   }
 
   private Future<Boolean> hasApplied(RingShard row, NodeId node, long index) {

@@ -75,7 +75,6 @@ public final class PlacementVerticle extends VerticleBase {
   private final MoveFailures moveFailures;
   private boolean reconciling;
   private boolean reconcileAgain;
-  private int firstRow; // the first to be handled changes each time, so that failing steps do not starve others
   private long timer = -1; // no timer: the ids of Vert.x begin at 0
   private boolean stopped;
 
@@ -184,7 +183,7 @@ public final class PlacementVerticle extends VerticleBase {
     groups.forEach(state -> states.put(state.groupId(), state));
     Set<NodeId> live = replicas.live(ring);
     List<RingShard> rows = ring.shards();
-    firstRow = (firstRow + 1) % rows.size();
+    int firstRow = ThreadLocalRandom.current().nextInt(rows.size()); // so that failing steps do not starve others
     for (int i = 0; i < rows.size() && busy.size() < MAX_STEPS_AT_ONCE; i++) {
       RingShard row = rows.get((firstRow + i) % rows.size());
       if (!busy.contains(row.shard())) {
@@ -312,6 +311,7 @@ public final class PlacementVerticle extends VerticleBase {
         transferBackoff.succeeded(System.nanoTime());
         return;
       }
+      LOG.debug("Shard {}: node {} is too far behind to lead", row.shard(), nodeId);
       transferBackoff.putOff(System.nanoTime());
       if (row.move() != null && nodeId.equals(row.move().add())) {
         moveFailures.doesNotFollow(row);

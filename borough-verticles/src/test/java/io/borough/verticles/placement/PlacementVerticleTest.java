@@ -56,6 +56,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
+import java.util.concurrent.Executor;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -112,6 +113,7 @@ class PlacementVerticleTest {
     private volatile long followersApplied = 5_000;
     private final Set<ShardId> deposed = new HashSet<>(); // whose leaders have not noticed
     private boolean transfersFail;
+    private volatile Executor describing = Runnable::run;
     private NodeId starting; // the node that has not opened its replicas yet, or null
     private NodeId full; // the node whose disk is full, or null
 
@@ -121,7 +123,7 @@ class PlacementVerticleTest {
           .on(GroupsRequest.class, inbound -> list(own, inbound))
           .on(ReadRequest.class, inbound -> read(own, inbound))
           .on(CloseGroup.class, inbound -> close(own, inbound))
-          .on(ReplicaRequest.class, inbound -> describe(own, inbound))
+          .on(ReplicaRequest.class, inbound -> describing.execute(() -> describe(own, inbound)))
           .on(ChangeGroup.class, inbound -> change(own, inbound))
           .on(TransferLeader.class, this::transfer);
     }
@@ -426,11 +428,21 @@ class PlacementVerticleTest {
     groups.followersApplied = 4_900;
     groups.set(SHARD, "a", "b", "a");
     tell(ring(3, row(SHARD, 3, null, "b", "a")));
-    await().until(() -> bus.sent(ReplicaRequest.class).size() >= 8 || !bus.sent(TransferLeader.class).isEmpty());
+    await().until(() -> bus.sent(ReplicaRequest.class).size() >= 13 || !bus.sent(TransferLeader.class).isEmpty());
     assertThat(bus.sent(TransferLeader.class)).isEmpty();
 
     groups.followersApplied = 5_000;
     await().until(() -> nodeId("b").equals(groups.leader(SHARD)));
+  }
+
+  /** A node that needs so long to answer has applied an old index by then, however slow it is. */
+  @Test
+  void aReplicaThatSaysLateThatItHasCaughtUpIsNotMadeLeader() {
+    groups.describing = answer -> vertx.setTimer(600, late -> answer.run());
+    groups.set(SHARD, "a", "b", "a");
+    tell(ring(3, row(SHARD, 3, null, "b", "a")));
+    await().until(() -> bus.sent(ReplicaRequest.class).size() >= 2 || !bus.sent(TransferLeader.class).isEmpty());
+    assertThat(bus.sent(TransferLeader.class)).isEmpty();
   }
 
   /** Its node has just started. Counted as failed transfers, such answers put the next one off for up to a minute. */
