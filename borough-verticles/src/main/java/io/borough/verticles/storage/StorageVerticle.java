@@ -59,6 +59,7 @@ public final class StorageVerticle extends VerticleBase {
   private final RocksStores stores;
   private final StorageOptions options;
   private final StoreQueries requests;
+  private final long firstScrubMs;
   private final Map<ShardId, List<Inbound<ReadRequest>>> gathered = new LinkedHashMap<>(); // of the batch, by shard
   private WorkerExecutor readers;
   private WorkerExecutor scanners;
@@ -78,6 +79,12 @@ public final class StorageVerticle extends VerticleBase {
    * @param bounds of the values that are read
    */
   public StorageVerticle(Messenger messenger, RocksStores stores, StorageOptions options, ReadBounds bounds) {
+    this(messenger, stores, options, bounds, FIRST_SCRUB_MS);
+  }
+
+  StorageVerticle(
+      Messenger messenger, RocksStores stores, StorageOptions options, ReadBounds bounds, long firstScrubMs) {
+    this.firstScrubMs = firstScrubMs;
     this.messenger = messenger;
     this.stores = stores;
     this.options = options;
@@ -93,7 +100,7 @@ public final class StorageVerticle extends VerticleBase {
     scrubbers = vertx.createSharedWorkerExecutor(name + "-scrub", 1, 1, TimeUnit.HOURS); // a slow disk, a large file
     if (options.getScrubBytesPerSecond() > 0) {
       scrubber = new StoreScrubber(stores, options.getScrubBytesPerSecond());
-      scrub = vertx.setTimer(FIRST_SCRUB_MS, timer -> scrub());
+      scrub = vertx.setTimer(firstScrubMs, timer -> scrub());
     }
     sweep = vertx.setPeriodic(Math.min(MAX_SWEEP_MS, options.getScanIdleMs() / 2), timer -> closeIdle());
     messenger.onPeerLost(this::closeScansOf);
@@ -174,7 +181,7 @@ public final class StorageVerticle extends VerticleBase {
   private void scrub() {
     scrubbers.executeBlocking(scrubber::next).onComplete(done -> {
       if (stopping == null) {
-        scrub = vertx.setTimer(done.succeeded() ? done.result() : FIRST_SCRUB_MS, timer -> scrub());
+        scrub = vertx.setTimer(done.succeeded() ? done.result() : firstScrubMs, timer -> scrub());
       }
     });
   }

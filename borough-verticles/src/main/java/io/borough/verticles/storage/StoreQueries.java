@@ -30,6 +30,7 @@ import io.vertx.core.buffer.Buffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -123,14 +124,23 @@ final class StoreQueries {
 
   /** Answers with the stored reply of a request, or with a null value. */
   void storedReply(Inbound<StoredReplyRequest> inbound) {
-    answer(inbound, request -> new ReadReply(store(request.shard())
-        .getMany(List.of(KeyLayout.reply(KeyLayout.prefix(request.partition()), request.requestId())))));
+    answer(inbound, request -> readRecord(request.shard(), request.partition(),
+        prefix -> KeyLayout.reply(prefix, request.requestId())));
   }
 
   /** Answers with a timer, or with a null value. */
   void storedTimer(Inbound<StoredTimerRequest> inbound) {
-    answer(inbound, request -> new ReadReply(store(request.shard())
-        .getMany(List.of(KeyLayout.timer(KeyLayout.prefix(request.partition()), request.id())))));
+    answer(inbound, request -> readRecord(request.shard(), request.partition(),
+        prefix -> KeyLayout.timer(prefix, request.id())));
+  }
+
+  /** Reads one record of a partition; {@code keyOf} returns the record's key for the partition's prefix. */
+  private ReadReply readRecord(ShardId shard, String partition, UnaryOperator<byte[]> keyOf) {
+    RocksStore store = store(shard);
+    byte[] prefix = KeyLayout.prefix(partition);
+    List<ReadResult> found = store.getMany(List.of(keyOf.apply(prefix)));
+    store.ensureHeld(prefix);
+    return new ReadReply(found);
   }
 
   void dueTimers(Inbound<DueTimersRequest> inbound) {

@@ -28,6 +28,8 @@ import io.borough.impl.message.StorageMessages.ScanNext;
 import io.borough.impl.message.StorageMessages.ScanPage;
 import io.borough.impl.message.StorageMessages.SizeReply;
 import io.borough.impl.message.StorageMessages.SizeRequest;
+import io.borough.impl.message.StorageMessages.StoredReplyRequest;
+import io.borough.impl.message.StorageMessages.StoredTimerRequest;
 import io.borough.impl.topology.Arc;
 import io.borough.impl.topology.BusId;
 import io.borough.impl.topology.ShardId;
@@ -35,17 +37,21 @@ import io.borough.impl.wire.WireMessage;
 import io.borough.options.StorageOptions;
 import io.borough.testing.UnitTest;
 import io.borough.verticles.TestInbound;
+import io.borough.verticles.io.DurableFiles;
 import io.borough.verticles.storage.DirectMessenger.Asked;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.junit5.VertxExtension;
 import io.vertx.junit5.VertxTestContext;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CountDownLatch;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -142,6 +148,33 @@ class StorageVerticleTest {
     assertThat(await(asked.get(3).answer())).isEqualTo(new ReadReply(List.of(new ReadResult(bytes("s2"), 3))));
     assertFails(ErrorCode.PARTITION_MOVED, asked.get(4));
     assertThat(stores.scans().count()).isZero();
+  }
+
+  /** A request whose stored reply seemed absent would run a second time. */
+  @Test
+  void storedRepliesAndTimersOfAnotherShardAreNotAbsentButRefused() {
+    stores.find(SHARD).apply(1, 2, LogEntry.setArc(1, 0, new Arc(1, 0, 1, List.of("p"), List.of())));
+    messenger.ask(new StoredReplyRequest(SHARD, "q", bytes("id")), new StoredTimerRequest(SHARD, "q", bytes("id")))
+        .forEach(asked -> assertFails(ErrorCode.PARTITION_MOVED, asked));
+    messenger.ask(new StoredReplyRequest(SHARD, "p", bytes("id")), new StoredTimerRequest(SHARD, "p", bytes("id")))
+        .forEach(asked -> assertThat(await(asked.answer())).isEqualTo(new ReadReply(List.of(new ReadResult(null, 0)))));
+  }
+
+  @Test
+  void theTablesOfAllStoresAreVerifiedInTheBackground() throws IOException {
+    long tableBytes = 0;
+    for (ShardId shard : List.of(SHARD, ShardId.of(2))) {
+      Path checkpoint = root.resolve("checkpoint-" + shard);
+      stores.find(shard).checkpoint(checkpoint); // which writes a table
+      for (Path file : DurableFiles.list(checkpoint)) {
+        tableBytes += file.toString().endsWith(".sst") ? Files.size(file) : 0;
+      }
+    }
+    assertThat(stores.verifiedBytes()).isZero().isLessThan(tableBytes);
+    await(vertx.undeploy(deployment));
+    await(vertx.deployVerticle(
+        new StorageVerticle(new DirectMessenger(), stores, options, new ReadBounds(MAX_REPLY_BYTES, 24), 1)));
+    Awaitility.await().until(stores::verifiedBytes, Long.valueOf(tableBytes)::equals);
   }
 
   /** A few bytes of keys may ask for gigabytes of values: the answer must fit into memory and into a frame. */
