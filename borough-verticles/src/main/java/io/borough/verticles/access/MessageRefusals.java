@@ -31,6 +31,11 @@ public final class MessageRefusals {
         new JsonObject().put("port", port).put("reason", "MESSAGE").put("from", sender).put("why", why));
   }
 
+  /** Counts a refusal without a line, for messages that honest peers send too, as after a node was replaced. */
+  public void countOnly() {
+    count.incrementAndGet();
+  }
+
   /** Returns how many refusals were recorded. */
   public long count() {
     return count.get();

@@ -265,8 +265,11 @@ final class HostedGroups {
     }
     new Events(group.shard()).changed(); // reports during the opening found no group
     opening.remove(group.groupId()).forEach(message -> message.reply(new Ack()));
-    group.executor().execute(group.stateMachine().hasFailed() ? group.division()::close
-        : () -> server.elections().electAlone(group.division()));
+    if (group.stateMachine().hasFailed()) {
+      observer.failed(group);
+    } else {
+      group.executor().execute(() -> server.elections().electAlone(group.division()));
+    }
   }
 
   /**
@@ -297,7 +300,11 @@ final class HostedGroups {
     @Override
     public void failed(String what, Throwable cause) {
       LOG.error("shard {}: this replica stops: {}", shard, what, cause);
-      pass(observer::failed);
+      pass(group -> {
+        if (group.stateMachine().listener() == this) { // not the group that is being opened again
+          observer.failed(group);
+        }
+      });
     }
 
     private void pass(Consumer<HostedGroup> event) {

@@ -126,6 +126,7 @@ final class PeerOnlyInterceptor implements ServerInterceptor {
       String absent = denial == null && header != null ? absence(header, request) : null;
       if (absent != null) {
         refused = true;
+        refusals.countOnly();
         call.close(Status.UNAVAILABLE.withDescription(absent), new Metadata()); // the sender tries again
         return;
       }

@@ -207,6 +207,7 @@ class RaftTermsTest {
           assertThatThrownBy(() -> send(stream::appendEntries, append)).hasMessage("UNAVAILABLE: " + outdated + why);
           node.outdated().clear();
         });
+    assertThat(node.refusedMessages()).isEqualTo(4);
     assertThat(node.state().term()).isEqualTo(term);
 
     send(stream::appendEntries, append);

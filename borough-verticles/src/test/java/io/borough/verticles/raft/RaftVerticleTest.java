@@ -15,6 +15,7 @@ import io.borough.impl.command.Command.Mutation;
 import io.borough.impl.message.MembershipMessages.LeaderHint;
 import io.borough.impl.message.RaftMessages.BeginTurn;
 import io.borough.impl.message.RaftMessages.EndTurn;
+import io.borough.impl.message.RaftMessages.OpenGroup;
 import io.borough.impl.message.RaftMessages.TurnBegun;
 import io.borough.impl.message.RaftMessages.WriteReply;
 import io.borough.impl.message.RaftMessages.WriteRequest;
@@ -95,6 +96,22 @@ class RaftVerticleTest {
   private void lead() {
     node.open(GROUP, node);
     await().atMost(PATIENCE).until(node::leads);
+  }
+
+  /** Ratis has locked the group's folder when the store is opened, and would keep it locked. */
+  @Test
+  void anOpeningThatFailsWithinRatisNamesItsCauseAndCanBeRepeated() {
+    AtomicBoolean fails = new AtomicBoolean(true);
+    node.stop();
+    node = new TestNode(vertx, bus, "a", folder, TestNode.options()).around(store -> {
+      if (fails.getAndSet(false)) {
+        store.close();
+        throw ErrorCode.STORAGE_FAILED.failure("Too many open files");
+      }
+      return store;
+    }).start();
+    assertThatThrownBy(() -> node.open(GROUP, node)).hasMessageContaining("Too many open files");
+    lead();
   }
 
   /** Errors pass, as when the machine has no thread left for a moment, and the node's groups must not end with them. */
@@ -225,6 +242,24 @@ class RaftVerticleTest {
     assertThat(node.get("k0")).isEqualTo("v0");
     assertThat(node.get("k99")).isEqualTo("v99");
     assertThat(await(node.put("k0", "again")).revision()).isGreaterThan(100);
+  }
+
+  /** Such a store holds writes that the group has lost, and would skip the entries that took their indexes. */
+  @Test
+  void aStoreThatHasAppliedAnEntryOfAnotherTermThanItsLogHasFailsOnOpening() {
+    lead();
+    await(node.put("k", "v"));
+    node.stop();
+    node = new TestNode(vertx, bus, "a", folder, TestNode.options()).around(RaftVerticleTest::ofEarlierTerm).start();
+    node.answer(new OpenGroup(TestNode.SHARD, GROUP, List.of()));
+    await().atMost(PATIENCE).until(() -> node.failedReplicas() > 0);
+    assertThatThrownBy(() -> node.getLocal("k")).isInstanceOf(BoroughException.class);
+  }
+
+  private static ShardStore ofEarlierTerm(ShardStore store) {
+    Class<?>[] types = {ShardStore.class};
+    return (ShardStore) Proxy.newProxyInstance(ShardStore.class.getClassLoader(), types, (proxy, method, values) ->
+        method.getName().equals("appliedTerm") ? store.appliedTerm() - 1 : method.invoke(store, values));
   }
 
   /** Refused before anything breaks; and what was written can still be read, and moved to where there is room. */

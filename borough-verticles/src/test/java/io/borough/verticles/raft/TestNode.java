@@ -88,6 +88,7 @@ final class TestNode implements PeerDirectory {
   private final List<String> audited = new CopyOnWriteArrayList<>();
   private final HandshakeGuard handshakes =
       new HandshakeGuard("raftPort", 64, new AuditLog(audited::add, System::nanoTime), System::nanoTime);
+  private final MessageRefusals refusals = new MessageRefusals(new AuditLog(audited::add, System::nanoTime));
   private RaftVerticle raft;
   private String storageId;
   private String raftId;
@@ -173,8 +174,7 @@ final class TestNode implements PeerDirectory {
     routes.onLeader(claims::add);
     raft = new RaftVerticle(
         new RaftConfig(nodeId, peerId(nodeId), "127.0.0.1", port, folder, options, minFreeBytes,
-            snapshotBytesPerSecond, certificates, () -> FeatureLevel.NEWEST, clock, handshakes,
-            new MessageRefusals(new AuditLog(audited::add, System::nanoTime))),
+            snapshotBytesPerSecond, certificates, () -> FeatureLevel.NEWEST, clock, handshakes, refusals),
         messenger, wrapped(), this, routes);
     try {
       storageId = await(vertx.deployVerticle(new StorageVerticle(messenger, stores, new StorageOptions(),
@@ -238,6 +238,10 @@ final class TestNode implements PeerDirectory {
   /** Returns the peers whose data folders this node takes for outdated, for the test to change. */
   Set<String> outdated() {
     return outdated;
+  }
+
+  long refusedMessages() {
+    return refusals.count();
   }
 
   long differing() {
