@@ -100,6 +100,11 @@ class LivesTest {
     }
   }
 
+  static List<Step> sequenceOf(long seed) {
+    int nodes = SIZES[(int) (seed % SIZES.length)];
+    return StepGenerator.generate(seed, nodes, Math.min(MAX_STEPS, LENGTHS[nodes]));
+  }
+
   private static void runFor(long seconds, long firstSeed) {
     String given = System.getProperty("borough.lives");
     if (given != null) {
@@ -110,9 +115,8 @@ class LivesTest {
     long seed = Long.getLong("borough.livesSeed", firstSeed);
     long left = seconds;
     while (left > 0) {
-      int nodes = SIZES[(int) (seed % SIZES.length)];
-      System.out.println("-Dborough.livesSeed=" + seed + ", at most " + nodes + " nodes");
-      runOrShrink(StepGenerator.generate(seed, nodes, Math.min(MAX_STEPS, LENGTHS[nodes])), left);
+      System.out.println("-Dborough.livesSeed=" + seed);
+      runOrShrink(sequenceOf(seed), left);
       seed++;
       left = seconds - TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - begun);
     }

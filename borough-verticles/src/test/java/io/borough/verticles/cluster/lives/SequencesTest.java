@@ -4,10 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.borough.testing.UnitTest;
 import java.util.ArrayList;
-import java.util.EnumSet;
 import java.util.List;
 import java.util.Random;
-import java.util.Set;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -32,15 +30,22 @@ class SequencesTest {
   }
 
   @Test
-  void aSeedStandsForOneSequenceAndEachKindOfStepIsChosen() {
-    Set<StepKind> kinds = EnumSet.noneOf(StepKind.class);
+  void aSeedStandsForOneSequence() {
     for (int seed = 0; seed < 300; seed++) {
       List<Step> sequence = StepGenerator.generate(seed, 3, 40);
       assertThat(StepGenerator.generate(seed, 3, 40)).isEqualTo(sequence);
       assertThat(Step.parse(Step.toString(sequence))).isEqualTo(sequence);
-      sequence.forEach(step -> kinds.add(step.kind()));
     }
-    assertThat(kinds).isEqualTo(EnumSet.allOf(StepKind.class));
+  }
+
+  /** Steps such as a clone need several others before them, so that small weights would leave them out of a run. */
+  @Test
+  void eachKindOfStepIsInAtLeastOneOfTenSequences() {
+    List<List<Step>> sequences = IntStream.range(0, 400).mapToObj(LivesTest::sequenceOf).toList();
+    for (StepKind kind : StepKind.values()) {
+      assertThat(sequences.stream().filter(steps -> steps.stream().anyMatch(step -> step.kind() == kind)).count())
+          .as("sequences with %s", kind).isGreaterThanOrEqualTo(40);
+    }
   }
 
   @Test

@@ -27,22 +27,22 @@ enum StepKind {
   /** The next start of a node is on other ports. */
   PORTS(2),
   /** The folder of a node that does not run is copied, for later. */
-  COPY(4),
+  COPY(14),
   /** A node is started on the copy that was made of its folder before: it must be refused. */
-  OLD_COPY(6),
+  OLD_COPY(20),
   /** A second node is started on a copy of the folder of one that runs: it must be refused. */
-  CLONE(4),
+  CLONE(8),
   /** Two nodes that do not run change places: each machine gets the other's disk. */
-  SWAP(3),
+  SWAP(10),
   /** The folder of one node of three is deleted. */
-  WIPE(4),
+  WIPE(14),
   /** One byte changes in a file of one node of three that does not run. */
-  FLIP(6),
+  FLIP(16),
   /**
    * The only node is started on a copy of its folder in which one byte has changed: what it answers is right, or it
    * does not answer. Then it gets its own folder back.
    */
-  FLIP_IN_COPY(5),
+  FLIP_IN_COPY(14),
   /** A disk becomes nearly full, or entirely. */
   FULL(3),
   /** A full disk has room again. */
