@@ -6,12 +6,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.borough.Borough;
 import io.borough.options.BoroughOptions;
 import io.borough.options.Transport;
+import io.borough.testing.Certificates;
 import io.borough.testing.LongTest;
 import io.borough.testing.ProcessTest;
 import io.borough.verticles.kit.ForkedCluster;
 import io.borough.verticles.kit.ForkedNode;
 import io.vertx.core.buffer.Buffer;
+import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -22,6 +25,17 @@ class SocketFailoverTest {
 
   @TempDir
   private Path folder;
+
+  @Test
+  @LongTest
+  void aNodeWithCertificatesListensAtNoPortOfHazelcastOrTheEventBus() throws IOException {
+    try (ForkedCluster cluster = new ForkedCluster(folder.resolve("cluster"))) {
+      ForkedNode node = cluster.make(new Certificates(folder.resolve("ca")).issue("node").setHttpTls(false));
+      cluster.start(List.of(node));
+      assertThat(node.ready().getInteger("busPort")).isZero();
+      assertThat(node.listeningPorts()).hasSize(3).containsExactlyInAnyOrderElementsOf(node.announcedPorts());
+    }
+  }
 
   /** Without a cluster manager, only the connections tell that a process has ended and that it is back. */
   @Test

@@ -110,6 +110,14 @@ class BatchHttpTest {
   void deeplyNestedJsonIsRefused() {
     assertThat(batch("[".repeat(60_000)).status()).isEqualTo(400);
     assertThat(batch("[".repeat(1_000_000)).status()).isEqualTo(400);
+    assertThat(batch("[".repeat(21) + "]".repeat(21)).json().getString("message")).contains("nesting depth");
+    assertThat(batch("[".repeat(20) + "]".repeat(20)).json().getString("message")).startsWith("item 0");
+  }
+
+  @Test
+  void aNumberOfManyDigitsIsRefusedBeforeItIsConverted() {
+    assertThat(batch("[" + "9".repeat(101) + "]").json().getString("message")).contains("Number value length");
+    assertThat(batch("[" + "9".repeat(100) + "]").json().getString("message")).startsWith("item 0");
   }
 
   @Test

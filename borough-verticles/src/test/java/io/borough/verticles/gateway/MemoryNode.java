@@ -48,6 +48,7 @@ final class MemoryNode implements GatewayNode {
   volatile boolean lastWasRead;
   volatile int writes;
   volatile boolean ready = true;
+  volatile boolean onBus = true;
   volatile String blockedLoop;
   volatile Future<Void> quorum = Future.succeededFuture();
 
@@ -57,6 +58,11 @@ final class MemoryNode implements GatewayNode {
 
   MemoryNode(ByteBudget budget) {
     this.budget = budget;
+  }
+
+  @Override
+  public boolean onBus() {
+    return onBus;
   }
 
   @Override

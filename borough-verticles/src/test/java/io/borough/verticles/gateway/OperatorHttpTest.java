@@ -75,6 +75,14 @@ class OperatorHttpTest {
     assertThat(ready.json().getString("message")).contains("quorum: shards [2] have no leader");
   }
 
+  @Test
+  void aNodeWhoseEventBusWasEndedIsNotReady() {
+    gateway.node().onBus = false;
+    RawHttp.Answer ready = gateway.ask("GET", "/health/ready");
+    assertThat(ready.status()).isEqualTo(503);
+    assertThat(ready.json().getString("message")).contains("event bus was ended");
+  }
+
   @ParameterizedTest
   @ValueSource(strings = {"/health/live", "/health/ready"})
   void aProbeFailsWhileAnEventLoopIsBlocked(String probe) {

@@ -15,41 +15,42 @@ import java.util.concurrent.TimeUnit;
 import org.awaitility.Awaitility;
 
 /**
- * Writes to some partitions through every gateway, several times a second, and records when each gateway failed. A
- * write that takes a second has failed. Thread: any.
+ * Writes and reads some partitions through every gateway, several times a second, and records when each gateway failed.
+ * A request that takes a second has failed. Thread: any.
  */
 public final class GatewayProbe implements AutoCloseable {
   private static final int PARTITIONS = 8;
   private static final long PERIOD_MS = 25; // one partition at each gateway
+  private static final Duration PATIENCE = Duration.ofSeconds(1);
   private static final long QUIET_NANOS = TimeUnit.MILLISECONDS.toNanos(5_000);
 
   private final List<ForkedNode> nodes;
   private final HttpClient http = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
   private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
-  private final List<NavigableSet<Long>> failures; // by gateway; when the writes that failed were sent
+  private final List<NavigableSet<Long>> failures; // by gateway; when the requests that failed were sent
   private int next;
 
-  /** Starts to write. */
+  /** Starts to write and read. */
   public GatewayProbe(List<ForkedNode> nodes) {
     this.nodes = List.copyOf(nodes);
     failures = nodes.stream().<NavigableSet<Long>>map(node -> new ConcurrentSkipListSet<>()).toList();
     for (int i = 0; i < nodes.size(); i++) {
       failures.get(i).add(System.nanoTime());
     }
-    timer.scheduleAtFixedRate(this::writeAll, 0, PERIOD_MS, TimeUnit.MILLISECONDS);
+    timer.scheduleAtFixedRate(this::askAll, 0, PERIOD_MS, TimeUnit.MILLISECONDS);
   }
 
-  private void writeAll() {
+  private void askAll() {
     String path = "/partitions/probe-" + next++ % PARTITIONS + "/entries/key";
     for (int i = 0; i < nodes.size(); i++) {
-      write(i, path);
+      HttpRequest.Builder request = HttpRequest.newBuilder(URI.create(nodes.get(i).url() + path)).timeout(PATIENCE);
+      ask(i, request.copy().PUT(HttpRequest.BodyPublishers.ofString("value")).build());
+      ask(i, request.GET().build());
     }
   }
 
-  private void write(int gateway, String path) {
+  private void ask(int gateway, HttpRequest request) {
     long sent = System.nanoTime();
-    HttpRequest request = HttpRequest.newBuilder(URI.create(nodes.get(gateway).url() + path))
-        .timeout(Duration.ofSeconds(1)).PUT(HttpRequest.BodyPublishers.ofString("value")).build();
     http.sendAsync(request, HttpResponse.BodyHandlers.discarding()).whenComplete((response, failure) -> {
       if (failure != null || response.statusCode() >= 300) {
         failures.get(gateway).add(sent);

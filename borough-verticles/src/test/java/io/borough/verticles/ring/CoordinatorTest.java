@@ -113,6 +113,12 @@ class CoordinatorTest {
     assertThat(bus.sent(WriteRequest.class)).hasSize(4);
   }
 
+  @Test
+  void aNodeThatHasLeftIsAudited() {
+    await(change(ring -> ring.withNode(ring.nodes().get(0).withState(NodeState.LEFT))));
+    assertThat(audited).singleElement().asString().contains("NODE_LEFT", start.nodes().get(0).nodeId().text());
+  }
+
   /** Nothing was written, so it may be asked again; and a mismatch of ours would look like the asker's own. */
   @Test
   void aChangeThatAlwaysComesSecondIsUnavailable() {

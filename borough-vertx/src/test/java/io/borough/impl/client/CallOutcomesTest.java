@@ -34,6 +34,7 @@ import io.borough.testing.UnitTest;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
@@ -144,6 +145,12 @@ class CallOutcomesTest {
     });
     assertThat(await(node.client.partition("orders").put(KEY, KEY))).isEqualTo(11);
     assertThat(asked).hasValue(5);
+  }
+
+  @Test
+  void aReadOfMoreKeysThanAMessageTakesIsRefusedAtTheCaller() {
+    assertThat(failure(node.client.partition("orders").getMany(Collections.nCopies(100_001, KEY))).code())
+        .isEqualTo(ErrorCode.BATCH_TOO_LARGE);
   }
 
   /** The second leader has other limits: it says nothing of what the first has done. */
