@@ -19,8 +19,8 @@ import io.vertx.core.internal.VertxInternal;
  * does.
  */
 final class BlobRoutes {
-  /** What a partition gathers of a stream before it writes it, and the buffer that comes on top. */
-  static final long UPLOAD_BYTES = (1_024 + 64) * 1_024;
+  /** What a partition gathers of a stream before it writes it, one more chunk, and what Vert.x reads meanwhile. */
+  static final long UPLOAD_BYTES = (1_024 + 64) * 1_024 + HttpExchange.READ_AHEAD_BYTES;
 
   private static final String OCTET_STREAM = "application/octet-stream";
   private static final int CHUNK_BYTES = 64 * 1_024; // as blobs are stored
@@ -83,10 +83,6 @@ final class BlobRoutes {
     room.begin(() -> {
       exchange.releaseReadAhead(); // the room counts from now on
       exchange.renewDeadline();
-      exchange.onEnd(() -> { // a body that has not ended by now changes nothing
-        body.abandon();
-        room.release();
-      });
       body.onProgress(() -> {
         exchange.renewDeadline();
         if (request.isEnded()) {
@@ -94,6 +90,10 @@ final class BlobRoutes {
         }
       });
       Future<Long> stored = partition(exchange, target).putBlob(target.key(), body);
+      exchange.onEnd(() -> {
+        body.abandon(); // a body that has not ended by now changes nothing
+        stored.onComplete(ended -> room.release()); // a part may still be on its way to the log
+      });
       if (!stored.failed()) { // otherwise the client need not send the body
         BodyReader.sendContinue(request);
       }

@@ -141,9 +141,8 @@ final class BodyReader {
     private final HttpExchange exchange;
     private final HttpServerRequest request;
     private final long maxBytes;
-    private final Promise<Start> result = Promise.promise();
-    private Buffer bytes = Buffer.buffer();
-    private int chunks;
+    private Promise<Start> result = Promise.promise(); // null once complete: the request outlives its body
+    private final BodyChunks chunks = new BodyChunks();
     private long reserved;
 
     Reading(HttpExchange exchange, long maxBytes) {
@@ -153,50 +152,54 @@ final class BodyReader {
     }
 
     Future<Start> begin() {
-      exchange.onEnd(
-          () -> result.tryFail(ErrorCode.STOPPED.failure("the request ended before its body was read")));
+      Future<Start> read = result.future();
+      exchange.onEnd(() -> fail(ErrorCode.STOPPED.failure("the request ended before its body was read")));
       request.handler(this::chunk).exceptionHandler(this::broken).endHandler(end -> done(true));
       exchange.resumeBody();
       sendContinue(request);
-      return result.future();
+      return read;
     }
 
     private void chunk(Buffer chunk) {
-      if (result.future().isComplete()) {
+      if (result == null) {
         return;
       }
       if (reserved + chunk.length() < ByteBudget.COUNTED_BYTES) {
         budget.reserve(chunk.length()); // large bodies must not keep small ones out, whose number is bounded
       } else if (!budget.tryReserve(chunk.length())) {
-        result.fail(ByteBudget.exhausted());
+        fail(ByteBudget.exhausted());
         return;
       }
       reserved += chunk.length();
-      append(chunk);
+      chunks.add(chunk);
       if (reserved > maxBytes) {
         request.pause();
         done(false);
       }
     }
 
-    private void append(Buffer chunk) {
-      chunks++;
-      if (chunks == 1) {
-        bytes = chunk; // most bodies are one chunk and need no copy
-      } else {
-        bytes = chunks == 2 ? Buffer.buffer().appendBuffer(bytes).appendBuffer(chunk) : bytes.appendBuffer(chunk);
+    private void done(boolean whole) {
+      if (result != null) {
+        exchange.onEnd(null);
+        takeResult().complete(new Start(chunks.take(), whole));
       }
     }
 
-    private void done(boolean whole) {
-      if (!result.future().isComplete()) {
-        exchange.onEnd(null);
-        result.complete(new Start(bytes, whole));
+    private void fail(BoroughException failure) {
+      if (result != null) {
+        chunks.clear();
+        takeResult().fail(failure);
       }
+    }
+
+    private Promise<Start> takeResult() {
+      Promise<Start> taken = result;
+      result = null;
+      return taken;
     }
 
     private void broken(Throwable cause) {
-      result.tryFail(cause instanceof HttpClosedException
+      fail(cause instanceof HttpClosedException
           ? ErrorCode.STOPPED.failure("the client disconnected while it sent the body")
           : ErrorCode.INVALID_ARGUMENT.failure("the body is malformed: " + Failures.messageOf(cause)));
     }

@@ -31,6 +31,11 @@ enum ByteEncoding {
     void appendJson(Buffer json, Buffer bytes) {
       json.appendByte((byte) '"').appendBytes(Base64.getEncoder().encode(bytes.getBytes())).appendByte((byte) '"');
     }
+
+    @Override
+    long jsonBytes(Buffer bytes) {
+      return 2 + (bytes.length() + 2L) / 3 * 4;
+    }
   },
 
   /** UTF-8 text. Responses replace other bytes by U+FFFD; text with lone surrogates is refused. */
@@ -56,6 +61,16 @@ enum ByteEncoding {
     void appendJson(Buffer json, Buffer bytes) {
       json.appendBuffer(Json.encodeToBuffer(bytes.toString(StandardCharsets.UTF_8)));
     }
+
+    @Override
+    long jsonBytes(Buffer bytes) {
+      long most = 2;
+      for (byte each : bytes.getBytes()) {
+        // A byte that is no UTF-8 takes three; a control character, such as zero, six.
+        most += each < 0 ? 3 : each < ' ' ? 6 : each == '"' || each == '\\' ? 2 : 1;
+      }
+      return most;
+    }
   };
 
   /**
@@ -71,4 +86,7 @@ enum ByteEncoding {
 
   /** Appends bytes as a JSON string. */
   abstract void appendJson(Buffer json, Buffer bytes);
+
+  /** Returns the most bytes that {@link #appendJson} appends. */
+  abstract long jsonBytes(Buffer bytes);
 }

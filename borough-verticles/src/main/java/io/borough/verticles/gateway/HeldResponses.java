@@ -10,6 +10,8 @@ import io.vertx.core.buffer.Buffer;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /**
@@ -35,23 +37,47 @@ final class HeldResponses {
    * Makes the body of a response and sends it, or {@code OVERLOADED} when there is no room for it. A large one is made
    * by a worker.
    *
-   * @param bytes about the size of the body
+   * @param sourceBytes the size of the values that the body is made of
+   * @param maxBytes returns the most bytes of the body; may read all values
+   * @param body appends the body to a buffer
    */
-  void make(HttpExchange exchange, String contentType, long bytes, Supplier<Buffer> body) {
-    if (bytes <= LARGE_BYTES) {
-      send(exchange, contentType, body.get());
-    } else if (budget.tryReserve(bytes)) {
-      vertx.executeBlocking(body::get, false)
-          .onComplete(made -> budget.release(bytes))
+  void make(HttpExchange exchange, String contentType, long sourceBytes, LongSupplier maxBytes, Consumer<Buffer> body) {
+    if (sourceBytes <= LARGE_BYTES) {
+      send(exchange, contentType, made(maxBytes.getAsLong(), body));
+    } else if (budget.tryReserve(sourceBytes)) {
+      vertx.executeBlocking(() -> madeWithinBudget(sourceBytes, maxBytes.getAsLong(), body), false)
           .onSuccess(made -> {
+            budget.release(made.length());
             if (exchange.isOpen()) {
               send(exchange, contentType, made);
             }
           })
-          .onFailure(exchange::fail);
+          .onFailure(cause -> refuse(exchange, Failures.of(cause)));
     } else {
       refuse(exchange, ByteBudget.exhausted());
     }
+  }
+
+  /** Exchanges the reservation of the values for one of the body, or for none when it throws. On a worker. */
+  private Buffer madeWithinBudget(long sourceBytes, long maxBytes, Consumer<Buffer> body) {
+    budget.release(sourceBytes); // first, because only an empty account takes more than its share
+    if (!budget.tryReserve(maxBytes)) {
+      throw ByteBudget.exhausted();
+    }
+    try {
+      Buffer made = made(maxBytes, body);
+      budget.reserve(made.length());
+      return made;
+    } finally {
+      budget.release(maxBytes);
+    }
+  }
+
+  /** Returns a body in a buffer with little spare room, which would not be counted while the client reads. */
+  private static Buffer made(long maxBytes, Consumer<Buffer> body) {
+    Buffer made = Buffer.buffer((int) maxBytes);
+    body.accept(made);
+    return made.length() < maxBytes - maxBytes / 8 ? made.copy() : made;
   }
 
   /** Sends a response with a body, or {@code OVERLOADED} when the body does not fit. */

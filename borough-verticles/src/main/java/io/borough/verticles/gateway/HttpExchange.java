@@ -24,7 +24,7 @@ final class HttpExchange {
   private static final long INTERNAL_ERROR = 2;
 
   /** What Vert.x reads of a body that is paused: sixteen chunks. */
-  private static final long READ_AHEAD_BYTES = 512 * 1_024;
+  static final long READ_AHEAD_BYTES = 512 * 1_024;
   private static final long MAX_UNWRITTEN_BYTES = 128 * 1_024; // the socket's own buffer keeps the line busy
 
   private final OpenExchanges exchanges;

@@ -8,7 +8,7 @@ import java.util.List;
 /** Reads many keys from one snapshot. */
 final class MultiGetRoute {
   private static final Buffer NULL = Buffer.buffer("null");
-  private static final int TEXT_PER_BYTE = 2; // base64 takes 4/3; only text of control characters takes more
+  private static final int FIELDS_BYTES = 96; // of an entry's object besides its value, at most
 
   private final GatewayNode node;
   private final BodyReader bodies;
@@ -46,16 +46,22 @@ final class MultiGetRoute {
 
   private void found(HttpExchange exchange, List<Entry> entries, EntryJson writer) {
     if (exchange.isOpen()) {
-      responses.make(exchange, HttpResponses.JSON, TEXT_PER_BYTE * bytes(entries), () -> array(entries, writer));
+      responses.make(exchange, HttpResponses.JSON, bytes(entries), () -> maxJsonBytes(entries, writer.encoding()),
+          array -> append(array, entries, writer));
     }
+  }
+
+  private static long maxJsonBytes(List<Entry> entries, ByteEncoding encoding) {
+    return 2 + entries.stream()
+        .mapToLong(entry -> entry == null ? NULL.length() + 1 : FIELDS_BYTES + encoding.jsonBytes(entry.value())).sum();
   }
 
   private static long bytes(List<Entry> entries) {
     return entries.stream().mapToLong(entry -> entry == null ? 0 : entry.value().length()).sum();
   }
 
-  private static Buffer array(List<Entry> entries, EntryJson writer) {
-    Buffer array = Buffer.buffer("[");
+  private static void append(Buffer array, List<Entry> entries, EntryJson writer) {
+    array.appendByte((byte) '[');
     for (int i = 0; i < entries.size(); i++) {
       if (i > 0) {
         array.appendByte((byte) ',');
@@ -66,6 +72,6 @@ final class MultiGetRoute {
         writer.append(array, entries.get(i));
       }
     }
-    return array.appendByte((byte) ']');
+    array.appendByte((byte) ']');
   }
 }

@@ -4,7 +4,9 @@ import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.error.Failures;
 import io.borough.impl.stream.Demand;
+import io.vertx.core.Future;
 import io.vertx.core.Handler;
+import io.vertx.core.Promise;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.internal.ContextInternal;
@@ -23,7 +25,8 @@ final class RequestBodyStream implements ReadStream<Buffer> {
   private final ContextInternal context;
   private final HttpServerRequest request;
   private final boolean whole;
-  private Buffer start; // null once it was delivered
+  private final Promise<Void> startTaken = Promise.promise();
+  private Buffer start; // null once it was delivered, or the stream has failed
   private long demand;
   private boolean fetching; // the next chunk
   private long fetchNanos; // when that began
@@ -67,6 +70,11 @@ final class RequestBodyStream implements ReadStream<Buffer> {
    */
   long waitedNanos(long now) {
     return fetching && !done ? waitedNanos + now - fetchNanos : 0;
+  }
+
+  /** Completes on the gateway's context when the stream no longer holds the bytes that were read before. */
+  Future<Void> startTaken() {
+    return start == null ? Future.succeededFuture() : startTaken.future();
   }
 
   /** Fails the stream, if it has not ended, because its request has ended. */
@@ -122,9 +130,7 @@ final class RequestBodyStream implements ReadStream<Buffer> {
     try {
       while (!done && demand > 0 && handler != null && !fetching) {
         if (start != null) {
-          Buffer first = start;
-          start = null;
-          deliver(first);
+          deliver(takeStart());
         } else if (whole) {
           end();
         } else {
@@ -136,6 +142,13 @@ final class RequestBodyStream implements ReadStream<Buffer> {
     } finally {
       flowing = false;
     }
+  }
+
+  private Buffer takeStart() {
+    Buffer taken = start;
+    start = null;
+    startTaken.tryComplete();
+    return taken;
   }
 
   private void chunk(Buffer chunk) {
@@ -173,6 +186,7 @@ final class RequestBodyStream implements ReadStream<Buffer> {
   private void fail(Throwable cause) {
     if (!done) {
       done = true;
+      takeStart();
       failure = cause instanceof BoroughException known ? known
           : ErrorCode.STREAM_RESET.failure("the client's body is incomplete: " + Failures.messageOf(cause));
       deliverFailure();

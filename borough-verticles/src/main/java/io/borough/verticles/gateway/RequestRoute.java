@@ -67,7 +67,8 @@ final class RequestRoute {
             Object body = start.whole() ? kind.body(start.bytes(), contentType) : null;
             RequestBodyStream stream = start.whole() ? new RequestBodyStream(context(), request, start.bytes(), true)
                 : bodies.stream(context(), exchange, start.bytes());
-            return send(exchange, target, Payload.of(body), stream);
+            // A handler may stream its reply for hours and never read this stream, whose bytes count until then.
+            return send(exchange, target, Payload.of(body), stream).compose(replying -> stream.startTaken());
           }))
           .onFailure(cause -> responses.sendFailure(exchange, cause));
     }

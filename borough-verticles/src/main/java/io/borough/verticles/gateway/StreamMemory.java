@@ -188,7 +188,7 @@ final class StreamMemory {
       return true;
     }
 
-    /** Gives the bytes back. Called when the exchange ends, unless the scan has set another task for that. */
+    /** Gives the bytes back. Called when the exchange ends, unless the stream has set another task for that. */
     void release() {
       budget.release(bytes);
       bytes = 0;

@@ -12,15 +12,20 @@ import io.borough.options.BoroughOptions;
 import io.borough.testing.NodeTest;
 import io.borough.verticles.kit.ByteSource;
 import io.borough.verticles.kit.LocalCluster;
+import io.vertx.core.Context;
 import io.vertx.core.Future;
+import io.vertx.core.Handler;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.streams.ReadStream;
 import io.vertx.junit5.VertxExtension;
+import java.lang.ref.Reference;
+import java.lang.ref.WeakReference;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
 import java.nio.file.Path;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -75,6 +80,70 @@ class BlobClientTest {
     Partition partition = cluster.node(0).partition("parts");
     assertThat(put(losing(Partition.class, partition, "write"))).isEqualTo(ErrorCode.UNAVAILABLE);
     assertThat(await(partition.list(new ScanOptions()))).isEmpty();
+  }
+
+  /** An upload may wait for its client for minutes, and only what it gathers is counted. */
+  @Test
+  void aPartThatWasWrittenIsNotKeptWhileTheStreamGoesOn() {
+    Partition partition = cluster.node(0).partition("kept");
+    AtomicReference<WeakReference<Object>> batch = new AtomicReference<>();
+    Partition watched = (Partition) Proxy.newProxyInstance(Partition.class.getClassLoader(),
+        new Class<?>[] {Partition.class}, (proxy, method, arguments) -> {
+          Object result = method.invoke(partition, arguments);
+          batch.compareAndSet(null, result instanceof WriteBatch ? new WeakReference<>(result) : null);
+          return result;
+        });
+    Context context = vertx.getOrCreateContext();
+    OnePart upload = new OnePart();
+    context.runOnContext(now -> new BlobClient(watched, context, SizeLimits.of(new BoroughOptions()), KEY).put(upload));
+
+    Awaitility.await().until(() -> !await(partition.list(new ScanOptions().setValues(false))).isEmpty());
+    Awaitility.await().until(() -> {
+      System.gc();
+      return batch.get().get() == null;
+    });
+    Reference.reachabilityFence(upload);
+  }
+
+  /** Gives a mebibyte, and then nothing without ending. */
+  private static final class OnePart implements ReadStream<Buffer> {
+    private Handler<Buffer> handler;
+    private boolean given;
+
+    @Override
+    public OnePart handler(Handler<Buffer> newHandler) {
+      handler = newHandler;
+      return this;
+    }
+
+    @Override
+    public OnePart resume() {
+      if (!given) {
+        given = true;
+        handler.handle(Buffer.buffer(new byte[1 << 20]));
+      }
+      return this;
+    }
+
+    @Override
+    public OnePart fetch(long amount) {
+      return resume();
+    }
+
+    @Override
+    public OnePart pause() {
+      return this;
+    }
+
+    @Override
+    public OnePart endHandler(Handler<Void> end) {
+      return this;
+    }
+
+    @Override
+    public OnePart exceptionHandler(Handler<Throwable> failure) {
+      return this;
+    }
   }
 
   /** Returns an object that fails the first call of a method, or of its batches' method, after it has taken effect. */

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.borough.impl.transport.ByteBudget;
 import io.borough.options.BoroughOptions;
 import io.borough.testing.UnitTest;
+import io.vertx.core.Promise;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -15,13 +16,13 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Slow uploads to a gateway whose node may hold 16 MiB for its callers: three at once have room. */
+/** Slow uploads to a gateway whose node may hold 20 MiB for its callers: three at once have room. */
 @UnitTest
 class BlobBoundsHttpTest {
   private static final String CHUNKED = "Transfer-Encoding: chunked";
   private static final int ROOMS = 3;
 
-  private final ByteBudget budget = new ByteBudget(16L << 20);
+  private final ByteBudget budget = new ByteBudget(20L << 20);
 
   @RegisterExtension
   final GatewayExtension gateway = new GatewayExtension(new BoroughOptions(), budget);
@@ -55,6 +56,25 @@ class BlobBoundsHttpTest {
     }
     gateway.awaitIdle();
     assertThat(gateway.node().blobs).containsOnlyKeys("film").containsEntry("film", "film++++");
+  }
+
+  /** Clients that sent a mebibyte and disconnected, one after the other, filled a heap with writes on their way. */
+  @Test
+  void anUploadKeepsItsRoomUntilItsWritesHaveEndedAlsoWhenItsClientHasGone() {
+    Promise<Void> written = Promise.promise();
+    gateway.node().gate = written.future();
+    for (int i = 1; i <= ROOMS; i++) {
+      long reserved = i * BlobRoutes.UPLOAD_BYTES;
+      RawHttp gone = begin("gone-" + i, 60_000);
+      Awaitility.await().until(() -> budget.reserved() == reserved);
+      gone.close();
+    }
+    try (RawHttp refused = begin("refused", 200)) {
+      assertThat(refused.read().code()).isEqualTo("OVERLOADED");
+    }
+
+    written.complete();
+    Awaitility.await().until(() -> budget.reserved() == 0);
   }
 
   /** Each holds up to a mebibyte for as long as its client likes. */

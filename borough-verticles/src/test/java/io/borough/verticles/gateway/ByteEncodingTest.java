@@ -8,6 +8,7 @@ import io.borough.testing.Trials;
 import io.borough.testing.UnitTest;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonArray;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -26,6 +27,20 @@ class ByteEncodingTest {
       byte[] bytes = values.bytes(100);
       Buffer buffer = Buffer.buffer(bytes);
       assertThat(ByteEncoding.BASE64.decode("key", read(ByteEncoding.BASE64, buffer))).isEqualTo(buffer);
+    });
+  }
+
+  /** The budget counts a response by this number before the response is made. */
+  @Test
+  void noTextIsLongerThanItWasForetold() {
+    Trials.run(300, values -> {
+      for (Buffer bytes : List.of(Buffer.buffer(values.bytes(100)), Buffer.buffer("\0\"\\ä😀"))) {
+        for (ByteEncoding encoding : ByteEncoding.values()) {
+          Buffer json = Buffer.buffer();
+          encoding.appendJson(json, bytes);
+          assertThat(encoding.jsonBytes(bytes)).isGreaterThanOrEqualTo(json.length());
+        }
+      }
     });
   }
 

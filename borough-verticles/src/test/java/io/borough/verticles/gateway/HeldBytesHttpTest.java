@@ -1,5 +1,6 @@
 package io.borough.verticles.gateway;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.borough.Entry;
@@ -7,12 +8,15 @@ import io.borough.Payload;
 import io.borough.error.HandlerException;
 import io.borough.impl.transport.ByteBudget;
 import io.borough.options.BoroughOptions;
+import io.borough.testing.SilentSource;
 import io.borough.testing.UnitTest;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -68,6 +72,35 @@ class HeldBytesHttpTest {
     assertThat(gateway.send("PUT", "/partitions/p/entries/k", "v".repeat(2_000)).status()).isEqualTo(429);
     assertThat(gateway.send("PUT", "/partitions/p/entries/k", "v".repeat(100)).status()).isEqualTo(204);
     gateway.awaitIdle();
+  }
+
+  /** JSON has six bytes for a zero: the values of one such read took three times what was counted. */
+  @Test
+  void aTextThatWouldBeLargerThanTheBudgetIsNotMade() {
+    byte[] key = {'k'};
+    gateway.node().entries("p").put(key, new Entry(Buffer.buffer(key), Buffer.buffer(new byte[MIB]), 1));
+    String json = "Content-Type: application/json";
+    String reads = "/partitions/p/reads?encoding=utf8";
+
+    assertThat(gateway.send("POST", reads, "[\"k\",\"k\",\"k\"]", json).code()).isEqualTo("OVERLOADED");
+    assertThat(gateway.send("POST", reads, "[\"k\",\"none\"]", json).text()).hasSizeGreaterThan(6 * MIB)
+        .endsWith(",null]");
+
+    gateway.awaitIdle();
+    Awaitility.await().until(() -> budget.reserved() == 0);
+  }
+
+  /** A subscription lasts for hours, and its handler has the body as a value. */
+  @Test
+  void aBodyWhoseStreamNobodyReadsCountsWhileTheReplyStreams() throws IOException {
+    gateway.node().handler = request -> Future.succeededFuture(Payload.of(null).stream("body", new SilentSource()));
+    try (RawHttp http = new RawHttp(gateway.port())) {
+      http.request("POST", "/partitions/p/requests", "x".repeat(MIB).getBytes(UTF_8), "Content-Type: text/plain");
+      assertThat(http.readHead().status()).isEqualTo(200);
+      assertThat(gateway.ask("GET", "/partitions/p/entries/none").status()).isEqualTo(404);
+      assertThat(budget.reserved()).isGreaterThanOrEqualTo(MIB);
+    }
+    Awaitility.await().until(() -> budget.reserved() == 0);
   }
 
   /** After {@code OVERLOADED} a client would send the request again, and the handler would run twice. */

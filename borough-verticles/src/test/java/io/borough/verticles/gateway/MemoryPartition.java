@@ -208,7 +208,7 @@ final class MemoryPartition implements Partition {
       stored.tryComplete((long) bytes.length());
     });
     stream.resume();
-    return stored.future();
+    return stored.future().eventually(() -> node.gate);
   }
 
   @Override

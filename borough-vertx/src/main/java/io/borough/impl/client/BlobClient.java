@@ -15,6 +15,8 @@ import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.streams.ReadStream;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 
@@ -117,6 +119,7 @@ final class BlobClient {
     private final int chunkBytes = Math.min(CHUNK_BYTES, limits.maxValueBytes());
     private final int batchBytes = Math.max(chunkBytes, Math.min(BATCH_BYTES, limits.maxBatchBytes() / 2));
     private Buffer waiting = Buffer.buffer(); // a batch, and what the stream gives although it is paused
+    private final Queue<WriteBatch> unsent = new ConcurrentLinkedQueue<>(); // futures keep their functions
     private Future<Long> written = Future.succeededFuture();
     private int chunks;
     private long bytes;
@@ -139,7 +142,9 @@ final class BlobClient {
           .compose(revision -> partition.transact(this::publish))
           .recover(cause -> {
             stream.pause();
-            return written.transform(done -> partition.transact(this::abandon)) // after the last chunk
+            waiting = Buffer.buffer();
+            return chunks == 0 ? Future.failedFuture(cause) : written
+                .transform(done -> partition.transact(this::abandon)) // after the last chunk
                 .transform(done -> Future.failedFuture(cause));
           });
     }
@@ -155,7 +160,8 @@ final class BlobClient {
           batch.put(chunksOf(id).appendInt(chunks++), waiting.getBuffer(start, end));
           start = end;
         }
-        written = written.compose(former -> batch.write().recover(Writer::partFailure));
+        unsent.add(batch);
+        written = written.compose(former -> unsent.remove().write().recover(Writer::partFailure));
       }
       waiting = waiting.getBuffer(start, waiting.length());
       return written;

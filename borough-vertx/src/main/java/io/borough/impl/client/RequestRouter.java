@@ -15,6 +15,8 @@ import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.core.internal.ContextInternal;
+import java.lang.ref.WeakReference;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.RejectedExecutionException;
@@ -153,8 +155,10 @@ public final class RequestRouter {
   /** Makes a call wait for its next attempt, which begins after this time at the latest. */
   void retryLater(ShardId shard, WaitingCalls.Waiter call, long waitMs) {
     waiting.add(shard, call);
+    // Only the waiting calls keep the call: once it is woken early, its request and its reply must not stay in memory.
+    WeakReference<WaitingCalls.Waiter> waiter = new WeakReference<>(call);
     try {
-      clock.setTimer(waitMs, timer -> call.wake());
+      clock.setTimer(waitMs, timer -> Optional.ofNullable(waiter.get()).ifPresent(WaitingCalls.Waiter::wake));
     } catch (RejectedExecutionException e) { // the Vert.x was closed without stopping the node
       closed = true;
     }

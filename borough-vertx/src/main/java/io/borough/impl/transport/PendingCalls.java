@@ -5,7 +5,9 @@ import io.borough.error.ErrorCode;
 import io.borough.impl.message.HandlerMessages.HandlerRefusal;
 import io.borough.impl.message.HandlerMessages.HandlerReply;
 import io.borough.impl.message.MessageType;
+import io.borough.impl.message.StorageMessages.ReadRequest;
 import io.borough.impl.topology.BusId;
+import io.borough.impl.topology.ShardId;
 import io.borough.impl.wire.WireMessage;
 import io.vertx.core.Promise;
 import java.util.Map;
@@ -22,6 +24,9 @@ import java.util.function.Predicate;
  * <p>Thread: any; the fields of a {@link Call} about its frame belong to the messenger's.
  */
 final class PendingCalls {
+  /** 64 KiB: smaller reads, and those of the ring, are answered however full the budget is. */
+  private static final int LARGE_READ_BYTES = 64 * 1_024;
+
   private final int maxCalls;
   private final ByteBudget.Account account;
   private final AtomicInteger count = new AtomicInteger();
@@ -187,6 +192,9 @@ final class PendingCalls {
       int size = ByteBudget.costOf(reply);
       if (size > 0 && (reply instanceof HandlerReply || reply instanceof HandlerRefusal) && account.isOverdrawn()) {
         fail(ByteBudget.dropped()); // and the reply is late then, which resets its streams
+      } else if (size >= LARGE_READ_BYTES && message instanceof ReadRequest read
+          && !read.shard().equals(ShardId.SYSTEM) && account.isOverdrawn()) {
+        fail(ByteBudget.exhausted()); // a read can be repeated
       }
       Promise<WireMessage> promise = end();
       if (promise == null) {

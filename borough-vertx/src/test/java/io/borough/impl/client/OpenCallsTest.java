@@ -38,6 +38,7 @@ import io.borough.info.ReplicaRole;
 import io.borough.options.BoroughOptions;
 import io.borough.options.ReadOptions;
 import io.borough.options.RequestOptions;
+import io.borough.testing.SilentSource;
 import io.borough.testing.UnitTest;
 import io.borough.testing.WorkerThreads;
 import io.vertx.core.DeploymentOptions;

@@ -6,10 +6,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.borough.error.ErrorCode;
 import io.borough.impl.message.RaftMessages.WriteReply;
 import io.borough.impl.message.Service;
+import io.borough.impl.topology.ShardId;
 import io.borough.options.BoroughOptions;
 import io.borough.testing.UnitTest;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
+import java.lang.ref.WeakReference;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
@@ -52,5 +54,32 @@ class WaitingCallsTest {
       Awaitility.await().until(() -> node.client.router().waiting() == 0);
       await(Future.all(writes));
     }
+  }
+
+  /** The timer of a call that was woken early runs for up to ten seconds more, and a reply may be large. */
+  @Test
+  void aCallThatWaitsNoLongerIsNotKeptByItsTimer() {
+    try (AloneNode node = new AloneNode(new BoroughOptions())) {
+      WeakReference<Object> call = waitAndStop(node.client.router());
+      Awaitility.await().until(() -> {
+        System.gc();
+        return call.get() == null;
+      });
+    }
+  }
+
+  private static WeakReference<Object> waitAndStop(RequestRouter router) {
+    WaitingCalls.Waiter call = new WaitingCalls.Waiter() {
+      @Override
+      public void wake() {}
+
+      @Override
+      public boolean mayFollow() {
+        return false;
+      }
+    };
+    router.retryLater(ShardId.SYSTEM, call, 600_000);
+    assertThat(router.waiting.remove(ShardId.SYSTEM, call)).isTrue();
+    return new WeakReference<>(call);
   }
 }

@@ -8,7 +8,11 @@ import io.borough.error.ErrorCode;
 import io.borough.impl.message.Ack;
 import io.borough.impl.message.HandlerMessages.HandlerReply;
 import io.borough.impl.message.HandlerMessages.PayloadParts;
+import io.borough.impl.message.StorageMessages.ReadReply;
+import io.borough.impl.message.StorageMessages.ReadRequest;
+import io.borough.impl.message.StorageMessages.ReadResult;
 import io.borough.impl.topology.BusId;
+import io.borough.impl.topology.ShardId;
 import io.borough.impl.wire.WireMessage;
 import io.borough.testing.UnitTest;
 import io.vertx.core.Promise;
@@ -51,6 +55,21 @@ class PendingCallsTest {
 
     assertThat(failureCode(caller.future())).isEqualTo(ErrorCode.CONNECTION_LOST);
     assertThat(released).containsExactly(reply);
+    assertThat(budget.reserved()).isEqualTo(2 << 20);
+  }
+
+  /** The store's workers read faster than a busy gateway takes the values. */
+  @Test
+  void aLargeValueFarBeyondTheBudgetIsRefusedBecauseItCanBeReadAgain() {
+    ByteBudget budget = new ByteBudget(1 << 20);
+    Promise<WireMessage> caller = Promise.promise();
+    ReadRequest read = new ReadRequest(ShardId.of(1), false, "p", List.of(Buffer.buffer("k")));
+    PendingCalls.Call call = new PendingCalls(1, budget.account(1)).add(new BusId("a.1"), 0, caller, read).carry(read);
+    budget.account(1).reserve(2 << 20);
+
+    call.reply(new ReadReply(List.of(new ReadResult(Buffer.buffer(new byte[100_000]), 1))));
+
+    assertThat(failureCode(caller.future())).isEqualTo(ErrorCode.OVERLOADED);
     assertThat(budget.reserved()).isEqualTo(2 << 20);
   }
 

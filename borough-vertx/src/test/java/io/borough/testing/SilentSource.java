@@ -1,11 +1,11 @@
-package io.borough.impl.client;
+package io.borough.testing;
 
 import io.vertx.core.Handler;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.streams.ReadStream;
 
 /** A source that gives nothing and never ends. */
-final class SilentSource implements ReadStream<Buffer> {
+public final class SilentSource implements ReadStream<Buffer> {
   @Override
   public SilentSource exceptionHandler(Handler<Throwable> handler) {
     return this;
