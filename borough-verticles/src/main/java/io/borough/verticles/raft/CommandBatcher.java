@@ -29,8 +29,8 @@ import java.util.function.LongSupplier;
  * <p>Ratis costs time per entry. So writes that arrive while an entry is in flight wait for the next entry, unless they
  * are large together: then further entries are sent beside it, up to the allowed number. When no entry is in flight, a
  * write is sent at once. Writes keep their order. Every write to a shard's log passes through here and is checked,
- * because a command that replicas cannot apply would stop all of them. Thread: the event loop. Bounds: waiting commands
- * and bytes, commands and bytes of an entry, entries in flight.
+ * so that only what replicas can apply is proposed. Thread: the event loop. Bounds: waiting commands and bytes,
+ * commands and bytes of an entry, entries in flight.
  *
  * @see "docs/decisions/0003-group-commit.md"
  */

@@ -117,7 +117,9 @@ final class InFlightEntry implements Message {
     end();
     List<CommandResult> outcomes = results;
     if (!writes.isEmpty() && outcomes.size() != writes.size()) {
-      fail(ErrorCode.LEADERSHIP_LOST.failure("the entry was applied, but not while this replica led"));
+      boolean refusedAsAWhole = outcomes.size() == 1 && outcomes.get(0).status() == CommandResult.Status.MALFORMED;
+      fail(refusedAsAWhole ? malformed()
+          : ErrorCode.LEADERSHIP_LOST.failure("the entry was applied, but not while this replica led"));
       return;
     }
     for (int i = 0; i < writes.size(); i++) {
@@ -137,8 +139,13 @@ final class InFlightEntry implements Message {
           "the partition does not belong to shard " + write.message().shard()));
       case UNSUPPORTED -> write.fail(ErrorCode.UNSUPPORTED.failure(
           "the cluster's feature level has no such change as the write contains"));
+      case MALFORMED -> write.fail(malformed());
       default -> write.fail(ErrorCode.INTERNAL.failure("a result of status " + outcome.status()));
     }
+  }
+
+  private static BoroughException malformed() {
+    return ErrorCode.INVALID_ARGUMENT.failure("no replica can read the write in the shard's log; nothing was written");
   }
 
   /** Fails every write. */

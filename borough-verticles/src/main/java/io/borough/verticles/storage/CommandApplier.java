@@ -139,6 +139,9 @@ final class CommandApplier implements CommandView.Visitor<RocksDBException> {
   }
 
   private CommandResult addNew(CommandView command) throws RocksDBException {
+    if (command.isMalformed()) {
+      return new CommandResult(CommandResult.Status.MALFORMED, 0);
+    }
     if (command.term() != 0 && command.term() != term) {
       return new CommandResult(CommandResult.Status.FENCED, 0);
     }

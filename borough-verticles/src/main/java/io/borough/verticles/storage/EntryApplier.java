@@ -18,6 +18,8 @@ import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.WriteBatch;
 import org.rocksdb.WriteOptions;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Applies log entries to one database, and holds in memory what the database says of itself: how far it has applied the
@@ -27,6 +29,8 @@ import org.rocksdb.WriteOptions;
  * {@link #nextExpiryMs} and the times of {@link #timers} may be asked from any thread.
  */
 final class EntryApplier {
+  private static final Logger LOG = LoggerFactory.getLogger(EntryApplier.class);
+
   private final WriteOptions writes;
   private final SessionTable sessions;
   private final AppliedDigestChain digests = new AppliedDigestChain();
@@ -64,7 +68,12 @@ final class EntryApplier {
    */
   static LogEntry decode(ShardId shard, long index, byte[] entry) {
     try {
-      return LogEntry.of(entry);
+      LogEntry decoded = LogEntry.of(entry);
+      if (decoded.kind() == LogEntry.MALFORMED || decoded.commands().stream().anyMatch(CommandView::isMalformed)) {
+        LOG.warn("shard {}: entry {} is undamaged, but its leader wrote something into it that no replica can read; "
+            + "every replica refuses that and goes on", shard, index);
+      }
+      return decoded;
     } catch (WireFormatException e) {
       throw ErrorCode.CORRUPT_DATA.failure("entry " + index + " of shard " + shard + ": " + e.getMessage(), e);
     } catch (RejectedException e) { // a later version reads it, and the store is whole until then
@@ -126,6 +135,7 @@ final class EntryApplier {
       case LogEntry.COMMANDS -> { }
       case LogEntry.EXPIRE -> outcomes.add(applier.expire(decoded.limit(), decoded.level()));
       case LogEntry.SET_ARC, LogEntry.SET_CLOCK_LAG -> outcomes.add(new CommandResult(Status.APPLIED, 0));
+      case LogEntry.MALFORMED -> outcomes.add(new CommandResult(Status.MALFORMED, 0));
       default -> outcomes.add(new CommandResult(Status.UNSUPPORTED, 0));
     }
     long digest = AppliedDigestChain.next(applied.digest(), index, entry, outcomes);

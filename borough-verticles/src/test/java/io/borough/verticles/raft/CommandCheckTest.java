@@ -41,7 +41,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What may go into a shard's log: an entry that replicas cannot apply stops every one of them, again at each start. */
+/** What may go into a shard's log: without a checksum, an entry that replicas cannot apply stops every one of them. */
 @UnitTest
 class CommandCheckTest {
   private static final int WRITES_AN_ENTRY = 8;

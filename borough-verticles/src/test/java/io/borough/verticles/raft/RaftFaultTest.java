@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
+import io.borough.error.RejectedException;
 import io.borough.error.UnknownOutcomeException;
 import io.borough.impl.command.CommandBatch;
 import io.borough.impl.command.LogEntry;
@@ -27,6 +28,7 @@ import io.vertx.core.Vertx;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.lang.Thread.UncaughtExceptionHandler;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -449,6 +451,29 @@ class RaftFaultTest {
     await(a.put("k", "w"));
     assertThat(a.get("k")).isEqualTo("w");
     await().atMost(PATIENCE).untilAsserted(() -> assertThat(c.getLocal("k")).isEqualTo("w"));
+  }
+
+  /** As if a faulty leader had written it: the entry matches its checksum, and its command is cut short. */
+  @Test
+  void anEntryThatNoReplicaCanReadIsRefusedAndTheShardGoesOn() {
+    UnaryOperator<byte[]> cut = entry -> !new String(entry, StandardCharsets.ISO_8859_1).contains("refused") ? entry
+        : new CommandBatch(LogEntry.of(entry).timeMs(), List.of(new CommandBatch.Item(null, new byte[] {1}))).toBytes();
+    a.stop();
+    a = reading(node("a", TestNode.options()), cut).start();
+    lead(a);
+    TestNode b = reading(node("b", TestNode.options()), cut).start();
+    TestNode c = reading(node("c", TestNode.options()), cut).start();
+    a.grow(GROUP, b, c);
+    await(a.put("k", "before"));
+
+    assertThatThrownBy(() -> await(a.put("k", "refused"))).isInstanceOf(RejectedException.class)
+        .hasMessageContaining("nothing was written");
+
+    assertThat(a.get("k")).isEqualTo("before");
+    await(a.put("k", "after"));
+    for (TestNode replica : List.of(a, b, c)) {
+      await().atMost(PATIENCE).untilAsserted(() -> assertThat(replica.getLocal("k")).isEqualTo("after"));
+    }
   }
 
   private static byte[] empty(byte[] entry) {

@@ -23,6 +23,7 @@ import io.borough.impl.command.CommandResult.Status;
 import io.borough.impl.command.LogEntry;
 import io.borough.impl.message.StorageMessages.ReadResult;
 import io.borough.impl.topology.Arc;
+import io.borough.impl.topology.FeatureLevel;
 import io.borough.testing.UnitTest;
 import java.util.Arrays;
 import java.util.List;
@@ -178,11 +179,11 @@ class RocksStoreApplyTest extends OpenStore {
 
   /** A replica that skipped what it cannot read would differ from one that can. */
   @Test
-  void anUndecodableEntryStopsTheStoreWithoutATrace() {
+  void anUndecodableEntryWithoutAChecksumStopsTheStoreWithoutATrace() {
     byte[] good = put("p", "a", "1").toBytes();
     byte[] cut = Arrays.copyOf(good, good.length - 1);
 
-    assertThatThrownBy(() -> store.apply(1, 1, StoreFixture.entry(0, List.of(item(good), item(cut)))))
+    assertThatThrownBy(() -> store.apply(1, 1, withoutChecksum(good, cut)))
         .isInstanceOfSatisfying(StorageException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.CORRUPT_DATA));
     assertThat(store.appliedIndex()).isEqualTo(-1);
     assertThatThrownBy(() -> store.apply(1, 2, entry(put("p", "a", "2"))))
@@ -243,15 +244,21 @@ class RocksStoreApplyTest extends OpenStore {
     byte[] good = put("p", "a", "1").toBytes();
     byte[] long1 = Arrays.copyOf(good, good.length + 1);
 
-    assertThatThrownBy(() -> store.apply(1, 1, StoreFixture.entry(0, List.of(item(long1)))))
+    assertThatThrownBy(() -> store.apply(1, 1, withoutChecksum(long1)))
         .isInstanceOf(StorageException.class);
   }
 
-  /** A name that no client can send: the entry cannot be stored, so every replica stops alike. */
+  /** A name that no client can send, and no leader proposes. */
   @Test
-  void aNameThatDoesNotFitStopsTheStore() {
-    assertThatThrownBy(() -> store.apply(1, 1, entry(put("ok", "a", "1"), put("x".repeat(70_000), "a", "1"))))
+  void aNameThatDoesNotFitInAnEntryWithoutAChecksumStopsTheStore() {
+    byte[] entry = withoutChecksum(put("ok", "a", "1").toBytes(), put("x".repeat(70_000), "a", "1").toBytes());
+    assertThatThrownBy(() -> store.apply(1, 1, entry))
         .isInstanceOfSatisfying(StorageException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.CORRUPT_DATA));
+  }
+
+  private static byte[] withoutChecksum(byte[]... commands) {
+    return new CommandBatch(0, Arrays.stream(commands).map(RocksStoreApplyTest::item).toList())
+        .toBytes(FeatureLevel.ENTRY_CHECKSUMS - 1);
   }
 
   private static CommandResult applied(long revision) {

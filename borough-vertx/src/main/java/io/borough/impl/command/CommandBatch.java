@@ -50,11 +50,15 @@ public record CommandBatch(long timeMs, List<Item> commands) {
    * @param level the feature level of the cluster: every node must be able to read the entry
    */
   public byte[] toBytes(int level) {
-    int size = HEADER_BYTES;
+    int size = Integer.BYTES;
     for (Item item : commands) {
       size += item.length();
     }
-    WireWriter wire = LogEntry.begin(new WireWriter(size), LogEntry.COMMANDS, level, timeMs).int32(commands.size());
+    return LogEntry.encode(LogEntry.COMMANDS, level, timeMs, size, this::writeCommands);
+  }
+
+  private void writeCommands(WireWriter wire) {
+    wire.int32(commands.size());
     for (Item item : commands) {
       wire.int32(item.command.length).bool(item.id != null);
       if (item.id != null) {
@@ -62,6 +66,5 @@ public record CommandBatch(long timeMs, List<Item> commands) {
       }
       wire.raw(item.command, 0, item.command.length);
     }
-    return wire.takeBytes();
   }
 }

@@ -26,7 +26,9 @@ public record CommandResult(Status status, long revision, Buffer payload) {
     /** It was applied before, with this result; nothing changed, this time. */
     REPEATED,
     /** The entry's feature level has no such mutation; nothing changed. */
-    UNSUPPORTED
+    UNSUPPORTED,
+    /** No replica can read it, although its entry is as the leader wrote it; nothing changed. */
+    MALFORMED
   }
 
   /** A result without a payload. */

@@ -5,11 +5,8 @@ import io.borough.error.ErrorCode;
 import io.borough.impl.command.Command.Condition;
 import io.borough.impl.command.Command.Mutation;
 import io.borough.impl.topology.FeatureLevel;
-import io.borough.impl.topology.PartitionHash;
 import io.borough.impl.wire.WireFormatException;
 import io.borough.impl.wire.WireReader;
-import java.nio.ByteBuffer;
-import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 
@@ -32,6 +29,7 @@ public final class CommandView {
   private int level = FeatureLevel.BASE; // the first one that has every mutation
   private final int start;
   private final int end;
+  private boolean malformed;
 
   /**
    * Reads a command.
@@ -67,8 +65,17 @@ public final class CommandView {
     this.supported = read == mutations && level() <= level;
   }
 
+  /** Returns what stands in an entry for a command that cannot be read: it has the write's id, and no changes. */
+  static CommandView malformed(WriteId id) {
+    byte[] nothing = new Command("?", 0, List.of(), List.of()).toBytes();
+    CommandView standIn = new CommandView(nothing, 0, nothing.length, id, FeatureLevel.BASE);
+    standIn.malformed = true;
+    return standIn;
+  }
+
   /**
-   * Checks a command before it goes into a log: a command that no replica can read would stop all of them.
+   * Checks a command before it goes into a log, where it would be refused without a reason, or below {@link
+   * FeatureLevel#ENTRY_CHECKSUMS} would stop every replica.
    *
    * @return the command, which every replica of this version can apply
    * @throws io.borough.error.RejectedException {@code FORMAT_TOO_NEW} when a newer version wrote it; {@code
@@ -111,25 +118,9 @@ public final class CommandView {
     return (bytes[start + 1] & Command.FLAG_ID) != 0;
   }
 
-  private void checkName() {
-    if (nameLength < 1 || nameLength > PartitionHash.MAX_NAME_BYTES) {
-      throw ErrorCode.NAME_INVALID.failure(
-          "a partition's name has " + nameLength + " bytes, and not 1 to " + PartitionHash.MAX_NAME_BYTES);
-    }
-    for (int i = nameAt; i < nameAt + nameLength; i++) {
-      if (bytes[i] < 0) {
-        checkEncoding();
-        return;
-      }
-    }
-  }
-
-  private void checkEncoding() {
-    try {
-      StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(bytes, nameAt, nameLength)); // throws where it is not
-    } catch (CharacterCodingException e) {
-      throw ErrorCode.NAME_INVALID.failure("a partition's name is not UTF-8", e);
-    }
+  /** Throws {@code NAME_INVALID} when the partition's name is none. */
+  void checkName() {
+    EncodedName.check(bytes, nameAt, nameLength);
   }
 
   private static int count(WireReader wire) {
@@ -215,6 +206,11 @@ public final class CommandView {
    */
   public boolean isSupported() {
     return supported;
+  }
+
+  /** Returns whether the command could not be read. Then it is refused, and only its id is known. */
+  public boolean isMalformed() {
+    return malformed;
   }
 
   /** Returns the feature level from which on every node can apply the command. */

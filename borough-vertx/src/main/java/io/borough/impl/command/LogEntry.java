@@ -1,6 +1,7 @@
 package io.borough.impl.command;
 
 import io.borough.error.ErrorCode;
+import io.borough.error.RejectedException;
 import io.borough.impl.topology.Arc;
 import io.borough.impl.topology.FeatureLevel;
 import io.borough.impl.wire.WireFormatException;
@@ -8,14 +9,18 @@ import io.borough.impl.wire.WireReader;
 import io.borough.impl.wire.WireWriter;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 
 /**
  * One entry of a shard's log, as replicas read it.
  *
  * <p>Format 3, all numbers big-endian: the format (1 byte), the kind (1), the feature level (1), the log's clock (8),
- * and the content. The level says by which rules the entry is applied. A replica of a later version applies it by the
- * same rules; one that does not know the level stops until its node is upgraded. A kind or mutation that the level does
- * not have is refused by every replica alike, and the refusal is the entry's result. The kinds:
+ * from level 8 on the {@link EntryChecksum} (4), and the content. The level says by which rules the entry is applied. A
+ * replica of a later version applies it by the same rules; one that does not know the level stops until its node is
+ * upgraded. A kind or mutation that the level does not have is refused by every replica alike, and the refusal is the
+ * entry's result. So is a command or other content that cannot be read although the checksum matches. An entry that
+ * does not match its checksum, or has none and cannot be read, is taken for damage to this replica's copy. What
+ * can be read is thus part of the format: a version that reads more must do so only in entries of a new level.
  *
  * <table>
  *   <caption>Kinds of entries</caption>
@@ -34,8 +39,8 @@ import java.util.List;
  * its write's id itself.
  *
  * @param level the feature level by whose rules the entry is applied
- * @param kind {@link #COMMANDS}, {@link #EXPIRE}, {@link #SET_ARC}, {@link #SET_CLOCK_LAG}, or {@link
- *     #UNSUPPORTED} when the level has no such kind
+ * @param kind {@link #COMMANDS}, {@link #EXPIRE}, {@link #SET_ARC}, {@link #SET_CLOCK_LAG}, {@link #UNSUPPORTED} or
+ *     {@link #MALFORMED}
  * @param timeMs the log's clock when the entry was proposed
  * @param commands in order; none for other kinds
  * @param limit of an entry that expires others: how many it looks at
@@ -56,22 +61,37 @@ public record LogEntry(int level, int kind, long timeMs, List<CommandView> comma
   public static final long UNKNOWN_LAG_MS = 1L << 50;
   /** Stands for every kind that the entry's level does not have. */
   public static final int UNSUPPORTED = -1;
+  /** Stands for an entry that matches its checksum, and whose content cannot be read. */
+  public static final int MALFORMED = -2;
 
-  /** The bytes before an entry's content. */
-  static final int HEADER_BYTES = 11;
+  /** The most bytes before an entry's content. */
+  static final int HEADER_BYTES = EntryChecksum.END;
 
   private static final int IDS_WITHIN_COMMANDS = 1;
   private static final int COMMANDS_ALONE = 2;
   private static final int VERSION = 3;
 
-  /** Writes an entry's header. Below its first level an entry has format 2, which has only commands. */
-  static WireWriter begin(WireWriter wire, int kind, int level, long timeMs) {
+  /**
+   * Returns an encoded entry. Below its first level an entry has format 2, which has only commands.
+   *
+   * @param contentBytes about as many as {@code content} writes
+   */
+  static byte[] encode(int kind, int level, long timeMs, int contentBytes, Consumer<WireWriter> content) {
+    boolean hasChecksum = level >= FeatureLevel.ENTRY_CHECKSUMS;
+    WireWriter wire = new WireWriter((hasChecksum ? HEADER_BYTES : EntryChecksum.AT) + contentBytes);
     if (level >= FeatureLevel.ENTRY_KINDS) {
-      return wire.int8(VERSION).int8(kind).int8(level).int64(timeMs);
-    } else if (kind != COMMANDS) {
+      wire.int8(VERSION).int8(kind).int8(level).int64(timeMs);
+    } else if (kind == COMMANDS) {
+      wire.int8(COMMANDS_ALONE).int64(timeMs);
+    } else {
       throw new IllegalArgumentException("at feature level " + level + " there are no entries of kind " + kind);
     }
-    return wire.int8(COMMANDS_ALONE).int64(timeMs);
+    content.accept(hasChecksum ? wire.int32(0) : wire);
+    byte[] entry = wire.takeBytes();
+    if (hasChecksum) {
+      EntryChecksum.write(entry);
+    }
+    return entry;
   }
 
   /**
@@ -80,17 +100,17 @@ public record LogEntry(int level, int kind, long timeMs, List<CommandView> comma
    * @param limit how many expired entries it looks at, 1 or more
    */
   public static byte[] expire(int level, long timeMs, int limit) {
-    return begin(new WireWriter(HEADER_BYTES + Integer.BYTES), EXPIRE, level, timeMs).int32(limit).takeBytes();
+    return encode(EXPIRE, level, timeMs, Integer.BYTES, wire -> wire.int32(limit));
   }
 
   /** Returns an encoded entry that says which partitions the shard holds. */
   public static byte[] setArc(int level, long timeMs, Arc arc) {
-    return begin(new WireWriter(), SET_ARC, level, timeMs).message(arc).takeBytes();
+    return encode(SET_ARC, level, timeMs, 0, wire -> wire.message(arc));
   }
 
   /** Returns an encoded entry that says how far the log's clock is behind the median of the voters' clocks. */
   public static byte[] setClockLag(int level, long timeMs, long lagMs) {
-    return begin(new WireWriter(HEADER_BYTES + Long.BYTES), SET_CLOCK_LAG, level, timeMs).int64(lagMs).takeBytes();
+    return encode(SET_CLOCK_LAG, level, timeMs, Long.BYTES, wire -> wire.int64(lagMs));
   }
 
   /**
@@ -106,8 +126,9 @@ public record LogEntry(int level, int kind, long timeMs, List<CommandView> comma
   /**
    * Reads an entry with all its commands, each to its end.
    *
-   * @throws WireFormatException when the entry or one of its commands cannot be read
-   * @throws io.borough.error.RejectedException {@code FORMAT_TOO_NEW} when only later versions can apply the entry
+   * @throws WireFormatException when the entry is damaged: it does not match its checksum, or has none and cannot be
+   *     read
+   * @throws RejectedException {@code FORMAT_TOO_NEW} when only later versions can apply the entry
    */
   public static LogEntry of(byte[] entry) {
     WireReader wire = new WireReader(entry);
@@ -124,10 +145,24 @@ public record LogEntry(int level, int kind, long timeMs, List<CommandView> comma
     int level = wire.int8();
     if (level > FeatureLevel.NEWEST) {
       throw tooNew("feature level " + level, FeatureLevel.NEWEST);
+    } else if (level < FeatureLevel.ENTRY_KINDS) { // no leader writes that, and it is level 8 with one bit flipped
+      throw new WireFormatException("an entry of format " + version + " and feature level " + level);
     }
     long timeMs = wire.int64();
+    if (level < FeatureLevel.ENTRY_CHECKSUMS) {
+      return content(wire, entry, kind, level, timeMs);
+    }
+    EntryChecksum.verify(entry, wire.int32());
+    try {
+      return content(wire, entry, kind, level, timeMs);
+    } catch (WireFormatException | RejectedException e) {
+      return new LogEntry(level, MALFORMED, timeMs, List.of(), 0, null, 0);
+    }
+  }
+
+  private static LogEntry content(WireReader wire, byte[] entry, int kind, int level, long timeMs) {
     return switch (level < levelOf(kind) ? UNSUPPORTED : kind) {
-      case COMMANDS -> new LogEntry(level, kind, timeMs, commands(wire, entry, version, level), 0, null, 0);
+      case COMMANDS -> new LogEntry(level, kind, timeMs, commands(wire, entry, VERSION, level), 0, null, 0);
       case EXPIRE -> expiring(level, timeMs, wire);
       case SET_ARC -> settingArc(level, timeMs, wire);
       case SET_CLOCK_LAG -> settingClockLag(level, timeMs, wire);
@@ -181,7 +216,8 @@ public record LogEntry(int level, int kind, long timeMs, List<CommandView> comma
       WriteId id = idsBeside && wire.bool() ? WriteId.readFrom(wire) : null;
       int from = wire.position();
       wire.skip(length);
-      CommandView command = new CommandView(entry, from, length, id, level);
+      CommandView command = level < FeatureLevel.ENTRY_CHECKSUMS ? new CommandView(entry, from, length, id, level)
+          : commandOrMalformed(entry, from, length, id, level);
       if (idsBeside && command.holdsId()) {
         throw new WireFormatException("a command holds an id itself, in an entry of format " + version);
       }
@@ -192,5 +228,16 @@ public record LogEntry(int level, int kind, long timeMs, List<CommandView> comma
     }
     wire.end();
     return commands;
+  }
+
+  /** Reads a command of an entry that matches its checksum. One that cannot be read does not touch the others. */
+  private static CommandView commandOrMalformed(byte[] entry, int from, int length, WriteId id, int level) {
+    try {
+      CommandView command = new CommandView(entry, from, length, id, level);
+      command.checkName();
+      return command.holdsId() ? CommandView.malformed(id) : command;
+    } catch (WireFormatException | RejectedException e) {
+      return CommandView.malformed(id);
+    }
   }
 }

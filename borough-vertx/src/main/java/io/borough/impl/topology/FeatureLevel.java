@@ -38,8 +38,11 @@ public interface FeatureLevel {
   /** Tombstones for the targets of moves that were given up: a node first makes sure that it has not become a voter. */
   int TARGET_TOMBSTONES = 7;
 
+  /** Log entries with their leader's checksum: every replica refuses what it cannot read in an undamaged entry. */
+  int ENTRY_CHECKSUMS = 8;
+
   /** The highest level that this version reads. */
-  int NEWEST = TARGET_TOMBSTONES;
+  int NEWEST = ENTRY_CHECKSUMS;
 
   /** Returns the highest level that every node of the cluster can read. */
   int level();

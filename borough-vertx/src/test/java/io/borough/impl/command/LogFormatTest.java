@@ -104,9 +104,11 @@ class LogFormatTest {
   void anEntryIsTheseBytes() {
     String commands = " 0000018bcfe56800 00000002 0000001a 00 " + PUT_BYTES + " 0000001a 01" + ID_BYTES + PUT_BYTES;
     byte[] bytes = hex("03 00 07" + commands);
+    byte[] withChecksum = hex("03 00 08" + commands.replace("8bcfe56800", "8bcfe56800 b4e04777"));
     CommandBatch entry = new CommandBatch(1_700_000_000_000L, List.of(
         new CommandBatch.Item(null, hex(PUT_BYTES)), new CommandBatch.Item(ID, hex(PUT_BYTES))));
-    assertThat(entry.toBytes()).isEqualTo(bytes).hasSize(CommandBatch.HEADER_BYTES
+    assertThat(entry.toBytes(7)).as("without a checksum").isEqualTo(bytes);
+    assertThat(entry.toBytes()).isEqualTo(withChecksum).hasSize(CommandBatch.HEADER_BYTES
         + CommandBatch.lengthOf(null, PUT.toBytes().length) + CommandBatch.lengthOf(ID, PUT.toBytes().length));
     assertThat(entry.toBytes(0)).as("while a node of the former version may read it").isEqualTo(hex("02" + commands));
     for (String version : List.of("02", "03 00 01", "03 00 04", "03 00 05")) {
@@ -179,18 +181,17 @@ class LogFormatTest {
   /** A program that knows more than the level must refuse as one that knows just the level. */
   @Test
   void whatOnlyLaterLevelsHaveIsRefusedAlthoughThisVersionKnowsIt() {
-    String expiring = "01 00 00000001 70 00000000 00000001 04 00000001 6b 00000001 76 0000000000000102";
-    String commands = "0000000000000000 00000002" + beside(expiring) + beside(PUT_BYTES);
-    assertThat(LogEntry.of(hex("03 00 01" + commands)).commands()).allMatch(CommandView::isSupported);
-    assertThat(LogEntry.of(hex("03 00 00" + commands)).commands()).extracting(CommandView::isSupported)
+    String reply = "01 00 00000001 70 00000000 00000001 0a 00000001 6b 00000001 76 0000000000000102";
+    String commands = "0000000000000000 00000002" + beside(reply) + beside(PUT_BYTES);
+    assertThat(LogEntry.of(hex("03 00 02" + commands)).commands()).allMatch(CommandView::isSupported);
+    assertThat(LogEntry.of(hex("03 00 01" + commands)).commands()).extracting(CommandView::isSupported)
         .containsExactly(false, true);
-    assertThat(LogEntry.of(hex("03 01 00 0000018bcfe56800 00000100")).kind()).isEqualTo(LogEntry.UNSUPPORTED);
   }
 
   /** A replica that refused what others of a later version apply would differ from them. */
   @Test
   void anEntryOfALaterLevelIsNotRead() {
-    for (String later : List.of("04", "03 00 08 0000000000000000 00000000", "03 09 08 0000000000000000")) {
+    for (String later : List.of("04", "03 00 09 0000000000000000 00000000", "03 09 09 0000000000000000")) {
       assertThatThrownBy(() -> LogEntry.of(hex(later))).as(later).isInstanceOfSatisfying(RejectedException.class,
           e -> assertThat(e.code()).isEqualTo(ErrorCode.FORMAT_TOO_NEW));
     }
@@ -234,7 +235,7 @@ class LogFormatTest {
     }
     for (String wrong : List.of("02 0000000000000000 7fffffff", "02 0000000000000000 00000000 00",
         "01 0000000000000000 7fffffff", "01 0000000000000000 00000000 00",
-        "03 00 01 0000000000000000 00000000 00", "03 00 01", "00", "",
+        "03 00 01 0000000000000000 00000000 00", "03 00 01", "00", "", "03 01 00 0000018bcfe56800 00000100",
         "03 01 01 0000000000000000 00000000", "03 01 01 0000000000000000 00000001 00")) {
       assertThatThrownBy(() -> LogEntry.of(hex(wrong))).as(wrong).isInstanceOf(WireFormatException.class);
     }
@@ -259,7 +260,8 @@ class LogFormatTest {
   }
 
   private static byte[] entry(byte[]... commands) {
-    return new CommandBatch(0, Stream.of(commands).map(each -> new CommandBatch.Item(null, each)).toList()).toBytes();
+    return new CommandBatch(0, Stream.of(commands).map(each -> new CommandBatch.Item(null, each)).toList())
+        .toBytes(FeatureLevel.ENTRY_CHECKSUMS - 1); // so that what cannot be read is an exception
   }
 
   private static String sized(String bytes) {
