@@ -28,8 +28,10 @@ enum ByteEncoding {
     }
 
     @Override
-    void appendJson(Buffer json, Buffer bytes) {
-      json.appendByte((byte) '"').appendBytes(Base64.getEncoder().encode(bytes.getBytes())).appendByte((byte) '"');
+    int appendSlice(Buffer json, Buffer bytes, int from) {
+      int to = Math.min(bytes.length(), from + SLICE_BYTES);
+      json.appendBytes(Base64.getEncoder().encode(bytes.getBytes(from, to)));
+      return to;
     }
 
     @Override
@@ -58,20 +60,37 @@ enum ByteEncoding {
     }
 
     @Override
-    void appendJson(Buffer json, Buffer bytes) {
-      json.appendBuffer(Json.encodeToBuffer(bytes.toString(StandardCharsets.UTF_8)));
+    int appendSlice(Buffer json, Buffer bytes, int from) {
+      int to = bytes.length() - from <= SLICE_BYTES ? bytes.length() : startOfCharacter(bytes, from + SLICE_BYTES);
+      Buffer quoted = Json.encodeToBuffer(new String(bytes.getBytes(from, to), StandardCharsets.UTF_8));
+      json.appendBuffer(quoted, 1, quoted.length() - 2);
+      return to;
+    }
+
+    /** Returns where the character begins that has a byte at this position; the position when it is part of none. */
+    private static int startOfCharacter(Buffer bytes, int at) {
+      for (int start = at; start > at - 4; start--) {
+        if ((bytes.getByte(start) & 0xc0) != 0x80) {
+          return start;
+        }
+      }
+      return at;
     }
 
     @Override
     long jsonBytes(Buffer bytes) {
       long most = 2;
-      for (byte each : bytes.getBytes()) {
+      for (int i = 0; i < bytes.length(); i++) {
+        byte each = bytes.getByte(i);
         // A byte that is no UTF-8 takes three; a control character, such as zero, six.
         most += each < 0 ? 3 : each < ' ' ? 6 : each == '"' || each == '\\' ? 2 : 1;
       }
       return most;
     }
   };
+
+  /** 12 KiB, a multiple of three, so that only the last slice of base64 has padding. */
+  private static final int SLICE_BYTES = 12 * 1_024;
 
   /**
    * Decodes a text of a JSON body.
@@ -85,7 +104,22 @@ enum ByteEncoding {
   abstract Buffer decodeQuery(String name, String text);
 
   /** Appends bytes as a JSON string. */
-  abstract void appendJson(Buffer json, Buffer bytes);
+  void appendJson(Buffer json, Buffer bytes) {
+    json.appendByte((byte) '"');
+    int from = 0;
+    while (from < bytes.length()) {
+      from = appendSlice(json, bytes, from);
+    }
+    json.appendByte((byte) '"');
+  }
+
+  /**
+   * Appends some kibibytes as a part of a JSON string, without quotes.
+   *
+   * @param from 0, or what the call for the slice before returned
+   * @return the position of the next slice
+   */
+  abstract int appendSlice(Buffer json, Buffer bytes, int from);
 
   /** Returns the most bytes that {@link #appendJson} appends. */
   abstract long jsonBytes(Buffer bytes);

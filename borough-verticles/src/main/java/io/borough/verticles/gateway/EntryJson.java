@@ -17,6 +17,16 @@ record EntryJson(ByteEncoding encoding, boolean keys, boolean values) {
 
   /** Appends the object of an entry. */
   void append(Buffer json, Entry entry) {
+    appendBeforeValue(json, entry);
+    int from = 0;
+    while (values && from < entry.value().length()) {
+      from = encoding.appendSlice(json, entry.value(), from);
+    }
+    appendAfterValue(json, entry);
+  }
+
+  /** Appends the object of an entry up to the quote that opens its value. */
+  void appendBeforeValue(Buffer json, Entry entry) {
     json.appendByte((byte) '{');
     if (keys) {
       json.appendBytes(KEY);
@@ -24,9 +34,14 @@ record EntryJson(ByteEncoding encoding, boolean keys, boolean values) {
       json.appendByte((byte) ',');
     }
     if (values) {
-      json.appendBytes(VALUE);
-      encoding.appendJson(json, entry.value());
-      json.appendByte((byte) ',');
+      json.appendBytes(VALUE).appendByte((byte) '"');
+    }
+  }
+
+  /** Appends the object of an entry from the quote that closes its value on. */
+  void appendAfterValue(Buffer json, Entry entry) {
+    if (values) {
+      json.appendByte((byte) '"').appendByte((byte) ',');
     }
     json.appendBytes(REVISION).appendBytes(ascii(Long.toString(entry.revision())));
     if (entry.expiresAt() != null) {

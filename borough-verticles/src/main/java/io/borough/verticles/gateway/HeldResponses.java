@@ -7,11 +7,11 @@ import io.borough.impl.transport.ForcedClose;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
+import io.vertx.core.http.HttpHeaders;
+import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
-import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /**
@@ -23,6 +23,7 @@ final class HeldResponses {
   static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(30);
 
   private static final int LARGE_BYTES = 64 * 1_024; // takes a millisecond or less on the event loop
+  private static final int PIECE_BYTES = 128 * 1_024; // the piece that waits for the client, at most
 
   private final Vertx vertx;
   private final ByteBudget.Account budget;
@@ -34,50 +35,39 @@ final class HeldResponses {
   }
 
   /**
-   * Makes the body of a response and sends it, or {@code OVERLOADED} when there is no room for it. A large one is made
-   * by a worker.
+   * Sends a response whose body is made piece by piece, or {@code OVERLOADED} when there is no room. A large one is
+   * chunked, and made as fast as the client reads.
    *
-   * @param sourceBytes the size of the values that the body is made of
-   * @param maxBytes returns the most bytes of the body; may read all values
-   * @param body appends the body to a buffer
+   * @param sourceBytes the size of what the pieces are made of, which stays in memory until the last one
    */
-  void make(HttpExchange exchange, String contentType, long sourceBytes, LongSupplier maxBytes, Consumer<Buffer> body) {
+  void send(HttpExchange exchange, String contentType, long sourceBytes, Iterator<Buffer> pieces) {
     if (sourceBytes <= LARGE_BYTES) {
-      send(exchange, contentType, made(maxBytes.getAsLong(), body));
-    } else if (budget.tryReserve(sourceBytes)) {
-      vertx.executeBlocking(() -> madeWithinBudget(sourceBytes, maxBytes.getAsLong(), body), false)
-          .onSuccess(made -> {
-            budget.release(made.length());
-            if (exchange.isOpen()) {
-              send(exchange, contentType, made);
-            }
-          })
-          .onFailure(cause -> refuse(exchange, Failures.of(cause)));
+      BodyChunks body = new BodyChunks();
+      pieces.forEachRemaining(body::add);
+      send(exchange, contentType, body.take());
+    } else if (budget.tryReserve(sourceBytes + PIECE_BYTES)) {
+      sinceNanos.put(exchange, System.nanoTime());
+      exchange.onEnd(() -> {
+        sinceNanos.remove(exchange);
+        budget.release(sourceBytes + PIECE_BYTES);
+      });
+      exchange.response().putHeader(HttpHeaders.CONTENT_TYPE, contentType).setChunked(true);
+      writeNext(exchange, pieces);
     } else {
       refuse(exchange, ByteBudget.exhausted());
     }
   }
 
-  /** Exchanges the reservation of the values for one of the body, or for none when it throws. On a worker. */
-  private Buffer madeWithinBudget(long sourceBytes, long maxBytes, Consumer<Buffer> body) {
-    budget.release(sourceBytes); // first, because only an empty account takes more than its share
-    if (!budget.tryReserve(maxBytes)) {
-      throw ByteBudget.exhausted();
+  private void writeNext(HttpExchange exchange, Iterator<Buffer> pieces) {
+    if (exchange.isEnded()) {
+      return;
+    } else if (!pieces.hasNext()) {
+      HttpResponses.endStreamed(exchange, Buffer.buffer());
+      return;
     }
-    try {
-      Buffer made = made(maxBytes, body);
-      budget.reserve(made.length());
-      return made;
-    } finally {
-      budget.release(maxBytes);
-    }
-  }
-
-  /** Returns a body in a buffer with little spare room, which would not be counted while the client reads. */
-  private static Buffer made(long maxBytes, Consumer<Buffer> body) {
-    Buffer made = Buffer.buffer((int) maxBytes);
-    body.accept(made);
-    return made.length() < maxBytes - maxBytes / 8 ? made.copy() : made;
+    exchange.write(pieces.next()) // the next piece in a task of its own, so that other requests go between
+        .onSuccess(written -> vertx.runOnContext(later -> writeNext(exchange, pieces)))
+        .onFailure(cause -> exchange.reset());
   }
 
   /** Sends a response with a body, or {@code OVERLOADED} when the body does not fit. */
@@ -130,6 +120,8 @@ final class HeldResponses {
   void endStalled(long now) {
     sinceNanos.entrySet().stream()
         .takeWhile(each -> now - each.getValue() > PATIENCE_NANOS)
-        .forEach(each -> ForcedClose.now(each.getKey().request().connection()));
+        .map(each -> each.getKey().request().connection())
+        .toList() // because closing a connection removes its responses
+        .forEach(ForcedClose::now);
   }
 }

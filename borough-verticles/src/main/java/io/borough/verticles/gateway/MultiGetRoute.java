@@ -4,11 +4,11 @@ import io.borough.Entry;
 import io.borough.error.ErrorCode;
 import io.vertx.core.buffer.Buffer;
 import java.util.List;
+import java.util.Objects;
 
 /** Reads many keys from one snapshot. */
 final class MultiGetRoute {
-  private static final Buffer NULL = Buffer.buffer("null");
-  private static final int FIELDS_BYTES = 96; // of an entry's object besides its value, at most
+  private static final int ENTRY_BYTES = 192; // of an entry and its buffers, besides the key and the value
 
   private final GatewayNode node;
   private final BodyReader bodies;
@@ -33,7 +33,7 @@ final class MultiGetRoute {
             body -> json.parse(body, (place, item) -> key(place, item, encoding))
                 .compose(keys -> reads.run(exchange, target.partition(), keys,
                     () -> node.entries(target.partition(), keys, exchange.remainingMs()), MultiGetRoute::bytes)))
-        .onSuccess(entries -> found(exchange, entries, new EntryJson(encoding, false, true)))
+        .onSuccess(entries -> found(exchange, entries, encoding))
         .onFailure(exchange::fail);
   }
 
@@ -44,34 +44,15 @@ final class MultiGetRoute {
     return encoding.decode(place, text);
   }
 
-  private void found(HttpExchange exchange, List<Entry> entries, EntryJson writer) {
+  private void found(HttpExchange exchange, List<Entry> entries, ByteEncoding encoding) {
     if (exchange.isOpen()) {
-      responses.make(exchange, HttpResponses.JSON, bytes(entries), () -> maxJsonBytes(entries, writer.encoding()),
-          array -> append(array, entries, writer));
+      long bytes = bytes(entries)
+          + entries.stream().filter(Objects::nonNull).mapToLong(entry -> ENTRY_BYTES + entry.key().length()).sum();
+      responses.send(exchange, HttpResponses.JSON, bytes, new EntryArrayText(entries, encoding));
     }
-  }
-
-  private static long maxJsonBytes(List<Entry> entries, ByteEncoding encoding) {
-    return 2 + entries.stream()
-        .mapToLong(entry -> entry == null ? NULL.length() + 1 : FIELDS_BYTES + encoding.jsonBytes(entry.value())).sum();
   }
 
   private static long bytes(List<Entry> entries) {
     return entries.stream().mapToLong(entry -> entry == null ? 0 : entry.value().length()).sum();
-  }
-
-  private static void append(Buffer array, List<Entry> entries, EntryJson writer) {
-    array.appendByte((byte) '[');
-    for (int i = 0; i < entries.size(); i++) {
-      if (i > 0) {
-        array.appendByte((byte) ',');
-      }
-      if (entries.get(i) == null) {
-        array.appendBuffer(NULL);
-      } else {
-        writer.append(array, entries.get(i));
-      }
-    }
-    array.appendByte((byte) ']');
   }
 }

@@ -62,16 +62,24 @@ final class RequestRoute {
       BodyReader.sendContinue(request);
       send(exchange, target, Payload.of(null), body).onFailure(cause -> responses.sendFailure(exchange, cause));
     } else {
-      bodies
-          .start(exchange, maxBodyBytes, start -> decoding(start.whole() ? kind : null, start.bytes(), () -> {
-            Object body = start.whole() ? kind.body(start.bytes(), contentType) : null;
-            RequestBodyStream stream = start.whole() ? new RequestBodyStream(context(), request, start.bytes(), true)
-                : bodies.stream(context(), exchange, start.bytes());
-            // A handler may stream its reply for hours and never read this stream, whose bytes count until then.
-            return send(exchange, target, Payload.of(body), stream).compose(replying -> stream.startTaken());
-          }))
+      bodies.start(exchange, maxBodyBytes, start -> sendBegun(exchange, target, start, contentType))
           .onFailure(cause -> responses.sendFailure(exchange, cause));
     }
+  }
+
+  /**
+   * Passes on a request whose body was read, or its beginning.
+   *
+   * @return completes when these bytes are no longer held: a handler may stream its reply for hours and never read them
+   */
+  private Future<Void> sendBegun(HttpExchange exchange, PartitionRoutes.Target target, BodyReader.Start start,
+      String contentType) {
+    ContentKind kind = ContentKind.of(contentType);
+    RequestBodyStream stream = start.whole() ? new RequestBodyStream(context(), exchange.request(), start.bytes(), true)
+        : bodies.stream(context(), exchange, start.bytes());
+    return decoding(start.whole() ? kind : null, start.bytes(),
+        () -> send(exchange, target, Payload.of(start.whole() ? kind.body(start.bytes(), contentType) : null), stream))
+        .compose(replying -> stream.startTaken());
   }
 
   private Future<Void> decoding(ContentKind kind, Buffer body, Supplier<Future<Void>> use) {

@@ -80,7 +80,7 @@ final class ScanRoute {
       if (exchange.isEnded()) {
         return; // delivered before the close took effect
       }
-      long bytes = entry.value() == null ? 0 : entry.value().length();
+      long bytes = sizeOf(entry);
       if (room.fits(bytes)) {
         write(entry);
       } else {
@@ -96,6 +96,12 @@ final class ScanRoute {
           }
         });
       }
+    }
+
+    /** Returns the size by which a room counts an entry. A room has twice this size for the entry's text. */
+    private long sizeOf(Entry entry) {
+      int bytes = entry.value() == null ? 0 : entry.value().length();
+      return bytes < CHUNK_BYTES ? bytes : Math.max(bytes, lines.encoding().jsonBytes(entry.value()) / 2);
     }
 
     private void resume() {

@@ -10,8 +10,8 @@ import java.util.Set;
 import java.util.function.LongUnaryOperator;
 
 /**
- * Bounds the bytes that scans and blobs hold for slow clients: a page, and the largest entry of it twice more, as text
- * and in the connection's queue.
+ * Bounds the bytes that scans and blobs hold for slow clients: a page, and twice the largest entry of it for that
+ * entry's text.
  *
  * <p>How large the entries will be is not known before they are read. So a scan begins with room for the largest, and
  * gives back what its entries do not need. A stream without room waits for its turn. Meanwhile clients that have read

@@ -74,7 +74,8 @@ class LauncherTest {
   void javaOptsComeAfterTheFlagsOfTheScript() throws Exception {
     List<String> lines = run(List.of("node"), "-Xmx64m -Da=b").lines;
 
-    assertThat(lines).containsSubsequence("-XX:MaxRAMPercentage=25", "-Xmx64m", "-Da=b", "-cp");
+    assertThat(lines).containsSubsequence(
+        "-XX:MaxRAMPercentage=25", "-XX:G1HeapRegionSize=4m", "-Xmx64m", "-Da=b", "-cp");
   }
 
   /** A node that does not use the archive starts twice as slowly, and nobody would notice. */

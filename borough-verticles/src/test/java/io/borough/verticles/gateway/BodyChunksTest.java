@@ -12,7 +12,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @UnitTest
 class BodyChunksTest {
   @ParameterizedTest(name = "seed {0}")
-  @ValueSource(ints = {0, 1, 2, 3, 50, 500})
+  @ValueSource(ints = {0, 1, 2, 3, 50, 500, 2_000})
   void chunksOfAnySizeBecomeTheBodyWithoutSpareRoom(int count) {
     Random random = new Random(count);
     BodyChunks chunks = new BodyChunks();

@@ -8,6 +8,7 @@ import io.borough.testing.Trials;
 import io.borough.testing.UnitTest;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonArray;
+import java.util.Base64;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -27,6 +28,20 @@ class ByteEncodingTest {
       byte[] bytes = values.bytes(100);
       Buffer buffer = Buffer.buffer(bytes);
       assertThat(ByteEncoding.BASE64.decode("key", read(ByteEncoding.BASE64, buffer))).isEqualTo(buffer);
+    });
+  }
+
+  /** A slice may end within a character, or within bytes that are none. */
+  @Test
+  void aLongTextIsTheSameAsIfItWereNotSliced() {
+    Trials.run(100, values -> {
+      Buffer bytes = Buffer.buffer();
+      boolean valid = values.bytes(1).length == 0;
+      while (bytes.length() < 50_000) {
+        bytes.appendBytes(values.bytes(valid ? 0 : 5)).appendString("x".repeat(values.bytes(2).length) + "😀€ä");
+      }
+      assertThat(read(ByteEncoding.UTF8, bytes)).isEqualTo(bytes.toString());
+      assertThat(read(ByteEncoding.BASE64, bytes)).isEqualTo(Base64.getEncoder().encodeToString(bytes.getBytes()));
     });
   }
 

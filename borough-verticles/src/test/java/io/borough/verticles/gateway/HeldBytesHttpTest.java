@@ -12,6 +12,8 @@ import io.borough.testing.SilentSource;
 import io.borough.testing.UnitTest;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
+import io.vertx.core.json.JsonArray;
+import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -74,31 +76,39 @@ class HeldBytesHttpTest {
     gateway.awaitIdle();
   }
 
-  /** JSON has six bytes for a zero: the values of one such read took three times what was counted. */
+  /** JSON has six bytes for a zero: three such values in one array of text ended a node with the collector G1. */
   @Test
-  void aTextThatWouldBeLargerThanTheBudgetIsNotMade() {
+  void aTextThatIsLargerThanTheBudgetIsMadeAsItIsRead() throws IOException {
     byte[] key = {'k'};
     gateway.node().entries("p").put(key, new Entry(Buffer.buffer(key), Buffer.buffer(new byte[MIB]), 1));
-    String json = "Content-Type: application/json";
-    String reads = "/partitions/p/reads?encoding=utf8";
+    byte[] keys = "[\"k\",\"k\",\"none\",\"k\"]".getBytes(UTF_8);
+    for (boolean reads : List.of(true, false)) {
+      try (RawHttp http = new RawHttp(gateway.port(), 4_096)) {
+        http.request("POST", "/partitions/p/reads?encoding=utf8", keys, "Content-Type: application/json");
+        RawHttp.Answer head = http.readHead();
 
-    assertThat(gateway.send("POST", reads, "[\"k\",\"k\",\"k\"]", json).code()).isEqualTo("OVERLOADED");
-    assertThat(gateway.send("POST", reads, "[\"k\",\"none\"]", json).text()).hasSizeGreaterThan(6 * MIB)
-        .endsWith(",null]");
-
-    gateway.awaitIdle();
-    Awaitility.await().until(() -> budget.reserved() == 0);
+        assertThat(head.status()).isEqualTo(200);
+        Awaitility.await().until(() -> budget.reserved() > 3L * MIB && budget.reserved() < 4L * MIB);
+        if (reads) {
+          JsonObject zeros = new JsonObject().put("value", "\0".repeat(MIB)).put("revision", 1);
+          JsonArray read = http.readBody(head.status(), head.headers()).array();
+          assertThat(read.equals(new JsonArray().add(zeros).add(zeros).addNull().add(zeros))).isTrue();
+        }
+      }
+      Awaitility.await().until(() -> budget.reserved() == 0);
+    }
   }
 
   /** A subscription lasts for hours, and its handler has the body as a value. */
   @Test
   void aBodyWhoseStreamNobodyReadsCountsWhileTheReplyStreams() throws IOException {
     gateway.node().handler = request -> Future.succeededFuture(Payload.of(null).stream("body", new SilentSource()));
+    byte[] json = ("[" + "{},".repeat(10_000) + "0]").getBytes(UTF_8);
     try (RawHttp http = new RawHttp(gateway.port())) {
-      http.request("POST", "/partitions/p/requests", "x".repeat(MIB).getBytes(UTF_8), "Content-Type: text/plain");
+      http.request("POST", "/partitions/p/requests", json, "Content-Type: application/json");
       assertThat(http.readHead().status()).isEqualTo(200);
       assertThat(gateway.ask("GET", "/partitions/p/entries/none").status()).isEqualTo(404);
-      assertThat(budget.reserved()).isGreaterThanOrEqualTo(MIB);
+      assertThat(budget.reserved()).as("the text, and not its objects").isEqualTo(json.length);
     }
     Awaitility.await().until(() -> budget.reserved() == 0);
   }

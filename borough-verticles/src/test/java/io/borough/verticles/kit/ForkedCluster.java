@@ -32,6 +32,10 @@ public final class ForkedCluster implements AutoCloseable {
   private static final long SETTLE_SECONDS = 120;
   private static final int LOG_LINES = 30;
 
+  /** The system property {@code borough.nodeFlags} adds flags, such as another collector, with blanks between them. */
+  private static final List<String> JVM_FLAGS =
+      List.of(("-Xmx256m " + System.getProperty("borough.nodeFlags", "")).strip().split("\\s+"));
+
   private final Path folder;
   private final List<String> flags;
   private final List<ForkedNode> nodes = new ArrayList<>();
@@ -81,7 +85,7 @@ public final class ForkedCluster implements AutoCloseable {
       List<String> all = new ArrayList<>(List.of("--http-port", "0", "--config", options.toString()));
       all.addAll(flags);
       all.addAll(Arrays.asList(more));
-      return new ForkedNode(own, List.of("-Xmx256m"), all);
+      return new ForkedNode(own, JVM_FLAGS, all);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
