@@ -171,7 +171,7 @@ final class RejoiningClusterManager implements ClusterManager {
       joined = true;
     }
     watch(instance);
-    registrationListener.registrationsLost(); // those that it remembers are of the former members
+    registrationListener.registrationsLost(); // Vert.x 5.1 ignores it, and keeps a route until its next update
     for (Consumer each : List.copyOf(consumers)) {
       publish(each, (added, failure) -> {
         if (failure != null) {
