@@ -1,6 +1,7 @@
 package io.borough.options;
 
 import io.vertx.core.json.JsonObject;
+import java.util.List;
 
 /**
  * A node's settings.
@@ -9,7 +10,7 @@ import io.vertx.core.json.JsonObject;
  * that makes a node calls it. The sizes, {@code shards}, {@code redundancy} and the Raft settings should be the same on
  * every node of a cluster.
  */
-public final class BoroughOptions extends NodeOptions<BoroughOptions> {
+public final class BoroughOptions extends AbstractOptions<BoroughOptions> implements ErasedSetters<BoroughOptions> {
   /** A name for applications that run one cluster. */
   public static final String DEFAULT_CLUSTER_NAME = "borough";
 
@@ -31,9 +32,98 @@ public final class BoroughOptions extends NodeOptions<BoroughOptions> {
   /** 4 MiB: a batch is one log entry, which delays the entries behind it while it is sent. */
   public static final int DEFAULT_MAX_BATCH_BYTES = 4 * Checks.MIB;
 
+  /** The loopback address: other machines reach a node only when its host was set. */
+  public static final String DEFAULT_HOST = "127.0.0.1";
+
+  /**
+   * 0: any free port, so that several nodes can share a machine. Set a port when other nodes name this one in their
+   * {@code base}.
+   */
+  public static final int DEFAULT_PORT = 0;
+
+  /** 0: any free port; other nodes learn it when they connect. */
+  public static final int DEFAULT_BUS_PORT = 0;
+
+  /** 0: any free port; other nodes learn it when they connect. */
+  public static final int DEFAULT_RAFT_PORT = 0;
+
+  /** -1: off, so that no port is opened that was not asked for. */
+  public static final int DEFAULT_HTTP_PORT = -1;
+
+  /** None: other nodes reach the node by the address that {@code host} has on this machine. */
+  public static final String DEFAULT_ADVERTISED_HOST = "";
+
+  /** 0: the port that is bound. */
+  public static final int DEFAULT_ADVERTISED_PORT = 0;
+
+  /** 0: the port that is bound. */
+  public static final int DEFAULT_ADVERTISED_BUS_PORT = 0;
+
+  /** 0: the port that is bound. */
+  public static final int DEFAULT_ADVERTISED_RAFT_PORT = 0;
+
+  /** 0: the port that is bound. */
+  public static final int DEFAULT_ADVERTISED_HTTP_PORT = 0;
+
+  /** DATA: most nodes hold data. */
+  public static final Role DEFAULT_ROLE = Role.DATA;
+
+  /** A folder in the working directory. */
+  public static final String DEFAULT_DATA_DIR = "borough-data";
+
+  /** None: any two nodes may hold copies of the same shard. */
+  public static final String DEFAULT_ZONE = "";
+
+  /** 1: all nodes should hold the same number of replicas. */
+  public static final int DEFAULT_WEIGHT = 1;
+
+  /** 5,000 ms: two elections fit in it, so that an operation outlasts the failure of a leader. */
+  public static final long DEFAULT_REQUEST_TIMEOUT_MS = RequestOptions.DEFAULT_TIMEOUT_MS;
+
+  /** 1,024: at 5 ms a request that is 200,000 requests a second. */
+  public static final int DEFAULT_MAX_REQUESTS_IN_FLIGHT = 1_024;
+
+  /**
+   * 60,000 ms: opening a few gigabytes and replaying their log takes some seconds; a minute means that something is
+   * wrong.
+   */
+  public static final long DEFAULT_START_TIMEOUT_MS = 60_000;
+
   private static final int ENTRY_FRAME_BYTES = 64 * Checks.KIB; // what frames a batch in the log, many times over
 
-  private static final OptionSchema SCHEMA = new OptionSchema(NodeOptions.SCHEMA);
+  private static final OptionSchema SCHEMA = new OptionSchema();
+  private static final Option<String> HOST =
+      SCHEMA.text("host", DEFAULT_HOST, host -> Checks.host("host", host));
+  private static final Option<Integer> PORT = SCHEMA.int32("port", DEFAULT_PORT, 0, 65_535);
+  private static final Option<Integer> BUS_PORT = SCHEMA.int32("busPort", DEFAULT_BUS_PORT, 0, 65_535);
+  private static final Option<Integer> RAFT_PORT = SCHEMA.int32("raftPort", DEFAULT_RAFT_PORT, 0, 65_535);
+  private static final Option<Integer> HTTP_PORT = SCHEMA.int32("httpPort", DEFAULT_HTTP_PORT, -1, 65_535);
+  private static final Option<String> ADVERTISED_HOST =
+      SCHEMA.text("advertisedHost", DEFAULT_ADVERTISED_HOST, host -> Checks.hostOrNone("advertisedHost", host));
+  private static final Option<Integer> ADVERTISED_PORT =
+      SCHEMA.int32("advertisedPort", DEFAULT_ADVERTISED_PORT, 0, 65_535);
+  private static final Option<Integer> ADVERTISED_BUS_PORT =
+      SCHEMA.int32("advertisedBusPort", DEFAULT_ADVERTISED_BUS_PORT, 0, 65_535);
+  private static final Option<Integer> ADVERTISED_RAFT_PORT =
+      SCHEMA.int32("advertisedRaftPort", DEFAULT_ADVERTISED_RAFT_PORT, 0, 65_535);
+  private static final Option<Integer> ADVERTISED_HTTP_PORT =
+      SCHEMA.int32("advertisedHttpPort", DEFAULT_ADVERTISED_HTTP_PORT, 0, 65_535);
+  private static final Option<List<String>> BASE =
+      SCHEMA.texts("base", 1_024, address -> Checks.hostAndPort("base", address));
+  private static final Option<Role> ROLE = SCHEMA.constant("role", DEFAULT_ROLE);
+  private static final Option<List<String>> HTTP_HOSTS =
+      SCHEMA.texts("httpHosts", 256, host -> Checks.httpHost("httpHosts", host));
+  private static final Option<List<String>> HTTP_CORS =
+      SCHEMA.texts("httpCors", 256, origin -> Checks.origin("httpCors", origin));
+  private static final Option<String> DATA_DIR = SCHEMA.text("dataDir", DEFAULT_DATA_DIR, 1, 4_096);
+  private static final Option<String> ZONE = SCHEMA.text("zone", DEFAULT_ZONE, 0, 64);
+  private static final Option<Integer> WEIGHT = SCHEMA.int32("weight", DEFAULT_WEIGHT, 1, 100);
+  private static final Option<Long> REQUEST_TIMEOUT_MS =
+      SCHEMA.int64("requestTimeoutMs", DEFAULT_REQUEST_TIMEOUT_MS, 1, RequestOptions.MAX_TIMEOUT_MS);
+  private static final Option<Integer> MAX_REQUESTS_IN_FLIGHT =
+      SCHEMA.int32("maxRequestsInFlight", DEFAULT_MAX_REQUESTS_IN_FLIGHT, 1, 1_000_000);
+  private static final Option<Long> START_TIMEOUT_MS =
+      SCHEMA.int64("startTimeoutMs", DEFAULT_START_TIMEOUT_MS, 100, 3_600_000);
   private static final Option<String> CLUSTER_NAME =
       SCHEMA.text("clusterName", DEFAULT_CLUSTER_NAME, name -> Checks.clusterName("clusterName", name));
   private static final Option<Transport> TRANSPORT = SCHEMA.constant("transport", DEFAULT_TRANSPORT);
@@ -110,8 +200,399 @@ public final class BoroughOptions extends NodeOptions<BoroughOptions> {
     return this;
   }
 
+  /** Checks that each advertised port belongs to a port that stays the same. */
+  private void validateAddresses() {
+    mustBeFixed("advertisedPort", getAdvertisedPort(), "port", getPort());
+    mustBeFixed("advertisedBusPort", getAdvertisedBusPort(), "busPort", getBusPort());
+    mustBeFixed("advertisedRaftPort", getAdvertisedRaftPort(), "raftPort", getRaftPort());
+    mustBeFixed("advertisedHttpPort", getAdvertisedHttpPort(), "httpPort", getHttpPort());
+  }
+
+  private static void mustBeFixed(String advertised, int wanted, String bound, int port) {
+    Checks.that(wanted == 0 || port > 0, advertised + ": " + wanted + " leads to no port, because " + bound + " is "
+        + port);
+  }
+
   private static void atMost(String lesser, long value, String greater, long most) {
     Checks.that(value <= most, greater + ": " + most + " is less than " + lesser + ", " + value);
+  }
+
+  /** {@return the name or IP address of this machine that the node's ports bind; never null} */
+  public String getHost() {
+    return get(HOST);
+  }
+
+  /**
+   * Sets the name or IP address of this machine that the node's ports bind. Other nodes reach the node there, unless
+   * {@link #setAdvertisedHost} names another host.
+   *
+   * <p>A name is resolved once, when the node starts, and other nodes get its address. The start fails with {@code
+   * INVALID_OPTION}, and leaves nothing behind, when this machine has no such address.
+   *
+   * @param host a name, an IPv4 address, or an IPv6 address without brackets; without a port. {@code 0.0.0.0} and
+   *     {@code ::} bind every address of this machine and need an advertised host
+   * @return this
+   * @throws IllegalArgumentException when it does not have 1 to 255 characters, or contains a space or a port
+   */
+  @Override
+  public BoroughOptions setHost(String host) {
+    return set(HOST, host);
+  }
+
+  /** {@return the name or IP address at which others reach this node; empty for that of {@code host}; never null} */
+  public String getAdvertisedHost() {
+    return get(ADVERTISED_HOST);
+  }
+
+  /**
+   * Sets the name or IP address at which other nodes reach this one.
+   *
+   * <p>The ring keeps a name as it is, so that other nodes find the node by it after a restart with another address.
+   * As long as the node runs they connect to its address: that of {@code host}, or the one that the advertised host has
+   * when the node starts, if it is an address itself or {@code host} stands for every address of this machine. Then the
+   * start fails with {@code INVALID_OPTION} when the name has no address.
+   *
+   * @param advertisedHost a name or an IP address, without a port; empty by default, for the address of {@code host}
+   * @return this
+   * @throws IllegalArgumentException when it has more than 255 characters, or contains a space or a port
+   */
+  @Override
+  public BoroughOptions setAdvertisedHost(String advertisedHost) {
+    return set(ADVERTISED_HOST, advertisedHost);
+  }
+
+  /** {@return the port at which others reach the cluster (Hazelcast); 0 for the bound one; 0 to 65,535} */
+  public int getAdvertisedPort() {
+    return get(ADVERTISED_PORT);
+  }
+
+  /**
+   * Sets the port at which others reach the cluster (Hazelcast), where it is another than the bound one, as behind NAT.
+   *
+   * @param advertisedPort 0 to 65,535; 0 by default; 0 for the bound port
+   * @return this
+   * @throws IllegalArgumentException when out of that range
+   */
+  @Override
+  public BoroughOptions setAdvertisedPort(int advertisedPort) {
+    return set(ADVERTISED_PORT, advertisedPort);
+  }
+
+  /** {@return the port at which others reach the event bus; 0 for the bound one; 0 to 65,535} */
+  public int getAdvertisedBusPort() {
+    return get(ADVERTISED_BUS_PORT);
+  }
+
+  /**
+   * Sets the port at which others reach the event bus, where it is another than the bound one, as behind NAT.
+   *
+   * @param advertisedBusPort 0 to 65,535; 0 by default; 0 for the bound port
+   * @return this
+   * @throws IllegalArgumentException when out of that range
+   */
+  @Override
+  public BoroughOptions setAdvertisedBusPort(int advertisedBusPort) {
+    return set(ADVERTISED_BUS_PORT, advertisedBusPort);
+  }
+
+  /** {@return the port at which others reach Raft; 0 for the bound one; 0 to 65,535} */
+  public int getAdvertisedRaftPort() {
+    return get(ADVERTISED_RAFT_PORT);
+  }
+
+  /**
+   * Sets the port at which others reach Raft, where it is another than the bound one, as behind NAT.
+   *
+   * @param advertisedRaftPort 0 to 65,535; 0 by default; 0 for the bound port
+   * @return this
+   * @throws IllegalArgumentException when out of that range
+   */
+  @Override
+  public BoroughOptions setAdvertisedRaftPort(int advertisedRaftPort) {
+    return set(ADVERTISED_RAFT_PORT, advertisedRaftPort);
+  }
+
+  /** {@return the port at which others reach the HTTP gateway; 0 for the bound one; 0 to 65,535} */
+  public int getAdvertisedHttpPort() {
+    return get(ADVERTISED_HTTP_PORT);
+  }
+
+  /**
+   * Sets the port at which others reach the HTTP gateway, where it is another than the bound one, as behind NAT.
+   *
+   * @param advertisedHttpPort 0 to 65,535; 0 by default; 0 for the bound port
+   * @return this
+   * @throws IllegalArgumentException when out of that range
+   */
+  @Override
+  public BoroughOptions setAdvertisedHttpPort(int advertisedHttpPort) {
+    return set(ADVERTISED_HTTP_PORT, advertisedHttpPort);
+  }
+
+  /** {@return the port of the cluster (Hazelcast), which {@code base} of other nodes names; 0 to 65,535} */
+  public int getPort() {
+    return get(PORT);
+  }
+
+  /**
+   * Sets the port of the cluster (Hazelcast), which {@code base} of other nodes names.
+   *
+   * @param port 0 to 65,535; 0 by default; 0 for any free port
+   * @return this
+   * @throws IllegalArgumentException when out of that range
+   */
+  @Override
+  public BoroughOptions setPort(int port) {
+    return set(PORT, port);
+  }
+
+  /** {@return the port of the event bus; 0 to 65,535} */
+  public int getBusPort() {
+    return get(BUS_PORT);
+  }
+
+  /**
+   * Sets the port of the event bus.
+   *
+   * @param busPort 0 to 65,535; 0 by default; 0 for any free port
+   * @return this
+   * @throws IllegalArgumentException when out of that range
+   */
+  @Override
+  public BoroughOptions setBusPort(int busPort) {
+    return set(BUS_PORT, busPort);
+  }
+
+  /** {@return the port of Raft; 0 to 65,535} */
+  public int getRaftPort() {
+    return get(RAFT_PORT);
+  }
+
+  /**
+   * Sets the port of Raft.
+   *
+   * @param raftPort 0 to 65,535; 0 by default; 0 for any free port
+   * @return this
+   * @throws IllegalArgumentException when out of that range
+   */
+  @Override
+  public BoroughOptions setRaftPort(int raftPort) {
+    return set(RAFT_PORT, raftPort);
+  }
+
+  /** {@return the port of the HTTP gateway; -1 to 65,535} */
+  public int getHttpPort() {
+    return get(HTTP_PORT);
+  }
+
+  /**
+   * Sets the port of the HTTP gateway.
+   *
+   * @param httpPort -1 to 65,535; -1 by default; 0 for any free port, -1 for none
+   * @return this
+   * @throws IllegalArgumentException when out of that range
+   */
+  @Override
+  public BoroughOptions setHttpPort(int httpPort) {
+    return set(HTTP_PORT, httpPort);
+  }
+
+  /**
+   * {@return the addresses at which the node looks for other nodes; host:port of each; an unchangeable list, empty by
+   * default}
+   */
+  public List<String> getBase() {
+    return get(BASE);
+  }
+
+  /**
+   * Sets the addresses at which the node looks for other nodes when it starts. It joins only the cluster of a node that
+   * is named here. With an empty list and an empty data folder it founds a cluster, or joins the only one on its Vert.x
+   * cluster.
+   *
+   * <p>A name stands for each of its addresses. It is resolved each time that the node looks for other nodes, so
+   * it may become resolvable after the node has started.
+   *
+   * @param base host:port of up to 1,024 nodes, the host being a name or an address and the port their {@code port}
+   *     (on a Vert.x of the application's own: the port of its Hazelcast), 1 to 65,535; copied
+   * @return this
+   * @throws IllegalArgumentException when an address is malformed or there are too many
+   */
+  @Override
+  public BoroughOptions setBase(List<String> base) {
+    return set(BASE, base);
+  }
+
+  /** {@return the role of the node; never null} */
+  public Role getRole() {
+    return get(ROLE);
+  }
+
+  /**
+   * Sets the role of the node.
+   *
+   * @param role {@link Role#DATA} by default
+   * @return this
+   */
+  @Override
+  public BoroughOptions setRole(Role role) {
+    return set(ROLE, role);
+  }
+
+  /**
+   * {@return the further names that clients may use for the HTTP gateway; hosts as {@link #setHttpHosts} takes them; an
+   * unchangeable list, empty by default}
+   */
+  public List<String> getHttpHosts() {
+    return get(HTTP_HOSTS);
+  }
+
+  /**
+   * Sets the further names that clients may use for the HTTP gateway in the {@code Host} header of their requests. A
+   * web page can make a browser send requests to the gateway under a name of the page's own, so other names are refused
+   * ({@code HOST_REFUSED}). IP addresses, {@code localhost} and {@link #getHost()} need no entry.
+   *
+   * @param httpHosts up to 256 of: a name, which counts with any port; {@code name:port}, with that port only; or
+   *     {@code *}, which accepts every name, and so requests of every web page that a user of the gateway visits;
+   *     copied
+   * @return this
+   * @throws IllegalArgumentException when an entry is malformed or there are too many
+   */
+  @Override
+  public BoroughOptions setHttpHosts(List<String> httpHosts) {
+    return set(HTTP_HOSTS, httpHosts);
+  }
+
+  /** {@return the web sites whose pages may use the HTTP gateway; origins; an unchangeable list, empty by default} */
+  public List<String> getHttpCors() {
+    return get(HTTP_CORS);
+  }
+
+  /**
+   * Sets the web sites whose pages may use the HTTP gateway from their users' browsers (CORS). Without tokens these
+   * pages may do everything.
+   *
+   * @param httpCors up to 256 origins as browsers send them, such as {@code https://app.example} or {@code
+   *     http://localhost:3000}; copied
+   * @return this
+   * @throws IllegalArgumentException when an entry is malformed or there are too many
+   */
+  @Override
+  public BoroughOptions setHttpCors(List<String> httpCors) {
+    return set(HTTP_CORS, httpCors);
+  }
+
+  /** {@return the folder of the node's data and identity; a path; never null} */
+  public String getDataDir() {
+    return get(DATA_DIR);
+  }
+
+  /**
+   * Sets the folder of the node's data and identity.
+   *
+   * <p>One node uses a folder at a time. A CLIENT uses none. At the start the folder, also an existing one, is made
+   * private to the user of the process.
+   *
+   * @param dataDir a path
+   * @return this
+   * @throws IllegalArgumentException when it has not 1 to 4,096 characters
+   */
+  @Override
+  public BoroughOptions setDataDir(String dataDir) {
+    return set(DATA_DIR, dataDir);
+  }
+
+  /**
+   * Returns the failure domain of this node, such as its rack or data centre. Copies of a shard are placed in different
+   * zones when there are enough zones.
+   *
+   * @return a name; empty for none; never null
+   */
+  public String getZone() {
+    return get(ZONE);
+  }
+
+  /**
+   * Sets the failure domain of this node, such as its rack or data centre. Copies of a shard are placed in different
+   * zones when there are enough zones.
+   *
+   * @param zone a name; empty for none
+   * @return this
+   * @throws IllegalArgumentException when it has not 0 to 64 characters
+   */
+  @Override
+  public BoroughOptions setZone(String zone) {
+    return set(ZONE, zone);
+  }
+
+  /** {@return the number of replicas that the node should hold, relative to other nodes; 1 to 100} */
+  public int getWeight() {
+    return get(WEIGHT);
+  }
+
+  /**
+   * Sets the number of replicas that the node should hold, relative to other nodes.
+   *
+   * @param weight 1 to 100; 1 by default
+   * @return this
+   * @throws IllegalArgumentException when out of that range
+   */
+  @Override
+  public BoroughOptions setWeight(int weight) {
+    return set(WEIGHT, weight);
+  }
+
+  /** {@return the default deadline of operations on partitions; milliseconds, 1 to 3,600,000} */
+  public long getRequestTimeoutMs() {
+    return get(REQUEST_TIMEOUT_MS);
+  }
+
+  /**
+   * Sets the default deadline of operations on partitions.
+   *
+   * @param requestTimeoutMs milliseconds, 1 to 3,600,000; 5,000 by default; counted from the call
+   * @return this
+   * @throws IllegalArgumentException when out of that range
+   */
+  @Override
+  public BoroughOptions setRequestTimeoutMs(long requestTimeoutMs) {
+    return set(REQUEST_TIMEOUT_MS, requestTimeoutMs);
+  }
+
+  /** {@return the largest number of requests that one handler instance has open at once; 1 to 1,000,000} */
+  public int getMaxRequestsInFlight() {
+    return get(MAX_REQUESTS_IN_FLIGHT);
+  }
+
+  /**
+   * Sets the largest number of requests that one handler instance has open at once.
+   *
+   * <p>Past this bound callers get {@code OVERLOADED}.
+   *
+   * @param maxRequestsInFlight 1 to 1,000,000; 1,024 by default
+   * @return this
+   * @throws IllegalArgumentException when out of that range
+   */
+  @Override
+  public BoroughOptions setMaxRequestsInFlight(int maxRequestsInFlight) {
+    return set(MAX_REQUESTS_IN_FLIGHT, maxRequestsInFlight);
+  }
+
+  /** {@return how long {@code start()} and {@code join()} may take; milliseconds, 100 to 3,600,000} */
+  public long getStartTimeoutMs() {
+    return get(START_TIMEOUT_MS);
+  }
+
+  /**
+   * Sets how long {@code start()} and {@code join()} may take.
+   *
+   * @param startTimeoutMs milliseconds, 100 to 3,600,000; 60,000 by default
+   * @return this
+   * @throws IllegalArgumentException when out of that range
+   */
+  @Override
+  public BoroughOptions setStartTimeoutMs(long startTimeoutMs) {
+    return set(START_TIMEOUT_MS, startTimeoutMs);
   }
 
   /** {@return the cluster's name; 1 to 64 of the characters A-Z a-z 0-9 . _ -} */

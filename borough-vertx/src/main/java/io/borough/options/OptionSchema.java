@@ -19,13 +19,6 @@ import java.util.function.UnaryOperator;
 final class OptionSchema {
   private final List<Option<?>> options = new ArrayList<>();
 
-  OptionSchema() {}
-
-  /** Begins with the rows of a superclass. */
-  OptionSchema(OptionSchema inherited) {
-    options.addAll(inherited.options);
-  }
-
   List<Option<?>> options() {
     return options;
   }

@@ -7,9 +7,7 @@
  * io.borough.options.BoroughOptions}.
  *
  * <p>A class of options has one row for each option in its {@code OptionSchema}: the name in JSON, the default and the
- * range. {@code AbstractOptions} holds the values, and copies, reads and writes them by these rows. {@code NodeOptions}
- * has the part of {@code BoroughOptions} in which the nodes of a cluster may differ, and {@code AddressOptions} its
- * hosts and ports.
+ * range. {@code AbstractOptions} holds the values, and copies, reads and writes them by these rows.
  *
  * <p>Threads: options are for one thread at a time. Whatever takes them keeps a copy.
  */
