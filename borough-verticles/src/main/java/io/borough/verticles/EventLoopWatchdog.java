@@ -1,5 +1,6 @@
 package io.borough.verticles;
 
+import io.borough.verticles.logging.EscapingLogger;
 import io.netty.channel.EventLoop;
 import io.vertx.core.Context;
 import io.vertx.core.internal.ContextInternal;
@@ -10,7 +11,6 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Notices, on a thread of its own, when an event loop of the node's parts does not run its tasks. Raft's threads go on
@@ -22,7 +22,7 @@ import org.slf4j.LoggerFactory;
  * <p>Thread: any may call.
  */
 final class EventLoopWatchdog implements AutoCloseable {
-  private static final Logger LOG = LoggerFactory.getLogger(EventLoopWatchdog.class);
+  private static final Logger LOG = EscapingLogger.of(EventLoopWatchdog.class);
   private static final int LOOKS = 8;
 
   private final Map<EventLoop, Watched> loops = new ConcurrentHashMap<>(); // at most the loops of one Vert.x

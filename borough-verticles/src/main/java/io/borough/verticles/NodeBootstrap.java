@@ -344,6 +344,6 @@ final class NodeBootstrap implements NodeLifecycle.Run {
   private BoroughException lateness() {
     RingVerticle late = ring;
     return ErrorCode.UNAVAILABLE.failure("the node was not UP within startTimeoutMs = " + options.getStartTimeoutMs()
-        + ": " + (late == null ? "its event bus, data or handlers were still being opened" : late.waitingFor()));
+        + ": " + (late == null ? "its transport, data or handlers were still being opened" : late.waitingFor()));
   }
 }

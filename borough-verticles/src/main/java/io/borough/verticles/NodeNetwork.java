@@ -18,6 +18,7 @@ import io.borough.verticles.bus.HostResolver;
 import io.borough.verticles.bus.NodeTransport;
 import io.borough.verticles.bus.OwnVertx;
 import io.borough.verticles.bus.SeedAddresses;
+import io.borough.verticles.logging.EscapingLogger;
 import io.borough.verticles.ring.DataFolder;
 import io.borough.verticles.ring.NodeRecord;
 import io.vertx.core.Future;
@@ -28,7 +29,6 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Opens what a data node reaches others by: its Vert.x, and the event bus or sockets of its own.
@@ -36,7 +36,7 @@ import org.slf4j.LoggerFactory;
  * <p>Thread: any; {@link #open} is called once.
  */
 final class NodeNetwork {
-  private static final Logger LOG = LoggerFactory.getLogger(NodeNetwork.class);
+  private static final Logger LOG = EscapingLogger.of(NodeNetwork.class);
 
   private final BoroughOptions options;
   private final Vertx given;

@@ -1,10 +1,10 @@
 package io.borough.verticles;
 
+import io.borough.verticles.logging.EscapingLogger;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Tells how long one thread was ready to run and got no processor, as Linux counts it. A thread that does not get on
@@ -13,7 +13,7 @@ import org.slf4j.LoggerFactory;
  * <p>Thread: any may ask.
  */
 final class ProcessorQueue {
-  private static final Logger LOG = LoggerFactory.getLogger(ProcessorQueue.class);
+  private static final Logger LOG = EscapingLogger.of(ProcessorQueue.class);
 
   private final Path counts; // null where the system does not count
 

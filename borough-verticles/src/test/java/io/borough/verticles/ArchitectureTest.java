@@ -63,6 +63,13 @@ class ArchitectureTest {
         .check(classes);
   }
 
+  /** Any argument of a log line may hold a user's text, which could forge a line. */
+  @Test
+  void everyLogEscapesItsText() {
+    noClasses().that().haveNameNotMatching(".*\\.(EscapingLogger|EscapingLog)")
+        .should().dependOnClassesThat().haveSimpleName("LoggerFactory").check(classes);
+  }
+
   @Test
   void onlyStorageImportsRocksDb() {
     noClasses().that().resideOutsideOfPackage("io.borough.verticles.storage..")

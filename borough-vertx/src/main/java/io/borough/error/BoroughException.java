@@ -44,9 +44,13 @@ public abstract sealed class BoroughException extends VertxException
     return code;
   }
 
-  /** Returns the class, the code with its number, and the message, for a log line. */
+  /** Returns the class, the code with its number or a refusal's status and reason, and the message, for a log line. */
   @Override
   public final String toString() {
-    return getClass().getName() + ": " + code + " (" + code.number() + "): " + getMessage();
+    return getClass().getName() + ": " + label() + ": " + getMessage();
+  }
+
+  String label() {
+    return code + " (" + code.number() + ")";
   }
 }

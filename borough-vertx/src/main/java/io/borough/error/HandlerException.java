@@ -144,6 +144,11 @@ public final class HandlerException extends BoroughException {
     return body == null ? json : json.put("body", body());
   }
 
+  @Override
+  String label() {
+    return code() + ", " + status + " " + reason; // the code's number, 500, would be taken for the status
+  }
+
   /** Returns the failure in the text of a reply of the plain event bus. */
   static HandlerException ofReply(String text, Throwable cause) {
     try {

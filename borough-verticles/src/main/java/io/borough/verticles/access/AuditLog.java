@@ -1,12 +1,13 @@
 package io.borough.verticles.access;
 
+import io.borough.impl.text.Escapes;
+import io.borough.verticles.logging.EscapingLogger;
 import io.vertx.core.json.JsonObject;
 import java.time.Instant;
 import java.util.EnumMap;
 import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
-import org.slf4j.LoggerFactory;
 
 /**
  * Records who changed the cluster and who was refused: a line of JSON for each event, in the logger {@code
@@ -46,7 +47,7 @@ public final class AuditLog {
 
   /** Creates a log that writes to the logger. */
   public AuditLog() {
-    this(LoggerFactory.getLogger("borough.audit")::info, System::nanoTime);
+    this(EscapingLogger.of("borough.audit")::info, System::nanoTime);
   }
 
   /**
@@ -76,7 +77,7 @@ public final class AuditLog {
     }
     JsonObject line = new JsonObject().put("time", Instant.now().toString()).put("event", event.name());
     details.forEach(field -> line.put(field.getKey(), shown(field.getValue())));
-    lines.accept((omitted == 0 ? line : line.put("omittedBefore", omitted)).encode());
+    lines.accept(Escapes.line((omitted == 0 ? line : line.put("omittedBefore", omitted)).encode()));
   }
 
   /** Returns how many lines were omitted since the last one; -1 when this one is to be omitted, too. */

@@ -2,20 +2,20 @@ package io.borough.verticles.access;
 
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
+import io.borough.verticles.logging.EscapingLogger;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * A small file whose content is used, and used again when it has changed. Call its methods from one thread at a time;
  * they block on the disk.
  */
 final class FollowedFile {
-  private static final Logger LOG = LoggerFactory.getLogger(FollowedFile.class);
+  private static final Logger LOG = EscapingLogger.of(FollowedFile.class);
   private static final int MAX_BYTES = 4 * 1_024 * 1_024;
 
   private final String option;

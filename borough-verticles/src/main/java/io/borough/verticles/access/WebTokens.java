@@ -2,6 +2,7 @@ package io.borough.verticles.access;
 
 import io.borough.error.ErrorCode;
 import io.borough.options.SecurityOptions;
+import io.borough.verticles.logging.EscapingLogger;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.json.JsonArray;
@@ -22,7 +23,6 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * JSON web tokens: an identity provider signs what their holders may do. The claim {@code borough} has the fields
@@ -32,7 +32,7 @@ import org.slf4j.LoggerFactory;
  * belongs to the gateway's event loop; the constructor and {@link #reload} block.
  */
 final class WebTokens {
-  private static final Logger LOG = LoggerFactory.getLogger(WebTokens.class);
+  private static final Logger LOG = EscapingLogger.of(WebTokens.class);
   private static final String CLAIM = "borough";
   private static final int LEEWAY_S = 10; // for clocks that differ
   private static final int MAX_KNOWN = 1_000;

@@ -4,6 +4,7 @@ import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.impl.topology.HostAndPort;
 import io.borough.options.BoroughOptions;
+import io.borough.verticles.logging.EscapingLogger;
 import java.io.IOException;
 import java.net.Inet4Address;
 import java.net.InetAddress;
@@ -15,7 +16,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The addresses of a node's host, from the options {@code host} and {@code advertisedHost}.
@@ -25,7 +25,7 @@ import org.slf4j.LoggerFactory;
  * @param advertised the name or IP address that the ring keeps, by which the node is found after a restart
  */
 public record HostAddress(InetAddress bound, InetAddress ip, String advertised) {
-  private static final Logger LOG = LoggerFactory.getLogger(HostAddress.class);
+  private static final Logger LOG = EscapingLogger.of(HostAddress.class);
 
   /** Other machines before loopback, then IPv4 before IPv6. */
   private static final Comparator<InetAddress> PREFERENCE =

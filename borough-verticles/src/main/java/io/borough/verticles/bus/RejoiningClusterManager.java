@@ -5,6 +5,7 @@ import com.hazelcast.core.Hazelcast;
 import com.hazelcast.core.HazelcastInstance;
 import com.hazelcast.core.LifecycleEvent.LifecycleState;
 import io.borough.error.Failures;
+import io.borough.verticles.logging.EscapingLogger;
 import io.vertx.core.Completable;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
@@ -25,7 +26,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * A Hazelcast cluster manager that joins again when its Hazelcast was ended by somebody else.
@@ -39,7 +39,7 @@ import org.slf4j.LoggerFactory;
  * @see "docs/decisions/0008-hazelcasts-part.md"
  */
 final class RejoiningClusterManager implements ClusterManager {
-  private static final Logger LOG = LoggerFactory.getLogger(RejoiningClusterManager.class);
+  private static final Logger LOG = EscapingLogger.of(RejoiningClusterManager.class);
   private static final long FIRST_PAUSE_MS = 500;
   private static final long LONGEST_PAUSE_MS = 10_000;
   private static final long INFO_PAUSE_MS = 100;

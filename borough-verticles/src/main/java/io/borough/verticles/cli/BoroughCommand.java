@@ -50,7 +50,14 @@ public final class BoroughCommand {
     OutputStream out = new FileOutputStream(FileDescriptor.out);
     PrintStream err = new PrintStream(new FileOutputStream(FileDescriptor.err), true, UTF_8);
     System.setOut(err); // output of a library or of a user's handler must not mix with the command's output
-    System.exit(run(new Console(System.in, out, err, System::getenv), arguments));
+    System.setErr(new LogOutput(err));
+    System.exit(run(new Console(System.in, out, err, System.getenv(), isTerminal()), arguments));
+  }
+
+  /** Returns whether stdout is a terminal. The launcher knows; Java knows only whether stdin is one as well. */
+  private static boolean isTerminal() {
+    boolean hasConsoleOnlyOnTerminals = Runtime.version().feature() < 22;
+    return Boolean.getBoolean("borough.terminal") || hasConsoleOnlyOnTerminals && System.console() != null;
   }
 
   /** Runs the command with the given streams and returns its exit code. */
@@ -85,7 +92,7 @@ public final class BoroughCommand {
   /** Runs a command with the rules that all share: arguments are taken literally, and a failure is one line. */
   static int execute(Console console, CommandLine command, String... arguments) {
     return command
-        .setDefaultValueProvider(new EnvironmentDefaults(console.environment()))
+        .setDefaultValueProvider(new EnvironmentDefaults(console.environment()::get))
         .setExpandAtFiles(false) // a key may begin with @ and is not the name of a file
         .setCaseInsensitiveEnumValuesAllowed(true)
         .setOut(new PrintWriter(new OutputStreamWriter(console.out(), UTF_8), true))

@@ -55,7 +55,7 @@ abstract class ClientCommand implements Callable<Integer> {
           "--timeout-ms: " + timeoutMs + " is not within 1 to " + RequestOptions.MAX_TIMEOUT_MS);
     }
     Console console = borough.console();
-    String given = url != null ? url : console.environment().apply(URL_VARIABLE);
+    String given = url != null ? url : console.environment().get(URL_VARIABLE);
     if (given == null) {
       throw new CommandException(ExitCodes.FAILED, "--url is missing: give http://host:port of any node's gateway");
     }
@@ -87,8 +87,9 @@ abstract class ClientCommand implements Callable<Integer> {
     return borough.console().in();
   }
 
+  /** Returns a stream to stdout, which the caller closes. */
   final OutputStream stdout() {
-    return borough.console().out();
+    return borough.console().output();
   }
 
   final void print(String text) throws IOException {
@@ -108,9 +109,11 @@ abstract class ClientCommand implements Callable<Integer> {
   /** Prints bytes as they are received and flushes each buffer. */
   final void copy(InputStream body) throws IOException {
     byte[] chunk = new byte[CHUNK_BYTES];
-    for (int count = body.read(chunk); count >= 0; count = body.read(chunk)) {
-      stdout().write(chunk, 0, count);
-      stdout().flush();
+    try (OutputStream out = stdout()) {
+      for (int count = body.read(chunk); count >= 0; count = body.read(chunk)) {
+        out.write(chunk, 0, count);
+        out.flush();
+      }
     }
   }
 }

@@ -82,7 +82,7 @@ final class ClusterCommands {
         replicas.row(replica.getValue("node"), replica.getValue("role"), replica.getValue("appliedIndex"),
             replica.getValue("lag"));
       }
-      print(info, "partition " + info.getString("name") + "\nshard     " + info.getValue("shard")
+      print(info, "partition " + TextTable.cell(info.getString("name")) + "\nshard     " + info.getValue("shard")
           + "\nleader    " + TextTable.cell(info.getValue("leader")) + "\nterm      " + info.getValue("term")
           + "\n\n" + replicas);
       return ExitCodes.DONE;

@@ -2,11 +2,14 @@ package io.borough.verticles.cli;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.borough.impl.text.EscapedFailure;
+import io.borough.impl.text.Escapes;
+import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.PrintStream;
-import java.util.function.UnaryOperator;
+import java.util.Map;
 
 /**
  * The streams and the environment of a command: those of the process, or those of a test.
@@ -14,24 +17,36 @@ import java.util.function.UnaryOperator;
  * @param in stdin
  * @param out stdout, which carries only the command's output
  * @param err stderr, for failures and logs
- * @param environment returns an environment variable, or null
+ * @param environment the environment variables
+ * @param terminal whether stdout is a terminal
  */
-record Console(InputStream in, OutputStream out, PrintStream err, UnaryOperator<String> environment) {
+record Console(InputStream in, OutputStream out, PrintStream err, Map<String, String> environment, boolean terminal) {
   /** An environment variable: with any value, failures are printed with their stack traces. */
   private static final String DEBUG = "BOROUGH_DEBUG";
 
-  /** Writes a text to stdout. */
-  void print(String text) throws IOException {
-    out.write(text.getBytes(UTF_8));
-    out.flush();
+  /** Returns a stream to stdout, escaped for a terminal and unchanged otherwise. Closing it leaves stdout open. */
+  OutputStream output() {
+    return terminal ? new TerminalOutput(out) : new BufferedOutputStream(out) {
+      @Override
+      public void close() throws IOException {
+        flush();
+      }
+    };
   }
 
-  /** Writes a failure to stderr as one line; line breaks in its message become spaces. */
+  /** Writes a text to stdout. */
+  void print(String text) throws IOException {
+    try (OutputStream output = output()) {
+      output.write(text.getBytes(UTF_8));
+    }
+  }
+
+  /** Writes a failure to stderr as one escaped line; line breaks in its message become spaces. */
   void failed(String command, Throwable failure) {
     String message = failure.getMessage() == null ? failure.toString() : failure.getMessage();
-    err.println(command + ": " + message.strip().replaceAll("\\s*\\R\\s*", " "));
-    if (environment.apply(DEBUG) != null) {
-      failure.printStackTrace(err);
+    err.println(command + ": " + Escapes.line(message.strip().replaceAll("\\s*\\R\\s*", " ")));
+    if (environment.get(DEBUG) != null) {
+      EscapedFailure.of(failure).printStackTrace(err);
     }
   }
 }

@@ -39,7 +39,7 @@ final class GatewayAccess {
   String token(Console console) throws CommandException {
     String file = valueOf(console, tokenFile, "BOROUGH_TOKEN_FILE");
     if (file == null) {
-      return console.environment().apply(TOKEN_VARIABLE);
+      return console.environment().get(TOKEN_VARIABLE);
     }
     String token;
     try {
@@ -77,7 +77,7 @@ final class GatewayAccess {
   }
 
   private static String valueOf(Console console, String flag, String variable) {
-    return flag != null ? flag : console.environment().apply(variable);
+    return flag != null ? flag : console.environment().get(variable);
   }
 
   private static String readable(String flag, String file) throws CommandException {

@@ -5,6 +5,7 @@ import io.borough.error.ErrorCode;
 import io.borough.error.Failures;
 import io.borough.info.NodeInfo;
 import io.borough.info.RingInfo;
+import io.borough.verticles.logging.EscapingLogger;
 import io.vertx.core.Future;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
@@ -15,7 +16,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Runs a node as a process: starts it, deploys its handlers, prints that it is ready, and stops it on a signal.
@@ -23,7 +23,7 @@ import org.slf4j.LoggerFactory;
  * <p>Thread: the caller of {@link #run()}, which blocks.
  */
 final class NodeProcess {
-  private static final Logger LOG = LoggerFactory.getLogger(NodeProcess.class);
+  private static final Logger LOG = EscapingLogger.of(NodeProcess.class);
 
   /** 20 s: stopping takes about one second, and the data is safe even if it does not finish. */
   private static final long STOP_TIMEOUT_MS = 20_000;

@@ -3,9 +3,9 @@ package io.borough.verticles.cli;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.borough.impl.text.Escapes;
 import io.vertx.core.json.DecodeException;
 import io.vertx.core.json.JsonObject;
-import java.io.BufferedOutputStream;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;
@@ -75,16 +75,13 @@ final class ScanCommand extends PartitionCommand {
 
   private void printLines(InputStream source) throws IOException, CommandException {
     BufferedReader lines = new BufferedReader(new InputStreamReader(source, UTF_8));
-    OutputStream out = new BufferedOutputStream(stdout());
-    try {
+    try (OutputStream out = stdout()) { // flushes the entries received before a failure, which are valid
       for (String line = lines.readLine(); line != null; line = lines.readLine()) {
         out.write(text(line).getBytes(UTF_8));
         if (!lines.ready()) { // nothing more can be read without blocking
           out.flush();
         }
       }
-    } finally { // entries received before a failure are valid
-      out.flush();
     }
   }
 
@@ -103,23 +100,17 @@ final class ScanCommand extends PartitionCommand {
     return fields.toString();
   }
 
-  /** Returns a text in one line, without characters that a terminal acts on. */
+  /** Returns a text as a field of a line, from which a program can restore the text. */
   static String escaped(String text) {
     StringBuilder line = new StringBuilder(text.length());
     for (int i = 0; i < text.length(); i++) {
       char c = text.charAt(i);
-      switch (c) {
-        case '\\' -> line.append("\\\\");
-        case '\t' -> line.append("\\t");
-        case '\n' -> line.append("\\n");
-        case '\r' -> line.append("\\r");
-        default -> {
-          if (Character.isISOControl(c)) {
-            line.append(String.format("\\u%04x", (int) c));
-          } else {
-            line.append(c);
-          }
-        }
+      if (Character.isISOControl(c)) {
+        line.append(Escapes.of(c));
+      } else if (c == '\\') {
+        line.append("\\\\");
+      } else {
+        line.append(c);
       }
     }
     return line.toString();

@@ -1,5 +1,6 @@
 package io.borough.verticles.cli;
 
+import io.borough.impl.text.Escapes;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.util.ArrayList;
@@ -26,12 +27,12 @@ final class TextTable {
     return this;
   }
 
-  /** Returns the text of a value; a dash for null and for an empty text. */
+  /** Returns the escaped text of a value; a dash for null and for an empty text. */
   static String cell(Object value) {
     if (value instanceof JsonArray array) {
       return String.join(",", array.stream().map(TextTable::cell).toList());
     }
-    return value == null || value.toString().isEmpty() ? "-" : value.toString();
+    return value == null || value.toString().isEmpty() ? "-" : Escapes.line(value.toString());
   }
 
   /** Returns the objects of an array; an empty list when the array is null. */

@@ -2,6 +2,7 @@ package io.borough.verticles.cli;
 
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
+import io.borough.impl.text.Escapes;
 import io.borough.verticles.io.FileProblem;
 import io.borough.verticles.offline.FolderVerifier;
 import io.borough.verticles.offline.Verification;
@@ -121,8 +122,8 @@ final class VerifyCommand implements Callable<Integer> {
         + TextTable.cell(found.clusterName()) + ", ring of epoch " + found.ringEpoch()
         + "; places in the log are term:index\n\n" + table + "\n\n");
     for (FileProblem problem : found.problems()) {
-      text.append(problem.file()).append(problem.offset() < 0 ? "" : ", offset " + problem.offset()).append(": ")
-          .append(problem.problem()).append('\n');
+      String offset = problem.offset() < 0 ? "" : ", offset " + problem.offset();
+      text.append(Escapes.line(problem.file() + offset + ": " + problem.problem())).append('\n');
     }
     return text.append(found.bytes()).append(" bytes read, ").append(found.problems().size()).append(" problems")
         .toString();

@@ -5,6 +5,7 @@ import io.borough.error.ErrorCode;
 import io.borough.error.Failures;
 import io.borough.error.HandlerException;
 import io.borough.error.RejectedException;
+import io.borough.verticles.logging.EscapingLogger;
 import io.vertx.core.Future;
 import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpServerRequest;
@@ -12,11 +13,10 @@ import io.vertx.core.http.HttpServerResponse;
 import io.vertx.core.json.JsonObject;
 import java.util.Base64;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Turns failures into error responses, and defines the HTTP status of each error code. */
 final class HttpErrors {
-  private static final Logger LOG = LoggerFactory.getLogger(HttpErrors.class);
+  private static final Logger LOG = EscapingLogger.of(HttpErrors.class);
   private static final String RETRY_AFTER_S = "1";
 
   private HttpErrors() {}

@@ -2,10 +2,10 @@ package io.borough.verticles.handler;
 
 import io.borough.error.BoroughException;
 import io.borough.verticles.handler.turn.Refusals;
+import io.borough.verticles.logging.EscapingLogger;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Counts and logs failures of handlers. At most ten lines are written in a second, so that a handler that always fails
@@ -14,7 +14,7 @@ import org.slf4j.LoggerFactory;
 final class HandlerFailureLog {
   static final int LINES = 10;
 
-  private static final Logger LOG = LoggerFactory.getLogger(HandlerFailureLog.class);
+  private static final Logger LOG = EscapingLogger.of(HandlerFailureLog.class);
 
   private final LogRateLimiter failureLines = new LogRateLimiter(LINES, TimeUnit.SECONDS.toNanos(1), System.nanoTime());
   private final LogRateLimiter overdueLines = new LogRateLimiter(1, TimeUnit.SECONDS.toNanos(10), System.nanoTime());

@@ -67,9 +67,8 @@ final class OpenRequest {
     return inbound.message();
   }
 
-  /** Returns the partition's name for the log, without control characters. */
   String partition() {
-    return message().partition().replaceAll("[\\p{Cc}\\p{Zl}\\p{Zp}]", "?");
+    return message().partition();
   }
 
   boolean isEnded() {

@@ -33,6 +33,7 @@ import io.borough.impl.transport.Inbound;
 import io.borough.impl.transport.MessageDispatcher;
 import io.borough.impl.transport.Messenger;
 import io.borough.options.PlacementOptions;
+import io.borough.verticles.logging.EscapingLogger;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.VerticleBase;
@@ -45,7 +46,6 @@ import java.util.UUID;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Function;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Reconciles this node's Raft groups with the ring. It opens the groups of replicas that the node is to hold and
@@ -56,7 +56,7 @@ import org.slf4j.LoggerFactory;
  * decides. A failed step is decided again. Thread: one event loop, which alone touches the fields. It never blocks.
  */
 public final class PlacementVerticle extends VerticleBase {
-  private static final Logger LOG = LoggerFactory.getLogger(PlacementVerticle.class);
+  private static final Logger LOG = EscapingLogger.of(PlacementVerticle.class);
   private static final long ASK_TIMEOUT_MS = 3_000;
   private static final long OPEN_TIMEOUT_MS = 30_000;
   private static final long ADD_TIMEOUT_MS = 600_000; // the shard's data is copied in this time

@@ -8,6 +8,7 @@ import io.borough.impl.message.RaftMessages.DigestsRequest;
 import io.borough.impl.message.RaftMessages.ReplicaDiverged;
 import io.borough.impl.topology.BusId;
 import io.borough.impl.transport.Messenger;
+import io.borough.verticles.logging.EscapingLogger;
 import io.vertx.core.Future;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -17,7 +18,6 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.apache.ratis.protocol.RaftPeer;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Compares the digests of what a shard's replicas have applied, as its leader, and stops a replica whose digest differs
@@ -27,7 +27,7 @@ import org.slf4j.LoggerFactory;
  * the memory, the disk or this program, must neither answer reads nor lead. Thread: the event loop.
  */
 final class ConsistencyChecker {
-  private static final Logger LOG = LoggerFactory.getLogger(ConsistencyChecker.class);
+  private static final Logger LOG = EscapingLogger.of(ConsistencyChecker.class);
   private static final long WAIT_MS = 3_000;
 
   private final Messenger messenger;

@@ -6,6 +6,7 @@ import io.borough.impl.message.RaftMessages.PreVoteRequest;
 import io.borough.impl.topology.BusId;
 import io.borough.impl.transport.Inbound;
 import io.borough.impl.transport.Messenger;
+import io.borough.verticles.logging.EscapingLogger;
 import io.borough.verticles.raft.PreVotes.Candidate;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
@@ -22,7 +23,6 @@ import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Starts an election as soon as a leader's process has ended, instead of after an election timeout.
@@ -39,7 +39,7 @@ import org.slf4j.LoggerFactory;
  * of each group's log.
  */
 final class DeadLeaders {
-  private static final Logger LOG = LoggerFactory.getLogger(DeadLeaders.class);
+  private static final Logger LOG = EscapingLogger.of(DeadLeaders.class);
   private static final int CONNECT_MS = 300;
   private static final long POLL_MS = 50;
   private static final int LOOKS = 20; // in a second, which is the election timeout unless it is set

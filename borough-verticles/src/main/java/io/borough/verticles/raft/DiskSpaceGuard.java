@@ -1,9 +1,9 @@
 package io.borough.verticles.raft;
 
+import io.borough.verticles.logging.EscapingLogger;
 import io.vertx.core.Context;
 import java.io.IOException;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Decides whether the disk has room for writes. The disk counts as full when fewer bytes than a bound are free, and has
@@ -18,7 +18,7 @@ final class DiskSpaceGuard {
     long usableBytes() throws IOException;
   }
 
-  private static final Logger LOG = LoggerFactory.getLogger(DiskSpaceGuard.class);
+  private static final Logger LOG = EscapingLogger.of(DiskSpaceGuard.class);
 
   private final long minBytes;
   private final Source source;

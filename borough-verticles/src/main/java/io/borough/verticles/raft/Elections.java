@@ -1,5 +1,6 @@
 package io.borough.verticles.raft;
 
+import io.borough.verticles.logging.EscapingLogger;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.locks.Lock;
@@ -14,14 +15,13 @@ import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.util.ProtoUtils;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Starts elections at once, instead of after an election timeout. Thread: never an event loop, because Ratis's locks
  * and the disk block.
  */
 record Elections(RaftServer server) {
-  private static final Logger LOG = LoggerFactory.getLogger(Elections.class);
+  private static final Logger LOG = EscapingLogger.of(Elections.class);
 
   /**
    * Makes a group whose only voter is this node elect its leader at once, instead of after an election timeout. Does

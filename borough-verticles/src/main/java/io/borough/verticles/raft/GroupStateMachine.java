@@ -3,6 +3,7 @@ package io.borough.verticles.raft;
 import io.borough.error.ErrorCode;
 import io.borough.error.Failures;
 import io.borough.error.StorageException;
+import io.borough.verticles.logging.EscapingLogger;
 import io.borough.verticles.raft.log.VoteFiles;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -27,7 +28,6 @@ import org.apache.ratis.server.storage.RaftStorage;
 import org.apache.ratis.statemachine.TransactionContext;
 import org.apache.ratis.statemachine.impl.BaseStateMachine;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The part of a state machine to which Ratis reports changes of its group.
@@ -35,7 +35,7 @@ import org.slf4j.LoggerFactory;
  * <p>Thread: Ratis's, often under a lock of Ratis, so methods only pass the report on to the listener.
  */
 class GroupStateMachine extends BaseStateMachine {
-  private static final Logger LOG = LoggerFactory.getLogger(GroupStateMachine.class);
+  private static final Logger LOG = EscapingLogger.of(GroupStateMachine.class);
 
   private static final long LATE_HEARTBEAT_NANOS = TimeUnit.SECONDS.toNanos(5); // one that is as late is none
   private static final String DISK_FULL = "No space left on device";

@@ -1,5 +1,6 @@
 package io.borough.verticles.raft;
 
+import io.borough.verticles.logging.EscapingLogger;
 import java.util.ArrayDeque;
 import java.util.HashMap;
 import java.util.Map;
@@ -11,7 +12,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Runs the tasks that open and delete groups, each on a thread of its own. A disk that hangs may hold such a task for
@@ -27,7 +27,7 @@ final class GroupTasks {
   /** 25 s: less than a caller waits, so that the caller hears the reason. */
   static final long LIMIT_NANOS = TimeUnit.SECONDS.toNanos(25);
 
-  private static final Logger LOG = LoggerFactory.getLogger(GroupTasks.class);
+  private static final Logger LOG = EscapingLogger.of(GroupTasks.class);
 
   private final Executor eventLoop;
   private final LongSupplier clock;

@@ -1,5 +1,6 @@
 package io.borough.verticles.raft;
 
+import io.borough.verticles.logging.EscapingLogger;
 import io.borough.verticles.raft.read.Quorum;
 import io.vertx.core.Vertx;
 import java.util.Collection;
@@ -10,7 +11,6 @@ import java.util.concurrent.TimeUnit;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.server.RaftServer;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Gives up the leadership of the shards that this node leads while the disk of their logs hangs. Such a leader goes
@@ -24,7 +24,7 @@ import org.slf4j.LoggerFactory;
  * <p>Thread: the event loop. Bounds: one open request for each shard, to one voter after another.
  */
 final class HangingLogs {
-  private static final Logger LOG = LoggerFactory.getLogger(HangingLogs.class);
+  private static final Logger LOG = EscapingLogger.of(HangingLogs.class);
 
   private final Vertx vertx;
   private final Elections elections;

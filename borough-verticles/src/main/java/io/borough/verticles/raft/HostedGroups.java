@@ -9,6 +9,7 @@ import io.borough.impl.message.RaftMessages.CloseGroup;
 import io.borough.impl.message.RaftMessages.OpenGroup;
 import io.borough.impl.topology.ShardId;
 import io.borough.impl.transport.Inbound;
+import io.borough.verticles.logging.EscapingLogger;
 import io.borough.verticles.statemachine.ShardStores;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -23,7 +24,6 @@ import org.apache.ratis.server.RaftConfiguration;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Opens and closes this node's groups, and passes Ratis's reports on them to the event loop.
@@ -31,7 +31,7 @@ import org.slf4j.LoggerFactory;
  * <p>Thread: the event loop.
  */
 final class HostedGroups {
-  private static final Logger LOG = LoggerFactory.getLogger(HostedGroups.class);
+  private static final Logger LOG = EscapingLogger.of(HostedGroups.class);
 
   private final RatisServer server;
   private final ShardStores stores;

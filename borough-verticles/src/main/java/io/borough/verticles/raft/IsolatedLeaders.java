@@ -4,6 +4,7 @@ import io.borough.impl.message.RaftMessages.ConfirmTerms;
 import io.borough.impl.message.RaftMessages.TermsConfirmed;
 import io.borough.impl.topology.BusId;
 import io.borough.impl.transport.Messenger;
+import io.borough.verticles.logging.EscapingLogger;
 import io.borough.verticles.raft.read.Quorum;
 import io.vertx.core.Future;
 import java.util.Collection;
@@ -18,7 +19,6 @@ import java.util.function.Predicate;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Transfers leaderships away from this node when Raft reaches the other voters and the event bus does not: Raft keeps
@@ -31,7 +31,7 @@ import org.slf4j.LoggerFactory;
  * <p>Thread: the event loop. Bounds: one open question for each voter.
  */
 final class IsolatedLeaders {
-  private static final Logger LOG = LoggerFactory.getLogger(IsolatedLeaders.class);
+  private static final Logger LOG = EscapingLogger.of(IsolatedLeaders.class);
   private static final long TRANSFER_MS = 2_000;
   /** 10 s: when the bus has failed between all nodes, no transfer helps. */
   private static final long PAUSE_NANOS = TimeUnit.SECONDS.toNanos(10);
@@ -120,7 +120,7 @@ final class IsolatedLeaders {
       return Future.succeededFuture(); // another voter leads after all, or the bus is back
     }
     own.last = transferee.getId().toString();
-    LOG.warn("Shard {}: the event bus reaches no majority of the voters, and this node transfers the leadership to {}",
+    LOG.warn("Shard {}: only Raft reaches a majority of the voters, and this node transfers the leadership to {}",
         group.shard(), own.last);
     return transfers.to(group, transferee, TRANSFER_MS).onFailure(failure ->
         LOG.warn("Shard {}: {} does not take the leadership over: {}", group.shard(), transferee.getId(),

@@ -2,6 +2,7 @@ package io.borough.verticles.raft;
 
 import io.borough.impl.security.NodeCertificates;
 import io.borough.verticles.access.MessageRefusals;
+import io.borough.verticles.logging.EscapingLogger;
 import java.io.IOException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
@@ -16,7 +17,6 @@ import org.apache.ratis.thirdparty.io.grpc.ServerCallHandler;
 import org.apache.ratis.thirdparty.io.grpc.ServerInterceptor;
 import org.apache.ratis.thirdparty.io.grpc.Status;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Accepts only the Raft protocol between peers. Ratis offers its client and administration services on the same port,
@@ -31,7 +31,7 @@ import org.slf4j.LoggerFactory;
  * would take what the new one confirms for a second copy. Nor does a peer with an outdated data folder take part.
  */
 final class PeerOnlyInterceptor implements ServerInterceptor {
-  private static final Logger LOG = LoggerFactory.getLogger(PeerOnlyInterceptor.class);
+  private static final Logger LOG = EscapingLogger.of(PeerOnlyInterceptor.class);
   private static final long WARN_EVERY_NANOS = TimeUnit.MINUTES.toNanos(1);
 
   private final String peerId;

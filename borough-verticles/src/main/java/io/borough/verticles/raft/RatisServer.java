@@ -5,6 +5,7 @@ import io.borough.error.ErrorCode;
 import io.borough.error.Failures;
 import io.borough.impl.security.NodeCertificates;
 import io.borough.options.RaftOptions;
+import io.borough.verticles.logging.EscapingLogger;
 import io.borough.verticles.raft.snapshot.SnapshotRateLimiter;
 import io.borough.verticles.raft.snapshot.SnapshotResumer;
 import io.borough.verticles.raft.snapshot.ThrottledGrpc;
@@ -43,7 +44,6 @@ import org.apache.ratis.statemachine.StateMachine;
 import org.apache.ratis.thirdparty.io.grpc.ServerInterceptor;
 import org.apache.ratis.util.ProtoUtils;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * This node's Ratis server. It starts without groups, so that one bad folder does not keep the others from opening.
@@ -52,7 +52,7 @@ import org.slf4j.LoggerFactory;
  * complete on Ratis's threads.
  */
 final class RatisServer implements AutoCloseable {
-  private static final Logger LOG = LoggerFactory.getLogger(RatisServer.class);
+  private static final Logger LOG = EscapingLogger.of(RatisServer.class);
 
   private static final long MAX_CLOSING_MS = 30_000; // else the disk hangs
 

@@ -1,11 +1,11 @@
 package io.borough.verticles.raft;
 
+import io.borough.verticles.logging.EscapingLogger;
 import java.lang.Thread.UncaughtExceptionHandler;
 import java.util.concurrent.ForkJoinPool;
 import java.util.logging.Level;
 import org.apache.ratis.util.ExitUtils;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Keeps Ratis from acting on the whole JVM, which belongs to the application.
@@ -14,7 +14,7 @@ import org.slf4j.LoggerFactory;
  * server that cannot start calls {@link System#exit}. Thread: any; only the first call does anything.
  */
 final class RatisSideEffects {
-  private static final Logger LOG = LoggerFactory.getLogger(RatisSideEffects.class);
+  private static final Logger LOG = EscapingLogger.of(RatisSideEffects.class);
 
   /**
    * The logger of a class that reports on standard error, in every JVM, that it has found epoll. Kept in a field,

@@ -1,6 +1,7 @@
 package io.borough.verticles.raft;
 
 import io.borough.error.Failures;
+import io.borough.verticles.logging.EscapingLogger;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -19,7 +20,6 @@ import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.util.AwaitToRun;
 import org.apache.ratis.util.MemoizedSupplier;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Runs calls to Ratis that may wait.
@@ -28,7 +28,7 @@ import org.slf4j.LoggerFactory;
  * limited number of entries in flight.
  */
 final class RatisThreads implements Executor {
-  private static final Logger LOG = LoggerFactory.getLogger(RatisThreads.class);
+  private static final Logger LOG = EscapingLogger.of(RatisThreads.class);
 
   private static final int THREADS = 8;
   private static final long IDLE_SECONDS = 10;

@@ -4,6 +4,7 @@ import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.error.StorageException;
 import io.borough.impl.topology.ShardId;
+import io.borough.verticles.logging.EscapingLogger;
 import io.borough.verticles.raft.log.SegmentFile;
 import io.borough.verticles.statemachine.ShardStore;
 import io.borough.verticles.statemachine.ShardStores;
@@ -13,7 +14,6 @@ import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.raftlog.RaftLog;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Opens a replica's store, and tells whether store, snapshots and log fit together, with no entry missing in between.
@@ -21,7 +21,7 @@ import org.slf4j.LoggerFactory;
  * the others.
  */
 final class ReplicaContinuity {
-  private static final Logger LOG = LoggerFactory.getLogger(ReplicaContinuity.class);
+  private static final Logger LOG = EscapingLogger.of(ReplicaContinuity.class);
 
   private ReplicaContinuity() {}
 

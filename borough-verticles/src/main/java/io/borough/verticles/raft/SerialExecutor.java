@@ -1,11 +1,11 @@
 package io.borough.verticles.raft;
 
+import io.borough.verticles.logging.EscapingLogger;
 import java.util.ArrayDeque;
 import java.util.Queue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Runs tasks one after another, in the order given, on threads of a pool that many such executors share.
@@ -13,7 +13,7 @@ import org.slf4j.LoggerFactory;
  * <p>Thread: any may add tasks. Bound: the caller's, which limits the tasks that it has in flight.
  */
 final class SerialExecutor implements Executor {
-  private static final Logger LOG = LoggerFactory.getLogger(SerialExecutor.class);
+  private static final Logger LOG = EscapingLogger.of(SerialExecutor.class);
 
   private final Executor pool;
   private final Queue<Runnable> tasks = new ArrayDeque<>(); // guarded by itself, as is running

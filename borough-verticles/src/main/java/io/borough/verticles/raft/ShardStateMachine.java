@@ -4,6 +4,7 @@ import io.borough.error.BoroughException;
 import io.borough.error.Failures;
 import io.borough.impl.command.CommandResult;
 import io.borough.impl.topology.ShardId;
+import io.borough.verticles.logging.EscapingLogger;
 import io.borough.verticles.raft.snapshot.PartialSnapshots;
 import io.borough.verticles.raft.snapshot.SnapshotStore;
 import io.borough.verticles.statemachine.ShardStore;
@@ -27,7 +28,6 @@ import org.apache.ratis.statemachine.TransactionContext;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.apache.ratis.util.LifeCycle;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The Ratis state machine of one shard: applies committed entries to the shard's store, in log order.
@@ -42,7 +42,7 @@ import org.slf4j.LoggerFactory;
  * command is no failure but a result like any other.
  */
 final class ShardStateMachine extends GroupStateMachine {
-  private static final Logger LOG = LoggerFactory.getLogger(ShardStateMachine.class);
+  private static final Logger LOG = EscapingLogger.of(ShardStateMachine.class);
   private static final long MAX_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(60);
   private static final long NOBODY = Long.MAX_VALUE;
 

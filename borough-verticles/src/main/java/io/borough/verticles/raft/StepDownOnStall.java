@@ -1,5 +1,6 @@
 package io.borough.verticles.raft;
 
+import io.borough.verticles.logging.EscapingLogger;
 import io.borough.verticles.raft.read.Quorum;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -9,7 +10,6 @@ import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Transfers the leaderships of a node whose event loops do not respond. It can neither pause requests nor answer
@@ -18,7 +18,7 @@ import org.slf4j.LoggerFactory;
  * <p>Thread: any may call; the transfers run on worker threads and on Ratis's.
  */
 final class StepDownOnStall {
-  private static final Logger LOG = LoggerFactory.getLogger(StepDownOnStall.class);
+  private static final Logger LOG = EscapingLogger.of(StepDownOnStall.class);
   private static final long TRANSFER_MS = 1_000;
 
   private final RatisServer server;

@@ -7,6 +7,7 @@ import io.borough.impl.message.RaftMessages.ReplicaRequest;
 import io.borough.impl.message.RaftRole;
 import io.borough.impl.topology.BusId;
 import io.borough.impl.transport.Messenger;
+import io.borough.verticles.logging.EscapingLogger;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import java.util.ArrayList;
@@ -19,7 +20,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.ratis.protocol.RaftPeer;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Prepares a node's groups for its stop: waits until the other voters can commit without this node, and then transfers
@@ -31,7 +31,7 @@ import org.slf4j.LoggerFactory;
  * <p>Thread: the event loop.
  */
 final class StepDownOnStop {
-  private static final Logger LOG = LoggerFactory.getLogger(StepDownOnStop.class);
+  private static final Logger LOG = EscapingLogger.of(StepDownOnStop.class);
   private static final long ASK_MS = 500;
   private static final long ASK_AGAIN_MS = 100;
   private static final long FOR_TRANSFERS_MS = 5_000; // of the patience, when the other voters were awaited

@@ -4,6 +4,7 @@ import io.borough.impl.message.RaftMessages.GroupState;
 import io.borough.impl.message.RaftMessages.ReplicaRequest;
 import io.borough.impl.topology.BusId;
 import io.borough.impl.transport.Messenger;
+import io.borough.verticles.logging.EscapingLogger;
 import io.vertx.core.Vertx;
 import java.util.Collection;
 import java.util.HashMap;
@@ -12,7 +13,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import org.apache.ratis.protocol.RaftPeer;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Makes replicas begin anew as followers whose part in Raft has stopped, while nothing that the other voters see of
@@ -37,7 +37,7 @@ import org.slf4j.LoggerFactory;
  * <p>Thread: the event loop. Bounds: one open attempt for each group.
  */
 final class StuckReplicas {
-  private static final Logger LOG = LoggerFactory.getLogger(StuckReplicas.class);
+  private static final Logger LOG = EscapingLogger.of(StuckReplicas.class);
 
   private final Vertx vertx;
   private final Messenger messenger;

@@ -1,6 +1,7 @@
 package io.borough.verticles.raft;
 
 import io.borough.error.ErrorCode;
+import io.borough.verticles.logging.EscapingLogger;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -11,7 +12,6 @@ import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Gets a voter elected in place of this node, which leads the group. It asks the voter to stand for election as soon as
@@ -23,7 +23,7 @@ import org.slf4j.LoggerFactory;
  * <p>Thread: the workers, one at a time; they may wait for the voter's answer.
  */
 final class VoterElection {
-  private static final Logger LOG = LoggerFactory.getLogger(VoterElection.class);
+  private static final Logger LOG = EscapingLogger.of(VoterElection.class);
   private static final long LOOK_MS = 5;
 
   private final Elections elections;

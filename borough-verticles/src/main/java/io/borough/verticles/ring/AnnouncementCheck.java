@@ -63,6 +63,6 @@ final class AnnouncementCheck {
         .onComplete(done -> context.runOnContext(now -> looked.handle(done)));
     return looked.future().compose(absent -> absent.isEmpty() ? Future.succeededFuture()
         : Future.failedFuture(ErrorCode.UNAVAILABLE.failure(
-            "all nodes on the bus must announce themselves; waiting for " + String.join(", ", absent))));
+            "all connected nodes must announce themselves; waiting for " + String.join(", ", absent))));
   }
 }

@@ -16,6 +16,7 @@ import io.borough.impl.topology.RingNode;
 import io.borough.impl.topology.ShardId;
 import io.borough.impl.transport.Inbound;
 import io.borough.info.NodeState;
+import io.borough.verticles.logging.EscapingLogger;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -24,7 +25,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Brings this node UP in a ring: founds or joins a cluster, and then keeps the addresses in its row up to date.
@@ -33,7 +33,7 @@ import org.slf4j.LoggerFactory;
  * after a crash between any two steps. Thread: the ring verticle's event loop.
  */
 final class ClusterJoin {
-  private static final Logger LOG = LoggerFactory.getLogger(ClusterJoin.class);
+  private static final Logger LOG = EscapingLogger.of(ClusterJoin.class);
   private static final long CALL_TIMEOUT_MS = 5_000;
 
   private final Context context;
@@ -114,7 +114,7 @@ final class ClusterJoin {
       if (announcements.isOver() && admitted.future().succeeded()) {
         ready.tryComplete();
       } else {
-        waitingFor = "all nodes on the bus must announce themselves; this node waits three seconds at most";
+        waitingFor = "all connected nodes must announce themselves; this node waits three seconds at most";
       }
     }
     if (!busy && !closed && refusal == null && life.failure() == null) {
@@ -225,7 +225,7 @@ final class ClusterJoin {
   /** Joins the cluster of a node of base. Fails when there is another cluster too, before the node is in any ring. */
   private void joinClusterOfBase(NodeAnnouncement member) {
     if (!announcements.isOver()) {
-      waitingFor = "all nodes on the bus must announce themselves before this node joins " + member.node().address();
+      waitingFor = "all connected nodes must announce themselves before this node joins " + member.node().address();
       return;
     }
     Optional<NodeAnnouncement> other = node.liveNodes().all().stream()

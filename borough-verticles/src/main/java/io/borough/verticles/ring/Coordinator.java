@@ -8,6 +8,7 @@ import io.borough.impl.topology.Ring;
 import io.borough.impl.topology.RingNode;
 import io.borough.info.NodeState;
 import io.borough.verticles.access.AuditLog;
+import io.borough.verticles.logging.EscapingLogger;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
 import io.vertx.core.Promise;
@@ -17,7 +18,6 @@ import java.util.Queue;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Changes the ring while this node leads the system shard: one change after another, each by a compare-and-put of the
@@ -27,7 +27,7 @@ import org.slf4j.LoggerFactory;
  * refused, the coordinator reads the ring again, and applies the change to that one.
  */
 final class Coordinator {
-  private static final Logger LOG = LoggerFactory.getLogger(Coordinator.class);
+  private static final Logger LOG = EscapingLogger.of(Coordinator.class);
   private static final int MAX_WAITING = 2_048;
   private static final int MAX_TRIES = 8;
 

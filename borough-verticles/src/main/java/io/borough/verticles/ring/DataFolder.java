@@ -11,6 +11,7 @@ import io.borough.impl.topology.RingNode;
 import io.borough.verticles.io.DurableFiles;
 import io.borough.verticles.io.GuardedFile;
 import io.borough.verticles.io.PrivateFiles;
+import io.borough.verticles.logging.EscapingLogger;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
@@ -26,7 +27,6 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.UUID;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * A data node's folder. It holds {@code lock}, locked while the folder is open; {@code node.json}, the node's identity;
@@ -37,7 +37,7 @@ import org.slf4j.LoggerFactory;
  * call at a time. Those three return what is in memory and may be called on any thread.
  */
 public final class DataFolder implements AutoCloseable {
-  private static final Logger LOG = LoggerFactory.getLogger(DataFolder.class);
+  private static final Logger LOG = EscapingLogger.of(DataFolder.class);
 
   private static final String NODE_FILE = "node.json";
 

@@ -8,8 +8,8 @@ import io.borough.impl.message.MembershipMessages.NodeAnnouncement;
 import io.borough.impl.message.RingMessages.BootstrapRequest;
 import io.borough.impl.topology.BusId;
 import io.borough.impl.topology.RingNode;
+import io.borough.verticles.logging.EscapingLogger;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Finds out whether another node runs with this node's id, from a copy of its data folder. A node that starts is then
@@ -18,7 +18,7 @@ import org.slf4j.LoggerFactory;
  * <p>Thread: the ring verticle's event loop.
  */
 final class DuplicateNodeCheck {
-  private static final Logger LOG = LoggerFactory.getLogger(DuplicateNodeCheck.class);
+  private static final Logger LOG = EscapingLogger.of(DuplicateNodeCheck.class);
   private static final long ASK_MS = 2_000;
 
   private final LocalNode node;

@@ -3,13 +3,13 @@ package io.borough.verticles.ring;
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.impl.message.MembershipMessages.NodeAnnouncement;
+import io.borough.verticles.logging.EscapingLogger;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Reports that another cluster of this node's name is on its bus. The clusters ignore each other's messages, but a node
@@ -18,7 +18,7 @@ import org.slf4j.LoggerFactory;
  * <p>Thread: the ring verticle's event loop, except for {@link #problem}.
  */
 final class OtherClusters {
-  private static final Logger LOG = LoggerFactory.getLogger(OtherClusters.class);
+  private static final Logger LOG = EscapingLogger.of(OtherClusters.class);
   private static final int MAX_REPORTED = 256;
 
   private final LocalNode node;

@@ -8,11 +8,11 @@ import io.borough.impl.message.RingMessages.RingReply;
 import io.borough.impl.topology.BusId;
 import io.borough.impl.topology.Ring;
 import io.borough.impl.topology.ShardId;
+import io.borough.verticles.logging.EscapingLogger;
 import io.vertx.core.Context;
 import java.util.HashSet;
 import java.util.Set;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Keeps this node's copy of the ring up to date: takes newer rings, saves the newest one to the disk, pushes it to the
@@ -22,7 +22,7 @@ import org.slf4j.LoggerFactory;
  * ring.
  */
 final class RingReplicator {
-  private static final Logger LOG = LoggerFactory.getLogger(RingReplicator.class);
+  private static final Logger LOG = EscapingLogger.of(RingReplicator.class);
   private static final long PUSH_MS = 50; // of a burst of changes the last one is pushed
   private static final long PULL_NANOS = 2_000_000_000L;
   private static final long PULL_TIMEOUT_MS = 3_000;

@@ -15,6 +15,7 @@ import io.borough.impl.transport.Messenger;
 import io.borough.info.NodeState;
 import io.borough.options.BoroughOptions;
 import io.borough.verticles.access.AuditLog;
+import io.borough.verticles.logging.EscapingLogger;
 import io.borough.verticles.planner.FailedTarget;
 import io.borough.verticles.planner.Planner;
 import io.vertx.core.Context;
@@ -29,7 +30,6 @@ import java.util.concurrent.Callable;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Brings this node into a ring and keeps this node's copy of the ring. On the node that leads the system shard it is
@@ -39,7 +39,7 @@ import org.slf4j.LoggerFactory;
  * <p>Thread: one event loop, which alone touches the fields. It never blocks: the data folder is written on workers.
  */
 public final class RingVerticle extends VerticleBase {
-  private static final Logger LOG = LoggerFactory.getLogger(RingVerticle.class);
+  private static final Logger LOG = EscapingLogger.of(RingVerticle.class);
   private static final long STEP_MS = 200;
 
   /** The input of a plan. The same input needs no second plan. */

@@ -12,6 +12,7 @@ import io.borough.impl.topology.FeatureLevel;
 import io.borough.impl.topology.ShardId;
 import io.borough.impl.wire.WireFormatException;
 import io.borough.impl.wire.WireWriter;
+import io.borough.verticles.logging.EscapingLogger;
 import java.util.ArrayList;
 import java.util.List;
 import org.rocksdb.RocksDB;
@@ -19,7 +20,6 @@ import org.rocksdb.RocksDBException;
 import org.rocksdb.WriteBatch;
 import org.rocksdb.WriteOptions;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Applies log entries to one database, and holds in memory what the database says of itself: how far it has applied the
@@ -29,7 +29,7 @@ import org.slf4j.LoggerFactory;
  * {@link #nextExpiryMs} and the times of {@link #timers} may be asked from any thread.
  */
 final class EntryApplier {
-  private static final Logger LOG = LoggerFactory.getLogger(EntryApplier.class);
+  private static final Logger LOG = EscapingLogger.of(EntryApplier.class);
 
   private final WriteOptions writes;
   private final SessionTable sessions;

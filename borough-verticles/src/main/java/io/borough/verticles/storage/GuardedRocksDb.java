@@ -7,6 +7,7 @@ import io.borough.impl.message.StorageMessages.ReadResult;
 import io.borough.impl.topology.Arc;
 import io.borough.impl.wire.WireFormatException;
 import io.borough.impl.wire.WireReader;
+import io.borough.verticles.logging.EscapingLogger;
 import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
@@ -24,7 +25,6 @@ import org.rocksdb.Slice;
 import org.rocksdb.Snapshot;
 import org.rocksdb.Status;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * One open RocksDB that refuses use after its close. RocksDB itself would crash the process then.
@@ -38,7 +38,7 @@ final class GuardedRocksDb {
     T in(RocksDB db) throws RocksDBException;
   }
 
-  private static final Logger LOG = LoggerFactory.getLogger(GuardedRocksDb.class);
+  private static final Logger LOG = EscapingLogger.of(GuardedRocksDb.class);
 
   private final Path folder;
   private final RocksDB db;

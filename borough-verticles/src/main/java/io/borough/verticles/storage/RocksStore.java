@@ -12,6 +12,7 @@ import io.borough.impl.message.StorageMessages.ScanOpen;
 import io.borough.impl.topology.Arc;
 import io.borough.impl.topology.BusId;
 import io.borough.impl.topology.ShardId;
+import io.borough.verticles.logging.EscapingLogger;
 import io.borough.verticles.statemachine.ShardStore;
 import io.vertx.core.buffer.Buffer;
 import java.io.IOException;
@@ -22,7 +23,6 @@ import java.util.function.Predicate;
 import org.rocksdb.Checkpoint;
 import org.rocksdb.FlushOptions;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Keeps one shard's data in RocksDB: applies the entries of the shard's log in order, and reads the result.
@@ -31,7 +31,7 @@ import org.slf4j.LoggerFactory;
  * #install} is answered from the old or the new state, never from both.
  */
 final class RocksStore implements ShardStore {
-  private static final Logger LOG = LoggerFactory.getLogger(RocksStore.class);
+  private static final Logger LOG = EscapingLogger.of(RocksStore.class);
 
   private final ShardId shard;
   private final StoreFolder folder;

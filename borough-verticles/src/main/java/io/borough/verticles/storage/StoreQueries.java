@@ -26,17 +26,17 @@ import io.borough.impl.topology.ShardId;
 import io.borough.impl.transport.ByteBudget;
 import io.borough.impl.transport.Inbound;
 import io.borough.impl.wire.WireMessage;
+import io.borough.verticles.logging.EscapingLogger;
 import io.vertx.core.buffer.Buffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Answers requests from the stores. Blocks on the disk: for worker threads, any number of them. */
 final class StoreQueries {
-  private static final Logger LOG = LoggerFactory.getLogger(StoreQueries.class);
+  private static final Logger LOG = EscapingLogger.of(StoreQueries.class);
 
   private final RocksStores stores;
   private final ReadBounds bounds;

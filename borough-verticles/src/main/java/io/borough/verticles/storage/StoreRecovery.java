@@ -3,13 +3,13 @@ package io.borough.verticles.storage;
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.error.StorageException;
+import io.borough.verticles.logging.EscapingLogger;
 import java.nio.file.Path;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Finds, creates or restores the database of a shard. Blocks; one thread at a time. */
 final class StoreRecovery {
-  private static final Logger LOG = LoggerFactory.getLogger(StoreRecovery.class);
+  private static final Logger LOG = EscapingLogger.of(StoreRecovery.class);
 
   private final StoreFolder folder;
   private final RocksSettings settings;

@@ -1,12 +1,12 @@
 package io.borough.verticles.storage;
 
 import io.borough.error.BoroughException;
+import io.borough.verticles.logging.EscapingLogger;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Verifies all tables of this node's stores again and again, one table a call, so that a block that was spoilt on the
@@ -15,7 +15,7 @@ import org.slf4j.LoggerFactory;
  * <p>Thread: a worker's, one call at a time.
  */
 final class StoreScrubber {
-  private static final Logger LOG = LoggerFactory.getLogger(StoreScrubber.class);
+  private static final Logger LOG = EscapingLogger.of(StoreScrubber.class);
   private static final long MIN_PAUSE_MS = 100;
   private static final long BETWEEN_PASSES_MS = TimeUnit.HOURS.toMillis(1);
 

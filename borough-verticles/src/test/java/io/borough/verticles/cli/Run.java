@@ -28,6 +28,12 @@ record Run(int exitCode, byte[] bytes, String err) {
   static final class Builder {
     private final Map<String, String> environment = new HashMap<>();
     private InputStream in = InputStream.nullInputStream();
+    private boolean terminal;
+
+    Builder terminal() {
+      terminal = true;
+      return this;
+    }
 
     Builder stdin(byte[] bytes) {
       return stdin(new ByteArrayInputStream(bytes));
@@ -51,7 +57,7 @@ record Run(int exitCode, byte[] bytes, String err) {
     }
 
     Console console(OutputStream out, OutputStream err) {
-      return new Console(in, out, new PrintStream(err, true, UTF_8), environment::get);
+      return new Console(in, out, new PrintStream(err, true, UTF_8), environment, terminal);
     }
   }
 }

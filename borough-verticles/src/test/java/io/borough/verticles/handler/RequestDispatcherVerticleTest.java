@@ -292,7 +292,7 @@ class RequestDispatcherVerticleTest {
       }
       assertThat(failureCode(ask("refuse"))).isEqualTo(ErrorCode.HANDLER_REFUSED);
     });
-    assertThat(log).contains("ERROR", "for partition or?ders", "requestHandler " + getClass().getName(),
+    assertThat(log).contains("ERROR", "for partition or\\nders", "requestHandler " + getClass().getName(),
         "IllegalStateException: thrown on purpose", "IllegalArgumentException: failed on purpose",
         "at " + getClass().getName() + ".serve").doesNotContain("refused on purpose");
     assertThat(front.failures()).isEqualTo(2);

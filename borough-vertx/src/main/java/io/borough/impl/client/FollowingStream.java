@@ -9,6 +9,7 @@ import io.borough.error.HandlerException;
 import io.borough.error.UnavailableException;
 import io.borough.impl.stream.Demand;
 import io.borough.impl.stream.FinalEvent;
+import io.borough.impl.text.EscapingLog;
 import io.borough.impl.transport.CallerContext;
 import io.vertx.core.AsyncResult;
 import io.vertx.core.Closeable;
@@ -17,8 +18,6 @@ import io.vertx.core.Future;
 import io.vertx.core.Handler;
 import io.vertx.core.Promise;
 import io.vertx.core.internal.ContextInternal;
-import io.vertx.core.internal.logging.Logger;
-import io.vertx.core.internal.logging.LoggerFactory;
 import io.vertx.core.streams.ReadStream;
 import java.util.Objects;
 import java.util.concurrent.ThreadLocalRandom;
@@ -39,7 +38,7 @@ final class FollowingStream<T, C extends Comparable<? super C>> implements Subsc
   private static final long LAST_PAUSE_MS = 10_000;
   private static final int LOGGED_LOSSES = 10; // after some 20 seconds
   private static final AtomicLong LOGGED_NANOS = new AtomicLong(System.nanoTime() - 60_000_000_000L);
-  private static final Logger LOG = LoggerFactory.getLogger(FollowingStream.class);
+  private static final EscapingLog LOG = new EscapingLog(FollowingStream.class);
 
   /** Runs a task later, on the current context. */
   interface Timers {

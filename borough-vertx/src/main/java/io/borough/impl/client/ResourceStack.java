@@ -2,11 +2,10 @@ package io.borough.impl.client;
 
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
+import io.borough.impl.text.EscapingLog;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
-import io.vertx.core.internal.logging.Logger;
-import io.vertx.core.internal.logging.LoggerFactory;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.concurrent.TimeUnit;
@@ -18,7 +17,7 @@ import java.util.function.Supplier;
  * <p>Thread: any; one opening at a time.
  */
 public final class ResourceStack {
-  private static final Logger LOG = LoggerFactory.getLogger(ResourceStack.class);
+  private static final EscapingLog LOG = new EscapingLog(ResourceStack.class);
   private static final long OPENING_SECONDS = 15; // then the rest is closed although an opening hangs
 
   private final Deque<Supplier<Future<?>>> closers = new ArrayDeque<>(); // guarded by this; one for each part

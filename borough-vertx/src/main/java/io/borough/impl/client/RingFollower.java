@@ -7,6 +7,7 @@ import io.borough.impl.message.RingMessages.GetNewerRing;
 import io.borough.impl.message.RingMessages.RingChanged;
 import io.borough.impl.message.RingMessages.RingReply;
 import io.borough.impl.message.Service;
+import io.borough.impl.text.EscapingLog;
 import io.borough.impl.topology.HostAndPort;
 import io.borough.impl.topology.Ring;
 import io.borough.impl.transport.Inbound;
@@ -14,8 +15,6 @@ import io.borough.impl.transport.MessageDispatcher;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.VerticleBase;
-import io.vertx.core.internal.logging.Logger;
-import io.vertx.core.internal.logging.LoggerFactory;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.ArrayList;
@@ -40,7 +39,7 @@ final class RingFollower extends VerticleBase {
   private static final long LOOK_UP_NANOS = 1_000_000_000L; // between two look-ups of the names in base
 
   private static final int MAX_WARNED = 64;
-  private static final Logger LOG = LoggerFactory.getLogger(RingFollower.class);
+  private static final EscapingLog LOG = new EscapingLog(RingFollower.class);
 
   private final ClientRuntime node;
   private final NodeAnnouncement self;

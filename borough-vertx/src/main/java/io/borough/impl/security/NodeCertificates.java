@@ -1,11 +1,10 @@
 package io.borough.impl.security;
 
 import io.borough.error.Failures;
+import io.borough.impl.text.EscapingLog;
 import io.borough.options.BoroughOptions;
 import io.borough.options.Role;
 import io.borough.options.SecurityOptions;
-import io.vertx.core.internal.logging.Logger;
-import io.vertx.core.internal.logging.LoggerFactory;
 import io.vertx.core.net.KeyCertOptions;
 import io.vertx.core.net.TrustOptions;
 import java.net.InetAddress;
@@ -35,7 +34,7 @@ import javax.net.ssl.X509ExtendedTrustManager;
  * <p>Thread: any. A daemon thread reads the files until {@link #close}.
  */
 public final class NodeCertificates implements AutoCloseable {
-  private static final Logger LOG = LoggerFactory.getLogger(NodeCertificates.class);
+  private static final EscapingLog LOG = new EscapingLog(NodeCertificates.class);
   private static final int LOOK_SECONDS = 5;
   private static final int WARN_DAYS = 30;
 

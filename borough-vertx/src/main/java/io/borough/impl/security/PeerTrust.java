@@ -1,8 +1,7 @@
 package io.borough.impl.security;
 
+import io.borough.impl.text.EscapingLog;
 import io.borough.options.SecurityOptions;
-import io.vertx.core.internal.logging.Logger;
-import io.vertx.core.internal.logging.LoggerFactory;
 import java.net.Socket;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
@@ -24,7 +23,7 @@ import javax.net.ssl.X509ExtendedTrustManager;
  * holder in after its certificate has expired or is no longer trusted.
  */
 final class PeerTrust extends X509ExtendedTrustManager {
-  private static final Logger LOG = LoggerFactory.getLogger(PeerTrust.class);
+  private static final EscapingLog LOG = new EscapingLog(PeerTrust.class);
   private static final long QUIET_NANOS = TimeUnit.MINUTES.toNanos(1);
   private static final int MAX_LOGGED = 64;
   private static final int MAX_TEXT = 300;
@@ -82,7 +81,7 @@ final class PeerTrust extends X509ExtendedTrustManager {
 
   private void log(X509Certificate[] chain, CertificateException why) {
     String subject = chain == null || chain.length == 0 ? "" : chain[0].getSubjectX500Principal().getName();
-    String line = printable("The certificate of " + subject + " is refused: " + why.getMessage());
+    String line = shortened("The certificate of " + subject + " is refused: " + why.getMessage());
     synchronized (logged) {
       long now = System.nanoTime();
       if (now - loggedSinceNanos > QUIET_NANOS) {
@@ -96,9 +95,8 @@ final class PeerTrust extends X509ExtendedTrustManager {
     LOG.warn(line + " (" + refusals + " refused so far)");
   }
 
-  private static String printable(String text) {
-    String printable = text.replaceAll("[^\\x20-\\x7e]", "?");
-    return printable.length() <= MAX_TEXT ? printable : printable.substring(0, MAX_TEXT);
+  private static String shortened(String text) {
+    return text.length() <= MAX_TEXT ? text : text.substring(0, MAX_TEXT);
   }
 
   private static SSLSession session(Socket socket) {

@@ -8,6 +8,7 @@ import io.borough.impl.message.StreamMessages.StreamCredit;
 import io.borough.impl.message.StreamMessages.StreamData;
 import io.borough.impl.message.StreamMessages.StreamEnd;
 import io.borough.impl.message.StreamMessages.StreamReset;
+import io.borough.impl.text.EscapingLog;
 import io.borough.impl.topology.BusId;
 import io.borough.impl.transport.BusMessenger;
 import io.borough.impl.transport.ByteBudget;
@@ -23,8 +24,6 @@ import io.vertx.core.buffer.Buffer;
 import io.vertx.core.eventbus.ReplyException;
 import io.vertx.core.eventbus.ReplyFailure;
 import io.vertx.core.internal.ContextInternal;
-import io.vertx.core.internal.logging.Logger;
-import io.vertx.core.internal.logging.LoggerFactory;
 import io.vertx.core.streams.ReadStream;
 import java.util.Map;
 import java.util.Set;
@@ -47,7 +46,7 @@ public final class BusStreams implements StreamTransport {
   private static final int MIN_WINDOW_BYTES = 16 * 1024;
   private static final double BUDGET_SHARE = 0.25; // past it, every stream gets the least window
   private static final int LOOKS = 10; // checks for unread streams within their time-out
-  private static final Logger LOG = LoggerFactory.getLogger(BusStreams.class);
+  private static final EscapingLog LOG = new EscapingLog(BusStreams.class);
 
   private final Vertx vertx;
   private final BusMessenger messenger;

@@ -1,6 +1,7 @@
 package io.borough.impl.transport;
 
 import io.borough.impl.message.MembershipMessages.NodeAnnouncement;
+import io.borough.impl.text.EscapingLog;
 import io.borough.impl.topology.BusId;
 import io.borough.impl.wire.WireReader;
 import io.vertx.core.Future;
@@ -11,8 +12,6 @@ import io.vertx.core.eventbus.MessageConsumerOptions;
 import io.vertx.core.eventbus.MessageProducer;
 import io.vertx.core.internal.ContextInternal;
 import io.vertx.core.internal.VertxInternal;
-import io.vertx.core.internal.logging.Logger;
-import io.vertx.core.internal.logging.LoggerFactory;
 import io.vertx.core.tracing.TracingPolicy;
 import java.util.ArrayList;
 import java.util.List;
@@ -33,7 +32,7 @@ public final class BusCarrier implements Carrier {
 
   private static final DeliveryOptions UNTRACED = new DeliveryOptions().setTracingPolicy(TracingPolicy.IGNORE);
 
-  private static final Logger LOG = LoggerFactory.getLogger(BusCarrier.class);
+  private static final EscapingLog LOG = new EscapingLog(BusCarrier.class);
   private static final WireReader NOTHING = new WireReader(new byte[0]); // read where unreadable frames are counted
 
   private final VertxInternal vertx;

@@ -277,7 +277,7 @@ final class ConnectionTable {
     backlog.retain(now);
     for (PeerConnection link : all()) {
       if (link.hasLeft(now.contains(link.busId().instance()), pollNanos, GRACE_MS)) {
-        remove(link, "it has left the bus");
+        remove(link, "it is no longer connected");
       }
     }
     blocked.removeIf(peer -> !now.contains(peer.instance()));

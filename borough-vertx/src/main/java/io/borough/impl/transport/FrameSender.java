@@ -61,7 +61,7 @@ final class FrameSender {
     }
     PeerConnection link = table.reach(call.busId);
     if (link == null) {
-      call.fail(ErrorCode.NODE_UNREACHABLE.failure(call.busId + " is not on the bus"));
+      call.fail(ErrorCode.NODE_UNREACHABLE.failure(call.busId + " is not connected"));
       return;
     }
     PeerLane lane = link.lane(MessageType.of(message));

@@ -1,8 +1,7 @@
 package io.borough.impl.transport;
 
+import io.borough.impl.text.EscapingLog;
 import io.borough.impl.topology.BusId;
-import io.vertx.core.internal.logging.Logger;
-import io.vertx.core.internal.logging.LoggerFactory;
 import java.util.HashSet;
 import java.util.Set;
 import java.util.UUID;
@@ -15,7 +14,7 @@ import java.util.function.BiConsumer;
  * <p>Thread: the messenger's, except for {@link #count} and {@link #onRefusal}.
  */
 public final class RefusalLog {
-  private static final Logger LOG = LoggerFactory.getLogger(RefusalLog.class);
+  private static final EscapingLog LOG = new EscapingLog(RefusalLog.class);
   private static final long QUIET_NANOS = 60_000_000_000L;
   private static final int MAX_NAMED = 64;
   private static final int MAX_NAME = 100;
@@ -62,10 +61,9 @@ public final class RefusalLog {
     }
   }
 
-  /** Returns a text from an unknown sender with only printable characters, for the log. */
+  /** Returns the beginning of a text from an unknown sender, for the log. */
   private static String shown(String sender) {
-    String printable = sender.replaceAll("[^\\x21-\\x7e ]", "?");
-    return printable.length() <= MAX_NAME ? printable : printable.substring(0, MAX_NAME);
+    return sender.length() <= MAX_NAME ? sender : sender.substring(0, MAX_NAME);
   }
 
   /** Counts bytes that cannot be read. */

@@ -1,9 +1,8 @@
 package io.borough.impl.transport;
 
+import io.borough.impl.text.EscapingLog;
 import io.vertx.core.Future;
 import io.vertx.core.internal.ContextInternal;
-import io.vertx.core.internal.logging.Logger;
-import io.vertx.core.internal.logging.LoggerFactory;
 import io.vertx.core.spi.cluster.RegistrationInfo;
 import java.util.List;
 
@@ -20,7 +19,7 @@ public final class RegistrationRepair {
   /** The time between two checks, and therefore the longest time that a node may stay unreachable. */
   public static final long CHECK_MS = 2_000;
 
-  private static final Logger LOG = LoggerFactory.getLogger(RegistrationRepair.class);
+  private static final EscapingLog LOG = new EscapingLog(RegistrationRepair.class);
 
   private final ContextInternal context;
   private final ClusterManagerView membership;

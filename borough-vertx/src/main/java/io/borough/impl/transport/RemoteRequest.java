@@ -1,5 +1,6 @@
 package io.borough.impl.transport;
 
+import io.borough.impl.text.EscapingLog;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.eventbus.DeliveryOptions;
@@ -7,7 +8,6 @@ import io.vertx.core.eventbus.Message;
 import io.vertx.core.eventbus.impl.EventBusImpl;
 import io.vertx.core.eventbus.impl.MessageImpl;
 import io.vertx.core.eventbus.impl.clustered.ClusteredMessage;
-import io.vertx.core.internal.logging.LoggerFactory;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 
@@ -57,7 +57,7 @@ record RemoteRequest(Message<?> message) {
         Method.setAccessible(new Method[] {found.sender, found.createReply, found.send}, true);
         return found;
       } catch (ReflectiveOperationException | RuntimeException e) { // another version, or a module that is not open
-        LoggerFactory.getLogger(RemoteRequest.class)
+        new EscapingLog(RemoteRequest.class)
             .warn("With this Vert.x, unread replies to plain event-bus requests are not bounded: " + e);
         return null;
       }

@@ -7,13 +7,13 @@ import io.borough.error.ErrorCode;
 import io.borough.impl.message.MembershipMessages.LeaderHint;
 import io.borough.impl.stream.OutboundStream;
 import io.borough.impl.transport.CallerContext;
+import io.borough.verticles.logging.EscapingLogger;
 import io.vertx.core.Context;
 import io.vertx.core.Vertx;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * An actor of one partition, from its activation to its end, with the streams by which it answers callers.
@@ -24,7 +24,7 @@ import org.slf4j.LoggerFactory;
  * <p>Thread: the runner's context.
  */
 final class Activation {
-  private static final Logger LOG = LoggerFactory.getLogger(Activation.class);
+  private static final Logger LOG = EscapingLogger.of(Activation.class);
 
   private final TurnMetrics numbers;
   private final String partition;

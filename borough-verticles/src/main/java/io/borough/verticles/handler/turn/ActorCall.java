@@ -15,6 +15,7 @@ import io.borough.impl.message.HandlerMessages.PayloadParts;
 import io.borough.impl.transport.ByteBudget;
 import io.borough.impl.transport.CallerContext;
 import io.borough.impl.wire.WireMessage;
+import io.borough.verticles.logging.EscapingLogger;
 import io.vertx.core.AsyncResult;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
@@ -29,7 +30,6 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
 /**
@@ -39,7 +39,7 @@ import org.slf4j.event.Level;
  * <p>Thread: the runner's context.
  */
 final class ActorCall {
-  private static final Logger LOG = LoggerFactory.getLogger(ActorCall.class);
+  private static final Logger LOG = EscapingLogger.of(ActorCall.class);
 
   private final TurnRunner runner;
   private final ClientRuntime client;

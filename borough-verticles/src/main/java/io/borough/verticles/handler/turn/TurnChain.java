@@ -24,13 +24,13 @@ import io.borough.impl.message.StorageMessages.ReadResult;
 import io.borough.impl.message.StorageMessages.StoredReplyRequest;
 import io.borough.impl.message.StorageMessages.StoredTimerRequest;
 import io.borough.impl.wire.WireMessage;
+import io.borough.verticles.logging.EscapingLogger;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Turns of one partition that follow each other while the partition is kept from direct writes. Each sees the writes of
@@ -43,7 +43,7 @@ import org.slf4j.LoggerFactory;
  * <p>Thread: the context of the partition's actor.
  */
 final class TurnChain {
-  private static final Logger LOG = LoggerFactory.getLogger(TurnChain.class);
+  private static final Logger LOG = EscapingLogger.of(TurnChain.class);
   private static final int MAX_TURNS = 256;
   private static final long MAX_BYTES = 4 << 20;
   private static final long MAX_NANOS = 250_000_000;

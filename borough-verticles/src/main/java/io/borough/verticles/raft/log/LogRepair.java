@@ -2,6 +2,7 @@ package io.borough.verticles.raft.log;
 
 import io.borough.verticles.io.DurableFiles;
 import io.borough.verticles.io.FileProblem;
+import io.borough.verticles.logging.EscapingLogger;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
@@ -10,7 +11,6 @@ import java.util.ArrayList;
 import java.util.List;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Reads a group's log, vote and configuration before Ratis opens them, so that a replica whose files are damaged is
@@ -22,7 +22,7 @@ import org.slf4j.LoggerFactory;
  * in failures that do not tell damage from a full disk, so that the replica would be tried again for minutes.
  */
 public final class LogRepair {
-  private static final Logger LOG = LoggerFactory.getLogger(LogRepair.class);
+  private static final Logger LOG = EscapingLogger.of(LogRepair.class);
 
   private LogRepair() {}
 

@@ -1,5 +1,6 @@
 package io.borough.verticles.raft.log;
 
+import io.borough.verticles.logging.EscapingLogger;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.ByteBuffer;
@@ -7,7 +8,6 @@ import java.nio.file.Path;
 import java.util.BitSet;
 import java.util.zip.CRC32C;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Removes a record from the end of a log of which a power cut has let only a part reach the disk.
@@ -22,7 +22,7 @@ import org.slf4j.LoggerFactory;
  * sectors explains its checksum. Blocks; one thread.
  */
 final class TornTail {
-  private static final Logger LOG = LoggerFactory.getLogger(TornTail.class);
+  private static final Logger LOG = EscapingLogger.of(TornTail.class);
   private static final int SECTOR_BYTES = 512;
   private static final int MIN_ZERO_BYTES = 4; // a shorter rest of a sector may be the end of a checksum
   private static final int CHECKSUM_BYTES = 4;

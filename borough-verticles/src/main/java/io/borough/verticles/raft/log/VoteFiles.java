@@ -3,6 +3,7 @@ package io.borough.verticles.raft.log;
 import io.borough.verticles.io.DurableFiles;
 import io.borough.verticles.io.FileProblem;
 import io.borough.verticles.io.GuardedFile;
+import io.borough.verticles.logging.EscapingLogger;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.file.FileSystemException;
@@ -14,7 +15,6 @@ import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.thirdparty.com.google.protobuf.InvalidProtocolBufferException;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The files {@code raft-meta} and {@code raft-meta.conf} of a group: the replica's term and vote, and the group's last
@@ -30,7 +30,7 @@ import org.slf4j.LoggerFactory;
  * <p>Thread: any; blocks on the disk.
  */
 public final class VoteFiles {
-  private static final Logger LOG = LoggerFactory.getLogger(VoteFiles.class);
+  private static final Logger LOG = EscapingLogger.of(VoteFiles.class);
 
   private final GuardedFile vote;
   private final GuardedFile configuration;

@@ -1,9 +1,9 @@
 package io.borough.verticles.raft.snapshot;
 
+import io.borough.verticles.logging.EscapingLogger;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Decides when a leader's record of one follower's log is wrong. Ratis corrects that record only by the reply to a new
@@ -12,7 +12,7 @@ import org.slf4j.LoggerFactory;
  * <p>Thread: any; Ratis sends and receives on different ones.
  */
 final class FollowerPosition {
-  private static final Logger LOG = LoggerFactory.getLogger(FollowerPosition.class);
+  private static final Logger LOG = EscapingLogger.of(FollowerPosition.class);
 
   private final String name;
   private final long patienceNanos;

@@ -4,6 +4,7 @@ import io.borough.impl.message.RaftMessages.SnapshotFile;
 import io.borough.impl.message.RaftMessages.SnapshotPart;
 import io.borough.impl.message.RaftMessages.SnapshotPartsRequest;
 import io.borough.verticles.io.DurableFiles;
+import io.borough.verticles.logging.EscapingLogger;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -18,7 +19,6 @@ import java.util.stream.Stream;
 import org.apache.ratis.io.MD5Hash;
 import org.apache.ratis.util.MD5FileUtil;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The files that a group has received of snapshots whose transfer broke off, so that they need not be sent again.
@@ -30,7 +30,7 @@ import org.slf4j.LoggerFactory;
  * <p>Thread: any that may block; one at a time.
  */
 public final class PartialSnapshots {
-  private static final Logger LOG = LoggerFactory.getLogger(PartialSnapshots.class);
+  private static final Logger LOG = EscapingLogger.of(PartialSnapshots.class);
   private static final String PREFIX = "snapshot-";
   private static final int KEEP_ATTEMPTS = 8; // each attempt has links to the usable files of those before it
   private static final long KEEP_MS = 600_000;

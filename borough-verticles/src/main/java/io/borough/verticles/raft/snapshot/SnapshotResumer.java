@@ -8,6 +8,7 @@ import io.borough.impl.message.RaftMessages.SnapshotPartsReply;
 import io.borough.impl.message.RaftMessages.SnapshotPartsRequest;
 import io.borough.impl.topology.BusId;
 import io.borough.impl.transport.Messenger;
+import io.borough.verticles.logging.EscapingLogger;
 import io.borough.verticles.raft.snapshot.SnapshotTransfer.Prepared;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -30,7 +31,6 @@ import org.apache.ratis.server.storage.FileInfo;
 import org.apache.ratis.statemachine.SnapshotInfo;
 import org.apache.ratis.statemachine.impl.FileListSnapshotInfo;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Leaves out of a snapshot the files that its receiver has from an attempt that broke off.
@@ -42,7 +42,7 @@ import org.slf4j.LoggerFactory;
  * takes minutes. Bounds: one transfer for each follower of each group, of which {@value #MAX_TRANSFERS} are under way.
  */
 public final class SnapshotResumer {
-  private static final Logger LOG = LoggerFactory.getLogger(SnapshotResumer.class);
+  private static final Logger LOG = EscapingLogger.of(SnapshotResumer.class);
   /**
    * 4: when a node returns after a long time, all its shards need snapshots at once. Each part of a snapshot must
    * arrive within an election timeout, or its leader hears nobody when the third node is dead, and steps down.
@@ -133,7 +133,7 @@ public final class SnapshotResumer {
     eventLoop.execute(() -> {
       BusId busId = busIds.apply(receiver);
       if (busId == null) {
-        answer.completeExceptionally(ErrorCode.NODE_UNREACHABLE.failure(receiver + " is not on the bus"));
+        answer.completeExceptionally(ErrorCode.NODE_UNREACHABLE.failure(receiver + " is not connected"));
         return;
       }
       messenger.<SnapshotPartsReply>request(busId, request, WAIT_MS)

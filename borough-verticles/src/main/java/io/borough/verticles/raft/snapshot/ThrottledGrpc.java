@@ -1,5 +1,6 @@
 package io.borough.verticles.raft.snapshot;
 
+import io.borough.verticles.logging.EscapingLogger;
 import io.borough.verticles.raft.snapshot.SnapshotTransfer.Prepared;
 import java.io.IOException;
 import java.util.Iterator;
@@ -23,7 +24,6 @@ import org.apache.ratis.server.raftlog.RaftLogIOException;
 import org.apache.ratis.statemachine.SnapshotInfo;
 import org.apache.ratis.util.LifeCycle;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Ratis's gRPC transport, which sends snapshots no faster than {@link SnapshotRateLimiter} allows, and of a resumed
@@ -81,7 +81,7 @@ public final class ThrottledGrpc implements RpcType {
    * has failed, though it may be empty, and never looks at one again that has ended while the group is busy.
    */
   private static final class Appender extends GrpcLogAppender {
-    private static final Logger LOG = LoggerFactory.getLogger(ThrottledGrpc.class); // hides the logger of Ratis
+    private static final Logger LOG = EscapingLogger.of(ThrottledGrpc.class); // hides the logger of Ratis
     private static final long PROGRESS_MS = 1_000;
     private static final long AFTER_ERROR_MS = 50;
 
