@@ -39,6 +39,7 @@ import java.util.UUID;
  * <p>A group's id is used once. So copies of the former group that come back later cannot vote in the new one, and the
  * ring's tombstones have them deleted. The ring's epoch, the rows' epochs and the terms rise by {@link #LEAP}: whatever
  * the lost copies have agreed on that this copy does not know, the recovered ring and the recovered leaders are newer.
+ * Revisions leap too ({@link StoreSeed#leap}), so that none is given twice.
  */
 public final class Recovery {
   static final long LEAP = 1 << 20;
@@ -182,6 +183,7 @@ public final class Recovery {
           store.apply(term, index, commands);
         }
       });
+      store.leap(System.currentTimeMillis());
       if (shard.isSystem()) {
         next = recovered(plan, ringIn(store), rows);
         store.put(RING_PARTITION, RING_KEY, new WireWriter(4_096).message(next).toBuffer(),

@@ -170,6 +170,13 @@ final class EntryApplier {
     passedOver = true;
   }
 
+  /** Skips so many revisions. Only for a store that is the first copy of a new group: no log says it. */
+  void leap(RocksDB db, long revisions) throws RocksDBException {
+    applied = new AppliedState(applied.term(), applied.index(), Math.addExact(applied.revision(), revisions),
+        applied.timeMs(), applied.digest());
+    db.put(writes, KeyLayout.APPLIED_KEY, applied.toBytes());
+  }
+
   /** Writes the index of entries that were passed over since the last write. */
   void writePassedOver(RocksDB db) throws RocksDBException {
     if (passedOver) {

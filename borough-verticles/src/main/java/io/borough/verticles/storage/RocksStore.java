@@ -113,6 +113,14 @@ final class RocksStore implements ShardStore {
     }
   }
 
+  /** See {@link EntryApplier#leap}. */
+  synchronized void leap(long revisions) {
+    database.use("skip revisions of shard " + shard, db -> {
+      entries.leap(db, revisions);
+      return null;
+    });
+  }
+
   @Override
   public long appliedIndex() {
     return entries.applied().index();

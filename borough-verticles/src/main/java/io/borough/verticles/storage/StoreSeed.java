@@ -12,12 +12,17 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 
 /**
  * The store of a replica that is being made from another store's files while the node is stopped. The files that it is
  * made from stay as they are. One thread; blocks on the disk.
  */
 public final class StoreSeed implements AutoCloseable {
+  private static final long LEAP_REVISIONS = 1L << 40; // five months at 80,000 writes a second
+  private static final long LEAP_REVISIONS_PER_MS = 1 << 10; // more than a shard writes
+  private static final long MAX_AGE_MS = TimeUnit.DAYS.toMillis(3_650); // revisions stay exact in JSON's doubles
+
   private final RocksStores stores;
   private final RocksStore store;
 
@@ -56,6 +61,15 @@ public final class StoreSeed implements AutoCloseable {
     } else {
       store.apply(term, index, commands);
     }
+  }
+
+  /**
+   * Skips the revisions that newer copies of the shard may have given. The leap grows with the age of this copy, so
+   * that a second recovery from the same copy also skips the revisions of the first.
+   */
+  public void leap(long nowMs) {
+    long ageMs = Math.max(0, Math.min(MAX_AGE_MS, nowMs - store.timeMs()));
+    store.leap(LEAP_REVISIONS + ageMs * LEAP_REVISIONS_PER_MS);
   }
 
   /** Puts a value as if the log had one more entry. */

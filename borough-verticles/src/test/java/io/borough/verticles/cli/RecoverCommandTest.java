@@ -4,6 +4,7 @@ import static io.borough.testing.Futures.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.borough.Borough;
+import io.borough.Partition;
 import io.borough.impl.topology.FeatureLevel;
 import io.borough.options.BoroughOptions;
 import io.borough.options.Consistency;
@@ -44,6 +45,7 @@ class RecoverCommandTest {
   private static Path early;
   private static Path stale;
   private static Path recovered;
+  private static long lastLostRevision;
 
   @BeforeAll
   static void loseTwoOfThreeNodes() throws IOException {
@@ -58,6 +60,7 @@ class RecoverCommandTest {
       copy(folder.resolve("lost/node-0"), early);
       copy(folder.resolve("lost/node-1"), stale);
       write(cluster.node(0), WRITES);
+      lastLostRevision = await(cluster.node(0).partition("p0").delete(Buffer.buffer("absent")));
       awaitApplied(cluster.node(0));
       copy(folder.resolve("lost/node-0"), remaining);
 
@@ -129,6 +132,20 @@ class RecoverCommandTest {
         files.filter(Files::isDirectory).forEach(path -> groups.add(path.getFileName().toString()));
       }
       assertThat(groups).as("the former groups' folders are deleted").hasSameSizeAs(await(node.ring()).shards());
+    }
+  }
+
+  /** A revision that was given twice would let a compare-and-put pass that has read what the lost copies held. */
+  @Test
+  void revisionsThatOnlyTheLostCopiesKnewAreNotGivenAgain() throws IOException {
+    Path older = folder.resolve("older");
+    copy(early, older.resolve("node-0"));
+    assertThat(Run.of("recover", "--data", older.resolve("node-0").toString(), "--yes").err()).isEmpty();
+
+    try (LocalCluster cluster = new LocalCluster(older)) {
+      Partition partition = cluster.add(options(cluster, 0)).partition("p0");
+      assertThat(await(partition.put(Buffer.buffer("new"), Buffer.buffer("value"))))
+          .isGreaterThan(lastLostRevision).isBetween(1L << 40, 1L << 53);
     }
   }
 
