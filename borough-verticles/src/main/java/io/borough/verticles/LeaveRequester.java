@@ -7,9 +7,12 @@ import io.borough.error.RejectedException;
 import io.borough.impl.client.ClientRuntime;
 import io.borough.impl.message.Ack;
 import io.borough.impl.message.RingMessages.LeaveRequest;
+import io.borough.impl.topology.LeaveProgress;
 import io.borough.impl.topology.NodeId;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Asks the ring to let this node leave. Retries until the ring has accepted the request; {@link #done} completes when
@@ -18,6 +21,8 @@ import io.vertx.core.Promise;
  * <p>Thread: any.
  */
 final class LeaveRequester {
+  private static final Logger LOG = LoggerFactory.getLogger(LeaveRequester.class);
+  private static final long LOG_EVERY_MS = 30_000;
   private static final long ASK_TIMEOUT_MS = 5_000;
   private static final long PAUSE_MS = 200;
 
@@ -36,7 +41,22 @@ final class LeaveRequester {
   /** Sends the request and returns the same future as {@link #done}. */
   Future<Void> begin(NodeId nodeId) {
     ask(nodeId);
+    logLater(nodeId);
     return done.future();
+  }
+
+  /** Logs what the leave waits for, for as long as it lasts. */
+  private void logLater(NodeId nodeId) {
+    try {
+      client.vertx().timer(LOG_EVERY_MS).compose(due -> client.ring()).onSuccess(ring -> {
+        if (!done.future().isComplete()) {
+          LOG.info("Node {} is still leaving: {}", nodeId, LeaveProgress.waitsFor(ring, nodeId.text()));
+          logLater(nodeId);
+        }
+      });
+    } catch (BoroughException e) { // the node has stopped
+      done.tryFail(e);
+    }
   }
 
   private void ask(NodeId nodeId) {

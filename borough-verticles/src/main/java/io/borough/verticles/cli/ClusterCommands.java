@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
@@ -138,6 +139,12 @@ final class ClusterCommands {
     @Parameters(paramLabel = "NODE", description = "The node's id, as 'borough nodes' shows it.")
     private String node;
 
+    /** Returns a line for each thing that the leave waits for; a node of an earlier version does not say them. */
+    private static String waitsFor(JsonObject state) {
+      return state.getJsonArray("waitsFor", new JsonArray()).stream()
+          .map(reason -> System.lineSeparator() + "  " + reason).collect(Collectors.joining());
+    }
+
     @Override
     int run(GatewayClient gateway) throws IOException, CommandException {
       byte[] id = node.getBytes(UTF_8);
@@ -148,7 +155,7 @@ final class ClusterCommands {
         if (!state.equals(shown)) {
           long replicas = state.getLong("replicas");
           print(state, "node " + node + ": " + state.getString("state") + ", " + replicas
-              + (replicas == 1 ? " replica left" : " replicas left"));
+              + (replicas == 1 ? " replica left" : " replicas left") + waitsFor(state));
           shown = state;
         }
         if ("LEFT".equals(state.getString("state"))) {

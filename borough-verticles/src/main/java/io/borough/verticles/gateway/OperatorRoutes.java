@@ -1,6 +1,7 @@
 package io.borough.verticles.gateway;
 
 import io.borough.error.ErrorCode;
+import io.borough.impl.topology.LeaveProgress;
 import io.borough.info.NodeInfo;
 import io.borough.info.RingInfo;
 import io.borough.verticles.access.Permission;
@@ -89,13 +90,14 @@ final class OperatorRoutes {
     respond(exchange, 202, nodeRow(nodeId).compose(known -> node.leave(nodeId)).compose(accepted -> nodeRow(nodeId)));
   }
 
-  /** Returns the row of a node and the number of its replicas. */
+  /** Returns the row of a node, the number of its replicas, and what its leave waits for. */
   private Future<Object> nodeRow(String nodeId) {
     return node.ring().map(ring -> {
       NodeInfo info = ring.nodes().stream().filter(each -> each.nodeId().equals(nodeId)).findFirst()
           .orElseThrow(() -> ErrorCode.NOT_FOUND.failure("the ring has no such node"));
       long replicas = ring.shards().stream().filter(shard -> shard.replicas().contains(nodeId)).count();
-      return info.toJson().put("replicas", replicas);
+      return info.toJson().put("replicas", replicas)
+          .put("waitsFor", new JsonArray(LeaveProgress.waitsFor(ring, nodeId)));
     });
   }
 

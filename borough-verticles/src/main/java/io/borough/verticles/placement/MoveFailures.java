@@ -6,6 +6,7 @@ import io.borough.impl.topology.RingShard;
 import io.borough.impl.topology.ShardId;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
@@ -15,6 +16,8 @@ import java.util.function.LongSupplier;
  */
 final class MoveFailures {
   private static final long MAX_PATIENCE_MS = 60_000;
+  private static final Set<ErrorCode> NOT_OF_THE_TARGET =
+      Set.of(ErrorCode.NODE_UNREACHABLE, ErrorCode.STALE_EPOCH, ErrorCode.NOT_LEADER, ErrorCode.NO_QUORUM);
 
   private final Map<ShardId, Failing> byShard = new HashMap<>(); // at most one for each shard of the ring
   private final long patienceNanos;
@@ -36,7 +39,7 @@ final class MoveFailures {
 
   /** Notes a failed attempt to add the node of a row's move. Failures that say nothing of the node do not count. */
   void failed(RingShard row, BoroughException failure) {
-    if (failure.code() == ErrorCode.NODE_UNREACHABLE || failure.code() == ErrorCode.STALE_EPOCH) {
+    if (NOT_OF_THE_TARGET.contains(failure.code())) {
       return;
     }
     Failing before = byShard.get(row.shard());

@@ -8,30 +8,46 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 
 /**
- * Remembers for ten minutes which nodes could not take a replica of a shard, as shards' leaders have reported to this
- * coordinator. Another coordinator does not know, and may try such a node once more. Thread: the ring verticle's event
- * loop.
+ * Remembers which nodes could not take a replica of a shard, as shards' leaders have reported to this coordinator. Such
+ * a node is left alone for ten seconds, and twice as long after each further failure, up to ten minutes: it may have
+ * been slow only once, and be the only node that can take the replica. Another coordinator does not know, and may try
+ * such a node once more. Thread: the ring verticle's event loop.
  */
 final class FailedTargets {
-  private static final long REMEMBERED_NANOS = TimeUnit.MINUTES.toNanos(10);
+  private static final long FIRST_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(10);
+  private static final long LONGEST_PAUSE_NANOS = TimeUnit.MINUTES.toNanos(10);
   private static final int MAX_TARGETS = 10_000;
 
-  private final Map<FailedTarget, Long> untilNanos = new HashMap<>();
+  private final Map<FailedTarget, Pause> pauses = new HashMap<>();
+
+  /** The time in which a node gets no replica of a shard. */
+  private record Pause(long nanos, long untilNanos) {
+    boolean isOver(long nowNanos) {
+      return nowNanos - untilNanos >= 0;
+    }
+  }
 
   /** Notes a report that gives a move up, if it is of the move in this ring. */
   void note(Ring ring, MoveCompleted report, long nowNanos) {
     RingShard row = ring == null ? null : ring.shard(report.shard());
     if (report.targetFailed() && row != null && row.epoch() == report.epoch() && row.move() != null
-        && row.move().add() != null && untilNanos.size() < MAX_TARGETS) {
-      untilNanos.put(new FailedTarget(row.shard(), row.move().add()), nowNanos + REMEMBERED_NANOS);
+        && row.move().add() != null && pauses.size() < MAX_TARGETS) {
+      FailedTarget target = new FailedTarget(row.shard(), row.move().add());
+      Pause last = pauses.get(target);
+      if (last == null || last.isOver(nowNanos)) { // otherwise the report was sent again
+        long nanos = last == null ? FIRST_PAUSE_NANOS : Math.min(LONGEST_PAUSE_NANOS, 2 * last.nanos());
+        pauses.put(target, new Pause(nanos, nowNanos + nanos));
+      }
     }
   }
 
   /** Returns the nodes that are not to be given a replica of a shard now. */
   Set<FailedTarget> at(long nowNanos) {
-    untilNanos.values().removeIf(until -> nowNanos - until >= 0);
-    return Set.copyOf(untilNanos.keySet());
+    pauses.values().removeIf(pause -> pause.isOver(nowNanos - LONGEST_PAUSE_NANOS));
+    return pauses.keySet().stream().filter(target -> !pauses.get(target).isOver(nowNanos))
+        .collect(Collectors.toUnmodifiableSet());
   }
 }

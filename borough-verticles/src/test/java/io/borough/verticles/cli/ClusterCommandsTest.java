@@ -71,7 +71,7 @@ class ClusterCommandsTest {
   @Test
   void leaveShowsANodeGo() {
     List<String> states = List.of("DRAINING\",\"replicas\":2", "DRAINING\",\"replicas\":2",
-        "DRAINING\",\"replicas\":1", "LEFT\",\"replicas\":0");
+        "DRAINING\",\"replicas\":1,\"waitsFor\":[\"shard 2 has no leader\"]", "LEFT\",\"replicas\":0");
     gateway.answering(response -> response.setStatusCode(gateway.asked().size() == 1 ? 202 : 200)
         .end("{\"nodeId\":\"n1\",\"state\":\"" + states.get(gateway.asked().size() - 1) + "}"));
     Run run = Run.of("leave", "n1", "--url", gateway.url());
@@ -79,6 +79,7 @@ class ClusterCommandsTest {
     assertThat(run.out()).isEqualTo("""
         node n1: DRAINING, 2 replicas left
         node n1: DRAINING, 1 replica left
+          shard 2 has no leader
         node n1: LEFT, 0 replicas left
         """);
     assertThat(gateway.asked()).extracting(GatewayStub.Asked::line).containsExactly(

@@ -41,6 +41,7 @@ class OperatorHttpTest {
     RawHttp.Answer node = gateway.ask("GET", "/nodes/node-1");
     assertThat(node.json().getString("state")).isEqualTo("UP");
     assertThat(node.json().getInteger("replicas")).isEqualTo(2);
+    assertThat(node.json().getJsonArray("waitsFor")).isEmpty();
     assertThat(gateway.ask("GET", "/nodes/node%202%2F").json().getInteger("replicas")).isEqualTo(1);
     RawHttp.Answer unknown = gateway.ask("GET", "/nodes/nobody");
     assertThat(unknown.status()).isEqualTo(404);

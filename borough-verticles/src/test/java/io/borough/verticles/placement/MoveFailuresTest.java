@@ -54,6 +54,8 @@ class MoveFailuresTest {
   void whatSaysNothingOfTheTargetDoesNotCount() {
     failures.failed(row(2), ErrorCode.NODE_UNREACHABLE.failure("silent"));
     failures.failed(row(2), ErrorCode.STALE_EPOCH.failure("an older ring"));
+    failures.failed(row(2), ErrorCode.NOT_LEADER.failure("this node was paused, and another one leads"));
+    failures.failed(row(2), ErrorCode.NO_QUORUM.failure("the other voters were paused"));
     pass(100);
     assertThat(failures.isGivenUp(row(2))).isFalse();
   }

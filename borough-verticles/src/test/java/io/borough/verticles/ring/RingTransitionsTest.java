@@ -212,7 +212,7 @@ class RingTransitionsTest {
     assertThat(taken.tombstones()).containsExactly(other);
   }
 
-  /** A failed target is remembered for the move that failed, and for ten minutes. */
+  /** A node that was only slow may be the only one that can take the replicas of a node that leaves. */
   @Test
   void aFailedTargetIsRememberedForAWhile() {
     FailedTargets failed = new FailedTargets();
@@ -222,8 +222,26 @@ class RingTransitionsTest {
     failed.note(null, new MoveCompleted(SHARD, 2, nodeIds("n1"), true), 0);
     assertThat(failed.at(0)).isEmpty();
     failed.note(moving, new MoveCompleted(SHARD, 2, nodeIds("n1"), true), minute);
-    assertThat(failed.at(10 * minute)).containsExactly(new FailedTarget(SHARD, nodeId("n2")));
-    assertThat(failed.at(11 * minute)).isEmpty();
+    assertThat(failed.at(minute + minute / 10)).containsExactly(new FailedTarget(SHARD, nodeId("n2")));
+    assertThat(failed.at(minute + minute / 6)).isEmpty();
+  }
+
+  @Test
+  void aTargetThatKeepsFailingIsLeftAloneTwiceAsLongEachTimeUpToTenMinutes() {
+    FailedTargets failed = new FailedTargets();
+    long second = 1_000_000_000L;
+    long now = 0;
+    for (long seconds : new long[] {10, 20, 40, 80, 160, 320, 600, 600}) {
+      failed.note(moving, new MoveCompleted(SHARD, 2, nodeIds("n1"), true), now);
+      failed.note(moving, new MoveCompleted(SHARD, 2, nodeIds("n1"), true), now); // the report was sent again
+      assertThat(failed.at(now + (seconds - 1) * second)).hasSize(1);
+      assertThat(failed.at(now + seconds * second)).isEmpty();
+      now += (seconds + 60) * second;
+    }
+    now += 3_600 * second;
+    assertThat(failed.at(now)).isEmpty();
+    failed.note(moving, new MoveCompleted(SHARD, 2, nodeIds("n1"), true), now);
+    assertThat(failed.at(now + 10 * second)).as("after an hour without a failure").isEmpty();
   }
 
   /** The group is what really is: a change that was given up may have come through after all. */
