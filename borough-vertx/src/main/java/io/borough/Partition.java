@@ -229,6 +229,7 @@ public interface Partition {
    * they are applied together, if every key and every range that it has read is still as it was; this includes keys
    * that were absent. Otherwise nothing is written and the function runs again, also when it has failed, until it
    * succeeds or the call's deadline has passed. So it may run many times, and does nothing outside of the transaction.
+   * All runs, their reads and the write share that one deadline.
    *
    * <pre>{@code
    * partition.transact(transaction -> transaction.get(from).compose(balance -> ...));
@@ -237,9 +238,10 @@ public interface Partition {
    * <p>For rivals on the same keys a {@link Turn} is much faster, because it runs once, where the data is.
    *
    * <p>Fails with {@link io.borough.error.UnavailableException} {@code UNAVAILABLE} when the partition has changed
-   * during each run until the deadline; with {@link io.borough.error.RejectedException} {@code UNSUPPORTED} when it has
-   * called {@link Transaction#list} while a node of an earlier version is in the cluster; and with the function's
-   * failure as it is. In all three cases nothing was written.
+   * during each run until the deadline, or the function has not ended by then; with {@link
+   * io.borough.error.RejectedException} {@code UNSUPPORTED} when it has called {@link Transaction#list} while a node of
+   * an earlier version is in the cluster; and with the function's failure as it is. In all these cases nothing was
+   * written.
    *
    * @param work called on the caller's context, or on one of the node when the caller has none
    * @param <T> its result
@@ -252,8 +254,12 @@ public interface Partition {
    *
    * <p>Readers see the whole blob or what was there before. The blob takes the key and all keys that begin with the key
    * and a zero byte: scans show them, and {@link #delete} of the key alone leaves them. When the stream or a write
-   * fails, or this node dies, nothing is changed; what was stored of the blob by then is removed at once, or by a
-   * change of the same blob after a day.
+   * fails, or this node dies, nothing is changed. What was stored of the blob by then is removed at once where that can
+   * be written, and otherwise by the shard when the upload's lease ends: after six times the deadline, 30 seconds by
+   * default. An upload that could not renew its lease for that long fails with {@code UNAVAILABLE}. Below feature level
+   * 9 there is no lease, and the parts go with a change of the same blob a day later.
+   *
+   * <p>The stream may take any time, so the deadline holds for each write, and not for the call.
    *
    * @param key 0 to {@code maxKeyBytes} - 21 bytes
    * @param stream the bytes, read as fast as they are written; left paused after a failure

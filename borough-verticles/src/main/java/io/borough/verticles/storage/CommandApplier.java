@@ -208,10 +208,20 @@ final class CommandApplier implements CommandView.Visitor<RocksDBException> {
 
   @Override
   public void putExpiring(int key, int keyLength, int value, int valueLength, long ttlMs) throws RocksDBException {
+    putExpiring(key, keyLength, value, valueLength, ttlMs, false);
+  }
+
+  @Override
+  public void putLease(int key, int keyLength, int value, int valueLength, long ttlMs) throws RocksDBException {
+    putExpiring(key, keyLength, value, valueLength, ttlMs, true);
+  }
+
+  private void putExpiring(int key, int keyLength, int value, int valueLength, long ttlMs, boolean isLease)
+      throws RocksDBException {
     long expiresMs = timeMs + Math.min(ttlMs, MAX_TTL_MS);
     byte[] stored = stored(key, keyLength);
     expiries.removePointer(db, batch, stored); // so that a key that is written again and again has one pointer
-    expiries.add(batch, stored, expiresMs);
+    expiries.add(batch, stored, expiresMs, isLease);
     batch.beginPut();
     key(key, keyLength);
     int at = batch.keyOrValue(KeyLayout.EXPIRING_HEADER_BYTES + valueLength);

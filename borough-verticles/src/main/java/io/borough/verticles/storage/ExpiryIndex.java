@@ -30,6 +30,7 @@ final class ExpiryIndex {
   static final long MAX_READ_BYTES = 4 << 20;
 
   private static final byte[] NOTHING = {};
+  private static final byte[] LEASE = {1};
 
   private final Expiring kind;
   private final ReadOptions uncached;
@@ -87,8 +88,17 @@ final class ExpiryIndex {
 
   /** Adds the pointer to an entry that expires to the batch that the entry is written with. */
   void add(RawWriteBatch changes, byte[] key, long expiresMs) {
+    add(changes, key, expiresMs, false);
+  }
+
+  /**
+   * Adds a pointer as above.
+   *
+   * @param isLease whether the entry's expiry also removes the keys that begin with its key
+   */
+  void add(RawWriteBatch changes, byte[] key, long expiresMs, boolean isLease) {
     byte[] pointer = kind.pointer(expiresMs, key);
-    changes.put(pointer, NOTHING);
+    changes.put(pointer, isLease ? LEASE : NOTHING);
     if (nextMs == NEVER || Arrays.compareUnsigned(pointer, from) < 0) {
       from = pointer;
     }
@@ -119,7 +129,11 @@ final class ExpiryIndex {
         last = pointer;
         byte[] key = kind.pointedTo(pointer);
         if (!mayBeStale || expiryOf(db, key) == expiresMs) {
-          changes.delete(key);
+          if (Arrays.equals(pointers.value(), LEASE)) {
+            changes.deleteRange(key, KeyLayout.afterAll(key));
+          } else {
+            changes.delete(key);
+          }
           removed++;
         }
         changes.delete(pointer);

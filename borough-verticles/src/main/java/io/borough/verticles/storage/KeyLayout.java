@@ -28,6 +28,7 @@ import java.util.UUID;
  * 05 | NAME | int64 number            reserved: a message to another partition
  * 06 | NAME | name of a sender        reserved: the number of its last message
  * 12 | int64 when it expires | NAME | key       -> nothing; since format 3
+ *                                     or 01 when the entry is a lease; since feature level 9
  * 13 | int64 when it runs next | NAME | id of a timer      -> nothing
  * 14 | int64 when it is forgotten | NAME | id of a request -> nothing
  * </pre>

@@ -17,6 +17,7 @@ import io.vertx.core.Future;
 import io.vertx.core.Handler;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
+import io.vertx.core.internal.ContextInternal;
 import io.vertx.core.streams.ReadStream;
 import io.vertx.junit5.VertxExtension;
 import java.lang.ref.Reference;
@@ -52,10 +53,14 @@ class BlobClientTest {
     cluster.close();
   }
 
+  private static BlobClient blobOf(Partition partition, Context context) {
+    PartitionClient real = (PartitionClient) cluster.node(0).partition(partition.name());
+    return new BlobClient(partition, real::lease, (ContextInternal) context, SizeLimits.of(new BoroughOptions()), KEY);
+  }
+
   /** Stores 100,000 bytes with a partition that loses replies, and returns the code of the failure. */
   private static ErrorCode put(Partition partition) {
-    Future<Long> put = new BlobClient(partition, vertx.getOrCreateContext(), SizeLimits.of(new BoroughOptions()), KEY)
-        .put(new ByteSource(vertx, 100_000, 10_000));
+    Future<Long> put = blobOf(partition, vertx.getOrCreateContext()).put(new ByteSource(vertx, 100_000, 10_000));
     Awaitility.await().until(put::isComplete);
     assertThat(put.failed()).isTrue();
     return ((BoroughException) put.cause()).code();
@@ -95,9 +100,9 @@ class BlobClientTest {
         });
     Context context = vertx.getOrCreateContext();
     OnePart upload = new OnePart();
-    context.runOnContext(now -> new BlobClient(watched, context, SizeLimits.of(new BoroughOptions()), KEY).put(upload));
+    context.runOnContext(now -> blobOf(watched, context).put(upload));
 
-    Awaitility.await().until(() -> !await(partition.list(new ScanOptions().setValues(false))).isEmpty());
+    Awaitility.await().until(() -> await(partition.list(new ScanOptions().setValues(false))).size() > 1);
     Awaitility.await().until(() -> {
       System.gc();
       return batch.get().get() == null;

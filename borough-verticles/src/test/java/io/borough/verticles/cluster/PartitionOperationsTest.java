@@ -11,6 +11,7 @@ import io.borough.KeyRange;
 import io.borough.Partition;
 import io.borough.Payload;
 import io.borough.ScanOptions;
+import io.borough.TypedEntryStream;
 import io.borough.TypedPartition;
 import io.borough.codec.Codec;
 import io.borough.error.ErrorCode;
@@ -25,6 +26,7 @@ import io.borough.verticles.kit.BlockedThreads;
 import io.borough.verticles.kit.LocalCluster;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
+import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonObject;
 import java.time.Duration;
@@ -34,6 +36,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -497,5 +500,34 @@ class PartitionOperationsTest {
     long before = await(partition.put(bytes("a"), bytes("1")));
     assertThat(await(partition.batch().write())).isGreaterThan(before);
     assertThat(await(partition.getEntry(bytes("a"))).revision()).isEqualTo(before);
+  }
+
+  /** {@code collect} sets the handler of failures last, when a short scan on another thread may have failed. */
+  @Test
+  void aTypedScanReportsAValueThatItCannotDecodeAlsoToALateHandler() {
+    Partition partition = cluster.node(0).partition("undecodable");
+    await(partition.put(Buffer.buffer("k"), Buffer.buffer("no number")));
+    CompletableFuture<Void> decoding = new CompletableFuture<>();
+    CompletableFuture<Throwable> failed = new CompletableFuture<>();
+    Codec<String> refusing = new Codec<>() {
+      @Override
+      public Buffer encode(String value) {
+        return Buffer.buffer(value);
+      }
+
+      @Override
+      public String decode(Buffer bytes) {
+        Vertx.currentContext().runOnContext(afterwards -> decoding.complete(null));
+        throw new IllegalStateException("unreadable");
+      }
+    };
+    TypedEntryStream<String, String> scan = partition.as(Codec.string(), refusing).scan(new ScanOptions());
+    scan.handler(entry -> failed.complete(null));
+    Awaitility.await().until(decoding::isDone);
+
+    scan.exceptionHandler(failed::complete);
+
+    Awaitility.await().until(failed::isDone);
+    assertThat(failed.join()).hasMessageContaining("unreadable");
   }
 }

@@ -18,6 +18,7 @@ public final class ByteSource implements ReadStream<Buffer> {
   private final CRC32 sum = new CRC32();
   private long totalBytes;
   private long failAtBytes = Long.MAX_VALUE;
+  private long holdAtBytes = Long.MAX_VALUE;
   private long demand = Long.MAX_VALUE;
   private boolean giving;
   private boolean done;
@@ -38,6 +39,14 @@ public final class ByteSource implements ReadStream<Buffer> {
   public ByteSource failAt(long bytes) {
     failAtBytes = bytes;
     return this;
+  }
+
+  /** Makes it wait, without ending, once so many bytes were given. A larger number lets it go on. */
+  public ByteSource holdAt(long bytes) {
+    return run(() -> {
+      holdAtBytes = bytes;
+      give();
+    });
   }
 
   /** Makes it end now. */
@@ -108,7 +117,8 @@ public final class ByteSource implements ReadStream<Buffer> {
       return;
     }
     giving = true;
-    for (int turn = 0; turn < 64 && demand > 0 && given < totalBytes && given < failAtBytes; turn++) {
+    for (int turn = 0; turn < 64 && demand > 0 && given < Math.min(totalBytes, holdAtBytes) && given < failAtBytes;
+        turn++) {
       int count = (int) Math.min(chunkBytes, totalBytes - given);
       byte[] bytes = new byte[count];
       for (int i = 0; i < count; i++) {
@@ -133,7 +143,7 @@ public final class ByteSource implements ReadStream<Buffer> {
       if (endHandler != null) {
         endHandler.handle(null);
       }
-    } else if (demand > 0) {
+    } else if (demand > 0 && given < holdAtBytes) {
       context.runOnContext(again -> give());
     }
   }

@@ -10,6 +10,7 @@ import static io.borough.verticles.storage.StoreFixture.text;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.borough.impl.command.Command;
+import io.borough.impl.command.Command.Mutation;
 import io.borough.impl.command.CommandBatch;
 import io.borough.impl.command.CommandResult;
 import io.borough.impl.command.CommandResult.Status;
@@ -52,6 +53,34 @@ class ExpiryTest extends OpenStore {
     apply(5_000, putFor(50, "p", "a", "3"));
     assertThat(expire(5_049, 10)).isEqualTo(NOTHING);
     assertThat(text(store, "p", "a")).isEqualTo("3");
+  }
+
+  private static Command lease(String key, long ttlMs) {
+    return Command.of("p", new Mutation.PutLease(bytes(key), bytes(""), ttlMs));
+  }
+
+  @Test
+  void aLeaseTakesTheKeysThatBeginWithItsKeyAlong() {
+    apply(1_000, lease("b", 50), put("p", "a", "1"), put("p", "b1", "1"), put("p", "b2", "1"), put("p", "c", "1"),
+        put("q", "b1", "1"));
+    apply(1_040, lease("b", 50));
+    expire(1_089, 10);
+    assertThat(text(store, "p", "b1")).as("renewed").isEqualTo("1");
+    expire(1_090, 10);
+    assertThat(StoreFixture.keys(StoreFixture.read(stores.scans(), store, StoreFixture.all(SHARD, "p"))))
+        .containsExactly("a", "c");
+    assertThat(text(store, "q", "b1")).isEqualTo("1");
+  }
+
+  /** A finished blob must not go with a pointer that was left behind. */
+  @Test
+  void aLeaseThatWasEndedInAnyWayRemovesNothing() {
+    apply(1_000, lease("a", 50), lease("b", 50), lease("c", 50), lease("d", 50), lease("e", 50), delete("p", "e"));
+    apply(1_000, delete("p", "a"), put("p", "b", "1"), putFor(50, "p", "c", "1"), clear("p", "d", "e"));
+    List<String> keys = List.of("a1", "b1", "c1", "d1", "e1");
+    keys.forEach(key -> apply(1_000, put("p", key, "1")));
+    expire(2_000, 10);
+    assertThat(keys).allSatisfy(key -> assertThat(text(store, "p", key)).isEqualTo("1"));
   }
 
   /** The time counts from the entry that applies the write, and the log's clock never goes back. */

@@ -52,6 +52,11 @@ final class BatchClient implements WriteBatch {
         bad != null ? 0 : key.length() + value.length());
   }
 
+  /** Writes a lease on the keys that begin with a prefix: see {@link Mutation.PutLease}. */
+  WriteBatch putLease(Buffer prefix, long ttlMs) {
+    return add(new Mutation.PutLease(prefix, Buffer.buffer(), ttlMs), prefix.length());
+  }
+
   @Override
   public WriteBatch delete(Buffer key) {
     refuse(partition.limits().ofKey(key));

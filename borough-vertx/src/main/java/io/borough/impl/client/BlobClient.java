@@ -9,24 +9,27 @@ import io.borough.Transaction;
 import io.borough.WriteBatch;
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
+import io.borough.error.Failures;
 import io.borough.error.UnknownOutcomeException;
-import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.buffer.Buffer;
+import io.vertx.core.internal.ContextInternal;
 import io.vertx.core.streams.ReadStream;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 
 /**
  * A stream under a key of a partition.
  *
  * <p>The key's value is a head: the format (1 byte), the blob's id (16), its length (8) and the number of its chunks
  * (4). The chunks are the values of the keys that follow it: the key, a zero byte, the id and the chunk's number (4).
- * An id begins with the time at which it was made, so that chunks whose writer has died are found and removed: by the
- * next change of the same blob, a day later.
+ * Until the head is written, the chunks have an {@link UploadLease}, so that they go when their writer has died. An id
+ * begins with the time at which it was made, so that chunks without a lease are found and removed too: by the next
+ * change of the same blob, a day later.
  *
  * <p>Thread: the one that uses the stream, and the caller's context after its end.
  */
@@ -40,12 +43,15 @@ final class BlobClient {
   private static final long ABANDONED_MS = TimeUnit.DAYS.toMillis(1);
 
   private final Partition partition;
-  private final Context context; // the caller's
+  private final Function<Buffer, UploadLease> leases; // by the prefix of the chunks
+  private final ContextInternal context; // the caller's
   private final SizeLimits limits;
   private final Buffer key;
 
-  BlobClient(Partition partition, Context context, SizeLimits limits, Buffer key) {
+  BlobClient(Partition partition, Function<Buffer, UploadLease> leases, ContextInternal context, SizeLimits limits,
+      Buffer key) {
     this.partition = partition;
+    this.leases = leases;
     this.context = context;
     this.limits = limits;
     this.key = key.copy();
@@ -116,6 +122,7 @@ final class BlobClient {
   private final class Writer {
     private final long beganMs = System.currentTimeMillis();
     private final Buffer id = Buffer.buffer().appendLong(beganMs).appendLong(ThreadLocalRandom.current().nextLong());
+    private final UploadLease lease = leases.apply(chunksOf(id));
     private final int chunkBytes = Math.min(CHUNK_BYTES, limits.maxValueBytes());
     private final int batchBytes = Math.max(chunkBytes, Math.min(BATCH_BYTES, limits.maxBatchBytes() / 2));
     private Buffer waiting = Buffer.buffer(); // a batch, and what the stream gives although it is paused
@@ -140,6 +147,7 @@ final class BlobClient {
       return read.future()
           .compose(ended -> writeWaiting(1))
           .compose(revision -> partition.transact(this::publish))
+          .andThen(ended -> lease.stop())
           .recover(cause -> {
             stream.pause();
             waiting = Buffer.buffer();
@@ -153,6 +161,9 @@ final class BlobClient {
     private Future<Long> writeWaiting(int leastBytes) {
       int start = 0;
       while (waiting.length() - start >= leastBytes) {
+        if (chunks == 0) {
+          written = lease.acquire().recover(Writer::partFailure);
+        }
         WriteBatch batch = partition.batch();
         int most = Math.min(start + batchBytes, waiting.length()); // the stream may give more than a batch at once
         while (most - start >= Math.min(leastBytes, chunkBytes)) {
@@ -161,7 +172,7 @@ final class BlobClient {
           start = end;
         }
         unsent.add(batch);
-        written = written.compose(former -> unsent.remove().write().recover(Writer::partFailure));
+        written = written.compose(former -> lease.guard(unsent.remove()).write().recover(Writer::partFailure));
       }
       waiting = waiting.getBuffer(start, waiting.length());
       return written;
@@ -169,9 +180,16 @@ final class BlobClient {
 
     /** Only the last write shows the blob: what became of a part before it is no unknown outcome for the caller. */
     private static Future<Long> partFailure(Throwable cause) {
-      return Future.failedFuture(cause instanceof UnknownOutcomeException
-          ? ErrorCode.UNAVAILABLE.failure("a part of the blob was not written in time, and nothing has changed", cause)
-          : cause);
+      if (cause instanceof UnknownOutcomeException) {
+        return Future.failedFuture(ErrorCode.UNAVAILABLE.failure(
+            "a part of the blob was not written in time, and nothing has changed", cause));
+      }
+      return Future.failedFuture(Failures.of(cause).code() == ErrorCode.REVISION_MISMATCH ? partsRemoved() : cause);
+    }
+
+    private static BoroughException partsRemoved() {
+      return ErrorCode.UNAVAILABLE.failure("the first parts of the blob were removed, by a clear or because the upload "
+          + "could not write for too long; nothing has changed");
     }
 
     /** Removes the chunks, unless the blob was published after all: its writer may not have heard so. */
@@ -185,9 +203,13 @@ final class BlobClient {
     }
 
     private Future<Long> publish(Transaction transaction) {
-      return transaction.get(key).compose(former -> transaction.get(chunksOf(id).appendInt(0)).map(first -> {
+      Buffer firstKey = lease.isAcquired() ? chunksOf(id) : chunksOf(id).appendInt(0);
+      return transaction.get(key).compose(former -> transaction.get(firstKey).map(first -> {
         if (first == null && chunks > 0) {
-          throw ErrorCode.UNAVAILABLE.failure("the blob took longer than a day, and its first chunks were removed");
+          throw partsRemoved();
+        }
+        if (lease.isAcquired()) {
+          transaction.delete(firstKey);
         }
         clearFormer(transaction, former, beganMs);
         transaction.put(key, Buffer.buffer().appendByte(FORMAT).appendBuffer(id).appendLong(bytes).appendInt(chunks));

@@ -6,11 +6,13 @@ import io.borough.EntryIterator;
 import io.borough.error.ErrorCode;
 import io.borough.error.Failures;
 import io.borough.impl.stream.Demand;
+import io.borough.impl.stream.FinalEvent;
 import io.borough.impl.transport.CallerContext;
 import io.vertx.core.AsyncResult;
 import io.vertx.core.Context;
 import io.vertx.core.Handler;
 import io.vertx.core.buffer.Buffer;
+import io.vertx.core.internal.ContextInternal;
 import io.vertx.core.streams.ReadStream;
 
 /**
@@ -29,8 +31,8 @@ final class BlobReader implements BlobStream {
   private boolean reading;
   private boolean ended;
   private Handler<Buffer> handler;
-  private Handler<Void> endHandler;
-  private Handler<Throwable> exceptionHandler;
+  private final FinalEvent<Void> end;
+  private final FinalEvent<Throwable> failed;
 
   /**
    * Makes a stream.
@@ -41,12 +43,14 @@ final class BlobReader implements BlobStream {
    * @param length of all chunks together
    * @param revision of the blob
    */
-  BlobReader(Context context, EntryIterator chunks, int left, long length, long revision) {
+  BlobReader(ContextInternal context, EntryIterator chunks, int left, long length, long revision) {
     this.context = context;
     this.chunks = chunks;
     this.length = length;
     this.revision = revision;
     this.left = left;
+    this.end = new FinalEvent<>(context);
+    this.failed = new FinalEvent<>(context);
   }
 
   private BlobReader then(Runnable change) {
@@ -66,9 +70,7 @@ final class BlobReader implements BlobStream {
         handler.handle(given);
       } else if (left == 0) {
         end();
-        if (endHandler != null) {
-          endHandler.handle(null);
-        }
+        end.happen(null);
       } else {
         reading = true;
         chunks.next().onComplete(chunk -> then(() -> take(chunk)));
@@ -87,10 +89,8 @@ final class BlobReader implements BlobStream {
       return;
     }
     end();
-    if (exceptionHandler != null) {
-      exceptionHandler.handle(chunk.failed() ? Failures.of(chunk.cause())
-          : ErrorCode.CORRUPT_DATA.failure("a blob lacks " + left + " chunks"));
-    }
+    failed.happen(chunk.failed() ? Failures.of(chunk.cause())
+        : ErrorCode.CORRUPT_DATA.failure("a blob lacks " + left + " chunks"));
   }
 
   private void end() {
@@ -119,13 +119,15 @@ final class BlobReader implements BlobStream {
   }
 
   @Override
-  public ReadStream<Buffer> exceptionHandler(Handler<Throwable> failed) {
-    return then(() -> exceptionHandler = failed);
+  public ReadStream<Buffer> exceptionHandler(Handler<Throwable> atFailure) {
+    failed.setHandler(atFailure);
+    return this;
   }
 
   @Override
   public ReadStream<Buffer> endHandler(Handler<Void> atEnd) {
-    return then(() -> endHandler = atEnd);
+    end.setHandler(atEnd);
+    return this;
   }
 
   @Override

@@ -26,7 +26,7 @@ final class NumberedWrite {
   private final ClientRuntime node;
   private final String partition;
   private final byte[] command;
-  private final long deadlineNanos;
+  private final Deadline deadline;
 
   /**
    * A write that was not sent yet.
@@ -37,7 +37,7 @@ final class NumberedWrite {
     this.node = node;
     this.partition = partition;
     this.command = command;
-    this.deadlineNanos = System.nanoTime() + timeoutMs * 1_000_000;
+    this.deadline = Deadline.after(timeoutMs);
   }
 
   /** Sends the write. Completes on the caller's context with its revision. */
@@ -58,14 +58,14 @@ final class NumberedWrite {
     } catch (BoroughException e) { // not started, or stopped
       return node.failed(e);
     }
-    long remainingMs = Math.max(1, (deadlineNanos - System.nanoTime()) / 1_000_000);
+    long remainingMs = Math.max(1, deadline.remainingMs());
     return router.<WriteReply>call(partition, (shard, busId) -> write.attempt(shard), RetryPolicy.WRITE, null,
         remainingMs)
         .map(answer -> answer.reply().revision())
         .onComplete(done -> write.end())
         .recover(cause -> {
           ErrorCode code = Failures.of(cause).code();
-          if (code == ErrorCode.PARTITION_MOVED && deadlineNanos - System.nanoTime() > NEWER_RING_MS * 1_000_000) {
+          if (code == ErrorCode.PARTITION_MOVED && deadline.remainingMs() > NEWER_RING_MS) {
             return newerRing().compose(waited -> send(session));
           } else if (code != ErrorCode.SESSION_EXPIRED || session >= MAX_SESSIONS) {
             return Future.failedFuture(cause);

@@ -51,6 +51,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.function.BiFunction;
 import java.util.function.Function;
+import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 
 /** Implements a partition: checks the arguments of a call and sends the call to the leader of the shard. */
@@ -58,7 +59,7 @@ public final class PartitionClient implements Partition {
   private final ClientRuntime node;
   private final String name;
   private final LeaderHint fence;
-  private final long timeoutMs;
+  private final LongSupplier timeoutMs; // of an operation that begins now
 
   /**
    * A partition.
@@ -67,10 +68,19 @@ public final class PartitionClient implements Partition {
    * @param timeoutMs the deadline of each operation
    */
   PartitionClient(ClientRuntime node, String name, LeaderHint fence, long timeoutMs) {
+    this(node, SizeLimits.name(name), fence, () -> timeoutMs);
+  }
+
+  private PartitionClient(ClientRuntime node, String name, LeaderHint fence, LongSupplier timeoutMs) {
     this.node = node;
-    this.name = SizeLimits.name(name);
+    this.name = name;
     this.fence = fence;
     this.timeoutMs = timeoutMs;
+  }
+
+  /** Returns this partition for the steps of one call: each of its operations gets the time that is left. */
+  private PartitionClient until(Deadline deadline) {
+    return new PartitionClient(node, name, fence, deadline::remainingMs);
   }
 
   @Override
@@ -94,7 +104,7 @@ public final class PartitionClient implements Partition {
 
   @Override
   public Future<Entry> getEntry(Buffer key) {
-    return read(key, false, timeoutMs);
+    return read(key, false, timeoutMs.getAsLong());
   }
 
   @Override
@@ -144,7 +154,7 @@ public final class PartitionClient implements Partition {
       }
       asked.add(key.copy());
     }
-    return read(asked, false, timeoutMs).map(reply -> {
+    return read(asked, false, timeoutMs.getAsLong()).map(reply -> {
       List<Entry> entries = new ArrayList<>(asked.size());
       for (int i = 0; i < asked.size(); i++) {
         entries.add(entry(asked.get(i), reply.found().get(i)));
@@ -212,10 +222,15 @@ public final class PartitionClient implements Partition {
     BoroughException bad = BlobClient.refusal(node.limits(), key);
     try {
       return bad != null ? node.failed(bad)
-          : use.apply(new BlobClient(this, CallerContext.of(node.vertx()), node.limits(), key));
+          : use.apply(new BlobClient(this, this::lease, CallerContext.of(node.vertx()), node.limits(), key));
     } catch (BoroughException e) { // not started, or stopped
       return node.failed(e);
     }
+  }
+
+  /** Returns a lease, not acquired yet, on the keys that begin with a prefix. */
+  UploadLease lease(Buffer prefix) {
+    return new UploadLease(this, CallerContext.of(node.vertx()), prefix, timeoutMs.getAsLong());
   }
 
   @Override
@@ -224,7 +239,8 @@ public final class PartitionClient implements Partition {
       return isNull("contents of the transaction");
     }
     try {
-      return new TransactionRun<>(this, CallerContext.of(node.vertx()), timeoutMs, work).start();
+      Deadline deadline = Deadline.after(timeoutMs.getAsLong());
+      return new TransactionRun<>(until(deadline), CallerContext.of(node.vertx()), deadline, work).start();
     } catch (BoroughException e) { // not started, or stopped
       return node.failed(e);
     }
@@ -261,7 +277,7 @@ public final class PartitionClient implements Partition {
     return bad != null ? node.failed(bad) : this.<ScanPage>call((shard, busId) -> {
       node.ensure(FeatureLevel.TIMERS, "a list of timers"); // an earlier version does not know the message
       return new TimersRequest(shard, name, after == null ? Buffer.buffer() : Buffer.buffer(after), limit);
-    }, RetryPolicy.READ, null, timeoutMs).map(page -> page.entries().stream()
+    }, RetryPolicy.READ).map(page -> page.entries().stream()
         .map(entry -> StoredTimer.of(entry.value()).toTimer(entry.key(), entry.expiresMs())).toList());
   }
 
@@ -275,10 +291,10 @@ public final class PartitionClient implements Partition {
   Future<Long> write(Command command) {
     byte[] bytes = (fence == null ? command : command.withTerm(fence.term())).toBytes();
     if (fence == null) {
-      return new NumberedWrite(node, name, bytes, timeoutMs).send();
+      return new NumberedWrite(node, name, bytes, timeoutMs.getAsLong()).send();
     }
     return this.<WriteReply>call((shard, busId) -> new WriteRequest(shard, null, bytes), RetryPolicy.ONCE, fence,
-        timeoutMs)
+        timeoutMs.getAsLong())
         .map(WriteReply::revision);
   }
 
@@ -309,8 +325,9 @@ public final class PartitionClient implements Partition {
       return isNull("options");
     }
     try {
-      return ScanList.of(CallerContext.promise(node.vertx()),
-          scan(new ScanOptions(options).setLimit(ScanList.limit(options.getLimit()))), node.limits());
+      EntryStream scan = until(Deadline.after(timeoutMs.getAsLong()))
+          .scan(new ScanOptions(options).setLimit(ScanList.limit(options.getLimit())));
+      return ScanList.of(CallerContext.promise(node.vertx()), scan, node.limits());
     } catch (BoroughException e) { // not started, or stopped
       return node.failed(e);
     }
@@ -337,7 +354,7 @@ public final class PartitionClient implements Partition {
     Future<Long> refused = refused(range);
     return refused != null ? refused
         : this.<SizeReply>call((shard, busId) -> new SizeRequest(shard, name, range.startInclusive(),
-            range.endExclusive()), RetryPolicy.READ, null, timeoutMs).map(SizeReply::bytes);
+            range.endExclusive()), RetryPolicy.READ).map(SizeReply::bytes);
   }
 
   @Override
@@ -345,8 +362,8 @@ public final class PartitionClient implements Partition {
     if (property == null) {
       return failed(ErrorCode.INVALID_ARGUMENT.failure("the property is null"));
     }
-    return this.<PropertyReply>call((shard, busId) -> new PropertyRequest(shard, property), RetryPolicy.READ, null,
-        timeoutMs).map(PropertyReply::value);
+    return this.<PropertyReply>call((shard, busId) -> new PropertyRequest(shard, property), RetryPolicy.READ)
+        .map(PropertyReply::value);
   }
 
   @Override
@@ -354,7 +371,7 @@ public final class PartitionClient implements Partition {
     Future<Void> refused = refused(range);
     return refused != null ? refused
         : this.<Ack>call((shard, busId) -> new CompactRequest(shard, name, range.startInclusive(),
-            range.endExclusive()), RetryPolicy.LONG_READ, null, timeoutMs).mapEmpty();
+            range.endExclusive()), RetryPolicy.LONG_READ).mapEmpty();
   }
 
   private <T> Future<T> refused(KeyRange range) {
@@ -364,8 +381,7 @@ public final class PartitionClient implements Partition {
 
   @Override
   public Future<PartitionInfo> info() {
-    return this.<InfoReply>call((shard, busId) -> new InfoRequest(shard), RetryPolicy.READ, null, timeoutMs)
-        .map(this::info);
+    return this.<InfoReply>call((shard, busId) -> new InfoRequest(shard), RetryPolicy.READ).map(this::info);
   }
 
   private PartitionInfo info(InfoReply reply) {
@@ -378,6 +394,10 @@ public final class PartitionClient implements Partition {
   @Override
   public <K, V> TypedPartition<K, V> as(Codec<K> keys, Codec<V> values) {
     return new TypedPartitionClient<>(this, keys, values);
+  }
+
+  private <R extends WireMessage> Future<R> call(BiFunction<ShardId, BusId, WireMessage> request, RetryPolicy kind) {
+    return call(request, kind, null, timeoutMs.getAsLong());
   }
 
   private <R extends WireMessage> Future<R> call(BiFunction<ShardId, BusId, WireMessage> request, RetryPolicy kind,

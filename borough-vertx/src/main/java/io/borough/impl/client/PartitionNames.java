@@ -99,17 +99,15 @@ final class PartitionNames implements ReadStream<String> {
    * @param after a name or null
    */
   static Future<List<String>> list(ClientRuntime node, String prefix, String after, int limit, long timeoutMs) {
-    return list(node, prefix, Position.after(after), limit, new ArrayList<>(),
-        System.nanoTime() + timeoutMs * 1_000_000);
+    return list(node, prefix, Position.after(after), limit, new ArrayList<>(), Deadline.after(timeoutMs));
   }
 
   private static Future<List<String>> list(ClientRuntime node, String prefix, Position from, int limit,
-      List<String> found, long deadlineNanos) {
-    long remainingMs = Math.max(1, (deadlineNanos - System.nanoTime()) / 1_000_000);
-    return page(node, prefix, from, limit - found.size(), remainingMs).compose(page -> {
+      List<String> found, Deadline deadline) {
+    return page(node, prefix, from, limit - found.size(), deadline.remainingMs()).compose(page -> {
       found.addAll(page.names());
       return page.next() == null || found.size() >= limit ? Future.succeededFuture(found)
-          : list(node, prefix, page.next(), limit, found, deadlineNanos);
+          : list(node, prefix, page.next(), limit, found, deadline);
     });
   }
 

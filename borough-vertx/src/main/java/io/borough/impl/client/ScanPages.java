@@ -18,6 +18,7 @@ import io.vertx.core.buffer.Buffer;
 import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 
 /**
  * Fetches a scan page by page: opens it on the shard's leader and continues on the same node, which has the snapshot.
@@ -33,7 +34,7 @@ final class ScanPages implements PageSource {
   private final String partition;
   private final ScanOptions options;
   private final boolean hold;
-  private final long timeoutMs;
+  private final LongSupplier timeoutMs;
   private ShardId localShard; // null unless the scan is an actor's
   private BusId busId; // of the node with the snapshot, after the scan was opened
   private long scanId;
@@ -43,8 +44,9 @@ final class ScanPages implements PageSource {
    * Makes a scan that is not open yet.
    *
    * @param hold whether the snapshot is kept after the last page, until {@link #close}
+   * @param timeoutMs returns the time that a page may take which is asked for now
    */
-  ScanPages(ClientRuntime node, String partition, ScanOptions options, boolean hold, long timeoutMs) {
+  ScanPages(ClientRuntime node, String partition, ScanOptions options, boolean hold, LongSupplier timeoutMs) {
     this.node = node;
     this.partition = partition;
     this.options = options;
@@ -61,26 +63,29 @@ final class ScanPages implements PageSource {
   @Override
   public Future<ScanPage> next(Buffer seek) {
     try {
-      return page(seek);
+      return page(seek, Deadline.after(timeoutMs.getAsLong()));
     } catch (BoroughException e) { // the node was stopped meanwhile
       return node.failed(e);
     }
   }
 
-  private Future<ScanPage> page(Buffer seek) {
+  private Future<ScanPage> page(Buffer seek, Deadline deadline) {
     if (closed) {
       return Future.failedFuture(ErrorCode.SCAN_EXPIRED.failure("the scan was closed"));
     }
-    if (busId == null) {
-      return seek == null ? open()
-          : open().compose(page -> busId == null ? Future.succeededFuture(page) : next(seek));
+    if (deadline.hasPassed()) {
+      return Future.failedFuture(noPageInTime());
     }
-    return nextOf(seek, System.nanoTime() + timeoutMs * 1_000_000, 1);
+    if (busId == null) {
+      return seek == null ? open(deadline)
+          : open(deadline).compose(page -> busId == null ? Future.succeededFuture(page) : page(seek, deadline));
+    }
+    return nextOf(seek, deadline, 1);
   }
 
   /** Asks an overloaded node again: it refuses before it reads, so that the scan stays where it is. */
-  private Future<ScanPage> nextOf(Buffer seek, long deadlineNanos, int attempt) {
-    long remainingMs = Math.max(1, (deadlineNanos - System.nanoTime()) / 1_000_000);
+  private Future<ScanPage> nextOf(Buffer seek, Deadline deadline, int attempt) {
+    long remainingMs = Math.max(1, deadline.remainingMs());
     return node.messenger().<ScanPage>request(busId, new ScanNext(scanId, seek), remainingMs)
         .recover(cause -> {
           BoroughException failure = Failures.of(cause);
@@ -89,11 +94,11 @@ final class ScanPages implements PageSource {
             return Future.failedFuture(asRead(failure));
           }
           return node.vertx().timer(waitMs, TimeUnit.MILLISECONDS)
-              .compose(waited -> nextOf(seek, deadlineNanos, attempt + 1));
+              .compose(waited -> nextOf(seek, deadline, attempt + 1));
         });
   }
 
-  private Future<ScanPage> open() {
+  private Future<ScanPage> open(Deadline deadline) {
     KeyRange range = options.getRange();
     BoroughException bad = node.limits().ofRange(range);
     if (bad != null) {
@@ -102,14 +107,15 @@ final class ScanPages implements PageSource {
     if (range.isEmpty() || options.getLimit() == 0) {
       return Future.succeededFuture(NOTHING);
     }
+    long remainingMs = Math.max(1, deadline.remainingMs());
     if (localShard != null) {
       BusId self = node.messenger().busId();
-      return node.messenger().<ScanPage>request(self, opening(localShard), timeoutMs)
+      return node.messenger().<ScanPage>request(self, opening(localShard), remainingMs)
           .recover(cause -> Future.failedFuture(asRead(Failures.of(cause))))
           .map(page -> opened(self, page));
     }
     return node.router()
-        .<ScanPage>call(partition, (shard, target) -> opening(shard), RetryPolicy.READ, null, timeoutMs)
+        .<ScanPage>call(partition, (shard, target) -> opening(shard), RetryPolicy.READ, null, remainingMs)
         .map(answer -> opened(answer.busId(), answer.reply()));
   }
 
@@ -141,11 +147,15 @@ final class ScanPages implements PageSource {
   /** Returns a page's failure as that of a read. */
   private static BoroughException asRead(BoroughException failure) {
     return switch (failure.code()) {
-      case TIMEOUT -> ErrorCode.READ_TIMEOUT.failure("no page came in time");
+      case TIMEOUT -> noPageInTime();
       case CONNECTION_LOST, NODE_UNREACHABLE ->
           ErrorCode.SCAN_EXPIRED.failure("the connection to the node with the scan's snapshot was lost");
       default -> failure;
     };
+  }
+
+  private static BoroughException noPageInTime() {
+    return ErrorCode.READ_TIMEOUT.failure("no page came in time");
   }
 
   @Override

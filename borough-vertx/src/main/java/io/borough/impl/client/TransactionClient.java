@@ -34,7 +34,7 @@ final class TransactionClient implements Transaction {
   private final List<RangeCondition> scanned = new ArrayList<>();
   private int scannedEntries; // at most RangeCondition.MAX_ENTRIES
   private boolean changed; // a key was read twice, with two revisions
-  private boolean over;
+  private volatile boolean over; // a function that has outlasted the deadline may be on any thread
 
   TransactionClient(PartitionClient partition) {
     this.partition = partition;
@@ -167,6 +167,11 @@ final class TransactionClient implements Transaction {
 
   private <T> Future<T> isOver() {
     return partition.failed(ErrorCode.TURN_OVER.failure("the transaction has ended"));
+  }
+
+  /** Ends the transaction without a write. */
+  void abandon() {
+    over = true;
   }
 
   /**

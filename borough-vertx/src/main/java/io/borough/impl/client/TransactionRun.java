@@ -13,27 +13,36 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Function;
 
 /**
- * Runs a transaction until nothing that it has read has changed meanwhile, or until its time is up.
+ * Runs a transaction until nothing that it has read has changed meanwhile, or until its deadline. The runs, their reads
+ * and the write share that deadline.
  *
  * <p>Thread: the caller's context.
  */
 final class TransactionRun<T> {
   private static final int LAST_WAIT_MS = 64; // the first is up to 2 ms, and the next ones twice as long each
+  private static final long GRACE_MS = 50; // a read that fails at the deadline comes first, because it names a cause
 
   private final PartitionClient partition;
   private final Function<Transaction, Future<T>> work;
   private final ContextInternal context;
   private final Promise<T> promise;
-  private final long deadlineNanos;
+  private final Deadline deadline;
+  private TransactionClient running; // while the application's function has not ended
+  private long remainingAtRunMs;
   private int runs;
 
-  TransactionRun(PartitionClient partition, ContextInternal context, long timeoutMs,
+  /**
+   * Makes a transaction that has not begun.
+   *
+   * @param partition whose operations end by the deadline
+   */
+  TransactionRun(PartitionClient partition, ContextInternal context, Deadline deadline,
       Function<Transaction, Future<T>> work) {
     this.partition = partition;
     this.work = work;
     this.context = context;
     this.promise = context.promise();
-    this.deadlineNanos = System.nanoTime() + timeoutMs * 1_000_000;
+    this.deadline = deadline;
   }
 
   Future<T> start() {
@@ -43,19 +52,50 @@ final class TransactionRun<T> {
 
   private void run() {
     runs++;
-    TransactionClient transaction = new TransactionClient(partition);
+    remainingAtRunMs = deadline.remainingMs();
+    running = new TransactionClient(partition);
+    long timer = context.setTimer(remainingAtRunMs + GRACE_MS, late -> abandon());
     Future<T> result;
     try {
-      result = work.apply(transaction);
+      result = work.apply(running);
     } catch (Throwable thrown) { // the application's function
       result = Future.failedFuture(thrown);
     }
     (result == null ? Future.<T>failedFuture("the transaction returned a null future") : result)
-        .onComplete(done -> CallerContext.run(context, () -> end(transaction, done)));
+        .onComplete(done -> CallerContext.run(context, () -> {
+          context.owner().cancelTimer(timer);
+          if (running != null) {
+            end(done);
+          }
+        }));
+  }
+
+  /** Fails the call, because the application's function has not ended by the deadline. */
+  private void abandon() {
+    if (running != null) {
+      abandon(ErrorCode.UNAVAILABLE.failure("the transaction of partition " + partition.name()
+          + " has not ended by its deadline, in run " + runs + "; nothing was written"));
+    }
+  }
+
+  private void abandon(Throwable cause) {
+    running.abandon();
+    running = null;
+    promise.fail(cause);
   }
 
   /** Also a failure counts only if all that the function has read was true at the same time. */
-  private void end(TransactionClient transaction, AsyncResult<T> result) {
+  private void end(AsyncResult<T> result) {
+    if (deadline.hasPassed()) {
+      if (result.failed()) {
+        abandon(result.cause());
+      } else {
+        abandon();
+      }
+      return;
+    }
+    TransactionClient transaction = running;
+    running = null;
     transaction.end(result.succeeded()).onComplete(ended -> {
       BoroughException failure = ended.succeeded() ? null : Failures.of(ended.cause());
       if (failure != null && failure.code() == ErrorCode.REVISION_MISMATCH) {
@@ -70,13 +110,15 @@ final class TransactionRun<T> {
     });
   }
 
+  /** Begins no run that is likely to be writing at the deadline, because its outcome would be unknown. */
   private void again() {
-    if (System.nanoTime() - deadlineNanos > 0) {
+    long lastRunMs = remainingAtRunMs - deadline.remainingMs();
+    int waitMs = 1 + ThreadLocalRandom.current().nextInt(Math.min(LAST_WAIT_MS, 1 << Math.min(runs, 10)));
+    if (deadline.remainingMs() <= waitMs + lastRunMs + GRACE_MS) {
       promise.fail(ErrorCode.UNAVAILABLE.failure("partition " + partition.name() + " has changed during each of the "
           + runs + " runs of the transaction; nothing was written"));
-      return;
+    } else {
+      context.setTimer(waitMs, timer -> run());
     }
-    int most = Math.min(LAST_WAIT_MS, 1 << Math.min(runs, 10));
-    context.setTimer(1 + ThreadLocalRandom.current().nextInt(most), timer -> run());
   }
 }

@@ -11,9 +11,11 @@ import io.borough.codec.Codec;
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.error.Failures;
+import io.borough.impl.stream.FinalEvent;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
 import io.vertx.core.buffer.Buffer;
+import io.vertx.core.internal.ContextInternal;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -136,7 +138,7 @@ final class TypedPartitionClient<K, V> implements TypedPartition<K, V> {
   private static final class TypedScanStream<K, V> implements TypedEntryStream<K, V> {
     private final EntryStream entries;
     private final Function<Entry, TypedEntry<K, V>> decode;
-    private volatile Handler<Throwable> exceptionHandler;
+    private final FinalEvent<Throwable> undecoded = new FinalEvent<>(ContextInternal.current());
     private boolean refused; // belongs to the stream's context
 
     TypedScanStream(EntryStream entries, Function<Entry, TypedEntry<K, V>> decode) {
@@ -146,7 +148,7 @@ final class TypedPartitionClient<K, V> implements TypedPartition<K, V> {
 
     @Override
     public TypedEntryStream<K, V> exceptionHandler(Handler<Throwable> handler) {
-      exceptionHandler = handler;
+      undecoded.setHandler(handler);
       entries.exceptionHandler(handler);
       return this;
     }
@@ -167,10 +169,7 @@ final class TypedPartitionClient<K, V> implements TypedPartition<K, V> {
       } catch (RuntimeException e) { // a codec is the user's: it may throw anything
         refused = true;
         entries.close();
-        Handler<Throwable> listener = exceptionHandler;
-        if (listener != null) {
-          listener.handle(e);
-        }
+        undecoded.happen(e);
         return;
       }
       handler.handle(typed);

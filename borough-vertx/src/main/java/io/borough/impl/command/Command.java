@@ -17,8 +17,8 @@ import java.util.List;
  * <p>Format 1: the format (1 byte), flags (1), the term if flag 1 is set (8), the partition's name, the conditions, and
  * the mutations, each behind its kind (1). Texts, keys and values have their length before them (4), lists their count.
  * The kinds of mutations: 1 put, 2 delete, 3 clear, 4 put with a time to live, 6 set a timer, 7 remove a timer, 10
- * store the reply of a turn, 11 drop the partition. Reserved: 5 add to a number, 8 send a message to another partition,
- * 9 remove messages that have arrived.
+ * store the reply of a turn, 11 drop the partition, 12 put a lease. Reserved: 5 add to a number, 8 send a message to
+ * another partition, 9 remove messages that have arrived.
  *
  * @param partition the name
  * @param term when not 0, the Raft term in which alone the command counts: a handler's writes end with its leadership
@@ -44,6 +44,7 @@ public record Command(String partition, long term, List<Condition> conditions, L
   static final int REMOVE_TIMER = 7;
   static final int STORE_REPLY = 10;
   static final int DROP = 11;
+  static final int PUT_LEASE = 12;
 
   public Command {
     conditions = List.copyOf(conditions);
@@ -85,6 +86,8 @@ public record Command(String partition, long term, List<Condition> conditions, L
         length += put.key().length() + put.value().length();
       } else if (mutation instanceof Mutation.PutExpiring put) {
         length += put.key().length() + put.value().length() + Long.BYTES;
+      } else if (mutation instanceof Mutation.PutLease put) {
+        length += put.key().length() + put.value().length() + Long.BYTES;
       } else if (mutation instanceof Mutation.StoreReply stored) {
         length += stored.requestId().length() + stored.reply().length() + Long.BYTES;
       } else if (mutation instanceof Mutation.SetTimer set) {
@@ -105,6 +108,8 @@ public record Command(String partition, long term, List<Condition> conditions, L
       wire.int8(PUT).bytes(put.key()).bytes(put.value());
     } else if (mutation instanceof Mutation.PutExpiring put) {
       wire.int8(PUT_EXPIRING).bytes(put.key()).bytes(put.value()).int64(put.ttlMs());
+    } else if (mutation instanceof Mutation.PutLease put) {
+      wire.int8(PUT_LEASE).bytes(put.key()).bytes(put.value()).int64(put.ttlMs());
     } else if (mutation instanceof Mutation.StoreReply stored) {
       wire.int8(STORE_REPLY).bytes(stored.requestId()).bytes(stored.reply()).int64(stored.keepMs());
     } else if (mutation instanceof Mutation.SetTimer set) {
@@ -192,6 +197,12 @@ public record Command(String partition, long term, List<Condition> conditions, L
      * @param ttlMs its time to live by the log's clock, from the entry that applies the write; 1 or more
      */
     record PutExpiring(Buffer key, Buffer value, long ttlMs) implements Mutation {}
+
+    /**
+     * Writes a value that expires, as {@link PutExpiring} does. Its expiry also removes every key that begins with its
+     * key. Any other write of the key, and its deletion, ends the lease and leaves those keys.
+     */
+    record PutLease(Buffer key, Buffer value, long ttlMs) implements Mutation {}
 
     /**
      * Stores the reply of the turn whose effects the command has, so that the same request is not run again.

@@ -156,6 +156,7 @@ public final class CommandView {
         wire.skip(wire.int32());
       }
       case Command.PUT_EXPIRING -> checkExpiring(wire, FeatureLevel.ENTRY_KINDS);
+      case Command.PUT_LEASE -> checkExpiring(wire, FeatureLevel.LEASES);
       case Command.STORE_REPLY -> checkExpiring(wire, FeatureLevel.TURNS);
       case Command.SET_TIMER -> {
         wire.skip(wire.int32());
@@ -282,6 +283,8 @@ public final class CommandView {
           visitor.put(key, keyLength, other, otherLength);
         } else if (kind == Command.PUT_EXPIRING) {
           visitor.putExpiring(key, keyLength, other, otherLength, wire.int64());
+        } else if (kind == Command.PUT_LEASE) {
+          visitor.putLease(key, keyLength, other, otherLength, wire.int64());
         } else if (kind == Command.STORE_REPLY) {
           visitor.storeReply(key, keyLength, other, otherLength, wire.int64());
         } else if (kind == Command.SET_TIMER) {
@@ -304,6 +307,11 @@ public final class CommandView {
 
     /** See {@link Mutation.PutExpiring}. */
     void putExpiring(int key, int keyLength, int value, int valueLength, long ttlMs) throws E;
+
+    /** See {@link Mutation.PutLease}. By default visits it as any put that expires. */
+    default void putLease(int key, int keyLength, int value, int valueLength, long ttlMs) throws E {
+      putExpiring(key, keyLength, value, valueLength, ttlMs);
+    }
 
     /** See {@link Mutation.StoreReply}. By default refuses a command that has one. */
     default void storeReply(int requestId, int requestIdLength, int reply, int replyLength, long keepMs) throws E {

@@ -18,6 +18,11 @@ public final class FinalEvent<T> {
   private T event;
   private boolean unheard; // it has happened, and no handler was called
 
+  /**
+   * Makes an event that has not happened.
+   *
+   * @param context on which the handler is called; null for the thread that sets the handler or reports the event
+   */
   public FinalEvent(ContextInternal context) {
     this.context = context;
   }
@@ -31,7 +36,7 @@ public final class FinalEvent<T> {
       }
       unheard = false;
     }
-    context.emit(event, next);
+    emit(event, next);
   }
 
   synchronized boolean hasHandler() {
@@ -47,8 +52,16 @@ public final class FinalEvent<T> {
       unheard = listener == null;
     }
     if (listener != null) {
-      context.emit(now, listener);
+      emit(now, listener);
     }
     return listener != null;
+  }
+
+  private void emit(T happened, Handler<T> listener) {
+    if (context == null) {
+      listener.handle(happened);
+    } else {
+      context.emit(happened, listener);
+    }
   }
 }

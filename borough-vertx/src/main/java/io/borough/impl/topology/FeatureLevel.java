@@ -41,8 +41,11 @@ public interface FeatureLevel {
   /** Log entries with their leader's checksum: every replica refuses what it cannot read in an undamaged entry. */
   int ENTRY_CHECKSUMS = 8;
 
+  /** Leases: entries whose expiry also removes the keys that begin with theirs, such as the parts of an upload. */
+  int LEASES = 9;
+
   /** The highest level that this version reads. */
-  int NEWEST = ENTRY_CHECKSUMS;
+  int NEWEST = LEASES;
 
   /** Returns the highest level that every node of the cluster can read. */
   int level();

@@ -76,6 +76,15 @@ class LogFormatTest {
   }
 
   @Test
+  void aLeaseIsTheseBytes() {
+    Command lease = Command.of("p", new Mutation.PutLease(KEY, Buffer.buffer("v"), 258));
+    byte[] bytes = hex("01 00 00000001 70 00000000 00000001 0c 00000001 6b 00000001 76 0000000000000102");
+    assertThat(lease.toBytes()).isEqualTo(bytes);
+    assertThat(read(bytes)).isEqualTo(lease);
+    assertThat(CommandView.checked(bytes).level()).isEqualTo(9);
+  }
+
+  @Test
   void anEntryThatExpiresIsTheseBytes() {
     byte[] bytes = hex("03 01 01 0000018bcfe56800 00000100");
     assertThat(LogEntry.expire(1, 1_700_000_000_000L, 256)).isEqualTo(bytes);
@@ -108,7 +117,7 @@ class LogFormatTest {
     CommandBatch entry = new CommandBatch(1_700_000_000_000L, List.of(
         new CommandBatch.Item(null, hex(PUT_BYTES)), new CommandBatch.Item(ID, hex(PUT_BYTES))));
     assertThat(entry.toBytes(7)).as("without a checksum").isEqualTo(bytes);
-    assertThat(entry.toBytes()).isEqualTo(withChecksum).hasSize(CommandBatch.HEADER_BYTES
+    assertThat(entry.toBytes(8)).isEqualTo(withChecksum).hasSize(CommandBatch.HEADER_BYTES
         + CommandBatch.lengthOf(null, PUT.toBytes().length) + CommandBatch.lengthOf(ID, PUT.toBytes().length));
     assertThat(entry.toBytes(0)).as("while a node of the former version may read it").isEqualTo(hex("02" + commands));
     for (String version : List.of("02", "03 00 01", "03 00 04", "03 00 05")) {
@@ -191,7 +200,7 @@ class LogFormatTest {
   /** A replica that refused what others of a later version apply would differ from them. */
   @Test
   void anEntryOfALaterLevelIsNotRead() {
-    for (String later : List.of("04", "03 00 09 0000000000000000 00000000", "03 09 09 0000000000000000")) {
+    for (String later : List.of("04", "03 00 0a 0000000000000000 00000000", "03 09 0a 0000000000000000")) {
       assertThatThrownBy(() -> LogEntry.of(hex(later))).as(later).isInstanceOfSatisfying(RejectedException.class,
           e -> assertThat(e.code()).isEqualTo(ErrorCode.FORMAT_TOO_NEW));
     }
@@ -281,6 +290,12 @@ class LogFormatTest {
       @Override
       public void putExpiring(int key, int keyLength, int value, int valueLength, long ttlMs) {
         mutations.add(new Mutation.PutExpiring(
+            all.getBuffer(key, key + keyLength), all.getBuffer(value, value + valueLength), ttlMs));
+      }
+
+      @Override
+      public void putLease(int key, int keyLength, int value, int valueLength, long ttlMs) {
+        mutations.add(new Mutation.PutLease(
             all.getBuffer(key, key + keyLength), all.getBuffer(value, value + valueLength), ttlMs));
       }
 
