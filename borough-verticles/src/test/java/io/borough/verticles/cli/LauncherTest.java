@@ -84,10 +84,42 @@ class LauncherTest {
     Path archive = Files.createDirectories(folder.toRealPath().resolve("a borough/lib")).resolve("borough.jsa");
 
     assertThat(run(List.of("node"), "").lines).noneMatch(line -> line.contains("jsa"));
-    assertThat(run(List.of("archive"), "").lines).contains("-XX:ArchiveClassesAtExit=" + archive);
-    Files.createFile(archive);
+    javaThatArchives();
+    assertThat(run(List.of("archive"), "").exitCode).isZero();
+    assertThat(archive).hasContent("new");
     assertThat(run(List.of("node"), "").lines).contains("-XX:SharedArchiveFile=" + archive);
     assertThat(run(List.of("archive"), "").lines).noneMatch(line -> line.contains("SharedArchiveFile"));
+  }
+
+  /** The JVM writes an archive at every exit, also of the few classes that print the help or a failure. */
+  @Test
+  void onlyAnArchiveCommandThatSucceedsReplacesTheArchive() throws Exception {
+    Path lib = Files.createDirectories(folder.resolve("a borough/lib"));
+    Path archive = Files.writeString(lib.resolve("borough.jsa"), "good");
+    javaThatArchives();
+
+    for (String argument : List.of("--help", "-h", "--version", "--bogus")) {
+      run(List.of("archive", argument), "");
+      assertThat(archive).as(argument).hasContent("good");
+    }
+    assertThat(run(List.of("archive"), "-Dfail").exitCode).isEqualTo(2);
+    assertThat(archive).hasContent("good");
+    assertThat(lib.toFile().list()).containsExactly("borough.jsa");
+  }
+
+  private void javaThatArchives() throws IOException {
+    program("jdk/bin/java", """
+        #!/bin/sh
+        status=0
+        for argument; do
+          case $argument in
+            -XX:ArchiveClassesAtExit=*) echo new >"${argument#*=}" ;;
+            -Dfail) status=2 ;;
+          esac
+          printf '%s\\n' "$argument"
+        done
+        exit $status
+        """);
   }
 
   /** The shell would put the names of files in the current folder in the place of a pattern. */
