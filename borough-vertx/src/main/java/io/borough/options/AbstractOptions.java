@@ -30,9 +30,24 @@ abstract class AbstractOptions<T> {
     this(schema);
     schema.options().forEach(option -> read(option, json));
     for (String name : json.fieldNames()) {
-      Checks.that(schema.options().stream().anyMatch(option -> option.name().equals(name)),
+      Checks.that(schema.options().stream().anyMatch(option -> option.name().equals(name) || isWithin(option, name)),
           name + ": there is no such option");
     }
+  }
+
+  /** Returns whether a name is that of a nested option, written with a dot: {@code raft.fsync}. */
+  private static boolean isWithin(Option<?> option, String name) {
+    return option.initial() instanceof AbstractOptions<?> && name.startsWith(option.name() + ".");
+  }
+
+  /** Returns a copy of the object of nested options with one more field, which was written with a dot. */
+  private static JsonObject withField(Option<?> option, Object object, String name, Object value) {
+    Checks.that(object == null || object instanceof JsonObject, option.name() + ": must be an object");
+    JsonObject fields = object == null ? new JsonObject() : new JsonObject().mergeIn((JsonObject) object);
+    String field = name.substring(option.name().length() + 1);
+    Object other = fields.getValue(field);
+    Checks.that(other == null || other.equals(value), name + ": is given twice, with different values");
+    return fields.put(field, value);
   }
 
   private <V> void setDefault(Option<V> option) {
@@ -45,6 +60,11 @@ abstract class AbstractOptions<T> {
 
   private <V> void read(Option<V> option, JsonObject json) {
     Object value = json.getValue(option.name()); // a Map or List comes wrapped as JSON
+    for (String name : json.fieldNames()) {
+      if (isWithin(option, name)) {
+        value = withField(option, value, name, json.getValue(name));
+      }
+    }
     if (value != null) {
       set(option, option.reader().apply(value));
     }

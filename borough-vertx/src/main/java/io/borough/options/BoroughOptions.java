@@ -115,7 +115,7 @@ public final class BoroughOptions extends AbstractOptions<BoroughOptions> implem
       SCHEMA.texts("httpHosts", 256, host -> Checks.httpHost("httpHosts", host));
   private static final Option<List<String>> HTTP_CORS =
       SCHEMA.texts("httpCors", 256, origin -> Checks.origin("httpCors", origin));
-  private static final Option<String> DATA_DIR = SCHEMA.text("dataDir", DEFAULT_DATA_DIR, 1, 4_096);
+  private static final Option<String> DATA_DIR = SCHEMA.path("dataDir", DEFAULT_DATA_DIR, 1, 4_096);
   private static final Option<String> ZONE = SCHEMA.text("zone", DEFAULT_ZONE, 0, 64);
   private static final Option<Integer> WEIGHT = SCHEMA.int32("weight", DEFAULT_WEIGHT, 1, 100);
   private static final Option<Long> REQUEST_TIMEOUT_MS =
@@ -160,6 +160,9 @@ public final class BoroughOptions extends AbstractOptions<BoroughOptions> implem
 
   /**
    * Reads options from JSON; a field that is left out or null keeps its default.
+   *
+   * <p>A nested field may be written with a dot ({@code "raft.fsync"}), a constant in any case, a number or a flag as
+   * text, and a time or a size {@linkplain OptionValues with its unit}: {@code "30s"}, {@code "64MiB"}.
    *
    * @param json an object as {@link #toJson()} makes
    * @throws IllegalArgumentException when a field is unknown, of another type or out of range; the message names it,

@@ -1,6 +1,7 @@
 package io.borough.options;
 
 import java.util.Objects;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** The checks of setters. Each message begins with the name of the option, for which operators search. */
@@ -8,6 +9,9 @@ final class Checks {
   static final int KIB = 1_024;
   static final int MIB = 1_024 * KIB;
   static final long GIB = 1_024L * MIB;
+
+  private static final String INSTEAD_OF_A_VARIABLE =
+      ": write the value itself, or give it to 'borough node' in the option's BOROUGH_ variable";
 
   private static final Pattern CLUSTER_NAME = Pattern.compile("[A-Za-z0-9._-]{1,64}");
   private static final Pattern HOST_AND_PORT =
@@ -18,6 +22,10 @@ final class Checks {
 
   private static final Pattern ORIGIN =
       Pattern.compile("https?://(\\[[0-9a-f:.]+]|[a-z0-9._-]{1,253})(:[0-9]{1,5})?");
+
+  /** What shells, Kubernetes and templates replace. */
+  private static final Pattern VARIABLE =
+      Pattern.compile("\\$\\{[A-Za-z_][^}]*}|\\$\\([A-Za-z_]\\w*\\)|\\{\\{.*}}|^\\$[A-Z_]{2,}(?=[/.]|$)");
 
   private Checks() {}
 
@@ -46,6 +54,24 @@ final class Checks {
     return value;
   }
 
+  /** Refuses a text in which somebody has expected a variable to be replaced. */
+  static String noVariable(String name, String value) {
+    Matcher variable = VARIABLE.matcher(value);
+    if (variable.find()) {
+      throw new IllegalArgumentException(name + ": " + variable.group() + " is not replaced" + INSTEAD_OF_A_VARIABLE);
+    }
+    return value;
+  }
+
+  /** Returns a secret without the blanks around it, which no HTTP header can carry. A refusal does not show it. */
+  static String secret(String name, String value, int most) {
+    String secret = length(name, value, 0, most).strip();
+    that(value.isEmpty() || !secret.isEmpty(), name + ": has only blanks");
+    that(!VARIABLE.matcher(secret).matches(), // a random secret may contain what looks like one
+        name + ": is the name of a variable, which is not replaced" + INSTEAD_OF_A_VARIABLE);
+    return secret;
+  }
+
   static String origin(String name, String origin) {
     length(name, origin, 1, 300);
     that(ORIGIN.matcher(origin).matches(), name + ": \"" + origin
@@ -64,7 +90,8 @@ final class Checks {
     Objects.requireNonNull(address, name);
     var parts = HOST_AND_PORT.matcher(address);
     if (!parts.matches()) {
-      throw new IllegalArgumentException(name + ": \"" + address + "\" is not host:port");
+      throw new IllegalArgumentException(name + ": \"" + address + "\" is not host:port"
+          + (address.matches("[0-9A-Fa-f]*:[0-9A-Fa-f]*:.*") ? "; an IPv6 address needs brackets: [::1]:7001" : ""));
     }
     inRange(name, Integer.parseInt(parts.group(2)), 1, 65_535);
     return address;
@@ -75,7 +102,7 @@ final class Checks {
   }
 
   static String host(String name, String host) {
-    length(name, host, 1, 255);
+    noVariable(name, length(name, host, 1, 255));
     that(host.chars().noneMatch(Character::isWhitespace), name + ": \"" + host + "\" is not a name or an address");
     that(!HOST_WITH_PORT.matcher(host).matches(),
         name + ": \"" + host + "\" names a port, which has an option of its own");

@@ -3,6 +3,7 @@ package io.borough.options;
 import io.vertx.core.MultiMap;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
+import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -14,7 +15,8 @@ import java.util.function.UnaryOperator;
  * {@link AbstractOptions} makes, copies, reads and writes options by this table.
  *
  * <p>Each method adds a row and returns it. A class adds its rows in the initializers of constants, and its getters and
- * setters use these constants.
+ * setters use these constants. The end of a number's name is its unit: {@code Ms} is also read as a time such as "30s",
+ * {@code Bytes} and {@code BytesPerSecond} as a size such as "64MiB".
  */
 final class OptionSchema {
   private final List<Option<?>> options = new ArrayList<>();
@@ -34,22 +36,33 @@ final class OptionSchema {
   }
 
   Option<Boolean> flag(String name, boolean initial) {
-    return add(name, initial, value -> read(name, Boolean.class, "true or false", value),
-        value -> value, value -> value);
+    return add(name, initial, value -> readFlag(name, value), value -> value, value -> value);
   }
 
+  /** Adds a setting's text, which is read without the blanks around it. */
   Option<String> text(String name, String initial, UnaryOperator<String> accept) {
-    return add(name, initial, value -> readText(name, value), value -> value, accept);
+    return add(name, initial, value -> readText(name, value).strip(), value -> value, accept);
   }
 
   Option<String> text(String name, String initial, int least, int most) {
-    return text(name, initial, value -> Checks.length(name, value, least, most));
+    return text(name, initial, value -> Checks.noVariable(name, Checks.length(name, value, least, most)));
+  }
+
+  /** Adds a text that is the caller's data, and so is taken exactly as it is. */
+  Option<String> verbatim(String name, String initial, int most) {
+    return add(name, initial, value -> readText(name, value), value -> value,
+        value -> Checks.length(name, value, 0, most));
+  }
+
+  Option<String> path(String name, String initial, int least, int most) {
+    return add(name, initial, value -> readText(name, value), value -> value,
+        value -> OptionValues.path(name, Checks.length(name, value, least, most)));
   }
 
   /** Adds a text that logs must not have; they show only that it is set. */
   Option<String> secret(String name, String initial, int most) {
     return add(new Option<>(name, options.size(), initial, value -> readText(name, value), value -> value,
-        value -> Checks.length(name, value, 0, most), true));
+        value -> Checks.secret(name, value, most), true));
   }
 
   /** Adds a list of texts, empty by default. */
@@ -111,16 +124,31 @@ final class OptionSchema {
   }
 
   private static long wholeNumber(String name, Object value) {
-    Checks.that(
-        value instanceof Long || value instanceof Integer || value instanceof Short || value instanceof Byte,
-        name + ": must be a whole number");
-    return ((Number) value).longValue();
+    if (value instanceof String text && name.endsWith("Ms")) {
+      return OptionValues.millis(name, text);
+    } else if (value instanceof String text && name.endsWith("Bytes")) {
+      return OptionValues.bytes(name, text);
+    } else if (value instanceof String text && name.endsWith("BytesPerSecond")) {
+      return OptionValues.bytes(name, text.strip().replaceFirst("/s$", ""));
+    }
+    try {
+      return value instanceof Number ? new BigDecimal(value.toString()).longValueExact()
+          : Long.parseLong(value.toString().strip());
+    } catch (ArithmeticException | NumberFormatException e) {
+      throw new IllegalArgumentException(name + ": must be a whole number", e);
+    }
+  }
+
+  private static boolean readFlag(String name, Object value) {
+    String text = value.toString().strip();
+    Checks.that(text.equalsIgnoreCase("true") || text.equalsIgnoreCase("false"), name + ": must be true or false");
+    return Boolean.parseBoolean(text);
   }
 
   private static List<String> readTexts(String name, Object value) {
     List<String> texts = new ArrayList<>();
     for (Object element : read(name, JsonArray.class, "an array of text", value)) {
-      texts.add(read(name, String.class, "an array of text", element));
+      texts.add(read(name, String.class, "an array of text", element).strip());
     }
     return texts;
   }
@@ -128,7 +156,7 @@ final class OptionSchema {
   private static <E extends Enum<E>> E readConstant(String name, E[] constants, Object value) {
     String text = readText(name, value);
     for (E constant : constants) {
-      if (constant.name().equals(text)) {
+      if (constant.name().equalsIgnoreCase(text.strip())) {
         return constant;
       }
     }

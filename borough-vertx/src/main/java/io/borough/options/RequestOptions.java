@@ -24,7 +24,7 @@ public final class RequestOptions extends AbstractOptions<RequestOptions> {
   private static final OptionSchema SCHEMA = new OptionSchema();
   private static final Option<Long> TIMEOUT_MS = SCHEMA.int64("timeoutMs", DEFAULT_TIMEOUT_MS, 1, MAX_TIMEOUT_MS);
   private static final Option<Boolean> IDEMPOTENT = SCHEMA.flag("idempotent", DEFAULT_IDEMPOTENT);
-  private static final Option<String> REQUEST_ID = SCHEMA.text("requestId", DEFAULT_REQUEST_ID, 0, 64);
+  private static final Option<String> REQUEST_ID = SCHEMA.verbatim("requestId", DEFAULT_REQUEST_ID, 64);
   private static final Option<Boolean> READ = SCHEMA.flag("read", DEFAULT_READ);
   private static final Option<MultiMap> HEADERS = SCHEMA.headers("headers");
 

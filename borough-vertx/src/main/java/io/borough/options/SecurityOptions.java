@@ -47,16 +47,17 @@ public final class SecurityOptions extends AbstractOptions<SecurityOptions> {
 
   private static final OptionSchema SCHEMA = new OptionSchema();
   private static final Option<String> HTTP_TOKEN = SCHEMA.secret("httpToken", DEFAULT_HTTP_TOKEN, 4_096);
-  private static final Option<String> TOKENS_PATH = SCHEMA.text("tokensPath", DEFAULT_TOKENS_PATH, 0, 4_096);
-  private static final Option<String> JWT_KEYS = SCHEMA.text("jwtKeys", DEFAULT_JWT_KEYS, 0, 4_096);
+  private static final Option<String> TOKENS_PATH = SCHEMA.path("tokensPath", DEFAULT_TOKENS_PATH, 0, 4_096);
+  private static final Option<String> JWT_KEYS = SCHEMA.path("jwtKeys", DEFAULT_JWT_KEYS, 0, 4_096);
   private static final Option<String> JWT_AUDIENCE = SCHEMA.text("jwtAudience", DEFAULT_JWT_AUDIENCE, 0, 4_096);
   private static final Option<String> JWT_ISSUER = SCHEMA.text("jwtIssuer", DEFAULT_JWT_ISSUER, 0, 4_096);
   private static final Option<Boolean> HTTP_TLS = SCHEMA.flag("httpTls", DEFAULT_HTTP_TLS);
-  private static final Option<String> CERT_PATH = SCHEMA.text("certPath", DEFAULT_CERT_PATH, 0, 4_096);
-  private static final Option<String> KEY_PATH = SCHEMA.text("keyPath", DEFAULT_KEY_PATH, 0, 4_096);
-  private static final Option<String> TRUST_PATH = SCHEMA.text("trustPath", DEFAULT_TRUST_PATH, 0, 4_096);
+  private static final Option<String> CERT_PATH = SCHEMA.path("certPath", DEFAULT_CERT_PATH, 0, 4_096);
+  private static final Option<String> KEY_PATH = SCHEMA.path("keyPath", DEFAULT_KEY_PATH, 0, 4_096);
+  private static final Option<String> TRUST_PATH = SCHEMA.path("trustPath", DEFAULT_TRUST_PATH, 0, 4_096);
   private static final Option<List<String>> NODE_NAMES =
-      SCHEMA.texts("nodeNames", DEFAULT_NODE_NAMES, 1_024, name -> Checks.length("nodeNames", name, 1, 255));
+      SCHEMA.texts("nodeNames", DEFAULT_NODE_NAMES, 1_024,
+          name -> Checks.noVariable("nodeNames", Checks.length("nodeNames", name, 1, 255)));
 
   private static final Option<Boolean> INSECURE = SCHEMA.flag("insecure", DEFAULT_INSECURE);
 

@@ -2,11 +2,11 @@ package io.borough.verticles.access;
 
 import io.borough.error.ErrorCode;
 import io.borough.impl.security.CertificateIdentity;
+import io.borough.impl.text.TextFiles;
 import io.borough.options.SecurityOptions;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import java.net.InetAddress;
-import java.nio.charset.StandardCharsets;
 import java.util.EnumSet;
 import java.util.List;
 
@@ -39,7 +39,7 @@ public final class AccessControl {
     Tokens fixed = Tokens.of(security.getHttpToken());
     tokens = fixed;
     file = security.getTokensPath().isEmpty() ? null : new FollowedFile("security.tokensPath",
-        security.getTokensPath(), content -> tokens = fixed.with(new String(content, StandardCharsets.UTF_8)));
+        security.getTokensPath(), content -> tokens = fixed.with(TextFiles.decode(content)));
     webTokens = security.getJwtKeys().isEmpty() ? null : new WebTokens(vertx, security);
     open = fixed.isEmpty() && file == null && webTokens == null && !certificates;
   }

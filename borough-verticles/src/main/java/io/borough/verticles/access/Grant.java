@@ -61,7 +61,7 @@ public record Grant(String name, Set<AccessRole> roles, List<String> prefixes) {
 
   private static AccessRole roleOf(String text) {
     for (AccessRole role : AccessRole.values()) {
-      if (role.toString().equals(text)) {
+      if (role.toString().equalsIgnoreCase(text.strip())) {
         return role;
       }
     }

@@ -1,5 +1,7 @@
 package io.borough.verticles.access;
 
+import io.borough.impl.text.SettingsJson;
+import io.borough.impl.text.TextFiles;
 import io.borough.verticles.io.PrivateFiles;
 import io.vertx.core.json.DecodeException;
 import io.vertx.core.json.JsonObject;
@@ -16,6 +18,7 @@ import java.security.SecureRandom;
 import java.util.Base64;
 import java.util.HashMap;
 import java.util.HexFormat;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 
@@ -25,7 +28,7 @@ import java.util.Set;
  *
  * <p>Each line is a JSON object. {@code {"name":"shop","roles":["writer"],"prefixes":["cart/"],"sha256":"9f86…"}} is a
  * token; {@code {"certificate":"shop","roles":["caller"]}} is the client certificate of that name. Empty lines and
- * lines that begin with {@code #} have no meaning.
+ * comments, which begin with {@code #} or {@code //}, have no meaning.
  */
 public final class Tokens {
   /** Leak scanners recognize a token by this beginning. */
@@ -64,14 +67,14 @@ public final class Tokens {
   Tokens with(String file) {
     Map<String, Grant> hashes = new HashMap<>(byHash);
     Map<String, Grant> certificates = new HashMap<>(byCertificate);
-    String[] lines = file.split("\\R");
+    String[] lines = file.lines().map(String::strip).toArray(String[]::new);
     Grant.that(lines.length <= MAX_LINES, "there are more than " + MAX_LINES + " lines");
     for (int i = 0; i < lines.length; i++) {
-      if (!lines[i].isBlank() && !lines[i].startsWith("#")) {
+      if (!lines[i].isEmpty() && !lines[i].startsWith("#") && !lines[i].startsWith("//")) {
         try {
-          add(new JsonObject(lines[i]), hashes, certificates);
+          add(SettingsJson.parse(lines[i]), hashes, certificates);
         } catch (DecodeException e) {
-          throw new IllegalArgumentException("line " + (i + 1) + " is not a JSON object"); // its message has the line
+          throw new IllegalArgumentException("line " + (i + 1) + " is not a JSON object; a grant is one line");
         } catch (IllegalArgumentException | ClassCastException e) {
           throw new IllegalArgumentException("line " + (i + 1) + ": " + e.getMessage());
         }
@@ -81,14 +84,15 @@ public final class Tokens {
   }
 
   private static void add(JsonObject line, Map<String, Grant> hashes, Map<String, Grant> certificates) {
+    Object name = line.remove("name"); // only the audit log shows it
+    Grant.that(line.encode().indexOf(TextFiles.UNDECODABLE) < 0, "a field is not UTF-8: save the file in UTF-8");
     Object hash = line.remove("sha256");
     Object certificate = line.remove("certificate");
-    Object name = line.remove("name");
     if (hash != null) {
       Grant.that(certificate == null, "a line has either sha256 or certificate");
       Grant.that(name instanceof String, "name is missing");
-      Grant.that(hash instanceof String text && text.matches("[0-9a-f]{64}"), "sha256 has 64 digits of 0-9 a-f");
-      Grant.that(hashes.put(salted((String) hash), Grant.read((String) name, line)) == null,
+      Grant.that(hash instanceof String text && text.matches("[0-9a-fA-F]{64}"), "sha256 has 64 digits of 0-9 a-f");
+      Grant.that(hashes.put(salted(((String) hash).toLowerCase(Locale.ROOT)), Grant.read((String) name, line)) == null,
           "this token has a line already");
     } else {
       Grant.that(certificate instanceof String && name == null, "a line has name and sha256, or certificate");
@@ -128,12 +132,13 @@ public final class Tokens {
    * @throws IllegalArgumentException when the file with this line could not be used
    */
   public static void append(Path file, String line) throws IOException {
-    String before = Files.exists(file) ? Files.readString(file) : "";
+    byte[] content = Files.exists(file) ? Files.readAllBytes(file) : new byte[0];
+    String before = TextFiles.decode(content);
     String added = (before.isEmpty() || before.endsWith("\n") ? "" : "\n") + line + "\n";
     of("").with(before + added);
     try (FileChannel channel = PrivateFiles.openFile(file, Set.of(StandardOpenOption.CREATE,
         StandardOpenOption.APPEND))) { // a new file in its place would belong to this user, and not to the node's
-      channel.write(ByteBuffer.wrap(added.getBytes(StandardCharsets.UTF_8)));
+      channel.write(ByteBuffer.wrap(added.getBytes(TextFiles.charsetOf(content))));
     }
   }
 

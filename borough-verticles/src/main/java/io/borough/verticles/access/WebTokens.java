@@ -1,6 +1,7 @@
 package io.borough.verticles.access;
 
 import io.borough.error.ErrorCode;
+import io.borough.impl.text.TextFiles;
 import io.borough.options.SecurityOptions;
 import io.borough.verticles.logging.EscapingLogger;
 import io.vertx.core.Future;
@@ -92,7 +93,7 @@ final class WebTokens {
     }
     JWTAuthOptions options = new JWTAuthOptions().setJWTOptions(wanted);
     try {
-      JsonArray all = new JsonObject(new String(keySet, StandardCharsets.UTF_8)).getJsonArray("keys", new JsonArray());
+      JsonArray all = new JsonObject(TextFiles.decode(keySet)).getJsonArray("keys", new JsonArray());
       all.forEach(key -> options.addJwk((JsonObject) key));
     } catch (RuntimeException e) { // its message may have a secret key
       throw new IllegalArgumentException("it is not a JSON Web Key Set: {\"keys\":[…]}");

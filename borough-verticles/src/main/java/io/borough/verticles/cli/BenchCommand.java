@@ -47,19 +47,20 @@ final class BenchCommand implements Callable<Integer> {
   @Mixin
   private GatewayAccess access;
 
-  @Option(names = "--op", split = ",", paramLabel = "OPERATION", description = {
+  @Option(names = "--op", split = FlagValues.COMMA, splitSynopsisLabel = ",", paramLabel = "OPERATION", description = {
     "put, putttl (with a time to live), get, mixed (randomly put or get), batch, request (an echo), turn (a counter), "
         + "readturn (reads the counter), cas (a counter by compare-and-put), timer (set and run), stream, scan or "
         + "localget (in the handler); a list is separated by commas. put by default."
   })
   private List<Operation> operations = List.of(Operation.PUT);
 
-  @Option(names = "--inflight", split = ",", paramLabel = "COUNT",
+  @Option(names = "--inflight", split = FlagValues.COMMA, splitSynopsisLabel = ",", paramLabel = "COUNT",
       description = "Operations in flight; the values of a list are measured one after the other. 64 by default.")
   private List<Integer> inFlight = List.of(64);
 
-  @Option(names = "--value-bytes", paramLabel = "BYTES", description = "The size of a value; 100 by default.")
-  private int valueBytes = 100;
+  @Option(names = "--value-bytes", paramLabel = "BYTES", converter = FlagValues.Bytes.class,
+      description = "The size of a value; 100 by default.")
+  private long valueBytes = 100;
 
   @Option(names = "--keys", paramLabel = "COUNT",
       description = "The number of entries in all partitions together; 100000 by default.")
@@ -72,13 +73,15 @@ final class BenchCommand implements Callable<Integer> {
   @Option(names = "--batch", paramLabel = "COUNT", description = "The number of entries in a batch; 100 by default.")
   private int batch = 100;
 
-  @Option(names = "--stream-bytes", paramLabel = "BYTES", description = "The length of a stream; 64 MiB by default.")
-  private int streamBytes = 64 * 1024 * 1024;
+  @Option(names = "--stream-bytes", paramLabel = "BYTES", converter = FlagValues.Bytes.class,
+      description = "The length of a stream; 64MiB by default.")
+  private long streamBytes = 64 * 1024 * 1024;
 
-  @Option(names = "--seconds", paramLabel = "SECONDS", description = "The length of a measurement; 10 by default.")
+  @Option(names = "--seconds", paramLabel = "SECONDS", converter = FlagValues.Seconds.class,
+      description = "The length of a measurement; 10 by default.")
   private double seconds = 10;
 
-  @Option(names = "--warmup", paramLabel = "SECONDS",
+  @Option(names = "--warmup", paramLabel = "SECONDS", converter = FlagValues.Seconds.class,
       description = "The warm-up before a measurement; 5 by default.")
   private double warmUp = 5;
 
@@ -117,7 +120,7 @@ final class BenchCommand implements Callable<Integer> {
   public Integer call() throws IOException, CommandException {
     check();
     Bench.Settings settings = new Bench.Settings(operations, inFlight,
-        new Workload(partitions, keys, valueBytes, batch, streamBytes), warmUp, seconds);
+        new Workload(partitions, keys, (int) valueBytes, batch, (int) streamBytes), warmUp, seconds);
     JsonObject report;
     try (Bench bench = open(settings, this::progress)) {
       report = bench.run();
@@ -170,7 +173,7 @@ final class BenchCommand implements Callable<Integer> {
   private Bench open(Bench.Settings settings, Consumer<String> progress) throws IOException, CommandException {
     if (where.url != null) {
       GatewayClient.Address address = GatewayClient.Address.parse(where.url);
-      return Bench.ofUrl(URI.create(address.toString()), access.clientOptions(console, address), access.token(console),
+      return Bench.ofUrl(URI.create(address.toString()), access.clientOptions(address), access.token(console),
           settings, progress);
     }
     List<String> flags = new ArrayList<>();

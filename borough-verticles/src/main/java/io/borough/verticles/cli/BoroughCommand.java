@@ -9,6 +9,8 @@ import java.io.OutputStream;
 import java.io.OutputStreamWriter;
 import java.io.PrintStream;
 import java.io.PrintWriter;
+import java.nio.file.Path;
+import java.util.List;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.IVersionProvider;
@@ -27,7 +29,8 @@ import picocli.CommandLine.ParseResult;
     description = "Replicated, durable partitions that live where their handlers run.",
     footer = {
       "", "'borough COMMAND --help' describes a command.",
-      "An option that has a value may be set in the environment too: --http-port as BOROUGH_HTTP_PORT."
+      "A flag that has a value may be set in the environment too: --http-port as BOROUGH_HTTP_PORT.",
+      "So may every option of a node: raft.auditMs as BOROUGH_RAFT_AUDIT_MS."
     })
 public final class BoroughCommand {
   private final Console console;
@@ -91,8 +94,17 @@ public final class BoroughCommand {
 
   /** Runs a command with the rules that all share: arguments are taken literally, and a failure is one line. */
   static int execute(Console console, CommandLine command, String... arguments) {
+    EnvironmentDefaults environment = new EnvironmentDefaults(console.environment());
     return command
-        .setDefaultValueProvider(new EnvironmentDefaults(console.environment()::get))
+        .setDefaultValueProvider(environment)
+        .registerConverter(Path.class, FlagValues::path)
+        .setExecutionStrategy(parsed -> {
+          List<CommandLine> named = parsed.asCommandLineList();
+          String name = named.get(named.size() - 1).getCommandSpec().qualifiedName();
+          environment.unknown(command).forEach(
+              variable -> console.warn(name, variable + " is ignored: no option and no flag has this variable"));
+          return new CommandLine.RunLast().execute(parsed);
+        })
         .setExpandAtFiles(false) // a key may begin with @ and is not the name of a file
         .setCaseInsensitiveEnumValuesAllowed(true)
         .setOut(new PrintWriter(new OutputStreamWriter(console.out(), UTF_8), true))

@@ -127,7 +127,7 @@ final class CaCommand {
     })
     private boolean client;
 
-    @Option(names = "--host", paramLabel = "HOST", split = ",", description = {
+    @Option(names = "--host", paramLabel = "HOST", split = FlagValues.COMMA, splitSynopsisLabel = ",", description = {
       "The addresses and names at which other nodes reach it, separated by commas; this machine's own by default."
     })
     private List<String> hosts = THIS_MACHINE;
@@ -145,6 +145,7 @@ final class CaCommand {
     @Override
     String run(Path folder) throws IOException, GeneralSecurityException, CommandException {
       require(name.matches(NAMES), "--name: \"" + name + "\" is not 1 to 64 of A-Z a-z 0-9 . _ -");
+      hosts = hosts.stream().map(host -> host.strip().replaceFirst("^\\[(.*:.*)]$", "$1")).toList(); // [::1] is ::1
       for (String host : hosts) {
         require(NetUtil.createByteArrayFromIpAddressString(host) != null || host.matches(HOST_NAMES),
             "--host: \"" + host + "\" is neither an address nor a name");

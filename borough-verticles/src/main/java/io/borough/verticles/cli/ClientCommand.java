@@ -45,7 +45,8 @@ abstract class ClientCommand implements Callable<Integer> {
   @Option(names = {"-o", "--output"}, paramLabel = "json|text", description = "The output format; text by default.")
   private Output output = Output.TEXT;
 
-  @Option(names = "--timeout-ms", paramLabel = "MS", description = "The deadline of the request; 5000 by default.")
+  @Option(names = "--timeout-ms", paramLabel = "MS", converter = FlagValues.Millis.class,
+      description = "The deadline of the request, in milliseconds or such as 30s; 5000 by default.")
   private Long timeoutMs;
 
   @Override
@@ -55,13 +56,12 @@ abstract class ClientCommand implements Callable<Integer> {
           "--timeout-ms: " + timeoutMs + " is not within 1 to " + RequestOptions.MAX_TIMEOUT_MS);
     }
     Console console = borough.console();
-    String given = url != null ? url : console.environment().get(URL_VARIABLE);
-    if (given == null) {
+    if (url == null) {
       throw new CommandException(ExitCodes.FAILED, "--url is missing: give http://host:port of any node's gateway");
     }
-    GatewayClient.Address address = GatewayClient.Address.parse(given);
+    GatewayClient.Address address = GatewayClient.Address.parse(url);
     try (GatewayClient gateway =
-        new GatewayClient(address, access.clientOptions(console, address), access.token(console))) {
+        new GatewayClient(address, access.clientOptions(address), access.token(console))) {
       return run(gateway);
     }
   }

@@ -22,7 +22,7 @@ import java.util.Map;
  */
 record Console(InputStream in, OutputStream out, PrintStream err, Map<String, String> environment, boolean terminal) {
   /** An environment variable: with any value, failures are printed with their stack traces. */
-  private static final String DEBUG = "BOROUGH_DEBUG";
+  static final String DEBUG = "BOROUGH_DEBUG";
 
   /** Returns a stream to stdout, escaped for a terminal and unchanged otherwise. Closing it leaves stdout open. */
   OutputStream output() {
@@ -39,6 +39,11 @@ record Console(InputStream in, OutputStream out, PrintStream err, Map<String, St
     try (OutputStream output = output()) {
       output.write(text.getBytes(UTF_8));
     }
+  }
+
+  /** Writes a warning to stderr as one escaped line. */
+  void warn(String command, String message) {
+    err.println(command + ": warning: " + Escapes.line(message));
   }
 
   /** Writes a failure to stderr as one escaped line; line breaks in its message become spaces. */

@@ -120,14 +120,14 @@ final class EntryCommands {
     @Option(names = "--if-absent", description = "Writes only if the key does not exist.")
     private boolean ifAbsent;
 
-    @Option(names = "--ttl", paramLabel = "TIME", description = {
+    @Option(names = "--ttl", paramLabel = "TIME", converter = FlagValues.Time.class, description = {
       "Removes the entry after this time: a number with the unit ms, s, m, h or d, such as 30s."
     })
-    private String ttl;
+    private Long ttlMs;
 
     @Override
     int run(GatewayClient gateway) throws IOException, CommandException {
-      RequestUri uri = entry().parameter("ttlMs", ttl == null ? null : TimeText.ms("--ttl", ttl));
+      RequestUri uri = entry().parameter("ttlMs", ttlMs);
       GatewayRequest request = GatewayRequest.put(withTimeout(uri))
           .header("If-Match", entityTag(ifMatch))
           .header("If-None-Match", ifAbsent ? "*" : null);

@@ -1,8 +1,12 @@
 package io.borough.verticles.cli;
 
+import java.util.HashSet;
+import java.util.List;
 import java.util.Locale;
-import java.util.function.UnaryOperator;
+import java.util.Map;
+import java.util.Set;
 import java.util.regex.Pattern;
+import picocli.CommandLine;
 import picocli.CommandLine.IDefaultValueProvider;
 import picocli.CommandLine.Model.ArgSpec;
 import picocli.CommandLine.Model.OptionSpec;
@@ -13,23 +17,56 @@ import picocli.CommandLine.Model.OptionSpec;
  *
  * <p>Flags without a value, such as {@code --yes}, have no variable: what confirms a step must be typed for that step.
  *
- * @param environment returns an environment variable, or null
+ * @param environment the environment variables
  */
-record EnvironmentDefaults(UnaryOperator<String> environment) implements IDefaultValueProvider {
+record EnvironmentDefaults(Map<String, String> environment) implements IDefaultValueProvider {
+  static final String PREFIX = "BOROUGH_";
+
   /** Kubernetes sets BOROUGH_PORT to such a value in every container beside a service with the name borough. */
   private static final Pattern LINK_TO_SERVICE = Pattern.compile("(tcp|udp|sctp)://.*");
+
+  /** The other variables that Kubernetes sets for a service whose name begins with borough. */
+  private static final Pattern OF_SERVICE =
+      Pattern.compile("\\w+_(SERVICE_(HOST|PORT(_\\w+)?)|PORT_[0-9]+_(TCP|UDP|SCTP)_(PROTO|PORT|ADDR))");
 
   @Override
   public String defaultValue(ArgSpec argument) {
     if (!(argument instanceof OptionSpec option) || option.arity().max() == 0) {
       return null;
     }
-    String value = environment.apply(variableOf(option.longestName()));
+    String value = valueOf(variableOf(option.longestName()));
+    if (value == null || option.longestName().equals("--data")) { // a trimmed path would be another data folder
+      return value;
+    }
+    String trimmed = option.type() == String.class ? value.replaceFirst("[\r\n]+\\z", "") // a key may end with a blank
+        : value.strip();
+    return trimmed.isEmpty() ? null : trimmed;
+  }
+
+  /** Returns the value of a variable; null when it is not set, empty, or set by Kubernetes. */
+  String valueOf(String variable) {
+    String value = environment.get(variable);
     return value == null || value.isEmpty() || LINK_TO_SERVICE.matcher(value).matches() ? null : value;
   }
 
   /** Returns the name of a flag's environment variable. */
   static String variableOf(String flag) {
-    return "BOROUGH_" + flag.substring(2).replace('-', '_').toUpperCase(Locale.ROOT);
+    return PREFIX + flag.substring(2).replace('-', '_').toUpperCase(Locale.ROOT);
+  }
+
+  /** Returns the variables that seem to be meant for Borough, but belong to no option and no flag of any command. */
+  List<String> unknown(CommandLine root) {
+    Set<String> known = new HashSet<>(List.of(Console.DEBUG, GatewayAccess.TOKEN_VARIABLE));
+    addVariablesOfFlags(root, known);
+    return environment.keySet().stream()
+        .filter(name -> name.regionMatches(true, 0, PREFIX, 0, PREFIX.length()) && !known.contains(name))
+        .filter(name -> valueOf(name) != null && !OF_SERVICE.matcher(name).matches())
+        .filter(name -> !OptionVariables.exists(name)).sorted().toList();
+  }
+
+  private static void addVariablesOfFlags(CommandLine command, Set<String> variables) {
+    command.getCommandSpec().options().stream().filter(option -> option.arity().max() > 0)
+        .forEach(option -> variables.add(variableOf(option.longestName())));
+    command.getSubcommands().values().forEach(subcommand -> addVariablesOfFlags(subcommand, variables));
   }
 }

@@ -1,11 +1,15 @@
 package io.borough.verticles.cli;
 
+import io.borough.impl.text.TextFiles;
+import io.borough.options.OptionValues;
+import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpClientOptions;
 import io.vertx.core.net.PemKeyCertOptions;
 import io.vertx.core.net.PemTrustOptions;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import picocli.CommandLine.Option;
 
 /**
@@ -14,7 +18,7 @@ import picocli.CommandLine.Option;
  * <p>No flag takes a token: every user of the machine can see the flags of a process.
  */
 final class GatewayAccess {
-  private static final String TOKEN_VARIABLE = "BOROUGH_TOKEN";
+  static final String TOKEN_VARIABLE = "BOROUGH_TOKEN";
 
   @Option(names = "--ca", paramLabel = "FILE", description = {
     "PEM file of the certificates that sign the gateway's; by default BOROUGH_CA, or else those that Java trusts."
@@ -37,59 +41,52 @@ final class GatewayAccess {
 
   /** Returns the token to send; null for none. */
   String token(Console console) throws CommandException {
-    String file = valueOf(console, tokenFile, "BOROUGH_TOKEN_FILE");
-    if (file == null) {
-      return console.environment().get(TOKEN_VARIABLE);
+    if (tokenFile == null) {
+      String token = console.environment().getOrDefault(TOKEN_VARIABLE, "").strip();
+      return token.isEmpty() ? null : token;
     }
-    String token;
-    try {
-      token = Files.readString(Path.of(file)).strip();
-    } catch (IOException | RuntimeException e) {
-      throw refused("--token-file", file, e);
+    List<String> lines = TextFiles.decode(read("--token-file", tokenFile)).lines().map(String::strip)
+        .filter(line -> !line.isEmpty()).toList();
+    if (lines.size() > 1) { // a single line is the token, also when it begins like a comment
+      lines = lines.stream().filter(line -> !line.startsWith("#")).toList();
     }
-    if (!token.matches("[\\x21-\\x7e]+")) { // the message must not show what the file has
-      throw new CommandException(ExitCodes.FAILED, "--token-file: " + file + " has no token, or more than one");
+    if (lines.size() != 1 || !lines.get(0).matches("[\\x21-\\x7e]+")) { // the message must not show what the file has
+      throw new CommandException(ExitCodes.FAILED, "--token-file: " + tokenFile + " has no token, or more than one");
     }
-    return token;
+    return lines.get(0);
   }
 
   /** Returns the options of a client with these certificates. */
-  HttpClientOptions clientOptions(Console console, GatewayClient.Address address) throws CommandException {
+  HttpClientOptions clientOptions(GatewayClient.Address address) throws CommandException {
     HttpClientOptions options = new HttpClientOptions();
     if (!address.secure()) {
       return options; // the environment may have certificates for other gateways
     }
     options.setSsl(true);
-    String trusted = valueOf(console, ca, "BOROUGH_CA");
-    if (trusted != null) {
-      options.setTrustOptions(new PemTrustOptions().addCertPath(readable("--ca", trusted)));
+    if (ca != null) {
+      options.setTrustOptions(new PemTrustOptions().addCertValue(pem("--ca", ca)));
     }
-    String shown = valueOf(console, cert, "BOROUGH_CERT");
-    String secret = valueOf(console, key, "BOROUGH_KEY");
-    if ((shown == null) != (secret == null)) {
+    if ((cert == null) != (key == null)) {
       throw new CommandException(ExitCodes.FAILED, "--cert and --key: give both or none");
     }
-    if (shown != null) {
-      options.setKeyCertOptions(new PemKeyCertOptions()
-          .setCertPath(readable("--cert", shown)).setKeyPath(readable("--key", secret)));
+    if (cert != null) {
+      options.setKeyCertOptions(
+          new PemKeyCertOptions().setCertValue(pem("--cert", cert)).setKeyValue(pem("--key", key)));
     }
     return options;
   }
 
-  private static String valueOf(Console console, String flag, String variable) {
-    return flag != null ? flag : console.environment().get(variable);
+  private static Buffer pem(String flag, String file) throws CommandException {
+    return Buffer.buffer(TextFiles.toUtf8(read(flag, file)));
   }
 
-  private static String readable(String flag, String file) throws CommandException {
-    try (var opened = Files.newInputStream(Path.of(file))) {
-      opened.read();
-      return Path.of(file).toAbsolutePath().toString(); // Vert.x looks elsewhere for a relative one
-    } catch (IOException | RuntimeException e) {
-      throw refused(flag, file, e);
+  private static byte[] read(String flag, String file) throws CommandException {
+    try {
+      return Files.readAllBytes(Path.of(OptionValues.path(flag, file)));
+    } catch (IllegalArgumentException e) {
+      throw new CommandException(ExitCodes.FAILED, e.getMessage(), e);
+    } catch (IOException e) {
+      throw new CommandException(ExitCodes.FAILED, flag + ": " + file + " cannot be read: " + e, e);
     }
-  }
-
-  private static CommandException refused(String flag, String file, Exception cause) {
-    return new CommandException(ExitCodes.FAILED, flag + ": " + file + " cannot be read: " + cause, cause);
   }
 }

@@ -59,11 +59,11 @@ final class GatewayClient implements AutoCloseable {
   GatewayResponse send(GatewayRequest sent, long timeoutMs) throws CommandException {
     RequestOptions options = new RequestOptions()
         .setMethod(sent.method())
-        .setHost(address.host())
+        .setHost(address.urlHost())
         .setPort(address.port())
         .setURI(sent.uri())
         .setHeaders(sent.headers());
-    options.putHeader(HttpHeaders.HOST, address.authority()); // with an IPv6 address's brackets
+    options.putHeader(HttpHeaders.HOST, address.authority());
     if (token != null) {
       options.putHeader(HttpHeaders.AUTHORIZATION, "Bearer " + token);
     }
@@ -176,7 +176,7 @@ final class GatewayClient implements AutoCloseable {
     /** Parses {@code http://host:port} or {@code https://host:port}; refuses a path, a query and every other scheme. */
     static Address parse(String url) throws CommandException {
       try {
-        URI uri = new URI(url);
+        URI uri = new URI(url.strip());
         String path = uri.getRawPath();
         boolean bare = (path == null || path.isEmpty() || path.equals("/"))
             && uri.getRawQuery() == null && uri.getRawFragment() == null && uri.getRawUserInfo() == null;
@@ -194,7 +194,12 @@ final class GatewayClient implements AutoCloseable {
 
     /** Returns the value for the {@code Host} header. */
     String authority() {
-      return (host.contains(":") ? "[" + host + "]" : host) + ":" + port;
+      return urlHost() + ":" + port;
+    }
+
+    /** Returns the host as a URL has it, and as Vert.x wants it: an IPv6 address is in brackets. */
+    String urlHost() {
+      return host.contains(":") ? "[" + host + "]" : host;
     }
 
     @Override
@@ -204,7 +209,8 @@ final class GatewayClient implements AutoCloseable {
 
     private static CommandException refused(String url) {
       return new CommandException(ExitCodes.FAILED,
-          "--url: \"" + url + "\" is not http://host:port or https://host:port");
+          "--url: \"" + url + "\" is not http://host:port or https://host:port"
+              + (url.matches(".*//[0-9A-Fa-f]*:[0-9A-Fa-f]*:.*") ? "; an IPv6 address needs brackets: [::1]" : ""));
     }
   }
 }

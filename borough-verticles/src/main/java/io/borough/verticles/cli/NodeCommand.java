@@ -54,7 +54,7 @@ final class NodeCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws CommandException {
-    BoroughOptions options = flags.toOptions();
+    BoroughOptions options = flags.toOptions(console);
     ClassLoader loader = HandlerClass.loaderOf(classPath); // before a port is opened
     List<Deployment> deployments = new ArrayList<>();
     for (String name : handlers) {

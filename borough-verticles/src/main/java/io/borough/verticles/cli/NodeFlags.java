@@ -3,20 +3,26 @@ package io.borough.verticles.cli;
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.error.Failures;
+import io.borough.impl.text.SettingsJson;
+import io.borough.impl.text.TextFiles;
 import io.borough.options.BoroughOptions;
 import io.borough.options.Role;
+import io.borough.options.SecurityOptions;
 import io.borough.options.Transport;
 import io.vertx.core.json.DecodeException;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
 
-/** The command-line flags of a node. A flag overrides the option of the config file. */
+/** The command-line flags of a node. A flag overrides an environment variable, and that the config file. */
 final class NodeFlags {
   private static final Map<String, String> FLAGS = Map.ofEntries(
       Map.entry("clusterName", "--cluster"),
@@ -39,7 +45,17 @@ final class NodeFlags {
       Map.entry("zone", "--zone"),
       Map.entry("security.tokensPath", "--tokens"));
 
-  @Option(names = "--config", paramLabel = "FILE", description = "BoroughOptions as JSON; the other flags override it.")
+  /** Flags that set options, but under which no failure is reported: the option may have been set without them. */
+  private static final Map<String, String> SHORTCUTS = Map.of("security.insecure", "--insecure",
+      "security.certPath", "--certificates", "security.keyPath", "--certificates",
+      "security.trustPath", "--certificates");
+
+  @Spec(Spec.Target.MIXEE)
+  private CommandSpec command;
+
+  @Option(names = "--config", paramLabel = "FILE", description = {
+    "BoroughOptions as JSON; the other flags and BOROUGH_* variables override it."
+  })
   private Path config;
 
   @Option(names = "--cluster", paramLabel = "NAME", description = "The cluster's name; borough by default.")
@@ -138,27 +154,44 @@ final class NodeFlags {
   })
   private boolean insecure;
 
-  /** Returns the node's options; a failure names the flag, or the config file and its field. */
-  BoroughOptions toOptions() throws CommandException {
-    BoroughOptions options = config == null ? new BoroughOptions() : read(config);
-    set(cluster, options::setClusterName);
-    set(host, options::setHost);
+  /** Returns the node's options; a failure names the flag, the variable, or the config file and its field. */
+  BoroughOptions toOptions(Console console) throws CommandException {
+    Map<String, String> flags = new HashMap<>(FLAGS);
+    flags.putAll(SHORTCUTS);
+    OptionVariables variables = new OptionVariables(new EnvironmentDefaults(console.environment()), option ->
+        flags.containsKey(option) && command.commandLine().getParseResult().hasMatchedOption(flags.get(option)));
+    BoroughOptions options = variables.over(config == null ? new BoroughOptions() : read(config));
+    if (options.getRole() != Role.DATA) {
+      boolean isOfFile = config != null && read(config).getRole() != Role.DATA;
+      String source = isOfFile ? "--config " + config : "BOROUGH_ROLE";
+      throw new CommandException(ExitCodes.NODE_REFUSED, source + ": role: a CLIENT node serves nothing; "
+          + "omit the role, or use the Java API");
+    }
+    setFlags(options);
+    variables.requireIn(options, flags);
+    warnOfOpenGateway(options, console);
+    return options;
+  }
+
+  private void setFlags(BoroughOptions options) throws CommandException {
+    set(cluster, name -> options.setClusterName(name.strip()));
+    set(host, name -> options.setHost(name.strip()));
     set(port, options::setPort);
     set(busPort, options::setBusPort);
     set(raftPort, options::setRaftPort);
     set(httpPort, options::setHttpPort);
-    set(advertisedHost, options::setAdvertisedHost);
+    set(advertisedHost, name -> options.setAdvertisedHost(name.strip()));
     set(advertisedPort, options::setAdvertisedPort);
     set(advertisedBusPort, options::setAdvertisedBusPort);
     set(advertisedRaftPort, options::setAdvertisedRaftPort);
     set(advertisedHttpPort, options::setAdvertisedHttpPort);
-    set(httpHosts, hosts -> options.setHttpHosts(nonEmpty(hosts)));
+    set(httpHosts, hosts -> options.setHttpHosts(elements(hosts)));
     set(data, options::setDataDir);
-    set(base, addresses -> options.setBase(nonEmpty(addresses)));
+    set(base, addresses -> options.setBase(elements(addresses)));
     set(transport, options::setTransport);
     set(shards, options::setShards);
     set(redundancy, options::setRedundancy);
-    set(zone, options::setZone);
+    set(zone, name -> options.setZone(name.strip()));
     set(certificates, folder -> options.getSecurity()
         .setCertPath(folder.resolve(CertificateAuthority.CERTIFICATE).toString())
         .setKeyPath(folder.resolve(CertificateAuthority.KEY).toString())
@@ -167,22 +200,41 @@ final class NodeFlags {
     if (insecure) {
       options.getSecurity().setInsecure(true);
     }
-    if (options.getRole() != Role.DATA) {
-      throw new CommandException(ExitCodes.NODE_REFUSED, "--config " + config + ": role: a CLIENT node serves nothing; "
-          + "omit the role, or use the Java API");
-    }
-    return options;
   }
 
-  /** Returns the non-empty elements: a start script may pass an empty list. */
-  private static List<String> nonEmpty(List<String> values) {
-    return values.stream().filter(value -> !value.isEmpty()).toList();
+  /** Warns of variables by which somebody may believe the gateway to be protected, when it wants no token. */
+  private void warnOfOpenGateway(BoroughOptions options, Console console) {
+    SecurityOptions security = options.getSecurity();
+    if (options.getHttpPort() < 0 || !security.getHttpToken().isEmpty() || !security.getTokensPath().isEmpty()
+        || !security.getJwtKeys().isEmpty()) {
+      return;
+    }
+    for (String variable : OptionVariables.variablesOf("security.httpToken")) {
+      if (console.environment().containsKey(variable)) {
+        console.warn(command.qualifiedName(), variable + " is empty, so the gateway asks for no token");
+      }
+    }
+    if (!console.environment().getOrDefault(GatewayAccess.TOKEN_VARIABLE, "").isEmpty()) {
+      console.warn(command.qualifiedName(), GatewayAccess.TOKEN_VARIABLE + " is the token that commands send. The "
+          + "gateway asks for no token; BOROUGH_HTTP_TOKEN gives it one");
+    }
+  }
+
+  /** Returns the elements of a list without blanks, and without empty ones: a start script may pass an empty list. */
+  static List<String> elements(List<String> values) {
+    return values.stream().map(String::strip).filter(value -> !value.isEmpty()).toList();
   }
 
   /** Reads options from a file; a failure names the flag and the field. */
   static BoroughOptions read(Path config) throws CommandException {
     try {
-      return new BoroughOptions(new JsonObject(Files.readString(config)));
+      String text = TextFiles.decode(Files.readAllBytes(config));
+      JsonObject json = SettingsJson.parse(text);
+      if (json.encode().indexOf(TextFiles.UNDECODABLE) >= 0 && text.indexOf(TextFiles.UNDECODABLE) >= 0) {
+        long line = text.substring(0, text.lastIndexOf(TextFiles.UNDECODABLE) + 1).lines().count();
+        throw refused(config, "line " + line + " is not UTF-8: save the file in UTF-8", null);
+      }
+      return new BoroughOptions(json);
     } catch (IOException e) {
       throw refused(config, e.getClass().getSimpleName() + ": " + e.getMessage(), e);
     } catch (DecodeException e) {

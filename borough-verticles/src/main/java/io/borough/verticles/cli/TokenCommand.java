@@ -41,7 +41,8 @@ final class TokenCommand {
         description = "Whose token it is; the audit log shows it.")
     private String name;
 
-    @Option(names = "--role", required = true, split = ",", paramLabel = "ROLE", description = {
+    @Option(names = "--role", required = true, split = FlagValues.COMMA, splitSynopsisLabel = ",",
+        paramLabel = "ROLE", description = {
       "reader (reads entries), writer (reads and writes entries), caller (sends requests to handlers), monitor (sees "
           + "nodes, shards and metrics, as all do) or operator (changes the cluster); a list is separated by commas."
     })

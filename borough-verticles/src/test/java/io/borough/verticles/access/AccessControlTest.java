@@ -1,6 +1,7 @@
 package io.borough.verticles.access;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -8,6 +9,7 @@ import io.borough.options.SecurityOptions;
 import io.borough.testing.UnitTest;
 import java.io.IOException;
 import java.net.InetAddress;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.EnumSet;
@@ -44,6 +46,32 @@ class AccessControlTest {
         .isEqualTo(new Grant("shop", EnumSet.of(AccessRole.WRITER, AccessRole.CALLER), List.of("cart/")));
     assertThat(Tokens.line("test", new Grant("a", EnumSet.of(AccessRole.READER), List.of())))
         .isEqualTo("{\"name\":\"a\",\"roles\":[\"reader\"],\"sha256\":\"" + HASH + "\"}");
+  }
+
+  /** With the last of two lists, the token would open every partition. */
+  @Test
+  void aFieldThatIsGivenTwiceIsRefusedByName() {
+    assertThatThrownBy(() -> open("{\"name\":\"a\",\"roles\":[\"reader\"],\"prefixes\":[\"p\"],\"prefixes\":[],"
+        + "\"sha256\":\"" + HASH + "\"}")).hasMessageContaining("line 1: prefixes: is given twice");
+  }
+
+  @Test
+  void bytesThatAreNoUtf8AreRefusedWhereTheyDecideAccess() throws IOException {
+    Path file = folder.resolve("tokens");
+    SecurityOptions security = new SecurityOptions().setTokensPath(file.toString());
+    String line = "# é\n{\"name\":\"é\",\"roles\":[\"reader\"],\"prefixes\":[\"%s\"],\"sha256\":\"" + HASH + "\"}";
+    Files.writeString(file, line.formatted("cafe"), StandardCharsets.ISO_8859_1);
+    assertThat(nameOf(new AccessControl(null, security, false), "test")).isNotNull();
+    Files.writeString(file, line.formatted("café"), StandardCharsets.ISO_8859_1);
+    assertThatThrownBy(() -> AccessControl.check(security)).hasMessageContainingAll("line 2", "not UTF-8");
+  }
+
+  @Test
+  void aKeySetMayHaveAByteOrderMark() throws IOException {
+    String keys = "\ufeff{\"keys\":[{\"kty\":\"oct\",\"alg\":\"HS256\",\"k\":\"" + "a".repeat(43) + "\"}]}";
+    Path file = Files.writeString(folder.resolve("keys"), keys, StandardCharsets.UTF_16LE);
+    assertThatCode(() -> AccessControl.check(new SecurityOptions().setJwtKeys(file.toString())))
+        .doesNotThrowAnyException();
   }
 
   /** A misspelt line must not let somebody in further than it says. */

@@ -8,6 +8,7 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What holds for every command that asks a node. */
@@ -85,6 +86,33 @@ class CommandLineTest {
       assertThat(run.exitCode()).isZero();
       assertThat(gateway.last().headers().get("Authorization")).isEqualTo("Bearer s3cret");
     }
+  }
+
+  @Test
+  void variablesMayHaveUnitsAndLineEndsOrBeEmpty() {
+    try (GatewayStub gateway = new GatewayStub()) {
+      Run run = Run.with().variable("BOROUGH_URL", gateway.url() + " \r").variable("BOROUGH_TOKEN", "s3cret\n")
+          .variable("BOROUGH_TOKEN_FILE", "").variable("BOROUGH_TIMEOUT_MS", "30s").variable("BOROUGH_DATA_DIR", "d")
+          .variable("BOROUGH_YES", "true").run("get", "p", "k");
+
+      assertThat(run.err()).startsWith("borough get: warning: BOROUGH_YES").hasLineCount(1);
+      assertThat(gateway.last().headers().get("Authorization")).isEqualTo("Bearer s3cret");
+      assertThat(gateway.last().uri()).endsWith("?timeoutMs=30000");
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource(delimiter = '|', textBlock = """
+      bench --embedded 1 --value-bytes 2MiB  | --value-bytes: 2097152 is not within
+      bench --embedded 1 --stream-bytes 4GiB | --stream-bytes: 4294967296 is not within
+      bench --embedded 1 --seconds 2h        | --seconds: 7200 is not within
+      get p k --timeout-ms 2h                | --timeout-ms: 7200000 is not within
+      get p k --timeout-ms 2MiB              | must be a time
+      get p k --url http://::1:8001          | an IPv6 address needs brackets
+      verify --data=~/data                   | begins with ~
+      """)
+  void aFlagThatCannotBeUsedIsRefusedWithItsCause(String line, String message) {
+    assertThat(Run.of(line.split(" ")).err()).contains(message);
   }
 
   /** A node that accepts and says nothing must not hold a script for ever. */

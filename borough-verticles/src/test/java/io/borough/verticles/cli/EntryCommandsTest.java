@@ -200,7 +200,7 @@ class EntryCommandsTest {
     Run.of("put", "p", "k", "v", "--ttl", "2d", "--url", gateway.url());
     assertThat(gateway.last().uri()).endsWith("?ttlMs=172800000");
     int asked = gateway.asked().size();
-    for (String wrong : new String[] {"30", "s", "-1s", "1.5h", "1w"}) {
+    for (String wrong : new String[] {"30", "s", "-1s", "1,5h", "1w"}) {
       Run run = Run.of("put", "p", "k", "v", "--ttl=" + wrong, "--url", gateway.url());
       assertThat(run.exitCode()).isEqualTo(2);
       assertThat(run.err()).contains("--ttl");

@@ -32,29 +32,37 @@ final class GatewayStub implements AfterEachCallback, AutoCloseable {
   private final Vertx vertx = Vertx.vertx();
   private final List<Asked> asked = new CopyOnWriteArrayList<>();
   private final HttpServer server;
-  private final String scheme;
+  private final String origin;
   private volatile Consumer<HttpServerResponse> answer = response -> response.end();
   private volatile Consumer<HttpServerRequest> handler = this::readWhole;
 
   GatewayStub() {
-    this(new HttpServerOptions());
+    this("127.0.0.1");
+  }
+
+  GatewayStub(String host) {
+    this(host, new HttpServerOptions());
   }
 
   /** Speaks HTTPS, and wants a certificate of the same authority from its clients. */
   GatewayStub(SecurityOptions own) {
-    this(new HttpServerOptions().setSsl(true).setClientAuth(ClientAuth.REQUIRED)
+    this("127.0.0.1", own);
+  }
+
+  GatewayStub(String host, SecurityOptions own) {
+    this(host, new HttpServerOptions().setSsl(true).setClientAuth(ClientAuth.REQUIRED)
         .setKeyCertOptions(new PemKeyCertOptions().setCertPath(own.getCertPath()).setKeyPath(own.getKeyPath()))
         .setTrustOptions(new PemTrustOptions().addCertPath(own.getTrustPath())));
   }
 
-  private GatewayStub(HttpServerOptions options) {
-    scheme = options.isSsl() ? "https" : "http";
+  private GatewayStub(String host, HttpServerOptions options) {
+    origin = (options.isSsl() ? "https://" : "http://") + (host.contains(":") ? "[" + host + "]" : host);
     server = vertx.createHttpServer(options).requestHandler(request -> handler.accept(request))
-        .listen(0, "127.0.0.1").await();
+        .listen(0, host).await();
   }
 
   String url() {
-    return scheme + "://127.0.0.1:" + server.actualPort();
+    return origin + ":" + server.actualPort();
   }
 
   /** Answers everything so, once its body was read. */

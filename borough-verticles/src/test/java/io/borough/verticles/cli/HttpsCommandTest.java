@@ -6,12 +6,17 @@ import io.borough.options.SecurityOptions;
 import io.borough.testing.Certificates;
 import io.borough.testing.UnitTest;
 import java.io.IOException;
+import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The command and a gateway that speaks HTTPS. */
 @UnitTest
@@ -52,6 +57,51 @@ class HttpsCommandTest {
         .variable("BOROUGH_TOKEN_FILE", token.toString()).run("nodes");
     assertThat(run.err()).isEmpty();
     assertThat(gateway.last().headers().get("Authorization")).isEqualTo("Bearer 0ther");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"UTF-8", "UTF-16LE"})
+  void filesMayBeSavedAsOnWindows(String encoding) throws IOException {
+    Path token = Files.writeString(folder.resolve("commented"), "# for the shop\n\ns3cret  \n");
+    Run run = Run.of("nodes", "--url", gateway.url(), "--token-file", saved(token.toString(), encoding),
+        "--ca", saved(client.getTrustPath(), encoding), "--cert", saved(client.getCertPath(), encoding),
+        "--key", saved(client.getKeyPath(), encoding));
+    assertThat(run.err()).isEmpty();
+    assertThat(gateway.last().headers().get("Authorization")).isEqualTo("Bearer s3cret");
+  }
+
+  private static String saved(String file, String encoding) throws IOException {
+    String text = "\ufeff" + Files.readString(Path.of(file)).replace("\n", "\r\n");
+    return Files.writeString(Path.of(file + encoding), text, Charset.forName(encoding)).toString();
+  }
+
+  @Test
+  @EnabledIf("io.borough.verticles.kit.Ipv6#isHere")
+  void aGatewayIsReachedAtAnIpv6AddressWithAndWithoutTls() {
+    assertThat(Run.of("ca", "init", "--ca", folder + "/ca").err()).isEmpty();
+    assertThat(Run.of("ca", "issue", "--ca", folder + "/ca", "--name", "n", "--to", folder + "/n",
+        "--host", "localhost, [::1]").err()).isEmpty();
+    SecurityOptions own = new SecurityOptions().setCertPath(folder + "/n/cert.pem").setKeyPath(folder + "/n/key.pem")
+        .setTrustPath(folder + "/n/ca.pem");
+    try (GatewayStub plain = new GatewayStub("::1"); GatewayStub secure = new GatewayStub("::1", own)) {
+      for (GatewayStub each : List.of(plain, secure)) {
+        each.answering(200, "value");
+        Run run = Run.of("get", "p", "k", "--url", each.url(), "--ca", own.getTrustPath(), "--cert", own.getCertPath(),
+            "--key", own.getKeyPath());
+        assertThat(run.err()).isEmpty();
+        assertThat(run.out()).isEqualTo("value");
+        assertThat(each.url()).endsWith("://" + each.last().headers().get("Host"));
+      }
+    }
+  }
+
+  @Test
+  @EnabledIf("io.borough.verticles.kit.Ipv6#isHere")
+  void aValueIsReadFromAnIpv6Address() {
+    try (GatewayStub plain = new GatewayStub("::1").answering(200, "value")) {
+      assertThat(Run.of("get", "p", "k", "--url", plain.url())).extracting(Run::err, Run::out)
+          .containsExactly("", "value");
+    }
   }
 
   @Test

@@ -7,11 +7,14 @@ import io.borough.testing.UnitTest;
 import io.borough.verticles.access.AccessControl;
 import io.borough.verticles.access.Permission;
 import java.io.IOException;
+import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 @UnitTest
 class TokenCommandTest {
@@ -35,6 +38,20 @@ class TokenCommandTest {
       assertThat(grant.allows(Permission.WRITE, "order/1")).isFalse();
       assertThat(grant.allows(Permission.READ, "orders")).isFalse();
     });
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE"})
+  void aFileAsEditorsSaveItIsReadAndExtended(String encoding) throws IOException {
+    String hashOfTest = "9F86D081884C7D659A2FEAA0C55AD015A3BF4F1B2B0B822CD15D6C15B0F00A08";
+    Path file = Files.writeString(folder.resolve("tokens"), "\ufeff  # all tokens\r\n\t\r\n// the shop\r\n"
+        + " {\"name\":\"é\",\"roles\":[\"Reader\",],\"sha256\":\"" + hashOfTest + "\"}  # until May",
+        Charset.forName(encoding));
+    Run run = Run.of("token", "new", "--file", file.toString(), "--name", "ü", "--role", "reader, caller");
+    assertThat(run.err()).isEmpty();
+    AccessControl access = new AccessControl(null, new SecurityOptions().setTokensPath(file.toString()), false);
+    assertThat(access.grantOf("Bearer test", null).result().name()).isEqualTo("é");
+    assertThat(access.grantOf("Bearer " + run.out().strip(), null).result().name()).isEqualTo("ü");
   }
 
   @Test

@@ -2,6 +2,7 @@ package io.borough.impl.security;
 
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
+import io.borough.impl.text.TextFiles;
 import io.borough.options.SecurityOptions;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -57,7 +58,7 @@ record CertificateFiles(SecurityOptions security, byte[] certPem, byte[] keyPem,
 
   private static byte[] bytes(String option, String file) {
     try {
-      return Files.readAllBytes(Path.of(file));
+      return TextFiles.toUtf8(Files.readAllBytes(Path.of(file)));
     } catch (IOException | RuntimeException e) {
       throw refused(option, file + " cannot be read: " + e, e);
     }

@@ -1,5 +1,5 @@
 /**
- * Escapes the text of users before it is printed in a log or on a terminal.
+ * The text of users: reads the files that they write, and escapes what is printed in a log or on a terminal.
  *
  * <p>Threads: any. Start reading at {@link io.borough.impl.text.Escapes}.
  */

@@ -2,6 +2,7 @@ package io.borough.impl.security;
 
 import static io.borough.testing.Futures.await;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.borough.options.BoroughOptions;
@@ -19,9 +20,12 @@ import io.vertx.core.net.NetServer;
 import io.vertx.core.net.NetServerOptions;
 import io.vertx.core.net.NetSocket;
 import io.vertx.junit5.VertxExtension;
+import java.nio.charset.Charset;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.util.List;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -50,6 +54,17 @@ class NodeCertificatesTest {
 
   private static NodeCertificates load(SecurityOptions files, Role role) {
     return NodeCertificates.open(new BoroughOptions().setRole(role).setSecurity(files));
+  }
+
+  @Test
+  void filesThatWereSavedAsUtf16OrWithAByteOrderMarkAreRead() throws Exception {
+    for (Charset encoding : List.of(StandardCharsets.UTF_8, StandardCharsets.UTF_16LE)) {
+      SecurityOptions files = authority.issue(encoding.name(), "borough://borough/node/one");
+      for (Path file : List.of(Path.of(files.getCertPath()), Path.of(files.getKeyPath()))) {
+        Files.writeString(file, "\ufeff" + Files.readString(file).replace("\n", "\r\n"), encoding);
+      }
+      assertThatCode(() -> load(files, Role.DATA).close()).doesNotThrowAnyException();
+    }
   }
 
   private static NetServer listen(NodeCertificates certificates, boolean nodesOnly) {

@@ -1,0 +1,66 @@
+package io.borough.verticles.cli;
+
+import io.borough.options.OptionValues;
+import java.nio.file.Path;
+import java.util.function.BiFunction;
+import picocli.CommandLine.ITypeConverter;
+import picocli.CommandLine.TypeConversionException;
+
+/** Reads the values of flags by the rules of options, {@link OptionValues}. */
+final class FlagValues {
+  /** Separates the elements of a list: a comma, with any blanks around it. */
+  static final String COMMA = "\\s*,\\s*";
+
+  private static final String NAME = "value";
+
+  private FlagValues() {}
+
+  /** Returns a path, which has nothing that only a shell would replace. */
+  static Path path(String text) {
+    return Path.of(convert(OptionValues::path, text));
+  }
+
+  private static <T> T convert(BiFunction<String, String, T> reader, String text) {
+    try {
+      return reader.apply(NAME, text);
+    } catch (IllegalArgumentException e) { // picocli names the flag
+      throw new TypeConversionException(e.getMessage().substring((NAME + ": ").length()));
+    }
+  }
+
+  /** A time in milliseconds, or with a unit. */
+  static final class Millis implements ITypeConverter<Long> {
+    @Override
+    public Long convert(String text) {
+      return FlagValues.convert(OptionValues::millis, text);
+    }
+  }
+
+  /** A time of a flag whose name has no unit, so that its value needs one; in milliseconds. */
+  static final class Time implements ITypeConverter<Long> {
+    @Override
+    public Long convert(String text) {
+      if (text.chars().noneMatch(Character::isLetter)) {
+        throw new TypeConversionException("\"" + text + "\" needs a unit: ms, s, m, h or d");
+      }
+      return FlagValues.convert(OptionValues::millis, text);
+    }
+  }
+
+  /** A time in seconds, or with a unit. */
+  static final class Seconds implements ITypeConverter<Double> {
+    @Override
+    public Double convert(String text) {
+      boolean isNumber = text.matches("[+-]?(\\d+\\.?\\d*|\\.\\d+)([eE][+-]?\\d+)?");
+      return isNumber ? Double.parseDouble(text) : FlagValues.convert(OptionValues::millis, text) / 1_000.0;
+    }
+  }
+
+  /** A size in bytes, or with a unit. */
+  static final class Bytes implements ITypeConverter<Long> {
+    @Override
+    public Long convert(String text) {
+      return FlagValues.convert(OptionValues::bytes, text);
+    }
+  }
+}

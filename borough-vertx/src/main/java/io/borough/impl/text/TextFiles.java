@@ -1,0 +1,44 @@
+package io.borough.impl.text;
+
+import static java.nio.charset.StandardCharsets.UTF_16BE;
+import static java.nio.charset.StandardCharsets.UTF_16LE;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.nio.charset.Charset;
+
+/** Decodes the files that users write, in UTF-8, UTF-16 or UTF-32, with or without a byte order mark. */
+public final class TextFiles {
+  /** Stands in a decoded text for bytes that are not of the file's encoding. */
+  public static final char UNDECODABLE = '\ufffd';
+
+  private TextFiles() {}
+
+  /** Returns a file's text without byte order marks; files that were joined have one at the start of a line. */
+  public static String decode(byte[] content) {
+    return new String(content, charsetOf(content)).replaceAll("(?m)^\ufeff", "");
+  }
+
+  /** Returns a text file in UTF-8 without a byte order mark. Other content, such as DER, is returned as it is. */
+  public static byte[] toUtf8(byte[] content) {
+    boolean isMarked = byteAt(content, 0) == 0xef && byteAt(content, 1) == 0xbb && byteAt(content, 2) == 0xbf;
+    return isMarked || !charsetOf(content).equals(UTF_8) ? decode(content).getBytes(UTF_8) : content;
+  }
+
+  /** Returns the encoding by the byte order mark, or else by the zero bytes of a first character that is ASCII. */
+  public static Charset charsetOf(byte[] content) {
+    int first = byteAt(content, 0);
+    int second = byteAt(content, 1);
+    if (first == 0 && second == 0) {
+      return Charset.forName("UTF-32BE");
+    } else if (first == 0 || first == 0xfe && second == 0xff) {
+      return UTF_16BE;
+    } else if (second == 0 || first == 0xff && second == 0xfe) {
+      return byteAt(content, 2) == 0 && byteAt(content, 3) == 0 ? Charset.forName("UTF-32LE") : UTF_16LE;
+    }
+    return UTF_8;
+  }
+
+  private static int byteAt(byte[] content, int index) {
+    return index < content.length ? content[index] & 0xff : -1;
+  }
+}
