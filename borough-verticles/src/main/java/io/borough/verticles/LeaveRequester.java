@@ -9,10 +9,10 @@ import io.borough.impl.message.Ack;
 import io.borough.impl.message.RingMessages.LeaveRequest;
 import io.borough.impl.topology.LeaveProgress;
 import io.borough.impl.topology.NodeId;
+import io.borough.verticles.logging.EscapingLogger;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Asks the ring to let this node leave. Retries until the ring has accepted the request; {@link #done} completes when
@@ -21,7 +21,7 @@ import org.slf4j.LoggerFactory;
  * <p>Thread: any.
  */
 final class LeaveRequester {
-  private static final Logger LOG = LoggerFactory.getLogger(LeaveRequester.class);
+  private static final Logger LOG = EscapingLogger.of(LeaveRequester.class);
   private static final long LOG_EVERY_MS = 30_000;
   private static final long ASK_TIMEOUT_MS = 5_000;
   private static final long PAUSE_MS = 200;
