@@ -46,7 +46,7 @@ public final class SettingsJson {
       JsonLocation at = e.getLocation();
       throw new DecodeException((at == null ? "" : "line " + at.getLineNr() + ", column " + at.getColumnNr() + ": ")
           + e.getOriginalMessage().replaceFirst("(?s)Unrecognized token .*", "a text needs double quotes")
-              .replaceFirst("(?s)\\s*\\([^(]*\\[Source:.*", ""));
+              .replaceFirst("(?s)(\\s*\\([^(]*\\[Source:|: enable `).*", "")); // Jackson's hints for programmers
     } catch (IOException e) {
       throw new UncheckedIOException(e); // a text in memory can always be read
     }
