@@ -46,7 +46,8 @@ final class NodeGauges {
     gauges.addAll(ofPorts(guards));
     if (certificates != null) {
       gauges.add(new Gauge("borough.certificate.expiry.timestamp.seconds",
-          "When the node's certificate expires, in seconds since 1970", certificates::expirySeconds));
+          "When the node's certificate or one of its signers expires, in seconds since 1970",
+          certificates::expirySeconds));
       gauges.add(new Gauge("borough.certificate.reload.failures.total",
           "Times that changed certificate files were not used, because they do not fit", certificates::failedReloads));
       gauges.add(new Gauge("borough.certificate.refusals.total", "Certificates of others that the node refused",

@@ -106,6 +106,9 @@ final class NodeNetwork {
     }
     BoroughOptions resolved = new BoroughOptions(options) // so that no name is looked up twice with two answers
         .setHost(host.boundText()).setAdvertisedHost(host.ipText());
+    if (certificates != null) {
+      certificates.keepInUse();
+    }
     OwnVertx own = new OwnVertx(resolved, names, guards);
     return own.open(before.port(), before.busPort(), peers()).compose(vertx -> {
       closers.add(own::close);

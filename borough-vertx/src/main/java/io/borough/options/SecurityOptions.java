@@ -127,7 +127,8 @@ public final class SecurityOptions extends AbstractOptions<SecurityOptions> {
 
   /**
    * Sets where the keys are by which the gateway checks JSON web tokens: a JSON Web Key Set. A changed file counts
-   * after two seconds; an address is asked every five minutes.
+   * after two seconds; an address is asked every five minutes, and for a token with an unknown key id at most once in
+   * ten seconds.
    *
    * @param jwtKeys a path or an address that begins with {@code https://}; empty to accept no such tokens
    * @return this
@@ -204,13 +205,13 @@ public final class SecurityOptions extends AbstractOptions<SecurityOptions> {
     return set(CERT_PATH, certPath);
   }
 
-  /** {@return the file of this node's private key (PKCS#8); a path; empty for none; never null} */
+  /** {@return the file of this node's private key; a path; empty for none; never null} */
   public String getKeyPath() {
     return get(KEY_PATH);
   }
 
   /**
-   * Sets the file of this node's private key (PKCS#8).
+   * Sets the file of this node's private key: in PKCS#8, PKCS#1 or SEC1, and not encrypted.
    *
    * @param keyPath a path; empty for none
    * @return this

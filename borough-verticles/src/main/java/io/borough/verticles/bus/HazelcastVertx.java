@@ -9,6 +9,8 @@ import com.hazelcast.config.NetworkConfig;
 import com.hazelcast.config.TcpIpConfig;
 import com.hazelcast.instance.EndpointQualifier;
 import com.hazelcast.spi.MemberAddressProvider;
+import io.borough.impl.security.CertificateFiles;
+import io.borough.impl.security.MemoryKeyStore;
 import io.borough.options.BoroughOptions;
 import io.borough.options.SecurityOptions;
 import io.borough.verticles.access.PortGuards;
@@ -18,8 +20,6 @@ import io.vertx.core.VertxOptions;
 import io.vertx.core.eventbus.EventBusOptions;
 import io.vertx.core.file.FileSystemOptions;
 import io.vertx.core.http.ClientAuth;
-import io.vertx.core.net.PemKeyCertOptions;
-import io.vertx.core.net.PemTrustOptions;
 import io.vertx.core.spi.cluster.ClusterManager;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
@@ -70,12 +70,12 @@ final class HazelcastVertx {
         .setClusterPingInterval(2_000)
         .setClusterPingReplyInterval(3_000);
     if (!security.getCertPath().isEmpty()) {
+      CertificateFiles files = CertificateFiles.read(security);
       bus.setSsl(true)
           .setTrustAll(false) // the default true would send messages to any process that registers an address
           .setClientAuth(ClientAuth.REQUIRED)
-          .setKeyCertOptions(
-              new PemKeyCertOptions().setCertPath(security.getCertPath()).setKeyPath(security.getKeyPath()))
-          .setTrustOptions(new PemTrustOptions().addCertPath(security.getTrustPath()));
+          .setKeyCertOptions(MemoryKeyStore.ofKey("node", files.cert(), files.key()).toPfx())
+          .setTrustOptions(MemoryKeyStore.ofTrusted(files.trust()).toPfx());
     }
     return bus;
   }

@@ -1,11 +1,13 @@
 package io.borough.verticles.cli;
 
+import io.borough.error.BoroughException;
+import io.borough.impl.security.MemoryKeyStore;
+import io.borough.impl.security.PemFile;
 import io.borough.impl.text.TextFiles;
 import io.borough.options.OptionValues;
-import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpClientOptions;
-import io.vertx.core.net.PemKeyCertOptions;
-import io.vertx.core.net.PemTrustOptions;
+import io.vertx.core.net.KeyCertOptions;
+import io.vertx.core.net.TrustOptions;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -30,7 +32,7 @@ final class GatewayAccess {
   private String cert;
 
   @Option(names = "--key", paramLabel = "FILE",
-      description = "PEM file of that certificate's private key (PKCS#8); by default BOROUGH_KEY.")
+      description = "PEM file of that certificate's private key; by default BOROUGH_KEY.")
   private String key;
 
   @Option(names = "--token-file", paramLabel = "FILE", description = {
@@ -63,21 +65,25 @@ final class GatewayAccess {
       return options; // the environment may have certificates for other gateways
     }
     options.setSsl(true);
-    if (ca != null) {
-      options.setTrustOptions(new PemTrustOptions().addCertValue(pem("--ca", ca)));
-    }
     if ((cert == null) != (key == null)) {
       throw new CommandException(ExitCodes.FAILED, "--cert and --key: give both or none");
     }
-    if (cert != null) {
-      options.setKeyCertOptions(
-          new PemKeyCertOptions().setCertValue(pem("--cert", cert)).setKeyValue(pem("--key", key)));
+    try {
+      if (ca != null) {
+        options.setTrustOptions(TrustOptions.wrap(MemoryKeyStore.ofTrusted(pem("--ca", ca)).trustManager()));
+      }
+      if (cert != null) {
+        MemoryKeyStore own = MemoryKeyStore.ofKey("own", pem("--cert", cert), pem("--key", key));
+        options.setKeyCertOptions(KeyCertOptions.wrap(own.keyManager()));
+      }
+    } catch (BoroughException | IllegalArgumentException e) {
+      throw new CommandException(ExitCodes.FAILED, e.getMessage(), e);
     }
     return options;
   }
 
-  private static Buffer pem(String flag, String file) throws CommandException {
-    return Buffer.buffer(TextFiles.toUtf8(read(flag, file)));
+  private static PemFile pem(String flag, String file) {
+    return PemFile.read(flag, OptionValues.path(flag, file));
   }
 
   private static byte[] read(String flag, String file) throws CommandException {

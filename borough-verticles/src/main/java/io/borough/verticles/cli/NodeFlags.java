@@ -140,7 +140,8 @@ final class NodeFlags {
   private String zone;
 
   @Option(names = "--certificates", paramLabel = "FOLDER", description = {
-    "A folder with cert.pem, key.pem and ca.pem (the authority), as 'borough ca issue' makes it."
+    "A folder with cert.pem, key.pem and ca.pem (the authority), as 'borough ca issue' makes it, or with tls.crt, "
+        + "tls.key and ca.crt, as a TLS Secret of Kubernetes has them."
   })
   private Path certificates;
 
@@ -192,10 +193,7 @@ final class NodeFlags {
     set(shards, options::setShards);
     set(redundancy, options::setRedundancy);
     set(zone, name -> options.setZone(name.strip()));
-    set(certificates, folder -> options.getSecurity()
-        .setCertPath(folder.resolve(CertificateAuthority.CERTIFICATE).toString())
-        .setKeyPath(folder.resolve(CertificateAuthority.KEY).toString())
-        .setTrustPath(folder.resolve(CertificateAuthority.TRUST).toString()));
+    set(certificates, folder -> CertificateFolder.use(folder, options.getSecurity()));
     set(tokens, file -> options.getSecurity().setTokensPath(file.toString()));
     if (insecure) {
       options.getSecurity().setInsecure(true);

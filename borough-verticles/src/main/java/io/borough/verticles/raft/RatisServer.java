@@ -164,8 +164,9 @@ final class RatisServer implements AutoCloseable {
       return WatchedNegotiator.watch(builder, certificates, setup.handshakes());
     });
     if (certificates != null) {
-      GrpcConfigKeys.TLS.setConf(parameters, new GrpcTlsConfig(
-          certificates.keyManager(), certificates.trustManager(true), true));
+      GrpcConfigKeys.TLS.setConf(parameters, GrpcTlsConfig.newBuilder().setSslProvider(WatchedNegotiator.PROVIDER)
+          .setKeyManager(certificates.keyManager()).setTrustManager(certificates.trustManager(true))
+          .setMutualTls(true).build());
     }
     return parameters;
   }

@@ -28,6 +28,12 @@ import org.apache.ratis.thirdparty.io.netty.util.AsciiString;
  * <p>Thread: any; the handlers belong to gRPC's event loops.
  */
 final class WatchedNegotiator implements ProtocolNegotiator {
+  /**
+   * Java's own TLS, as on the other ports. Ratis's default, BoringSSL, is unpacked into a temporary folder that a
+   * container may not have, and takes no Ed25519 keys.
+   */
+  static final SslProvider PROVIDER = SslProvider.JDK;
+
   /** Of Ratis's own copy of gRPC. At INFO it has a stack for each connection with garbage, which would fill a disk. */
   private static final Logger CONNECTIONS =
       Logger.getLogger("org.apache.ratis.thirdparty.io.grpc.netty.NettyServerTransport.connections");
@@ -59,7 +65,7 @@ final class WatchedNegotiator implements ProtocolNegotiator {
     try {
       return GrpcSslContexts.configure(SslContextBuilder.forServer(certificates.keyManager())
           .clientAuth(ClientAuth.REQUIRE)
-          .trustManager(certificates.trustManager(true)), SslProvider.OPENSSL).build();
+          .trustManager(certificates.trustManager(true)), PROVIDER).build();
     } catch (SSLException e) {
       throw new IllegalStateException("the TLS of Raft's port does not begin", e);
     }

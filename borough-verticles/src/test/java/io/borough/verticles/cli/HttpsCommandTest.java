@@ -24,12 +24,13 @@ class HttpsCommandTest {
   @TempDir
   private static Path folder;
 
+  private static Certificates authority;
   private static SecurityOptions client;
   private static GatewayStub gateway;
 
   @BeforeAll
   static void start() throws IOException {
-    Certificates authority = new Certificates(folder.resolve("pem"));
+    authority = new Certificates(folder.resolve("pem"));
     client = authority.issue("client");
     gateway = new GatewayStub(authority.issue("server")).answering(200, "[]");
   }
@@ -41,7 +42,7 @@ class HttpsCommandTest {
 
   @Test
   void flagsGiveItCertificatesAndTheToken() throws IOException {
-    Path token = Files.writeString(folder.resolve("token"), "s3cret\n");
+    Path token = Files.writeString(folder.resolve("token"), "\uFEFFs3cret\r\n");
     Run run = Run.of("nodes", "--url", gateway.url(), "--ca", client.getTrustPath(), "--cert", client.getCertPath(),
         "--key", client.getKeyPath(), "--token-file", token.toString());
     assertThat(run.err()).isEmpty();
@@ -102,6 +103,17 @@ class HttpsCommandTest {
       assertThat(Run.of("get", "p", "k", "--url", plain.url())).extracting(Run::err, Run::out)
           .containsExactly("", "value");
     }
+  }
+
+  @Test
+  void theCommandReadsTheKeysThatANodeReads() throws IOException {
+    SecurityOptions edwards = authority.issuing("Ed25519").issue("edwards");
+    Run run = Run.of("nodes", "--url", gateway.url(), "--ca", edwards.getTrustPath(), "--cert", edwards.getCertPath(),
+        "--key", edwards.getKeyPath());
+    assertThat(run.err()).isEmpty();
+    assertThat(run.exitCode()).isZero();
+    assertThat(Run.of("nodes", "--url", gateway.url(), "--cert", client.getCertPath(), "--key", edwards.getKeyPath())
+        .err()).contains("--key: " + edwards.getKeyPath()).hasLineCount(1);
   }
 
   @Test

@@ -2,8 +2,10 @@ package io.borough.verticles.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.borough.testing.Certificates;
 import io.borough.testing.ProcessTest;
 import io.borough.verticles.kit.ForkedNode;
+import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -21,7 +23,7 @@ class ReadOnlyRootTest {
   @TempDir
   private Path folder;
 
-  /** As the launcher has it: the native library lies beside the jars, and nothing need be unpacked. */
+  /** As the launcher has it: the native library lies beside the jars, and nothing need be unpacked, also for TLS. */
   @Test
   void aNodeNeedsNoTemporaryFolder() throws IOException {
     String name = Environment.getJniLibraryFileName("rocksdb");
@@ -29,7 +31,9 @@ class ReadOnlyRootTest {
       Files.copy(library, folder.resolve(name));
     }
     try (ForkedNode node = node("-Djava.library.path=" + folder)) {
-      node.launch().awaitReady();
+      JsonObject options = JsonObject.of("security", new Certificates(folder.resolve("ca")).issue("node").toJson());
+      node.launch("--config", Files.writeString(folder.resolve("borough.json"), options.encode()).toString())
+          .awaitReady();
       assertThat(node.stop()).isZero();
     }
   }
@@ -49,7 +53,9 @@ class ReadOnlyRootTest {
   private ForkedNode node(String jvmFlag) {
     try {
       Path file = Files.createFile(folder.resolve("file"));
-      return new ForkedNode(folder, List.of("-Xmx128m", jvmFlag), List.of("--http-port", "0"))
+      // Netty would fall back on /tmp
+      String netty = "-Dorg.apache.ratis.thirdparty.io.netty.native.workdir=" + file.resolve("tmp");
+      return new ForkedNode(folder, List.of("-Xmx128m", jvmFlag, netty), List.of("--http-port", "0"))
           .unpacking(file.resolve("tmp")).keeping(folder.resolve("a, ${b} folder"));
     } catch (IOException e) {
       throw new UncheckedIOException(e);

@@ -52,6 +52,8 @@ import org.apache.ratis.util.ProtoUtils;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Raft between nodes with certificates. */
 @NodeTest
@@ -90,11 +92,12 @@ class RaftTlsTest {
     b.open(GROUP);
   }
 
-  /** With certificates everything works as without. */
-  @Test
-  void peersWithCertificatesReplicate() throws Exception {
-    SecurityOptions certificate = Certificates.selfSigned(folder, "node");
-    start(certificate, certificate);
+  /** With certificates everything works as without. Each pair has the leader's and the follower's kind of key. */
+  @ParameterizedTest
+  @CsvSource({"Ed25519, secp521r1", "RSA, Ed448"})
+  void peersWithCertificatesReplicate(String first, String second) throws Exception {
+    Certificates authority = new Certificates(folder.resolve("ca")).intermediate("middle", Duration.ofDays(1));
+    start(authority.issuing(first).issue("a"), authority.issuing(second).issue("b"));
     a.change(List.of(a), List.of(a, b));
     await(a.put("k", "v"));
     await().atMost(PATIENCE).untilAsserted(() -> assertThat(b.getLocal("k")).isEqualTo("v"));

@@ -12,8 +12,6 @@ import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.Arrays;
-import java.util.Date;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -45,6 +43,7 @@ public final class NodeCertificates implements AutoCloseable {
   private final AtomicLong failedReloads = new AtomicLong();
   private final ScheduledExecutorService watcher;
   private volatile State state;
+  private volatile Instant keptExpiry = Instant.MAX;
   private Instant warnedAt = Instant.EPOCH; // this and the next two belong to reload
   private String problem = ""; // why the files could not be used at the last look
   private int problemLooks;
@@ -111,7 +110,7 @@ public final class NodeCertificates implements AutoCloseable {
     CertificateFiles.Usable usable = files.check(generation);
     String why = "it is a client's, and a node with role DATA needs one of a node: see security.nodeNames";
     try {
-      if (!ofNode || identify(usable.chain()[0]).isNode()) {
+      if (!ofNode || identify(usable.own()).isNode()) {
         return usable;
       }
     } catch (CertificateException e) {
@@ -166,13 +165,25 @@ public final class NodeCertificates implements AutoCloseable {
     return CertificateIdentity.of(certificate, clusterName, security.getNodeNames());
   }
 
-  /** Returns when this node's certificate, or one that it is signed by, expires: in seconds since 1970. */
+  /**
+   * Notes that a part of the node keeps the present certificate until the node is restarted, as Vert.x's event bus
+   * does. Its expiry then counts also after the files have changed.
+   */
+  public void keepInUse() {
+    keptExpiry = state.now().expiry();
+  }
+
+  /**
+   * Returns when a certificate that this node shows expires, or an intermediate or authority that has signed it: in
+   * seconds since 1970.
+   */
   public long expirySeconds() {
     return expiry().getEpochSecond();
   }
 
   private Instant expiry() {
-    return Arrays.stream(state.now().chain()).map(X509Certificate::getNotAfter).min(Date::compareTo).get().toInstant();
+    Instant loaded = state.now().expiry();
+    return keptExpiry.isBefore(loaded) ? keptExpiry : loaded;
   }
 
   /** Returns how many certificates of others were refused. */
@@ -198,7 +209,7 @@ public final class NodeCertificates implements AutoCloseable {
         CertificateFiles.Usable next = check(files, old.generation() + 1);
         state = new State(files, next, old.now().keys(), old.generation() + 1);
         LOG.info("New connections use the changed certificate in " + security.getCertPath() + ", valid until "
-            + expiry());
+            + next.expiry());
       }
       problem = "";
     } catch (RuntimeException e) {
@@ -217,7 +228,8 @@ public final class NodeCertificates implements AutoCloseable {
     if (Duration.between(now, expiry()).toDays() < WARN_DAYS && Duration.between(warnedAt, now).toDays() >= 1) {
       warnedAt = now;
       LOG.warn("The certificate in " + security.getCertPath() + ", or one that it is signed by, is valid until "
-          + expiry() + ". After that, other nodes refuse this one. A new certificate is used without a restart");
+          + expiry() + ". After that, others may refuse this node. " + (keptExpiry.equals(Instant.MAX)
+              ? "A new certificate is used without a restart" : "The event bus uses a new one only after a restart"));
     }
   }
 
