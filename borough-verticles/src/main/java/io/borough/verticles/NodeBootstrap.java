@@ -35,6 +35,7 @@ import io.borough.verticles.placement.PlacementVerticle;
 import io.borough.verticles.raft.NodeClock;
 import io.borough.verticles.raft.RaftConfig;
 import io.borough.verticles.raft.RaftVerticle;
+import io.borough.verticles.raft.RatisVersion;
 import io.borough.verticles.ring.BaseNames;
 import io.borough.verticles.ring.DataFolder;
 import io.borough.verticles.ring.NodeRecord;
@@ -161,6 +162,7 @@ final class NodeBootstrap implements NodeLifecycle.Run {
 
   /** Checks the options before it creates the folder, so that a start with a wrong option leaves no files. */
   private DataFolder openFolder() {
+    RatisVersion.check();
     MachineCheck.check(options.getStorage());
     openCertificates();
     AccessControl.check(options.getSecurity());

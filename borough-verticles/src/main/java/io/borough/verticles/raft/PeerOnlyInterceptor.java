@@ -4,6 +4,7 @@ import io.borough.impl.security.NodeCertificates;
 import io.borough.verticles.access.MessageRefusals;
 import io.borough.verticles.logging.EscapingLogger;
 import java.io.IOException;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
@@ -33,6 +34,13 @@ import org.slf4j.Logger;
 final class PeerOnlyInterceptor implements ServerInterceptor {
   private static final Logger LOG = EscapingLogger.of(PeerOnlyInterceptor.class);
   private static final long WARN_EVERY_NANOS = TimeUnit.MINUTES.toNanos(1);
+
+  /** The calls that Borough's peers make, and whose requests are checked here. Ratis has more, and may add others. */
+  private static final Set<String> CALLS = Set.of(
+      RaftServerProtocolServiceGrpc.getAppendEntriesMethod().getFullMethodName(),
+      RaftServerProtocolServiceGrpc.getRequestVoteMethod().getFullMethodName(),
+      RaftServerProtocolServiceGrpc.getInstallSnapshotMethod().getFullMethodName(),
+      RaftServerProtocolServiceGrpc.getStartLeaderElectionMethod().getFullMethodName());
 
   private final String peerId;
   private final PeerDirectory peers;
@@ -73,7 +81,7 @@ final class PeerOnlyInterceptor implements ServerInterceptor {
   @Override
   public <Q, A> ServerCall.Listener<Q> interceptCall(
       ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
-    if (RaftServerProtocolServiceGrpc.SERVICE_NAME.equals(call.getMethodDescriptor().getServiceName())) {
+    if (CALLS.contains(call.getMethodDescriptor().getFullMethodName())) {
       return new Requests<>(call, next.startCall(call, headers));
     }
     report(call, call.getMethodDescriptor().getFullMethodName() + " is no call between peers");
@@ -122,8 +130,7 @@ final class PeerOnlyInterceptor implements ServerInterceptor {
         return;
       }
       String denial = certificate.refusal(request);
-      RaftRpcRequestProto header = SenderCertificate.header(request);
-      String absent = denial == null && header != null ? absence(header, request) : null;
+      String absent = denial == null ? absence(SenderCertificate.header(request), request) : null;
       if (absent != null) {
         refused = true;
         refusals.countOnly();

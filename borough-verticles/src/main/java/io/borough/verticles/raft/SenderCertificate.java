@@ -8,7 +8,6 @@ import javax.net.ssl.SSLSession;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
-import org.apache.ratis.proto.RaftProtos.ReadIndexRequestProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.proto.RaftProtos.StartLeaderElectionRequestProto;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
@@ -38,16 +37,13 @@ final class SenderCertificate {
     this.session = session;
   }
 
-  /** Returns why a request is refused, or null. */
+  /** Returns why a request is refused, or null. One of an unknown kind is refused also without certificates. */
   String refusal(Object request) {
-    if (certificates == null) {
-      return null;
-    }
     RaftRpcRequestProto header = header(request);
     if (header == null) {
       return "its kind is not known: " + request.getClass().getSimpleName();
     }
-    if (header.getRequestorId().equals(accepted)) {
+    if (certificates == null || header.getRequestorId().equals(accepted)) {
       return null;
     }
     String sender = header.getRequestorId().toStringUtf8();
@@ -79,9 +75,6 @@ final class SenderCertificate {
     if (request instanceof InstallSnapshotRequestProto snapshot) {
       return snapshot.getServerRequest();
     }
-    if (request instanceof StartLeaderElectionRequestProto election) {
-      return election.getServerRequest();
-    }
-    return request instanceof ReadIndexRequestProto read ? read.getServerRequest() : null;
+    return request instanceof StartLeaderElectionRequestProto election ? election.getServerRequest() : null;
   }
 }

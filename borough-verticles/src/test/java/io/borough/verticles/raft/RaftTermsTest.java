@@ -26,6 +26,7 @@ import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
 import org.apache.ratis.proto.RaftProtos.RaftPeerProto;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
+import org.apache.ratis.proto.RaftProtos.ReadIndexRequestProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.proto.RaftProtos.StartLeaderElectionRequestProto;
 import org.apache.ratis.proto.RaftProtos.TermIndexProto;
@@ -176,6 +177,15 @@ class RaftTermsTest {
     assertThatThrownBy(() -> AdminProtocolServiceGrpc.newBlockingStub(channel).groupManagement(list))
         .isInstanceOfSatisfying(StatusRuntimeException.class,
             e -> assertThat(e.getStatus().getCode()).isEqualTo(Status.Code.PERMISSION_DENIED));
+  }
+
+  /** Ratis has a call between peers that Borough never makes, and a later Ratis may have more. */
+  @Test
+  void aCallBetweenPeersThatBoroughDoesNotKnowIsRefused() {
+    assertThatThrownBy(() -> peer().readIndex(ReadIndexRequestProto.newBuilder().setServerRequest(header()).build()))
+        .isInstanceOfSatisfying(StatusRuntimeException.class,
+            e -> assertThat(e.getStatus().getCode()).isEqualTo(Status.Code.PERMISSION_DENIED));
+    assertThat(node.audited()).anyMatch(line -> line.contains("readIndex"));
   }
 
   /** A node that lost its disk is another peer at the old address: its copy must not count for the lost one's. */
