@@ -31,6 +31,7 @@ final class GatewayNodeView implements GatewayNode {
   private final Supplier<String> blockedLoop;
   private final List<GatewayNode.Gauge> gauges;
   private final MeterRegistry applicationRegistry;
+  private final CatchUpCheck catchUp;
 
   /**
    * Creates the view of one node.
@@ -48,6 +49,7 @@ final class GatewayNodeView implements GatewayNode {
     this.blockedLoop = blockedLoop;
     this.gauges = List.copyOf(gauges);
     this.applicationRegistry = applicationRegistry;
+    this.catchUp = new CatchUpCheck(nodeId, client);
   }
 
   @Override
@@ -121,6 +123,11 @@ final class GatewayNodeView implements GatewayNode {
   public Future<Void> leave(String leaver) {
     BusId self = client.messenger().busId();
     return client.messenger().request(self, new LeaveRequest(new NodeId(leaver)), LEAVE_TIMEOUT_MS).mapEmpty();
+  }
+
+  @Override
+  public Future<Void> caughtUp() {
+    return ready() ? catchUp.check() : Future.failedFuture(ErrorCode.UNAVAILABLE.failure("the node has not joined"));
   }
 
   @Override

@@ -14,7 +14,8 @@ import java.util.List;
  * Finds the grant for the credentials of a request: a token of {@code security.httpToken} or of the tokens file, a JSON
  * web token, or a client certificate.
  *
- * <p>Thread: {@link #grantOf} belongs to the gateway's event loop. The constructor and {@link #reload} block.
+ * <p>Thread: {@link #grantOf} and {@link #refreshKeys} belong to the gateway's event loop. The constructor and {@link
+ * #reload} block on the disk.
  */
 public final class AccessControl {
   /** 1,000 ms: a changed file counts after two looks at it. */
@@ -40,7 +41,7 @@ public final class AccessControl {
     tokens = fixed;
     file = security.getTokensPath().isEmpty() ? null : new FollowedFile("security.tokensPath",
         security.getTokensPath(), content -> tokens = fixed.with(TextFiles.decode(content)));
-    webTokens = security.getJwtKeys().isEmpty() ? null : new WebTokens(vertx, security);
+    webTokens = security.getJwtKeys().isEmpty() ? null : new WebTokens(vertx, security, System::nanoTime);
     open = fixed.isEmpty() && file == null && webTokens == null && !certificates;
   }
 
@@ -74,8 +75,20 @@ public final class AccessControl {
       file.reload();
     }
     if (webTokens != null) {
-      webTokens.reload(System.nanoTime());
+      webTokens.reload();
     }
+  }
+
+  /** Begins to fetch the keys of JSON web tokens from their provider, if that is due. Does not wait. */
+  public void refreshKeys() {
+    if (webTokens != null) {
+      webTokens.refresh();
+    }
+  }
+
+  /** Returns false as long as JSON web tokens are to be accepted and there are no keys to check them. Any thread. */
+  public boolean hasKeys() {
+    return webTokens == null || webTokens.hasKeys();
   }
 
   /**

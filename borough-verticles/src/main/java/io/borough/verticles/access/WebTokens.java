@@ -6,6 +6,8 @@ import io.borough.options.SecurityOptions;
 import io.borough.verticles.logging.EscapingLogger;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.json.DecodeException;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import io.vertx.ext.auth.JWTOptions;
@@ -13,16 +15,14 @@ import io.vertx.ext.auth.User;
 import io.vertx.ext.auth.authentication.TokenCredentials;
 import io.vertx.ext.auth.jwt.JWTAuth;
 import io.vertx.ext.auth.jwt.JWTAuthOptions;
-import java.io.IOException;
-import java.io.InputStream;
-import java.net.URI;
-import java.net.URLConnection;
 import java.nio.charset.StandardCharsets;
-import java.util.Arrays;
 import java.util.Base64;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
+import java.util.Set;
+import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 
 /**
@@ -30,7 +30,7 @@ import org.slf4j.Logger;
  * {@code roles} and {@code prefixes} of a line of the tokens file.
  *
  * <p>To check a signature takes up to a millisecond, so a worker does it, once for each token. Thread: {@link #grantOf}
- * belongs to the gateway's event loop; the constructor and {@link #reload} block.
+ * and {@link #refresh} belong to the gateway's event loop; the constructor and {@link #reload} block.
  */
 final class WebTokens {
   private static final Logger LOG = EscapingLogger.of(WebTokens.class);
@@ -42,14 +42,13 @@ final class WebTokens {
   /** 64 tokens that wait for a worker take less than the time that their senders wait. */
   private static final int MAX_CHECKS = 64;
 
-  private static final long FETCH_NANOS = TimeUnit.MINUTES.toNanos(5);
-  private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(10);
-  private static final int FETCH_TIMEOUT_MS = 5_000;
-  private static final int MAX_FETCHED_BYTES = 1_024 * 1_024;
+  /** A quarter of the gateway's open requests may wait for a slow provider. */
+  private static final int MAX_WAITING = 1_024;
 
   private final Vertx vertx;
   private final SecurityOptions security;
   private final FollowedFile file; // null when the keys are fetched
+  private final KeyProvider provider; // null when a file has the keys
   private final Map<String, Known> known = new LinkedHashMap<>(16, 0.75f, true) { // of the event loop
     private static final long serialVersionUID = 1;
 
@@ -58,24 +57,35 @@ final class WebTokens {
       return size() > MAX_KNOWN;
     }
   };
-  private volatile JWTAuth keys; // null until they were fetched for the first time
-  private byte[] fetched = {}; // this and the next are of reload()
-  private long nextFetchNanos = System.nanoTime();
-  private int checks; // of the event loop
+  private final Map<Question, Future<Grant>> checks = new HashMap<>(); // under way; of the event loop
+  private volatile Keys keys; // null until they were fetched for the first time
+  private int waiting; // for the provider; of the event loop
+
+  /** One key set, and the ids of its keys. */
+  private record Keys(JWTAuth verifier, Set<String> ids) {}
+
+  /** A token, and the keys that it is to be checked with. */
+  private record Question(String token, Keys keys) {}
 
   /** A token that was checked with {@code keys}; its grant counts until a second since 1970. */
-  private record Known(Grant grant, long untilSeconds, JWTAuth keys) {}
+  private record Known(Grant grant, long untilSeconds, Keys keys) {}
 
   /**
-   * Reads the keys, if a file has them; {@link #reload} asks a provider for them.
+   * Reads the keys, if a file has them; {@link #refresh} asks a provider for them.
    *
+   * @param nanos a clock like {@link System#nanoTime}
    * @throws io.borough.error.RejectedException {@code INVALID_OPTION}; the message names the option
    */
-  WebTokens(Vertx vertx, SecurityOptions security) {
+  WebTokens(Vertx vertx, SecurityOptions security, LongSupplier nanos) {
     this.vertx = vertx;
     this.security = security;
-    boolean isRemote = security.getJwtKeys().startsWith("https://");
-    file = isRemote ? null : new FollowedFile("security.jwtKeys", security.getJwtKeys(), this::use);
+    String place = security.getJwtKeys();
+    if (place.startsWith("http://")) {
+      throw ErrorCode.INVALID_OPTION.failure("security.jwtKeys: " + place + " must begin with https://, because "
+          + "whoever changes the keys on their way can sign any token");
+    }
+    provider = place.startsWith("https://") ? new KeyProvider(vertx, place, this::use, nanos) : null;
+    file = provider == null ? new FollowedFile("security.jwtKeys", place, this::use) : null;
   }
 
   /** Returns whether a token has the form of a JSON web token. */
@@ -92,15 +102,17 @@ final class WebTokens {
       wanted.setIssuer(security.getJwtIssuer());
     }
     JWTAuthOptions options = new JWTAuthOptions().setJWTOptions(wanted);
+    Set<String> ids = new HashSet<>();
     try {
       JsonArray all = new JsonObject(TextFiles.decode(keySet)).getJsonArray("keys", new JsonArray());
       all.forEach(key -> options.addJwk((JsonObject) key));
+      all.forEach(key -> ids.add(((JsonObject) key).getString("kid")));
     } catch (RuntimeException e) { // its message may have a secret key
       throw new IllegalArgumentException("it is not a JSON Web Key Set: {\"keys\":[…]}");
     }
     JWTAuth next = JWTAuth.create(vertx, options);
     Grant.that(next.authenticate(new TokenCredentials(unsigned())).failed(), "it has no key that can check signatures");
-    keys = next;
+    keys = new Keys(next, ids);
   }
 
   /** Returns a token that nobody has signed. Vert.x accepts such tokens when it has no key that it can use. */
@@ -111,64 +123,81 @@ final class WebTokens {
         + encoder.encodeToString(claims.toBuffer().getBytes());
   }
 
-  /** Looks at the file, or asks the provider if that is due at {@code now}, a time of {@link System#nanoTime}. */
-  void reload(long now) {
+  /** Looks at the file, if a file has the keys. */
+  void reload() {
     if (file != null) {
       file.reload();
-      return;
-    }
-    if (now - nextFetchNanos < 0) {
-      return;
-    }
-    nextFetchNanos = now + FETCH_NANOS;
-    try {
-      byte[] next = fetch();
-      if (!Arrays.equals(next, fetched)) {
-        use(next);
-        fetched = next;
-        LOG.info("The keys of {} are in use", security.getJwtKeys());
-      }
-    } catch (IOException | RuntimeException e) {
-      nextFetchNanos = now + (keys == null ? RETRY_NANOS : FETCH_NANOS);
-      LOG.error("security.jwtKeys: {} gives no keys that can be used: {}. {}", security.getJwtKeys(), e.toString(),
-          keys == null ? "Until then no JSON web token is accepted" : "The keys from before stay in use");
     }
   }
 
-  private byte[] fetch() throws IOException {
-    URLConnection connection = URI.create(security.getJwtKeys()).toURL().openConnection();
-    connection.setConnectTimeout(FETCH_TIMEOUT_MS);
-    connection.setReadTimeout(FETCH_TIMEOUT_MS);
-    connection.setUseCaches(false);
-    try (InputStream body = connection.getInputStream()) {
-      return body.readNBytes(MAX_FETCHED_BYTES);
-    }
+  /** Asks the provider, if there is one and that is due. Completes as {@link KeyProvider#refresh} does. */
+  Future<Void> refresh() {
+    return provider == null ? Future.succeededFuture() : provider.refresh();
+  }
+
+  boolean hasKeys() {
+    return keys != null;
   }
 
   /** Returns the grant of a token, or null. See {@link AccessControl#grantOf}. */
   Future<Grant> grantOf(String token) {
-    JWTAuth now = keys;
-    if (now == null || token.length() > MAX_TOKEN_CHARS) {
+    if (token.length() > MAX_TOKEN_CHARS) {
+      return Future.succeededFuture();
+    }
+    Keys tried = keys;
+    return grantOf(token, tried).compose(grant -> grant == null && provider != null && lacksKey(tried, token)
+        ? grantAfterFetch(token, tried) : Future.succeededFuture(grant));
+  }
+
+  /** Returns whether a token names a key that the provider may have published after these. */
+  private static boolean lacksKey(Keys keys, String token) {
+    try {
+      byte[] header = Base64.getUrlDecoder().decode(token.substring(0, token.indexOf('.')));
+      String id = new JsonObject(Buffer.buffer(header)).getString("kid");
+      return keys == null || id != null && !keys.ids().contains(id);
+    } catch (IllegalArgumentException | DecodeException e) {
+      return false; // no key would make this a token
+    }
+  }
+
+  private Future<Grant> grantAfterFetch(String token, Keys tried) {
+    if (waiting >= MAX_WAITING) {
+      return Future.failedFuture(ErrorCode.OVERLOADED.failure(waiting + " JSON web tokens wait for new keys"));
+    }
+    waiting++;
+    return provider.demand().compose(fetched -> {
+      waiting--;
+      return keys == tried ? Future.succeededFuture() : grantOf(token, keys);
+    });
+  }
+
+  private Future<Grant> grantOf(String token, Keys now) {
+    if (now == null) {
       return Future.succeededFuture();
     }
     Known before = known.get(token);
     if (before != null && before.keys() == now) {
       return Future.succeededFuture(before.untilSeconds() > System.currentTimeMillis() / 1_000 ? before.grant() : null);
     }
-    if (checks >= MAX_CHECKS) {
-      return Future.failedFuture(ErrorCode.OVERLOADED.failure(checks + " JSON web tokens are being checked"));
+    Question question = new Question(token, now);
+    if (checks.containsKey(question)) { // the requests that have waited for a new key come back together
+      return checks.get(question);
     }
-    checks++;
-    return vertx.executeBlocking(() -> check(now, token), false).map(checked -> {
+    if (checks.size() >= MAX_CHECKS) {
+      return Future.failedFuture(ErrorCode.OVERLOADED.failure(checks.size() + " JSON web tokens are being checked"));
+    }
+    Future<Grant> check = vertx.executeBlocking(() -> check(now, token), false).map(checked -> {
       if (checked != null) { // a stranger's inventions must not push out the tokens in use
         known.put(token, checked);
       }
       return checked == null ? null : checked.grant();
-    }).onComplete(done -> checks--);
+    });
+    checks.put(question, check);
+    return check.onComplete(done -> checks.remove(question));
   }
 
-  private static Known check(JWTAuth keys, String token) {
-    Future<User> checked = keys.authenticate(new TokenCredentials(token)); // complete: it only reckons
+  private static Known check(Keys keys, String token) {
+    Future<User> checked = keys.verifier().authenticate(new TokenCredentials(token)); // complete: it only reckons
     if (!checked.succeeded()) {
       return null;
     }

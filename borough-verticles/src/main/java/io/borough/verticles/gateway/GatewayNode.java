@@ -140,6 +140,15 @@ public interface GatewayNode {
   Future<Void> quorum();
 
   /**
+   * Checks that each replica of this node has caught up with its leader since the node started.
+   *
+   * @return fails with the replicas that have not
+   */
+  default Future<Void> caughtUp() {
+    return Future.succeededFuture();
+  }
+
+  /**
    * Begins to drain a node; may be repeated.
    *
    * @param nodeId a node of the ring

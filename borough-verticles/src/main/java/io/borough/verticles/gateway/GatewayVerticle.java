@@ -109,6 +109,7 @@ public final class GatewayVerticle extends VerticleBase {
         .invalidRequestHandler(GatewayHandler::refuse)
         .requestHandler(gatewayHandler(exchanges, connections, bodies, responses, access, audit));
     vertx.setPeriodic(AccessControl.RELOAD_MS, tick -> reload(access));
+    vertx.setPeriodic(0, AccessControl.RELOAD_MS, tick -> access.refreshKeys());
     vertx.setPeriodic(OpenExchanges.SWEEP_MS, tick -> exchanges.sweep());
     vertx.setPeriodic(ConnectionTracker.SWEEP_MS, tick -> connections.sweep(System.nanoTime()));
     return server.listen()
@@ -147,7 +148,7 @@ public final class GatewayVerticle extends VerticleBase {
         new RequestRoute(vertx, node, bodies, whole, options.getMaxBatchBytes()),
         new ListRoutes(node),
         new BlobRoutes(vertx, node, bodies, uploads, streams));
-    OperatorRoutes operators = new OperatorRoutes(vertx, node, metrics, new HealthProbes(vertx, node));
+    OperatorRoutes operators = new OperatorRoutes(vertx, node, metrics, new HealthProbes(vertx, node, access));
     CrossSiteGuard guard = new CrossSiteGuard(
         List.of(options.getHost(), options.getAdvertisedHost()), options.getHttpHosts(), options.getHttpCors());
     return new GatewayHandler(exchanges, connections, guard, partitions, operators, MAX_REQUESTS, access, audit);

@@ -2,6 +2,7 @@ package io.borough.verticles.gateway;
 
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
+import io.borough.verticles.access.AccessControl;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpServerRequest;
@@ -14,22 +15,27 @@ import io.vertx.ext.healthchecks.Status;
  * The liveness and readiness probes: 200 or 503, with the result of each check.
  *
  * <p>The node is live when its event loops respond. It is ready when it is also UP in the ring, knows a leader for
- * every shard, and no other cluster with its cluster's name uses its event bus.
+ * every shard, has replicas that have caught up since it started, has the keys of JSON web tokens if it takes such
+ * tokens, and no other cluster with its cluster's name uses its event bus.
  */
 final class HealthProbes {
   /** 2,000 ms: less than the usual timeout of monitoring systems. */
   private static final long TIMEOUT_MS = 2_000;
 
   private final GatewayNode node;
+  private final AccessControl access;
   private final HealthChecks live;
   private final HealthChecks ready;
 
-  HealthProbes(Vertx vertx, GatewayNode node) {
+  HealthProbes(Vertx vertx, GatewayNode node, AccessControl access) {
     this.node = node;
+    this.access = access;
     live = HealthChecks.create(vertx).register("event-loop", TIMEOUT_MS, this::eventLoops);
     ready = HealthChecks.create(vertx).register("joined", TIMEOUT_MS, this::joined)
         .register("event-loop", TIMEOUT_MS, this::eventLoops)
         .register("quorum", TIMEOUT_MS, this::quorum)
+        .register("caught-up", TIMEOUT_MS, this::caughtUp)
+        .register("keys", TIMEOUT_MS, this::keys)
         .register("cluster", TIMEOUT_MS, this::cluster)
         .register("bus", TIMEOUT_MS, this::bus);
   }
@@ -70,6 +76,18 @@ final class HealthProbes {
 
   private void quorum(Promise<Status> check) {
     node.quorum().onSuccess(all -> check.tryComplete(Status.OK())).onFailure(check::tryFail);
+  }
+
+  private void caughtUp(Promise<Status> check) {
+    node.caughtUp().onSuccess(all -> check.tryComplete(Status.OK())).onFailure(check::tryFail);
+  }
+
+  private void keys(Promise<Status> check) {
+    if (access.hasKeys()) {
+      check.complete(Status.OK());
+    } else {
+      check.fail("the provider of security.jwtKeys has given no keys yet");
+    }
   }
 
   void live(HttpServerRequest request) {

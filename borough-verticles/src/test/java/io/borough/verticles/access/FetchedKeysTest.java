@@ -2,28 +2,21 @@ package io.borough.verticles.access;
 
 import static io.borough.testing.Futures.await;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.borough.options.SecurityOptions;
-import io.borough.testing.Certificates;
 import io.borough.testing.UnitTest;
+import io.borough.verticles.kit.IdentityProvider;
+import io.vertx.core.Context;
+import io.vertx.core.Future;
 import io.vertx.core.Vertx;
-import io.vertx.core.http.HttpServerOptions;
-import io.vertx.core.json.JsonArray;
-import io.vertx.core.json.JsonObject;
-import io.vertx.core.net.PemKeyCertOptions;
-import io.vertx.core.net.PemTrustOptions;
-import io.vertx.ext.auth.JWTOptions;
-import io.vertx.ext.auth.jwt.JWTAuth;
-import io.vertx.ext.auth.jwt.JWTAuthOptions;
 import io.vertx.junit5.VertxExtension;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.HashMap;
-import java.util.Map;
-import java.util.concurrent.atomic.AtomicInteger;
-import javax.net.ssl.HttpsURLConnection;
-import javax.net.ssl.SSLContext;
-import javax.net.ssl.SSLSocketFactory;
+import java.util.List;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -40,103 +33,125 @@ import org.junit.jupiter.params.provider.CsvSource;
 class FetchedKeysTest {
   private static final Duration RETRY = Duration.ofSeconds(10);
   private static final Duration REFRESH = Duration.ofMinutes(5);
-  private static final JsonObject FIRST = key("a");
-  private static final JsonObject SECOND = key("b");
 
   @TempDir
   private Path folder;
-  private final SSLSocketFactory usual = HttpsURLConnection.getDefaultSSLSocketFactory();
-  private final Map<JsonObject, String> signed = new HashMap<>(); // one token for each key, so that it becomes known
-  private final AtomicInteger fetches = new AtomicInteger();
-  private volatile int status = 200;
-  private volatile String published = keySet(FIRST);
-  private Vertx vertx;
+  private Context loop;
+  private IdentityProvider provider;
   private WebTokens tokens;
-  private long nowNanos;
-
-  private static JsonObject key(String letter) {
-    return new JsonObject().put("kty", "oct").put("alg", "HS256").put("kid", letter).put("k", letter.repeat(44));
-  }
-
-  private static String keySet(JsonObject key) {
-    return JsonObject.of("keys", JsonArray.of(key)).encode();
-  }
+  private volatile long nowNanos;
 
   @BeforeEach
   void start(Vertx vertx) throws Exception {
-    this.vertx = vertx;
-    SecurityOptions files = new Certificates(folder).issue("provider");
-    int port = await(vertx.createHttpServer(new HttpServerOptions().setSsl(true)
-        .setKeyCertOptions(new PemKeyCertOptions().setCertPath(files.getCertPath()).setKeyPath(files.getKeyPath())))
-        .requestHandler(request -> {
-          fetches.incrementAndGet();
-          request.response().setStatusCode(status).end(published);
-        }).listen(0, "127.0.0.1")).actualPort();
-    SSLContext trusting = SSLContext.getInstance("TLS");
-    trusting.init(null,
-        new PemTrustOptions().addCertPath(files.getTrustPath()).getTrustManagerFactory(vertx).getTrustManagers(), null);
-    HttpsURLConnection.setDefaultSSLSocketFactory(trusting.getSocketFactory());
-    tokens = new WebTokens(vertx, new SecurityOptions().setJwtKeys("https://127.0.0.1:" + port + "/keys"));
-    nowNanos = System.nanoTime();
+    loop = vertx.getOrCreateContext();
+    provider = new IdentityProvider(vertx, folder);
+    provider.publish("a");
+    tokens = new WebTokens(vertx, new SecurityOptions().setJwtKeys(provider.url()), () -> nowNanos);
   }
 
   @AfterEach
   void stop() {
-    HttpsURLConnection.setDefaultSSLSocketFactory(usual);
+    provider.close();
   }
 
-  private void reloadAfter(Duration time) {
+  private <T> Future<T> onLoop(Supplier<Future<T>> call) {
+    return Future.future(result -> loop.runOnContext(now -> call.get().onComplete(result)));
+  }
+
+  private void refreshAfter(Duration time) {
     nowNanos += time.toNanos();
-    tokens.reload(nowNanos);
+    await(onLoop(tokens::refresh));
   }
 
-  private boolean accepts(JsonObject key) {
-    String token = signed.computeIfAbsent(key, absent -> JWTAuth.create(vertx, new JWTAuthOptions().addJwk(key))
-        .generateToken(JsonObject.of("borough", JsonObject.of("roles", JsonArray.of("reader"))),
-            new JWTOptions().setExpiresInSeconds(600).addAudience("borough")));
-    return await(tokens.grantOf(token)) != null;
+  private Future<Grant> grantOf(String keyId) {
+    String token = provider.token(keyId);
+    return onLoop(() -> tokens.grantOf(token));
+  }
+
+  private boolean accepts(String keyId) {
+    return await(grantOf(keyId)) != null;
   }
 
   @Test
-  void aNewKeyCountsAfterFiveMinutesAndKnownTokensOfTheOldOneEnd() {
-    reloadAfter(Duration.ZERO);
-    published = keySet(SECOND);
-    reloadAfter(REFRESH.minusSeconds(1));
-    assertThat(accepts(FIRST)).isTrue();
-    assertThat(accepts(SECOND)).isFalse();
-    reloadAfter(Duration.ofSeconds(1));
-    assertThat(accepts(FIRST)).isFalse();
-    assertThat(accepts(SECOND)).isTrue();
+  void knownTokensOfAWithdrawnKeyEndAfterFiveMinutes() {
+    refreshAfter(Duration.ZERO);
+    provider.publish("b");
+    refreshAfter(REFRESH.minusSeconds(1));
+    assertThat(accepts("a")).isTrue();
+    refreshAfter(Duration.ofSeconds(1));
+    assertThat(accepts("b")).isTrue();
+    assertThat(provider.fetches()).isEqualTo(2);
+    assertThat(accepts("a")).isFalse();
+  }
+
+  @Test
+  void unknownKeyIdsMakeOneFetchInTenSeconds() {
+    refreshAfter(Duration.ZERO);
+    assertThat(accepts("x")).isFalse();
+    provider.publish("a", "b");
+    refreshAfter(RETRY.minusSeconds(1));
+    assertThat(accepts("b")).isFalse();
+    assertThat(provider.fetches()).isEqualTo(2);
+    refreshAfter(Duration.ofSeconds(1));
+    assertThat(accepts("b")).isTrue();
+    assertThat(provider.fetches()).isEqualTo(3);
+  }
+
+  @Test
+  void requestsWithANewKeyShareAFetchAndHoldUpNoOthers() {
+    refreshAfter(Duration.ZERO);
+    provider.publish("a", "b");
+    provider.beSlow();
+    List<Future<Grant>> waiting = Stream.generate(() -> grantOf("b")).limit(200).toList();
+    Awaitility.await().until(() -> provider.fetches() == 2);
+    assertThat(accepts("a")).isTrue();
+    provider.beQuick();
+    assertThat(waiting).allMatch(grant -> await(grant) != null);
+    assertThat(provider.fetches()).isEqualTo(2);
   }
 
   @Test
   void aProviderThatFailsAtFirstIsAskedAgainAfterTenSeconds() {
-    status = 500;
-    reloadAfter(Duration.ZERO);
-    status = 200;
-    reloadAfter(RETRY.minusSeconds(1));
-    assertThat(accepts(FIRST)).isFalse();
-    reloadAfter(Duration.ofSeconds(1));
-    assertThat(accepts(FIRST)).isTrue();
+    provider.answer(500, "");
+    refreshAfter(Duration.ZERO);
+    provider.publish("a");
+    refreshAfter(RETRY.minusSeconds(1));
+    assertThat(tokens.hasKeys()).isFalse();
+    refreshAfter(Duration.ofSeconds(1));
+    assertThat(tokens.hasKeys()).isTrue();
+  }
+
+  /** Otherwise no later fetch would begin. */
+  @Test
+  void aResponseThatNeverEndsIsAbandoned() {
+    provider.beSlow();
+    onLoop(tokens::refresh);
+    Awaitility.await().until(() -> provider.fetches() == 1);
+    Awaitility.await().until(() -> {
+      nowNanos += Duration.ofMinutes(1).toNanos();
+      onLoop(tokens::refresh);
+      return provider.fetches() > 1;
+    });
   }
 
   @ParameterizedTest
   @CsvSource({"500, {}", "200, <html>", "200, {}"})
   void theKeysStayWhenTheProviderFailsLater(int laterStatus, String laterBody) {
-    reloadAfter(Duration.ZERO);
-    status = laterStatus;
-    published = laterBody;
-    reloadAfter(REFRESH);
-    assertThat(fetches).hasValue(2);
-    assertThat(accepts(FIRST)).isTrue();
-    assertThat(accepts(SECOND)).isFalse();
+    refreshAfter(Duration.ZERO);
+    provider.answer(laterStatus, laterBody);
+    refreshAfter(REFRESH);
+    assertThat(provider.fetches()).isEqualTo(2);
+    assertThat(accepts("a")).isTrue();
+    assertThat(accepts("b")).isFalse();
   }
 
   /** Whoever can answer in the provider's place could sign any grant. */
   @Test
   void aServerThatIsNotTrustedGivesNoKeys() {
-    HttpsURLConnection.setDefaultSSLSocketFactory(usual);
-    reloadAfter(Duration.ZERO);
-    assertThat(accepts(FIRST)).isFalse();
+    provider.distrust();
+    refreshAfter(Duration.ZERO);
+    assertThat(accepts("a")).isFalse();
+    assertThatThrownBy(() -> AccessControl.check(new SecurityOptions().setJwtKeys("http://127.0.0.1/keys")))
+        .hasMessageContaining("must begin with https://");
   }
 }
