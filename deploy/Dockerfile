@@ -1,7 +1,7 @@
 # An image of Borough over the distribution, which is the build's context:
 #
 #   mvn -ntp package -DskipTests
-#   docker build -t borough -f deploy/Dockerfile borough-verticles/target/borough
+#   docker build -t borough:0.1.0-SNAPSHOT -f deploy/Dockerfile borough-verticles/target/borough
 #
 # The root file system may be read-only; only /data is written.
 FROM eclipse-temurin:21-jre

@@ -63,7 +63,7 @@ spec:
   selector:
     matchLabels: {app.kubernetes.io/name: borough}
 ---
-# Options that have no flag, and therefore no environment variable.
+# The files in /etc/borough: options of the nodes, and settings of Java.
 apiVersion: v1
 kind: ConfigMap
 metadata:
@@ -76,6 +76,11 @@ data:
     {
       "startTimeoutMs": 3600000
     }
+  # Java remembers an address for 30 s and an unknown name for 10 s, but a pod that was replaced has another address.
+  # These are security properties: a system property would lose against the JDK's own file.
+  java.security: |
+    networkaddress.cache.ttl=5
+    networkaddress.cache.negative.ttl=1
 ---
 apiVersion: apps/v1
 kind: StatefulSet
@@ -87,7 +92,8 @@ spec:
   replicas: 3
   # All at once: no node of a new cluster, and none of a stopped one, is ready before a majority runs.
   podManagementPolicy: Parallel
-  # Time for a replaced node to catch up before the next one is stopped.
+  # A replaced node is ready only when it has caught up, and the next one is stopped after that. This adds time for its
+  # JVM to warm up; with Parallel, versions of Kubernetes before 1.34 ignore it in an update.
   minReadySeconds: 15
   selector:
     matchLabels: {app.kubernetes.io/name: borough}
@@ -95,7 +101,7 @@ spec:
     metadata:
       labels: {app.kubernetes.io/name: borough}
     spec:
-      # Longer than a node takes to finish requests and to hand over its leaderships.
+      # Longer than preStop and the time that a node takes to finish requests and to hand over its leaderships.
       terminationGracePeriodSeconds: 60
       # The variables that Kubernetes makes of services have names like those of the flags.
       enableServiceLinks: false
@@ -125,7 +131,8 @@ spec:
             matchLabels: {app.kubernetes.io/name: borough}
       containers:
         - name: borough
-          image: borough
+          # Give each version its own tag. Without one, every start pulls whatever is the latest.
+          image: borough:0.1.0-SNAPSHOT
           # The network policy above is what guards the nodes' ports; certificates do it better.
           args: [node, --insecure]
           env:
@@ -164,9 +171,8 @@ spec:
             # By name, because a certificate names no address, and an IPv6 address would need brackets.
             - name: BOROUGH_URL
               value: http://$(POD_NAME).borough-nodes:8080
-            # Java remembers for 30 s what a name stood for, but a pod that was replaced has another address.
             - name: JAVA_OPTS
-              value: -Dsun.net.inetaddr.ttl=5 -Dsun.net.inetaddr.negative.ttl=1
+              value: -Djava.security.properties=/etc/borough/java.security
           ports:
             - {name: cluster, containerPort: 7001}
             - {name: bus, containerPort: 7002}
@@ -187,6 +193,10 @@ spec:
             periodSeconds: 5
             timeoutSeconds: 5
             failureThreshold: 2
+          # Kubernetes takes a pod out of the service while it stops the pod, not before: serve until proxies know.
+          lifecycle:
+            preStop:
+              exec: {command: [sleep, "10"]}
           resources:
             requests: {cpu: "1", memory: 1Gi}
             limits: {memory: 1Gi}

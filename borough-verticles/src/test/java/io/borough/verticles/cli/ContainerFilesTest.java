@@ -3,6 +3,8 @@ package io.borough.verticles.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.borough.options.BoroughOptions;
+import io.borough.options.SecurityOptions;
+import io.borough.testing.Certificates;
 import io.borough.testing.UnitTest;
 import io.borough.verticles.kit.KubernetesManifest;
 import io.vertx.core.json.JsonArray;
@@ -33,7 +35,10 @@ class ContainerFilesTest {
 
   /** Returns the options of the node in a pod. */
   private BoroughOptions optionsOf(int ordinal, String ip) throws IOException {
-    Run.Builder run = Run.with();
+    return optionsOf(Run.with(), ordinal, ip);
+  }
+
+  private BoroughOptions optionsOf(Run.Builder run, int ordinal, String ip) throws IOException {
     manifest.environment(ordinal, ip).forEach(run::variable);
     run.variable("BOROUGH_CONFIG", Files.writeString(folder.resolve("borough.json"), manifest.options()).toString());
     Console console = run.console(new ByteArrayOutputStream(), new ByteArrayOutputStream());
@@ -127,6 +132,62 @@ class ContainerFilesTest {
     String mount = container.getJsonArray("volumeMounts").getJsonObject(0).getString("mountPath");
     assertThat(optionsOf(0, "10.1.2.3").getDataDir()).startsWith(mount + "/");
     assertThat(dockerfile()).contains("VOLUME " + mount, "BOROUGH_DATA=" + mount + "/");
+  }
+
+  /** Kubernetes signals a pod while it takes the pod out of the service, and a stopped gateway refuses connections. */
+  @Test
+  void aPodServesUntilItIsOutOfTheService() {
+    JsonArray command = manifest.container().getJsonObject("lifecycle", new JsonObject())
+        .getJsonObject("preStop", new JsonObject()).getJsonObject("exec", new JsonObject()).getJsonArray("command");
+    assertThat(command).hasSize(2).startsWith("sleep");
+    int sleepSeconds = Integer.parseInt(command.getString(1));
+    assertThat(sleepSeconds).isGreaterThanOrEqualTo(5);
+    assertThat(manifest.pod().getInteger("terminationGracePeriodSeconds") - sleepSeconds).isGreaterThanOrEqualTo(30);
+  }
+
+  /** An image without a tag is pulled at every start, so that a restarted pod may run any version. */
+  @Test
+  void theImageHasTheTagOfThisVersionEverywhere() throws IOException {
+    Matcher version = Pattern.compile("<version>(.*)</version>").matcher(Files.readString(Path.of("..", "pom.xml")));
+    assertThat(version.find()).isTrue();
+    String image = "borough:" + version.group(1);
+    assertThat(manifest.container().getString("image")).isEqualTo(image);
+    assertThat(dockerfile()).contains("docker build -t " + image + " ");
+    assertThat(dockerCommands("build")).isNotEmpty().allMatch(command -> command.contains(" -t " + image + " "));
+    assertThat(dockerCommands("run")).isNotEmpty().allMatch(command -> command.contains(" " + image + " "));
+  }
+
+  /** Docker publishes a port on every address of the machine, and kills a container ten seconds after SIGTERM. */
+  @Test
+  void dockerPublishesAnOpenGatewayOnLoopbackOnlyAndLetsANodeStop() throws IOException {
+    assertThat(dockerCommands("run")).anyMatch(command -> command.contains(" -p "))
+        .allSatisfy(command -> assertThat(command).doesNotContainPattern(" -p (?!127\\.0\\.0\\.1:)")
+            .contains("--stop-timeout 30"));
+  }
+
+  private static List<String> dockerCommands(String verb) throws IOException {
+    return Files.readString(Path.of("..", "docs", "operations.md")).replace("\\\n", "").lines()
+        .filter(line -> line.startsWith("docker " + verb + " ")).toList();
+  }
+
+  /** The system properties of sun.net lose against the values in the JDK's file java.security. */
+  @Test
+  void javaForgetsAddressesSoonBySecurityProperties() throws IOException {
+    Path file = folder.resolve("java.security");
+    assertThat(manifest.jvmFlags(folder)).contains("-Djava.security.properties=" + file);
+    assertThat(Files.readAllLines(file))
+        .containsExactly("networkaddress.cache.ttl=5", "networkaddress.cache.negative.ttl=1");
+  }
+
+  @Test
+  void theVolumeOfATlsSecretIsAFolderOfCertificates() throws IOException {
+    Path volume = folder.resolve("certs");
+    SecurityOptions mounted = Certificates.mountAsSecret(volume, new Certificates(folder.resolve("ca")).issue("pod"));
+    SecurityOptions used =
+        optionsOf(Run.with().variable("BOROUGH_CERTIFICATES", volume.toString()), 0, "10.1.2.3").getSecurity();
+    assertThat(List.of(used.getCertPath(), used.getKeyPath(), used.getTrustPath()))
+        .as("the links, which outlive a renewal")
+        .containsExactly(mounted.getCertPath(), mounted.getKeyPath(), mounted.getTrustPath());
   }
 
   private static String path(JsonObject container, String probe) {

@@ -129,9 +129,9 @@ class PodsTest {
       SecurityOptions files = authority.issue("pod-" + ordinal, manifest.host(ordinal));
       options.put("security", files.setHttpTls(false).toJson());
     }
-    Files.writeString(own.resolve("borough.json"), options.encode());
     List<String> jvm = new ArrayList<>(List.of("-Xmx256m", "-Djdk.net.hosts.file=" + hosts));
-    jvm.addAll(List.of(manifest.environment(ordinal, "").get("JAVA_OPTS").split(" ")));
+    jvm.addAll(manifest.jvmFlags(own));
+    Files.writeString(own.resolve("borough.json"), options.encode());
     return new ForkedNode(own, jvm, flags).startedBy(network.command(ordinal));
   }
 

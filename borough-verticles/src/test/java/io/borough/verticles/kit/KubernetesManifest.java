@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.yaml.snakeyaml.Yaml;
 
 /** The objects of {@code deploy/kubernetes/borough.yaml}, and what Kubernetes makes of them for each pod. */
@@ -60,6 +61,18 @@ public final class KubernetesManifest {
   /** Returns the text of the options' file. */
   public String options() {
     return object("ConfigMap", "borough").getJsonObject("data").getString("borough.json");
+  }
+
+  /** Writes the files of the ConfigMap into a folder, and returns the flags of the JVM, which name them there. */
+  public List<String> jvmFlags(Path folder) throws IOException {
+    JsonObject files = object("ConfigMap", "borough").getJsonObject("data");
+    for (String name : files.fieldNames()) {
+      Files.writeString(folder.resolve(name), files.getString(name));
+    }
+    String mount = container().getJsonArray("volumeMounts").stream().map(JsonObject.class::cast)
+        .filter(each -> each.getString("name").equals("options")).findFirst().orElseThrow().getString("mountPath");
+    return Stream.of(environment(0, "").get("JAVA_OPTS").split(" "))
+        .map(flag -> flag.replace(mount, folder.toString())).toList();
   }
 
   /** Returns the name by which DNS knows a pod. */
