@@ -298,9 +298,10 @@ public interface Borough {
   /**
    * Deploys the actors of a typed service, as {@link #deployActor} deploys actors.
    *
-   * <p>The interface's methods return a {@link Future} of their result, and no two have the same name. Arguments and
-   * results are anything that Jackson writes and reads with the mapper of Vert.x, such as records; a result may also be
-   * a {@code ReadStream} of such. Static and default methods run where they are called.
+   * <p>The interface's methods return a {@link Future} of their result, and overloads differ in their number of
+   * parameters. Arguments and results are anything that Jackson writes and reads with the modules that the mapper of
+   * Vert.x has by now, such as records, or an {@code Optional} or a class of {@code java.time}; a result may also be a
+   * {@code ReadStream} of such. Static and default methods run where they are called.
    *
    * @param partitions the partitions' names, as in {@link #turns}
    * @param service the interface
@@ -308,13 +309,13 @@ public interface Borough {
    * @param options Vert.x's deployment options
    * @param <A> the actors' class, which implements the interface
    * @return the deployment id. Fails as {@link #turns} does, with {@code INVALID_ARGUMENT} also for an interface that
-   *     cannot be served
+   *     cannot be served; its message names the method and the type
    */
   default <A extends ServiceActor> Future<String> deployService(String partitions, Class<? super A> service,
       Supplier<A> actor, DeploymentOptions options) {
     ServiceInterface served;
     try {
-      served = ServiceInterface.of(service);
+      served = ServiceInterface.of(service).checkTypes();
     } catch (RejectedException e) {
       return Future.failedFuture(e);
     }

@@ -48,7 +48,8 @@ public interface Payload {
 
   /**
    * Returns the body. A body of a registered type arrives as that type when the receiver has registered a class of the
-   * same name too, otherwise as the {@link Buffer} of its bytes.
+   * same name too, otherwise as the {@link Buffer} of its bytes. In JSON a number with a fraction is a {@link Double},
+   * or a {@link java.math.BigDecimal} where a double would be another number.
    *
    * @param <T> the type the caller expects
    * @return the body, perhaps null
@@ -62,10 +63,20 @@ public interface Payload {
    * @param type the class, which Jackson can read
    * @param <T> the class
    * @return the object; null when there is no body
-   * @throws IllegalArgumentException when the body is something else
+   * @throws IllegalArgumentException when the body is something else, or has a value that its field cannot hold
    * @throws IllegalStateException when jackson-databind is not on the class path
    */
   <T> T body(Class<T> type);
+
+  /**
+   * Returns the body as it travels. For nodes, not for applications.
+   *
+   * @return a {@link io.borough.codec.JsonText} for received JSON that {@link #body()} has not decoded, and otherwise
+   *     the body
+   */
+  default Object rawBody() {
+    return body();
+  }
 
   /**
    * Returns the headers. Their names are not case-sensitive.

@@ -1,10 +1,13 @@
 package io.borough;
 
 import io.borough.codec.BodyCodec;
+import io.borough.codec.JsonText;
 import io.borough.codec.JsonValues;
 import io.vertx.core.MultiMap;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpHeaders;
+import io.vertx.core.json.JsonArray;
+import io.vertx.core.json.JsonObject;
 import io.vertx.core.streams.ReadStream;
 import java.util.Collections;
 import java.util.LinkedHashMap;
@@ -20,6 +23,7 @@ final class PayloadValue implements Payload {
   private final Object body;
   private final MultiMap headers;
   private final Map<String, ReadStream<Buffer>> streams = new LinkedHashMap<>(2); // at most MAX_STREAMS
+  private Object tree; // of a body that is JSON text, once it was asked for; its holder may have changed it
 
   PayloadValue(Object body) {
     this.body = body;
@@ -39,12 +43,25 @@ final class PayloadValue implements Payload {
   @Override
   @SuppressWarnings("unchecked") // the caller names the type, as with Message.body()
   public <T> T body() {
-    return (T) body;
+    if (tree == null && body instanceof JsonText text) {
+      tree = text.tree();
+    }
+    return (T) rawBody();
+  }
+
+  @Override
+  public Object rawBody() {
+    return tree != null ? tree : body;
   }
 
   @Override
   public <T> T body(Class<T> type) {
-    return body == null || type.isInstance(body) ? type.cast(body) : type.cast(JsonValues.fromValue(body, type));
+    if (body instanceof JsonText text && !type.isAssignableFrom(text.isObject() ? JsonObject.class : JsonArray.class)
+        && (tree == null || tree.equals(text.tree()))) {
+      return type.cast(JsonValues.fromValue(text, type)); // only the text has the zeros of 12.30
+    }
+    Object value = body();
+    return type.cast(value == null || type.isInstance(value) ? value : JsonValues.fromValue(value, type));
   }
 
   @Override

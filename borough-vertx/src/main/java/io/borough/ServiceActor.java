@@ -54,10 +54,10 @@ public abstract class ServiceActor extends PartitionActor {
    * @param actor the actor's class
    * @return the interface
    * @throws io.borough.error.RejectedException {@code INVALID_ARGUMENT} when there is none that can be a service, or
-   *     more than one
+   *     more than one, or when Jackson cannot read an argument or a result
    */
   public static Class<?> serviceOf(Class<? extends ServiceActor> actor) {
-    return ServiceInterface.ofActor(actor).type();
+    return ServiceInterface.ofActor(actor).checkTypes().type();
   }
 
   final ServiceActor serving(ServiceInterface served) {

@@ -1,5 +1,6 @@
 package io.borough;
 
+import io.borough.codec.JsonText;
 import io.borough.codec.JsonValues;
 import io.borough.error.ErrorCode;
 import io.borough.error.Failures;
@@ -9,6 +10,8 @@ import io.borough.options.RequestOptions;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpHeaders;
+import io.vertx.core.json.JsonArray;
+import io.vertx.core.json.JsonObject;
 import io.vertx.core.streams.ReadStream;
 import java.lang.invoke.MethodHandles;
 import java.lang.reflect.InvocationHandler;
@@ -19,11 +22,14 @@ import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.Proxy;
 import java.lang.reflect.Type;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Collectors;
 
 /**
  * The methods of a service's interface as requests: the header {@link ServiceActor#METHOD} names the method, the body
@@ -44,7 +50,8 @@ final class ServiceInterface {
   private static final String METHOD_WRITES = "METHOD_WRITES"; // callers of every version know it
 
   private final Class<?> type;
-  private final Map<String, Operation> operations = new TreeMap<>();
+  private final Map<String, Map<Integer, Operation>> operations = new TreeMap<>(); // by name and number of arguments
+  private final Set<Method> readable = ConcurrentHashMap.newKeySet(); // whose results this process can read
 
   /** Sends requests: a node, or a turn. */
   interface Sender {
@@ -53,12 +60,17 @@ final class ServiceInterface {
 
   private record Operation(Method method, boolean shared, Type[] arguments, Type result) {
     boolean streams() {
-      return raw(result) == ReadStream.class;
+      return ServiceTypes.raw(result) == ReadStream.class;
     }
 
     /** Returns the type of a stream's items. */
     Type item() {
       return ((ParameterizedType) result).getActualTypeArguments()[0];
+    }
+
+    /** Returns the type that the caller reads from JSON, or null for none. */
+    Type returnedJson() {
+      return streams() ? item() == Buffer.class ? null : item() : result == Void.class ? null : result;
     }
   }
 
@@ -69,11 +81,8 @@ final class ServiceInterface {
     } else if (type.getTypeParameters().length > 0) {
       throw refused("has type parameters");
     }
-    for (Method method : type.getMethods()) {
-      if (Modifier.isAbstract(method.getModifiers())) {
-        add(method);
-      }
-    }
+    ServiceTypes types = new ServiceTypes(type);
+    methods().forEach(method -> add(operation(method, types)));
     if (operations.isEmpty()) {
       throw refused("has no methods");
     }
@@ -95,9 +104,49 @@ final class ServiceInterface {
     return type;
   }
 
+  /** Returns the abstract methods, without those that every object has. */
+  private List<Method> methods() {
+    return Arrays.stream(type.getMethods()).filter(method -> Modifier.isAbstract(method.getModifiers()))
+        .filter(method -> Arrays.stream(Object.class.getMethods()).noneMatch(own ->
+            own.getName().equals(method.getName())
+                && Arrays.equals(own.getParameterTypes(), method.getParameterTypes())))
+        .toList();
+  }
+
+  /**
+   * Checks that Jackson can read the arguments and results of all methods, with the modules that it has now.
+   *
+   * @throws io.borough.error.RejectedException {@code INVALID_ARGUMENT} with the method and the class
+   */
+  ServiceInterface checkTypes() {
+    for (Map<Integer, Operation> overloads : operations.values()) {
+      for (Operation operation : overloads.values()) {
+        List.of(operation.arguments()).forEach(each -> checkType(operation, "argument", each, false));
+        checkResult(operation);
+      }
+    }
+    return this;
+  }
+
+  private void checkResult(Operation operation) {
+    if (operation.returnedJson() != null && !readable.contains(operation.method())) {
+      checkType(operation, "result", operation.returnedJson(), true);
+      readable.add(operation.method());
+    }
+  }
+
+  private void checkType(Operation operation, String role, Type checked, boolean written) {
+    try {
+      JsonValues.requireReadable(checked, written);
+    } catch (IllegalArgumentException | IllegalStateException e) {
+      throw refused("has a method " + operation.method().getName() + " whose " + role + " " + checked.getTypeName()
+          + " cannot be read from JSON: " + Failures.messageOf(e));
+    }
+  }
+
   /**
    * Returns the operations of the only interface of an actor's class that can be a service. Others, such as {@link
-   * AutoCloseable}, do not count.
+   * AutoCloseable}, do not count. Beside a plain interface, neither does one with overloads, wildcards or variables.
    *
    * @throws io.borough.error.RejectedException {@code INVALID_ARGUMENT} when there is none, or more than one
    */
@@ -115,6 +164,9 @@ final class ServiceInterface {
         refusals.add(e.getMessage());
       }
     }
+    if (services.stream().anyMatch(ServiceInterface::isPlain)) {
+      services.removeIf(service -> !service.isPlain());
+    }
     if (services.size() != 1) {
       throw ErrorCode.INVALID_ARGUMENT.failure(actor.getName() + " implements " + services.size()
           + " interfaces that can be services: " + (services.isEmpty() ? String.join("; ", refusals)
@@ -123,52 +175,65 @@ final class ServiceInterface {
     return services.get(0);
   }
 
-  private void add(Method method) {
+  private boolean isPlain() {
+    List<Method> all = Arrays.stream(type.getMethods()).filter(each -> Modifier.isAbstract(each.getModifiers()))
+        .toList();
+    return all.size() == operations.size() && all.stream().allMatch(method ->
+        ServiceTypes.isPlain(method.getGenericReturnType())
+            && Arrays.stream(method.getGenericParameterTypes()).allMatch(ServiceTypes::isPlain));
+  }
+
+  private Operation operation(Method method, ServiceTypes types) {
     String name = method.getName();
-    if (!(method.getGenericReturnType() instanceof ParameterizedType future) || future.getRawType() != Future.class) {
+    Type returned;
+    Type[] arguments;
+    try {
+      returned = types.resolve(method.getGenericReturnType());
+      arguments = Arrays.stream(method.getGenericParameterTypes()).map(types::resolve).toArray(Type[]::new);
+    } catch (IllegalArgumentException e) {
+      throw refused("has a method with " + e.getMessage() + ": " + name);
+    }
+    if (!(returned instanceof ParameterizedType future) || future.getRawType() != Future.class) {
       throw refused("has a method that does not return a Future of its result: " + name);
     }
     Type result = future.getActualTypeArguments()[0];
-    for (Type each : method.getGenericParameterTypes()) {
-      checkConcrete(each, name);
+    if (Arrays.stream(arguments).map(ServiceTypes::raw).anyMatch(ReadStream.class::isAssignableFrom)) {
+      throw refused("has a method that takes a stream: " + name);
+    } else if (result == ReadStream.class) {
+      throw refused("has a method whose stream has no element type: " + name);
     }
-    checkConcrete(result, name);
-    checkStreams(method, result);
     try {
       method.setAccessible(true);
     } catch (RuntimeException e) { // a module that does not open its package
       throw refused("cannot be called: " + e.getMessage());
     }
-    Operation former = operations.put(name, new Operation(method,
-        method.isAnnotationPresent(Shared.class), method.getGenericParameterTypes(), result));
-    if (former != null) {
-      throw refused("has two methods of one name: " + name);
-    }
+    return new Operation(method, method.isAnnotationPresent(Shared.class), arguments, result);
   }
 
-  private void checkConcrete(Type each, String method) {
-    if (each instanceof ParameterizedType generic) {
-      for (Type argument : generic.getActualTypeArguments()) {
-        checkConcrete(argument, method);
-      }
-    } else if (!(each instanceof Class<?>)) {
-      throw refused("has a method with a type that is not known at run time, " + each + ": " + method);
-    }
+  private void add(Operation operation) {
+    operations.computeIfAbsent(operation.method().getName(), name -> new TreeMap<>())
+        .merge(operation.arguments().length, operation, this::oneOf);
   }
 
-  private void checkStreams(Method method, Type result) {
-    for (Class<?> each : method.getParameterTypes()) {
-      if (ReadStream.class.isAssignableFrom(each)) {
-        throw refused("has a method that takes a stream: " + method.getName());
-      }
+  /** Chooses between two declarations of one method. JSON tells overloads apart only by their number of arguments. */
+  private Operation oneOf(Operation one, Operation other) {
+    if (!parameters(one).equals(parameters(other))) {
+      throw refused("has two methods of one name with as many parameters: " + one.method().getName() + parameters(one)
+          + " and " + other.method().getName() + parameters(other));
     }
-    if (result == ReadStream.class) {
-      throw refused("has a method whose stream has no element type: " + method.getName());
+    if (overrides(one, other) || overrides(other, one)) {
+      return overrides(one, other) ? one : other;
     }
+    return one.shared() ? other : one; // inherited twice: it only reads if both parents say so
   }
 
-  private static Type raw(Type type) {
-    return type instanceof ParameterizedType generic ? generic.getRawType() : type;
+  private static String parameters(Operation operation) {
+    return Arrays.stream(operation.arguments()).map(each -> ServiceTypes.raw(each).getTypeName())
+        .collect(Collectors.joining(", ", "(", ")"));
+  }
+
+  private static boolean overrides(Operation child, Operation parent) {
+    return parent.method().getDeclaringClass().isAssignableFrom(child.method().getDeclaringClass());
   }
 
   private RuntimeException refused(String why) {
@@ -182,21 +247,24 @@ final class ServiceInterface {
    */
   Future<Payload> call(Object service, Payload request, boolean read) {
     String name = request.headers().get(ServiceActor.METHOD);
-    Operation operation = name == null ? null : operations.get(name);
-    if (operation == null) {
+    Map<Integer, Operation> overloads = name == null ? null : operations.get(name);
+    if (overloads == null) {
       return Future.failedFuture(new HandlerException(501, "UNKNOWN_METHOD", type.getSimpleName() + " has no method "
           + name + "; the header " + ServiceActor.METHOD + " names one of " + operations.keySet()));
     }
+    Object body = request.rawBody();
+    Operation first = overloads.values().iterator().next();
+    Operation operation = overloads.size() == 1 ? first : overloads.getOrDefault(JsonValues.count(body), first);
     if (read && !operation.shared()) {
       return Future.failedFuture(new HandlerException(400, METHOD_WRITES,
           type.getSimpleName() + "." + name + " is not marked @Shared: send the request without \"read\""));
     }
     Object[] arguments;
     try {
-      arguments = JsonValues.fromBody(request.body(), operation.arguments());
+      arguments = JsonValues.fromBody(body, operation.arguments());
     } catch (RuntimeException e) { // also whatever the constructor of an argument's class throws
       return Future.failedFuture(new HandlerException(400, "UNREADABLE_ARGUMENTS",
-          type.getSimpleName() + "." + name + ": " + Failures.messageOf(e)));
+          type.getSimpleName() + "." + name + ": " + Failures.messageOf(e) + advice(request, overloads.keySet())));
     }
     try {
       Future<?> result = (Future<?>) operation.method().invoke(service, arguments);
@@ -209,10 +277,20 @@ final class ServiceInterface {
     }
   }
 
+  /** Returns what a caller without the interface has to know of a body that does not have the arguments. */
+  private static String advice(Payload request, Set<Integer> counts) {
+    Object body = request.rawBody();
+    if (body instanceof JsonText || body instanceof JsonObject || body instanceof JsonArray) {
+      return counts.size() > 1 ? "; its overloads take " + counts + " values" : "";
+    }
+    return "; the arguments are a JSON object or array, over HTTP of at most 1 MiB, with the content type"
+        + " application/json, and the request has the content type " + request.headers().get(HttpHeaders.CONTENT_TYPE);
+  }
+
   @SuppressWarnings("unchecked") // the interface says that it is a stream of Buffers
   private static Payload reply(Operation operation, Object value) {
     if (!operation.streams() || value == null) {
-      return Payload.of(JsonValues.toBody(value, operation.result()));
+      return Payload.of(JsonValues.toText(value, operation.result()));
     } else if (operation.item() == Buffer.class) {
       return Payload.of(null).stream(STREAM, (ReadStream<Buffer>) value);
     }
@@ -233,7 +311,7 @@ final class ServiceInterface {
         };
       }
       return method.isDefault() ? callDefault(proxy, method, arguments)
-          : send(sender, partition, copy, operations.get(method.getName()), arguments);
+          : send(sender, partition, copy, operations.get(method.getName()).get(method.getParameterCount()), arguments);
     };
     return Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, handler);
   }
@@ -245,11 +323,14 @@ final class ServiceInterface {
         .bindTo(proxy).invokeWithArguments(arguments == null ? new Object[0] : arguments);
   }
 
-  private static Future<?> send(Sender sender, String partition, RequestOptions options, Operation operation,
+  private Future<?> send(Sender sender, String partition, RequestOptions options, Operation operation,
       Object[] arguments) {
     Payload request;
     try {
-      request = Payload.of(JsonValues.toBody(arguments, operation.arguments()));
+      checkResult(operation); // the call would take effect, and its outcome would stay unknown
+      request = Payload.of(JsonValues.toText(arguments, operation.arguments()));
+    } catch (RejectedException e) {
+      return Future.failedFuture(e);
     } catch (RuntimeException e) { // whatever Jackson or an argument's method throws
       return Future.failedFuture(ErrorCode.INVALID_ARGUMENT.failure(
           "the arguments of " + operation.method().getName() + " have no JSON form: " + Failures.messageOf(e), e));
@@ -260,7 +341,7 @@ final class ServiceInterface {
             cause -> answersNoRead(cause) ? sender.request(partition, request, options) : Future.failedFuture(cause))
         : sender.request(partition, request, options);
     return reply.map(answer -> operation.streams() ? stream(operation, answer.stream(STREAM))
-        : result(operation, answer.body()));
+        : result(operation, answer.rawBody()));
   }
 
   /** Returns whether the method has not been called, because it is not shared in the version that the node has. */
@@ -275,11 +356,9 @@ final class ServiceInterface {
   }
 
   private static Object result(Operation operation, Object body) {
-    if (body == null) {
-      return null;
-    }
     try {
-      return JsonValues.fromBody(body, operation.result())[0];
+      return body == null ? JsonValues.fromValue(null, operation.result()) // perhaps an empty Optional
+          : JsonValues.fromBody(body, operation.result())[0];
     } catch (RuntimeException e) { // the call has taken effect
       throw ErrorCode.INTERNAL.failure(
           "the result of " + operation.method().getName() + " cannot be read: " + Failures.messageOf(e), e);

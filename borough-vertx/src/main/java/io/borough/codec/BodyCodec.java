@@ -67,7 +67,7 @@ public final class BodyCodec {
     if (body instanceof String) {
       return ContentTypes.TEXT;
     }
-    if (body instanceof JsonObject || body instanceof JsonArray || isPlainRecord(body)) {
+    if (body instanceof JsonObject || body instanceof JsonArray || body instanceof JsonText || isPlainRecord(body)) {
       return ContentTypes.JSON;
     }
     return typed(body).codec().contentType();
@@ -98,9 +98,15 @@ public final class BodyCodec {
       if (body instanceof JsonArray json) {
         return new Encoded(KIND_JSON_ARRAY, "", Codecs.JSON_ARRAY.encode(json));
       }
+      if (body instanceof JsonText json && (json.isObject() || json.isArray())) {
+        return new Encoded(json.isObject() ? KIND_JSON_OBJECT : KIND_JSON_ARRAY, "", json.bytes());
+      }
       if (isPlainRecord(body)) {
-        JsonObject json = (JsonObject) JsonValues.toBody(body, body.getClass());
-        return new Encoded(KIND_JSON_OBJECT, "", Codecs.JSON.encode(json));
+        JsonText json = JsonValues.toText(body, body.getClass());
+        if (json == null || !json.isObject()) {
+          throw new IllegalArgumentException("its JSON is no object");
+        }
+        return new Encoded(KIND_JSON_OBJECT, "", json.bytes());
       }
       TypedBodies.Registered<?> typed = typed(body);
       return new Encoded(KIND_TYPED, typed.type().getName(), typed.encode(body));
@@ -120,13 +126,25 @@ public final class BodyCodec {
    *     the bytes are not of their kind
    */
   public static Object decode(byte kind, String typeName, Buffer bytes) {
+    Object body = decodeKeepingText(kind, typeName, bytes);
+    return body instanceof JsonText json ? json.tree() : body;
+  }
+
+  /**
+   * Decodes a body as {@link #decode} does, except that JSON stays text until its reader names a type.
+   *
+   * @param kind one of the kinds above
+   * @param typeName the class's name for {@link #KIND_TYPED}; not read otherwise
+   * @param bytes its bytes; kept, not copied
+   * @return the body, which for JSON is a {@link JsonText}
+   */
+  public static Object decodeKeepingText(byte kind, String typeName, Buffer bytes) {
     try {
       return switch (kind) {
         case KIND_NULL -> null;
         case KIND_BUFFER -> bytes;
         case KIND_STRING -> Codecs.STRING.decode(bytes);
-        case KIND_JSON_OBJECT -> Codecs.JSON.decode(bytes);
-        case KIND_JSON_ARRAY -> Codecs.JSON_ARRAY.decode(bytes);
+        case KIND_JSON_OBJECT, KIND_JSON_ARRAY -> json(kind, bytes);
         case KIND_TYPED -> decodeTyped(typeName, bytes);
         default -> throw ErrorCode.FORMAT_TOO_NEW.failure("a body of kind " + kind);
       };
@@ -163,6 +181,14 @@ public final class BodyCodec {
       }
     }
     return parts * JSON_PART_BYTES;
+  }
+
+  private static JsonText json(byte kind, Buffer bytes) {
+    JsonText json = JsonText.of(bytes);
+    if (kind == KIND_JSON_OBJECT ? !json.isObject() : !json.isArray()) {
+      throw new IllegalArgumentException("is JSON of another kind");
+    }
+    return json;
   }
 
   private static Object decodeTyped(String typeName, Buffer bytes) {

@@ -63,7 +63,8 @@ public interface Codec<T> {
   }
 
   /**
-   * Turns a JSON object into its text in UTF-8.
+   * Turns a JSON object into its text in UTF-8. A number with a fraction is decoded as a {@link Double}, or as a {@link
+   * java.math.BigDecimal} where a double would be another number.
    *
    * @return the codec of JSON objects
    */
@@ -91,7 +92,9 @@ public interface Codec<T> {
   }
 
   /**
-   * Turns objects of a class into JSON by Jackson, with the mapper of Vert.x ({@code DatabindCodec.mapper()}).
+   * Turns objects of a class into JSON by Jackson, with the modules and settings of Vert.x's mapper ({@code
+   * DatabindCodec.mapper()}); {@code Optional} and {@code java.time} need no module. It skips unknown fields, and
+   * refuses a value that its field cannot hold, such as 1.9 or null for an int.
    *
    * @param type a class that Jackson can write and read, such as a record
    * @param <T> the type

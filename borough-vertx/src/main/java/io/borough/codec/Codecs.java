@@ -3,7 +3,6 @@ package io.borough.codec;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.DecodeException;
 import io.vertx.core.json.EncodeException;
-import io.vertx.core.json.Json;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.nio.ByteBuffer;
@@ -27,7 +26,7 @@ final class Codecs {
   static <T> Codec<T> jackson(Class<T> type) {
     Objects.requireNonNull(type, "type");
     JsonValues.requireDatabind(type);
-    return json(Json.CODEC::toBuffer, bytes -> JacksonObjects.decode(bytes, type));
+    return json(JacksonObjects::toStored, bytes -> JacksonObjects.decode(bytes, type));
   }
 
   private static <T> Codec<T> of(String contentType, Function<T, Buffer> encode, Function<Buffer, T> decode) {
@@ -55,7 +54,7 @@ final class Codecs {
         ContentTypes.JSON,
         value -> {
           try {
-            return encode.apply(value);
+            return JsonText.of(encode.apply(value)).bytes(); // Jackson writes more than it reads
           } catch (EncodeException e) {
             throw new IllegalArgumentException("has no JSON form: " + e.getMessage(), e);
           }
@@ -74,11 +73,11 @@ final class Codecs {
   }
 
   private static JsonObject toObject(Buffer bytes) {
-    return (JsonObject) Json.decodeValue(bytes);
+    return (JsonObject) JsonText.tree(bytes);
   }
 
   private static JsonArray toArray(Buffer bytes) {
-    return (JsonArray) Json.decodeValue(bytes);
+    return (JsonArray) JsonText.tree(bytes);
   }
 
   private static Buffer toUtf8(String text) {

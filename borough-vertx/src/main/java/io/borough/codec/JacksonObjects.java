@@ -1,143 +1,172 @@
 package io.borough.codec;
 
 import com.fasterxml.jackson.core.JsonGenerator;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonToken;
+import com.fasterxml.jackson.core.util.JsonGeneratorDelegate;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JavaType;
+import com.fasterxml.jackson.databind.JsonSerializable;
+import com.fasterxml.jackson.databind.JsonSerializer;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.ObjectReader;
 import com.fasterxml.jackson.databind.ObjectWriter;
 import com.fasterxml.jackson.databind.SerializationFeature;
-import com.fasterxml.jackson.databind.util.TokenBuffer;
+import com.fasterxml.jackson.databind.SerializerProvider;
+import com.fasterxml.jackson.databind.jsontype.TypeSerializer;
 import io.vertx.core.buffer.Buffer;
-import io.vertx.core.json.DecodeException;
-import io.vertx.core.json.jackson.DatabindCodec;
+import io.vertx.core.json.JsonArray;
+import io.vertx.core.json.JsonObject;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.lang.reflect.Type;
-import java.math.BigDecimal;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeSet;
 
 /**
- * Objects as JSON, by the mapper of Vert.x. Nodes of two versions of an application read each other's objects: a field
- * that the reader does not know is skipped.
+ * Objects as JSON text, by the mapper of {@link JsonMappers}. Nodes of two versions of an application read each other's
+ * objects: a field that the reader does not know is skipped. Every method refuses by {@link IllegalArgumentException}.
  *
- * <p>The only class that needs jackson-databind, and so is used only where that is on the class path.
+ * <p>Needs jackson-databind, and so is used only where that is on the class path.
  */
 final class JacksonObjects {
+  /** Found by its name, because Jackson has it from 2.19 on. */
+  private static final SerializationFeature[] FAIL_ON_INCOMPARABLE_KEYS = Arrays.stream(SerializationFeature.values())
+      .filter(feature -> feature.name().equals("FAIL_ON_ORDER_MAP_BY_INCOMPARABLE_KEY"))
+      .toArray(SerializationFeature[]::new);
+
   private JacksonObjects() {}
 
-  /**
-   * Converts an object into a JSON value.
-   *
-   * @param type as which the receiver reads it: Jackson marks the classes of a list's elements only if it knows theirs
-   * @param sorted whether the entries of maps are sorted by their keys
-   * @return a JsonObject, a JsonArray, a simple value or null
-   * @throws IllegalArgumentException when the object has no JSON form
-   */
-  static Object toJson(Object value, Type type, boolean sorted) {
-    ObjectMapper mapper = DatabindCodec.mapper();
-    try (Tokens tokens = new Tokens(mapper)) {
-      ObjectWriter writer = writer(mapper, type);
-      if (sorted) {
-        writer = writer.with(SerializationFeature.ORDER_MAP_ENTRIES_BY_KEYS)
-            .without(SerializationFeature.FAIL_ON_ORDER_MAP_BY_INCOMPARABLE_KEY);
-      }
-      writer.writeValue(tokens, value);
-      return DatabindCodec.fromParser(tokens.asParser(), Object.class);
-    } catch (IOException | DecodeException e) {
-      throw new IllegalArgumentException(e.getMessage(), e);
-    }
-  }
-
-  /**
-   * Writes an object as JSON text without line ends, and a line end behind it.
-   *
-   * @throws IllegalArgumentException when the object has no JSON form
-   */
-  static Buffer toLine(Object value, Type type) {
-    ObjectMapper mapper = DatabindCodec.mapper();
-    ByteArrayOutputStream text = new ByteArrayOutputStream();
-    try (Tokens tokens = new Tokens(mapper); JsonGenerator json = mapper.getFactory().createGenerator(text)) {
-      writer(mapper, type).writeValue(tokens, value);
-      tokens.serialize(json);
-    } catch (IOException e) {
-      throw new IllegalArgumentException(e.getMessage(), e);
-    }
-    byte[] line = text.toByteArray();
-    for (int i = 0; i < line.length; i++) {
-      if (line[i] == '\n') { // between two tokens, where an application writes raw JSON: within text it is escaped
-        line[i] = ' ';
-      }
-    }
-    return Buffer.buffer(line).appendByte((byte) '\n');
-  }
-
-  private static ObjectWriter writer(ObjectMapper mapper, Type type) {
-    return mapper.writerFor(mapper.constructType(type)).without(SerializationFeature.WRAP_ROOT_VALUE);
-  }
-
-  /**
-   * Converts a JSON value into an object.
-   *
-   * @throws IllegalArgumentException when the value is no JSON of this type
-   */
-  static Object fromJson(Object json, Type type) {
-    if (type == Object.class) {
-      return json;
-    }
-    ObjectMapper mapper = DatabindCodec.mapper();
-    try (TokenBuffer tokens = new TokenBuffer(mapper, false)) {
-      mapper.writeValue(tokens, json);
-      return reader(mapper, mapper.constructType(type)).readValue(tokens.asParser());
-    } catch (IOException e) {
-      throw new IllegalArgumentException(e.getMessage(), e);
-    }
-  }
-
-  /**
-   * Reads the text of a JSON value.
-   *
-   * @throws DecodeException when it is no JSON of this type
-   */
-  static <T> T decode(Buffer text, Type type) {
-    ObjectMapper mapper = DatabindCodec.mapper();
+  /** Writes an object as it is stored: as its own class, with decimals as numbers. */
+  static Buffer toStored(Object value) {
     try {
-      return reader(mapper, mapper.constructType(type)).with(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
+      return Buffer.buffer(JsonMappers.current().writeValueAsBytes(value));
+    } catch (IOException e) {
+      throw refused(e);
+    }
+  }
+
+  /**
+   * Writes an object as it is sent.
+   *
+   * @param type as which the receiver reads it
+   * @param sorted whether the entries of maps are sorted by their keys, as far as these have an order
+   */
+  static byte[] toSent(Object value, Type type, boolean sorted) {
+    ObjectMapper mapper = JsonMappers.current();
+    Declared declared = new Declared(value, mapper.constructType(type));
+    ObjectWriter writer = DecimalsAsText.enable(mapper.writer(), declared.type())
+        .without(SerializationFeature.INDENT_OUTPUT);
+    try {
+      byte[] text = sorted ? sorted(writer, declared) : null;
+      return text != null ? text : writer.writeValueAsBytes(declared);
+    } catch (IOException e) {
+      throw refused(e);
+    }
+  }
+
+  /** Returns null if that fails, as it does for keys without an order. Any other failure recurs without sorting. */
+  private static byte[] sorted(ObjectWriter writer, Declared value) {
+    ByteArrayOutputStream text = new ByteArrayOutputStream();
+    try (JsonGenerator json = new WholeMaps(writer.createGenerator(text))) {
+      writer.with(SerializationFeature.ORDER_MAP_ENTRIES_BY_KEYS).withoutFeatures(FAIL_ON_INCOMPARABLE_KEYS)
+          .writeValue(json, value);
+    } catch (IOException e) {
+      return null;
+    }
+    return text.toByteArray();
+  }
+
+  /** Reads the text of one JSON value. */
+  static <T> T decode(Buffer text, Type type) {
+    ObjectMapper mapper = JsonMappers.current();
+    try {
+      return mapper.readerFor(mapper.constructType(type)).with(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
           .readValue(text.getBytes());
     } catch (IOException e) {
-      throw new DecodeException(e.getMessage(), e);
+      throw refused(e);
     }
   }
 
-  private static ObjectReader reader(ObjectMapper mapper, JavaType type) {
-    return mapper.readerFor(type)
-        .without(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES, DeserializationFeature.UNWRAP_ROOT_VALUE);
+  /** Reads an object as one value, or an array as one value for each type. */
+  static Object[] decodeAll(JsonText text, Type[] types) {
+    ObjectMapper mapper = JsonMappers.current();
+    try (JsonParser parser = mapper.createParser(text.bytes().getBytes())) {
+      if (text.isArray()) {
+        parser.nextToken();
+      }
+      Object[] values = new Object[types.length];
+      for (int i = 0; i < types.length; i++) {
+        parser.nextToken();
+        values[i] = read(mapper, parser, mapper.constructType(types[i]));
+      }
+      return values;
+    } catch (IOException e) {
+      throw refused(e);
+    }
+  }
+
+  /** A whole argument or result that is declared as an {@code Object} is JSON of Vert.x, as a payload's body is. */
+  @SuppressWarnings("unchecked") // the names of JSON are text
+  private static Object read(ObjectMapper mapper, JsonParser parser, JavaType type) throws IOException {
+    if (parser.hasToken(JsonToken.VALUE_NULL) && !type.isPrimitive() && !OptionalTypes.includes(type.getRawClass())) {
+      return null;
+    }
+    Object value = mapper.readValue(parser, type);
+    if (!type.isJavaLangObject()) {
+      return value;
+    }
+    return value instanceof Map<?, ?> map ? new JsonObject((Map<String, Object>) map)
+        : value instanceof List<?> list ? new JsonArray(list) : value;
+  }
+
+  private static IllegalArgumentException refused(IOException cause) {
+    return new IllegalArgumentException(cause.getMessage(), cause);
   }
 
   /**
-   * JSON with decimals as text: whoever reads JSON on the way makes a double of a number, which rounds it. Jackson
-   * reads a decimal from either.
+   * A value that is written as a field of its declared type is: with all fields of its own class, and with the type
+   * marks that its reader expects. Jackson's writer for a declared type would omit the fields of subclasses, and its
+   * writer for an object the marks of a list's elements.
    */
-  private static final class Tokens extends TokenBuffer {
-    private int json; // how deep in a JsonObject or a JsonArray, whose numbers are read as numbers
-
-    Tokens(ObjectMapper mapper) {
-      super(mapper, false);
-    }
-
+  private record Declared(Object value, JavaType type) implements JsonSerializable {
     @Override
-    public void writeNumber(BigDecimal number) throws IOException {
-      if (number == null || json > 0) {
-        super.writeNumber(number);
+    public void serialize(JsonGenerator json, SerializerProvider provider) throws IOException {
+      JavaType actual = !type.hasGenericTypes() ? provider.constructType(value.getClass())
+          : type.isArrayType() ? type : provider.constructSpecializedType(type, value.getClass());
+      JsonSerializer<Object> serializer = provider.findPrimaryPropertySerializer(actual, null);
+      TypeSerializer marks = provider.findTypeSerializer(type.isJavaLangObject() ? actual : type);
+      if (marks == null) {
+        serializer.serialize(value, json, provider);
       } else {
-        writeString(number.toString());
+        serializer.serializeWithType(value, json, provider, marks);
       }
     }
 
     @Override
-    public void writeObject(Object value) throws IOException { // called by the serializers of Vert.x's JSON
-      json++;
-      super.writeObject(value);
-      json--;
+    public void serializeWithType(JsonGenerator json, SerializerProvider provider, TypeSerializer ofThisRecord)
+        throws IOException {
+      serialize(json, provider);
+    }
+  }
+
+  /** Fails where sorting would drop an entry: the keys 1.0 and 1.00 differ, and compare as equal. */
+  private static final class WholeMaps extends JsonGeneratorDelegate {
+    WholeMaps(JsonGenerator json) {
+      super(json, true);
+    }
+
+    @Override
+    public void writeStartObject(Object value) throws IOException {
+      if (value instanceof Map<?, ?> map && !(map instanceof SortedMap<?, ?>)
+          && map.keySet().stream().allMatch(key -> key instanceof Comparable<?>)
+          && !map.keySet().stream().allMatch(key -> key instanceof String)
+          && new TreeSet<>(map.keySet()).size() < map.size()) {
+        throw new IOException("two keys of a map compare as equal");
+      }
+      super.writeStartObject(value);
     }
   }
 }

@@ -1,32 +1,36 @@
 package io.borough.codec;
 
 import io.vertx.core.buffer.Buffer;
-import io.vertx.core.json.DecodeException;
 import io.vertx.core.json.Json;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import io.vertx.core.json.jackson.DatabindCodec;
 import java.lang.reflect.Type;
+import java.util.Arrays;
+import java.util.List;
 
 /**
- * Converts objects into JSON bodies and back, by Jackson with the mapper of Vert.x. For typed services; applications
- * use {@link Codec#of(Class)}.
+ * Converts objects into JSON bodies and back, by Jackson with the modules and settings of Vert.x's mapper. For typed
+ * services; applications use {@link Codec#of(Class)}.
+ *
+ * <p>The methods throw {@link IllegalStateException} when jackson-databind is needed and is not on the class path.
  */
 public final class JsonValues {
+  private static final byte[] NULL = {'n', 'u', 'l', 'l'};
+
   private JsonValues() {}
 
   /**
-   * Converts an object into a payload's body.
+   * Converts a method's result into a payload's body.
    *
    * @param value any object that Jackson can write, or null
    * @param type as which the other side reads it
-   * @return null for null; a {@link JsonObject} for an object whose JSON is one; any other value in a {@link JsonArray}
-   * @throws IllegalArgumentException when the object has no JSON form
-   * @throws IllegalStateException when jackson-databind is not on the class path
+   * @return null for null; an object as it is; any other value in an array
+   * @throws IllegalArgumentException when the object has no JSON form that can be read again
    */
-  public static Object toBody(Object value, Type type) {
-    Object json = value == null ? null : toJson(value, type, false);
-    return json == null || json instanceof JsonObject ? json : new JsonArray().add(json);
+  public static JsonText toText(Object value, Type type) {
+    byte[] json = write(value, type, false);
+    return Arrays.equals(json, NULL) ? null : join(List.of(json));
   }
 
   /**
@@ -35,63 +39,121 @@ public final class JsonValues {
    *
    * @param values objects that Jackson can write, or nulls
    * @param types as which the other side reads them
-   * @return null for no value; a {@link JsonObject} for one whose JSON is one; otherwise a {@link JsonArray}
-   * @throws IllegalArgumentException when an object has no JSON form
-   * @throws IllegalStateException when jackson-databind is not on the class path
+   * @return null for no value; a single object as it is; otherwise an array of the values
+   * @throws IllegalArgumentException when an object has no JSON form that can be read again
    */
-  public static Object toBody(Object[] values, Type[] types) {
+  public static JsonText toText(Object[] values, Type[] types) {
     if (values == null || values.length == 0) {
       return null;
     }
-    JsonArray all = new JsonArray();
-    for (int i = 0; i < values.length; i++) {
-      all.add(values[i] == null ? null : toJson(values[i], types[i], true));
+    byte[][] all = new byte[values.length][];
+    Arrays.setAll(all, i -> write(values[i], types[i], true));
+    return join(List.of(all));
+  }
+
+  private static byte[] write(Object value, Type type, boolean sorted) {
+    if (value == null) {
+      return NULL;
     }
-    return values.length == 1 && all.getValue(0) instanceof JsonObject only ? only : all;
+    requireDatabind(type);
+    return JacksonObjects.toSent(value, type, sorted);
+  }
+
+  private static JsonText join(List<byte[]> values) {
+    if (values.size() == 1 && values.get(0)[0] == '{') {
+      return JsonText.of(Buffer.buffer(values.get(0)));
+    }
+    Buffer array = Buffer.buffer(values.stream().mapToInt(value -> value.length + 1).sum() + 1);
+    values.forEach(value -> array.appendByte((byte) (array.length() == 0 ? '[' : ',')).appendBytes(value));
+    return JsonText.of(array.appendByte((byte) ']'));
+  }
+
+  /**
+   * Converts an object into a payload's body.
+   *
+   * @param value as {@link #toText(Object, Type)} takes it
+   * @param type as which the other side reads it
+   * @return null, a {@link JsonObject} or a {@link JsonArray}
+   * @deprecated {@link #toText(Object, Type)} keeps the digits of numbers, and builds no tree
+   */
+  @Deprecated
+  public static Object toBody(Object value, Type type) {
+    JsonText text = toText(value, type);
+    return text == null ? null : text.tree();
+  }
+
+  /**
+   * Converts a method's arguments into a payload's body.
+   *
+   * @param values as {@link #toText(Object[], Type[])} takes them
+   * @param types as which the other side reads them
+   * @return null, a {@link JsonObject} or a {@link JsonArray}
+   * @deprecated {@link #toText(Object[], Type[])} keeps the digits of numbers, and builds no tree
+   */
+  @Deprecated
+  public static Object toBody(Object[] values, Type[] types) {
+    JsonText text = toText(values, types);
+    return text == null ? null : text.tree();
+  }
+
+  /**
+   * Returns how many values a body has.
+   *
+   * @param body of a payload
+   * @return the size of a JSON array, 1 for a JSON object, 0 for null and -1 for any other body
+   */
+  public static int count(Object body) {
+    JsonText json = textOf(body);
+    return body == null ? 0 : json == null ? -1 : json.isArray() ? json.size() : 1;
   }
 
   /**
    * Converts the body of a payload into values.
    *
-   * @param body what {@link #toBody(Object[], Type[])} returned on the other side
+   * @param body what {@link #toText(Object[], Type[])} returned on the other side, or its tree. An empty object also
+   *     stands for no values
    * @param types of the values
    * @return as many values as types
-   * @throws IllegalArgumentException when the body is something else
-   * @throws IllegalStateException when jackson-databind is not on the class path
+   * @throws IllegalArgumentException when the body is something else, or a value would change by its conversion
    */
   public static Object[] fromBody(Object body, Type... types) {
-    JsonArray json = body instanceof JsonArray array ? array
-        : body == null ? new JsonArray()
-        : body instanceof JsonObject && types.length == 1 ? new JsonArray().add(body) : null;
-    if (json == null || json.size() != types.length) {
+    JsonText json = textOf(body);
+    if (types.length == 0 && (body == null || json != null && json.size() == 0)) {
+      return new Object[0];
+    }
+    int count = count(json == null ? body : json);
+    if (count != types.length) {
       throw new IllegalArgumentException("expected " + types.length + " values as a JSON array, and got "
-          + (json == null ? "another body" : json.size()));
+          + (count < 0 ? "another body" : count));
     }
-    Object[] values = new Object[types.length];
-    for (int i = 0; i < types.length; i++) {
-      values[i] = fromValue(json.getValue(i), types[i]);
-    }
-    return values;
+    requireDatabind(types[0]);
+    return JacksonObjects.decodeAll(json, types);
+  }
+
+  private static JsonText textOf(Object body) {
+    return body instanceof JsonText text ? text
+        : body instanceof JsonObject object ? JsonText.of(object.toBuffer())
+        : body instanceof JsonArray array ? JsonText.of(array.toBuffer()) : null;
   }
 
   /**
    * Converts a JSON value into an object.
    *
-   * @param json a value as {@link JsonArray#getValue} returns it
+   * @param json a value as {@link JsonArray#getValue} returns it, or a {@link JsonText}
    * @param type the object's type, perhaps generic
-   * @return the object, or null
+   * @return the object; for null an empty {@link java.util.Optional} if that is the type, and otherwise null
    * @throws IllegalArgumentException when the value is no JSON of this type
-   * @throws IllegalStateException when jackson-databind is not on the class path
    */
   public static Object fromValue(Object json, Type type) {
-    if (json == null) {
-      if (type instanceof Class<?> single && single.isPrimitive()) {
-        throw new IllegalArgumentException("null is no " + type);
-      }
-      return null;
+    if (json == null && type == Void.class) {
+      return null; // needs no Jackson
     }
     requireDatabind(type);
-    return JacksonObjects.fromJson(json, type);
+    if (json instanceof JsonText text) {
+      return JacksonObjects.decode(text.bytes(), type);
+    }
+    return type == Object.class ? json : JacksonObjects.decodeAll(
+        join(List.of(json == null ? NULL : JacksonObjects.toStored(json).getBytes())), new Type[] {type})[0];
   }
 
   /**
@@ -100,12 +162,16 @@ public final class JsonValues {
    * @param value any object that Jackson can write; not null
    * @param type as which the other side reads it
    * @return JSON without line ends, and one behind it
-   * @throws IllegalArgumentException when the object has no JSON form
-   * @throws IllegalStateException when jackson-databind is not on the class path
+   * @throws IllegalArgumentException when the object has no JSON form that can be read again
    */
   public static Buffer toLine(Object value, Type type) {
-    requireDatabind(type);
-    return JacksonObjects.toLine(value, type);
+    byte[] line = write(value, type, false);
+    for (int i = 0; i < line.length; i++) {
+      if (line[i] == '\n') { // between two tokens, where an application writes raw JSON: within text it is escaped
+        line[i] = ' ';
+      }
+    }
+    return JsonText.of(Buffer.buffer(line.length + 1).appendBytes(line).appendByte((byte) '\n')).bytes();
   }
 
   /**
@@ -115,25 +181,26 @@ public final class JsonValues {
    * @param type the object's type, perhaps generic
    * @return the object; not null
    * @throws IllegalArgumentException when the text is no JSON of this type, or null
-   * @throws IllegalStateException when jackson-databind is not on the class path
    */
   public static Object fromLine(Buffer line, Type type) {
     requireDatabind(type);
-    Object value;
-    try {
-      value = JacksonObjects.decode(line, type);
-    } catch (DecodeException e) {
-      throw new IllegalArgumentException(e.getMessage(), e);
-    }
+    Object value = JacksonObjects.decode(line, type);
     if (value == null) {
       throw new IllegalArgumentException("JSON null has no value");
     }
     return value;
   }
 
-  private static Object toJson(Object value, Type type, boolean sorted) {
+  /**
+   * Checks that Jackson can read values of a type.
+   *
+   * @param type perhaps generic
+   * @param written whether Jackson also writes the values, and must read what it writes
+   * @throws IllegalArgumentException with the class within the type that cannot be read, and the reason
+   */
+  public static void requireReadable(Type type, boolean written) {
     requireDatabind(type);
-    return JacksonObjects.toJson(value, type, sorted);
+    ReadableTypes.check(type, written);
   }
 
   /** Throws unless objects can be JSON here: {@link JacksonObjects} must not be touched then. */

@@ -1,7 +1,11 @@
 package io.borough.error;
 
+import com.fasterxml.jackson.core.util.JsonParserDelegate;
 import io.vertx.core.json.DecodeException;
 import io.vertx.core.json.JsonObject;
+import io.vertx.core.json.jackson.JacksonCodec;
+import java.io.IOException;
+import java.math.BigDecimal;
 import java.nio.charset.StandardCharsets;
 import java.util.Objects;
 
@@ -118,7 +122,22 @@ public final class HandlerException extends BoroughException {
    * @return a new object at each call; null when the handler gave none
    */
   public JsonObject body() {
-    return body == null ? null : new JsonObject(body);
+    return body == null ? null : decode(body);
+  }
+
+  /** Decodes JSON without rounding it: a number that a double would change is a decimal, as in a payload's body. */
+  private static JsonObject decode(String text) {
+    return (JsonObject) JacksonCodec.fromParser(new JsonParserDelegate(JacksonCodec.createParser(text)) {
+      @Override
+      public Number getNumberValue() throws IOException {
+        Number number = super.getNumberValue();
+        if (!(number instanceof Double rounded)) {
+          return number;
+        }
+        BigDecimal exact = new BigDecimal(getText());
+        return rounded.isInfinite() || exact.compareTo(BigDecimal.valueOf(rounded)) != 0 ? exact : number;
+      }
+    }, Object.class);
   }
 
   /**
@@ -152,7 +171,7 @@ public final class HandlerException extends BoroughException {
   /** Returns the failure in the text of a reply of the plain event bus. */
   static HandlerException ofReply(String text, Throwable cause) {
     try {
-      JsonObject json = new JsonObject(text);
+      JsonObject json = decode(text);
       JsonObject body = json.getJsonObject("body");
       return new HandlerException(json.getInteger("status"), json.getString("code"), json.getString("message"),
           body == null ? null : body.encode(), cause, true);

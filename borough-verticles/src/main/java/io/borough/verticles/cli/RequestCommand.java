@@ -3,10 +3,11 @@ package io.borough.verticles.cli;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.borough.codec.JsonText;
 import io.vertx.core.MultiMap;
+import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.json.DecodeException;
-import io.vertx.core.json.Json;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.util.List;
@@ -98,8 +99,8 @@ final class RequestCommand extends PartitionCommand {
     Object body;
     if (type.startsWith(JSON) && bytes.length > 0) {
       try {
-        body = Json.decodeValue(new String(bytes, UTF_8));
-      } catch (DecodeException e) {
+        body = JsonText.of(Buffer.buffer(bytes)).tree();
+      } catch (IllegalArgumentException | DecodeException e) {
         throw new CommandException(ExitCodes.FAILED,
             "the reply has the content type JSON but is not JSON: " + e.getMessage(), e);
       }

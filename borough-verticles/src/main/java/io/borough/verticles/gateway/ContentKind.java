@@ -1,12 +1,12 @@
 package io.borough.verticles.gateway;
 
+import io.borough.ServiceActor;
+import io.borough.codec.JsonText;
 import io.borough.error.ErrorCode;
 import io.borough.error.Failures;
 import io.vertx.core.buffer.Buffer;
-import io.vertx.core.json.DecodeException;
-import io.vertx.core.json.Json;
-import io.vertx.core.json.JsonArray;
-import io.vertx.core.json.JsonObject;
+import io.vertx.core.http.HttpHeaders;
+import io.vertx.core.http.HttpServerRequest;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.Charset;
@@ -23,13 +23,28 @@ enum ContentKind {
   BYTES;
 
   private static final String CHARSET = "charset=";
+  private static final String FORM = "application/x-www-form-urlencoded";
+
+  /**
+   * Returns the content type by which the body of a request to a handler is read, or null. A call of a service has JSON
+   * also under the type of a form, which {@code curl -d} sends: no web page's form can set the method's header.
+   */
+  static String contentType(HttpServerRequest request) {
+    String given = request.getHeader(HttpHeaders.CONTENT_TYPE);
+    return given != null && mediaType(given).equals(FORM) && request.headers().contains(ServiceActor.METHOD)
+        ? HttpResponses.JSON : given;
+  }
+
+  private static String mediaType(String contentType) {
+    return contentType.split(";", 2)[0].trim().toLowerCase(Locale.ROOT);
+  }
 
   /** Returns the kind of a content type; null counts as bytes. */
   static ContentKind of(String contentType) {
     if (contentType == null) {
       return BYTES;
     }
-    String type = contentType.split(";", 2)[0].trim().toLowerCase(Locale.ROOT);
+    String type = mediaType(contentType);
     return type.equals("application/json") || type.endsWith("+json") ? JSON : type.startsWith("text/") ? TEXT : BYTES;
   }
 
@@ -47,11 +62,11 @@ enum ContentKind {
     };
   }
 
-  private static Object json(Buffer bytes) {
+  private static JsonText json(Buffer bytes) {
     try {
-      Object value = bytes.length() == 0 ? null : Json.decodeValue(bytes);
-      return value instanceof JsonObject || value instanceof JsonArray ? value : null;
-    } catch (DecodeException e) {
+      JsonText value = bytes.length() == 0 ? null : JsonText.compact(bytes);
+      return value != null && (value.isObject() || value.isArray()) ? value : null;
+    } catch (IllegalArgumentException e) {
       throw ErrorCode.INVALID_ARGUMENT.failure(
           "the body is not JSON: " + JsonArrayReader.firstLine(Failures.messageOf(e)));
     }

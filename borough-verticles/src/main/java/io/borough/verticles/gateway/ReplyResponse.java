@@ -50,7 +50,7 @@ final class ReplyResponse {
       if (body != null) {
         stream(body);
       } else {
-        whole(reply.body());
+        whole(reply.rawBody());
       }
     } catch (BoroughException | IllegalArgumentException e) {
       abandon(body);

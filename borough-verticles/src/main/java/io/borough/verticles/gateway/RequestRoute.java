@@ -53,7 +53,7 @@ final class RequestRoute {
   void request(HttpExchange exchange, PartitionRoutes.Target target) {
     target.parameters().end();
     HttpServerRequest request = exchange.request();
-    String contentType = request.getHeader(HttpHeaders.CONTENT_TYPE);
+    String contentType = ContentKind.contentType(request);
     ContentKind kind = ContentKind.of(contentType);
     if (isRead(request.getHeader(READ))) {
       read(exchange, target, kind, contentType);

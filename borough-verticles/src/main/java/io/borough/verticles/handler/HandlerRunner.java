@@ -65,7 +65,8 @@ final class HandlerRunner {
   void take(Inbound<HandlerRequest> inbound, LeaderHint leader) {
     setFunctionInstance(handlers.function());
     if (handlers.isEmpty()) {
-      inbound.fail(ErrorCode.NO_HANDLER.failure("node " + nodeId + " has no handler"));
+      inbound.fail(ErrorCode.NO_HANDLER.failure("node " + nodeId + " has no handler for partition \""
+          + inbound.message().partition() + "\"; " + client.describePatterns()));
       return;
     }
     take(inbound, leader, handlers);

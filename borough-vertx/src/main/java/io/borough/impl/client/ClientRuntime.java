@@ -46,6 +46,7 @@ import java.util.Objects;
  */
 public final class ClientRuntime {
   private static final double TURN_WRITES_SHARE = 0.25;
+  private static final int NAMED_PATTERNS = 20; // in a message
 
   private final BoroughOptions options;
   private final SizeLimits limits;
@@ -103,7 +104,7 @@ public final class ClientRuntime {
         options.getStream().getMaxPendingCalls());
     state = new OpenState(vertx, messenger, membership, routes, streams, router,
         new RequestClient(vertx, router, streams, limits.maxBatchBytes(),
-            partition -> membership.turnsOf(partition) != null), new ClientSessions(),
+            partition -> membership.turnsOf(partition) != null, this::describePatterns), new ClientSessions(),
         messenger.budget().account(TURN_WRITES_SHARE));
     stopped = false;
   }
@@ -231,6 +232,14 @@ public final class ClientRuntime {
   int shardOf(String partition) {
     Ring ring = routes().ring();
     return ring == null ? -1 : ring.shardOf(partition).shard().number();
+  }
+
+  /** Returns the cluster's patterns in words, for a caller whose partition matches none. */
+  public String describePatterns() {
+    List<String> patterns = membership().patterns();
+    return patterns.isEmpty() ? "the cluster has no patterns"
+        : "the cluster's patterns are " + patterns.subList(0, Math.min(NAMED_PATTERNS, patterns.size()))
+            + (patterns.size() > NAMED_PATTERNS ? " and " + (patterns.size() - NAMED_PATTERNS) + " more" : "");
   }
 
   /** Returns a failed future, on the caller's context while the node is open. */

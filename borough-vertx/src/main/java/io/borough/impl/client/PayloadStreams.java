@@ -72,7 +72,7 @@ public final class PayloadStreams {
 
   /** Encodes a payload's body and headers as they are now, without its streams. Fails as {@link #send} does. */
   public PayloadParts encode(Payload payload) {
-    BodyCodec.Encoded body = encoded(payload.body());
+    BodyCodec.Encoded body = encoded(payload.rawBody());
     return new PayloadParts(body.kind(), body.typeName(), body.bytes(), headers(payload.headers()), List.of());
   }
 
@@ -101,7 +101,8 @@ public final class PayloadStreams {
 
   /** Decodes a payload that the other side sent. Its streams are paused. */
   public Payload receive(PayloadParts parts) {
-    Object body = BodyCodec.decode((byte) parts.kind(), parts.typeName(), parts.body()); // before any stream is taken
+    // A body that cannot be decoded fails before any stream is taken.
+    Object body = BodyCodec.decodeKeepingText((byte) parts.kind(), parts.typeName(), parts.body());
     MultiMap headers = MultiMap.caseInsensitiveMultiMap();
     parts.headers().forEach(header -> headers.add(header.name(), header.value()));
     Map<String, ReadStream<Buffer>> streams = new LinkedHashMap<>();

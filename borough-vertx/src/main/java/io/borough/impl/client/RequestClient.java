@@ -26,6 +26,7 @@ import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 
 /** Sends requests to partitions' handlers. Thread: any. */
 final class RequestClient {
@@ -36,6 +37,7 @@ final class RequestClient {
   private final StreamTransport transport;
   private final int maxBodyBytes;
   private final Predicate<String> hasTurns;
+  private final Supplier<String> patterns;
   private final UUID id = UUID.randomUUID(); // with a number it is the id of a request
   private final AtomicLong requests = new AtomicLong();
 
@@ -43,9 +45,11 @@ final class RequestClient {
    * Makes a client.
    *
    * @param hasTurns tells whether turns answer the requests to a partition
+   * @param patterns describes the cluster's patterns
    */
   RequestClient(Vertx vertx, RequestRouter router, StreamTransport transport, int maxBodyBytes,
-      Predicate<String> hasTurns) {
+      Predicate<String> hasTurns, Supplier<String> patterns) {
+    this.patterns = patterns;
     this.vertx = vertx;
     this.hasTurns = hasTurns;
     this.router = router;
@@ -63,7 +67,7 @@ final class RequestClient {
     }
     if (options.isRead() && !hasTurns.test(partition)) {
       return CallerContext.failed(vertx, ErrorCode.NO_HANDLER.failure(
-          "no node has actors for partition " + partition + ", and only actors answer reads"));
+          "no node has actors for partition " + partition + ", and only actors answer reads; " + patterns.get()));
     }
     Payload sent = headed(payload == null ? Payload.of(null) : payload, options);
     Sending sending = new Sending(partition, sent, requestId, !named.isEmpty(), options.isRead(), chain);
@@ -97,7 +101,7 @@ final class RequestClient {
     options.getHeaders().forEach(header -> headers.set(header.getKey(), header.getValue()));
     Map<String, ReadStream<Buffer>> streams = new LinkedHashMap<>();
     payload.streamNames().forEach(name -> streams.put(name, payload.stream(name)));
-    return Payload.received(payload.body(), headers, streams);
+    return Payload.received(payload.rawBody(), headers, streams);
   }
 
   /**

@@ -136,6 +136,11 @@ public final class Membership implements LiveNodes {
     return known.patternOf(partition);
   }
 
+  /** Returns the patterns for which a live node has turns or handlers, sorted. */
+  public List<String> patterns() {
+    return known.patterns();
+  }
+
   /** Returns this node's announcement, or null before {@link #setSelf}. */
   public NodeAnnouncement self() {
     return self;

@@ -9,6 +9,7 @@ import java.util.Collection;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
@@ -89,6 +90,10 @@ final class MembershipView {
   /** Returns the longest pattern of a partition for which some node has turns or handlers, or null. */
   String patternOf(String partition) {
     return patterns.isEmpty() ? null : NamePattern.longest(patterns, partition);
+  }
+
+  List<String> patterns() {
+    return patterns.stream().sorted().toList();
   }
 
   Collection<NodeAnnouncement> all() {

@@ -1,6 +1,7 @@
 package io.borough.impl.message;
 
 import io.borough.codec.BodyCodec;
+import io.borough.codec.Codec;
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.error.HandlerException;
@@ -161,7 +162,7 @@ public sealed interface HandlerMessages extends RecordMessage {
 
     /** Returns the exception for the caller. */
     public BoroughException toException() {
-      JsonObject json = body == null ? null : new JsonObject(body);
+      JsonObject json = body == null ? null : Codec.json().decode(Buffer.buffer(body));
       return json != null && reason.equals(ErrorCode.REPLY_HAD_STREAMS.name()) && json.containsKey(STORED_BODY)
           ? RejectedException.replyHadStreams(text, json.getBuffer(STORED_BODY))
           : HandlerException.received(status, reason, text, json);

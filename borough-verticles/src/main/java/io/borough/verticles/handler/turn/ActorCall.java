@@ -187,7 +187,7 @@ final class ActorCall {
       streams.discard(payload);
       throw e;
     }
-    replyParts = payload.body() instanceof Buffer field // the only body that is its own encoding
+    replyParts = payload.rawBody() instanceof Buffer field // the only body that is its own encoding
         ? new PayloadParts(parts.kind(), parts.typeName(), field.copy(), parts.headers(), List.of()) : parts;
     hold(bytes);
     Map<String, ReadStream<Buffer>> ofReply = new LinkedHashMap<>();
