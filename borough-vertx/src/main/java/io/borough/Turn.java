@@ -107,11 +107,18 @@ public interface Turn extends ReadTurn {
 
   /**
    * Calls a handler when the turn has taken effect: the place to tell others of it, such as the readers of an
-   * earlier reply's stream. It is not called when the turn fails, and may not be called when the node is lost.
+   * earlier reply's stream. The handler is called <b>at most once</b>, and never for a turn that has not taken effect.
+   * What must happen in any case needs a {@link #setTimer(String, Duration, Payload) timer}.
    *
-   * @param handler called once on the actor's context, before the reply is sent, perhaps while a later turn is open;
-   *     gets the revision of what the turn has written, or 0 when that is nothing. When it awaits a future on a virtual
-   *     thread, the reply does not wait for it
+   * <p>When the outcome of the turn's write is unknown at first, because followers pause or the leader changes, the
+   * handler is called late: when this node's replica applies the write. The actor has been deactivated by then, and the
+   * caller may have its reply. The handler is not called at all, though the turn may take effect, when this node stops
+   * or the actors are undeployed before that, when the replica is closed or gets the write as part of a snapshot, and
+   * when it has not applied the write within a minute.
+   *
+   * @param handler called on the actor's context, before the reply is sent unless it is called late, perhaps while a
+   *     later turn is open; gets the revision of what the turn has written, or 0 when that is nothing. When it awaits a
+   *     future on a virtual thread, the reply does not wait for it
    * @return this
    */
   Turn onCommit(Handler<Long> handler);

@@ -87,6 +87,11 @@ final class HttpExchange {
     isOperatorCall = needed == Permission.OPERATE;
   }
 
+  /** Returns the name of the partition that the request is about, or null. */
+  String partition() {
+    return partition;
+  }
+
   /** Returns whether the request may change the cluster. */
   boolean isOperatorCall() {
     return isOperatorCall;

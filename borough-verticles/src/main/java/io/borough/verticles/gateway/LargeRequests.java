@@ -10,7 +10,9 @@ import io.vertx.core.net.impl.ConnectionBase;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
@@ -18,12 +20,16 @@ import java.util.function.Supplier;
  * Makes large requests wait for room in a {@link CongestionWindow}, so that small requests and the nodes' signs of life
  * do not wait behind them. A request that has waited for half of its time fails with {@code OVERLOADED}.
  *
+ * <p>The writes of one partition can fill the window while they wait for a turn. So while the large requests are those
+ * of a few partitions, one request of another partition passes them.
+ *
  * <p>Belongs to the event loop. Bound: the open requests of the gateway.
  */
 final class LargeRequests {
   /** Smaller requests are not held back. */
   static final int LARGE_BYTES = 64 * 1_024;
 
+  private static final int FEW_PARTITIONS = 8;
   private static final long LOOK_MS = 10;
   private static final long READ_BYTES = 1 << 20; // of the bodies that are let in at each look, and at each end
   private static final long ONE_READ_BYTES = 64 * 1_024; // of a body, which may have come with its head
@@ -34,6 +40,7 @@ final class LargeRequests {
   private final CongestionWindow window = new CongestionWindow(System.nanoTime());
   private final Deque<Waiting> ready = new ArrayDeque<>();
   private final Deque<Waiting> unread = new ArrayDeque<>(); // their bodies wait in their connections
+  private final Map<String, Integer> partitions = new HashMap<>(); // the number of their waiting and open requests
   private long openBytes;
   private long pausedUntilNanos = System.nanoTime();
   private long readFromNanos = pausedUntilNanos;
@@ -50,7 +57,7 @@ final class LargeRequests {
    * so that a slow client holds up nobody. For HTTP/1.1, where the connection has no other request.
    */
   Future<Void> mayRead(HttpExchange exchange, long bytes, ByteBudget.Account budget) {
-    if (unread.isEmpty() && isNext(exchange)) {
+    if (unread.isEmpty() && isNext(exchange) || mayPass(exchange)) {
       return Future.succeededFuture();
     }
     if (!budget.tryReserve(ONE_READ_BYTES)) {
@@ -60,12 +67,22 @@ final class LargeRequests {
     ChannelConfig socket = ((ConnectionBase) exchange.request().connection()).channel().config();
     boolean wasReading = socket.isAutoRead();
     socket.setAutoRead(false); // Vert.x would read most of a megabyte of a paused body, which no budget counts
+    count(exchange, 1);
     return await(unread, exchange, bytes).andThen(waited -> {
+      count(exchange, -1);
       budget.release(ONE_READ_BYTES);
       if (wasReading) {
         socket.setAutoRead(true);
       }
     });
+  }
+
+  private boolean mayPass(HttpExchange exchange) {
+    return !partitions.isEmpty() && partitions.size() < FEW_PARTITIONS && !partitions.containsKey(exchange.partition());
+  }
+
+  private void count(HttpExchange exchange, int change) {
+    partitions.merge(exchange.partition(), change, (before, added) -> before + added == 0 ? null : before + added);
   }
 
   private boolean isNext(HttpExchange exchange) {
@@ -85,8 +102,10 @@ final class LargeRequests {
     if (bytes < LARGE_BYTES) {
       return work.get();
     }
-    return ready.isEmpty() && fits(bytes) ? begin(bytes, work)
-        : await(ready, exchange, bytes).compose(admitted -> begin(bytes, work));
+    boolean begins = ready.isEmpty() && fits(bytes) || mayPass(exchange);
+    count(exchange, 1);
+    return (begins ? begin(bytes, work) : await(ready, exchange, bytes).compose(admitted -> begin(bytes, work)))
+        .andThen(done -> count(exchange, -1));
   }
 
   private boolean fits(long bytes) {

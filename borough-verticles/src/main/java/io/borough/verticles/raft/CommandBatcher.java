@@ -7,6 +7,7 @@ import io.borough.impl.command.CommandView;
 import io.borough.impl.command.WriteId;
 import io.borough.impl.message.RaftMessages.BeginTurn;
 import io.borough.impl.message.RaftMessages.EndTurn;
+import io.borough.impl.message.RaftMessages.TurnOutcomeRequest;
 import io.borough.impl.message.RaftMessages.WriteRequest;
 import io.borough.impl.topology.FeatureLevel;
 import io.borough.impl.transport.Inbound;
@@ -32,6 +33,9 @@ import java.util.function.LongSupplier;
  * so that only what replicas can apply is proposed. Thread: the event loop. Bounds: waiting commands and bytes,
  * commands and bytes of an entry, entries in flight.
  *
+ * <p>One partition may take all the room for waiting writes while no other needs any. When there is none, a write takes
+ * the place of the last write of a partition that has more: see {@link WriteShares}.
+ *
  * @see "docs/decisions/0003-group-commit.md"
  */
 final class CommandBatcher {
@@ -55,7 +59,9 @@ final class CommandBatcher {
   private final Consumer<InFlightEntry> proposer;
   private final ArrayDeque<Waiting> queue = new ArrayDeque<>();
   private final Set<InFlightEntry> openEntries = new HashSet<>();
-  private final PartitionGates gates = new PartitionGates();
+  private final WriteShares shares;
+  private final PartitionGates gates;
+  private final TurnOutcomes outcomes = new TurnOutcomes();
   private long queuedBytes;
   private long queuedWrites; // so far: the number of the last write
 
@@ -75,6 +81,8 @@ final class CommandBatcher {
     maxQueuedBytes = Math.min(options.getMaxQueuedBytes(),
         Math.max(options.getMaxEntryBytes(), Runtime.getRuntime().maxMemory() / QUEUE_HEAP_SHARE));
     maxEntriesInFlight = options.getMaxEntriesInFlight();
+    shares = new WriteShares(maxQueuedCommands, maxQueuedBytes);
+    gates = new PartitionGates(shares);
     this.features = features;
     this.clockAllows = clockAllows;
     this.proposer = proposer;
@@ -90,19 +98,24 @@ final class CommandBatcher {
       WriteId id = write.message().id();
       byte[] command = write.message().command();
       boolean direct = write.message().turn() == 0;
-      checkRoom(CommandBatch.lengthOf(id, command.length), direct); // first, because reading the command costs more
+      checkSize(CommandBatch.lengthOf(id, command.length)); // first, because reading the command costs more
       CommandView checked = CommandView.checked(command);
       int bytes = sizeOf(checked, id, command.length);
-      checkRoom(bytes, direct);
+      checkSize(bytes);
       if (direct) {
         DirectWriteCheck.check(checked, maxEntryBytes);
       }
+      String partition = checked.partition();
+      if (!makeRoom(partition, bytes, direct)) {
+        throw overloaded();
+      }
       if (gates.admits(write, checked)) {
-        queue.add(new Waiting(write, bytes, ++queuedWrites));
-        queuedBytes += bytes;
+        Waiting waiting = new Waiting(write, partition, bytes, ++queuedWrites);
+        queue.add(waiting);
+        count(waiting, 1);
         gates.queued(checked, queuedWrites, direct);
         if (!direct) {
-          gates.written(checked.partition(), write.message().nextMs()).forEach(this::add);
+          gates.written(partition, write.message().nextMs()).forEach(this::add);
         }
       }
     } catch (BoroughException e) {
@@ -130,8 +143,8 @@ final class CommandBatcher {
    * shard's time and revision are read when the turn has waited.
    */
   void begin(Inbound<BeginTurn> turn, LongSupplier nowMs, LongSupplier revision) {
-    if (gates.held() + queue.size() >= maxQueuedCommands) {
-      turn.fail(ErrorCode.OVERLOADED.failure(queue.size() + " writes are waiting already"));
+    if (!makeRoom(turn.message().partition(), 0, false)) {
+      turn.fail(overloaded());
       return;
     }
     gates.begin(turn, oldestWrite(), nowMs, revision);
@@ -144,6 +157,15 @@ final class CommandBatcher {
    */
   void end(Inbound<EndTurn> turn, long term) {
     gates.end(turn, term).forEach(this::add);
+  }
+
+  /** Answers when this replica has applied a turn's write that had failed with an unknown outcome. */
+  void outcome(Inbound<TurnOutcomeRequest> question) {
+    if (!outcomes.has(question.message())) { // its deadline may have passed in an entry that is still in flight
+      long turn = question.message().turn();
+      openEntries.forEach(flight -> flight.noteTurns(write -> write.message().turn() == turn, outcomes));
+    }
+    outcomes.answer(question);
   }
 
   /** Returns the number of the last direct write to each partition that was queued, as {@link PartitionGates} does. */
@@ -177,16 +199,50 @@ final class CommandBatcher {
     return (int) Math.min(Integer.MAX_VALUE / 2, Math.max(length, stored / MAX_GROWTH) + read);
   }
 
-  /** Refuses a write without room. What waits for a turn takes no room from the turn's own write. */
-  private void checkRoom(int bytes, boolean direct) {
+  private void checkSize(int bytes) {
     if (CommandBatch.HEADER_BYTES + bytes > maxEntryBytes) {
       throw ErrorCode.BATCH_TOO_LARGE.failure(
           "a write that counts as " + bytes + " bytes does not fit into a log entry of " + maxEntryBytes);
     }
-    if (queue.size() + (direct ? gates.held() : 0) >= maxQueuedCommands
+  }
+
+  /**
+   * Returns whether a write finds room, if need be in place of the writes of partitions that have more. What waits for
+   * a turn takes no room from the write of a turn.
+   */
+  private boolean makeRoom(String partition, int bytes, boolean direct) {
+    while (queue.size() + (direct ? gates.held() : 0) >= maxQueuedCommands
         || queuedBytes + (direct ? gates.heldBytes() : 0) + bytes > maxQueuedBytes) {
-      throw ErrorCode.OVERLOADED.failure(queue.size() + " writes of " + queuedBytes + " bytes are waiting already");
+      String larger = shares.largerThan(partition);
+      if (larger == null) {
+        return false;
+      }
+      Inbound<WriteRequest> held = gates.evictLast(larger);
+      (held != null ? held : evictLast(larger)).fail(overloaded());
     }
+    return true;
+  }
+
+  /** Removes the last queued write of a partition that has one. */
+  private Inbound<WriteRequest> evictLast(String partition) {
+    Iterator<Waiting> newestFirst = queue.descendingIterator();
+    Waiting last = newestFirst.next();
+    while (!last.partition().equals(partition)) {
+      last = newestFirst.next();
+    }
+    newestFirst.remove();
+    count(last, -1);
+    return last.write();
+  }
+
+  private void count(Waiting write, int change) {
+    queuedBytes += (long) change * write.bytes();
+    shares.count(write.partition(), change, write.bytes());
+  }
+
+  private BoroughException overloaded() {
+    return ErrorCode.OVERLOADED.failure(
+        waiting() + " writes of " + (queuedBytes + gates.heldBytes()) + " bytes are waiting already");
   }
 
   /** Proposes the queued writes, as far as entries may be in flight. */
@@ -231,8 +287,8 @@ final class CommandBatcher {
       if (bytes + size > maxEntryBytes) {
         break;
       }
+      count(queue.peek(), -1);
       Inbound<WriteRequest> write = queue.poll().write();
-      queuedBytes -= size;
       if (write.expiresWithin(RaftReplica.REPLY_MARGIN_MS)) {
         write.fail(waitedTooLong());
       } else {
@@ -246,6 +302,7 @@ final class CommandBatcher {
   /** Replies to every write of an applied entry, and proposes the writes that wait. */
   void applied(InFlightEntry flight) {
     openEntries.remove(flight);
+    flight.noteTurns(write -> write.expiresWithin(RaftReplica.REPLY_MARGIN_MS), outcomes);
     flight.reply();
     flush();
     gates.poll(oldestWrite());
@@ -254,6 +311,7 @@ final class CommandBatcher {
   /** Fails an entry that, as far as is known, was not applied, and proposes the writes that wait. */
   void failed(InFlightEntry flight, BoroughException failure) {
     openEntries.remove(flight);
+    flight.noteTurns(write -> flight.isAppended(), outcomes);
     flight.fail(failure);
     flush();
     gates.poll(oldestWrite());
@@ -265,6 +323,7 @@ final class CommandBatcher {
     List<Waiting> waiting = new ArrayList<>(queue);
     queue.clear();
     queuedBytes = 0;
+    shares.clear();
     waiting.forEach(each -> refusal.accept(each.write()));
   }
 
@@ -280,7 +339,7 @@ final class CommandBatcher {
       Waiting next = all.next();
       if (next.write().expiresWithin(RaftReplica.REPLY_MARGIN_MS)) {
         all.remove();
-        queuedBytes -= next.bytes();
+        count(next, -1);
         next.write().fail(waitedTooLong());
       }
     }
@@ -314,5 +373,5 @@ final class CommandBatcher {
   }
 
   /** A waiting write, the size that it counts as in an entry, and its place in the order of all writes. */
-  private record Waiting(Inbound<WriteRequest> write, int bytes, long number) {}
+  private record Waiting(Inbound<WriteRequest> write, String partition, int bytes, long number) {}
 }

@@ -12,7 +12,8 @@ import java.util.Set;
  *
  * <p>Paced, so that ordinary writes go on while millions of entries are due: after an entry that removes some, a pause
  * follows. While something is left due, the next entry removes more, up to a bound, and from there on the pauses get
- * shorter: a shard removes as much as is written to it.
+ * shorter: a shard removes as much as is written to it. A new leader for which callers wait ({@link InitialExpiry})
+ * removes at the fastest pace.
  *
  * <p>While anything expires, the log gets an entry at least once a minute. A replica that has come back hears the log's
  * clock by it, and can go on from there as the next leader. Thread: the event loop. Bound: one timer or one entry in
@@ -34,6 +35,7 @@ final class ExpiryDriver {
   /** How many entries are removed at once, and the pause after it. */
   private record Pace(int limit, long pauseMs) {
     private static final Pace FIRST = new Pace(FIRST_LIMIT, LONGEST_PAUSE_MS);
+    private static final Pace FASTEST = new Pace(LAST_LIMIT, SHORTEST_PAUSE_MS);
 
     Pace faster() {
       return limit < LAST_LIMIT ? new Pace(Math.min(LAST_LIMIT, 2 * limit), pauseMs)
@@ -76,7 +78,7 @@ final class ExpiryDriver {
     }
     planned.add(shard);
     if (waitMs <= 0) {
-      propose(shard, pace);
+      propose(shard, shard.isExpiring() ? Pace.FASTEST : pace);
     } else {
       timer.after(waitMs, () -> {
         planned.remove(shard);

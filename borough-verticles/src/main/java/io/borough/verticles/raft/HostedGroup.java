@@ -1,5 +1,6 @@
 package io.borough.verticles.raft;
 
+import io.borough.error.ErrorCode;
 import io.borough.impl.message.RaftMessages.GroupState;
 import io.borough.impl.message.RaftRole;
 import io.borough.impl.topology.FeatureLevel;
@@ -45,6 +46,7 @@ final class HostedGroup implements RaftReplica, LedShard {
   private final LogClock clock;
   private final LastLogEntry lastEntry;
   private final PreVotes preVotes = new PreVotes();
+  private final InitialExpiry initialExpiry = new InitialExpiry(this, System::nanoTime);
   private long ledTerm = NO_TERM; // the term in which this replica leads, as noted in the routes
   private boolean readingRole; // whether the executor is reading role and term
   private boolean steppingDown;
@@ -99,7 +101,13 @@ final class HostedGroup implements RaftReplica, LedShard {
 
   @Override
   public boolean mayWrite() {
-    return writable && mayPropose();
+    return writable && mayPropose() && !isExpiring();
+  }
+
+  @Override
+  public boolean isExpiring() {
+    RoleSnapshot role = role();
+    return role.ready() && initialExpiry.isPending(role.term());
   }
 
   void setWritable(boolean next) {
@@ -249,7 +257,7 @@ final class HostedGroup implements RaftReplica, LedShard {
   @Override
   public long servingTerm() {
     RoleSnapshot role = role();
-    return role.ready() ? role.term() : NO_TERM;
+    return role.ready() && !initialExpiry.isPending(role.term()) ? role.term() : NO_TERM;
   }
 
   @Override
@@ -274,7 +282,11 @@ final class HostedGroup implements RaftReplica, LedShard {
 
   @Override
   public void refuse(Inbound<?> message) {
-    leadership.refuse(this, message);
+    if (isExpiring()) {
+      message.fail(ErrorCode.NO_QUORUM.failure("shard " + shard + "'s new leader is removing what has expired"));
+    } else {
+      leadership.refuse(this, message);
+    }
   }
 
   Collection<RaftPeer> peers() {

@@ -10,7 +10,9 @@ import io.borough.impl.transport.Inbound;
 import io.borough.verticles.raft.read.RaftReplica;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.LongFunction;
+import java.util.function.Predicate;
 import org.apache.ratis.protocol.Message;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
@@ -30,9 +32,9 @@ final class InFlightEntry implements Message {
   private Runnable ended; // called once, on the event loop
   private final long firstWrite;
   private final long sentNanos = System.nanoTime();
+  private final CompletableFuture<List<CommandResult>> results = new CompletableFuture<>();
   private ByteString content;
   private volatile boolean appended;
-  private volatile List<CommandResult> results = List.of();
 
   /**
    * Makes an entry of writes.
@@ -97,9 +99,20 @@ final class InFlightEntry implements Message {
     return appended;
   }
 
-  /** Notes the results of the writes, in their order: this replica has applied the entry while it led. */
+  /** Notes the results of the writes, in their order; none when this replica will not apply the entry. */
   void setResults(List<CommandResult> outcomes) {
-    results = outcomes;
+    results.complete(outcomes);
+  }
+
+  /** Adds the writes of turns that match a condition to those whose outcomes may be asked for. */
+  void noteTurns(Predicate<Inbound<WriteRequest>> which, TurnOutcomes outcomes) {
+    int count = writes.size();
+    for (int i = 0; i < count; i++) {
+      int index = i;
+      if (writes.get(i).message().turn() != 0 && which.test(writes.get(i))) {
+        outcomes.add(writes.get(i).message(), results.thenApply(all -> all.size() == count ? all.get(index) : null));
+      }
+    }
   }
 
   /** Returns the place of the first write in the order of all writes; {@link Long#MAX_VALUE} without writes. */
@@ -115,7 +128,7 @@ final class InFlightEntry implements Message {
   /** Replies to every write of the applied entry. */
   void reply() {
     end();
-    List<CommandResult> outcomes = results;
+    List<CommandResult> outcomes = results.getNow(List.of());
     if (!writes.isEmpty() && outcomes.size() != writes.size()) {
       boolean refusedAsAWhole = outcomes.size() == 1 && outcomes.get(0).status() == CommandResult.Status.MALFORMED;
       fail(refusedAsAWhole ? malformed()

@@ -11,6 +11,9 @@ interface LedShard {
   /** Returns whether callers may write too, as {@link WriteHandler#poll} has found it last: not to a full disk. */
   boolean mayWrite();
 
+  /** Returns whether this node has just begun to lead, and serves nobody until it has removed what has expired. */
+  boolean isExpiring();
+
   /** See {@link io.borough.verticles.statemachine.ShardStore#nextExpiryMs}. */
   long nextExpiryMs();
 

@@ -40,12 +40,14 @@ final class PartitionGates {
   private final long[] lastWrites = new long[SLOTS]; // the number of the last write to a partition of the slot
   private final DirectWrites directWrites = new DirectWrites(); // those among them that no turn has made
   private final Map<String, Gate> gates = new HashMap<>();
+  private final WriteShares shares;
   private long turns;
   private int held;
   private long heldBytes;
 
   /** One partition with a turn that is open or about to begin. */
   private static final class Gate {
+    private final String partition;
     private final long turn;
     private final long term;
     private long deadlineNanos;
@@ -61,6 +63,7 @@ final class PartitionGates {
       this.nowMs = nowMs;
       this.revision = revision;
       this.directWrite = directWrite;
+      this.partition = begin.message().partition();
       this.turn = turn;
       this.term = begin.message().term();
       this.deadlineNanos = begin.deadlineNanos();
@@ -76,6 +79,15 @@ final class PartitionGates {
         waiting.reply(new TurnBegun(turn, directWrite, nowMs.getAsLong(), revision.getAsLong()));
       }
     }
+  }
+
+  /**
+   * Creates the gates of a shard without turns.
+   *
+   * @param shares counts the writes that are held back
+   */
+  PartitionGates(WriteShares shares) {
+    this.shares = shares;
   }
 
   /** Returns the number of writes that are held back. */
@@ -116,12 +128,23 @@ final class PartitionGates {
           MAX_HELD + " writes wait for a turn of partition " + command.partition()));
     } else {
       gate.writes.add(write);
-      count(write, 1);
+      count(gate, write, 1);
     }
     return false;
   }
 
-  private void count(Inbound<WriteRequest> write, int change) {
+  /** Removes the last write that is held back for a partition, or returns null. */
+  Inbound<WriteRequest> evictLast(String partition) {
+    Gate gate = gates.get(partition);
+    Inbound<WriteRequest> write = gate == null ? null : gate.writes.pollLast();
+    if (write != null) {
+      count(gate, write, -1);
+    }
+    return write;
+  }
+
+  private void count(Gate gate, Inbound<WriteRequest> write, int change) {
+    shares.count(gate.partition, change, write.message().command().length);
     held += change;
     heldBytes += (long) change * write.message().command().length;
   }
@@ -215,7 +238,7 @@ final class PartitionGates {
     if (gate == null) {
       return List.of();
     }
-    gate.writes.forEach(write -> count(write, -1));
+    gate.writes.forEach(write -> count(gate, write, -1));
     return new ArrayList<>(gate.writes);
   }
 
@@ -236,7 +259,7 @@ final class PartitionGates {
         gate.writes.removeIf(write -> {
           boolean expired = write.expiresWithin(marginMs);
           if (expired) {
-            count(write, -1);
+            count(gate, write, -1);
             late.accept(write);
           }
           return expired;

@@ -19,6 +19,7 @@ import io.borough.impl.message.RaftMessages.ReplicaDiverged;
 import io.borough.impl.message.RaftMessages.ReplicaRequest;
 import io.borough.impl.message.RaftMessages.SnapshotPartsRequest;
 import io.borough.impl.message.RaftMessages.TransferLeader;
+import io.borough.impl.message.RaftMessages.TurnOutcomeRequest;
 import io.borough.impl.message.RaftMessages.WriteRequest;
 import io.borough.impl.message.Service;
 import io.borough.impl.message.StorageMessages.PartitionsRequest;
@@ -246,6 +247,7 @@ public final class RaftVerticle extends VerticleBase {
           .on(WriteRequest.class, writes::write)
           .on(BeginTurn.class, writes::begin)
           .on(EndTurn.class, writes::end)
+          .on(TurnOutcomeRequest.class, writes::outcome)
           .on(ReadRequest.class, reads::read)
           .on(ScanOpen.class, reads::openScan)
           .on(ConfirmReads.class, reads::confirm)
@@ -316,6 +318,9 @@ public final class RaftVerticle extends VerticleBase {
       if (leadership.refresh(group)) {
         writes.leaderLost(group);
         reads.barrier().leaderLost(group);
+      }
+      if (group.isExpiring()) { // its callers wait for that
+        expiries.poll(group);
       }
       if (group.isClosed()) {
         reads.barrier().closed(group);

@@ -46,6 +46,7 @@ final class ShardStateMachine extends GroupStateMachine {
   private static final long MAX_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(60);
   private static final long NOBODY = Long.MAX_VALUE;
 
+  private final AppendedEntries appended = new AppendedEntries();
   private final ShardId shard;
   private final ShardStores stores;
   private final SnapshotSchedule schedule;
@@ -126,6 +127,7 @@ final class ShardStateMachine extends GroupStateMachine {
   public TransactionContext preAppendTransaction(TransactionContext transaction) {
     if (transaction.getClientRequest().getMessage() instanceof InFlightEntry entry) {
       entry.markAppended();
+      appended.add(transaction);
     }
     return transaction;
   }
@@ -139,10 +141,7 @@ final class ShardStateMachine extends GroupStateMachine {
     if (hasFailed()) {
       return CompletableFuture.failedFuture(new IOException("the replica of shard " + shard + " has failed"));
     }
-    RaftClientRequest request = transaction.getClientRequest(); // null when this replica did not propose the entry
-    if (request != null && request.getMessage() instanceof InFlightEntry proposed) {
-      proposed.setResults(outcomes);
-    }
+    appended.applied(entry.getTerm(), entry.getIndex(), outcomes);
     return CompletableFuture.completedFuture(Message.EMPTY);
   }
 

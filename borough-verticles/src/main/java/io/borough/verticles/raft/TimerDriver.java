@@ -11,29 +11,31 @@ import io.borough.impl.transport.Messenger;
 import io.borough.impl.wire.WireMessage;
 import io.borough.verticles.statemachine.ShardStore;
 import io.vertx.core.Future;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
-import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
-import java.util.Set;
 
 /**
- * Makes the timers of the shards that this node leads run their turns when they are due, the oldest first. Their time
- * is that of the voters' clocks: the log's clock with its lag, which can be hours for days after an outage.
+ * Makes the timers of the shards that this node leads run their turns when they are due. Their time is that of the
+ * voters' clocks: the log's clock with its lag, which can be hours for days after an outage.
+ *
+ * <p>A partition has one batch of timers open, its oldest, and {@link DueTimerQueue} has the partitions take turns. So
+ * a partition whose timers do not end takes one place, however many it has.
  *
  * <p>Paced, so that requests go on while millions of timers are due after a night without a cluster: a shard begins at
- * most {@link #MAX_ROUND} of them in {@link #ROUND_MS}. A timer that was refused, because its node has no actors yet or
- * too many requests, comes again after {@link #AGAIN_MS}, or later when many are: they must leave time to those behind
- * them. What a turn has done is stored with its timer, not here: this class may forget everything at any time.
+ * most {@link #ROUND_BATCHES} batches in {@link #ROUND_MS}. While no partition has to wait for that, the batches share
+ * {@link #ROUND_FOLLOWERS} further timers, which are cheaper because they are pipelined. A batch that was refused, for
+ * example because its node has no actors yet, comes again after {@link #AGAIN_MS}. What a turn has done is stored with
+ * its timer, not here: this class may forget everything at any time.
  *
- * <p>Thread: the event loop. Bounds for each shard: {@link #MAX_RUNNING} turns, {@link #MAX_REFUSED} timers that were
- * refused, and one timer or one read.
+ * <p>Thread: the event loop. Bounds for each shard: those of its queue, and one read.
  */
 final class TimerDriver {
-  static final int MAX_ROUND = 64;
-  static final long ROUND_MS = 128; // 500 timers a second; their writes share entries, and other writes have the rest
-  static final int MAX_RUNNING = 128;
-  static final int MAX_REFUSED = 1_000;
+  static final int ROUND_BATCHES = 64;
+  static final int ROUND_FOLLOWERS = 192;
+  static final long ROUND_MS = 128; // 500 batches and 2,000 timers a second; other writes have the rest of the log
   static final long AGAIN_MS = 1_000;
   private static final long READ_MS = 10_000;
   private static final long FIRE_MS = 60_000; // to wait for other turns of the partition, and to run for 30 s
@@ -55,9 +57,7 @@ final class TimerDriver {
   private final ExpiryDriver.Scheduler timer;
   private final Services services;
   private final long lookMs;
-  private final Set<LedShard> planned = new HashSet<>(); // whose due timers are about to be read
-  private final Map<LedShard, Set<DueTimer>> running = new HashMap<>(); // with those that were refused
-  private final Map<LedShard, Integer> refused = new HashMap<>(); // how many of them are not to come again yet
+  private final Map<LedShard, ShardTimers> shards = new HashMap<>(); // whose timers are due, or about to be
   private final TimerStats stats = new TimerStats();
 
   /**
@@ -73,8 +73,20 @@ final class TimerDriver {
 
   /** Plans the timers that are due before the next call. Those that are set meanwhile wait for that call. */
   void poll(LedShard shard) {
-    if (!planned.contains(shard)) {
-      plan(shard, 0);
+    long nextMs = shard.nextTimerMs();
+    if (nextMs == ShardStore.NEVER || shards.containsKey(shard) || !shard.mayWrite()) {
+      return;
+    }
+    long waitMs = nextMs - nowMs(shard);
+    if (waitMs > lookMs) {
+      return;
+    }
+    ShardTimers timers = new ShardTimers(shard);
+    shards.put(shard, timers);
+    if (waitMs <= 0) {
+      timers.beginRound();
+    } else {
+      timer.after(waitMs, timers::beginRound);
     }
   }
 
@@ -84,31 +96,14 @@ final class TimerDriver {
   }
 
   /** Measures how far the timers of a node's shards are behind. */
-  void measure(Collection<? extends LedShard> shards) {
+  void measure(Collection<? extends LedShard> hosted) {
     long lateMs = 0;
-    for (LedShard shard : shards) {
+    for (LedShard shard : hosted) {
       if (shard.nextTimerMs() != ShardStore.NEVER && shard.mayPropose()) {
         lateMs = Math.max(lateMs, nowMs(shard) - shard.nextTimerMs());
       }
     }
-    stats.set(running.values().stream().mapToInt(Set::size).sum(), lateMs);
-  }
-
-  private void plan(LedShard shard, long pauseMs) {
-    long nextMs = shard.nextTimerMs();
-    if (nextMs == ShardStore.NEVER || !shard.mayWrite()) {
-      return;
-    }
-    long waitMs = Math.max(pauseMs, nextMs - nowMs(shard));
-    if (waitMs > Math.max(lookMs, pauseMs)) {
-      return;
-    }
-    planned.add(shard);
-    if (waitMs <= 0) {
-      begin(shard);
-    } else {
-      timer.after(waitMs, () -> begin(shard));
-    }
+    stats.set(shards.values().stream().mapToInt(each -> each.queue.size()).sum(), lateMs);
   }
 
   /** Returns the time by which timers run. A lag that the log says too large does not have them run early. */
@@ -118,51 +113,109 @@ final class TimerDriver {
     return LogEntry.timersMs(shard.clockMs(), lagMs == null ? saidMs : Math.min(saidMs, lagMs));
   }
 
-  private void begin(LedShard shard) {
-    Set<DueTimer> open = running.getOrDefault(shard, Set.of());
-    int waiting = refused.getOrDefault(shard, 0);
-    if (open.size() - waiting > MAX_RUNNING - MAX_ROUND || waiting > MAX_REFUSED - MAX_RUNNING || !shard.mayWrite()) {
-      again(shard);
-      return;
+  /** The rounds of one shard, from its first due timer until it has none. */
+  private final class ShardTimers {
+    private final LedShard shard;
+    private final DueTimerQueue queue;
+    private int batches; // that may still begin in this round
+    private int followers; // the timers that these batches may have behind their first ones
+    private boolean frontIsDue; // new timers have not been looked for in this round
+    private boolean frontWasLast;
+    private boolean reading;
+    private boolean readFailed; // in this round
+    private boolean over;
+
+    ShardTimers(LedShard shard) {
+      this.shard = shard;
+      this.queue = new DueTimerQueue(shard.shard());
     }
-    long nowMs = nowMs(shard);
-    DueTimersRequest due = new DueTimersRequest(shard.shard(), nowMs, open.size() + MAX_ROUND);
-    services.<DueTimers>request(due, READ_MS)
-        .onSuccess(found -> found.timers().forEach(each -> fire(shard, each, nowMs)))
-        .onComplete(done -> again(shard));
-  }
 
-  private void again(LedShard shard) {
-    planned.remove(shard);
-    plan(shard, ROUND_MS);
-  }
-
-  private void fire(LedShard shard, DueTimer due, long nowMs) {
-    if (!running.computeIfAbsent(shard, first -> new HashSet<>()).add(due)) {
-      return;
+    void beginRound() {
+      batches = ROUND_BATCHES;
+      followers = ROUND_FOLLOWERS;
+      frontIsDue = true;
+      readFailed = false;
+      timer.after(ROUND_MS, this::endRound);
+      proceed();
     }
-    FireTimer message = new FireTimer(shard.shard(), due.partition(), due.id(), due.atMs(), nowMs);
-    services.<TimerFired>request(message, FIRE_MS)
-        .onSuccess(fired -> {
-          stats.ended(shard.shard(), due, fired.failures() >= Timer.STUCK_FAILURES);
-          ended(shard, due);
-        })
-        .onFailure(cause -> refused(shard, due));
-  }
 
-  private void refused(LedShard shard, DueTimer due) {
-    int waiting = refused.merge(shard, 1, Integer::sum);
-    timer.after(AGAIN_MS * (1 + waiting / MAX_RUNNING), () -> {
-      refused.computeIfPresent(shard, (led, count) -> count == 1 ? null : count - 1);
-      ended(shard, due);
-    });
-  }
+    private void endRound() {
+      boolean clockWasSetBack = nowMs(shard) < queue.readUpToMs() - ROUND_MS;
+      if (!shard.mayWrite() || clockWasSetBack || queue.isEmpty() && !reading) {
+        over = true;
+        shards.remove(shard);
+        poll(shard);
+      } else {
+        beginRound();
+      }
+    }
 
-  private void ended(LedShard shard, DueTimer due) {
-    Set<DueTimer> open = running.get(shard);
-    open.remove(due);
-    if (open.isEmpty()) {
-      running.remove(shard);
+    private void proceed() {
+      if (over || !shard.mayWrite()) {
+        return;
+      }
+      long nowMs = nowMs(shard);
+      while (batches > 0 && queue.ready() > 0 && nowMs >= queue.readUpToMs()) {
+        List<DueTimer> batch = queue.take(queue.ready() > batches ? 1 : 1 + followers / queue.ready());
+        batches--;
+        followers -= batch.size() - 1;
+        fire(batch, nowMs);
+      }
+      if (!reading && !readFailed) {
+        read(nextRead(nowMs));
+      }
+    }
+
+    /** Returns the next request to the store, or null. The front and the backlogs alternate. */
+    private DueTimersRequest nextRead(long nowMs) {
+      DueTimersRequest backlog = frontWasLast ? queue.readBacklog() : null;
+      DueTimersRequest front = backlog == null && (frontIsDue || queue.mayCatchUp()) ? queue.readFront(nowMs) : null;
+      frontWasLast = front != null;
+      frontIsDue &= !frontWasLast;
+      return front != null ? front : backlog != null ? backlog : queue.readBacklog();
+    }
+
+    private void read(DueTimersRequest request) {
+      if (request == null) {
+        return;
+      }
+      reading = true;
+      services.<DueTimers>request(request, READ_MS).onComplete(page -> {
+        reading = false;
+        if (page.succeeded()) {
+          queue.add(request, page.result());
+          proceed();
+        } else {
+          readFailed = true;
+          queue.failed(request);
+        }
+      });
+    }
+
+    private void fire(List<DueTimer> batch, long nowMs) {
+      services.<TimerFired>request(new FireTimer(shard.shard(), batch.get(0).partition(), batch, nowMs), FIRE_MS)
+          .onSuccess(fired -> fired(batch, fired.failures()))
+          .onFailure(cause -> timer.after(AGAIN_MS, () -> ended(batch, batch)));
+    }
+
+    private void fired(List<DueTimer> batch, List<Integer> failures) {
+      List<DueTimer> left = new ArrayList<>();
+      for (int i = 0; i < batch.size(); i++) {
+        int outcome = failures.get(i);
+        if (outcome == TimerFired.NOT_RUN) {
+          left.add(batch.get(i));
+        } else if (outcome == TimerFired.GONE) { // it had no turn, so that what a drop has left goes quickly
+          followers = Math.min(ROUND_FOLLOWERS, followers + 1);
+        } else {
+          stats.ended(shard.shard(), batch.get(i), outcome >= Timer.STUCK_FAILURES);
+        }
+      }
+      ended(batch, left);
+    }
+
+    private void ended(List<DueTimer> batch, List<DueTimer> left) {
+      queue.ended(batch, left);
+      proceed();
     }
   }
 }

@@ -28,7 +28,7 @@ public final class TimerStats {
 
   TimerStats() {}
 
-  /** Returns how many timers are due and have their turns waiting or running. */
+  /** Returns how many due timers wait in memory or run. A long backlog has more in the store. */
   public long due() {
     return due;
   }

@@ -5,6 +5,7 @@ import io.borough.error.ErrorCode;
 import io.borough.impl.command.LogEntry;
 import io.borough.impl.message.RaftMessages.BeginTurn;
 import io.borough.impl.message.RaftMessages.EndTurn;
+import io.borough.impl.message.RaftMessages.TurnOutcomeRequest;
 import io.borough.impl.message.RaftMessages.WriteRequest;
 import io.borough.impl.topology.ShardId;
 import io.borough.impl.transport.Inbound;
@@ -35,7 +36,7 @@ final class WriteHandler {
 
   void write(Inbound<WriteRequest> message) {
     ShardId shard = message.message().shard();
-    HostedGroup group = groups.led(message, shard);
+    HostedGroup group = serving(message, shard);
     if (group == null) {
       return;
     }
@@ -51,6 +52,16 @@ final class WriteHandler {
     numbers.wrote();
     group.batcher().add(message);
     noteWritten(group);
+  }
+
+  /** Returns the group of a shard that this node leads and serves, or fails the message and returns null. */
+  private HostedGroup serving(Inbound<?> message, ShardId shard) {
+    HostedGroup group = groups.led(message, shard);
+    if (group != null && group.isExpiring()) {
+      group.refuse(message);
+      return null;
+    }
+    return group;
   }
 
   /** Returns why a shard that this node leads takes no writes now, or null. */
@@ -81,7 +92,7 @@ final class WriteHandler {
    * would be refused: what its code does outside would happen again with each attempt.
    */
   void begin(Inbound<BeginTurn> message) {
-    HostedGroup group = groups.led(message, message.message().shard());
+    HostedGroup group = serving(message, message.message().shard());
     if (group == null) {
       return;
     }
@@ -110,6 +121,14 @@ final class WriteHandler {
     if (group != null) {
       group.batcher().end(message, group.role().term());
       noteWritten(group);
+    }
+  }
+
+  /** Tells the outcome of a turn's write, also when this node does not lead the shard any more. */
+  void outcome(Inbound<TurnOutcomeRequest> message) {
+    HostedGroup group = groups.held(message, message.message().shard());
+    if (group != null) {
+      group.batcher().outcome(message);
     }
   }
 

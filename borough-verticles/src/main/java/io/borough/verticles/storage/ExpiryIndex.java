@@ -34,6 +34,7 @@ final class ExpiryIndex {
 
   private final Expiring kind;
   private final ReadOptions uncached;
+  private final AddedTimers added; // null in the indexes of other records
   private long readBytes; // for the entry of the log that is being applied
   private volatile byte[] from; // no pointer is before it, only the traces of those that were removed
   private boolean firstRemoved; // nextMs may be too early
@@ -42,6 +43,7 @@ final class ExpiryIndex {
   private ExpiryIndex(Expiring kind, ReadOptions uncached) {
     this.kind = kind;
     this.uncached = uncached;
+    this.added = kind == Expiring.TIMERS ? new AddedTimers() : null;
     this.from = kind.pointersFrom(0);
   }
 
@@ -86,6 +88,11 @@ final class ExpiryIndex {
     return from;
   }
 
+  /** Returns what the index of timers notes for their reader. Any thread. */
+  AddedTimers added() {
+    return added;
+  }
+
   /** Adds the pointer to an entry that expires to the batch that the entry is written with. */
   void add(RawWriteBatch changes, byte[] key, long expiresMs) {
     add(changes, key, expiresMs, false);
@@ -99,6 +106,9 @@ final class ExpiryIndex {
   void add(RawWriteBatch changes, byte[] key, long expiresMs, boolean isLease) {
     byte[] pointer = kind.pointer(expiresMs, key);
     changes.put(pointer, isLease ? LEASE : NOTHING);
+    if (added != null) {
+      added.stage(pointer);
+    }
     if (nextMs == NEVER || Arrays.compareUnsigned(pointer, from) < 0) {
       from = pointer;
     }
@@ -156,8 +166,11 @@ final class ExpiryIndex {
     from = nextMs == NEVER ? passed : next;
   }
 
-  /** Finds the next pointer, if the first one was removed by the changes that were just written. */
+  /** Notes that the changes were written, and finds the next pointer if they have removed the first one. */
   void written(RocksDB db) throws RocksDBException {
+    if (added != null) {
+      added.written();
+    }
     if (firstRemoved) {
       firstRemoved = false;
       try (RangeIterator pointers = RangeIterator.toEndOfSpace(db, from)) {

@@ -180,9 +180,9 @@ final class RocksStore implements ShardStore {
     return entries.timers().nextMs();
   }
 
-  /** Returns a key before which there is no timer's pointer. */
-  byte[] timersFrom() {
-    return entries.timers().from();
+  /** Returns the timers by the time at which they run next. */
+  ExpiryIndex timers() {
+    return entries.timers();
   }
 
   @Override

@@ -119,7 +119,7 @@ public final class StorageVerticle extends VerticleBase {
         .on(SizeRequest.class, byReader(requests::size))
         .on(StoredReplyRequest.class, byReader(requests::storedReply))
         .on(StoredTimerRequest.class, byReader(requests::storedTimer))
-        .on(DueTimersRequest.class, byScanner(requests::dueTimers))
+        .on(DueTimersRequest.class, byReader(requests::dueTimers)) // no timer waits for a slow scan
         .on(PropertyRequest.class, byReader(requests::property))
         .on(CompactRequest.class, this::compact)
         .onBatchEnd(this::readGathered);

@@ -31,7 +31,6 @@ import io.vertx.core.buffer.Buffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
-import java.util.function.UnaryOperator;
 import org.slf4j.Logger;
 
 /** Answers requests from the stores. Blocks on the disk: for worker threads, any number of them. */
@@ -124,23 +123,17 @@ final class StoreQueries {
 
   /** Answers with the stored reply of a request, or with a null value. */
   void storedReply(Inbound<StoredReplyRequest> inbound) {
-    answer(inbound, request -> readRecord(request.shard(), request.partition(),
-        prefix -> KeyLayout.reply(prefix, request.requestId())));
+    answer(inbound, request -> {
+      RocksStore store = store(request.shard());
+      byte[] prefix = KeyLayout.prefix(request.partition());
+      List<ReadResult> found = store.getMany(List.of(KeyLayout.reply(prefix, request.requestId())));
+      store.ensureHeld(prefix);
+      return new ReadReply(found);
+    });
   }
 
-  /** Answers with a timer, or with a null value. */
   void storedTimer(Inbound<StoredTimerRequest> inbound) {
-    answer(inbound, request -> readRecord(request.shard(), request.partition(),
-        prefix -> KeyLayout.timer(prefix, request.id())));
-  }
-
-  /** Reads one record of a partition; {@code keyOf} returns the record's key for the partition's prefix. */
-  private ReadReply readRecord(ShardId shard, String partition, UnaryOperator<byte[]> keyOf) {
-    RocksStore store = store(shard);
-    byte[] prefix = KeyLayout.prefix(partition);
-    List<ReadResult> found = store.getMany(List.of(keyOf.apply(prefix)));
-    store.ensureHeld(prefix);
-    return new ReadReply(found);
+    answer(inbound, request -> TimerQueries.firstStored(store(request.shard()), request));
   }
 
   void dueTimers(Inbound<DueTimersRequest> inbound) {

@@ -3,13 +3,19 @@ package io.borough.verticles.storage;
 import io.borough.impl.message.StorageMessages.DueTimer;
 import io.borough.impl.message.StorageMessages.DueTimers;
 import io.borough.impl.message.StorageMessages.DueTimersRequest;
+import io.borough.impl.message.StorageMessages.ReadReply;
+import io.borough.impl.message.StorageMessages.ReadResult;
 import io.borough.impl.message.StorageMessages.ScanEntry;
 import io.borough.impl.message.StorageMessages.ScanPage;
+import io.borough.impl.message.StorageMessages.StoredTimerRequest;
 import io.borough.impl.message.StorageMessages.TimersRequest;
+import io.borough.verticles.storage.AddedTimers.Taken;
 import io.borough.verticles.storage.KeyLayout.Expiring;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import org.rocksdb.RocksDB;
+import org.rocksdb.RocksDBException;
 import org.rocksdb.RocksIterator;
 
 /** Reads the timers of a store: by time those that are due, by their ids those of a partition. Any thread. */
@@ -18,26 +24,62 @@ final class TimerQueries {
 
   private TimerQueries() {}
 
-  /** Returns timers that are due, the oldest first. */
+  /** Returns a page of the timers that are due, the oldest first. */
   static DueTimers due(RocksStore store, DueTimersRequest request) {
-    return store.onCurrent(current -> current.use("read due timers", db -> {
-      List<DueTimer> due = new ArrayList<>();
-      try (RangeIterator range = RangeIterator.toEndOfSpace(db, store.timersFrom())) {
+    ExpiryIndex index = store.timers();
+    Taken added = request.watches() ? index.added().take(request.upToMs()) : Taken.NOTHING; // before the read
+    byte[] asked = pointerOf(request.from());
+    byte[] oldest = index.from();
+    byte[] first = Arrays.compareUnsigned(asked, oldest) < 0 ? oldest : asked;
+    DueTimer end = DueTimer.firstAt(request.upToMs() + 1);
+    List<DueTimer> due = store.onCurrent(current -> current.use("read due timers",
+        db -> read(db, first, pointerOf(end), request.limit() + 1)));
+    DueTimer next = due.size() > request.limit() ? due.remove(request.limit()) : end;
+    return new DueTimers(due, next, added.ranges(), added.missedMs());
+  }
+
+  private static List<DueTimer> read(RocksDB db, byte[] first, byte[] end, int limit) throws RocksDBException {
+    List<DueTimer> due = new ArrayList<>();
+    if (Arrays.compareUnsigned(first, end) < 0) {
+      try (RangeIterator range = new RangeIterator(db, first, end, null)) {
         RocksIterator pointers = range.first();
-        while (due.size() < request.limit() && pointers.isValid()) {
-          byte[] pointer = pointers.key();
-          long atMs = Expiring.TIMERS.pointerMs(pointer);
-          if (atMs > request.nowMs()) {
-            break;
-          }
-          byte[] timer = Expiring.TIMERS.pointedTo(pointer);
-          due.add(new DueTimer(KeyLayout.partition(timer), KeyLayout.userKey(timer), atMs));
-          pointers.next();
+        for (; due.size() < limit && pointers.isValid(); pointers.next()) {
+          due.add(timerOf(pointers.key()));
         }
         pointers.status(); // throws after a failure, which looks like the end
       }
-      return new DueTimers(due);
-    }));
+    }
+    return due;
+  }
+
+  /** Returns the timer that a pointer names. */
+  static DueTimer timerOf(byte[] pointer) {
+    byte[] timer = Expiring.TIMERS.pointedTo(pointer);
+    return new DueTimer(KeyLayout.partition(timer), KeyLayout.userKey(timer), Expiring.TIMERS.pointerMs(pointer));
+  }
+
+  private static byte[] pointerOf(DueTimer position) {
+    if (position.partition().isEmpty()) {
+      return Expiring.TIMERS.pointersFrom(position.atMs());
+    }
+    byte[] timer = KeyLayout.timer(KeyLayout.prefix(position.partition()), position.id());
+    return Expiring.TIMERS.pointer(position.atMs(), timer);
+  }
+
+  /** Returns what {@link StoredTimerRequest} asks for. */
+  static ReadReply firstStored(RocksStore store, StoredTimerRequest request) {
+    byte[] prefix = KeyLayout.prefix(request.partition());
+    List<ReadResult> found = new ArrayList<>();
+    for (DueTimer due : request.timers()) {
+      ReadResult stored = store.getMany(List.of(KeyLayout.timer(prefix, due.id()))).get(0);
+      if (stored.value() != null && stored.expiresMs() == due.atMs()) {
+        found.add(stored);
+        break;
+      }
+      found.add(new ReadResult(null, 0));
+    }
+    store.ensureHeld(prefix);
+    return new ReadReply(found);
   }
 
   /** Returns the next timers of a partition, as many as fit into a page. */

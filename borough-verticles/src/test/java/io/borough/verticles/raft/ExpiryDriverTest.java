@@ -8,6 +8,8 @@ import io.borough.testing.UnitTest;
 import io.borough.verticles.statemachine.ShardStore;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 
 /** When a leader removes what has expired, and how much at once. */
@@ -70,6 +72,39 @@ class ExpiryDriverTest {
     shard.apply();
     fire();
     assertThat(shard.proposed.get(13).limit()).as("it has caught up").isEqualTo(ExpiryDriver.FIRST_LIMIT);
+  }
+
+  @Test
+  void aNewLeaderForWhichCallersWaitRemovesAtTheFastestPace() {
+    shard.nextExpiryMs = shard.nowMs - 1;
+    shard.expiring = true;
+    driver.poll(shard);
+    shard.apply();
+    assertThat(shard.proposed).extracting(LogEntry::limit).containsExactly(ExpiryDriver.LAST_LIMIT);
+    assertThat(pauses).containsExactly(ExpiryDriver.SHORTEST_PAUSE_MS);
+  }
+
+  @Test
+  void inEachTermALeaderServesWhenWhatWasDueAtItsBeginningIsRemoved() {
+    InitialExpiry initial = new InitialExpiry(shard, () -> 0);
+    assertThat(initial.isPending(1)).as("nothing expires").isFalse();
+    shard.nextExpiryMs = shard.nowMs;
+    assertThat(initial.isPending(1)).as("once it serves, it goes on").isFalse();
+    assertThat(initial.isPending(2)).isTrue();
+    shard.nextExpiryMs++;
+    shard.nowMs += 100;
+    assertThat(initial.isPending(2)).as("what has expired since does not count").isFalse();
+  }
+
+  @Test
+  void aLeaderThatDoesNotKnowTheTimeServesAfterABound() {
+    AtomicLong nanos = new AtomicLong();
+    InitialExpiry initial = new InitialExpiry(shard, nanos::get);
+    shard.nextExpiryMs = shard.nowMs;
+    shard.nowMs = 0;
+    assertThat(initial.isPending(1)).isTrue();
+    nanos.set(TimeUnit.MILLISECONDS.toNanos(InitialExpiry.MAX_MS));
+    assertThat(initial.isPending(1)).isFalse();
   }
 
   @Test

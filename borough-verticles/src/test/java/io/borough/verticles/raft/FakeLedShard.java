@@ -12,6 +12,7 @@ final class FakeLedShard implements LedShard {
   final List<LogEntry> proposed = new ArrayList<>();
   boolean leads = true;
   boolean writable = true;
+  boolean expiring;
   long nowMs = 1_000_000;
   long appliedMs = nowMs;
   long nextExpiryMs = ShardStore.NEVER;
@@ -28,6 +29,11 @@ final class FakeLedShard implements LedShard {
   @Override
   public boolean mayWrite() {
     return leads && writable;
+  }
+
+  @Override
+  public boolean isExpiring() {
+    return expiring;
   }
 
   @Override

@@ -13,6 +13,8 @@ import io.borough.impl.message.Ack;
 import io.borough.impl.message.RaftMessages.BeginTurn;
 import io.borough.impl.message.RaftMessages.EndTurn;
 import io.borough.impl.message.RaftMessages.TurnBegun;
+import io.borough.impl.message.RaftMessages.TurnOutcomeRequest;
+import io.borough.impl.message.RaftMessages.WriteReply;
 import io.borough.impl.message.RaftMessages.WriteRequest;
 import io.borough.impl.topology.FeatureLevel;
 import io.borough.impl.topology.ShardId;
@@ -171,6 +173,61 @@ class PartitionGatesTest {
     write("p", 0, 0);
     applyAll();
     assertThat(((TurnBegun) begin("p", 5_000).future().result()).directWrite()).isGreaterThan(first.directWrite());
+  }
+
+  @Test
+  void heldWritesThatFillTheShardGiveWayToTheTurnsAndWritesOfOthers() {
+    List<Promise<WireMessage>> held = new ArrayList<>();
+    for (int slow = 0; slow < 17; slow++) {
+      turnOf(begin("slow" + slow, 5_000));
+      for (int i = 0; i < 1_000; i++) {
+        held.add(write("slow" + slow, 0, 0));
+      }
+    }
+    assertThat(commit.waiting()).isEqualTo(RaftOptions.DEFAULT_MAX_QUEUED_COMMANDS);
+    Promise<WireMessage> direct = write("p", 0, 0);
+    Promise<WireMessage> ofTurn = write("q", turnOf(begin("q", 5_000)), 0);
+    applyAll();
+    applyAll();
+    assertThat(List.of(direct, ofTurn)).allMatch(answer -> answer.future().succeeded());
+    assertThat(held).filteredOn(answer -> !answer.future().isComplete()).hasSize(commit.waiting());
+  }
+
+  @Test
+  void queuedWritesThatFillTheShardGiveWayToOthersFromTheLastOneOn() {
+    List<Promise<WireMessage>> flood = new ArrayList<>();
+    for (int i = 0; i <= RaftOptions.DEFAULT_MAX_QUEUED_COMMANDS; i++) { // the first ones are in flight
+      flood.add(write("flood", 0, 0));
+    }
+    while (!write("flood", 0, 0).future().failed()) {
+      assertThat(commit.waiting()).isLessThanOrEqualTo(RaftOptions.DEFAULT_MAX_QUEUED_COMMANDS);
+    }
+    Promise<WireMessage> other = write("p", turnOf(begin("p", 5_000)), 0);
+    while (!proposed.isEmpty()) {
+      applyAll();
+    }
+    assertThat(other.future().succeeded()).isTrue();
+    assertThat(flood.subList(0, 10_000)).allMatch(answer -> answer.future().succeeded());
+  }
+
+  /** The turn's commit handlers are called by this answer. */
+  @Test
+  void theOutcomeOfATurnsWriteIsToldWhenTheReplicaAppliesItLater() {
+    for (CommandResult.Status status : List.of(CommandResult.Status.APPLIED, CommandResult.Status.REFUSED)) {
+      long turn = turnOf(begin("p", 5_000));
+      write("p", turn, 0);
+      InFlightEntry entry = proposed.remove(0);
+      entry.markAppended();
+      commit.failed(entry, ErrorCode.LEADERSHIP_LOST.failure("this replica has stopped leading"));
+      byte[] put = Command.of("p", new Mutation.Put(Buffer.buffer("k"), Buffer.buffer("v"))).toBytes();
+      Promise<WireMessage> outcome = Promise.promise();
+      commit.outcome(inbound(TurnOutcomeRequest.of(SHARD, turn, put), outcome, 5_000));
+      assertThat(outcome.future().isComplete()).isFalse();
+      entry.setResults(List.of(new CommandResult(status, 9)));
+      assertThat(outcome.future().isComplete()).isTrue();
+      assertThat(outcome.future().result())
+          .isEqualTo(status == CommandResult.Status.APPLIED ? new WriteReply(9) : null);
+    }
   }
 
   /** No handler can keep a partition for ever. */

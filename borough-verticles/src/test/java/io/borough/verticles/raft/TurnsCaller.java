@@ -22,6 +22,7 @@ import io.borough.impl.message.HandlerMessages.ReadTurnRequest;
 import io.borough.impl.message.HandlerMessages.RepeatedRequest;
 import io.borough.impl.message.HandlerMessages.TimerFired;
 import io.borough.impl.message.RaftMessages.WriteRequest;
+import io.borough.impl.message.StorageMessages.DueTimer;
 import io.borough.impl.message.StorageMessages.ReadReply;
 import io.borough.impl.message.StorageMessages.ReadRequest;
 import io.borough.impl.message.StorageMessages.ReadResult;
@@ -36,6 +37,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.UUID;
+import java.util.stream.IntStream;
 
 /**
  * One caller of a partition, whose requests follow each other. Sends each again until its outcome is known, as {@link
@@ -45,6 +47,7 @@ import java.util.UUID;
  */
 final class TurnsCaller {
   static final long DUE_MS = 1_000; // of every timer
+  private static final int TIMERS = 3; // that one turn sets
   private static final int REQUESTS = 6;
   private static final long TIMEOUT_MS = 100_000;
 
@@ -113,7 +116,7 @@ final class TurnsCaller {
   private Kind kind; // of the open request, or null
   private String id;
   private boolean named;
-  private String timer; // one that was set and has to fire, or null
+  private List<String> timers = List.of(); // that were set and have to fire
   private long known; // what was acknowledged when the request began
   private int attempts;
   private boolean waits; // for the answer of the last attempt
@@ -127,12 +130,17 @@ final class TurnsCaller {
     this.number = number;
   }
 
+  /** Returns the ids of the timers that a request sets. */
+  static List<String> timersOf(String request) {
+    return IntStream.range(0, TIMERS).mapToObj(i -> request + "/" + i).toList();
+  }
+
   boolean isDone() {
     return late.isEmpty() && hasEnded();
   }
 
   private boolean hasEnded() {
-    return requests == REQUESTS && kind == null && timer == null;
+    return requests == REQUESTS && kind == null && timers.isEmpty();
   }
 
   @Override
@@ -187,7 +195,7 @@ final class TurnsCaller {
 
   private void begin() {
     Random random = ledger.random;
-    if (timer != null) {
+    if (!timers.isEmpty()) {
       kind = Kind.FIRE;
     } else {
       kind = KINDS.get(random.nextInt(KINDS.size()));
@@ -211,7 +219,8 @@ final class TurnsCaller {
   private WireMessage message(SimulatedReplica to) {
     Buffer key = Buffer.buffer(id);
     if (kind == Kind.FIRE) {
-      return new FireTimer(SHARD, ledger.partition, Buffer.buffer(timer), DUE_MS, DUE_MS);
+      return new FireTimer(SHARD, ledger.partition,
+          timers.stream().map(each -> new DueTimer(ledger.partition, Buffer.buffer(each), DUE_MS)).toList(), DUE_MS);
     } else if (kind == Kind.DIRECT) {
       return direct();
     }
@@ -254,9 +263,12 @@ final class TurnsCaller {
       assertThat(kind).isEqualTo(Kind.REFUSE);
       kind = null;
     } else if (kind == Kind.FIRE) {
-      assertThat(answer.result()).isEqualTo(new TimerFired(0));
-      ledger.fired++;
-      timer = null;
+      List<Integer> failures = ((TimerFired) answer.result()).failures();
+      assertThat(failures).allMatch(each -> each <= 0);
+      List<String> fired = timers;
+      timers = IntStream.range(0, fired.size()).filter(i -> failures.get(i) == TimerFired.NOT_RUN)
+          .mapToObj(fired::get).toList();
+      ledger.fired += fired.size() - timers.size();
       kind = null;
     } else if (last) {
       compared(answer.result());
@@ -275,7 +287,7 @@ final class TurnsCaller {
       ledger.acknowledged = Math.max(ledger.acknowledged, before);
     } else {
       ledger.count(id, before);
-      timer = kind == Kind.TIMER ? id : null;
+      timers = kind == Kind.TIMER ? timersOf(id) : List.of();
     }
     kind = null;
   }

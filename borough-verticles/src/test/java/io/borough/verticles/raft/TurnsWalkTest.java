@@ -72,7 +72,7 @@ class TurnsWalkTest {
           turn.put(KEY, Buffer.buffer(Long.toString(++count)));
         }
         if (asked.startsWith("timer")) {
-          turn.setTimer(asked, Instant.ofEpochMilli(TurnsCaller.DUE_MS), Payload.of(null));
+          TurnsCaller.timersOf(asked).forEach(id -> turn.setTimer(id, Instant.ofEpochMilli(TurnsCaller.DUE_MS), null));
         }
         return asked.equals("refuse") ? Future.failedFuture(new HandlerException(409, "REFUSED", "on purpose"))
             : pause().map(reply);

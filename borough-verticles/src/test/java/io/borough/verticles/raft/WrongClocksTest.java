@@ -122,7 +122,8 @@ class WrongClocksTest {
     start(strobes);
     Map<String, Fired> fired = new ConcurrentHashMap<>();
     nodes.forEach(node -> node.onTimer(fire -> {
-      fired.putIfAbsent(fire.message().id().toString(), new Fired(fire.message().nowMs(), System.currentTimeMillis()));
+      Fired when = new Fired(fire.message().nowMs(), System.currentTimeMillis());
+      fire.message().timers().forEach(timer -> fired.putIfAbsent(timer.id().toString(), when));
       fire.fail(ErrorCode.NO_HANDLER.failure("the test has no actors"));
     }));
     for (TestNode next : nodes) {

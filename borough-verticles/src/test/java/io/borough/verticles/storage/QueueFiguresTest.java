@@ -15,6 +15,7 @@ import io.borough.impl.command.Command;
 import io.borough.impl.command.Command.Mutation.RemoveTimer;
 import io.borough.impl.command.Command.Mutation.SetTimer;
 import io.borough.impl.command.LogEntry;
+import io.borough.impl.message.StorageMessages.DueTimer;
 import io.borough.impl.message.StorageMessages.DueTimersRequest;
 import io.borough.impl.topology.FeatureLevel;
 import io.borough.options.StorageOptions;
@@ -84,7 +85,8 @@ class QueueFiguresTest {
         store.apply(1, 2L * round, removing(removal, round));
         long begun = System.nanoTime();
         Buffer first = removal != Removal.TIMER ? head(stores).get(0).key()
-            : TimerQueries.due(store, new DueTimersRequest(SHARD, Integer.MAX_VALUE, 1)).timers().get(0).id();
+            : TimerQueries.due(store, new DueTimersRequest(SHARD, DueTimer.firstAt(0), Integer.MAX_VALUE, 1, false))
+                .timers().get(0).id();
         micros[round - 1] = (System.nanoTime() - begun) / 1_000;
         assertThat(first).hasToString(key(round * LENGTH));
       }

@@ -12,6 +12,7 @@ import io.borough.impl.command.Command.Mutation.RemoveTimer;
 import io.borough.impl.command.Command.Mutation.SetTimer;
 import io.borough.impl.command.Command.Mutation.StoreReply;
 import io.borough.impl.command.LogEntry;
+import io.borough.impl.message.StorageMessages.DueTimer;
 import io.borough.impl.message.StorageMessages.DueTimersRequest;
 import io.borough.impl.message.StorageMessages.ScanEntry;
 import io.borough.impl.message.StorageMessages.TimersRequest;
@@ -98,7 +99,8 @@ class QueueTest {
       store.apply(1, ++index, LogEntry.expire(FeatureLevel.NEWEST, 1_000, LENGTH));
       store.apply(1, ++index, entry(1_000, Command.of("p", new SetTimer(bytes("t"), bytes("timer"), 2_000))));
       assertThat(passedOver(stores, () -> {
-        assertThat(TimerQueries.due(store, new DueTimersRequest(SHARD, 2_000, 10)).timers()).hasSize(1);
+        DueTimersRequest due = new DueTimersRequest(SHARD, DueTimer.firstAt(0), 2_000, 10, false);
+        assertThat(TimerQueries.due(store, due).timers()).hasSize(1);
         assertThat(TimerQueries.list(store, new TimersRequest(SHARD, "p", bytes(""), 10)).entries()).hasSize(1);
       })).isZero();
     }

@@ -18,6 +18,7 @@ import io.borough.impl.message.Ack;
 import io.borough.impl.message.RingMessages.BootstrapRequest;
 import io.borough.impl.message.Service;
 import io.borough.impl.message.StorageMessages.CompactRequest;
+import io.borough.impl.message.StorageMessages.DueTimer;
 import io.borough.impl.message.StorageMessages.PropertyReply;
 import io.borough.impl.message.StorageMessages.PropertyRequest;
 import io.borough.impl.message.StorageMessages.ReadReply;
@@ -154,9 +155,11 @@ class StorageVerticleTest {
   @Test
   void storedRepliesAndTimersOfAnotherShardAreNotAbsentButRefused() {
     stores.find(SHARD).apply(1, 2, LogEntry.setArc(1, 0, new Arc(1, 0, 1, List.of("p"), List.of())));
-    messenger.ask(new StoredReplyRequest(SHARD, "q", bytes("id")), new StoredTimerRequest(SHARD, "q", bytes("id")))
+    messenger.ask(new StoredReplyRequest(SHARD, "q", bytes("id")),
+            new StoredTimerRequest(SHARD, "q", List.of(new DueTimer("q", bytes("id"), 1))))
         .forEach(asked -> assertFails(ErrorCode.PARTITION_MOVED, asked));
-    messenger.ask(new StoredReplyRequest(SHARD, "p", bytes("id")), new StoredTimerRequest(SHARD, "p", bytes("id")))
+    messenger.ask(new StoredReplyRequest(SHARD, "p", bytes("id")),
+            new StoredTimerRequest(SHARD, "p", List.of(new DueTimer("p", bytes("id"), 1))))
         .forEach(asked -> assertThat(await(asked.answer())).isEqualTo(new ReadReply(List.of(new ReadResult(null, 0)))));
   }
 

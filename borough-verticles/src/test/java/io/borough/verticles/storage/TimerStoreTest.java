@@ -7,10 +7,12 @@ import io.borough.impl.command.Command;
 import io.borough.impl.command.Command.Mutation;
 import io.borough.impl.command.LogEntry;
 import io.borough.impl.message.StorageMessages.DueTimer;
+import io.borough.impl.message.StorageMessages.DueTimers;
 import io.borough.impl.message.StorageMessages.DueTimersRequest;
 import io.borough.impl.message.StorageMessages.PartitionsPage;
 import io.borough.impl.message.StorageMessages.PartitionsRequest;
 import io.borough.impl.message.StorageMessages.ScanEntry;
+import io.borough.impl.message.StorageMessages.TimerRange;
 import io.borough.impl.message.StorageMessages.TimersRequest;
 import io.borough.impl.topology.FeatureLevel;
 import io.borough.impl.topology.PartitionHash;
@@ -21,6 +23,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.rocksdb.RocksDBException;
 
@@ -36,7 +39,7 @@ class TimerStoreTest extends OpenStore {
   }
 
   private List<DueTimer> due(long nowMs, int limit) {
-    return TimerQueries.due(store, new DueTimersRequest(SHARD, nowMs, limit)).timers();
+    return TimerQueries.due(store, new DueTimersRequest(SHARD, DueTimer.firstAt(0), nowMs, limit, false)).timers();
   }
 
   private List<ScanEntry> listed(String partition, String after, int limit) {
@@ -55,6 +58,36 @@ class TimerStoreTest extends OpenStore {
         new ScanEntry(bytes("b"), bytes("for b"), 1, 3_000));
     assertThat(listed("p", "a", 10)).hasSize(1);
     assertThat(listed("p", "", 1)).hasSize(1);
+  }
+
+  /** Who compares positions otherwise than the store would pass over timers. */
+  @Test
+  void pagesOfDueTimersFollowEachOtherInTheOrderOfTheirPositions() {
+    for (int i = 0; i < 200; i++) {
+      apply(1_000, set("pé" + i % 50, i < 100 ? "t" + i : "é" + i, 2_000 + i % 3));
+    }
+    List<DueTimer> paged = new ArrayList<>();
+    for (DueTimer from = DueTimer.firstAt(0); from.atMs() <= 3_000;) {
+      DueTimers page = TimerQueries.due(store, new DueTimersRequest(SHARD, from, 3_000, 7, false));
+      paged.addAll(page.timers());
+      from = page.next();
+    }
+    assertThat(paged).hasSize(200).isSorted().isEqualTo(due(3_000, 200));
+  }
+
+  @Test
+  void timersThatAreSetBehindTheReaderAreReported() {
+    DueTimersRequest front = new DueTimersRequest(SHARD, DueTimer.firstAt(5_001), 5_000, 10, true);
+    assertThat(TimerQueries.due(store, front).missedMs()).as("the store has just been opened").isZero();
+    apply(1_000, set("p", "a", 3_000), set("p", "b", 2_000), set("p", "c", 5_000), set("q", "later", 5_001));
+    DueTimers page = TimerQueries.due(store, front);
+    assertThat(page.added()).containsExactly(
+        new TimerRange(new DueTimer("p", bytes("b"), 2_000), new DueTimer("p", bytes("c"), 5_000)));
+    assertThat(page.missedMs()).isEqualTo(Long.MAX_VALUE);
+    apply(1_000, IntStream.rangeClosed(0, AddedTimers.MAX_PARTITIONS)
+        .mapToObj(i -> set("p" + i, "t", 4_000)).toArray(Command[]::new));
+    assertThat(TimerQueries.due(store, front).missedMs()).isEqualTo(4_000);
+    assertThat(TimerQueries.due(store, front).added()).isEmpty();
   }
 
   /** Timers run by the voters' time, from which a delay must count too, or it would end early. */

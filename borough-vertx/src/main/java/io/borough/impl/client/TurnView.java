@@ -54,9 +54,9 @@ public final class TurnView extends ReadView implements Turn {
     this(node, partition, leader, payload, null, inbound, request, before, new Overlay());
   }
 
-  /** Makes the view of a timer's turn, before which all former ones are applied. */
-  public TurnView(ClientRuntime node, Partition partition, LeaderHint leader, Timer timer) {
-    this(node, partition, leader, timer.payload(), timer, null, null, new Overlay(), new Overlay());
+  /** Makes the view of a timer's turn. */
+  public TurnView(ClientRuntime node, Partition partition, LeaderHint leader, Timer timer, Overlay before) {
+    this(node, partition, leader, timer.payload(), timer, null, null, before, new Overlay());
   }
 
   private TurnView(ClientRuntime node, Partition partition, LeaderHint leader, Payload payload, Timer timer,
@@ -155,6 +155,10 @@ public final class TurnView extends ReadView implements Turn {
   /** Returns why the actor has aborted the turn, or null. */
   public HandlerException aborted() {
     return aborted;
+  }
+
+  public boolean hasCommitHandlers() {
+    return !commitHandlers.isEmpty();
   }
 
   /**

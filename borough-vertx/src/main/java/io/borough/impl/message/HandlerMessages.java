@@ -6,6 +6,7 @@ import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.error.HandlerException;
 import io.borough.error.RejectedException;
+import io.borough.impl.message.StorageMessages.DueTimer;
 import io.borough.impl.topology.ShardId;
 import io.borough.impl.wire.RecordCodec.Nullable;
 import io.borough.impl.wire.RecordMessage;
@@ -170,16 +171,25 @@ public sealed interface HandlerMessages extends RecordMessage {
   }
 
   /**
-   * Makes a timer run its turn, on the node that leads the partition's shard; answered with {@link TimerFired} when the
-   * outcome of the turn is stored.
+   * Makes due timers of one partition run their turns in order, on the node that leads the partition's shard; answered
+   * with {@link TimerFired} when the outcomes of the turns are stored. Fails when no timer has an outcome.
    *
-   * @param atMs the time at which the timer is due: another one means that it was replaced
-   * @param nowMs the log's clock
+   * @param timers one or more; a stored timer with another time has replaced the one that is named here
+   * @param nowMs the time by which the shard's timers run
    */
-  record FireTimer(ShardId shard, String partition, Buffer id, long atMs, long nowMs) implements HandlerMessages {}
+  record FireTimer(ShardId shard, String partition, List<DueTimer> timers, long nowMs) implements HandlerMessages {}
 
-  /** Tells how often a timer's turn has failed in a row: 0 after success. */
-  record TimerFired(int failures) implements HandlerMessages {}
+  /**
+   * Tells what has become of each timer of a {@link FireTimer}.
+   *
+   * @param failures how often its turn has failed in a row, 0 after success; or {@link #GONE} or {@link #NOT_RUN}
+   */
+  record TimerFired(List<Integer> failures) implements HandlerMessages {
+    /** The timer had been removed or replaced, and its pointer is removed now. */
+    public static final int GONE = -1;
+    /** The timer has no known outcome, and has to be fired again. */
+    public static final int NOT_RUN = -2;
+  }
 
   /**
    * Makes a node take no more requests for the partitions of a shard, because another node is to lead it; answered with

@@ -37,6 +37,7 @@ import io.borough.impl.message.RaftMessages.SnapshotPartsRequest;
 import io.borough.impl.message.RaftMessages.TermsConfirmed;
 import io.borough.impl.message.RaftMessages.TransferLeader;
 import io.borough.impl.message.RaftMessages.TurnBegun;
+import io.borough.impl.message.RaftMessages.TurnOutcomeRequest;
 import io.borough.impl.message.RaftMessages.WriteReply;
 import io.borough.impl.message.RaftMessages.WriteRequest;
 import io.borough.impl.message.RingMessages.BootstrapRequest;
@@ -149,6 +150,7 @@ public enum MessageType {
       Service.HANDLER, Sender.CLUSTER),
   CONFIRM_READS(75, ConfirmReads.class, Service.RAFT, Sender.SELF),
   READS_CONFIRMED(76, ReadsConfirmed.class, null, Sender.SELF),
+  TURN_OUTCOME_REQUEST(77, TurnOutcomeRequest.class, Service.RAFT, Sender.SELF),
   HANDLER_REFUSAL(80, HandlerRefusal.class, null, Sender.NODE),
   FIRE_TIMER(85, FireTimer.class, Service.HANDLER, Sender.SELF),
   TIMER_FIRED(86, TimerFired.class, null, Sender.SELF),

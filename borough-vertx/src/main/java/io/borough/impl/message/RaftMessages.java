@@ -11,6 +11,7 @@ import io.borough.impl.wire.WireReader;
 import io.borough.impl.wire.WireWriter;
 import java.util.List;
 import java.util.UUID;
+import java.util.zip.CRC32C;
 
 /** Requests to the Raft groups of a node, and the replies. Reads and scans are in {@link StorageMessages}. */
 public sealed interface RaftMessages extends RecordMessage {
@@ -76,6 +77,21 @@ public sealed interface RaftMessages extends RecordMessage {
    * turn began, so that nothing else was written to the partition meanwhile.
    */
   record EndTurn(ShardId shard, String partition, long turn) implements RaftMessages {}
+
+  /**
+   * Asks for the outcome of a turn's write that has failed with an unknown outcome; answered with {@link WriteReply}
+   * when this node's replica applies the write, under whichever leader.
+   *
+   * @param checksum of the command, which tells it from the other writes of its chain of turns
+   */
+  record TurnOutcomeRequest(ShardId shard, long turn, long checksum) implements RaftMessages {
+    /** Returns the question for a write. */
+    public static TurnOutcomeRequest of(ShardId shard, long turn, byte[] command) {
+      CRC32C sum = new CRC32C();
+      sum.update(command);
+      return new TurnOutcomeRequest(shard, turn, (long) command.length << Integer.SIZE | sum.getValue());
+    }
+  }
 
   /**
    * Asks whether what was read from partitions without a turn is current; answered with {@link ReadsConfirmed} when

@@ -1,5 +1,6 @@
 package io.borough.impl.message;
 
+import io.borough.impl.topology.PartitionHash;
 import io.borough.impl.topology.ShardId;
 import io.borough.impl.wire.RecordCodec.Nullable;
 import io.borough.impl.wire.RecordMessage;
@@ -8,7 +9,9 @@ import io.borough.impl.wire.WireMessage;
 import io.borough.impl.wire.WireReader;
 import io.borough.impl.wire.WireWriter;
 import io.vertx.core.buffer.Buffer;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.function.BiFunction;
 import java.util.function.ToLongFunction;
@@ -239,10 +242,11 @@ public sealed interface StorageMessages extends RecordMessage {
   record StoredReplyRequest(ShardId shard, String partition, Buffer requestId) implements StorageMessages {}
 
   /**
-   * Asks for a timer; answered with a {@link ReadReply} of one value, null when there is none. Sent while a turn of the
-   * partition is open, so that the answer is the current state.
+   * Asks for the first of a partition's due timers that was neither removed nor replaced; answered with a {@link
+   * ReadReply} that has a null value for each timer before that one, and then its value, if there is one. Sent while a
+   * turn of the partition is open, so that the answer is the current state.
    */
-  record StoredTimerRequest(ShardId shard, String partition, Buffer id) implements StorageMessages {}
+  record StoredTimerRequest(ShardId shard, String partition, List<DueTimer> timers) implements StorageMessages {}
 
   /**
    * Asks for timers of a partition in the order of their ids; answered with a {@link ScanPage} of no scan, in which the
@@ -252,14 +256,66 @@ public sealed interface StorageMessages extends RecordMessage {
    */
   record TimersRequest(ShardId shard, String partition, Buffer after, int limit) implements StorageMessages {}
 
-  /** Asks which timers are due at a time; answered with {@link DueTimers}, the oldest first. */
-  record DueTimersRequest(ShardId shard, long nowMs, int limit) implements StorageMessages {}
+  /**
+   * Asks for a page of the timers that are due, in their order; answered with {@link DueTimers}.
+   *
+   * @param from the position at which the page begins
+   * @param upToMs the latest time of a timer in the page
+   * @param watches whether the reader goes on behind this page and does not come back. The next request that watches
+   *     is then told of the timers up to {@code upToMs} that were set in between
+   */
+  record DueTimersRequest(ShardId shard, DueTimer from, long upToMs, int limit, boolean watches)
+      implements StorageMessages {}
 
-  /** Timers that are due. */
-  record DueTimers(List<DueTimer> timers) implements StorageMessages {}
+  /**
+   * A page of timers that are due.
+   *
+   * @param next the position behind the page: the page has every timer from its beginning to there
+   * @param added for each partition, where timers were set that the last request which watched may have passed
+   * @param missedMs the earliest time of such timers that {@code added} lacks; {@link Long#MAX_VALUE} for none
+   */
+  record DueTimers(List<DueTimer> timers, DueTimer next, List<TimerRange> added, long missedMs)
+      implements StorageMessages {}
 
-  /** A timer that is due, or was replaced or removed since that was noted. */
-  record DueTimer(String partition, Buffer id, long atMs) implements WireMessage {
+  /** The timers of one partition from one to another, both included. */
+  record TimerRange(DueTimer first, DueTimer last) {
+    /** Returns the smallest range that has this one and another. */
+    public TimerRange span(TimerRange other) {
+      return new TimerRange(first.isBefore(other.first) ? first : other.first,
+          last.isBefore(other.last) ? other.last : last);
+    }
+  }
+
+  /**
+   * A timer that is due, or was replaced or removed since that was noted. Also a position among a shard's timers, which
+   * are ordered as the store has them: by time, by the hash, length and bytes of the partition's name, and by id.
+   */
+  record DueTimer(String partition, Buffer id, long atMs) implements WireMessage, Comparable<DueTimer> {
+    /** Returns the position before all timers of a time. */
+    public static DueTimer firstAt(long atMs) {
+      return new DueTimer("", Buffer.buffer(), atMs);
+    }
+
+    public boolean isBefore(DueTimer other) {
+      return compareTo(other) < 0;
+    }
+
+    @Override
+    public int compareTo(DueTimer other) {
+      if (atMs != other.atMs) {
+        return Long.compare(atMs, other.atMs);
+      } else if (partition.equals(other.partition)) {
+        return Arrays.compareUnsigned(id.getBytes(), other.id.getBytes());
+      } else if (partition.isEmpty() || other.partition.isEmpty()) {
+        return partition.isEmpty() ? -1 : 1;
+      }
+      byte[] name = partition.getBytes(StandardCharsets.UTF_8);
+      byte[] otherName = other.partition.getBytes(StandardCharsets.UTF_8);
+      int byHash = Long.compareUnsigned(PartitionHash.of(name), PartitionHash.of(otherName));
+      return byHash != 0 ? byHash
+          : name.length != otherName.length ? name.length - otherName.length : Arrays.compareUnsigned(name, otherName);
+    }
+
     @Override
     public void writeTo(WireWriter wire) {
       wire.text(partition).bytes(id).int64(atMs);

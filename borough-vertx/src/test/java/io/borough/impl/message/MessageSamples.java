@@ -53,7 +53,7 @@ public final class MessageSamples {
       return List.of(value(item), value(item));
     } else if (type == String.class) {
       return "text-é-" + counter;
-    } else if (type == int.class) {
+    } else if (type == int.class || type == Integer.class) {
       return 1_000_000 + counter;
     } else if (type == BusId.class) {
       return new BusId("text-é-" + counter);

@@ -29,6 +29,9 @@ import java.util.concurrent.TimeUnit;
  * <p>Thread: the runner's context.
  */
 final class ActivePartition {
+  /** A tenth of the node's budget: with the writes that wait for the turn, less than a calling node may take. */
+  private static final int QUEUE_BUDGET_SHARE = 10;
+
   private final TurnRunner runner;
   private final ClientRuntime client;
   private final ContextInternal context;
@@ -54,19 +57,25 @@ final class ActivePartition {
     this.queue = new RequestQueue(runner.numbers());
   }
 
-  /** Queues a request, or fails it when too many wait. */
+  /** Queues a request, or fails it when too many wait, or too many bytes. */
   void add(TurnRequest request) {
-    if (queue.size() >= runner.options().getMaxQueued()) {
+    if (isFullFor(request)) {
       failExpired();
     }
-    if (queue.size() >= runner.options().getMaxQueued()) {
-      runner.fail(request, ErrorCode.OVERLOADED.failure(queue.size() + " requests to partition " + name
-          + " wait already"));
+    if (isFullFor(request)) {
+      runner.fail(request, ErrorCode.OVERLOADED.failure(queue.size() + " requests of " + queue.bytes()
+          + " bytes to partition " + name + " wait already"));
     } else {
       queue.add(request);
       resting = false;
       next();
     }
+  }
+
+  /** A timer always finds room, because a partition has one batch of them at a time. */
+  private boolean isFullFor(TurnRequest request) {
+    return request.timer() == null && (queue.size() >= runner.options().getMaxQueued()
+        || queue.bytes() > 0 && queue.bytes() + request.bytes() > client.budget().maxBytes() / QUEUE_BUDGET_SHARE);
   }
 
   /** Returns how many requests are queued. */
@@ -87,6 +96,11 @@ final class ActivePartition {
   /** Queues a request before all others. */
   void addFirst(TurnRequest request) {
     queue.addFirst(request);
+  }
+
+  /** Queues the next timer of a batch while a turn is open. */
+  void addLast(TurnRequest timer) {
+    queue.add(timer);
   }
 
   /** Returns the next request that is no shared read, or null. */

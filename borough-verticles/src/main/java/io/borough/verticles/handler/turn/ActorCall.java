@@ -277,17 +277,24 @@ final class ActorCall {
     runner.answered(request);
   }
 
-  /** Ends a turn that has taken effect: calls its commit handlers, and then replies. */
-  void committed(TurnView view, long revision, WireMessage reply) {
+  /** Ends a timer's turn whose write is applied, as {@link TimerBatch#stored} says. */
+  void timersStored(int count, int outcome) {
+    if (request.timer().batch().stored(request.timer().index(), count, outcome)) {
+      runner.answered(request);
+    }
+  }
+
+  /** Calls the commit handlers of a turn that has taken effect, and then what replies. */
+  void committed(TurnView view, long revision, Runnable reply) {
     if (mayAwait(context)) {
       CallerContext.runLater(context, () -> callCommitHandlers(view, revision));
-      if (CallerContext.runLater(context, () -> reply(reply))) {
+      if (CallerContext.runLater(context, reply::run)) {
         return;
       }
     } else {
       callCommitHandlers(view, revision);
     }
-    reply(reply);
+    reply.run();
   }
 
   private void callCommitHandlers(TurnView view, long revision) {

@@ -210,7 +210,8 @@ final class ActorTurns {
           write(call, view, StoredReply.dated(call.request(), parts));
           return Future.succeededFuture();
         }
-        return confirmed(call).onSuccess(ended -> call.committed(view, 0, new HandlerReply(parts)));
+        HandlerReply unwritten = new HandlerReply(parts);
+        return confirmed(call).onSuccess(ended -> call.committed(view, 0, () -> call.reply(unwritten)));
       } catch (BoroughException refusal) { // it tells what the turn has read, so that it has to be current too
         if (!(refusal instanceof HandlerException) || view.hasWrites()) {
           end(End.FAILED); // its fields may have changed before it failed
@@ -233,29 +234,41 @@ final class ActorTurns {
 
   /** Proposes a turn's writes with its reply, which is sent when they are applied. */
   private void write(ActorCall call, TurnView view, PayloadParts reply) {
-    if (chain == null) { // a former write was not applied
-      throw TurnChain.over(name);
-    }
-    TurnChain writing = chain;
+    TurnChain writing = openChain();
     TurnRequest request = call.request();
-    TurnRequest following = queue.following();
-    long nextMs = following == null || writing.isFull() ? 0 : following.openMs();
-    Future<WriteReply> applied = writing.write(request, view, StoredReply.of(request.message(), reply,
+    long nextMs = nextMs();
+    Future<WriteReply> applied = writing.write(call, view, StoredReply.of(request.message(), reply,
         request.inbound().remainingMs()), nextMs);
-    if (nextMs == 0) {
-      chain = null;
-    }
-    sent(writing, applied, done -> {
+    sent(writing, nextMs, applied, done -> {
       if (done.succeeded()) {
-        call.committed(view, done.result().revision(), StoredReply.written(reply, done.result().revision()));
+        long revision = done.result().revision();
+        call.committed(view, revision, () -> call.reply(StoredReply.written(reply, revision)));
       } else {
         call.fail(TurnChain.failureOf(name, done.cause()));
       }
     });
   }
 
+  /** Returns the chain of the open turn. Throws when a former write was not applied. */
+  private TurnChain openChain() {
+    if (chain == null) {
+      throw TurnChain.over(name);
+    }
+    return chain;
+  }
+
+  /** Returns how long the partition is kept for the next turn; 0 when the next write ends the chain. */
+  private long nextMs() {
+    TurnRequest following = queue.following();
+    return following == null || chain.isFull() ? 0 : following.openMs();
+  }
+
   /** Notes a turn's write, whose outcome decides about the turns after it. */
-  private void sent(TurnChain writing, Future<WriteReply> applied, Handler<AsyncResult<WriteReply>> ended) {
+  private void sent(TurnChain writing, long nextMs, Future<WriteReply> applied,
+      Handler<AsyncResult<WriteReply>> ended) {
+    if (nextMs == 0) {
+      chain = null;
+    }
     unapplied++;
     writesSent++;
     written = applied;
@@ -273,24 +286,18 @@ final class ActorTurns {
     });
   }
 
-  /** Runs a timer's turn. The turns before it must be applied, because they may have changed the timer. */
+  /** Runs a timer's turn. */
   private Future<Void> fire(ActorCall call) {
-    endChain();
+    if (chain != null && !chain.isStored(call.request().timer().due())) {
+      endChain(); // the next one begins when the write that changes the timer is applied
+    }
     TimerTurn turn = new TimerTurn(client, call);
     return begun(call.request())
-        .compose(ready -> turn.begin(chain))
+        .compose(ready -> turn.begin(openChain()))
         .compose(due -> !due ? Future.succeededFuture()
-            : activated(call).compose(ready -> turn.run(active.actor(), chain, views::dated)))
+            : activated(call).compose(ready -> turn.run(active.actor(), openChain(), views::dated)))
         .<Void>map(done -> {
-          TurnChain writing = chain;
-          chain = null;
-          sent(writing, writing.writeLast(call.request(), turn.command()), applied -> {
-            if (applied.succeeded()) {
-              turn.end(applied.result().revision());
-            } else {
-              failed(turn, call, applied.cause());
-            }
-          });
+          write(call, turn);
           return null;
         })
         .recover(cause -> {
@@ -298,6 +305,23 @@ final class ActorTurns {
           failed(turn, call, cause);
           return Future.succeededFuture();
         });
+  }
+
+  /** Queues the next timer of the batch, and proposes the write of a timer's turn. */
+  private void write(ActorCall call, TimerTurn turn) {
+    TurnChain writing = openChain();
+    TurnRequest following = runner.isStopped() ? null : turn.following();
+    if (following != null) {
+      queue.addLast(following);
+    }
+    long nextMs = nextMs();
+    sent(writing, nextMs, turn.write(writing, nextMs), applied -> {
+      if (applied.succeeded()) {
+        turn.end(applied.result().revision());
+      } else {
+        failed(turn, call, TurnChain.failureOf(name, applied.cause()));
+      }
+    });
   }
 
   private void failed(TimerTurn turn, ActorCall call, Throwable cause) {

@@ -17,6 +17,7 @@ final class RequestQueue {
   private final ArrayDeque<TurnRequest> aside = new ArrayDeque<>(0);
   private final ArrayDeque<TurnRequest> deferred = new ArrayDeque<>(0); // aside too, but not for a second actor
   private int reads; // that may share, in all queues
+  private long bytes; // of the requests in all queues
   private long earliestNanos; // no request in the queues has an earlier deadline
 
   RequestQueue(TurnMetrics numbers) {
@@ -25,6 +26,10 @@ final class RequestQueue {
 
   int size() {
     return ordered.size() + aside.size() + deferred.size();
+  }
+
+  long bytes() {
+    return bytes;
   }
 
   boolean hasReads() {
@@ -134,6 +139,7 @@ final class RequestQueue {
         noteDeadline(request);
       }
       numbers.queued(change);
+      bytes += (long) change * request.bytes();
       reads += request.mayShare() ? change : 0;
     }
     return request;

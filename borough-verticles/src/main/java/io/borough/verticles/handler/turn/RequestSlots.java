@@ -3,6 +3,8 @@ package io.borough.verticles.handler.turn;
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import java.util.HashSet;
+import java.util.Iterator;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -12,8 +14,8 @@ import java.util.concurrent.atomic.AtomicInteger;
  * other needs any. When none is free, a request takes the slot of the last request in a longer queue: so slow
  * partitions cannot keep the others out.
  *
- * <p>Timers leave half of the slots to callers: after an outage many are due, and they come again by themselves. The
- * long queues of other partitions do not count against a timer.
+ * <p>The due timers of a partition share one slot. Timers leave half of the slots to callers: after an outage many are
+ * due, and they come again by themselves.
  *
  * <p>Thread: the runner's context, except where a method says otherwise.
  */
@@ -23,8 +25,10 @@ final class RequestSlots {
   private final int slots;
   private final int longQueue; // the requests from which on a queue is long
   private final AtomicInteger taken = new AtomicInteger();
+  private final AtomicInteger timers = new AtomicInteger(); // the slots among these that timers have
   private final AtomicInteger contenders = new AtomicInteger(); // on their way to the context without a slot
   private final Set<ActivePartition> crowded = new HashSet<>(); // whose queue is long, or has been
+  private final Set<ActivePartition> busy = new LinkedHashSet<>(); // that have a queue, or have had one
 
   RequestSlots(int slots) {
     this.slots = slots;
@@ -42,11 +46,18 @@ final class RequestSlots {
 
   /** Takes a free slot, or returns false. Any thread. */
   boolean tryTake(TurnRequest request) {
-    return tryCount(taken, request.timer() == null ? slots : timerSlots());
+    return !exceedsTimers(request) && tryCount(taken, slots) && took(request);
   }
 
-  private int timerSlots() {
-    return Math.max(1, slots / 2);
+  private boolean exceedsTimers(TurnRequest request) {
+    return request.timer() != null && timers.get() >= Math.max(1, slots / 2);
+  }
+
+  private boolean took(TurnRequest request) {
+    if (request.timer() != null) {
+      timers.incrementAndGet();
+    }
+    return true;
   }
 
   /** Returns whether a request without a slot may go to the context, and there {@link #contend}. Any thread. */
@@ -70,32 +81,49 @@ final class RequestSlots {
   boolean contend(TurnRequest request, ActivePartition own) {
     contenders.decrementAndGet();
     List.copyOf(crowded).forEach(ActivePartition::failExpired);
-    crowded.removeIf(each -> each.waiting() < longQueue);
-    ActivePartition longest = null;
-    int ofOthers = 0;
-    for (ActivePartition each : crowded) {
-      ofOthers += each == own ? 0 : each.waiting();
-      longest = longest == null || each.waiting() > longest.waiting() ? each : longest;
-    }
-    if (request.timer() != null && taken.get() - ofOthers >= timerSlots()) {
-      return false;
-    } else if (tryCount(taken, slots)) {
+    if (tryTake(request)) {
       return true;
-    } else if (longest == null || own != null && own.waiting() + 1 >= longest.waiting()) {
+    }
+    ActivePartition longest = exceedsTimers(request) ? null : longest();
+    if (longest == null || own != null && own.waiting() + 1 >= longest.waiting()) {
       return false;
     }
     taken.incrementAndGet(); // first, so that no other thread takes the slot
     longest.failLast(exhausted());
-    return true;
+    return took(request);
+  }
+
+  /** Returns the partition with the longest queue, or null. Of short queues only some are compared. */
+  private ActivePartition longest() {
+    crowded.removeIf(each -> each.waiting() < longQueue);
+    ActivePartition longest = null;
+    int compared = 0;
+    for (Iterator<ActivePartition> all = (crowded.isEmpty() ? busy : crowded).iterator();
+        all.hasNext() && compared <= MAX_LONG_QUEUES;) {
+      ActivePartition each = all.next();
+      if (each.waiting() == 0) {
+        all.remove();
+      } else {
+        compared++;
+        longest = longest == null || each.waiting() > longest.waiting() ? each : longest;
+      }
+    }
+    return longest;
   }
 
   /** Frees the slot of a request that has its reply or its failure. Any thread. */
-  void release() {
+  void release(TurnRequest request) {
     taken.decrementAndGet();
+    if (request.timer() != null) {
+      timers.decrementAndGet();
+    }
   }
 
   /** Notes that a request was added to a partition's queue. */
   void queued(ActivePartition partition) {
+    if (partition.waiting() > 0) {
+      busy.add(partition);
+    }
     if (partition.waiting() >= longQueue) {
       crowded.add(partition);
     }
@@ -103,8 +131,7 @@ final class RequestSlots {
 
   /** Forgets a partition that has no requests any more. */
   void forget(ActivePartition partition) {
-    if (!crowded.isEmpty()) {
-      crowded.remove(partition);
-    }
+    busy.remove(partition);
+    crowded.remove(partition);
   }
 }

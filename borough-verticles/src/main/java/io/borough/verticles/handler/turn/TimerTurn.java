@@ -10,12 +10,14 @@ import io.borough.error.RejectedException;
 import io.borough.impl.client.ClientRuntime;
 import io.borough.impl.client.StoredTimer;
 import io.borough.impl.client.TurnView;
-import io.borough.impl.command.Command;
 import io.borough.impl.command.Command.Mutation;
 import io.borough.impl.command.Command.Mutation.RemoveTimer;
-import io.borough.impl.message.HandlerMessages.FireTimer;
 import io.borough.impl.message.HandlerMessages.TimerFired;
+import io.borough.impl.message.RaftMessages.WriteReply;
+import io.borough.impl.message.StorageMessages.DueTimer;
+import io.borough.verticles.handler.turn.TurnRequest.BatchedTimer;
 import io.vertx.core.Future;
+import java.util.List;
 import java.util.function.UnaryOperator;
 
 /**
@@ -25,35 +27,45 @@ import java.util.function.UnaryOperator;
  * <p>Nothing else writes to the partition between {@link #begin} and that write. So the timer that was read is the one
  * that is removed, and one that somebody sets meanwhile comes after it in the log.
  *
+ * <p>A timer that was dropped or replaced leaves a pointer in the store. Then the write removes that pointer, with all
+ * such pointers that follow it in the batch, and no actor is called.
+ *
  * <p>Thread: the context of the partition's actor.
  */
 final class TimerTurn {
   private final ClientRuntime client;
   private final ActorCall call;
-  private final FireTimer due;
+  private final BatchedTimer batched;
+  private final DueTimer due;
   private StoredTimer stored;
-  private Command command; // null before the turn's end
+  private List<Mutation> changes; // null before the turn's end
   private TurnView view; // null when the actor was not called
-  private int failures;
+  private int count = 1; // the timers that the write deals with
+  private int outcome; // as TimerFired has it
 
   TimerTurn(ClientRuntime client, ActorCall call) {
     this.client = client;
     this.call = call;
-    this.due = call.request().timer();
+    this.batched = call.request().timer();
+    this.due = batched.due();
   }
 
   /** Reads the timer. Completes with whether the actor is to be called: if not, there is only something to store. */
   Future<Boolean> begin(TurnChain chain) {
-    return chain.storedTimer(due, call.request()).map(timer -> {
-      stored = timer;
-      String failure = call.request().failure();
-      if (timer == null) { // it was replaced or removed, and only its trace is left
-        command = chain.command(new RemoveTimer(due.id(), due.atMs()));
-      } else if (failure != null) {
-        failures = timer.failures() + 1;
-        command = chain.command(timer.failed(due.id(), due.atMs(), failure));
+    List<DueTimer> asked = batched.failure() != null ? List.of(due) : batched.batch().from(batched.index());
+    return chain.storedTimers(asked, call.request()).map(found -> {
+      if (found.get(0).value() == null) {
+        count = (int) found.stream().filter(each -> each.value() == null).count();
+        outcome = TimerFired.GONE;
+        changes = asked.stream().limit(count).<Mutation>map(gone -> new RemoveTimer(gone.id(), gone.atMs())).toList();
+        return false;
       }
-      return command == null;
+      stored = StoredTimer.of(found.get(0).value());
+      if (batched.failure() != null) {
+        outcome = stored.failures() + 1;
+        changes = List.of(stored.failed(due.id(), due.atMs(), batched.failure()));
+      }
+      return changes == null;
     });
   }
 
@@ -65,15 +77,15 @@ final class TimerTurn {
     } catch (RuntimeException e) { // of a type that this node does not know, for example
       throw ErrorCode.TURN_FAILED.failure("the timer's payload cannot be read: " + Failures.messageOf(e), e);
     }
-    view = new TurnView(client, client.partition(due.partition()), chain.leader(), timer);
-    Mutation outcome = stored.succeeded(due.id(), due.atMs(), due.nowMs());
+    view = new TurnView(client, client.partition(due.partition()), chain.leader(), timer, chain.pending());
+    Mutation succeeded = stored.succeeded(due.id(), due.atMs(), batched.batch().nowMs());
     return call.runTurn(() -> actor.timer(dated.apply(view), timer))
         .onComplete(done -> view.end())
         .map(done -> {
           if (view.aborted() != null) {
             throw view.aborted();
           }
-          command = view.command(outcome);
+          changes = view.command(succeeded).mutations();
           return null;
         });
   }
@@ -82,17 +94,22 @@ final class TimerTurn {
     return view != null;
   }
 
-  /** Returns the write that ends the turn. */
-  Command command() {
-    return command;
+  /** Returns the next timer of the batch, which is to be queued, or null. */
+  TurnRequest following() {
+    return call.request().following(count);
+  }
+
+  /** Proposes the write that ends the turn, as {@link TurnChain#writeTimer} does. */
+  Future<WriteReply> write(TurnChain chain, long nextMs) {
+    return chain.writeTimer(call, view, changes, nextMs);
   }
 
   /** Tells that the write is applied, with its revision. */
   void end(long revision) {
     if (view != null) {
-      call.committed(view, revision, new TimerFired(failures));
+      call.committed(view, revision, () -> call.timersStored(count, outcome));
     } else {
-      call.reply(new TimerFired(failures));
+      call.timersStored(count, outcome);
     }
   }
 
@@ -102,6 +119,6 @@ final class TimerTurn {
    */
   TurnRequest afterFailure(BoroughException failure) {
     boolean isOfTurn = failure instanceof RejectedException || failure instanceof HandlerException;
-    return isOfTurn && call.request().failure() == null ? call.request().failed(failure.getMessage()) : null;
+    return isOfTurn && batched.failure() == null ? call.request().failed(failure.getMessage()) : null;
   }
 }

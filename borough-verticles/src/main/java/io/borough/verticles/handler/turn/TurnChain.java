@@ -4,20 +4,22 @@ import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.error.Failures;
 import io.borough.error.UnavailableException;
+import io.borough.error.UnknownOutcomeException;
 import io.borough.impl.client.ClientRuntime;
 import io.borough.impl.client.Overlay;
-import io.borough.impl.client.StoredTimer;
 import io.borough.impl.client.TurnView;
 import io.borough.impl.command.Command;
+import io.borough.impl.command.Command.Mutation;
 import io.borough.impl.command.Command.Mutation.StoreReply;
-import io.borough.impl.message.HandlerMessages.FireTimer;
 import io.borough.impl.message.HandlerMessages.HandlerReply;
 import io.borough.impl.message.MembershipMessages.LeaderHint;
 import io.borough.impl.message.RaftMessages.BeginTurn;
 import io.borough.impl.message.RaftMessages.EndTurn;
 import io.borough.impl.message.RaftMessages.TurnBegun;
+import io.borough.impl.message.RaftMessages.TurnOutcomeRequest;
 import io.borough.impl.message.RaftMessages.WriteReply;
 import io.borough.impl.message.RaftMessages.WriteRequest;
+import io.borough.impl.message.StorageMessages.DueTimer;
 import io.borough.impl.message.StorageMessages.ReadReply;
 import io.borough.impl.message.StorageMessages.ReadRequest;
 import io.borough.impl.message.StorageMessages.ReadResult;
@@ -28,8 +30,11 @@ import io.borough.verticles.logging.EscapingLogger;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ThreadLocalRandom;
 import org.slf4j.Logger;
 
 /**
@@ -38,7 +43,8 @@ import org.slf4j.Logger;
  *
  * <p>Sound because a turn's write has a condition that the log checks: the stored reply of the turn before. If that is
  * missing, the write changes nothing, nor does any that builds on it. A reply that only reads is sent when all former
- * writes are applied and this node was found to lead in the same term.
+ * writes are applied and this node was found to lead in the same term. A timer has no caller, and stores an empty reply
+ * for that purpose when another turn follows it.
  *
  * <p>Thread: the context of the partition's actor.
  */
@@ -47,6 +53,8 @@ final class TurnChain {
   private static final int MAX_TURNS = 256;
   private static final long MAX_BYTES = 4 << 20;
   private static final long MAX_NANOS = 250_000_000;
+  private static final long KEEP_MARK_MS = 10_000; // of a timer's reply: the next write is queued already
+  private static final long OUTCOME_MS = 60_000; // how long commit handlers wait for a write of unknown outcome
 
   private final ClientRuntime client;
   private final String partition;
@@ -56,9 +64,11 @@ final class TurnChain {
   private final long begunNanos = System.nanoTime();
   private final Overlay pending = new Overlay();
   private final Map<Buffer, Written> replies = new HashMap<>(); // of the turns that have written, by request
+  private final Set<Buffer> changedTimers = new HashSet<>(); // the ids that these turns have set or removed
+  private int writes;
   private Buffer last; // the request of the last turn that has written
   private Future<WriteReply> lastWrite = Future.succeededFuture();
-  private long replyBytes;
+  private long otherBytes; // of the replies and timers that are written
 
   private record Written(StoreReply reply, Future<WriteReply> applied) {}
 
@@ -83,11 +93,6 @@ final class TurnChain {
     return client.messenger().request(client.messenger().busId(), asked, Math.max(1, request.inbound().remainingMs()));
   }
 
-  private Future<WriteReply> log(TurnRequest request, byte[] command, long nextMs) {
-    return client.messenger().request(client.messenger().busId(),
-        new WriteRequest(leader.shard(), null, command, turn, nextMs), request.workMs());
-  }
-
   TurnBegun start() {
     return start;
   }
@@ -108,7 +113,7 @@ final class TurnChain {
 
   /** Returns whether the next write must end the chain, so that direct writes get their time. */
   boolean isFull() {
-    return replies.size() >= MAX_TURNS - 1 || pending.bytes() + replyBytes >= MAX_BYTES
+    return writes >= MAX_TURNS - 1 || pending.bytes() + otherBytes >= MAX_BYTES
         || System.nanoTime() - begunNanos > MAX_NANOS;
   }
 
@@ -139,36 +144,85 @@ final class TurnChain {
    *
    * @param nextMs how long the partition is kept for the next turn; 0 ends the chain
    */
-  Future<WriteReply> write(TurnRequest request, TurnView view, StoreReply reply, long nextMs) {
-    byte[] command = view.command(reply, lastWrite.succeeded() ? null : last).toBytes();
-    view.addTo(pending);
+  Future<WriteReply> write(ActorCall call, TurnView view, StoreReply reply, long nextMs) {
+    propose(call, view, view.command(reply, unappliedReply()), nextMs);
     last = reply.requestId();
-    replyBytes += reply.reply().length();
-    lastWrite = log(request, command, nextMs);
+    otherBytes += reply.reply().length();
     replies.put(last, new Written(reply, lastWrite));
     return lastWrite;
   }
 
   /**
-   * Returns a timer that is due, or null when it was removed or replaced. The chain has no writes yet, so that the
-   * store knows.
+   * Proposes the changes of a timer's turn, as {@link #write} does.
+   *
+   * @param view null when no actor was called
    */
-  Future<StoredTimer> storedTimer(FireTimer due, TurnRequest request) {
-    return TurnChain.<ReadReply>ask(client, request, new StoredTimerRequest(leader.shard(), partition, due.id()))
-        .map(reply -> {
-          ReadResult found = reply.found().get(0);
-          return found.value() == null || found.expiresMs() != due.atMs() ? null : StoredTimer.of(found.value());
-        });
+  Future<WriteReply> writeTimer(ActorCall call, TurnView view, List<Mutation> changes, long nextMs) {
+    Command.Builder command = new Command.Builder(partition);
+    Buffer former = unappliedReply();
+    if (former != null) {
+      command.expect(former, Command.Condition.REPLIED);
+    }
+    changes.forEach(command::add);
+    if (nextMs != 0) {
+      ThreadLocalRandom random = ThreadLocalRandom.current();
+      last = Buffer.buffer().appendLong(random.nextLong()).appendLong(random.nextLong());
+      command.add(new StoreReply(last, Buffer.buffer(), KEEP_MARK_MS));
+    }
+    propose(call, view, command.build().withTerm(leader.term()), nextMs);
+    return lastWrite;
   }
 
-  /** Returns a write of one change, which counts in the chain's Raft term alone. */
-  Command command(Command.Mutation mutation) {
-    return Command.of(partition, mutation).withTerm(leader.term());
+  /** Returns the id of the reply that the next write depends on, or null when all writes are applied. */
+  private Buffer unappliedReply() {
+    return lastWrite.succeeded() ? null : last;
   }
 
-  /** Proposes a write that ends the chain. */
-  Future<WriteReply> writeLast(TurnRequest request, Command command) {
-    return log(request, command.toBytes(), 0);
+  private void propose(ActorCall call, TurnView view, Command command, long nextMs) {
+    byte[] bytes = command.toBytes();
+    writes++;
+    for (Mutation change : command.mutations()) {
+      if (change instanceof Mutation.SetTimer set) {
+        changedTimers.add(set.id());
+        otherBytes += set.timer().length();
+      } else if (change instanceof Mutation.RemoveTimer remove) {
+        changedTimers.add(remove.id());
+      }
+    }
+    if (view != null) {
+      view.addTo(pending);
+    }
+    lastWrite = client.messenger().request(client.messenger().busId(),
+        new WriteRequest(leader.shard(), null, bytes, turn, nextMs), call.request().workMs());
+    if (view != null && view.hasCommitHandlers()) {
+      lastWrite.onFailure(cause -> {
+        if (cause instanceof UnknownOutcomeException) {
+          awaitOutcome(bytes).onSuccess(applied -> call.committed(view, applied.revision(), () -> { }));
+        }
+      });
+    }
+  }
+
+  /** Completes when this node's replica applies a write whose outcome was unknown. Fails if it does not in time. */
+  private Future<WriteReply> awaitOutcome(byte[] command) {
+    return client.messenger().request(client.messenger().busId(),
+        TurnOutcomeRequest.of(leader.shard(), turn, command), OUTCOME_MS);
+  }
+
+  /** Returns whether the store has a timer as it is: no write that is on its way changes it. */
+  boolean isStored(DueTimer timer) {
+    return lastWrite.succeeded() || !changedTimers.contains(timer.id());
+  }
+
+  /**
+   * Returns what {@link StoredTimerRequest} says of timers, up to the first that is not {@link #isStored}.
+   *
+   * @param timers the first of which is stored
+   */
+  Future<List<ReadResult>> storedTimers(List<DueTimer> timers, TurnRequest request) {
+    List<DueTimer> stored = timers.stream().takeWhile(this::isStored).toList();
+    return TurnChain.<ReadReply>ask(client, request, new StoredTimerRequest(leader.shard(), partition, stored))
+        .map(ReadReply::found);
   }
 
   /** Ends the chain without another write. Completes when all that its turns have read is known to be current. */

@@ -5,6 +5,7 @@ import io.borough.impl.message.HandlerMessages.FireTimer;
 import io.borough.impl.message.HandlerMessages.HandlerRequest;
 import io.borough.impl.message.HandlerMessages.PayloadParts;
 import io.borough.impl.message.MembershipMessages.LeaderHint;
+import io.borough.impl.message.StorageMessages.DueTimer;
 import io.borough.impl.transport.Inbound;
 import io.vertx.core.buffer.Buffer;
 import java.util.List;
@@ -18,32 +19,57 @@ import java.util.List;
  * @param read whether the request only reads
  * @param repeated of a turn, whether the request was sent before, with an unknown outcome; of a read, whether it has
  *     run and must run again alone, because the partition was written to meanwhile
+ * @param bytes what the request counts as in the node's budget
  * @param timer the timer; null for a request
- * @param failure why the timer's turn has failed, which is to be stored instead of another turn; null before
  */
 public record TurnRequest(Inbound<?> inbound, HandlerRequest message, LeaderHint leader, boolean read,
-    boolean repeated, FireTimer timer, String failure) {
+    boolean repeated, int bytes, BatchedTimer timer) {
   private static final long TIMER_MS = 30_000; // the longest turn of a timer
   private static final long STORING_MS = 10_000; // to store its outcome
   /** The least time of a turn, and of its write: see {@link #workMs}. */
   private static final long MIN_MS = 5_000;
 
-  /** A request of a caller. */
-  public TurnRequest(Inbound<?> inbound, HandlerRequest message, LeaderHint leader, boolean read, boolean repeated) {
-    this(inbound, message, leader, read, repeated, null, null);
+  /**
+   * One timer of a batch.
+   *
+   * @param failure why the timer's turn has failed, which is to be stored instead of another turn; null before
+   */
+  record BatchedTimer(TimerBatch batch, int index, String failure) {
+    DueTimer due() {
+      return batch.from(index).get(0);
+    }
   }
 
-  /** Returns a timer that is due. */
+  /** A request of a caller. */
+  public TurnRequest(Inbound<?> inbound, HandlerRequest message, LeaderHint leader, boolean read, boolean repeated) {
+    this(inbound, message, leader, read, repeated, message.heldBytes(), null);
+  }
+
+  /** Returns the first of the timers that are due. */
   public static TurnRequest of(Inbound<FireTimer> inbound, LeaderHint leader) {
     FireTimer timer = inbound.message();
     PayloadParts nothing = new PayloadParts(BodyCodec.KIND_NULL, "", Buffer.buffer(), List.of(), List.of());
-    return new TurnRequest(inbound, new HandlerRequest(timer.shard(), timer.partition(), nothing, timer.id(), false,
-        false, List.of()), leader, false, false, timer, null);
+    HandlerRequest message = new HandlerRequest(timer.shard(), timer.partition(), nothing, timer.timers().get(0).id(),
+        false, false, List.of());
+    return new TurnRequest(inbound, message, leader, false, false, 0,
+        new BatchedTimer(new TimerBatch(inbound), 0, null));
   }
 
   /** Returns the same timer after its turn has failed. */
   TurnRequest failed(String cause) {
-    return new TurnRequest(inbound, message, leader, read, repeated, timer, cause);
+    return with(new BatchedTimer(timer.batch(), timer.index(), cause));
+  }
+
+  /** Returns the timer that is so many places behind this one, or null when its batch ends before. */
+  TurnRequest following(int places) {
+    int index = timer.index() + places;
+    return timer.batch().tryQueue(index) ? with(new BatchedTimer(timer.batch(), index, null)) : null;
+  }
+
+  private TurnRequest with(BatchedTimer other) {
+    HandlerRequest named = new HandlerRequest(message.shard(), message.partition(), message.payload(),
+        other.due().id(), false, false, List.of());
+    return new TurnRequest(inbound, named, leader, read, repeated, bytes, other);
   }
 
   /**
@@ -71,7 +97,7 @@ public record TurnRequest(Inbound<?> inbound, HandlerRequest message, LeaderHint
 
   /** Returns whether too little time is left to call the actor, or to store why a timer's turn has failed. */
   boolean isLate() {
-    return inbound.expiresWithin(timer == null || failure != null ? 1 : TIMER_MS + STORING_MS);
+    return inbound.expiresWithin(timer == null || timer.failure() != null ? 1 : TIMER_MS + STORING_MS);
   }
 
   /**

@@ -180,7 +180,11 @@ public final class TurnRunner {
 
   /** Fails a request. */
   void fail(TurnRequest request, BoroughException failure) {
-    if (failure instanceof HandlerException refusal) {
+    if (request.timer() != null) {
+      if (!request.timer().batch().refused(failure)) {
+        return; // other timers of its batch are open
+      }
+    } else if (failure instanceof HandlerException refusal) {
       Refusals.send(request.inbound(), request.message(), refusal, ErrorCode.TURN_FAILED);
     } else if (failure instanceof RejectedException replay && replay.storedBody().isPresent()
         && request.message().readsRefusals()) {
@@ -194,7 +198,7 @@ public final class TurnRunner {
   /** Notes that a request has its reply or its failure. */
   void answered(TurnRequest request) {
     holding.remove(request.inbound());
-    slots.release();
+    slots.release(request);
   }
 
   /**

@@ -17,6 +17,7 @@ import io.borough.impl.message.HandlerMessages.HandlerReply;
 import io.borough.impl.message.HandlerMessages.HandlerRequest;
 import io.borough.impl.message.MembershipMessages.LeaderHint;
 import io.borough.impl.message.Service;
+import io.borough.impl.message.StorageMessages.DueTimer;
 import io.borough.impl.message.StorageMessages.ReadReply;
 import io.borough.impl.message.StorageMessages.ReadResult;
 import io.borough.impl.message.StorageMessages.StoredTimerRequest;
@@ -193,7 +194,7 @@ class TurnInputTest {
     await(messenger.handle(new MessageDispatcher(Service.STORAGE)
         .on(StoredTimerRequest.class, read -> read.reply(new ReadReply(List.of(new ReadResult(timer, 1, 1)))))));
     node.client.budget().account(1).reserve(node.client.budget().maxBytes() - 100_000);
-    FireTimer due = new FireTimer(ShardId.of(1), "actor-a", KEY, 1, 1);
+    FireTimer due = new FireTimer(ShardId.of(1), "actor-a", List.of(new DueTimer("actor-a", KEY, 1)), 1);
     Throwable refusal = catchThrowable(() -> await(messenger.request(messenger.busId(), due, 60_000)));
     assertThat(Failures.of(refusal).code()).as("%s", refusal).isEqualTo(ErrorCode.OVERLOADED);
     Awaitility.await().until(() -> node.numbers.actors() == 0);

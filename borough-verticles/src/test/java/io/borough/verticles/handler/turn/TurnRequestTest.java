@@ -8,6 +8,7 @@ import io.borough.impl.message.HandlerMessages.FireTimer;
 import io.borough.impl.message.HandlerMessages.HandlerRequest;
 import io.borough.impl.message.HandlerMessages.PayloadParts;
 import io.borough.impl.message.MembershipMessages.LeaderHint;
+import io.borough.impl.message.StorageMessages.DueTimer;
 import io.borough.impl.topology.ShardId;
 import io.borough.testing.UnitTest;
 import io.borough.verticles.TestInbound;
@@ -20,7 +21,7 @@ import org.junit.jupiter.api.Test;
 @UnitTest
 class TurnRequestTest {
   private static TurnRequest timer(long remainingMs) {
-    FireTimer due = new FireTimer(ShardId.of(1), "p", Buffer.buffer("t"), 1, 1);
+    FireTimer due = new FireTimer(ShardId.of(1), "p", List.of(new DueTimer("p", Buffer.buffer("t"), 1)), 1);
     long deadlineNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(remainingMs);
     return TurnRequest.of(new TestInbound<>(due, busId("a"), deadlineNanos, Promise.promise()),
         new LeaderHint(ShardId.of(1), nodeId("n1"), 7));
