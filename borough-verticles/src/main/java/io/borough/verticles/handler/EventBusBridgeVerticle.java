@@ -7,6 +7,7 @@ import io.borough.error.ErrorCode;
 import io.borough.error.Failures;
 import io.borough.error.HandlerException;
 import io.borough.impl.client.ClientRuntime;
+import io.borough.impl.client.RequestIds;
 import io.borough.impl.message.MembershipMessages.NodeAnnouncement;
 import io.borough.impl.stream.InboundStream;
 import io.borough.impl.transport.BusCarrier;
@@ -99,7 +100,7 @@ public final class EventBusBridgeVerticle extends VerticleBase {
     try {
       payload = Payload.of(message.body());
       if (headers.contains(REQUEST_ID)) {
-        options.setRequestId(headers.get(REQUEST_ID));
+        options.setRequestId(RequestIds.ofKey(headers.get(REQUEST_ID), client.routes().featureLevel()));
       }
       if (headers.contains(TIMEOUT)) {
         options.setTimeoutMs(Long.parseLong(headers.get(TIMEOUT)));

@@ -8,7 +8,10 @@ import io.borough.impl.message.HandlerMessages.HandlerReply;
 import io.borough.impl.message.HandlerMessages.HandlerRequest;
 import io.borough.impl.message.HandlerMessages.PayloadParts;
 import io.borough.impl.message.HandlerMessages.ReadTurnRequest;
+import io.borough.impl.message.HandlerMessages.StreamDigest;
 import io.borough.impl.message.MembershipMessages.LeaderHint;
+import io.borough.impl.stream.RepeatableStream;
+import io.borough.impl.stream.StreamHasher;
 import io.borough.impl.stream.StreamTransport;
 import io.borough.impl.topology.BusId;
 import io.borough.impl.topology.ShardId;
@@ -20,6 +23,7 @@ import io.vertx.core.MultiMap;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.streams.ReadStream;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -30,8 +34,6 @@ import java.util.function.Supplier;
 
 /** Sends requests to partitions' handlers. Thread: any. */
 final class RequestClient {
-  private static final int MAX_ID_BYTES = 64;
-
   private final Vertx vertx;
   private final RequestRouter router;
   private final StreamTransport transport;
@@ -61,9 +63,9 @@ final class RequestClient {
   Future<Payload> request(String partition, Payload payload, RequestOptions options, List<String> chain) {
     String named = options.getRequestId();
     Buffer requestId = named.isEmpty() ? nextId() : Buffer.buffer(named);
-    if (requestId.length() > MAX_ID_BYTES || !named.isEmpty() && named.chars().anyMatch(Character::isISOControl)) {
+    if (!named.isEmpty() && !RequestIds.isValid(named)) {
       return CallerContext.failed(vertx, ErrorCode.INVALID_ARGUMENT.failure(
-          "requestId: more than " + MAX_ID_BYTES + " bytes, or with control characters"));
+          "requestId: more than " + RequestIds.MAX_BYTES + " bytes, or with control characters"));
     }
     if (options.isRead() && !hasTurns.test(partition)) {
       return CallerContext.failed(vertx, ErrorCode.NO_HANDLER.failure(
@@ -106,7 +108,7 @@ final class RequestClient {
 
   /**
    * One request with its attempts. Its streams are sent to one node at a time, and to another node only when nothing
-   * was read from them.
+   * was read from them, or when they can be repeated.
    */
   private final class Sending {
     private final String partition;
@@ -115,6 +117,7 @@ final class RequestClient {
     private final boolean named;
     private final boolean read;
     private final List<String> chain;
+    private final List<StreamDigest> digests;
     private PayloadStreams streams;
     private BusId receiver; // of the last attempt
 
@@ -126,18 +129,44 @@ final class RequestClient {
       this.payload = payload;
       this.requestId = requestId;
       this.named = named;
+      this.digests = named && payload.rawBody() == null ? digestsOf(payload) : List.of(); // a body is compared itself
+    }
+
+    private static List<StreamDigest> digestsOf(Payload payload) {
+      List<StreamDigest> known = new ArrayList<>();
+      for (String name : payload.streamNames()) {
+        if (payload.stream(name) instanceof RepeatableStream stream) {
+          known.add(StreamHasher.ofWhole(name, stream.bytes()));
+        }
+      }
+      return known;
+    }
+
+    /** Withdraws the streams of the last attempt, and returns the payload of the next one. */
+    private Payload withdrawn() {
+      boolean untouched = streams.withdraw();
+      Map<String, ReadStream<Buffer>> next = new LinkedHashMap<>();
+      for (String name : payload.streamNames()) {
+        if (payload.stream(name) instanceof RepeatableStream stream) {
+          next.put(name, stream.again());
+        } else if (untouched) {
+          next.put(name, payload.stream(name));
+        } else {
+          throw ErrorCode.STREAM_RESET.failure(
+              "the request's streams had begun to flow to a node that did not take it");
+        }
+      }
+      return Payload.received(payload.rawBody(), payload.headers(), next);
     }
 
     WireMessage attempt(ShardId shard, BusId busId) {
-      if (streams != null && !streams.withdraw()) {
-        throw ErrorCode.STREAM_RESET.failure("the request's streams had begun to flow to a node that did not take it");
-      }
+      Payload next = streams == null ? payload : withdrawn();
       streams = new PayloadStreams(transport, busId, maxBodyBytes);
       receiver = busId;
-      PayloadParts parts = streams.send(payload);
+      PayloadParts parts = streams.send(next);
       LeaderHint leader = router.routes.leaderOf(shard);
       HandlerRequest request = new HandlerRequest(
-          shard, partition, parts, requestId, named, true, chain, leader == null ? 0 : leader.term());
+          shard, partition, parts, requestId, named, true, chain, leader == null ? 0 : leader.term(), digests);
       return read ? new ReadTurnRequest(request) : request;
     }
 

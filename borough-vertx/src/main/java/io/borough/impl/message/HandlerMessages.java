@@ -30,11 +30,19 @@ public sealed interface HandlerMessages extends RecordMessage {
    * @param chain the partitions whose turns wait for this request, the first one first
    * @param term the Raft term of the leader that the sender knew; 0 when it knew none, and from an earlier build. A
    *     request that arrives in another term may come late, after another attempt was answered
+   * @param digests of the streams whose bytes the sender of a named request has whole; empty from an earlier build
    */
   record HandlerRequest(ShardId shard, String partition, PayloadParts payload, Buffer requestId, boolean named,
-      boolean readsRefusals, List<String> chain, long term) implements HandlerMessages {
+      boolean readsRefusals, List<String> chain, long term, List<StreamDigest> digests) implements HandlerMessages {
     public HandlerRequest {
       chain = List.copyOf(chain);
+      digests = List.copyOf(digests);
+    }
+
+    /** A request without digests. */
+    public HandlerRequest(ShardId shard, String partition, PayloadParts payload, Buffer requestId, boolean named,
+        boolean readsRefusals, List<String> chain, long term) {
+      this(shard, partition, payload, requestId, named, readsRefusals, chain, term, List.of());
     }
 
     /** A request whose sender knows no leader. */
@@ -46,17 +54,28 @@ public sealed interface HandlerMessages extends RecordMessage {
     @Override
     public void writeTo(WireWriter wire) {
       wire.message(shard).text(partition).message(payload).bytes(requestId).bool(named).bool(readsRefusals);
-      if (!chain.isEmpty() || term != 0) {
+      if (!chain.isEmpty() || term != 0 || !digests.isEmpty()) {
         wire.list(chain, WireWriter::text);
       }
-      if (term != 0) {
+      if (term != 0 || !digests.isEmpty()) {
         wire.int64(term);
       }
+      if (!digests.isEmpty()) {
+        wire.list(digests, WireWriter::message);
+      }
+    }
+
+    /** Returns the digest of the stream of this name; null when the sender has given none. */
+    public StreamDigest digestOf(String stream) {
+      return digests.stream().filter(digest -> digest.name().equals(stream)).findFirst().orElse(null);
     }
 
     @Override
     public int heldBytes() {
       long bytes = (long) payload.heldBytes() + partition.length() + requestId.length();
+      for (StreamDigest digest : digests) {
+        bytes += StorageMessages.ITEM_BYTES + digest.name().length() + digest.sha256().length();
+      }
       for (String waiting : chain) {
         bytes += StorageMessages.ITEM_BYTES + waiting.length();
       }
@@ -83,7 +102,8 @@ public sealed interface HandlerMessages extends RecordMessage {
       boolean readsRefusals = wire.remaining() > 0 && wire.bool();
       List<String> chain = wire.remaining() == 0 ? List.of() : wire.list(WireReader::text);
       long term = wire.remaining() == 0 ? 0 : wire.int64();
-      return new HandlerRequest(shard, partition, payload, requestId, named, readsRefusals, chain, term);
+      List<StreamDigest> digests = wire.remaining() == 0 ? List.of() : wire.list(StreamDigest::readFrom);
+      return new HandlerRequest(shard, partition, payload, requestId, named, readsRefusals, chain, term, digests);
     }
   }
 
@@ -268,6 +288,23 @@ public sealed interface HandlerMessages extends RecordMessage {
 
     static StreamRef readFrom(WireReader wire) {
       return new StreamRef(wire.text(), wire.int64());
+    }
+  }
+
+  /**
+   * The digest of the first bytes of a payload's stream.
+   *
+   * @param length the number of these bytes
+   * @param whole whether the stream has ended after them
+   */
+  record StreamDigest(String name, long length, boolean whole, Buffer sha256) implements WireMessage {
+    @Override
+    public void writeTo(WireWriter wire) {
+      wire.text(name).int64(length).bool(whole).bytes(sha256);
+    }
+
+    public static StreamDigest readFrom(WireReader wire) {
+      return new StreamDigest(wire.text(), wire.int64(), wire.bool(), wire.buffer());
     }
   }
 }

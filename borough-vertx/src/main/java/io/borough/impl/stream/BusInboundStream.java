@@ -39,6 +39,7 @@ final class BusInboundStream implements InboundStream, Closeable {
 
   private final CreditWindow window = new CreditWindow();
   private final Queue<Buffer> unread = new ArrayDeque<>(); // as many bytes as were granted
+  private StreamHasher hasher; // null for none
   private long nextSeq;
   private boolean endSeen;
   private BoroughException failure;
@@ -208,6 +209,11 @@ final class BusInboundStream implements InboundStream, Closeable {
 
   // The stream's own context
 
+  @Override
+  public void hashInto(StreamHasher next) {
+    hasher = next;
+  }
+
   private void take(long seq, Buffer bytes) {
     if (endSeen || failure != null || finished || abandoned) {
       return;
@@ -269,6 +275,9 @@ final class BusInboundStream implements InboundStream, Closeable {
   }
 
   private void hand(Buffer bytes, Handler<Buffer> reader) {
+    if (hasher != null) {
+      hasher.update(bytes);
+    }
     if (reader != null) {
       context.dispatch(bytes, reader);
     }
@@ -292,6 +301,9 @@ final class BusInboundStream implements InboundStream, Closeable {
       finished = true;
       if (over()) {
         streams.sendMessage(peer, new StreamCredit(streamId, SendCredit.ALL_TAKEN));
+      }
+      if (hasher != null) {
+        hasher.end();
       }
       end.happen(null);
     }

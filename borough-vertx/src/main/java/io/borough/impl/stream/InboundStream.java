@@ -44,4 +44,7 @@ public interface InboundStream extends ReadStream<Buffer> {
 
   /** Gives the stream up with a failure, which the sender gets, and the exception handler at once. */
   void abandon(BoroughException cause);
+
+  /** Passes all that the reader gets to a hasher too. Called on the stream's context, before the stream is read. */
+  void hashInto(StreamHasher hasher);
 }

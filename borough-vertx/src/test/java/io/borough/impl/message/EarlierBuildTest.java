@@ -9,6 +9,7 @@ import io.borough.error.ErrorCode;
 import io.borough.error.RejectedException;
 import io.borough.impl.message.HandlerMessages.HandlerRequest;
 import io.borough.impl.message.HandlerMessages.PayloadParts;
+import io.borough.impl.message.HandlerMessages.StreamDigest;
 import io.borough.impl.message.MembershipMessages.NodeAnnouncement;
 import io.borough.impl.message.RingMessages.JoinRequest;
 import io.borough.impl.message.RingMessages.RingChanged;
@@ -144,6 +145,17 @@ class EarlierBuildTest {
         (HandlerRequest) MessageType.HANDLER_REQUEST.read(reader(now.substring(0, now.length() - 16)));
     assertThat(earlier.term()).isZero();
     assertThat(earlier.readsRefusals()).isTrue();
+  }
+
+  /** An earlier build stops reading before them. */
+  @Test
+  void theDigestsOfARequestsStreamsComeLast() {
+    PayloadParts nothing = new PayloadParts(0, null, Buffer.buffer(), List.of(), List.of());
+    HandlerRequest request = new HandlerRequest(ShardId.of(1), "p", nothing, Buffer.buffer("id"), true, true, List.of(),
+        0, List.of(new StreamDigest("b", 3, true, Buffer.buffer("x"))));
+    assertThat(hex(request)).endsWith("6964" + "01" + "01" + "00000000" + "0000000000000000"
+        + "00000001" + "0000000162" + "0000000000000003" + "01" + "0000000178");
+    assertThat(MessageType.HANDLER_REQUEST.read(reader(hex(request)))).isEqualTo(request);
   }
 
   /** An earlier build stops reading after the IP address, and finds no turns. */

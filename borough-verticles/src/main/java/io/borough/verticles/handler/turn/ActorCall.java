@@ -11,7 +11,11 @@ import io.borough.impl.client.ReadView;
 import io.borough.impl.client.TurnView;
 import io.borough.impl.message.HandlerMessages.HandlerRefusal;
 import io.borough.impl.message.HandlerMessages.HandlerReply;
+import io.borough.impl.message.HandlerMessages.HandlerRequest;
 import io.borough.impl.message.HandlerMessages.PayloadParts;
+import io.borough.impl.message.HandlerMessages.StreamDigest;
+import io.borough.impl.stream.InboundStream;
+import io.borough.impl.stream.StreamHasher;
 import io.borough.impl.transport.ByteBudget;
 import io.borough.impl.transport.CallerContext;
 import io.borough.impl.wire.WireMessage;
@@ -24,6 +28,7 @@ import io.vertx.core.ThreadingModel;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.internal.ContextInternal;
 import io.vertx.core.streams.ReadStream;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -46,6 +51,7 @@ final class ActorCall {
   private final ContextInternal context;
   private final TurnRequest request;
   private final PayloadStreams streams;
+  private final List<StreamHasher> hashers = new ArrayList<>(0); // at most one for each stream of the request
   private PayloadParts replyParts; // without streams; null until the actor has replied
   private long turnBegunNanos;
   private boolean inTurn;
@@ -64,7 +70,46 @@ final class ActorCall {
 
   /** Returns what the caller has sent, with its streams. */
   Payload receive() {
-    return streams.receive(request.message().payload());
+    HandlerRequest message = request.message();
+    Payload payload = streams.receive(message.payload());
+    for (String name : payload.streamNames()) {
+      if (message.named() && message.digestOf(name) == null) {
+        StreamHasher hasher = new StreamHasher(name);
+        ((InboundStream) payload.stream(name)).hashInto(hasher);
+        hashers.add(hasher);
+      }
+    }
+    return payload;
+  }
+
+  /** Returns what the turn has read of the streams of a named request that came without their digests. */
+  List<StreamDigest> streamsRead() {
+    return hashers.stream().map(StreamHasher::finish).toList();
+  }
+
+  /** Sends a stored reply, if the request's streams are those of its request. Other turns do not wait for them. */
+  void replay(StoredReply.Replay known) {
+    Future<Boolean> same = known.streams().isEmpty() ? Future.succeededFuture(true)
+        : Future.succeededFuture().compose(now -> compareStreams(known.streams()));
+    same.onComplete(found -> {
+      if (found.failed()) {
+        fail(ErrorCode.CONNECTION_LOST.failure("a request with this id has taken effect, and the streams of this one"
+            + " could not be compared with its own: " + Failures.messageOf(found.cause())));
+      } else if (found.result()) {
+        runner.numbers().replayed();
+        reply(known.reply());
+      } else {
+        fail(RequestFingerprint.reused(request.message()));
+      }
+    });
+  }
+
+  private Future<Boolean> compareStreams(List<StreamDigest> digests) {
+    Payload payload = streams.receive(request.message().payload());
+    List<Future<Boolean>> each = digests.stream()
+        .map(digest -> StreamComparison.run(payload.stream(digest.name()), digest, context.promise())).toList();
+    return Future.all(each).map(all -> each.stream().allMatch(Future::result))
+        .timeout(Math.max(1, request.inbound().remainingMs()), TimeUnit.MILLISECONDS);
   }
 
   /** Releases the streams of a request that the actor is not called for. */

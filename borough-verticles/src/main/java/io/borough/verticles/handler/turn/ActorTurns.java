@@ -171,15 +171,16 @@ final class ActorTurns {
     });
   }
 
-  private Future<Void> replay(ActorCall call, HandlerReply known) {
-    call.refuse();
-    int bytes = known.heldBytes();
+  private Future<Void> replay(ActorCall call, StoredReply.Replay known) {
+    if (known.streams().isEmpty()) {
+      call.refuse();
+    }
+    int bytes = known.reply().heldBytes();
     if (!call.mayHold(bytes)) {
       return Future.failedFuture(ByteBudget.dropped()); // not OVERLOADED: the turn has taken effect
     }
     call.hold(bytes);
-    runner.numbers().replayed();
-    return confirmed(call).onSuccess(ended -> call.reply(known));
+    return confirmed(call).onSuccess(ended -> call.replay(known));
   }
 
   /** Calls the actor for a read while no direct write is let through. */
@@ -237,8 +238,8 @@ final class ActorTurns {
     TurnChain writing = openChain();
     TurnRequest request = call.request();
     long nextMs = nextMs();
-    Future<WriteReply> applied = writing.write(call, view, StoredReply.of(request.message(), reply,
-        request.inbound().remainingMs()), nextMs);
+    Future<WriteReply> applied = writing.write(call, view, StoredReply.of(request.message(), call.streamsRead(),
+        reply, request.inbound().remainingMs()), nextMs);
     sent(writing, nextMs, applied, done -> {
       if (done.succeeded()) {
         long revision = done.result().revision();

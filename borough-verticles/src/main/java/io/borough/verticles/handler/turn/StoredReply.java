@@ -8,6 +8,7 @@ import io.borough.impl.message.HandlerMessages.HandlerReply;
 import io.borough.impl.message.HandlerMessages.HandlerRequest;
 import io.borough.impl.message.HandlerMessages.PayloadHeader;
 import io.borough.impl.message.HandlerMessages.PayloadParts;
+import io.borough.impl.message.HandlerMessages.StreamDigest;
 import io.borough.impl.wire.WireReader;
 import io.borough.impl.wire.WireWriter;
 import io.vertx.core.buffer.Buffer;
@@ -19,10 +20,11 @@ import java.util.zip.CRC32C;
 
 /**
  * The reply of a turn as the store keeps it: the format (1 byte), a checksum of the request (8), and the payload
- * without streams.
+ * without streams. The reply to a request that its caller has named ends with a {@link RequestFingerprint}. Earlier
+ * releases neither write nor read that, and compare the checksum alone.
  */
 final class StoredReply {
-  /** The most bytes of a stored reply. */
+  /** The most bytes of a stored reply, without its fingerprint. */
   static final int MAX_BYTES = 256 * 1024 + 1024;
   /** How long the reply to a request with an id of the caller's own is kept. */
   static final long KEEP_NAMED_MS = 600_000;
@@ -33,21 +35,31 @@ final class StoredReply {
   private static final String REPLAYED = "borough-replayed";
   private static final String KEPT_UNTIL = "borough-kept-until";
 
+  /**
+   * A stored reply for a request.
+   *
+   * @param streams the reply is the request's own only if the request's streams are found to have these digests
+   */
+  record Replay(HandlerReply reply, List<StreamDigest> streams) {}
+
   private StoredReply() {}
 
   /**
    * Returns the mutation that stores a reply.
    *
+   * @param read what the turn has read of the request's streams: see {@link RequestFingerprint#of}
    * @throws io.borough.error.RejectedException {@code PAYLOAD_TOO_LARGE}
    */
-  static StoreReply of(HandlerRequest request, PayloadParts reply, long remainingMs) {
-    Buffer bytes = Buffer.buffer(
-        new WireWriter().int8(VERSION).int64(checksum(request.payload())).message(reply).toBytes());
+  static StoreReply of(HandlerRequest request, List<StreamDigest> read, PayloadParts reply, long remainingMs) {
+    WireWriter bytes = new WireWriter().int8(VERSION).int64(checksum(request.payload())).message(reply);
     if (bytes.length() > MAX_BYTES) {
       throw ErrorCode.PAYLOAD_TOO_LARGE.failure("the reply of a turn that has written has " + bytes.length()
           + " bytes; at most " + MAX_BYTES + " are stored");
     }
-    return new StoreReply(request.requestId(), bytes, keepMs(request, remainingMs));
+    if (request.named()) { // a node never gives two requests one id
+      bytes.message(RequestFingerprint.of(request, read));
+    }
+    return new StoreReply(request.requestId(), Buffer.buffer(bytes.toBytes()), keepMs(request, remainingMs));
   }
 
   private static long keepMs(HandlerRequest request, long remainingMs) {
@@ -91,20 +103,23 @@ final class StoredReply {
    * @throws io.borough.error.RejectedException {@code REQUEST_ID_REUSED} when it is the reply to another request,
    *     {@code REPLY_HAD_STREAMS}
    */
-  static HandlerReply replay(HandlerRequest request, Buffer stored, long revision) {
+  static Replay replay(HandlerRequest request, Buffer stored, long revision) {
     WireReader wire = new WireReader(stored.getBytes());
     wire.version(VERSION);
-    if (wire.int64() != checksum(request.payload())) {
-      throw ErrorCode.REQUEST_ID_REUSED.failure(
-          "another request to partition " + request.partition() + " had the same id");
-    }
+    long checksum = wire.int64();
     PayloadParts reply = PayloadParts.readFrom(wire);
+    List<StreamDigest> toRead = List.of();
+    if (wire.remaining() > 0) {
+      toRead = RequestFingerprint.readFrom(wire).compare(request);
+    } else if (checksum != checksum(request.payload())) {
+      throw RequestFingerprint.reused(request);
+    }
     if (!reply.streams().isEmpty()) {
       throw RejectedException.replyHadStreams("the request took effect at revision " + revision
           + ", and its reply had streams, which are not kept", reply.body());
     }
-    return withHeaders(
-        reply, new PayloadHeader(HandlerReply.REVISION, Long.toString(revision)), new PayloadHeader(REPLAYED, "true"));
+    return new Replay(withHeaders(reply, new PayloadHeader(HandlerReply.REVISION, Long.toString(revision)),
+        new PayloadHeader(REPLAYED, "true")), toRead);
   }
 
   /** Returns the reply of a turn whose writes have a revision. */

@@ -7,11 +7,11 @@ import io.borough.error.UnavailableException;
 import io.borough.error.UnknownOutcomeException;
 import io.borough.impl.client.ClientRuntime;
 import io.borough.impl.client.Overlay;
+import io.borough.impl.client.RequestIds;
 import io.borough.impl.client.TurnView;
 import io.borough.impl.command.Command;
 import io.borough.impl.command.Command.Mutation;
 import io.borough.impl.command.Command.Mutation.StoreReply;
-import io.borough.impl.message.HandlerMessages.HandlerReply;
 import io.borough.impl.message.MembershipMessages.LeaderHint;
 import io.borough.impl.message.RaftMessages.BeginTurn;
 import io.borough.impl.message.RaftMessages.EndTurn;
@@ -123,15 +123,21 @@ final class TurnChain {
   }
 
   /** Returns the reply that the store or a turn of the chain has for a request, or null. */
-  Future<HandlerReply> storedReply(TurnRequest request) {
-    Written waiting = replies.get(request.message().requestId());
+  Future<StoredReply.Replay> storedReply(TurnRequest request) {
+    Buffer id = request.message().requestId();
+    String other = request.message().named() ? RequestIds.otherSpelling(id.toString()) : null;
+    return storedReply(request, id).compose(found -> found != null || other == null ? Future.succeededFuture(found)
+        : storedReply(request, Buffer.buffer(other)));
+  }
+
+  private Future<StoredReply.Replay> storedReply(TurnRequest request, Buffer id) {
+    Written waiting = replies.get(id);
     if (waiting != null) { // its write is on its way
       return waiting.applied()
           .recover(cause -> Future.failedFuture(failureOf(partition, cause)))
           .map(applied -> StoredReply.replay(request.message(), waiting.reply().reply(), applied.revision()));
     }
-    return TurnChain.<ReadReply>ask(client, request,
-        new StoredReplyRequest(leader.shard(), partition, request.message().requestId()))
+    return TurnChain.<ReadReply>ask(client, request, new StoredReplyRequest(leader.shard(), partition, id))
         .map(reply -> {
           ReadResult found = reply.found().get(0);
           return found.value() == null ? null

@@ -260,7 +260,7 @@ class ActorStreamsTest {
     HandlerRequest request =
         new HandlerRequest(ShardId.of(1), "p", body, Buffer.buffer("join-1"), true, true, List.of());
     PayloadParts reply = new PayloadParts(0, null, Buffer.buffer(), List.of(), List.of(new StreamRef("news", 1)));
-    Buffer stored = StoredReply.of(request, reply, 100).reply();
+    Buffer stored = StoredReply.of(request, List.of(), reply, 100).reply();
     assertThatThrownBy(() -> StoredReply.replay(request, stored, 4)).hasMessageContaining("revision 4")
         .isInstanceOfSatisfying(BoroughException.class,
             refused -> assertThat(refused.code()).isEqualTo(ErrorCode.REPLY_HAD_STREAMS));

@@ -207,7 +207,7 @@ class TurnRulesTest {
     node = new ActorNode(vertx, Actor::new);
     PayloadParts first = new PayloadParts(BodyCodec.KIND_STRING, "", KEY, List.of(), List.of(new StreamRef("news", 1)));
     HandlerRequest asked = new HandlerRequest(ShardId.of(1), "actor-a", first, KEY, true, true, List.of());
-    ReadResult stored = new ReadResult(StoredReply.of(asked, first, 1).reply(), 4);
+    ReadResult stored = new ReadResult(StoredReply.of(asked, List.of(), first, 1).reply(), 4);
     await(node.client.messenger().handle(new MessageDispatcher(Service.STORAGE)
         .on(StoredReplyRequest.class, read -> read.reply(new ReadReply(List.of(stored))))));
     Future<Payload> again = node.client.request("actor-a", Payload.of("key"), new RequestOptions().setRequestId("key"));
@@ -223,7 +223,7 @@ class TurnRulesTest {
     PayloadParts large =
         new PayloadParts(BodyCodec.KIND_BUFFER, "", Buffer.buffer(new byte[2_000]), List.of(), List.of());
     HandlerRequest asked = new HandlerRequest(ShardId.of(1), "actor-a", body, KEY, true, true, List.of());
-    ReadResult stored = new ReadResult(StoredReply.of(asked, large, 1).reply(), 4);
+    ReadResult stored = new ReadResult(StoredReply.of(asked, List.of(), large, 1).reply(), 4);
     AtomicInteger reads = new AtomicInteger();
     await(node.client.messenger().handle(new MessageDispatcher(Service.STORAGE).on(StoredReplyRequest.class, read -> {
       reads.incrementAndGet();
