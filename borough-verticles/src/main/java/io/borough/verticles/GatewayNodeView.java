@@ -73,6 +73,16 @@ final class GatewayNodeView implements GatewayNode {
   }
 
   @Override
+  public boolean hasTurns(String partition) {
+    return client.membership().turnsOf(partition) != null;
+  }
+
+  @Override
+  public int featureLevel() {
+    return client.routes().featureLevel();
+  }
+
+  @Override
   public Future<RingInfo> ring() {
     return client.ring();
   }

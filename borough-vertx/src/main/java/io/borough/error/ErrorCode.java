@@ -92,13 +92,13 @@ public enum ErrorCode {
   TURN_FAILED(126),
   /** A turn was used after its end. */
   TURN_OVER(127),
-  /** Another request to the partition had the same id: the bodies differ. */
+  /** Another request to the partition had the same id: the bodies, methods or streams differ. */
   REQUEST_ID_REUSED(128),
   /** The gateway does not accept the name in the request's Host header: see {@code httpHosts}. */
   HOST_REFUSED(130),
   /** A web page of another origin sent the request. */
   ORIGIN_REFUSED(131),
-  /** The gateway's path takes JSON, and the request has no content type or another one. */
+  /** A browser has sent no JSON to a path of the gateway that takes JSON, or the body has a content coding. */
   CONTENT_TYPE_REFUSED(132),
   /** The request took effect before, and the streams of its reply are not kept: ask for them by another request. */
   REPLY_HAD_STREAMS(133),

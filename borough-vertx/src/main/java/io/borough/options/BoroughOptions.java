@@ -453,7 +453,8 @@ public final class BoroughOptions extends AbstractOptions<BoroughOptions> implem
   /**
    * Sets the further names that clients may use for the HTTP gateway in the {@code Host} header of their requests. A
    * web page can make a browser send requests to the gateway under a name of the page's own, so other names are refused
-   * ({@code HOST_REFUSED}). IP addresses, {@code localhost} and {@link #getHost()} need no entry.
+   * ({@code HOST_REFUSED}). IP addresses, {@code localhost} and {@link #getHost()} need no entry. Nor does a
+   * name by which clients send tokens or probes.
    *
    * @param httpHosts up to 256 of: a name, which counts with any port; {@code name:port}, with that port only; or
    *     {@code *}, which accepts every name, and so requests of every web page that a user of the gateway visits;

@@ -69,6 +69,11 @@ public final class AccessControl {
     }
   }
 
+  /** Returns whether the gateway serves everybody, without credentials. */
+  public boolean isOpen() {
+    return open;
+  }
+
   /** Uses files that have changed. Call this from one thread at a time. */
   public void reload() {
     if (file != null) {

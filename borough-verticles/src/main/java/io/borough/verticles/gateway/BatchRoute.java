@@ -13,6 +13,8 @@ import java.util.Set;
 
 /** Writes atomic batches with one revision. An empty batch is written as well and changes nothing. */
 final class BatchRoute {
+  private static final int ITEM_BYTES = 256; // of a write and its two buffers, besides the key and the value
+
   private final GatewayNode node;
   private final BodyReader bodies;
   private final JsonArrayReader json;
@@ -27,10 +29,11 @@ final class BatchRoute {
     ByteEncoding encoding = target.parameters().encoding();
     target.parameters().end();
     JsonArrayReader.checkContentType(exchange.request());
+    JsonArrayReader.Items<BatchItem> writes =
+        new JsonArrayReader.Items<>(json.maxWrites(), ITEM_BYTES, (place, item) -> BatchItem.of(place, item, encoding));
     bodies
         .write(exchange, json.maxBytes(), ErrorCode.BATCH_TOO_LARGE,
-            body -> json.parse(body, (place, item) -> BatchItem.of(place, item, encoding))
-                .compose(items -> write(exchange, target, items)))
+            body -> json.parse(body, writes, items -> write(exchange, target, items)))
         .onSuccess(revision -> {
           if (exchange.isOpen()) {
             exchange.response().putHeader(HttpResponses.REVISION, Long.toString(revision));

@@ -75,7 +75,7 @@ final class BlobRoutes {
   }
 
   void put(HttpExchange exchange, PartitionRoutes.Target target) {
-    refuseConditions(exchange, target);
+    target.parameters().end();
     HttpServerRequest request = exchange.request();
     RequestBodyStream body = bodies.stream(context(), exchange, Buffer.buffer());
     StreamMemory.Room room = uploads.of(exchange, 0);
@@ -102,17 +102,9 @@ final class BlobRoutes {
   }
 
   void delete(HttpExchange exchange, PartitionRoutes.Target target) {
-    refuseConditions(exchange, target);
+    target.parameters().end();
     exchange.mayWrite();
     answer(exchange, partition(exchange, target).deleteBlob(target.key()));
-  }
-
-  /** Refuses what a client must not take for heeded. */
-  private static void refuseConditions(HttpExchange exchange, PartitionRoutes.Target target) {
-    target.parameters().end();
-    if (!Preconditions.ofRead(exchange.request().headers()).isNone()) {
-      throw ErrorCode.INVALID_ARGUMENT.failure("If-Match, If-None-Match: a blob is written without conditions");
-    }
   }
 
   private static void answer(HttpExchange exchange, Future<?> written) {

@@ -14,11 +14,17 @@ import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.http.HttpVersion;
 import io.vertx.core.internal.ContextInternal;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
 /** Reads request bodies into memory, up to a bound. Belongs to the event loop. */
 final class BodyReader {
+  /** What HTTP libraries send when they are given no content. */
+  private static final Set<String> EMPTY_BODIES = Set.of("", "{}", "null");
+  private static final int MAX_EMPTY_BYTES = 16;
+
+  private final Vertx vertx;
   private final ByteBudget.Account budget;
   private final ByteBudget.Account readAhead; // of streamed bodies
   private final LargeRequests large;
@@ -32,6 +38,7 @@ final class BodyReader {
   record Start(Buffer bytes, boolean whole) {}
 
   BodyReader(Vertx vertx, ByteBudget.Account budget, ByteBudget.Account readAhead) {
+    this.vertx = vertx;
     this.readAhead = readAhead;
     this.large = new LargeRequests(vertx);
     this.budget = budget;
@@ -57,12 +64,24 @@ final class BodyReader {
    * Reads the body of a request up to a bound and passes the bytes to a function.
    *
    * <p>Fails without calling the function: with {@code OVERLOADED} when the gateway holds too many bytes, with {@code
-   * INVALID_ARGUMENT} when the body is malformed, with {@code STOPPED} when the exchange ended before.
+   * INVALID_ARGUMENT} when the body is malformed or has not its digest, with {@code STOPPED} when the exchange ended
+   * before.
    *
    * @param use the function; the bytes count against the budget until its future completes
    */
   <T> Future<T> start(HttpExchange exchange, long maxBytes, Function<Start, Future<T>> use) {
+    return start(exchange, new Reading(exchange, maxBytes), use);
+  }
+
+  /** Does what {@link #start} does for a body of unknown length, but reads it no longer than for a time. */
+  <T> Future<T> startWithin(HttpExchange exchange, long maxBytes, long waitMs, Function<Start, Future<T>> use) {
     Reading reading = new Reading(exchange, maxBytes);
+    long timer = vertx.setTimer(waitMs, late -> reading.breakOff());
+    reading.result.future().onComplete(read -> vertx.cancelTimer(timer));
+    return start(exchange, reading, use);
+  }
+
+  private <T> Future<T> start(HttpExchange exchange, Reading reading, Function<Start, Future<T>> use) {
     long declared = declaredLength(exchange.request());
     // Bodies that wait would use up the window that all requests of an HTTP/2 connection share.
     boolean waits = declared >= LargeRequests.LARGE_BYTES && exchange.request().version() != HttpVersion.HTTP_2;
@@ -74,6 +93,32 @@ final class BodyReader {
         large.wasted(reading.reserved);
       }
     });
+  }
+
+  /** Runs the work of a route that takes no body, when the request has none; otherwise refuses the request. */
+  void withoutBody(HttpExchange exchange, Runnable work) {
+    if (!UnreadBodyDrain.isUnread(exchange.request())) {
+      BoroughException mismatch = exchange.digests().mismatch();
+      if (mismatch != null) {
+        throw mismatch;
+      }
+      work.run();
+    } else if (declaredLength(exchange.request()) > MAX_EMPTY_BYTES) {
+      throw unwanted(exchange);
+    } else { // without a length, as with chunks and HTTP/2, only the end tells
+      start(exchange, MAX_EMPTY_BYTES, start -> {
+        if (!start.whole() || !EMPTY_BODIES.contains(start.bytes().toString().trim())) {
+          throw unwanted(exchange);
+        }
+        work.run();
+        return Future.succeededFuture();
+      }).onFailure(exchange::fail);
+    }
+  }
+
+  private static BoroughException unwanted(HttpExchange exchange) {
+    return ErrorCode.INVALID_ARGUMENT.failure(
+        exchange.request().method() + " " + exchange.route() + " takes no body; nothing was done");
   }
 
   private static boolean isWaste(ErrorCode code) {
@@ -106,7 +151,7 @@ final class BodyReader {
    */
   RequestBodyStream stream(ContextInternal context, HttpExchange exchange, Buffer start) {
     exchange.reserveReadAhead(readAhead);
-    RequestBodyStream body = new RequestBodyStream(context, exchange.request(), start, false);
+    RequestBodyStream body = new RequestBodyStream(context, exchange.request(), start, exchange.digests());
     body.onProgress(() -> {
       if (exchange.request().isEnded()) {
         exchange.releaseReadAhead();
@@ -125,9 +170,10 @@ final class BodyReader {
     }
   }
 
-  /** Sends {@code 100 Continue} to a client that expects it. */
+  /** Sends {@code 100 Continue} to a client that expects it, and whose version of HTTP has it. */
   static void sendContinue(HttpServerRequest request) {
-    if (request.headers().contains(HttpHeaders.EXPECT, HttpHeaders.CONTINUE, true)) {
+    if (request.version() != HttpVersion.HTTP_1_0
+        && request.headers().contains(HttpHeaders.EXPECT, HttpHeaders.CONTINUE, true)) {
       request.response().writeContinue();
     }
   }
@@ -154,7 +200,7 @@ final class BodyReader {
     Future<Start> begin() {
       Future<Start> read = result.future();
       exchange.onEnd(() -> fail(ErrorCode.STOPPED.failure("the request ended before its body was read")));
-      request.handler(this::chunk).exceptionHandler(this::broken).endHandler(end -> done(true));
+      request.handler(this::chunk).exceptionHandler(this::broken).endHandler(end -> ended());
       exchange.resumeBody();
       sendContinue(request);
       return read;
@@ -172,9 +218,23 @@ final class BodyReader {
       }
       reserved += chunk.length();
       chunks.add(chunk);
+      exchange.digests().update(chunk);
       if (reserved > maxBytes) {
-        request.pause();
-        done(false);
+        breakOff();
+      }
+    }
+
+    private void breakOff() {
+      request.pause();
+      done(false);
+    }
+
+    private void ended() {
+      BoroughException mismatch = result == null ? null : exchange.digests().mismatch();
+      if (mismatch != null) {
+        fail(mismatch);
+      } else {
+        done(true);
       }
     }
 

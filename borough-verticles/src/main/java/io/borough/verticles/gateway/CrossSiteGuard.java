@@ -22,8 +22,9 @@ import java.util.stream.Stream;
  * or {@code Sec-Fetch-Site}. Or the page's name server redirects the page's name to the gateway's address (DNS
  * rebinding): the request is same-site, but its {@code Host} is the page's name.
  *
- * <p>So a {@code Host} is accepted only if it is an IP address, {@code localhost}, or a name in the node's options.
- * Programs do not send the other two headers. Immutable.
+ * <p>So a {@code Host} is accepted only if it is an IP address, {@code localhost}, or a name in the node's options,
+ * unless the request needs a token, which such a page lacks, or is a probe. Programs do not send the other two
+ * headers. Immutable.
  */
 final class CrossSiteGuard {
   private static final String ANY = "*";
@@ -60,10 +61,11 @@ final class CrossSiteGuard {
   /**
    * Checks the host and the origin of a request.
    *
+   * @param anyName whether every host is accepted, because a page gains nothing by redirecting its name
    * @return {@code INVALID_ARGUMENT} when the request names no host or two; {@code HOST_REFUSED} when the host is not
    *     one of the gateway's; {@code ORIGIN_REFUSED} when a page of another site sent it; null when it is accepted
    */
-  BoroughException refusal(HttpServerRequest request) {
+  BoroughException refusal(HttpServerRequest request, boolean anyName) {
     List<String> hosts = hostsOf(request);
     if (hosts.size() > 1 || hosts.isEmpty() && request.version() != HttpVersion.HTTP_1_0) {
       return ErrorCode.INVALID_ARGUMENT.failure("the request has " + hosts.size() + " Host headers, not one");
@@ -71,20 +73,25 @@ final class CrossSiteGuard {
     Authority host = null; // stays null with HTTP/1.0 only, which browsers do not use
     for (String text : hosts) {
       host = Authority.parse(text);
-      if (host == null || !isAllowed(host)) {
+      if (host == null || !anyName && !isAllowed(host)) {
         return refused(host, text);
       }
     }
     String target = RawPath.authority(request.uri());
     if (target != null) { // overrides the header
       host = Authority.parse(target);
-      if (host == null || !isAllowed(host)) {
+      if (host == null || !anyName && !isAllowed(host)) {
         return refused(host, target);
       }
     }
     return allowedOrigin(request) != null || isSameSite(request.headers(), host) ? null
         : ErrorCode.ORIGIN_REFUSED.failure(
             "the request comes from a web page of another site, which the gateway refuses");
+  }
+
+  /** Returns whether a browser has sent a request other than GET or HEAD: it adds one of these headers. */
+  static boolean isFromBrowser(HttpServerRequest request) {
+    return request.headers().contains(HttpHeaders.ORIGIN) || request.headers().contains(SEC_FETCH_SITE);
   }
 
   /** Returns the origin of the page that has sent a request, if the options let the pages of that site in; or null. */

@@ -27,6 +27,8 @@ final class GatewayHandler implements Handler<HttpServerRequest> {
   private static final Set<ErrorCode> REFUSALS = EnumSet.of(
       ErrorCode.UNAUTHORIZED, ErrorCode.FORBIDDEN, ErrorCode.HOST_REFUSED, ErrorCode.ORIGIN_REFUSED);
 
+  private static final String AUTHORIZATION = "Authorization";
+
   /** 1,000 ms: time for a closing connection to send its response and to receive the bytes that were already sent. */
   private static final long LINGER_MS = 1_000;
 
@@ -55,7 +57,7 @@ final class GatewayHandler implements Handler<HttpServerRequest> {
   public void handle(HttpServerRequest request) {
     int openBefore = exchanges.size();
     String origin = guard.allowedOrigin(request);
-    HttpResponses.addBrowserHeaders(request.response(), origin);
+    HttpResponses.addCommonHeaders(request, origin);
     HttpExchange exchange = exchanges.begin(request, RequestOptions.DEFAULT_TIMEOUT_MS);
     BoroughException misframed = framingError(request);
     if (misframed != null) {
@@ -65,7 +67,8 @@ final class GatewayHandler implements Handler<HttpServerRequest> {
       return;
     }
     attempt(exchange, () -> {
-      BoroughException foreign = guard.refusal(request);
+      RawPath path = RawPath.parse(request.uri());
+      BoroughException foreign = guard.refusal(request, path.is(0, "health") || needsToken(request));
       if (foreign != null) {
         throw foreign;
       }
@@ -73,13 +76,18 @@ final class GatewayHandler implements Handler<HttpServerRequest> {
         HttpResponses.allowPreflight(request);
         return;
       }
-      RawPath path = RawPath.parse(request.uri());
       if (path.is(0, "health")) {
         operators.serve(exchange, path);
       } else { // credentials come before the path, so that strangers do not learn which paths there are
         authenticate(exchange, () -> route(exchange, path, openBefore));
       }
     });
+  }
+
+  /** Returns whether only a token can open the request. A browser shows a client certificate by itself. */
+  private boolean needsToken(HttpServerRequest request) {
+    return !access.isOpen()
+        && (request.headers().contains(AUTHORIZATION) || connections.clientOf(request.connection()) == null);
   }
 
   /** Runs a step of a request, and responds with its failure: a refusal or an internal one. */
@@ -96,8 +104,8 @@ final class GatewayHandler implements Handler<HttpServerRequest> {
 
   private void authenticate(HttpExchange exchange, Runnable next) {
     HttpServerRequest request = exchange.request();
-    Future<Grant> client = access.grantOf(
-        request.getHeader(HttpHeaders.AUTHORIZATION), connections.clientOf(request.connection()));
+    String authorization = access.isOpen() ? null : HeaderRules.single(request, AUTHORIZATION);
+    Future<Grant> client = access.grantOf(authorization, connections.clientOf(request.connection()));
     if (client.succeeded()) {
       enter(exchange, client.result(), next);
       return;
@@ -111,7 +119,9 @@ final class GatewayHandler implements Handler<HttpServerRequest> {
   }
 
   private static void enter(HttpExchange exchange, Grant client, Runnable next) {
-    if (client == null) {
+    if (client == null && HttpErrors.hasToken(exchange.request())) {
+      throw ErrorCode.UNAUTHORIZED.failure(HttpErrors.INVALID_TOKEN);
+    } else if (client == null) {
       throw ErrorCode.UNAUTHORIZED.failure("this gateway requires valid credentials: Authorization: Bearer TOKEN"
           + (exchange.request().isSSL() ? ", or a client certificate" : ""));
     }
@@ -132,7 +142,7 @@ final class GatewayHandler implements Handler<HttpServerRequest> {
 
   /** Responds to malformed HTTP; the server then closes the connection. */
   static void refuse(HttpServerRequest request) {
-    HttpResponses.addBrowserHeaders(request.response(), null);
+    HttpResponses.addCommonHeaders(request, null);
     BoroughException misframed = framingError(request);
     HttpErrors.send(request, misframed == null ? malformed(request.decoderResult().cause()) : misframed);
   }

@@ -4,6 +4,7 @@ import io.borough.Entry;
 import io.borough.Partition;
 import io.borough.Payload;
 import io.borough.error.ErrorCode;
+import io.borough.impl.topology.FeatureLevel;
 import io.borough.impl.transport.ByteBudget;
 import io.borough.info.RingInfo;
 import io.borough.options.RequestOptions;
@@ -60,6 +61,25 @@ public interface GatewayNode {
    * @return the reply of the handler
    */
   Future<Payload> request(String partition, Payload request, RequestOptions options);
+
+  /**
+   * Returns whether turns answer the requests to a partition, which take effect once however often they are sent.
+   *
+   * @param partition the partition's name
+   * @return false by default
+   */
+  default boolean hasTurns(String partition) {
+    return false;
+  }
+
+  /**
+   * Returns the feature level that the cluster uses.
+   *
+   * @return this build's by default
+   */
+  default int featureLevel() {
+    return FeatureLevel.NEWEST;
+  }
 
   /**
    * Returns the ring: the nodes, and which of them hold and lead which shards.

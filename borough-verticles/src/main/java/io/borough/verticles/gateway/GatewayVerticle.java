@@ -6,6 +6,7 @@ import io.borough.error.Failures;
 import io.borough.impl.security.NodeCertificates;
 import io.borough.impl.transport.ByteBudget;
 import io.borough.options.BoroughOptions;
+import io.borough.options.RequestOptions;
 import io.borough.verticles.access.AccessControl;
 import io.borough.verticles.access.AuditLog;
 import io.vertx.core.Future;
@@ -13,6 +14,7 @@ import io.vertx.core.VerticleBase;
 import io.vertx.core.http.HttpServer;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 
 /**
  * Serves HTTP on the node's {@code httpPort}: with certificates HTTP/2 and HTTP/1.1 over TLS, otherwise plain HTTP/1.1.
@@ -41,7 +43,17 @@ public final class GatewayVerticle extends VerticleBase {
   /** Three eighths of the node's budget: streamed bodies that nobody reads leave room for puts and batches. */
   private static final double READ_AHEAD_SHARE = 0.375;
 
-  private static final long SHUTDOWN_MS = 1_000;
+  /** A quarter of the node's budget: the items of batches and reads take more memory than their text. */
+  private static final double ITEMS_SHARE = 0.25;
+
+  /** 1,000 ms: at a stop, a handler's stream that has not ended by then is taken for a subscription. */
+  private static final long ENDLESS_MS = 1_000;
+
+  /** At a stop, a request with the default deadline has all its time. */
+  private static final long FINISH_MS = RequestOptions.DEFAULT_TIMEOUT_MS;
+
+  /** 500 ms: for the last responses to be sent. */
+  private static final long FLUSH_MS = 500;
 
   private final GatewayNode node;
   private final BoroughOptions options;
@@ -49,6 +61,8 @@ public final class GatewayVerticle extends VerticleBase {
   private final NodeCertificates certificates; // null for plain HTTP
   private GatewayMetrics metrics;
   private HttpServer server;
+  private OpenExchanges exchanges;
+  private volatile List<String> routes = List.of();
   private boolean reloading;
   private volatile int port = -1;
 
@@ -96,7 +110,7 @@ public final class GatewayVerticle extends VerticleBase {
     AuditLog audit = new AuditLog();
     ConnectionTracker connections =
         new ConnectionTracker(ConnectionTracker.maxConnections(MAX_CONNECTIONS), IDLE_MS, certificates);
-    OpenExchanges exchanges = new OpenExchanges(vertx, metrics, connections, audit);
+    exchanges = new OpenExchanges(vertx, metrics, connections, audit);
     ByteBudget budget = node.budget();
     ByteBudget.Account bodies = budget.account(BODIES_SHARE);
     ByteBudget.Account responses = budget.account(RESPONSES_SHARE);
@@ -107,7 +121,7 @@ public final class GatewayVerticle extends VerticleBase {
     server = vertx.createHttpServer(ServerSettings.of(address, options.getHttpPort(), certificates))
         .connectionHandler(connections::opened)
         .invalidRequestHandler(GatewayHandler::refuse)
-        .requestHandler(gatewayHandler(exchanges, connections, bodies, responses, access, audit));
+        .requestHandler(gatewayHandler(connections, bodies, responses, access, audit));
     vertx.setPeriodic(AccessControl.RELOAD_MS, tick -> reload(access));
     vertx.setPeriodic(0, AccessControl.RELOAD_MS, tick -> access.refreshKeys());
     vertx.setPeriodic(OpenExchanges.SWEEP_MS, tick -> exchanges.sweep());
@@ -131,16 +145,16 @@ public final class GatewayVerticle extends VerticleBase {
     }
   }
 
-  private GatewayHandler gatewayHandler(OpenExchanges exchanges, ConnectionTracker connections,
-      ByteBudget.Account held, ByteBudget.Account responses, AccessControl access, AuditLog audit) {
+  private GatewayHandler gatewayHandler(ConnectionTracker connections, ByteBudget.Account held,
+      ByteBudget.Account responses, AccessControl access, AuditLog audit) {
     BodyReader bodies = new BodyReader(vertx, held, node.budget().account(READ_AHEAD_SHARE));
     LargeReads reads = new LargeReads(vertx);
     HeldResponses whole = new HeldResponses(vertx, responses);
-    JsonArrayReader json = new JsonArrayReader(vertx, options.getMaxBatchBytes());
+    JsonArrayReader json = new JsonArrayReader(vertx, options.getMaxBatchBytes(), node.budget(), ITEMS_SHARE);
     StreamMemory streams = new StreamMemory(vertx, responses, options.getStorage().getScanPageBytes());
     StreamMemory uploads =
         new StreamMemory(vertx, node.budget().account(UPLOADS_SHARE), BlobRoutes.UPLOAD_BYTES);
-    PartitionRoutes partitions = new PartitionRoutes(
+    PartitionRoutes partitions = new PartitionRoutes(bodies,
         new EntryRoutes(node, bodies, reads, whole, options.getMaxValueBytes()),
         new ScanRoute(vertx, node, streams, options.getMaxValueBytes()),
         new BatchRoute(node, bodies, json),
@@ -148,7 +162,8 @@ public final class GatewayVerticle extends VerticleBase {
         new RequestRoute(vertx, node, bodies, whole, options.getMaxBatchBytes()),
         new ListRoutes(node),
         new BlobRoutes(vertx, node, bodies, uploads, streams));
-    OperatorRoutes operators = new OperatorRoutes(vertx, node, metrics, new HealthProbes(vertx, node, access));
+    OperatorRoutes operators = new OperatorRoutes(vertx, node, metrics, new HealthProbes(vertx, node, access), bodies);
+    routes = Stream.concat(partitions.names(), operators.names()).toList();
     CrossSiteGuard guard = new CrossSiteGuard(
         List.of(options.getHost(), options.getAdvertisedHost()), options.getHttpHosts(), options.getHttpCors());
     return new GatewayHandler(exchanges, connections, guard, partitions, operators, MAX_REQUESTS, access, audit);
@@ -162,11 +177,13 @@ public final class GatewayVerticle extends VerticleBase {
         : ErrorCode.INVALID_OPTION.failure("httpPort, host: cannot bind " + place + ": " + message, cause);
   }
 
-  /** Refuses new requests and gives open requests one second to end. */
+  /** Refuses new requests, and gives open ones five seconds to end. Those without a response then get a failure. */
   @Override
   public Future<?> stop() {
     port = -1;
-    return server.shutdown(SHUTDOWN_MS, TimeUnit.MILLISECONDS).eventually(() -> {
+    vertx.setTimer(ENDLESS_MS, timer -> exchanges.resetEndless()); // timers end with the verticle
+    vertx.setTimer(FINISH_MS, timer -> exchanges.failStopped());
+    return server.shutdown(FINISH_MS + FLUSH_MS, TimeUnit.MILLISECONDS).eventually(() -> {
       metrics.close();
       return Future.succeededFuture();
     });
@@ -179,5 +196,10 @@ public final class GatewayVerticle extends VerticleBase {
    */
   public int port() {
     return port;
+  }
+
+  /** Returns the method and the pattern of every route, after the start. Any thread. */
+  List<String> routes() {
+    return routes;
   }
 }

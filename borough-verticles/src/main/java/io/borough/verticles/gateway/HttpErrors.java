@@ -16,6 +16,10 @@ import org.slf4j.Logger;
 
 /** Turns failures into error responses, and defines the HTTP status of each error code. */
 final class HttpErrors {
+  /** Why a token is refused. It does not say which, so that a stranger learns nothing of the tokens and keys. */
+  static final String INVALID_TOKEN = "the token is unknown, expired, or not meant for this gateway";
+
+  private static final String BEARER = "Bearer";
   private static final Logger LOG = EscapingLogger.of(HttpErrors.class);
   private static final String RETRY_AFTER_S = "1";
 
@@ -76,12 +80,30 @@ final class HttpErrors {
     response.headers().clear(); // they belong to the response that failed
     switch (failure.code()) {
       case OVERLOADED -> response.putHeader(HttpHeaders.RETRY_AFTER, RETRY_AFTER_S);
-      case UNAUTHORIZED -> response.putHeader("WWW-Authenticate", "Bearer realm=\"borough\"");
+      case UNAUTHORIZED -> challenge(request, "invalid_token", INVALID_TOKEN);
+      case FORBIDDEN -> challenge(request, "insufficient_scope", "the token's roles or prefixes do not allow this");
+      case CONTENT_TYPE_REFUSED -> {
+        if (request.headers().contains(HttpHeaders.CONTENT_ENCODING)) { // RFC 9110, section 12.5.3
+          response.putHeader(HttpHeaders.ACCEPT_ENCODING, HttpHeaders.IDENTITY);
+        }
+      }
       case REVISION_MISMATCH -> putCurrent(response, failure);
       default -> { }
     }
     return HttpResponses.send(request, failure instanceof HandlerException refusal ? refusal.status()
         : statusOf(failure.code()), HttpResponses.JSON, json(failure).toBuffer());
+  }
+
+  /** Returns whether a request has credentials of the scheme {@code Bearer}. */
+  static boolean hasToken(HttpServerRequest request) {
+    String authorization = request.getHeader(HttpHeaders.AUTHORIZATION);
+    return authorization != null && RequestRoute.hasPrefix(authorization, BEARER + " ");
+  }
+
+  /** Asks for a token. A request without one gets no error code (RFC 6750, section 3.1). */
+  private static void challenge(HttpServerRequest request, String error, String description) {
+    request.response().putHeader("WWW-Authenticate", BEARER + " realm=\"borough\""
+        + (hasToken(request) ? ", error=\"" + error + "\", error_description=\"" + description + "\"" : ""));
   }
 
   /** Responds that a path does not allow the request's method. */

@@ -37,6 +37,8 @@ final class HttpExchange {
   private Grant client; // null until the credentials were checked, and for probes
   private boolean isOperatorCall;
   private boolean bodyPaused;
+  private BodyDigests digests = BodyDigests.NONE;
+  private boolean endless;
   private String partition;
   private long unwrittenBytes;
   private boolean ended;
@@ -103,6 +105,24 @@ final class HttpExchange {
         .put("from", String.valueOf(request.remoteAddress())).put("method", request.method().name())
         .put("route", route);
     return partition == null ? details : details.put("partition", partition);
+  }
+
+  /** Returns the digests that the body must have; whoever reads the body passes it to them. */
+  BodyDigests digests() {
+    return digests;
+  }
+
+  void setDigests(BodyDigests newDigests) {
+    digests = newDigests;
+  }
+
+  /** Notes that the response is a handler's stream, which may never end. */
+  void setEndless() {
+    endless = true;
+  }
+
+  boolean isEndless() {
+    return endless;
   }
 
   /** Stops the body until somebody reads it, for requests that are routed later than in the call of their handler. */
@@ -233,6 +253,13 @@ final class HttpExchange {
           ? "no response within " + timeoutMs + " ms; the request may still be executed"
           : "no response within " + timeoutMs + " ms; nothing was written"));
     }
+  }
+
+  /** Tells a client without a response that the node stops, and whether its request may have taken effect. */
+  void failStopped() {
+    fail(timeoutCode == ErrorCode.TIMEOUT
+        ? timeoutCode.failure("the node has stopped before the response; the request may still be executed")
+        : ErrorCode.STOPPED.failure("the node has stopped before the response; nothing was written"));
   }
 
   /** Registers for the end of the response and of the connection. */

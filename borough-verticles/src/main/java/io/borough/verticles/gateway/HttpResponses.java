@@ -20,6 +20,7 @@ final class HttpResponses {
   private static final String PREFLIGHT_S = "600"; // for which a browser does not ask again
 
   private static final CharSequence CONTENT_TYPE_OPTIONS = HttpHeaders.createOptimized("X-Content-Type-Options");
+  private static final CharSequence NO_CACHE = HttpHeaders.createOptimized("no-cache");
   private static final CharSequence NOSNIFF = HttpHeaders.createOptimized("nosniff");
   private static final CharSequence RESOURCE_POLICY = HttpHeaders.createOptimized("Cross-Origin-Resource-Policy");
   private static final CharSequence SAME_ORIGIN = HttpHeaders.createOptimized("same-origin");
@@ -30,11 +31,19 @@ final class HttpResponses {
    * Adds the headers for browsers to a response: no content sniffing, and no embedding by other sites. The second is
    * needed because some browsers send neither {@code Origin} nor {@code Sec-Fetch-Site} for embedded content.
    *
+   * <p>Tells caches to ask again before each use of a response to GET or HEAD, a 404 included: a read that a cache
+   * answers by itself is not linearizable.
+   *
    * @param origin the other site whose page may read the response; null for none
    */
-  static void addBrowserHeaders(HttpServerResponse response, String origin) {
+  static void addCommonHeaders(HttpServerRequest request, String origin) {
+    HttpServerResponse response = request.response();
+    boolean cacheable = request.method() == HttpMethod.GET || request.method() == HttpMethod.HEAD;
     response.headersEndHandler(last -> {
       response.headers().set(CONTENT_TYPE_OPTIONS, NOSNIFF).set(RESOURCE_POLICY, SAME_ORIGIN);
+      if (cacheable) {
+        response.headers().set(HttpHeaders.CACHE_CONTROL, NO_CACHE);
+      }
       if (origin != null) {
         response.headers().set(HttpHeaders.ACCESS_CONTROL_ALLOW_ORIGIN, origin)
             .set(HttpHeaders.ACCESS_CONTROL_EXPOSE_HEADERS, "*").set(HttpHeaders.VARY, HttpHeaders.ORIGIN);

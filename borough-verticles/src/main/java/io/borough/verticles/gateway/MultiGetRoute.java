@@ -8,6 +8,8 @@ import java.util.Objects;
 
 /** Reads many keys from one snapshot. */
 final class MultiGetRoute {
+  private static final int MAX_KEYS = 100_000; // as Partition.getEntries
+  private static final int KEY_BYTES = 128; // of a buffer, besides the key
   private static final int ENTRY_BYTES = 192; // of an entry and its buffers, besides the key and the value
 
   private final GatewayNode node;
@@ -28,11 +30,12 @@ final class MultiGetRoute {
     ByteEncoding encoding = target.parameters().encoding();
     target.parameters().end();
     JsonArrayReader.checkContentType(exchange.request());
+    JsonArrayReader.Items<Buffer> wanted =
+        new JsonArrayReader.Items<>(MAX_KEYS, KEY_BYTES, (place, item) -> key(place, item, encoding));
     bodies
         .read(exchange, json.maxBytes(), ErrorCode.BATCH_TOO_LARGE,
-            body -> json.parse(body, (place, item) -> key(place, item, encoding))
-                .compose(keys -> reads.run(exchange, target.partition(), keys,
-                    () -> node.entries(target.partition(), keys, exchange.remainingMs()), MultiGetRoute::bytes)))
+            body -> json.parse(body, wanted, keys -> reads.run(exchange, target.partition(), keys,
+                () -> node.entries(target.partition(), keys, exchange.remainingMs()), MultiGetRoute::bytes)))
         .onSuccess(entries -> found(exchange, entries, encoding))
         .onFailure(exchange::fail);
   }

@@ -58,4 +58,14 @@ final class OpenExchanges {
     List<HttpExchange> waiting = open.stream().filter(HttpExchange::isOpen).collect(Collectors.toList());
     waiting.forEach(exchange -> exchange.checkDeadline(now)); // removes it from the set
   }
+
+  /** Breaks off the responses that may never end. */
+  void resetEndless() {
+    open.stream().filter(HttpExchange::isEndless).toList().forEach(HttpExchange::reset);
+  }
+
+  /** Fails the exchanges without a response, because the gateway stops. */
+  void failStopped() {
+    open.stream().filter(HttpExchange::isOpen).toList().forEach(HttpExchange::failStopped);
+  }
 }

@@ -17,8 +17,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
-/** The routes for operators and monitoring: the ring, its nodes and shards, probes and metrics. Ignores the query. */
+/**
+ * The routes for operators and monitoring: the ring, its nodes and shards, probes and metrics. Those that only read
+ * ignore the query, to which scrapers and load balancers add parameters of their own.
+ */
 final class OperatorRoutes {
   private static final String METRICS_TYPE = "text/plain; version=0.0.4; charset=utf-8";
   private static final int NODE = 1;
@@ -26,9 +30,11 @@ final class OperatorRoutes {
   private final Vertx vertx;
   private final GatewayNode node;
   private final GatewayMetrics metrics;
+  private final BodyReader bodies;
   private final Map<List<String>, Route<RawPath>> routes = new HashMap<>(); // by the segments of the pattern
 
-  OperatorRoutes(Vertx vertx, GatewayNode node, GatewayMetrics metrics, HealthProbes probes) {
+  OperatorRoutes(Vertx vertx, GatewayNode node, GatewayMetrics metrics, HealthProbes probes, BodyReader bodies) {
+    this.bodies = bodies;
     this.vertx = vertx;
     this.node = node;
     this.metrics = metrics;
@@ -36,18 +42,24 @@ final class OperatorRoutes {
     get("/nodes", Permission.VIEW, json(ring -> ring.toJson().getJsonArray("nodes")));
     get("/shards", Permission.VIEW, json(ring -> ring.toJson().getJsonArray("shards")));
     get("/nodes/{node}", Permission.VIEW, this::node);
-    add(new Route<RawPath>("/nodes/{node}/leave").on(HttpMethod.POST, Permission.OPERATE, this::leave));
+    add(new Route<RawPath>("/nodes/{node}/leave")
+        .on(HttpMethod.POST, Permission.OPERATE, Heeds.writing(), this::leave));
     get("/health/live", Permission.NONE, (exchange, path) -> probes.live(exchange.request()));
     get("/health/ready", Permission.NONE, (exchange, path) -> probes.ready(exchange.request()));
     get("/metrics", Permission.VIEW, (exchange, path) -> metrics(exchange));
   }
 
   private void get(String pattern, Permission needed, BiConsumer<HttpExchange, RawPath> work) {
-    add(new Route<RawPath>(pattern).onGet(needed, work));
+    add(new Route<RawPath>(pattern).onGet(needed, Heeds.reading(), work));
   }
 
   private void add(Route<RawPath> route) {
     routes.put(List.of(route.pattern().substring(1).split("/")), route);
+  }
+
+  /** Returns the method and the pattern of every route. */
+  Stream<String> names() {
+    return routes.values().stream().flatMap(Route::names);
   }
 
   private Route<RawPath> routeOf(RawPath path) {
@@ -71,7 +83,7 @@ final class OperatorRoutes {
     Route.Action<RawPath> action = route.actionOf(exchange);
     if (action != null) {
       exchange.requirePermission(action.needed(), null);
-      action.work().accept(exchange, path);
+      action.run(exchange, bodies, path);
     }
   }
 
@@ -85,6 +97,9 @@ final class OperatorRoutes {
   }
 
   private void leave(HttpExchange exchange, RawPath path) {
+    QueryParameters parameters = QueryParameters.parse(path.query());
+    exchange.setTimeoutMs(parameters.timeoutMs());
+    parameters.end();
     exchange.mayWrite();
     String nodeId = path.text(NODE);
     respond(exchange, 202, nodeRow(nodeId).compose(known -> node.leave(nodeId)).compose(accepted -> nodeRow(nodeId)));

@@ -3,14 +3,20 @@ package io.borough.verticles.gateway;
 import io.borough.error.ErrorCode;
 import io.borough.impl.topology.PartitionHash;
 import io.borough.verticles.access.Permission;
+import io.borough.verticles.gateway.Heeds.Part;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpMethod;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
 
 /** The router for paths below {@code /partitions}: maps paths and methods to their routes. */
 final class PartitionRoutes {
   private static final int PARTITION = 1;
   private static final int KIND = 2;
   private static final int KEY = 3;
+  private final BodyReader bodies;
+  private final List<Route<Target>> routes = new ArrayList<>();
   private final Route<Target> entry;
   private final Route<Target> range;
   private final Route<Target> batch;
@@ -21,21 +27,42 @@ final class PartitionRoutes {
   private final Route<Target> timers;
   private final Route<Target> blob;
 
-  PartitionRoutes(EntryRoutes entries, ScanRoute scans, BatchRoute batches, MultiGetRoute manyReads,
+  PartitionRoutes(BodyReader bodies, EntryRoutes entries, ScanRoute scans, BatchRoute batches, MultiGetRoute manyReads,
       RequestRoute handlers, ListRoutes lists, BlobRoutes blobs) {
-    entry = new Route<Target>("/partitions/{p}/entries/{key}").onGet(Permission.READ, entries::get)
-        .on(HttpMethod.PUT, Permission.WRITE, entries::put).on(HttpMethod.DELETE, Permission.WRITE, entries::delete);
-    blob = new Route<Target>("/partitions/{p}/blobs/{key}").onGet(Permission.READ, blobs::get)
-        .on(HttpMethod.PUT, Permission.WRITE, blobs::put).on(HttpMethod.DELETE, Permission.WRITE, blobs::delete);
-    range = new Route<Target>("/partitions/{p}/entries").on(HttpMethod.GET, Permission.READ, scans::scan)
-        .on(HttpMethod.DELETE, Permission.WRITE, entries::clear);
-    batch = new Route<Target>("/partitions/{p}/batch").on(HttpMethod.POST, Permission.WRITE, batches::write);
-    reads = new Route<Target>("/partitions/{p}/reads").on(HttpMethod.POST, Permission.READ, manyReads::read);
-    all = new Route<Target>("/partitions").onGet(Permission.READ, lists::partitions);
-    info = new Route<Target>("/partitions/{p}").onGet(Permission.VIEW, entries::info)
-        .on(HttpMethod.DELETE, Permission.WRITE, entries::drop);
-    timers = new Route<Target>("/partitions/{p}/timers").onGet(Permission.READ, lists::timers);
-    requests = new Route<Target>("/partitions/{p}/requests").on(HttpMethod.POST, Permission.CALL, handlers::request);
+    this.bodies = bodies;
+    entry = route("/partitions/{p}/entries/{key}")
+        .onGet(Permission.READ, Heeds.reading(Part.ENTITY_TAGS), entries::get)
+        .on(HttpMethod.PUT, Permission.WRITE, Heeds.writing(Part.ENTITY_TAGS, Part.BODY), entries::put)
+        .on(HttpMethod.DELETE, Permission.WRITE, Heeds.writing(Part.ENTITY_TAGS), entries::delete);
+    blob = route("/partitions/{p}/blobs/{key}")
+        .onGet(Permission.READ, Heeds.reading(Part.ENTITY_TAGS), blobs::get)
+        .on(HttpMethod.PUT, Permission.WRITE, Heeds.writing(Part.BODY), blobs::put)
+        .on(HttpMethod.DELETE, Permission.WRITE, Heeds.writing(), blobs::delete);
+    range = route("/partitions/{p}/entries")
+        .on(HttpMethod.GET, Permission.READ, Heeds.reading(), scans::scan)
+        .on(HttpMethod.DELETE, Permission.WRITE, Heeds.writing(), entries::clear);
+    batch = route("/partitions/{p}/batch")
+        .on(HttpMethod.POST, Permission.WRITE, Heeds.writing(Part.BODY), batches::write);
+    reads = route("/partitions/{p}/reads")
+        .on(HttpMethod.POST, Permission.READ, Heeds.reading(Part.BODY), manyReads::read);
+    all = route("/partitions").onGet(Permission.READ, Heeds.reading(), lists::partitions);
+    info = route("/partitions/{p}")
+        .onGet(Permission.VIEW, Heeds.reading(), entries::info)
+        .on(HttpMethod.DELETE, Permission.WRITE, Heeds.writing(), entries::drop);
+    timers = route("/partitions/{p}/timers").onGet(Permission.READ, Heeds.reading(), lists::timers);
+    requests = route("/partitions/{p}/requests").on(HttpMethod.POST, Permission.CALL,
+        Heeds.writing(Part.BODY, Part.REQUEST_ID, Part.HANDLER_HEADERS), handlers::request);
+  }
+
+  private Route<Target> route(String pattern) {
+    Route<Target> route = new Route<>(pattern);
+    routes.add(route);
+    return route;
+  }
+
+  /** Returns the method and the pattern of every route. */
+  Stream<String> names() {
+    return routes.stream().flatMap(Route::names);
   }
 
   /**
@@ -52,7 +79,7 @@ final class PartitionRoutes {
     String name = path.size() == PARTITION ? parameters.prefix() : nameOf(path);
     exchange.requirePermission(action.needed(), name);
     exchange.setTimeoutMs(parameters.timeoutMs());
-    action.work().accept(exchange, new Target(name, path.size() > KEY ? path.bytes(KEY) : null, parameters));
+    action.run(exchange, bodies, new Target(name, path.size() > KEY ? path.bytes(KEY) : null, parameters));
   }
 
   private Route<Target> routeOf(RawPath path) {

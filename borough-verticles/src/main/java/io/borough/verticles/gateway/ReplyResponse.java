@@ -63,6 +63,7 @@ final class ReplyResponse {
   }
 
   private void stream(ReadStream<Buffer> body) {
+    exchange.setEndless();
     exchange.onEnd(() -> {
       requestBody.abandon();
       abandon(body);

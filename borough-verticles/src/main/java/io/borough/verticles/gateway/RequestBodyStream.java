@@ -18,13 +18,14 @@ import io.vertx.core.streams.ReadStream;
  * <p>Paused initially. Thread: the gateway's context owns the state and calls the handlers; any thread may call the
  * methods.
  */
-final class RequestBodyStream implements ReadStream<Buffer> {
+sealed class RequestBodyStream implements ReadStream<Buffer> permits HeldBody {
   /** 64 KiB: what a client has to send for {@link #waitedNanos} to begin anew; single bytes would be too cheap. */
   static final int PART_BYTES = 64 * 1_024;
 
   private final ContextInternal context;
   private final HttpServerRequest request;
   private final boolean whole;
+  private BodyDigests digests = BodyDigests.NONE;
   private final Promise<Void> startTaken = Promise.promise();
   private Buffer start; // null once it was delivered, or the stream has failed
   private long demand;
@@ -40,21 +41,29 @@ final class RequestBodyStream implements ReadStream<Buffer> {
   private Handler<Void> endHandler;
   private Handler<Throwable> exceptionHandler;
 
+  /** Creates the stream of a body that was read whole. */
+  RequestBodyStream(ContextInternal context, HttpServerRequest request, Buffer bytes) {
+    this(context, request, bytes, true);
+  }
+
   /**
-   * Creates the stream of a body.
+   * Creates a stream that reads the rest of a request.
    *
    * @param start the bytes that were read before
-   * @param whole whether these are all; otherwise the stream reads the rest of the request
+   * @param digests have taken these bytes; the stream fails instead of ending when the body has other digests
    */
-  RequestBodyStream(ContextInternal context, HttpServerRequest request, Buffer start, boolean whole) {
+  RequestBodyStream(ContextInternal context, HttpServerRequest request, Buffer start, BodyDigests digests) {
+    this(context, request, start, false);
+    this.digests = digests;
+    request.pause();
+    request.handler(this::chunk).exceptionHandler(this::fail).endHandler(end -> requestEnded());
+  }
+
+  private RequestBodyStream(ContextInternal context, HttpServerRequest request, Buffer start, boolean whole) {
     this.context = context;
     this.request = request;
     this.start = start.length() == 0 ? null : start;
     this.whole = whole;
-    if (!whole) {
-      request.pause();
-      request.handler(this::chunk).exceptionHandler(this::fail).endHandler(end -> end());
-    }
   }
 
   /** Sets a task that runs before each chunk is delivered, and before the end is. */
@@ -72,8 +81,12 @@ final class RequestBodyStream implements ReadStream<Buffer> {
     return fetching && !done ? waitedNanos + now - fetchNanos : 0;
   }
 
-  /** Completes on the gateway's context when the stream no longer holds the bytes that were read before. */
-  Future<Void> startTaken() {
+  /**
+   * Called when the request will not be sent again.
+   *
+   * @return completes on the gateway's context when the stream no longer holds the bytes that were read before
+   */
+  Future<Void> released() {
     return start == null ? Future.succeededFuture() : startTaken.future();
   }
 
@@ -144,7 +157,8 @@ final class RequestBodyStream implements ReadStream<Buffer> {
     }
   }
 
-  private Buffer takeStart() {
+  /** Returns the bytes that were read before, or null, and forgets them. */
+  final Buffer takeStart() {
     Buffer taken = start;
     start = null;
     startTaken.tryComplete();
@@ -154,6 +168,7 @@ final class RequestBodyStream implements ReadStream<Buffer> {
   private void chunk(Buffer chunk) {
     fetching = false;
     waitedNanos += System.nanoTime() - fetchNanos;
+    digests.update(chunk);
     partBytes += chunk.length();
     if (partBytes >= PART_BYTES) {
       partBytes = 0;
@@ -170,6 +185,15 @@ final class RequestBodyStream implements ReadStream<Buffer> {
     progress.run();
     if (handler != null) {
       handler.handle(chunk);
+    }
+  }
+
+  private void requestEnded() {
+    BoroughException mismatch = digests.mismatch();
+    if (mismatch != null) {
+      fail(mismatch);
+    } else {
+      end();
     }
   }
 

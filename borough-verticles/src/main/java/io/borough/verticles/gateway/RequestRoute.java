@@ -2,6 +2,7 @@ package io.borough.verticles.gateway;
 
 import io.borough.Payload;
 import io.borough.error.ErrorCode;
+import io.borough.impl.client.RequestIds;
 import io.borough.options.RequestOptions;
 import io.vertx.core.Future;
 import io.vertx.core.MultiMap;
@@ -12,24 +13,29 @@ import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.internal.ContextInternal;
 import io.vertx.core.internal.VertxInternal;
 import java.util.Map;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
  * Passes requests to the handlers of partitions, with the HTTP body as a stream.
  *
  * <p>JSON and text of up to 1 MiB, or {@code maxBatchBytes} if that is less, are read first, because they become the
- * payload's body as well. Other bodies are streamed and are never in memory as a whole. The deadline ends with the head
- * of the reply; streams may continue after it.
+ * payload's body as well. So are other bodies of that size, if a turn answers them or they have a digest.
+ * A request whose body was read whole can be sent again after a failover. Other bodies are streamed and are never in
+ * memory as a whole. The deadline ends with the head of the reply; streams may continue after it.
  */
 final class RequestRoute {
   static final String STREAM = "body";
 
-  private static final String REQUEST_ID = "Idempotency-Key";
+  static final String REQUEST_ID = "Idempotency-Key";
 
-  private static final String READ = "Borough-Read";
+  static final String READ = "Borough-Read";
 
   /** 1 MiB: longer JSON and text are only streamed. */
   private static final int MAX_WHOLE_BYTES = 1_024 * 1_024;
+
+  /** 100 ms: a client that has not ended its bytes by then may be waiting for the reply to their beginning. */
+  private static final long WHOLE_WAIT_MS = 100;
 
   private final Vertx vertx;
   private final GatewayNode node;
@@ -55,16 +61,28 @@ final class RequestRoute {
     HttpServerRequest request = exchange.request();
     String contentType = ContentKind.contentType(request);
     ContentKind kind = ContentKind.of(contentType);
+    if (request.headers().contains(REQUEST_ID) && requestId(request).isEmpty()) {
+      throw ErrorCode.INVALID_ARGUMENT.failure(REQUEST_ID + ": is empty");
+    }
     if (isRead(request.getHeader(READ))) {
       read(exchange, target, kind, contentType);
-    } else if (kind == ContentKind.BYTES || BodyReader.declaredLength(request) > maxBodyBytes) {
+    } else if (isStreamed(exchange, target, kind)) {
       RequestBodyStream body = bodies.stream(context(), exchange, Buffer.buffer());
       BodyReader.sendContinue(request);
       send(exchange, target, Payload.of(null), body).onFailure(cause -> responses.sendFailure(exchange, cause));
     } else {
-      bodies.start(exchange, maxBodyBytes, start -> sendBegun(exchange, target, start, contentType))
-          .onFailure(cause -> responses.sendFailure(exchange, cause));
+      Function<BodyReader.Start, Future<Void>> send = start -> sendBegun(exchange, target, start, contentType);
+      Future<Void> sent = kind == ContentKind.BYTES && BodyReader.declaredLength(request) < 0
+          ? bodies.startWithin(exchange, maxBodyBytes, WHOLE_WAIT_MS, send)
+          : bodies.start(exchange, maxBodyBytes, send);
+      sent.onFailure(cause -> responses.sendFailure(exchange, cause));
     }
+  }
+
+  /** Returns whether the handler is called before anything of the body is read. */
+  private boolean isStreamed(HttpExchange exchange, PartitionRoutes.Target target, ContentKind kind) {
+    return BodyReader.declaredLength(exchange.request()) > maxBodyBytes
+        || kind == ContentKind.BYTES && exchange.digests() == BodyDigests.NONE && !node.hasTurns(target.partition());
   }
 
   /**
@@ -75,11 +93,11 @@ final class RequestRoute {
   private Future<Void> sendBegun(HttpExchange exchange, PartitionRoutes.Target target, BodyReader.Start start,
       String contentType) {
     ContentKind kind = ContentKind.of(contentType);
-    RequestBodyStream stream = start.whole() ? new RequestBodyStream(context(), exchange.request(), start.bytes(), true)
+    RequestBodyStream stream = start.whole() ? new HeldBody(context(), exchange.request(), start.bytes())
         : bodies.stream(context(), exchange, start.bytes());
     return decoding(start.whole() ? kind : null, start.bytes(),
         () -> send(exchange, target, Payload.of(start.whole() ? kind.body(start.bytes(), contentType) : null), stream))
-        .compose(replying -> stream.startTaken());
+        .compose(replying -> stream.released());
   }
 
   private Future<Void> decoding(ContentKind kind, Buffer body, Supplier<Future<Void>> use) {
@@ -91,7 +109,7 @@ final class RequestRoute {
     bodies
         .read(exchange, maxBodyBytes, ErrorCode.PAYLOAD_TOO_LARGE, bytes -> decoding(kind, bytes, () -> {
           Object body = bytes.length() == 0 ? null : kind == ContentKind.BYTES ? bytes : kind.body(bytes, contentType);
-          RequestBodyStream read = new RequestBodyStream(context(), exchange.request(), Buffer.buffer(), true);
+          RequestBodyStream read = new RequestBodyStream(context(), exchange.request(), Buffer.buffer());
           return send(exchange, target, Payload.of(body), read, true);
         }))
         .onFailure(cause -> responses.sendFailure(exchange, cause));
@@ -108,15 +126,19 @@ final class RequestRoute {
     exchange.mayWrite();
     exchange.onEnd(body::abandon);
     ContextInternal context = context();
-    String requestId = exchange.request().getHeader(REQUEST_ID);
     RequestOptions options = new RequestOptions().setTimeoutMs(exchange.remainingMs())
-        .setRequestId(requestId == null ? RequestOptions.DEFAULT_REQUEST_ID : requestId)
+        .setRequestId(requestId(exchange.request()))
         .setRead(read);
     return node.request(target.partition(), payload, options)
         .map(reply -> {
           new ReplyResponse(context, exchange, body, responses).begin(reply);
           return null;
         });
+  }
+
+  private String requestId(HttpServerRequest request) {
+    String key = request.getHeader(REQUEST_ID);
+    return key == null ? RequestOptions.DEFAULT_REQUEST_ID : RequestIds.ofKey(key, node.featureLevel());
   }
 
   private static boolean isRead(String header) {
@@ -151,7 +173,7 @@ final class RequestRoute {
     }
   }
 
-  private static boolean hasPrefix(String name, String prefix) {
+  static boolean hasPrefix(String name, String prefix) {
     return name.regionMatches(true, 0, prefix, 0, prefix.length());
   }
 }

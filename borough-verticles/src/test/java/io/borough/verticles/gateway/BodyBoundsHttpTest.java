@@ -82,7 +82,7 @@ class BodyBoundsHttpTest {
   /** Of small items the text is longest beside what they count: 16 bytes, the key's and the value's for each. */
   @Test
   void theLargestBatchOfSmallItemsIsTaken() throws Exception {
-    int items = JsonArrayReader.MAX_ITEMS;
+    int items = 30_000;
     deploy(new BoroughOptions().setMaxBatchBytes(items * (16 + 1 + 1)));
     String item = ",{\"type\":\"put\",\"key\":\"AA==\",\"value\":\"AA==\"}";
     String batch = "[" + item.repeat(items).substring(1) + "]";

@@ -87,13 +87,14 @@ class CrossSiteGuardTest {
     }
   }
 
-  /** A token that a browser would send along helps no page either, and is not looked at. */
+  /** A page whose name was redirected to the gateway has no token. One of another site is refused with a token too. */
   @Test
-  void hostAndOriginAreCheckedBeforeTheToken() throws Exception {
+  void aGatewayThatRequiresATokenAnswersToEveryName() throws Exception {
     BoroughOptions options = new BoroughOptions().setSecurity(new SecurityOptions().setHttpToken("token"));
-    assertThat(status(options, "Host: localhost")).isEqualTo(401);
+    assertThat(status(options, "Host: db.example")).isEqualTo(401);
     for (String authorization : new String[] {"Bearer token", "Bearer other"}) {
-      assertThat(status(options, "Host: evil.example", "Authorization: " + authorization)).isEqualTo(421);
+      assertThat(status(options, "Host: db.example", "Authorization: " + authorization))
+          .isEqualTo(authorization.equals("Bearer token") ? 200 : 401);
       assertThat(status(options, "Host: localhost", "Origin: null", "Authorization: " + authorization)).isEqualTo(403);
     }
   }

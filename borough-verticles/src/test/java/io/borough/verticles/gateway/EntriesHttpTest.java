@@ -467,7 +467,7 @@ class EntriesHttpTest {
     for (int i = 0; i < all.length; i++) {
       all[i] = (byte) i;
     }
-    RawHttp.ask(gateway.port(), "PUT", ENTRIES + "/k", all, "Content-Encoding: gzip", "Content-Type: text/plain");
+    RawHttp.ask(gateway.port(), "PUT", ENTRIES + "/k", all, "Content-Type: text/plain");
     assertThat(Buffer.buffer(get("k", "Accept-Encoding: gzip").body())).isEqualTo(Buffer.buffer(all));
   }
 }

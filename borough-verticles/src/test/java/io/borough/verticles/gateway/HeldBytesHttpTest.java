@@ -11,6 +11,7 @@ import io.borough.options.BoroughOptions;
 import io.borough.testing.SilentSource;
 import io.borough.testing.UnitTest;
 import io.vertx.core.Future;
+import io.vertx.core.Promise;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
@@ -57,14 +58,23 @@ class HeldBytesHttpTest {
     assertThat(budget.reserved()).isZero();
   }
 
+  /** Three bytes of text become a key of a hundred bytes in memory. */
   @Test
-  void moreItemsThanAnArrayMayHaveAreRefused() {
-    String most = "[" + "\"\",".repeat(JsonArrayReader.MAX_ITEMS - 1) + "\"\"]";
+  void theItemsOfAnArrayCountAgainstTheBudget() {
+    String keys = "[" + "\"\",".repeat(49_999) + "\"\"]";
     String json = "Content-Type: application/json";
-    assertThat(gateway.send("POST", "/partitions/p/reads", most, json).status()).isEqualTo(200);
-    RawHttp.Answer refused = gateway.send("POST", "/partitions/p/reads", most.replaceFirst("\"\"", "\"\",\"\""), json);
-    assertThat(refused.status()).isEqualTo(413);
-    assertThat(refused.code()).isEqualTo("BATCH_TOO_LARGE");
+    Promise<Void> gate = Promise.promise();
+    gateway.node().gate = gate.future();
+    try (RawHttp first = new RawHttp(gateway.port())) {
+      first.request("POST", "/partitions/p/reads?timeoutMs=60000", keys.getBytes(UTF_8), json);
+      Awaitility.await().until(() -> budget.reserved() > 5L * MIB);
+      assertThat(gateway.send("POST", "/partitions/p/reads", keys, json).status()).isEqualTo(429);
+      gate.complete();
+      assertThat(first.read().status()).isEqualTo(200);
+    }
+    String neverFits = "[" + "{\"type\":\"clear\"},".repeat(80_000) + "{}]";
+    assertThat(gateway.send("POST", "/partitions/p/batch", neverFits, json).code()).isEqualTo("BATCH_TOO_LARGE");
+    Awaitility.await().until(() -> budget.reserved() == 0);
   }
 
   @Test

@@ -5,6 +5,7 @@ import io.borough.Partition;
 import io.borough.Payload;
 import io.borough.Timer;
 import io.borough.error.ErrorCode;
+import io.borough.impl.topology.FeatureLevel;
 import io.borough.impl.transport.ByteBudget;
 import io.borough.info.NodeInfo;
 import io.borough.info.NodeState;
@@ -47,6 +48,7 @@ final class MemoryNode implements GatewayNode {
   volatile String lastRequestId;
   volatile boolean lastWasRead;
   volatile int writes;
+  volatile int featureLevel = FeatureLevel.NEWEST;
   volatile boolean ready = true;
   volatile boolean onBus = true;
   volatile String blockedLoop;
@@ -58,6 +60,11 @@ final class MemoryNode implements GatewayNode {
 
   MemoryNode(ByteBudget budget) {
     this.budget = budget;
+  }
+
+  @Override
+  public int featureLevel() {
+    return featureLevel;
   }
 
   @Override

@@ -72,6 +72,17 @@ class RequestsHttpTest {
     assertThat(gateway.node().lastRequestId).isEmpty();
   }
 
+  /** Such a leader would not find the reply that it has stored, and would run the turn again. */
+  @Test
+  void aKeyKeepsItsQuotesWhileALeaderMayKnowNoOtherSpelling() {
+    gateway.node().featureLevel = 8;
+    ask("", "Idempotency-Key: \"order-17\"");
+    assertThat(gateway.node().lastRequestId).isEqualTo("\"order-17\"");
+    gateway.node().featureLevel = 9;
+    ask("", "Idempotency-Key: \"order-17\"");
+    assertThat(gateway.node().lastRequestId).isEqualTo("order-17");
+  }
+
   /** A stream cannot be read twice, as a read may have to. */
   @Test
   void aReadHasABodyAndNoStream() {

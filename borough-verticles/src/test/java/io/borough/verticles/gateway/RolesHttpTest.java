@@ -105,4 +105,11 @@ class RolesHttpTest {
     assertThat(status("GET", "/partitions?prefix=car", cartToken)).isEqualTo(403);
     assertThat(Stream.of("/ring", "/metrics").map(path -> status("GET", path, cartToken))).containsOnly(200);
   }
+
+  @Test
+  void aTokenThatDoesNotSufficeIsToldSo() {
+    RawHttp.Answer answer = RawHttp.ask(gateway.port(), "GET", "/partitions/p", "Authorization: Bearer " + cartToken);
+    assertThat(answer.header("WWW-Authenticate"))
+        .startsWith("Bearer realm=\"borough\", error=\"insufficient_scope\", error_description=");
+  }
 }

@@ -59,4 +59,22 @@ class SecurityHttpTest {
       assertThat(answer.header("Connection")).isEqualTo("close");
     }
   }
+
+  /** RFC 6750, section 3.1: a request without a token gets no error code. */
+  @Test
+  void aChallengeSaysWhetherTheTokenWasWrong() {
+    assertThat(gateway.ask("GET", "/ring").header("WWW-Authenticate")).isEqualTo("Bearer realm=\"borough\"");
+    assertThat(gateway.ask("GET", "/ring", "Authorization: Basic eDp5").header("WWW-Authenticate"))
+        .isEqualTo("Bearer realm=\"borough\"");
+    RawHttp.Answer wrong = gateway.ask("GET", "/ring", "Authorization: Bearer wrong");
+    assertThat(wrong.header("WWW-Authenticate"))
+        .startsWith("Bearer realm=\"borough\", error=\"invalid_token\", error_description=\"the token is ");
+    assertThat(wrong.json().getString("message")).startsWith("the token is ");
+  }
+
+  @Test
+  void twoTokensAreRefused() {
+    assertThat(gateway.ask("GET", "/ring", "Authorization: Bearer right-token", "Authorization: Bearer other").status())
+        .isEqualTo(400);
+  }
 }

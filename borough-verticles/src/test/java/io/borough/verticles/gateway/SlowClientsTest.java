@@ -89,7 +89,7 @@ class SlowClientsTest {
     AtomicInteger received = new AtomicInteger();
     AtomicReference<RequestBodyStream> body = new AtomicReference<>();
     int port = serve(exchange -> {
-      RequestBodyStream stream = new RequestBodyStream(context, exchange.request(), Buffer.buffer(), false);
+      RequestBodyStream stream = new RequestBodyStream(context, exchange.request(), Buffer.buffer(), BodyDigests.NONE);
       stream.handler(chunk -> received.addAndGet(chunk.length())).resume();
       body.set(stream);
     });

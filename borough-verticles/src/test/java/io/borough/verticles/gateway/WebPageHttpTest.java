@@ -34,10 +34,10 @@ class WebPageHttpTest {
   @ValueSource(strings = {"evil.example", "evil.example:8001", "localhost.evil.example", "127.0.0.1.evil.example",
       "evil-localhost", "localhost..", "127.0.0.1..", "2130706433", "0x7f.1", "127.1", "256.0.0.1", "1.2.3",
       "proxy.example", "proxy.example:8444", "proxy.example:80", "sub.node-1.example", "."})
-  void anotherHostIsRefusedOnEveryRoute(String host) {
+  void anotherHostIsRefusedOnEveryRouteButTheProbes(String host) {
     gateway.send("PUT", "/partitions/p/entries/k", "x");
     for (String target : new String[] {"/partitions/p/entries/k", "/partitions/p/entries", "/ring", "/metrics",
-        "/health/live", "/nothing"}) {
+        "/nothing"}) {
       RawHttp.Answer answer = get(target, "Host: " + host + "\r\n");
       assertThat(answer.status()).as(target).isEqualTo(421);
       assertThat(answer.code()).isEqualTo("HOST_REFUSED");
@@ -48,6 +48,8 @@ class WebPageHttpTest {
           .isEqualTo(421);
     }
     assertThat(gateway.node().entries("p")).hasSize(1);
+    assertThat(get("/health/live", "Host: " + host + "\r\n").status()).isEqualTo(200);
+    assertThat(get("/health/ready", "Host: " + host + "\r\n").status()).isEqualTo(200);
   }
 
   @ParameterizedTest
@@ -136,12 +138,15 @@ class WebPageHttpTest {
       "Content-Type: application/jsonx",
       "Content-Type: text/plain; application/json", "Content-Type: text/plain;+json",
       "Content-Type: text/plain, application/json", "Content-Type: application/json\r\nContent-Type: text/plain"})
-  void batchesAndReadsWantJson(String header) {
+  void batchesAndReadsWantJsonFromBrowsersAlone(String header) {
     gateway.send("PUT", "/partitions/p/entries/k", "x");
     for (String target : new String[] {BATCH, "/partitions/p/reads"}) {
-      RawHttp.Answer answer = gateway.send("POST", target, CLEAR, header);
-      assertThat(answer.status()).isEqualTo(415);
-      assertThat(answer.code()).isEqualTo("CONTENT_TYPE_REFUSED");
+      for (String browser : new String[] {"Origin: http://localhost", "Sec-Fetch-Site: same-origin"}) {
+        RawHttp.Answer answer = gateway.send("POST", target, CLEAR, header, browser);
+        assertThat(answer.status()).isEqualTo(415);
+        assertThat(answer.code()).isEqualTo("CONTENT_TYPE_REFUSED");
+      }
+      assertThat(gateway.send("POST", target, "[]", header).status()).isEqualTo(200);
     }
     assertThat(gateway.node().entries("p")).hasSize(1);
   }
