@@ -43,9 +43,10 @@ final class TokenCommand {
 
     @Option(names = "--role", required = true, split = FlagValues.COMMA, splitSynopsisLabel = ",",
         paramLabel = "ROLE", description = {
-      "reader (reads entries), writer (reads and writes entries), caller (sends requests to handlers), monitor (sees "
-          + "nodes, shards and metrics, as all do) or operator (changes the cluster); a list is separated by commas."
-    })
+          "reader (reads entries), writer (reads and writes entries), caller (sends requests to handlers), monitor "
+              + "(sees nodes, shards and metrics, as all do) or operator (changes the cluster); a list is separated "
+              + "by commas."
+        })
     private List<AccessRole> roles;
 
     @Option(names = "--prefix", paramLabel = "PREFIX", description = {
