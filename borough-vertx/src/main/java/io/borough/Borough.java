@@ -170,7 +170,9 @@ public interface Borough {
    * @param prefix the beginning of the names; empty for all
    * @return a stream that begins when its handler is set
    */
-  ReadStream<String> partitions(String prefix);
+  default ReadStream<String> partitions(String prefix) {
+    throw Unimplemented.failure(this, "partitions");
+  }
 
   /**
    * Sends a request to the handler on the node that leads a partition's shard, with the default {@link RequestOptions}.
@@ -244,7 +246,10 @@ public interface Borough {
    * @return the deployment id, when every instance takes requests. Fails with {@code INVALID_ARGUMENT} when the pattern
    *     is malformed, or has handlers or actors on this node already
    */
-  Future<String> deploy(String partitions, Supplier<? extends RequestVerticle> handler, DeploymentOptions options);
+  default Future<String> deploy(String partitions, Supplier<? extends RequestVerticle> handler,
+      DeploymentOptions options) {
+    return Unimplemented.future(this, "deploy with a pattern");
+  }
 
   /**
    * Lets a function answer the requests to partitions, one after the other for each partition: a {@link PartitionActor}
@@ -267,7 +272,9 @@ public interface Borough {
    * @throws io.borough.error.RejectedException {@code INVALID_ARGUMENT} when the pattern is malformed or taken, {@code
    *     UNSUPPORTED} on a CLIENT
    */
-  Borough turns(String partitions, Function<Turn, Future<Payload>> turn);
+  default Borough turns(String partitions, Function<Turn, Future<Payload>> turn) {
+    throw Unimplemented.failure(this, "turns");
+  }
 
   /**
    * Lets functions answer the requests to partitions, as {@link #turns(String, Function)} does, with a second one for
@@ -279,7 +286,10 @@ public interface Borough {
    * @return this
    * @throws io.borough.error.RejectedException as {@link #turns(String, Function)} does
    */
-  Borough turns(String partitions, Function<Turn, Future<Payload>> turn, Function<ReadTurn, Future<Payload>> read);
+  default Borough turns(String partitions, Function<Turn, Future<Payload>> turn,
+      Function<ReadTurn, Future<Payload>> read) {
+    throw Unimplemented.failure(this, "turns");
+  }
 
   /**
    * Deploys actors for partitions. {@link Vertx#undeploy(String)} undeploys them, with their memory.
@@ -293,7 +303,10 @@ public interface Borough {
    * @param options Vert.x's deployment options, or {@link io.borough.options.ActorOptions}
    * @return the deployment id, when the node takes requests for the partitions. Fails as {@link #turns} does
    */
-  Future<String> deployActor(String partitions, Supplier<? extends PartitionActor> actor, DeploymentOptions options);
+  default Future<String> deployActor(String partitions, Supplier<? extends PartitionActor> actor,
+      DeploymentOptions options) {
+    return Unimplemented.future(this, "deployActor");
+  }
 
   /**
    * Deploys the actors of a typed service, as {@link #deployActor} deploys actors.
@@ -369,8 +382,10 @@ public interface Borough {
    * @return a stream that begins when its handler is set
    * @throws io.borough.error.BoroughException {@code NOT_STARTED} or {@code STOPPED} unless this node runs
    */
-  <T, C extends Comparable<? super C>> Subscription<T> follow(C after, Function<C, Future<ReadStream<T>>> subscribe,
-      Function<T, C> cursor);
+  default <T, C extends Comparable<? super C>> Subscription<T> follow(C after,
+      Function<C, Future<ReadStream<T>>> subscribe, Function<T, C> cursor) {
+    throw Unimplemented.failure(this, "follow");
+  }
 
   /**
    * Returns the nodes of the cluster, and which of them hold and lead which shards, as far as this node knows.

@@ -123,7 +123,9 @@ public interface Partition {
    * @param keys at most 100,000 keys; a key may occur twice
    * @return as many entries as keys, in their order, null where a key is absent
    */
-  Future<List<Entry>> getEntries(List<Buffer> keys);
+  default Future<List<Entry>> getEntries(List<Buffer> keys) {
+    return Unimplemented.future(this, "getEntries");
+  }
 
   /**
    * Reads a range into a list, as {@link #scan(ScanOptions)} does.
@@ -134,7 +136,9 @@ public interface Partition {
    * @param options what to read; copied
    * @return the entries in key order; at most 10,000, whatever the limit
    */
-  Future<List<Entry>> list(ScanOptions options);
+  default Future<List<Entry>> list(ScanOptions options) {
+    return Unimplemented.future(this, "list");
+  }
 
   /**
    * Writes a value, also when the key has one already.
@@ -161,7 +165,9 @@ public interface Partition {
    * @param ttl more than zero, counted from the moment of the write; fractions of a millisecond are rounded up
    * @return the revision of the write, greater than every one before it in this partition
    */
-  Future<Long> put(Buffer key, Buffer value, Duration ttl);
+  default Future<Long> put(Buffer key, Buffer value, Duration ttl) {
+    return Unimplemented.future(this, "put with a time to live");
+  }
 
   /**
    * Removes a key; a key that is absent is not an error.
@@ -200,7 +206,9 @@ public interface Partition {
    * @param ttl as for {@link #put(Buffer, Buffer, Duration)}
    * @return the revision of the write, greater than every one before it in this partition
    */
-  Future<Long> compareAndPut(Buffer key, Buffer value, long expectedRevision, Duration ttl);
+  default Future<Long> compareAndPut(Buffer key, Buffer value, long expectedRevision, Duration ttl) {
+    return Unimplemented.future(this, "compareAndPut with a time to live");
+  }
 
   /**
    * Removes a key if it has not changed since it was read.
@@ -247,7 +255,9 @@ public interface Partition {
    * @param <T> its result
    * @return the result of the run that has taken effect
    */
-  <T> Future<T> transact(Function<Transaction, Future<T>> work);
+  default <T> Future<T> transact(Function<Transaction, Future<T>> work) {
+    return Unimplemented.future(this, "transact");
+  }
 
   /**
    * Stores a stream of any length under a key, in the place of what the key has.
@@ -266,7 +276,9 @@ public interface Partition {
    * @return the number of bytes. Fails as {@link #transact} does, and with the stream's failure as it is. The outcome
    *     is unknown only when that of the last write is, which shows the blob
    */
-  Future<Long> putBlob(Buffer key, ReadStream<Buffer> stream);
+  default Future<Long> putBlob(Buffer key, ReadStream<Buffer> stream) {
+    return Unimplemented.future(this, "putBlob");
+  }
 
   /**
    * Reads what {@link #putBlob} has stored. Changes that come later do not touch the stream.
@@ -276,7 +288,9 @@ public interface Partition {
    *     {@code SCAN_EXPIRED} when it is paused for longer than {@code scanIdleMs}, or when the shard's leader changes.
    *     Fails with {@code INVALID_ARGUMENT} when the key has a value that is no blob
    */
-  Future<BlobStream> getBlob(Buffer key);
+  default Future<BlobStream> getBlob(Buffer key) {
+    return Unimplemented.future(this, "getBlob");
+  }
 
   /**
    * Deletes what {@link #putBlob} has stored.
@@ -284,7 +298,9 @@ public interface Partition {
    * @param key the key
    * @return whether the key was there. Fails as {@link #transact} does
    */
-  Future<Boolean> deleteBlob(Buffer key);
+  default Future<Boolean> deleteBlob(Buffer key) {
+    return Unimplemented.future(this, "deleteBlob");
+  }
 
   /**
    * Removes every key of a range, as one write. The cost does not depend on the number of keys.
@@ -306,7 +322,9 @@ public interface Partition {
    *
    * @return the revision of the write, greater than every one before it in this partition
    */
-  Future<Long> drop();
+  default Future<Long> drop() {
+    return Unimplemented.future(this, "drop");
+  }
 
   /**
    * Sets a timer of the partition, in place of the one with the same id. When it is due, it runs a turn of the
@@ -320,7 +338,9 @@ public interface Partition {
    * @param payload for the timer's turn: at most 64 KiB and no streams; null for none
    * @return the revision of the write, greater than every one before it in this partition
    */
-  Future<Long> setTimer(String id, Instant due, Payload payload);
+  default Future<Long> setTimer(String id, Instant due, Payload payload) {
+    return Unimplemented.future(this, "setTimer");
+  }
 
   /**
    * Sets a timer that runs again and again until it is cancelled; otherwise as {@link #setTimer}.
@@ -330,7 +350,9 @@ public interface Partition {
    * @param payload for the timer's turns, or null
    * @return the revision of the write, greater than every one before it in this partition
    */
-  Future<Long> setPeriodic(String id, Duration every, Payload payload);
+  default Future<Long> setPeriodic(String id, Duration every, Payload payload) {
+    return Unimplemented.future(this, "setPeriodic");
+  }
 
   /**
    * Cancels a timer; absent is no error. A turn of the timer that has begun ends first.
@@ -338,7 +360,9 @@ public interface Partition {
    * @param id 1 to 64 bytes of UTF-8
    * @return the revision of the write, greater than every one before it in this partition
    */
-  Future<Long> cancelTimer(String id);
+  default Future<Long> cancelTimer(String id) {
+    return Unimplemented.future(this, "cancelTimer");
+  }
 
   /**
    * Returns timers of the partition, in the order of their ids as bytes; linearizable.
@@ -348,7 +372,9 @@ public interface Partition {
    * @return the next timers: fewer than the limit when they have more than a megabyte together. None when there are no
    *     more
    */
-  Future<List<Timer>> timers(String after, int limit);
+  default Future<List<Timer>> timers(String after, int limit) {
+    return Unimplemented.future(this, "timers");
+  }
 
   /**
    * Reads a range as a stream, in key order.

@@ -66,7 +66,9 @@ public interface Payload {
    * @throws IllegalArgumentException when the body is something else, or has a value that its field cannot hold
    * @throws IllegalStateException when jackson-databind is not on the class path
    */
-  <T> T body(Class<T> type);
+  default <T> T body(Class<T> type) {
+    return of(body()).body(type);
+  }
 
   /**
    * Returns the body as it travels. For nodes, not for applications.

@@ -1,5 +1,9 @@
 package io.borough;
 
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import java.time.Instant;
+
 /**
  * A request for a partition, as its handler sees it on the node that leads the partition's shard.
  *
@@ -32,4 +36,26 @@ public interface Request extends Call {
    * @return body, headers and streams
    */
   Payload payload();
+
+  // The defaults describe a request without a caller, such as an application's test makes. Borough overrides them.
+
+  @Override
+  default String id() {
+    return null;
+  }
+
+  @Override
+  default String caller() {
+    return null;
+  }
+
+  @Override
+  default Instant deadline() {
+    return null;
+  }
+
+  @Override
+  default Future<Void> cancelled() {
+    return Promise.<Void>promise().future();
+  }
 }

@@ -85,7 +85,9 @@ public interface TypedPartition<K, V> {
    * @param ttl more than zero
    * @return the revision of the write
    */
-  Future<Long> put(K key, V value, Duration ttl);
+  default Future<Long> put(K key, V value, Duration ttl) {
+    return Unimplemented.future(this, "put with a time to live");
+  }
 
   /**
    * Removes a key, as {@link Partition#delete} does.
@@ -115,7 +117,9 @@ public interface TypedPartition<K, V> {
    * @param ttl more than zero
    * @return the revision of the write
    */
-  Future<Long> compareAndPut(K key, V value, long expectedRevision, Duration ttl);
+  default Future<Long> compareAndPut(K key, V value, long expectedRevision, Duration ttl) {
+    return Unimplemented.future(this, "compareAndPut with a time to live");
+  }
 
   /**
    * Removes a key if it has not changed since it was read, as {@link Partition#compareAndDelete} does.

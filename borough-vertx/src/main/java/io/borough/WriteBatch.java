@@ -39,7 +39,9 @@ public interface WriteBatch {
    * @param ttl as for {@link Partition#put(Buffer, Buffer, Duration)}
    * @return this
    */
-  WriteBatch put(Buffer key, Buffer value, Duration ttl);
+  default WriteBatch put(Buffer key, Buffer value, Duration ttl) {
+    throw Unimplemented.failure(this, "put with a time to live");
+  }
 
   /**
    * Adds the removal of a key; a key that is absent is not an error.
@@ -67,7 +69,9 @@ public interface WriteBatch {
    *     must exist at any revision; a lower number is {@code INVALID_ARGUMENT}
    * @return this
    */
-  WriteBatch expect(Buffer key, long revision);
+  default WriteBatch expect(Buffer key, long revision) {
+    throw Unimplemented.failure(this, "expect");
+  }
 
   /**
    * Writes everything that was added, or nothing. A batch without operations is written too, and changes nothing.

@@ -8,6 +8,9 @@
  * {@code io.borough.verticles} (what a data node runs). The page {@code docs/internals.md} of the source is the map:
  * the packages, a glossary, and the way of a write, a read and a request to the disk, with the class of each step.
  *
+ * <p>An application may implement these interfaces, for example as decorators or test doubles. A method that a later
+ * release adds has a default; where only a node can do the work, the default fails with {@code UNSUPPORTED}.
+ *
  * <p>Threads: every interface here may be used from any thread. A future that a method returns completes on the
  * caller's context: the one current when the method was called, or a new one where the caller had none. Where
  * its documentation says so, an object's handlers are called, and its futures complete, on the context that made it.

@@ -5,9 +5,12 @@ import io.vertx.core.json.JsonObject;
 /**
  * Options as an {@link OptionSchema} describes them: holds their values, and makes, copies, reads and writes them.
  *
+ * <p>Applications cannot extend this class. It is public because the compiler infers it as the common type of different
+ * options, as in {@code List.of(raft, storage)}.
+ *
  * @param <T> the class of options, which setters return
  */
-abstract class AbstractOptions<T> {
+public abstract class AbstractOptions<T> {
   private final OptionSchema schema;
   private final Object[] values; // one for each row of the schema
 
