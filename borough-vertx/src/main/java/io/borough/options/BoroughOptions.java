@@ -571,7 +571,8 @@ public final class BoroughOptions extends AbstractOptions<BoroughOptions> implem
   /**
    * Sets the largest number of requests that one handler instance has open at once.
    *
-   * <p>Past this bound callers get {@code OVERLOADED}.
+   * <p>Past this bound callers get {@code OVERLOADED}. While fewer than 64 partitions have all open requests of a
+   * request handler, other partitions get a sixty-fourth more.
    *
    * @param maxRequestsInFlight 1 to 1,000,000; 1,024 by default
    * @return this

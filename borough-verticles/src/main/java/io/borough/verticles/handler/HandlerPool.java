@@ -15,6 +15,9 @@ import java.util.function.Function;
 
 /** Handlers that share requests. A node's pool has those without a pattern, and a pool for each pattern. Any thread. */
 public final class HandlerPool {
+  /** A handler's reserve is this part of its limit. */
+  private static final int RESERVE_SHARE = 64;
+
   private final List<Instance> instances = new CopyOnWriteArrayList<>();
   private final Map<TurnHandlers.Kind, HandlerPool> kinds = new ConcurrentHashMap<>();
   private final AtomicInteger next = new AtomicInteger();
@@ -89,14 +92,20 @@ public final class HandlerPool {
    *
    * <p>A handler that has not begun its last requests is busy or blocked, so the one with the fewest of these comes
    * first; among equals the one with the fewest open requests, and then each in turn.
+   *
+   * <p>A handler cannot give a request back. So when a few partitions have all of its slots, the others use a small
+   * reserve beyond them.
+   *
+   * @param own the open requests of the request's partition
+   * @param partitions how many partitions have open requests
    */
-  Instance acquire() {
+  Instance acquire(int own, int partitions) {
     Object[] now = instances.toArray();
     int first = next.getAndIncrement();
     Instance least = null;
     for (int i = 0; i < now.length; i++) {
       Instance each = (Instance) now[Math.floorMod(first + i, now.length)];
-      if (each.hasRoom() && (least == null || each.isFreerThan(least))) {
+      if (each.hasRoom(own, partitions) && (least == null || each.isFreerThan(least))) {
         least = each;
       }
     }
@@ -135,8 +144,9 @@ public final class HandlerPool {
       return context;
     }
 
-    private boolean hasRoom() {
-      return open.get() < maxOpen;
+    private boolean hasRoom(int own, int partitions) {
+      int reserve = maxOpen / RESERVE_SHARE;
+      return open.get() < maxOpen + (own < reserve && partitions < RESERVE_SHARE ? reserve : 0);
     }
 
     private boolean isFreerThan(Instance other) {

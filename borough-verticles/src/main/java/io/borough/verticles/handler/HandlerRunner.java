@@ -23,6 +23,7 @@ import io.vertx.core.Context;
 import io.vertx.core.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Function;
+import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 
 /**
@@ -74,11 +75,14 @@ final class HandlerRunner {
 
   /** Passes a request to one of a pool's handlers, or fails it when all of them are at their limits. */
   void take(Inbound<HandlerRequest> inbound, LeaderHint leader, HandlerPool pool) {
-    if (!pool.replies().hasRoom(pool::ownOpen, client.budget())) {
+    int own = requests.of(inbound.message().partition());
+    // Against a partition's only request each other partition counts once, so that a busy one cannot keep it out.
+    IntSupplier open = () -> own == 0 ? Math.min(requests.partitions(), pool.ownOpen()) : pool.ownOpen();
+    if (!pool.replies().hasRoom(open, client.budget())) {
       inbound.fail(ReplyForecast.exhausted());
       return;
     }
-    HandlerPool.Instance instance = pool.acquire();
+    HandlerPool.Instance instance = pool.acquire(own, requests.partitions());
     if (instance == null) {
       inbound.fail(ErrorCode.OVERLOADED.failure(
           "every handler of node " + nodeId + " has reached maxRequestsInFlight"));

@@ -3,6 +3,7 @@ package io.borough.verticles.handler;
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.vertx.core.Vertx;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
@@ -22,6 +23,7 @@ final class OpenRequests {
   private final RequestGate gate;
   private final HandlerFailureLog failureLog;
   private final Set<OpenRequest> open = ConcurrentHashMap.newKeySet();
+  private final Map<String, Integer> partitions = new ConcurrentHashMap<>(); // how many of them each has
   private boolean polling; // a timer is set
 
   OpenRequests(Vertx vertx, RequestGate gate, HandlerFailureLog failureLog) {
@@ -34,7 +36,18 @@ final class OpenRequests {
   void begin(OpenRequest request) {
     gate.begun(request.message().shard());
     open.add(request);
+    partitions.merge(request.message().partition(), 1, Integer::sum);
     pollLater();
+  }
+
+  /** Returns the number of a partition's open requests. */
+  int of(String partition) {
+    return partitions.getOrDefault(partition, 0);
+  }
+
+  /** Returns the number of partitions with open requests. */
+  int partitions() {
+    return partitions.size();
   }
 
   /** Ends a request and its handler's count; returns false when it had ended before. Any thread. */
@@ -44,6 +57,7 @@ final class OpenRequests {
 
   private boolean released(OpenRequest request) {
     open.remove(request);
+    partitions.computeIfPresent(request.message().partition(), (name, count) -> count == 1 ? null : count - 1);
     request.instance().release();
     gate.ended(request.message().shard());
     return true;

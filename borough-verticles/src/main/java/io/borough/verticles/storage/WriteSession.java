@@ -82,7 +82,8 @@ final class WriteSession {
     answers.put(sequence, outcome);
     added.add(new Numbered(sequence, outcome));
     while (answers.size() > most) {
-      forgetBelow(Collections.min(answers.keySet()) + 1);
+      // No search as a rule: while one write waits for a turn, the others of its session keep the table full.
+      forgetBelow((answers.containsKey(firstOpen) ? firstOpen : Collections.min(answers.keySet())) + 1);
     }
   }
 

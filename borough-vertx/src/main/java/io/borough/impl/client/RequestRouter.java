@@ -152,6 +152,11 @@ public final class RequestRouter {
     }
   }
 
+  /** Returns whether one more call may wait for the actors of its partition: such calls leave half of the room. */
+  boolean mayWaitForActors() {
+    return waiting.forActors() < Math.max(1, maxWaiting / 2);
+  }
+
   /** Makes a call wait for its next attempt, which begins after this time at the latest. */
   void retryLater(ShardId shard, WaitingCalls.Waiter call, long waitMs) {
     waiting.add(shard, call);

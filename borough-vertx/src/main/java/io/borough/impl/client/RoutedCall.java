@@ -210,8 +210,9 @@ final class RoutedCall<R extends WireMessage> implements WaitingCalls.Waiter {
       return;
     }
     last = last != null && failure.code() == ErrorCode.TIMEOUT ? last : failure; // a time-out keeps the earlier cause
-    long waitMs = Math.min(RetryPolicy.waitMs(attempts, failure.code(), router.waiting.size(shard)), remainingMs());
-    if (waitMs <= 0) {
+    int others = waitsForActors() ? router.waiting.forActors() : router.waiting.size(shard);
+    long waitMs = Math.min(RetryPolicy.waitMs(attempts, failure.code(), others), remainingMs());
+    if (waitMs <= 0 || waitsForActors() && !router.mayWaitForActors()) {
       end(kind.atDeadline(last));
       return;
     }
@@ -238,6 +239,11 @@ final class RoutedCall<R extends WireMessage> implements WaitingCalls.Waiter {
   @Override
   public boolean mayFollow() {
     return !RetryPolicy.isFull(last.code());
+  }
+
+  @Override
+  public boolean waitsForActors() {
+    return last.code() == ErrorCode.NO_HANDLER;
   }
 
   /** Returns the node that an attempt goes to, or null when none is reachable. */

@@ -2,7 +2,6 @@ package io.borough.impl.client;
 
 import io.borough.impl.topology.ShardId;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -14,6 +13,9 @@ import java.util.function.Consumer;
  * succeeds has the others sent too, so that the more of them wait, the less often each has to try: see {@link
  * RetryPolicy#waitMs}.
  *
+ * <p>Calls that wait for the actors of their partition say nothing of the shard. They are counted by themselves, so
+ * that they neither lengthen the waits of other calls nor take all their room.
+ *
  * <p>Calls that wait for a newer ring are those of the system shard, which holds it. Thread: any.
  */
 final class WaitingCalls {
@@ -22,6 +24,7 @@ final class WaitingCalls {
 
   private final Map<ShardId, Group> groups = new ConcurrentHashMap<>(); // at most one for each shard
   private final AtomicInteger size = new AtomicInteger();
+  private final AtomicInteger forActors = new AtomicInteger(); // among them
 
   /** A call that waits. */
   interface Waiter {
@@ -30,34 +33,41 @@ final class WaitingCalls {
 
     /** Returns whether the success of another call to the same leader shows that this one may succeed too. */
     boolean mayFollow();
+
+    /** Returns whether the call was refused because the leader lacks the actors of its partition. */
+    default boolean waitsForActors() {
+      return false;
+    }
   }
 
   private static final class Group {
-    private final Set<Waiter> calls = ConcurrentHashMap.newKeySet();
+    private final Map<Waiter, AtomicInteger> calls = new ConcurrentHashMap<>(); // with the size that counts each
     private final AtomicInteger size = new AtomicInteger();
     private final AtomicLong wokenNanos = new AtomicLong(System.nanoTime() - BETWEEN_WAKES_NANOS);
   }
 
   void add(ShardId shard, Waiter call) {
     Group group = groups.computeIfAbsent(shard, first -> new Group());
-    if (group.calls.add(call)) {
-      group.size.incrementAndGet();
+    AtomicInteger counted = call.waitsForActors() ? forActors : group.size;
+    if (group.calls.putIfAbsent(call, counted) == null) {
+      counted.incrementAndGet();
       size.incrementAndGet();
     }
   }
 
   boolean contains(ShardId shard, Waiter call) {
     Group group = groups.get(shard);
-    return group != null && group.calls.contains(call);
+    return group != null && group.calls.containsKey(call);
   }
 
   /** Removes a call; returns false when it does not wait. Of several threads one removes it. */
   boolean remove(ShardId shard, Waiter call) {
     Group group = groups.get(shard);
-    if (group == null || !group.calls.remove(call)) {
+    AtomicInteger counted = group == null ? null : group.calls.remove(call);
+    if (counted == null) {
       return false;
     }
-    group.size.decrementAndGet();
+    counted.decrementAndGet();
     size.decrementAndGet();
     return true;
   }
@@ -66,7 +76,12 @@ final class WaitingCalls {
     return size.get();
   }
 
-  /** Returns how many calls wait for a shard. */
+  /** Returns how many calls wait for the actors of their partitions. */
+  int forActors() {
+    return forActors.get();
+  }
+
+  /** Returns how many other calls wait for a shard. */
   int size(ShardId shard) {
     Group group = groups.get(shard);
     return group == null ? 0 : group.size.get();
@@ -76,24 +91,24 @@ final class WaitingCalls {
   void wake(ShardId shard) {
     Group group = groups.get(shard);
     if (group != null) {
-      group.calls.forEach(Waiter::wake);
+      group.calls.keySet().forEach(Waiter::wake);
     }
   }
 
   /** Wakes the calls that may succeed because another call to their shard's leader has. */
   void succeeded(ShardId shard) {
     Group group = groups.get(shard);
-    if (group == null || group.size.get() == 0) {
+    if (group == null || group.calls.isEmpty()) {
       return;
     }
     long now = System.nanoTime();
     long last = group.wokenNanos.get();
     if (now - last >= BETWEEN_WAKES_NANOS && group.wokenNanos.compareAndSet(last, now)) {
-      group.calls.stream().filter(Waiter::mayFollow).forEach(Waiter::wake);
+      group.calls.keySet().stream().filter(Waiter::mayFollow).forEach(Waiter::wake);
     }
   }
 
   void forEach(Consumer<Waiter> action) {
-    groups.values().forEach(group -> group.calls.forEach(action));
+    groups.values().forEach(group -> group.calls.keySet().forEach(action));
   }
 }

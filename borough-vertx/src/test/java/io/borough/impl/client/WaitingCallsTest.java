@@ -1,13 +1,16 @@
 package io.borough.impl.client;
 
 import static io.borough.testing.Futures.await;
+import static io.borough.testing.Futures.failureCode;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.borough.Payload;
 import io.borough.error.ErrorCode;
 import io.borough.impl.message.RaftMessages.WriteReply;
 import io.borough.impl.message.Service;
 import io.borough.impl.topology.ShardId;
 import io.borough.options.BoroughOptions;
+import io.borough.options.RequestOptions;
 import io.borough.testing.UnitTest;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
@@ -53,6 +56,25 @@ class WaitingCallsTest {
       await(Future.any(writes));
       Awaitility.await().until(() -> node.client.router().waiting() == 0);
       await(Future.all(writes));
+    }
+  }
+
+  @Test
+  void callsThatWaitForTheActorsOfTheirPartitionLeaveRoomForOthers() {
+    BoroughOptions options = new BoroughOptions();
+    options.getStream().setMaxPendingCalls(100);
+    try (AloneNode node = new AloneNode(options)) {
+      node.client.membership().setPatterns(List.of("lacking"), List.of());
+      Awaitility.await().until(() -> node.client.membership().turnsOf("lacking") != null);
+      node.serve(Service.HANDLER, inbound -> inbound.fail(ErrorCode.NO_HANDLER.failure("not yet")));
+      node.serve(Service.RAFT, inbound -> inbound.reply(new WriteReply(1)));
+      List<Future<Payload>> requests = IntStream.range(0, 100)
+          .mapToObj(i -> node.client.request("lacking", Payload.of(null), new RequestOptions().setTimeoutMs(60_000)))
+          .toList();
+      Awaitility.await().until(() -> requests.stream().filter(each -> !each.isComplete()).count() <= 60);
+      assertThat(requests).filteredOn(Future::failed).allMatch(each -> failureCode(each) == ErrorCode.NO_HANDLER);
+      assertThat(node.client.router().waiting.size(ShardId.of(1))).as("others do not wait longer for them").isZero();
+      await(node.client.partition("orders").put(Buffer.buffer("key"), Buffer.buffer()));
     }
   }
 

@@ -44,6 +44,7 @@ final class ActivePartition {
   private boolean activating; // a second actor is being activated, perhaps for a turn that has ended
   private Timer watch; // for the reads that wait for a turn; null for none
   private boolean beginning; // reads are being called
+  private int calls; // turns and reads that run
   private int reading; // reads that are called and have not ended
   private int unanswered; // these, and those that wait until it is known that they are current
   private boolean resting; // there are no requests, and the runner has been told
@@ -175,7 +176,7 @@ final class ActivePartition {
     running = callOrFail(request);
     try {
       if (running != null) {
-        runner.countRunning(1);
+        countRunning(1);
         watchReads();
         return turns.run(running);
       }
@@ -185,10 +186,15 @@ final class ActivePartition {
     return Future.succeededFuture();
   }
 
+  private void countRunning(int change) {
+    runner.countRunning(calls, calls + change);
+    calls += change;
+  }
+
   private void turnEnded() {
     ReadOnlyActor former = second;
     if (running != null) {
-      runner.countRunning(-1);
+      countRunning(-1);
     }
     running = null;
     second = null;
@@ -299,8 +305,8 @@ final class ActivePartition {
 
   private Future<Payload> callRead(ActorCall call, Activation reader) {
     Future<Payload> reply = call.read(reader, turns.views());
-    runner.countRunning(1);
-    return reply.onComplete(ended -> runner.countRunning(-1));
+    countRunning(1);
+    return reply.onComplete(ended -> countRunning(-1));
   }
 
   private void defer(TurnRequest read) {
@@ -319,7 +325,7 @@ final class ActivePartition {
         runner.fail(request, late());
       } else if (request.timer() == null && request.inbound().hasUnreadReplies()) {
         runner.fail(request, ByteBudget.exhausted());
-      } else if (request.timer() == null && !runner.expectsRoomForReply()) {
+      } else if (request.timer() == null && !runner.expectsRoomForReply(calls == 0)) {
         runner.fail(request, ReplyForecast.exhausted());
       } else {
         return new ActorCall(runner, client, context, request);

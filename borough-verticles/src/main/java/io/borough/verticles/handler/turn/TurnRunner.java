@@ -54,6 +54,7 @@ public final class TurnRunner {
   private final ReplyForecast replies = new ReplyForecast(System::nanoTime);
   private final Set<Inbound<?>> holding = ConcurrentHashMap.newKeySet(); // the requests whose replies are counted
   private int running; // turns and reads
+  private int runningPartitions; // that have any
   private long sweep = -1; // the timer while there are idle actors
   private boolean stopped;
 
@@ -102,9 +103,10 @@ public final class TurnRunner {
     return ErrorCode.UNAVAILABLE.failure("the partition's actors have just been undeployed");
   }
 
-  /** Counts a turn or read that begins, with 1, or that has ended, with -1. */
-  void countRunning(int change) {
-    running += change;
+  /** Notes that the number of a partition's running turns and reads has changed. */
+  void countRunning(int before, int after) {
+    running += after - before;
+    runningPartitions += Integer.signum(after) - Integer.signum(before);
   }
 
   /** Counts a reply that waits in the node's budget, until its request is answered or this runner has stopped. */
@@ -120,9 +122,12 @@ public final class TurnRunner {
     replies.replied(bytes, client.budget());
   }
 
-  /** Returns whether one more reply is likely to find room, after those of the running turns and reads. */
-  boolean expectsRoomForReply() {
-    return replies.hasRoom(() -> running, client.budget());
+  /**
+   * Returns whether one more reply is likely to find room, after those of the running turns and reads. Against a
+   * partition's only call each other partition counts once, so that the many reads of one cannot keep it out.
+   */
+  boolean expectsRoomForReply(boolean isOnlyCall) {
+    return replies.hasRoom(() -> isOnlyCall ? runningPartitions : running, client.budget());
   }
 
   /** Runs a read again, alone. */

@@ -316,6 +316,17 @@ class SlowPartitionsTest {
     await(node.request(partition("actor").name(), large));
   }
 
+  @Test
+  void requestsThatAHandlerDoesNotAnswerLeaveRoomForOtherPartitions() {
+    node.requestHandler(request -> request.partition().name().equals("unanswered")
+        ? released.future().mapEmpty() : Future.succeededFuture());
+    List<Future<Payload>> open = IntStream.range(0, new BoroughOptions().getMaxRequestsInFlight() + 1)
+        .mapToObj(i -> node.request("unanswered", Payload.of(null), PATIENT)).toList();
+    Awaitility.await().until(() -> open.stream().anyMatch(Future::failed));
+    await(node.request("answered", Payload.of(null)));
+    assertThat(open).filteredOn(each -> !each.isComplete()).hasSize(open.size() - 1);
+  }
+
   /** A turn sees the revision 0 in what the turn before it has written while that is on its way to the log. */
   @Test
   void theTimersOfOnePartitionFollowEachOtherWithoutWaitingForTheLog() {

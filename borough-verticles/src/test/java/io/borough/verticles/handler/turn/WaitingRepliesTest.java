@@ -182,6 +182,21 @@ class WaitingRepliesTest {
   }
 
   @Test
+  void theOpenReadsOfOnePartitionLeaveRoomForTheRepliesOfOthers() {
+    int open = (int) (node.client.budget().maxBytes() / 2 / (LARGE_BYTES / 8)) * 2;
+    for (int i = 0; i < open; i++) {
+      read("later");
+    }
+    Awaitility.await().until(() -> later.size() == open);
+    ByteBudget.Account others = node.client.budget().account(1);
+    others.reserve(others.maxBytes());
+    later.remove().complete(Payload.of(LARGE));
+    Awaitility.await().until(() -> !node.questions.isEmpty());
+    others.release(others.maxBytes());
+    node.answered(node.client.request("actor-b", Payload.of(""), new RequestOptions()));
+  }
+
+  @Test
   void turnsAndReadsThatHaveEndedLeaveRoomForOthers() {
     ByteBudget.Account others = node.client.budget().account(1);
     others.reserve(others.maxBytes());
