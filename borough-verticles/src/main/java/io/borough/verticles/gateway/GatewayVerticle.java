@@ -9,6 +9,7 @@ import io.borough.options.BoroughOptions;
 import io.borough.options.RequestOptions;
 import io.borough.verticles.access.AccessControl;
 import io.borough.verticles.access.AuditLog;
+import io.borough.verticles.io.SystemErrors;
 import io.vertx.core.Future;
 import io.vertx.core.VerticleBase;
 import io.vertx.core.http.HttpServer;
@@ -172,7 +173,7 @@ public final class GatewayVerticle extends VerticleBase {
   private BoroughException notBound(Throwable cause) {
     String place = address + ":" + options.getHttpPort();
     String message = Failures.messageOf(cause);
-    return message.contains("in use") // the JDK throws one exception for all reasons
+    return SystemErrors.isAddressInUse(cause) // the JDK throws one exception for all reasons
         ? ErrorCode.ADDRESS_IN_USE.failure("httpPort: " + place + " is in use", cause)
         : ErrorCode.INVALID_OPTION.failure("httpPort, host: cannot bind " + place + ": " + message, cause);
   }

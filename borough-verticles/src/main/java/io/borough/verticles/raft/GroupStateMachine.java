@@ -1,8 +1,8 @@
 package io.borough.verticles.raft;
 
 import io.borough.error.ErrorCode;
-import io.borough.error.Failures;
 import io.borough.error.StorageException;
+import io.borough.verticles.io.SystemErrors;
 import io.borough.verticles.logging.EscapingLogger;
 import io.borough.verticles.raft.log.VoteFiles;
 import java.io.IOException;
@@ -38,7 +38,6 @@ class GroupStateMachine extends BaseStateMachine {
   private static final Logger LOG = EscapingLogger.of(GroupStateMachine.class);
 
   private static final long LATE_HEARTBEAT_NANOS = TimeUnit.SECONDS.toNanos(5); // one that is as late is none
-  private static final String DISK_FULL = "No space left on device";
 
   private final Listener listener;
   private final Lock requests = new ReentrantLock();
@@ -90,6 +89,11 @@ class GroupStateMachine extends BaseStateMachine {
     log = openLog;
   }
 
+  /** Returns the group's log; null before the group is open. */
+  RaftLog log() {
+    return log;
+  }
+
   /** Prepares the log for being closed, which Ratis does after it has closed the state machine. */
   void stopCacheEviction() {
     if (log != null) {
@@ -121,7 +125,7 @@ class GroupStateMachine extends BaseStateMachine {
       if (cause instanceof StorageException known && known.code() == ErrorCode.CORRUPT_DATA) {
         return true;
       }
-      damaged &= !Failures.messageOf(cause).contains(DISK_FULL) && !isNotOpened(cause);
+      damaged &= !SystemErrors.isDiskFull(cause) && !isNotOpened(cause);
     }
     return damaged;
   }

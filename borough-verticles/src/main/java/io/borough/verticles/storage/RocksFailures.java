@@ -27,7 +27,8 @@ final class RocksFailures {
   static BoroughException ofOpening(RocksDBException cause, String what) {
     boolean damaged = switch (codeOf(cause)) {
       case Corruption, InvalidArgument, NotFound, NotSupported -> true;
-      case IOError -> cause.getMessage() != null && cause.getMessage().contains("No such file or directory");
+      // Java has no constant for RocksDB's subcode of a missing file. A full disk has one, and other errors have None.
+      case IOError -> cause.getStatus().getSubCode() == Status.SubCode.Undefined;
       default -> false;
     };
     ErrorCode code = damaged ? ErrorCode.CORRUPT_DATA : ErrorCode.STORAGE_FAILED;
