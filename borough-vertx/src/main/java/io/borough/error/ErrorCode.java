@@ -135,7 +135,7 @@ public enum ErrorCode {
   STREAM_RESET(210),
   /** A frame of a stream, or the connection to the other side, was lost. */
   STREAM_BROKEN(211),
-  /** The leader's disk, or those of most replicas, are too full to take writes. */
+  /** The leader's disk, or those of most replicas, are too full to take writes other than removals. */
   DISK_FULL(212),
   /** The shard has evicted the write's session or the write's result: this attempt wrote nothing. */
   SESSION_EXPIRED(213),

@@ -41,8 +41,7 @@ public final class RaftOptions extends AbstractOptions<RaftOptions> {
 
   /**
    * 2,000: a follower that was away for less than that many entries catches up from the log, without a copy of the
-   * store. Not more, because entries are counted whatever their size: with entries of the largest size each shard keeps
-   * {@code preserveLogEntries} times {@code maxEntryBytes} on its disk, 10 GB with the defaults.
+   * store, if these entries are small beside the store.
    */
   public static final int DEFAULT_PRESERVE_LOG_ENTRIES = 2_000;
 
@@ -54,6 +53,9 @@ public final class RaftOptions extends AbstractOptions<RaftOptions> {
 
   /** 30,000 ms: a diverged replica is rare, and must not serve for long. */
   public static final long DEFAULT_AUDIT_MS = 30_000;
+
+  /** 10,000 ms: space returns within a minute, and a check that finds nothing costs next to nothing. */
+  public static final long DEFAULT_RECLAIM_MS = 10_000;
 
   private static final OptionSchema SCHEMA = new OptionSchema();
   private static final Option<Long> ELECTION_TIMEOUT_MS =
@@ -78,6 +80,7 @@ public final class RaftOptions extends AbstractOptions<RaftOptions> {
   private static final Option<Long> CATCH_UP_TIMEOUT_MS =
       SCHEMA.int64("catchUpTimeoutMs", DEFAULT_CATCH_UP_TIMEOUT_MS, 1_000, 3_600_000);
   private static final Option<Long> AUDIT_MS = SCHEMA.int64("auditMs", DEFAULT_AUDIT_MS, 100, 86_400_000);
+  private static final Option<Long> RECLAIM_MS = SCHEMA.int64("reclaimMs", DEFAULT_RECLAIM_MS, 100, 86_400_000);
 
   /** Makes the default options. */
   public RaftOptions() {
@@ -255,8 +258,9 @@ public final class RaftOptions extends AbstractOptions<RaftOptions> {
   /**
    * Sets the number of entries before a checkpoint that are kept in the log.
    *
-   * <p>Costs each shard up to that many times {@code maxEntryBytes} of disk. When more entries than this are logged
-   * while a follower receives a snapshot, the follower needs a newer snapshot.
+   * <p>Fewer are kept when their files are larger than an eighth of the shard's store, unless a follower is catching
+   * up on them. When more entries than this are logged while a follower receives a snapshot, the follower needs a
+   * newer snapshot.
    *
    * @param preserveLogEntries 0 to 10,000,000; 2,000 by default
    * @return this
@@ -321,5 +325,22 @@ public final class RaftOptions extends AbstractOptions<RaftOptions> {
    */
   public RaftOptions setAuditMs(long auditMs) {
     return set(AUDIT_MS, auditMs);
+  }
+
+  /** {@return the time between two checks of each replica for disk space to reclaim; milliseconds, 100 to a day} */
+  public long getReclaimMs() {
+    return get(RECLAIM_MS);
+  }
+
+  /**
+   * Sets the time between two checks of each replica for disk space to reclaim: removed and overwritten values, old
+   * snapshots and old files of the log. While a disk is full, replicas are checked at least once a second.
+   *
+   * @param reclaimMs milliseconds, 100 to 86,400,000; 10,000 by default
+   * @return this
+   * @throws IllegalArgumentException when out of that range
+   */
+  public RaftOptions setReclaimMs(long reclaimMs) {
+    return set(RECLAIM_MS, reclaimMs);
   }
 }

@@ -210,7 +210,8 @@ public final class StorageOptions extends AbstractOptions<StorageOptions> {
 
   /**
    * Sets the free space that the disk of the data folder keeps. With less, the shards that this node leads refuse
-   * writes with {@code DISK_FULL} until a quarter more than that is free. Reads continue.
+   * writes with {@code DISK_FULL}, until a quarter more is free or that much has been free for ten seconds. Reads
+   * continue, and so do writes that only remove.
    *
    * @param minFreeBytes bytes, 0 to 1 TiB; 512 MiB by default; 0: whatever there is
    * @return this

@@ -7,8 +7,8 @@ import org.slf4j.Logger;
 
 /**
  * Decides whether the disk has room for writes. The disk counts as full when fewer bytes than a bound are free, and has
- * room again when a quarter more than the bound is free, so that the decision does not change with every file that a
- * compaction removes.
+ * room again when a quarter more than the bound is free, or the bound has been free for some polls in a row. So the
+ * decision does not change with every file that a compaction removes.
  *
  * <p>Thread: {@link #poll()} on a worker, one at a time; the other methods on any.
  */
@@ -19,11 +19,15 @@ final class DiskSpaceGuard {
   }
 
   private static final Logger LOG = EscapingLogger.of(DiskSpaceGuard.class);
+  private static final int STEADY_POLLS = 10;
+  /** A log grows in steps of 1 MiB, and a replica stops when the disk refuses one. */
+  private static final long MIN_REMOVAL_BYTES = 2 << 20;
 
   private final long minBytes;
   private final Source source;
   private volatile long bytes = Long.MAX_VALUE;
   private volatile boolean full;
+  private int pollsWithRoom; // in a row, at most STEADY_POLLS
   private boolean looking; // whether the free space is being read; belongs to the context that asks
 
   /**
@@ -44,10 +48,11 @@ final class DiskSpaceGuard {
       LOG.warn("The disk's free space cannot be read: {}", e.toString());
       return;
     }
+    pollsWithRoom = bytes < minBytes ? 0 : Math.min(STEADY_POLLS, pollsWithRoom + 1);
     if (!full && bytes < minBytes) {
       full = true;
       LOG.error("The disk has {} bytes free, less than storage.minFreeBytes = {}: writes are refused", bytes, minBytes);
-    } else if (full && bytes >= minBytes + minBytes / 4) {
+    } else if (full && (bytes >= minBytes + minBytes / 4 || pollsWithRoom == STEADY_POLLS)) {
       full = false;
       LOG.warn("The disk has {} bytes free: writes are taken again", bytes);
     }
@@ -74,6 +79,16 @@ final class DiskSpaceGuard {
 
   boolean isFull() {
     return full;
+  }
+
+  /** Returns whether the disk is so full that the log may not even take a removal. */
+  boolean isExhausted() {
+    return full && bytes < Math.min(minBytes, MIN_REMOVAL_BYTES);
+  }
+
+  /** Returns how much a compaction may write: what is free above the bound, or the rest of a full disk. */
+  long roomBytes() {
+    return Math.max(0, bytes - (full ? MIN_REMOVAL_BYTES : minBytes));
   }
 
   /** Returns the free bytes that {@link #poll()} read last. */

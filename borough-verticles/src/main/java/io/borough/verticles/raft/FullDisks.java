@@ -2,13 +2,15 @@ package io.borough.verticles.raft;
 
 import io.borough.impl.message.Ack;
 import io.borough.impl.message.RaftMessages.DiskFull;
+import io.borough.impl.message.RaftMessages.FullReplica;
 import io.borough.impl.topology.BusId;
 import io.borough.impl.transport.Inbound;
 import io.borough.impl.transport.Messenger;
 import io.borough.verticles.raft.read.Quorum;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
-import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
@@ -22,7 +24,8 @@ import org.apache.ratis.protocol.RaftPeerId;
  * Knows which nodes' disks are full, so that a leader takes no write that a majority could not log. Such a write would
  * wait until its deadline, and its entry would take the last room of the disks. Where a live majority has room, the
  * leader takes writes, and sends no entries to the followers without room: their logs would grow until the disk
- * refuses.
+ * refuses. Such a follower gets entries again when the shard has become smaller than its replica, since it needs the
+ * removals to make room.
  *
  * <p>A node whose disk is full tells the leaders of its groups about once a second. One that is silent for three
  * seconds has room again, or is dead, which the leader notices otherwise. Thread: the event loop, but for {@link
@@ -34,8 +37,10 @@ final class FullDisks {
   private final Messenger messenger;
   private final PeerDirectory peers;
   private final LongSupplier clock;
-  private final Map<BusId, Long> toldNanos = new HashMap<>();
+  private final Map<BusId, Report> reports = new HashMap<>();
   private final Map<UUID, Set<RaftPeerId>> heldBack = new ConcurrentHashMap<>(); // by group
+
+  private record Report(DiskFull disk, long atNanos) {}
 
   /**
    * Creates a record without full disks.
@@ -53,23 +58,33 @@ final class FullDisks {
     if (!own.isFull()) {
       return;
     }
-    Set<BusId> leaders = new HashSet<>();
+    Map<BusId, List<FullReplica>> byLeader = new HashMap<>();
     for (HostedGroup group : groups) {
       RaftPeerId leader = group.role().leader();
       if (leader != null && !leader.equals(group.self())) {
-        leaders.add(peers.busIdOf(leader.toString()));
+        byLeader.computeIfAbsent(peers.busIdOf(leader.toString()), busId -> new ArrayList<>()).add(
+            new FullReplica(group.groupId(), group.appliedIndex(), group.stateMachine().footprint().tableBytes()));
       }
     }
-    leaders.remove(null); // not on the bus
-    leaders.forEach(leader -> messenger.send(leader, new DiskFull()));
+    byLeader.remove(null); // not on the bus
+    byLeader.forEach((leader, replicas) -> messenger.send(leader, new DiskFull(own.bytes(), replicas)));
   }
 
   /** Notes that the disk of the message's sender is full. */
   void note(Inbound<DiskFull> message) {
-    long now = clock.getAsLong();
-    toldNanos.values().removeIf(at -> now - at > VALID_NANOS);
-    toldNanos.put(message.from(), now);
+    forgetOld();
+    reports.put(message.from(), new Report(message.message(), clock.getAsLong()));
     message.reply(new Ack()); // for a sender that asks
+  }
+
+  private void forgetOld() {
+    long now = clock.getAsLong();
+    reports.values().removeIf(report -> now - report.atNanos() > VALID_NANOS);
+  }
+
+  /** Returns whether the disk of any of these voters is full. */
+  boolean includesFull(Quorum voters) {
+    return !full(voters).isEmpty();
   }
 
   /**
@@ -88,15 +103,14 @@ final class FullDisks {
 
   /** Returns the voters whose disks are full. */
   private Set<RaftPeerId> full(Quorum voters) {
-    if (toldNanos.isEmpty()) {
+    if (reports.isEmpty()) {
       return Set.of();
     }
-    long now = clock.getAsLong();
-    toldNanos.values().removeIf(at -> now - at > VALID_NANOS);
+    forgetOld();
     Set<RaftPeerId> full = voters.all();
     full.removeIf(voter -> {
       BusId busId = peers.busIdOf(voter.toString());
-      return busId == null || !toldNanos.containsKey(busId);
+      return busId == null || !reports.containsKey(busId);
     });
     return full;
   }
@@ -107,14 +121,22 @@ final class FullDisks {
    * changes of the configuration must be committed, or the shard would have no leader and no way out.
    *
    * @param keepsUp whether a voter is the leader, or follows it closely
+   * @param own of this node's replica
    */
-  void poll(UUID group, Quorum voters, Predicate<RaftPeerId> keepsUp) {
+  void poll(UUID group, Quorum voters, Predicate<RaftPeerId> keepsUp, ReplicaFootprint own) {
     Set<RaftPeerId> full = full(voters);
     if (full.isEmpty() || blocks(voters, keepsUp, full)) {
       heldBack.remove(group);
     } else {
+      full.removeIf(voter -> gainsRoom(group, voter, own));
       heldBack.put(group, full);
     }
+  }
+
+  private boolean gainsRoom(UUID group, RaftPeerId voter, ReplicaFootprint own) {
+    Report report = reports.get(peers.busIdOf(voter.toString()));
+    return report != null && report.disk().replicas().stream()
+        .anyMatch(replica -> replica.groupId().equals(group) && own.makesRoomFor(replica, report.disk().freeBytes()));
   }
 
   /** Returns whether a follower gets no entries for now. Any thread. */

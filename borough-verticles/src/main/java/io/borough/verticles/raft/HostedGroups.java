@@ -245,7 +245,7 @@ final class HostedGroups {
       List<RaftPeer> initial = RaftPeers.of(request.initialPeers());
       ReplicaClock clock = new ReplicaClock(setup.clock());
       ShardStateMachine stateMachine = new ShardStateMachine(
-          request.shard(), stores, setup.options().getSnapshotLogBytes(), clock, new Events(request.shard()));
+          request.shard(), stores, setup.options(), clock, new Events(request.shard()));
       RaftServer.Division division = server.open(request.groupId(), initial, stateMachine);
       stateMachine.compareWith(division.getRaftLog());
       HostedGroup group = new HostedGroup(request.shard(), request.groupId(), server, division, stateMachine,

@@ -235,6 +235,8 @@ public final class RaftVerticle extends VerticleBase {
         reads.barrier()::hasReads, options.getElectionTimeoutMs());
     private final ExpiryDriver expiries =
         new ExpiryDriver((ms, task) -> vertx.setTimer(ms, timer -> task.run()), setup.features(), watchMs());
+    private final SpaceReclaimer reclaimer = new SpaceReclaimer(vertx, eventLoop, workers, space,
+        group -> fullDisks.includesFull(group.quorum()), options.getReclaimMs());
     private final DeadlineSweep deadlines = new DeadlineSweep(vertx, writes, reads.barrier());
     private final ReplicaHandler replicas =
         new ReplicaHandler(vertx, groups, new ReplicaStatusQuery(messenger, peers));
@@ -286,7 +288,8 @@ public final class RaftVerticle extends VerticleBase {
       clocks.poll(groups.all());
       for (HostedGroup group : groups.all()) {
         changed(group);
-        fullDisks.poll(group.groupId(), group.quorum(), voter -> group.keepsUp(voter, options.getElectionTimeoutMs()));
+        fullDisks.poll(group.groupId(), group.quorum(), voter -> group.keepsUp(voter, options.getElectionTimeoutMs()),
+            group.stateMachine().footprint());
         group.checkMajority(options.getElectionTimeoutMs());
         arcs.poll(group);
         lags.poll(group);
@@ -300,6 +303,7 @@ public final class RaftVerticle extends VerticleBase {
       restarted.poll(groups.all().stream().map(HostedGroup::peers).toList());
       hanging.poll(groups.all());
       stuck.poll(groups.all());
+      reclaimer.poll(groups.all());
     }
 
     Future<Void> retire(long patienceMs) {

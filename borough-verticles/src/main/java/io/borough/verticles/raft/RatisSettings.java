@@ -30,6 +30,8 @@ final class RatisSettings {
   private static final int APPENDS_HEAP_SHARE = 16;
 
   private static final int MIB = 1024 * 1024;
+  /** Ratis never purges the open file of a log. Those of all replicas together take at most this, or 1 MiB each. */
+  private static final long OPEN_SEGMENTS_BYTES = 64L * MIB;
   private static final long APPENDER_PAUSE_MICROS = 200; // with 0 an appender spins while a follower is behind
 
   private final RaftOptions options;
@@ -66,7 +68,8 @@ final class RatisSettings {
    */
   static void shareLogMemory(RaftProperties properties, RaftOptions options, long replicas) {
     long share = Runtime.getRuntime().maxMemory() / Math.max(CACHED_HEAP_SHARE, 16 * replicas);
-    long segment = Math.min(options.getSegmentBytes(), Math.max(MIB, share)); // the open one is in memory
+    long open = Math.min(share, OPEN_SEGMENTS_BYTES / Math.max(1, replicas)); // the open one is in memory
+    long segment = Math.min(options.getSegmentBytes(), Math.max(MIB, open));
     Log.setSegmentSizeMax(properties, SizeInBytes.valueOf(segment)); // a larger entry ends its segment
     Log.setSegmentCacheSizeMax(properties, SizeInBytes.valueOf(Math.min(2 * segment, share)));
   }
@@ -111,8 +114,7 @@ final class RatisSettings {
     Log.Appender.setInstallSnapshotEnabled(properties, true);
     long chunk = bytesPerSecond == 0 ? 4L * MIB : Math.min(4L * MIB, bytesPerSecond / 8); // many may share the rate
     Log.Appender.setSnapshotChunkSizeMax(properties, SizeInBytes.valueOf(chunk));
-    Log.setPurgeUptoSnapshotIndex(properties, true); // otherwise one dead replica keeps the log for ever
-    Log.setPurgePreservationLogNum(properties, options.getPreserveLogEntries());
+    Log.setPurgePreservationLogNum(properties, 0); // ShardStateMachine purges, and decides what is preserved
     Log.setPurgeGap(properties, 1);
   }
 

@@ -53,6 +53,7 @@ final class ReplicaFolders {
     FileProblem damage;
     try {
       Path files = folder.resolve(group.toString());
+      SnapshotStore.finishRenewal(files.resolve("sm"));
       damage = LogRepair.repair(files.resolve("current"), SnapshotStore.newestIndex(files.resolve("sm")));
     } catch (IOException e) {
       throw ErrorCode.STORAGE_FAILED.failure("the files of group " + group + " cannot be read: " + e, e);

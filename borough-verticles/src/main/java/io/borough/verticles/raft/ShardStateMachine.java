@@ -4,14 +4,18 @@ import io.borough.error.BoroughException;
 import io.borough.error.Failures;
 import io.borough.impl.command.CommandResult;
 import io.borough.impl.topology.ShardId;
+import io.borough.options.RaftOptions;
 import io.borough.verticles.logging.EscapingLogger;
+import io.borough.verticles.raft.log.LogFiles;
 import io.borough.verticles.raft.snapshot.PartialSnapshots;
 import io.borough.verticles.raft.snapshot.SnapshotStore;
 import io.borough.verticles.statemachine.ShardStore;
 import io.borough.verticles.statemachine.ShardStores;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
@@ -33,8 +37,8 @@ import org.slf4j.Logger;
  * The Ratis state machine of one shard: applies committed entries to the shard's store, in log order.
  *
  * <p>Threads: the group's updater thread applies entries, and takes and installs snapshots. {@link #pause} runs on the
- * thread that receives a snapshot, and waits for the entry that is being applied. The lock guards the store against
- * both.
+ * thread that receives a snapshot, and waits for the entry that is being applied. {@link #trim} runs on a worker.
+ * The lock guards the store and the snapshots against all three.
  *
  * <p>When an entry cannot be applied, this replica fails and its listener closes it. Until then nothing more is
  * applied: a replica that skipped an entry would differ from the others for ever. The failure is not thrown to Ratis,
@@ -45,11 +49,14 @@ final class ShardStateMachine extends GroupStateMachine {
   private static final Logger LOG = EscapingLogger.of(ShardStateMachine.class);
   private static final long MAX_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(60);
   private static final long NOBODY = Long.MAX_VALUE;
+  /** The log before the snapshot takes at most this part of the snapshot's size: sending the snapshot replaces it. */
+  private static final int PRESERVED_SHARE = 8;
 
   private final AppendedEntries appended = new AppendedEntries();
   private final ShardId shard;
   private final ShardStores stores;
   private final SnapshotSchedule schedule;
+  private final int preserveLogEntries;
   private final ReplicaClock clock;
   private final SnapshotStore snapshots = new SnapshotStore();
   private final Object lock = new Object();
@@ -58,15 +65,19 @@ final class ShardStateMachine extends GroupStateMachine {
   private long passed = -1; // the last index that Ratis has passed to this instance
   private long pausedNanos; // when this state machine was paused, if it is
   private boolean snapshotAsked;
+  private boolean closed;
+  private Path logFolder;
+  private long snapshotNanos = System.nanoTime(); // when the last snapshot was taken
+  private volatile ReplicaFootprint footprint = ReplicaFootprint.UNKNOWN;
   private volatile long awaitedIndex = NOBODY;
   private volatile long lastOnOpening = Long.MAX_VALUE; // index of the last entry that the log had when it was opened
 
-  ShardStateMachine(ShardId shard, ShardStores stores, long snapshotLogBytes, ReplicaClock clock,
-      Listener listener) {
+  ShardStateMachine(ShardId shard, ShardStores stores, RaftOptions options, ReplicaClock clock, Listener listener) {
     super(listener);
     this.shard = shard;
     this.stores = stores;
-    this.schedule = new SnapshotSchedule(snapshotLogBytes, Runtime.getRuntime().maxMemory());
+    this.schedule = new SnapshotSchedule(options.getSnapshotLogBytes(), Runtime.getRuntime().maxMemory());
+    this.preserveLogEntries = options.getPreserveLogEntries();
     this.clock = clock;
   }
 
@@ -81,6 +92,7 @@ final class ShardStateMachine extends GroupStateMachine {
       snapshots.init(storage);
       long snapshotIndex = snapshots.newestIndex();
       Path log = storage.getStorageDir().getCurrentDir().toPath();
+      logFolder = log;
       store = ReplicaContinuity.open(
           shard, stores, storage.getStorageDir().getRoot().toPath(), snapshots.newestFolder(), log);
       ReplicaContinuity.check(shard, store, snapshotIndex, log);
@@ -216,19 +228,91 @@ final class ShardStateMachine extends GroupStateMachine {
     }
   }
 
+  /**
+   * Takes a snapshot and purges the log. Returns no index to Ratis, which would purge by the number of entries alone.
+   */
   @Override
   public long takeSnapshot() throws IOException {
     synchronized (lock) {
       snapshotAsked = false;
-      if (hasFailed() || getLifeCycleState() == LifeCycle.State.PAUSED || store.appliedIndex() > passed) {
-        return snapshots.newestIndex(); // in a replay the store is ahead of what Ratis knows to be applied
+      if (isSteady() && store.appliedIndex() > snapshots.newestIndex()) {
+        snapshot();
       }
-      if (store.appliedIndex() > snapshots.newestIndex()) {
-        snapshots.add(storeIndex(), folder -> checkpoint(folder));
-      }
-      schedule.reset();
-      return snapshots.newestIndex();
     }
+    purge();
+    return RaftLog.INVALID_LOG_INDEX;
+  }
+
+  /** Returns whether snapshots may be changed. In a replay the store is ahead of what Ratis knows to be applied. */
+  private boolean isSteady() {
+    return !closed && !hasFailed() && getLifeCycleState() != LifeCycle.State.PAUSED && store.appliedIndex() <= passed;
+  }
+
+  private void snapshot() throws IOException {
+    snapshots.add(storeIndex(), folder -> checkpoint(folder));
+    schedule.reset();
+    snapshotNanos = System.nanoTime();
+  }
+
+  /**
+   * Frees the disk of what only the log and the snapshots hold. Takes a snapshot when that frees enough, even of the
+   * same entry as the last one. Blocks.
+   *
+   * @param urgent whether a disk is full, so that smaller gains count
+   * @param minAgeNanos no snapshot is taken when the last one is younger
+   */
+  void trim(boolean urgent, long minAgeNanos) throws IOException {
+    purge(); // first, because that needs no room
+    Map<String, Long> tables = store.tableBytes();
+    long storeBytes = sum(tables.values());
+    LogFiles files = LogFiles.read(logFolder);
+    long nextIndex = log().getNextIndex();
+    long freedBytes = snapshots.bytesBesides(tables.keySet())
+        + files.bytesAfter(purgeIndex(files, snapshots.newestIndex(), nextIndex, storeBytes))
+        - files.bytesAfter(purgeIndex(files, appliedIndex(), nextIndex, storeBytes));
+    if (SnapshotSchedule.freesEnough(freedBytes, storeBytes, urgent)) {
+      synchronized (lock) {
+        if (isSteady() && System.nanoTime() - snapshotNanos >= minAgeNanos) {
+          snapshot();
+        }
+      }
+      purge();
+    }
+    footprint =
+        new ReplicaFootprint(sum(store.tableBytes().values()), snapshots.newestBytes(), LogFiles.read(logFolder));
+  }
+
+  private static long sum(Collection<Long> bytes) {
+    return bytes.stream().mapToLong(Long::longValue).sum();
+  }
+
+  /** Deletes old snapshots, and files of the log that the newest one holds: the store has flushed their entries. */
+  private void purge() throws IOException {
+    long snapshotIndex;
+    synchronized (lock) {
+      if (!isSteady()) {
+        return; // a snapshot that is being installed may not be on the disk yet
+      }
+      snapshots.deleteOld();
+      snapshotIndex = snapshots.newestIndex();
+    }
+    RaftLog log = log(); // used without the lock: threads of Ratis wait for that while they hold locks of Ratis
+    if (log != null && log.isOpened()) {
+      long index = purgeIndex(LogFiles.read(logFolder), snapshotIndex, log.getNextIndex(), snapshots.newestBytes());
+      if (index >= 0) {
+        log.purge(index);
+      }
+    }
+  }
+
+  private long purgeIndex(LogFiles files, long snapshotIndex, long nextIndex, long snapshotBytes) {
+    return files.purgeIndex(snapshotIndex, nextIndex - preserveLogEntries, snapshotBytes / PRESERVED_SHARE,
+        snapshots.followers().firstIndex());
+  }
+
+  /** Returns what this replica had on its disk after the last {@link #trim}. Any thread. */
+  ReplicaFootprint footprint() {
+    return footprint;
   }
 
   private void checkpoint(Path folder) throws IOException {
@@ -288,6 +372,7 @@ final class ShardStateMachine extends GroupStateMachine {
   public void close() {
     stopCacheEviction();
     synchronized (lock) {
+      closed = true;
       if (store != null) {
         store.close();
       }

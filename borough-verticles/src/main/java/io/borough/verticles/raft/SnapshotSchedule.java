@@ -9,6 +9,9 @@ package io.borough.verticles.raft;
 final class SnapshotSchedule {
   /** So the entries since a snapshot take about a fiftieth of the heap. */
   private static final int HEAP_BYTES_PER_ENTRY = 8_192;
+  private static final long MIN_FREED_BYTES = 512 * 1024;
+  /** A snapshot is taken for the sake of the disk when it frees this part of the store's size. */
+  private static final int FREED_SHARE = 16;
 
   private final long maxBytes;
   private final long maxEntries;
@@ -25,6 +28,16 @@ final class SnapshotSchedule {
     bytes += entryBytes;
     entries++;
     return bytes >= maxBytes || entries >= maxEntries;
+  }
+
+  /**
+   * Returns whether a snapshot that is not due by its entries frees enough of the disk to be taken.
+   *
+   * @param freedBytes of the log, and of the tables that only the last snapshot has
+   * @param urgent whether a disk is full, so that smaller gains count
+   */
+  static boolean freesEnough(long freedBytes, long storeBytes, boolean urgent) {
+    return freedBytes >= Math.max(MIN_FREED_BYTES, urgent ? 0 : storeBytes / FREED_SHARE);
   }
 
   /** Begins to count anew. */

@@ -41,7 +41,7 @@ final class WriteHandler {
       return;
     }
     BoroughException refusal = refusal(group);
-    if (refusal != null) {
+    if (refusal != null && !makesRoom(refusal, message.message())) {
       message.fail(refusal);
       return;
     }
@@ -62,6 +62,11 @@ final class WriteHandler {
       return null;
     }
     return group;
+  }
+
+  /** Returns whether a write passes although disks are full: only removals can empty them. */
+  private boolean makesRoom(BoroughException refusal, WriteRequest write) {
+    return refusal.code() == ErrorCode.DISK_FULL && !space.isExhausted() && RemovalCheck.isRemoval(write.command());
   }
 
   /** Returns why a shard that this node leads takes no writes now, or null. */

@@ -6,6 +6,7 @@ import io.borough.impl.message.RaftMessages.Digest;
 import io.borough.impl.topology.Arc;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Predicate;
 
 /**
@@ -19,6 +20,16 @@ import java.util.function.Predicate;
 public interface ShardStore {
   /** Stands for the next expiry of a store in which nothing expires. */
   long NEVER = Long.MAX_VALUE;
+
+  /** What a call of {@link #reclaim} has done. */
+  enum Reclaimed {
+    /** It has estimated how much of a table is obsolete. More steps may follow. */
+    EXAMINED,
+    /** It has replaced tables, whose space returns when no checkpoint has them. More steps may follow. */
+    COMPACTED,
+    /** Nothing is left to do for now. */
+    NOTHING
+  }
 
   /**
    * Applies one committed entry: its changes and its index reach the store together or not at all.
@@ -90,6 +101,18 @@ public interface ShardStore {
    * Replaces the whole state by a checkpoint, whose folder is not changed. Scans of the former state end as expired.
    */
   void install(Path checkpoint);
+
+  /**
+   * Takes one step towards freeing the disk of removed and overwritten values. Changes nothing that can be read. Runs
+   * beside all other methods, one call at a time, and ends early when the store is closed or replaced.
+   *
+   * @param roomBytes how much the step may write before it frees anything
+   * @param urgent whether a disk is full, so that smaller gains are worth the work
+   */
+  Reclaimed reclaim(long roomBytes, boolean urgent);
+
+  /** Returns the sizes of the store's tables, by the names that they have in a checkpoint. Any thread. */
+  Map<String, Long> tableBytes();
 
   /** Closes the store. A second close does nothing. */
   void close();

@@ -39,6 +39,7 @@ final class EntryApplier {
   private volatile AppliedState applied;
   private volatile Arc arc; // null when no entry has said it yet
   private volatile long clockLagMs;
+  private volatile long rangeDeletions;
   private boolean passedOver; // whether the field applied is ahead of the one on the disk
 
   private EntryApplier(WriteOptions writes, int format, AppliedState applied, Arc arc, long clockLagMs,
@@ -100,6 +101,11 @@ final class EntryApplier {
     return digests.latest();
   }
 
+  /** Returns how many ranges were deleted since the database was opened. Any thread. */
+  long rangeDeletions() {
+    return rangeDeletions;
+  }
+
   SessionTable sessions() {
     return sessions;
   }
@@ -157,6 +163,7 @@ final class EntryApplier {
     try (WriteBatch batch = changes.toBatch()) {
       db.write(writes, batch);
     }
+    rangeDeletions += changes.rangeDeletions();
     timers().written(db);
     digests.applied(applied, next);
     applied = next;

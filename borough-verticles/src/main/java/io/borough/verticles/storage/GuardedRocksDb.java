@@ -16,6 +16,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
 import org.rocksdb.CompactRangeOptions;
+import org.rocksdb.CompactRangeOptions.BottommostLevelCompaction;
 import org.rocksdb.LiveFileMetaData;
 import org.rocksdb.Range;
 import org.rocksdb.RocksDB;
@@ -218,9 +219,14 @@ final class GuardedRocksDb {
   private Set<Path> tablesOf(RocksDB rocks) {
     Set<Path> tables = new LinkedHashSet<>();
     for (LiveFileMetaData live : rocks.getLiveFilesMetaData()) {
-      tables.add(folder.resolve(live.fileName().replaceFirst("^/", "")));
+      tables.add(folder.resolve(nameOf(live)));
     }
     return tables;
+  }
+
+  /** Returns the name of a table's file. */
+  static String nameOf(LiveFileMetaData table) {
+    return table.fileName().substring(table.fileName().lastIndexOf('/') + 1);
   }
 
   /** Verifies a table. Returns its bytes; 0 when a compaction has replaced it. */
@@ -284,8 +290,18 @@ final class GuardedRocksDb {
 
   /** Compacts a range and returns after the compaction. {@link #cancelCompactions} and {@link #close} end it early. */
   void compact(byte[] from, byte[] to) {
+    compact(from, to, BottommostLevelCompaction.kIfHaveCompactionFilter);
+  }
+
+  /** Compacts a range as {@link #compact} does, and also its tables at the lowest level that nothing overlaps. */
+  void rewrite(byte[] first, byte[] last) {
+    compact(first, last, BottommostLevelCompaction.kForceOptimized);
+  }
+
+  private void compact(byte[] from, byte[] to, BottommostLevelCompaction lowest) {
     use("compact", rocks -> {
       try (CompactRangeOptions options = new CompactRangeOptions()) {
+        options.setBottommostLevelCompaction(lowest);
         begin(options);
         try {
           rocks.compactRange(rocks.getDefaultColumnFamily(), from, to, options);

@@ -23,6 +23,7 @@ final class RawWriteBatch {
   private byte[] bytes;
   private int length = HEADER_BYTES;
   private int count;
+  private int rangeDeletions;
 
   /** Creates an empty batch with room for this many bytes at first. */
   RawWriteBatch(int expected) {
@@ -45,6 +46,11 @@ final class RawWriteBatch {
     change(DELETE_RANGE);
     bytes(from);
     bytes(to);
+    rangeDeletions++;
+  }
+
+  int rangeDeletions() {
+    return rangeDeletions;
   }
 
   /** Begins a put. The caller then adds the key and the value, each with {@link #keyOrValue}. */

@@ -40,6 +40,10 @@ final class RocksSettings implements AutoCloseable {
   private static final int REMOVALS_WINDOW = 2_000;
   private static final int REMOVALS_IN_WINDOW = 1_000;
   private static final double REMOVALS_SHARE = 0.5;
+  /** Nodes of different versions send each other tables: a later format needs a feature level. */
+  private static final int TABLE_FORMAT_VERSION = 7;
+  /** What memory and disk are taken in. RocksDB's own sizes are megabytes, for each idle shard. */
+  private static final long ALLOCATION_BYTES = 64 * 1024;
   private static final int KEY_SPACE_BYTES = 1; // the byte by which KeyLayout tells kinds of records apart
 
   private final Cache cache;
@@ -53,13 +57,17 @@ final class RocksSettings implements AutoCloseable {
   private final ReadOptions uncached;
   private final TableVerifier tables;
   private final SessionTable.Bounds sessionBounds;
+  private final long emptyBufferBytes;
 
   RocksSettings(StorageOptions options, SessionTable.Bounds sessionBounds) {
     this.sessionBounds = sessionBounds;
     RocksStores.prepare();
     // One cache and one bound for both: memory that write buffers do not need caches reads.
     cache = new LRUCache(options.getBlockCacheBytes() + options.getWriteBufferBytes(), CACHE_SHARD_BITS);
-    writeBuffers = new WriteBufferManager(options.getWriteBufferBytes(), cache);
+    writeBuffers = new WriteBufferManager(0, cache); // only charges the cache: WriteBuffers keeps the bound
+    // Small: a put searches the write buffer, which should fit into a processor's cache.
+    long bufferBytes = Math.max(MIB, Math.min(64 * MIB, options.getWriteBufferBytes() / 8));
+    emptyBufferBytes = (long) (bufferBytes * MEMTABLE_BLOOM_SHARE);
     bloom = new BloomFilter(BLOOM_BITS_PER_KEY);
     keySpaces = new SstPartitionerFixedPrefixFactory(KEY_SPACE_BYTES);
     removals = TablePropertiesCollectorFactory.NewCompactOnDeletionCollectorFactory(
@@ -70,8 +78,9 @@ final class RocksSettings implements AutoCloseable {
         .setCreateIfMissing(false)
         .setEnv(Env.getDefault()) // one pool of background threads for every database
         .setWriteBufferManager(writeBuffers)
-        // Small: a put searches the write buffer, which should fit into a processor's cache.
-        .setWriteBufferSize(Math.max(MIB, Math.min(64 * MIB, options.getWriteBufferBytes() / 8)))
+        .setWriteBufferSize(bufferBytes)
+        .setArenaBlockSize(ALLOCATION_BYTES)
+        .setManifestPreallocationSize(ALLOCATION_BYTES)
         .setMemtablePrefixBloomSizeRatio(MEMTABLE_BLOOM_SHARE)
         .setMemtableWholeKeyFiltering(true) // a get does not search a buffer without its key
         .setMemtableMaxRangeDeletions(MAX_RANGE_DELETIONS_IN_MEMORY)
@@ -87,6 +96,7 @@ final class RocksSettings implements AutoCloseable {
         .setStatsDumpPeriodSec(0)
         .setStatsPersistPeriodSec(0)
         .setTableFormatConfig(new BlockBasedTableConfig()
+            .setFormatVersion(TABLE_FORMAT_VERSION)
             .setBlockCache(cache)
             .setFilterPolicy(bloom)
             .setCacheIndexAndFilterBlocks(true) // otherwise no bound counts them
@@ -136,6 +146,11 @@ final class RocksSettings implements AutoCloseable {
   /** Returns the verifier of every database's tables. */
   TableVerifier tables() {
     return tables;
+  }
+
+  /** Returns the bytes of an empty write buffer, which no flush frees: those of its filter. */
+  long emptyBufferBytes() {
+    return emptyBufferBytes;
   }
 
   /** Returns the bytes that cache and write buffers use now. */

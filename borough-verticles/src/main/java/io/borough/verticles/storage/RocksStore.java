@@ -18,10 +18,14 @@ import io.vertx.core.buffer.Buffer;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import org.rocksdb.Checkpoint;
 import org.rocksdb.FlushOptions;
+import org.rocksdb.LiveFileMetaData;
+import org.rocksdb.RocksDB;
 import org.slf4j.Logger;
 
 /**
@@ -37,22 +41,26 @@ final class RocksStore implements ShardStore {
   private final StoreFolder folder;
   private final RocksSettings settings;
   private final ScanRegistry scans;
+  private final WriteBuffers buffers;
   private final Runnable onClose;
   private volatile GuardedRocksDb database; // replaced by an install
   private volatile EntryApplier entries; // of the database
+  private volatile StoreCompactor compactor; // of the database
   private volatile BoroughException failure; // once set, nothing is applied or read any more
   private volatile Predicate<StorageException> stopsReplica = failed -> false;
   private boolean closed;
 
-  private RocksStore(ShardId shard, StoreFolder folder, RocksSettings settings, ScanRegistry scans, Runnable onClose,
-      GuardedRocksDb database) {
+  private RocksStore(ShardId shard, StoreFolder folder, RocksSettings settings, ScanRegistry scans,
+      WriteBuffers buffers, Runnable onClose, GuardedRocksDb database) {
     this.shard = shard;
     this.folder = folder;
     this.settings = settings;
     this.scans = scans;
+    this.buffers = buffers;
     this.onClose = onClose;
     this.database = database;
     this.entries = load(database);
+    this.compactor = new StoreCompactor(database, settings, entries::rangeDeletions);
   }
 
   private EntryApplier load(GuardedRocksDb from) {
@@ -71,11 +79,11 @@ final class RocksStore implements ShardStore {
    * @param onClose called once when the store has closed
    */
   static RocksStore open(ShardId shard, Path root, Path snapshot, RocksSettings settings, ScanRegistry scans,
-      Runnable onClose) {
+      WriteBuffers buffers, Runnable onClose) {
     StoreFolder folder = StoreFolder.open(root);
     GuardedRocksDb database = new StoreRecovery(folder, settings).open(snapshot);
     try {
-      return new RocksStore(shard, folder, settings, scans, onClose, database);
+      return new RocksStore(shard, folder, settings, scans, buffers, onClose, database);
     } catch (BoroughException e) {
       database.close();
       throw e;
@@ -95,6 +103,7 @@ final class RocksStore implements ShardStore {
       List<CommandResult> outcomes = database.use(
           "apply entry " + index, db -> entries.apply(db, entry, decoded, term, index));
       done = true;
+      buffers.applied(entry.length);
       return outcomes;
     } catch (BoroughException e) {
       failure = RocksFailures.ofApply(e);
@@ -203,6 +212,39 @@ final class RocksStore implements ShardStore {
     }
   }
 
+  /** Returns the bytes that a flush would free; 0 when the store has closed. Any thread. */
+  long bufferedBytes() {
+    try {
+      return Math.max(0, database.use("measure the write buffer of shard " + shard,
+          db -> db.getLongProperty("rocksdb.cur-size-active-mem-table")) - settings.emptyBufferBytes());
+    } catch (BoroughException e) {
+      return 0;
+    }
+  }
+
+  /** Begins to write the write buffer to a table. Any thread: a failure is not that of the caller's store. */
+  void beginFlush() {
+    try (FlushOptions flush = new FlushOptions().setWaitForFlush(false).setAllowWriteStall(true)) {
+      database.use("flush shard " + shard, db -> {
+        db.flush(flush);
+        return null;
+      });
+    } catch (BoroughException e) { // the store has closed, or its next entry meets the same failure
+      LOG.debug("A write buffer is not flushed: {}", e.getMessage());
+    }
+  }
+
+  @Override
+  public Reclaimed reclaim(long roomBytes, boolean urgent) {
+    return failure != null ? Reclaimed.NOTHING : compactor.step(roomBytes, urgent);
+  }
+
+  @Override
+  public Map<String, Long> tableBytes() {
+    return database.use("list the tables of shard " + shard, RocksDB::getLiveFilesMetaData).stream()
+        .collect(Collectors.toMap(GuardedRocksDb::nameOf, LiveFileMetaData::size));
+  }
+
   @Override
   public synchronized void install(Path checkpoint) {
     if (closed) {
@@ -221,6 +263,7 @@ final class RocksStore implements ShardStore {
     GuardedRocksDb old = database;
     entries = installed; // before the database, so that a read of the new state is checked with the new arc
     database = next;
+    compactor = new StoreCompactor(next, settings, installed::rangeDeletions);
     failure = null; // it was a failure of the replaced state
     old.close();
     scans.drop(old);

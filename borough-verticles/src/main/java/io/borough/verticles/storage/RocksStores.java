@@ -29,6 +29,7 @@ public final class RocksStores implements ShardStores, AutoCloseable {
   private final ReentrantReadWriteLock lock = new ReentrantReadWriteLock(); // open() reads, close() writes
   private final RocksSettings settings;
   private final ScanRegistry scans;
+  private final WriteBuffers buffers;
   private boolean closed;
 
   /**
@@ -62,6 +63,7 @@ public final class RocksStores implements ShardStores, AutoCloseable {
   RocksStores(StorageOptions options, LongSupplier clock, SessionTable.Bounds sessionBounds) {
     settings = new RocksSettings(options, sessionBounds);
     scans = new ScanRegistry(options, clock);
+    buffers = new WriteBuffers(stores.values(), options.getWriteBufferBytes());
   }
 
   /**
@@ -81,7 +83,7 @@ public final class RocksStores implements ShardStores, AutoCloseable {
       }
       RocksStore store = null;
       try {
-        store = RocksStore.open(shard, root, snapshot, settings, scans, () -> forget(shard));
+        store = RocksStore.open(shard, root, snapshot, settings, scans, buffers, () -> forget(shard));
         stores.put(shard, store);
         return store;
       } finally {

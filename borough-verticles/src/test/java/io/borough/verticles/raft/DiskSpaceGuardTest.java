@@ -45,4 +45,32 @@ class DiskSpaceGuardTest {
     space.poll();
     assertThat(space.isFull()).isTrue();
   }
+
+  /** Removing all data may not free a quarter more than a large bound. */
+  @Test
+  void aDiskThatStaysAtItsBoundHasRoomAgain() {
+    AtomicLong free = new AtomicLong(999);
+    DiskSpaceGuard space = new DiskSpaceGuard(1_000, free::get);
+    space.poll();
+    free.set(1_000);
+    for (int polls = 0; polls < 10; polls++) {
+      assertThat(space.isFull()).isTrue();
+      space.poll();
+    }
+    assertThat(space.isFull()).isFalse();
+  }
+
+  @Test
+  void compactionsAndRemovalsLeaveTheLastRoomToTheLogs() {
+    long mib = 1 << 20;
+    AtomicLong free = new AtomicLong();
+    DiskSpaceGuard space = new DiskSpaceGuard(100 * mib, free::get);
+    long[][] steps = {{130, 30, 0}, {50, 48, 0}, {1, 0, 1}};
+    for (long[] step : steps) {
+      free.set(step[0] * mib);
+      space.poll();
+      assertThat(space.roomBytes()).isEqualTo(step[1] * mib);
+      assertThat(space.isExhausted()).isEqualTo(step[2] == 1);
+    }
+  }
 }

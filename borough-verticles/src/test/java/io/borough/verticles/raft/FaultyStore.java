@@ -8,6 +8,7 @@ import io.borough.impl.topology.Arc;
 import io.borough.verticles.statemachine.ShardStore;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
@@ -85,6 +86,16 @@ record FaultyStore(ShardStore store, BooleanSupplier failing, UnaryOperator<byte
   public void install(Path checkpoint) {
     check();
     store.install(checkpoint);
+  }
+
+  @Override
+  public Reclaimed reclaim(long roomBytes, boolean urgent) {
+    return store.reclaim(roomBytes, urgent);
+  }
+
+  @Override
+  public Map<String, Long> tableBytes() {
+    return store.tableBytes();
   }
 
   @Override

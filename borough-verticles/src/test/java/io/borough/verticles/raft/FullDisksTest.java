@@ -4,8 +4,10 @@ import static io.borough.testing.Ids.busId;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.borough.impl.message.RaftMessages.DiskFull;
+import io.borough.impl.message.RaftMessages.FullReplica;
 import io.borough.testing.UnitTest;
 import io.borough.verticles.TestInbound;
+import io.borough.verticles.raft.log.LogFiles;
 import io.borough.verticles.raft.read.Quorum;
 import io.vertx.core.Promise;
 import java.util.HashSet;
@@ -17,6 +19,8 @@ import java.util.stream.Stream;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** When a leader refuses writes because of the disks of others. */
 @UnitTest
@@ -45,7 +49,7 @@ class FullDisksTest {
 
   private void full(String... names) {
     for (String name : names) {
-      disks.note(new TestInbound<>(new DiskFull(), busId(name), 0, Promise.promise()));
+      disks.note(new TestInbound<>(new DiskFull(0, List.of()), busId(name), 0, Promise.promise()));
     }
   }
 
@@ -75,17 +79,17 @@ class FullDisksTest {
   void followersWithoutRoomAreHeldBackWhileTheOthersAreAMajority() {
     UUID group = new UUID(0, 1);
     full("b");
-    disks.poll(group, voters("a", "b", "c"), this::isLive);
+    disks.poll(group, voters("a", "b", "c"), this::isLive, ReplicaFootprint.UNKNOWN);
     assertThat(disks.isHeldBack(group, "b")).isTrue();
     assertThat(disks.isHeldBack(group, "c")).isFalse();
     assertThat(disks.isHeldBack(new UUID(0, 2), "b")).isFalse();
     full("c");
-    disks.poll(group, voters("a", "b", "c"), this::isLive);
+    disks.poll(group, voters("a", "b", "c"), this::isLive, ReplicaFootprint.UNKNOWN);
     assertThat(disks.isHeldBack(group, "b")).isFalse();
     now.addAndGet(FullDisks.VALID_NANOS);
     full("b");
     now.incrementAndGet();
-    disks.poll(group, voters("a", "b", "c"), this::isLive);
+    disks.poll(group, voters("a", "b", "c"), this::isLive, ReplicaFootprint.UNKNOWN);
     assertThat(disks.isHeldBack(group, "b")).isTrue();
   }
 
@@ -95,10 +99,10 @@ class FullDisksTest {
     UUID group = new UUID(0, 1);
     full("b");
     dead.add("c");
-    disks.poll(group, voters("a", "b", "c"), this::isLive);
+    disks.poll(group, voters("a", "b", "c"), this::isLive, ReplicaFootprint.UNKNOWN);
     assertThat(disks.isHeldBack(group, "b")).isFalse();
     assertThat(blocks(voters("a", "b", "c"))).as("new writes would take the last room").isTrue();
-    disks.poll(group, voters("a", "b", "c", "d", "e"), this::isLive);
+    disks.poll(group, voters("a", "b", "c", "d", "e"), this::isLive, ReplicaFootprint.UNKNOWN);
     assertThat(disks.isHeldBack(group, "b")).isTrue();
     assertThat(blocks(voters("a", "b", "c", "d", "e"))).isFalse();
   }
@@ -110,8 +114,25 @@ class FullDisksTest {
     full("b");
     dead.add("c");
     Quorum voters = Quorum.of(peers("a", "b", "d"), peers("a", "b", "c"));
-    disks.poll(group, voters, this::isLive);
+    disks.poll(group, voters, this::isLive, ReplicaFootprint.UNKNOWN);
     assertThat(disks.isHeldBack(group, "b")).isFalse();
     assertThat(blocks(voters)).isTrue();
+  }
+
+  /** The leader has 100 MiB, and a log of 10 MiB that begins with entry 50. */
+  @ParameterizedTest
+  @CsvSource({
+      "60, 200, 21, false", // the log fits
+      "60, 200, 20, true",
+      "10, 200, 121, false", // the snapshot and the log fit
+      "10, 200, 120, true",
+      "60, 100, 999, true"}) // nothing would be freed
+  void aFullFollowerGetsEntriesWhenItShrinksByThemAndTheyFit(long applied, long ownMib, long freeMib, boolean held) {
+    UUID group = new UUID(0, 1);
+    DiskFull report = new DiskFull(freeMib << 20, List.of(new FullReplica(group, applied, ownMib << 20)));
+    disks.note(new TestInbound<>(report, busId("b"), 0, Promise.promise()));
+    LogFiles log = new LogFiles(List.of(new LogFiles.Segment(50, Long.MAX_VALUE, 10 << 20)));
+    disks.poll(group, voters("a", "b", "c"), this::isLive, new ReplicaFootprint(100 << 20, 100 << 20, log));
+    assertThat(disks.isHeldBack(group, "b")).isEqualTo(held);
   }
 }

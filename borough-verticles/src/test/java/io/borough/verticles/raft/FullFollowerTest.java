@@ -7,14 +7,20 @@ import static org.awaitility.Awaitility.await;
 
 import io.borough.error.ErrorCode;
 import io.borough.error.UnavailableException;
+import io.borough.impl.command.Command;
+import io.borough.impl.command.Command.Mutation;
+import io.borough.options.RaftOptions;
 import io.borough.testing.LongTest;
 import io.borough.testing.NodeTest;
 import io.borough.testing.WatchedVertx;
 import io.borough.verticles.FakeBus;
+import io.borough.verticles.kit.DiskUse;
 import io.vertx.core.Vertx;
+import io.vertx.core.buffer.Buffer;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Random;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -23,7 +29,8 @@ import org.junit.jupiter.api.io.TempDir;
 @NodeTest
 class FullFollowerTest {
   private static final UUID GROUP = UUID.fromString("6a1f1c1e-93f5-4c0e-8b1d-0c8f6b7a0010");
-  private static final Duration PATIENCE = Duration.ofSeconds(40);
+  private static final Duration PATIENCE = Duration.ofSeconds(Long.getLong("patience", 40));
+  private static final int MIB = 1 << 20;
 
   @TempDir
   Path folder;
@@ -110,12 +117,55 @@ class FullFollowerTest {
       await().atMost(PATIENCE).untilAsserted(() -> assertThatThrownBy(() -> await(a.put("k", "v")))
           .isInstanceOfSatisfying(UnavailableException.class,
               e -> assertThat(e.code()).isEqualTo(ErrorCode.DISK_FULL)));
+      await(a.write(Command.of(TestNode.PARTITION, new Mutation.Drop()), PATIENCE.toMillis())); // a removal passes
       b.stop();
       b.wanting(0).start();
       b.open(GROUP);
       await().atMost(PATIENCE).ignoreExceptions().until(() -> await((a.leads() ? a : b).put("k", "w")) != null);
     } finally {
       TestNode.stopAll(List.of(a, b));
+      await(vertx.close());
+    }
+  }
+
+  /** Held back for good, the follower would keep the removed data that fills its disk. */
+  @Test
+  void aFollowerWithoutRoomGetsTheRemovalsThatMakeRoom() {
+    Vertx vertx = new WatchedVertx().get();
+    FakeBus bus = new FakeBus(vertx);
+    RaftOptions options = TestNode.options().setSegmentBytes(MIB).setReclaimMs(100);
+    TestNode a = new TestNode(vertx, bus, "a", folder.resolve("a"), options).start();
+    TestNode b = new TestNode(vertx, bus, "b", folder.resolve("b"), options).start();
+    TestNode c = new TestNode(vertx, bus, "c", folder.resolve("c"), options).start();
+    try {
+      a.open(GROUP, a);
+      await().atMost(PATIENCE).until(a::leads);
+      a.grow(GROUP, b, c);
+      byte[] noise = new byte[MIB / 8];
+      for (int i = 0; i < 64; i++) {
+        new Random(i).nextBytes(noise);
+        await(a.write(Command.of(TestNode.PARTITION, new Mutation.Put(Buffer.buffer("k" + i), Buffer.buffer(noise))),
+            PATIENCE.toMillis()));
+      }
+      await().atMost(PATIENCE).until(() -> c.state().appliedIndex() >= a.state().commitIndex());
+      int port = c.row().raftPort();
+      c.stop();
+      c.wanting(1L << 60).start(port);
+      c.open(GROUP);
+      await().atMost(PATIENCE).until(() -> c.state().leader() != null);
+      await().atMost(PATIENCE).until(() -> { // the leader hears of the full disk within a second or two
+        long before = c.state().appliedIndex();
+        await(a.put("k", "v"));
+        await().until(() -> b.state().appliedIndex() >= a.state().commitIndex());
+        return c.state().appliedIndex() == before && c.state().commitIndex() < a.state().commitIndex();
+      });
+      await(a.write(Command.of(TestNode.PARTITION, new Mutation.Drop()), PATIENCE.toMillis()));
+      for (String name : List.of("a", "b", "c")) {
+        await().atMost(PATIENCE).untilAsserted(() ->
+            assertThat(DiskUse.bytes(folder.resolve(name))).as(name).isLessThan(4 * MIB));
+      }
+    } finally {
+      TestNode.stopAll(List.of(a, b, c));
       await(vertx.close());
     }
   }

@@ -2,6 +2,7 @@ package io.borough.verticles.raft;
 
 import io.borough.error.Failures;
 import io.borough.impl.topology.ShardId;
+import io.borough.options.RaftOptions;
 import io.borough.verticles.io.DurableFiles;
 import io.borough.verticles.statemachine.ShardStores;
 import io.borough.verticles.storage.ReferenceLog;
@@ -66,7 +67,7 @@ final class ShardOnDisk implements AutoCloseable {
         StandardOpenOption.APPEND);
     appended.force(false); // as LogRepair does: a killed process may have left entries that it had not synced
     DurableFiles.sync(path("current"));
-    stateMachine = new ShardStateMachine(SHARD, stores, Long.MAX_VALUE, new ReplicaClock(NodeClock.SYSTEM),
+    stateMachine = new ShardStateMachine(SHARD, stores, new RaftOptions(), new ReplicaClock(NodeClock.SYSTEM),
         new Failure());
     try {
       stateMachine.initialize(server(), RaftGroupId.valueOf(GROUP), new RecordedStorage(files));
@@ -187,8 +188,8 @@ final class ShardOnDisk implements AutoCloseable {
 
   /** Takes a snapshot and purges the log up to it. */
   void snapshot() throws IOException {
-    long index = stateMachine.takeSnapshot();
-    stateMachine.getStateMachineStorage().cleanupOldSnapshots(null);
+    stateMachine.takeSnapshot();
+    long index = snapshotIndex();
     if (index >= 0) {
       purge(index);
     }

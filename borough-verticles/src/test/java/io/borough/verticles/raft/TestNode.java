@@ -346,7 +346,11 @@ final class TestNode implements PeerDirectory {
   }
 
   Future<WireMessage> answer(WireMessage message) {
-    return messenger.request(busId, message, 10_000);
+    return answer(message, 10_000);
+  }
+
+  Future<WireMessage> answer(WireMessage message, long timeoutMs) {
+    return messenger.request(busId, message, timeoutMs);
   }
 
   /** Returns the setting of a timer without a payload. */

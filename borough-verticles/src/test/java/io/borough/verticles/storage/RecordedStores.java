@@ -42,7 +42,7 @@ public final class RecordedStores implements ShardStores, AutoCloseable {
 
   @Override
   public ShardStore open(ShardId shard, Path root, Path snapshot) {
-    store = RocksStore.open(shard, root, snapshot, settings, scans, () -> { });
+    store = RocksStore.open(shard, root, snapshot, settings, scans, new WriteBuffers(List.of(), 0), () -> { });
     return store;
   }
 

@@ -149,8 +149,18 @@ public sealed interface RaftMessages extends RecordMessage {
   /**
    * A node tells the leaders of its groups that its disk is too full for writes. Repeated about once a second while it
    * is; nodes of earlier builds do not know the message, and go on taking writes.
+   *
+   * @param freeBytes what the disk has left
+   * @param replicas the sender's replicas of the shards that the receiver leads; none from an earlier build
    */
-  record DiskFull() implements RaftMessages {}
+  record DiskFull(@Added long freeBytes, @Added List<FullReplica> replicas) implements RaftMessages {}
+
+  /**
+   * A replica on a full disk.
+   *
+   * @param tableBytes the size of its store
+   */
+  record FullReplica(UUID groupId, long appliedIndex, long tableBytes) {}
 
   /**
    * A voter asks another one for its pre-vote, to stand for election in place of a leader whose process has ended;

@@ -97,7 +97,7 @@ public final class PartialSnapshots {
   public synchronized void forget(boolean installed) {
     try {
       for (Path attempt : newestFirst()) {
-        if (isOld(attempt) || installed && !attempt.endsWith(latest)) {
+        if (isOld(attempt) && !isArriving(attempt) || installed && !attempt.endsWith(latest)) {
           DurableFiles.delete(attempt);
         }
       }
@@ -137,6 +137,17 @@ public final class PartialSnapshots {
       last = Math.max(last, Files.getLastModifiedTime(child).toMillis());
     }
     return last;
+  }
+
+  /** Returns whether the latest attempt still receives a file: on a slow link one file takes long. */
+  private boolean isArriving(Path attempt) throws IOException {
+    if (!attempt.endsWith(latest)) {
+      return false;
+    }
+    long young = System.currentTimeMillis() - KEEP_MS;
+    try (Stream<Path> files = Files.find(attempt, 2, (file, its) -> its.lastModifiedTime().toMillis() >= young)) {
+      return files.findAny().isPresent();
+    }
   }
 
   private List<Path> newestFirst() throws IOException {

@@ -26,7 +26,6 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
-import java.util.function.Supplier;
 import org.apache.ratis.server.storage.FileInfo;
 import org.apache.ratis.statemachine.SnapshotInfo;
 import org.apache.ratis.statemachine.impl.FileListSnapshotInfo;
@@ -89,9 +88,9 @@ public final class SnapshotResumer {
    *
    * @param signal called when the snapshot can be sent, and when the transfer has ended before
    */
-  SnapshotTransfer begin(UUID groupId, String receiver, Supplier<SnapshotInfo> latest, Runnable signal) {
-    return SnapshotTransfer.begin(
-        receiver + "-" + groupId, turns, () -> prepare(groupId, receiver, latest.get()), signal);
+  SnapshotTransfer begin(UUID groupId, String receiver, SnapshotStore snapshots, Runnable signal) {
+    return SnapshotTransfer.begin(receiver + "-" + groupId, turns,
+        transfer -> prepare(groupId, receiver, snapshots.takeNewest(transfer)), signal);
   }
 
   private Prepared prepare(UUID groupId, String receiver, SnapshotInfo snapshot) {

@@ -8,8 +8,12 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.storage.FileInfo;
 import org.apache.ratis.server.storage.RaftStorage;
@@ -20,18 +24,19 @@ import org.apache.ratis.statemachine.impl.FileListSnapshotInfo;
 
 /**
  * One group's snapshots: folders {@code <term>_<index>} below {@code sm}. A folder has that name only when it is
- * complete.
+ * complete. A snapshot keeps its tables on the disk, so only the newest is kept, and those that are being sent.
  *
- * <p>Threads: the newest snapshot may be asked for on any; everything else is called under the state machine's lock.
+ * <p>Threads: snapshots are added under the state machine's lock. This object's lock keeps a snapshot from being
+ * deleted or replaced while a transfer takes it. The newest snapshot may be asked for on any thread, without a lock.
  */
 public final class SnapshotStore implements StateMachineStorage {
-  private static final int KEEP_NEWEST = 2;
-  private static final int KEEP_MOST = 8;
-  private static final long KEEP_YOUNG_MS = 600_000; // a young snapshot may still be sent, which takes minutes
   private static final String UNFINISHED = ".unfinished-";
+  private static final String RENEWED = ".renewed-"; // then the name of the snapshot
   private static final String REPLACED = ".tmp"; // then a time
   private static final Pattern NAME = Pattern.compile("(\\d{1,18})_(\\d{1,18})");
 
+  private final FollowerNeeds followers = new FollowerNeeds();
+  private final Map<SnapshotTransfer, TermIndex> sent = new ConcurrentHashMap<>(); // one for each follower
   private File folder;
   private PartialSnapshots received;
   private volatile FileListSnapshotInfo newest; // cached, because it is read with every entry
@@ -45,6 +50,7 @@ public final class SnapshotStore implements StateMachineStorage {
     received = new PartialSnapshots(storage.getStorageDir().getTmpDir().toPath());
     DurableFiles.createFolders(folder.toPath());
     received.clean();
+    finishRenewal(folder.toPath());
     for (Path child : DurableFiles.list(folder.toPath())) {
       if (child.getFileName().toString().startsWith(UNFINISHED)) {
         DurableFiles.delete(child);
@@ -65,6 +71,67 @@ public final class SnapshotStore implements StateMachineStorage {
         DurableFiles.delete(path);
       }
     }
+  }
+
+  /**
+   * Cleans up after a renewal that was interrupted: puts the former snapshot back if the new one has not taken its
+   * place, and deletes it otherwise.
+   *
+   * @param folder of the group's snapshots, which may be missing
+   */
+  public static void finishRenewal(Path folder) throws IOException {
+    for (Path former : DurableFiles.listIfPresent(folder)) {
+      String name = former.getFileName().toString();
+      if (name.startsWith(RENEWED)) {
+        Path place = folder.resolve(name.substring(RENEWED.length()));
+        if (Files.exists(place)) {
+          DurableFiles.delete(former);
+        } else {
+          DurableFiles.move(former, place);
+        }
+      }
+    }
+  }
+
+  /** Returns the entries that this replica's followers are catching up on. */
+  public FollowerNeeds followers() {
+    return followers;
+  }
+
+  /** Returns the newest snapshot, and keeps it until the transfer has ended. */
+  synchronized SnapshotInfo takeNewest(SnapshotTransfer transfer) {
+    FileListSnapshotInfo taken = newest;
+    sent.put(transfer, taken.getTermIndex());
+    return taken;
+  }
+
+  /** Returns the last entry of the snapshot that a transfer has taken, or {@link FollowerNeeds#NONE}. */
+  long indexTakenBy(SnapshotTransfer transfer) {
+    TermIndex taken = sent.get(transfer);
+    return taken == null ? FollowerNeeds.NONE : taken.getIndex();
+  }
+
+  private boolean isBeingSent(TermIndex snapshot) {
+    sent.keySet().removeIf(SnapshotTransfer::hasEnded);
+    return sent.containsValue(snapshot);
+  }
+
+  /** Returns the bytes of the newest snapshot. */
+  public long newestBytes() {
+    return newestFiles().mapToLong(FileInfo::getFileSize).sum();
+  }
+
+  /** Returns the bytes of the newest snapshot's tables that have none of these names. */
+  public long bytesBesides(Set<String> tables) {
+    return newestFiles().filter(file -> {
+      String name = file.getPath().getFileName().toString();
+      return name.endsWith(".sst") && !tables.contains(name);
+    }).mapToLong(FileInfo::getFileSize).sum();
+  }
+
+  private Stream<FileInfo> newestFiles() {
+    FileListSnapshotInfo info = newest;
+    return info == null ? Stream.empty() : info.getFiles().stream();
   }
 
   /** Returns the received parts of snapshots that are not installed. */
@@ -104,18 +171,29 @@ public final class SnapshotStore implements StateMachineStorage {
     return info == null ? null : path(info.getTermIndex());
   }
 
-  /** Writes a snapshot and makes it the newest. After a failure nothing of the snapshot is left. */
-  public void add(TermIndex at, Writer writer) throws IOException {
-    Path unfinished = folder.toPath().resolve(UNFINISHED + at.getTerm() + "_" + at.getIndex());
+  /**
+   * Writes a snapshot and makes it the newest. After a failure nothing of the snapshot is left. A snapshot of the same
+   * entry is renewed, so that it releases tables which the store has compacted since; not while it is being sent.
+   */
+  public synchronized void add(TermIndex at, Writer writer) throws IOException {
+    if (isBeingSent(at)) {
+      return;
+    }
+    Path done = path(at);
+    Path unfinished = done.resolveSibling(UNFINISHED + done.getFileName());
     DurableFiles.delete(unfinished);
     try {
       writer.write(unfinished);
-      Path done = path(at);
+      if (Files.exists(done)) {
+        DurableFiles.move(done, done.resolveSibling(RENEWED + done.getFileName()));
+      }
       DurableFiles.move(unfinished, done);
       newest = info(done);
     } catch (IOException | RuntimeException e) {
       DurableFiles.delete(unfinished);
       throw e;
+    } finally {
+      finishRenewal(folder.toPath());
     }
   }
 
@@ -148,13 +226,18 @@ public final class SnapshotStore implements StateMachineStorage {
     // Ratis empties the folder itself
   }
 
+  /** Does nothing: Ratis calls this without the state machine's lock, also while it installs a snapshot. */
   @Override
-  public void cleanupOldSnapshots(SnapshotRetentionPolicy policy) throws IOException {
-    long young = System.currentTimeMillis() - KEEP_YOUNG_MS;
-    List<Path> found = newestFirst();
-    for (int i = KEEP_NEWEST; i < found.size(); i++) {
-      if (i >= KEEP_MOST || Files.getLastModifiedTime(found.get(i)).toMillis() < young) {
-        DurableFiles.delete(found.get(i));
+  public void cleanupOldSnapshots(SnapshotRetentionPolicy policy) {}
+
+  /** Deletes the snapshots before the newest that are not being sent, and received parts that are old. */
+  public synchronized void deleteOld() throws IOException {
+    for (Path snapshot : newestFirst()) {
+      if (termIndex(snapshot).getIndex() < newestIndex() && !isBeingSent(termIndex(snapshot))) {
+        Path unfinished = snapshot.resolveSibling(UNFINISHED + snapshot.getFileName());
+        DurableFiles.delete(unfinished);
+        DurableFiles.move(snapshot, unfinished); // so that a crash leaves no part of it under a snapshot's name
+        DurableFiles.delete(unfinished);
       }
     }
     received.forget(false);

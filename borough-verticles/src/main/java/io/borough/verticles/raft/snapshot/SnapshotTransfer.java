@@ -1,6 +1,5 @@
 package io.borough.verticles.raft.snapshot;
 
-import java.util.concurrent.Callable;
 import java.util.concurrent.Semaphore;
 import org.apache.ratis.statemachine.SnapshotInfo;
 
@@ -19,15 +18,20 @@ final class SnapshotTransfer {
    */
   record Prepared(String attempt, SnapshotInfo snapshot, SnapshotInfo remaining) {}
 
+  /** Prepares the snapshot of a transfer that has its turn. Blocks. */
+  interface Preparation {
+    Prepared of(SnapshotTransfer transfer) throws Exception;
+  }
+
   private final Semaphore turns;
-  private final Callable<Prepared> preparation;
+  private final Preparation preparation;
   private final Runnable signal;
   private final Thread thread;
   private volatile Prepared prepared; // null until it can be sent
   private volatile boolean ended;
   private boolean hasTurn; // guarded by this
 
-  private SnapshotTransfer(String name, Semaphore turns, Callable<Prepared> preparation, Runnable signal) {
+  private SnapshotTransfer(String name, Semaphore turns, Preparation preparation, Runnable signal) {
     this.turns = turns;
     this.preparation = preparation;
     this.signal = signal;
@@ -43,7 +47,7 @@ final class SnapshotTransfer {
    * @param signal called when the snapshot can be sent, and when the transfer has ended before
    */
   static SnapshotTransfer begin(
-      String name, Semaphore turns, Callable<Prepared> preparation, Runnable signal) {
+      String name, Semaphore turns, Preparation preparation, Runnable signal) {
     SnapshotTransfer transfer = new SnapshotTransfer(name, turns, preparation, signal);
     transfer.thread.start();
     return transfer;
@@ -53,7 +57,7 @@ final class SnapshotTransfer {
     try {
       turns.acquire();
       if (isGiven()) {
-        prepared = preparation.call();
+        prepared = preparation.of(this);
       }
     } catch (Exception e) { // the preparation has logged its failure
       end();

@@ -8,6 +8,7 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.LongSupplier;
 import org.apache.ratis.RaftConfigKeys;
 import org.apache.ratis.conf.Parameters;
 import org.apache.ratis.conf.RaftProperties;
@@ -84,15 +85,18 @@ public final class ThrottledGrpc implements RpcType {
     private static final Logger LOG = EscapingLogger.of(ThrottledGrpc.class); // hides the logger of Ratis
     private static final long PROGRESS_MS = 1_000;
     private static final long AFTER_ERROR_MS = 50;
+    private static final int AWAY_TIMEOUTS = 20; // a follower answers no entry while it installs a large snapshot
 
     private final SnapshotRateLimiter rate;
     private final SnapshotResumer resumer;
     private final HeldBack heldBack;
     private final FollowerPosition position;
+    private final SnapshotStore snapshots;
+    private final LongSupplier firstNeeded = this::firstNeeded;
     private volatile SnapshotTransfer transfer; // null when none has begun; the sending thread sets it
     private volatile boolean sendFailed; // since the follower last refused a request
     private boolean readingLog; // stays true after an error in reading
-    private boolean needsSnapshot;
+    private volatile boolean needsSnapshot;
     private boolean sent; // whether Ratis has begun to send the transfer's snapshot
 
     Appender(RaftServer.Division server, LeaderState leader, FollowerInfo follower, SnapshotRateLimiter rate,
@@ -102,10 +106,23 @@ public final class ThrottledGrpc implements RpcType {
       this.resumer = resumer;
       this.heldBack = heldBack;
       this.position = new FollowerPosition(follower.getName(), server.properties().minRpcTimeoutMs(), System::nanoTime);
+      this.snapshots = (SnapshotStore) server.getStateMachine().getStateMachineStorage();
+    }
+
+    /** Returns the first entry that the log must keep for the follower: none while it is away or held back. */
+    private long firstNeeded() {
+      SnapshotTransfer begun = transfer;
+      if (needsSnapshot) {
+        return begun == null ? FollowerNeeds.NONE : snapshots.indexTakenBy(begun);
+      }
+      long silentMs = getFollower().getLastRpcResponseTime().elapsedTimeMs();
+      boolean away = silentMs > (long) AWAY_TIMEOUTS * getServer().properties().minRpcTimeoutMs();
+      return away || isHeldBack() ? FollowerNeeds.NONE : getFollower().getMatchIndex();
     }
 
     @Override
     public void start() {
+      snapshots.followers().add(firstNeeded);
       super.start();
       checkProgressIn(getServer().properties().maxRpcTimeoutMs()); // so long Ratis waits too when the group is idle
     }
@@ -212,7 +229,7 @@ public final class ThrottledGrpc implements RpcType {
       if (begun == null) {
         if (hasReplied()) { // otherwise a dead follower would take turns from living ones
           transfer = resumer.begin(getServer().getGroup().getGroupId().getUuid(), getFollowerId().toString(),
-              getServer().getStateMachine()::getLatestSnapshot, this::notifyLogAppender);
+              snapshots, this::notifyLogAppender);
         }
         return null;
       }
@@ -265,6 +282,7 @@ public final class ThrottledGrpc implements RpcType {
 
     @Override
     public CompletableFuture<LifeCycle.State> stopAsync() {
+      snapshots.followers().remove(firstNeeded);
       CompletableFuture<LifeCycle.State> stopped = super.stopAsync();
       stopped.whenComplete((state, failure) -> endTransfer()); // the sending thread begins no other
       return stopped;

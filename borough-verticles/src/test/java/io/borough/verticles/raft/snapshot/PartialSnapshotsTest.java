@@ -177,4 +177,16 @@ class PartialSnapshotsTest {
       return list.map(path -> path.getFileName().toString()).toList();
     }
   }
+
+  @Test
+  void anAttemptThatStillReceivesOneFileIsKept() throws IOException {
+    parts.prepare(request("one", "1_5"));
+    Path file = receivePartly("one", "1_5", "a.sst", "a");
+    age("one", "1_5");
+    parts.forget(false);
+    assertThat(children()).containsExactly("snapshot-one");
+    Files.setLastModifiedTime(file, FileTime.fromMillis(0));
+    parts.forget(false);
+    assertThat(children()).isEmpty();
+  }
 }

@@ -15,7 +15,7 @@ class SnapshotTransferTest {
   private final Semaphore turns = new Semaphore(1, true);
 
   private SnapshotTransfer begin(Callable<Prepared> preparation) {
-    return SnapshotTransfer.begin("test", turns, preparation, () -> { });
+    return SnapshotTransfer.begin("test", turns, transfer -> preparation.call(), () -> { });
   }
 
   private static Prepared ready() {

@@ -1,0 +1,59 @@
+package io.borough.verticles.raft.log;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.borough.testing.UnitTest;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A log of four files with ten entries and 100 bytes each. */
+@UnitTest
+class LogFilesTest {
+  private static final long ANY = Long.MAX_VALUE;
+
+  @TempDir
+  Path folder;
+
+  private LogFiles log;
+
+  @BeforeEach
+  void write() throws IOException {
+    for (String name : List.of("log_0-9", "log_10-19", "log_20-29", "log_inprogress_30")) {
+      Files.write(folder.resolve(name), new byte[100]);
+    }
+    log = LogFiles.read(folder);
+  }
+
+  /** The log is the only copy of what the store has not flushed. */
+  @Test
+  void nothingAfterTheSnapshotIsPurged() {
+    for (long snapshot = -1; snapshot < 40; snapshot++) {
+      assertThat(log.purgeIndex(snapshot, ANY, 0, ANY)).isEqualTo(Math.min(29, (snapshot + 1) / 10 * 10 - 1));
+    }
+  }
+
+  @Test
+  void theTighterOfTheTwoBoundsDecides() {
+    assertThat(log.purgeIndex(35, 0, 300, ANY)).isEqualTo(-1);
+    assertThat(log.purgeIndex(35, 0, 199, ANY)).isEqualTo(19);
+    assertThat(log.purgeIndex(35, 19, 300, ANY)).isEqualTo(9);
+  }
+
+  @Test
+  void aFollowerThatCatchesUpIsLimitedByEntriesAlone() {
+    assertThat(log.purgeIndex(35, 0, 0, 19)).isEqualTo(9);
+    assertThat(log.purgeIndex(35, 20, 0, 5)).isEqualTo(19);
+  }
+
+  /** A crash can leave a log without an open file. */
+  @Test
+  void theNewestFileStays() throws IOException {
+    Files.delete(folder.resolve("log_inprogress_30"));
+    assertThat(LogFiles.read(folder).purgeIndex(29, ANY, 0, ANY)).isEqualTo(19);
+  }
+}
