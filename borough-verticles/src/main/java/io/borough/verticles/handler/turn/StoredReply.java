@@ -1,6 +1,7 @@
 package io.borough.verticles.handler.turn;
 
 import io.borough.ServiceActor;
+import io.borough.codec.BodyCodec;
 import io.borough.error.ErrorCode;
 import io.borough.error.RejectedException;
 import io.borough.impl.command.Command.Mutation.StoreReply;
@@ -12,6 +13,7 @@ import io.borough.impl.message.HandlerMessages.StreamDigest;
 import io.borough.impl.wire.WireReader;
 import io.borough.impl.wire.WireWriter;
 import io.vertx.core.buffer.Buffer;
+import io.vertx.core.json.Json;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -111,7 +113,7 @@ final class StoredReply {
     List<StreamDigest> toRead = List.of();
     if (wire.remaining() > 0) {
       toRead = RequestFingerprint.readFrom(wire).compare(request);
-    } else if (checksum != checksum(request.payload())) {
+    } else if (checksum != checksum(request.payload()) && checksum != checksum(withDoubles(request.payload()))) {
       throw RequestFingerprint.reused(request);
     }
     if (!reply.streams().isEmpty()) {
@@ -131,6 +133,15 @@ final class StoredReply {
     List<PayloadHeader> headers = new ArrayList<>(reply.headers());
     headers.addAll(List.of(more));
     return new HandlerReply(new PayloadParts(reply.kind(), reply.typeName(), reply.body(), headers, reply.streams()));
+  }
+
+  /** Returns a request as releases without fingerprints send it: their gateway writes JSON's decimals as doubles. */
+  private static PayloadParts withDoubles(PayloadParts request) {
+    if (request.kind() != BodyCodec.KIND_JSON_OBJECT && request.kind() != BodyCodec.KIND_JSON_ARRAY) {
+      return request;
+    }
+    return new PayloadParts(request.kind(), request.typeName(), Json.encodeToBuffer(Json.decodeValue(request.body())),
+        request.headers(), request.streams());
   }
 
   private static long checksum(PayloadParts request) {

@@ -39,6 +39,14 @@ class StoredReplyTest {
     assertThatThrownBy(() -> StoredReply.replay(request("{\"n\":500}"), stored, 4)).hasMessageContaining("the same id");
   }
 
+  /** A release without fingerprints has read each decimal as a double, and sent {@code 12.30} as {@code 12.3}. */
+  @Test
+  void aReplyWithoutAFingerprintIsReplayedForDecimalsAsTheyWereWritten() {
+    Buffer stored = Buffer.buffer(HexFormat.of().parseHex(WITHOUT_FINGERPRINT.replace("3699b5a2", "90b4e8c6")));
+    assertThat(StoredReply.replay(request("{\"n\":12.30}"), stored, 4).reply().payload().body()).hasToString("ok");
+    assertThatThrownBy(() -> StoredReply.replay(request("{\"n\":12.4}"), stored, 4)).hasMessageContaining("same id");
+  }
+
   @Test
   void theFingerprintFollowsWhatEarlierReleasesRead() {
     PayloadParts reply = new PayloadParts(BodyCodec.KIND_STRING, "", Buffer.buffer("ok"), List.of(), List.of());
