@@ -69,15 +69,18 @@ final class TimerQueries {
   /** Returns what {@link StoredTimerRequest} asks for. */
   static ReadReply firstStored(RocksStore store, StoredTimerRequest request) {
     byte[] prefix = KeyLayout.prefix(request.partition());
-    List<ReadResult> found = new ArrayList<>();
-    for (DueTimer due : request.timers()) {
-      ReadResult stored = store.getMany(List.of(KeyLayout.timer(prefix, due.id()))).get(0);
-      if (stored.value() != null && stored.expiresMs() == due.atMs()) {
-        found.add(stored);
-        break;
+    List<ReadResult> found = store.onCurrent(current -> current.use("read a timer", db -> {
+      List<ReadResult> read = new ArrayList<>();
+      for (DueTimer due : request.timers()) {
+        byte[] stored = db.get(KeyLayout.timer(prefix, due.id()));
+        boolean isCurrent = stored != null && KeyLayout.expiresMs(stored) == due.atMs();
+        read.add(KeyLayout.found(isCurrent ? stored : null));
+        if (isCurrent) {
+          break;
+        }
       }
-      found.add(new ReadResult(null, 0));
-    }
+      return read;
+    }));
     store.ensureHeld(prefix);
     return new ReadReply(found);
   }

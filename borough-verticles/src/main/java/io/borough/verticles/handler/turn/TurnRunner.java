@@ -53,6 +53,7 @@ public final class TurnRunner {
   private final CallDeadlines deadlines = new CallDeadlines();
   private final ReplyForecast replies = new ReplyForecast(System::nanoTime);
   private final Set<Inbound<?>> holding = ConcurrentHashMap.newKeySet(); // the requests whose replies are counted
+  private final Set<Inbound<?>> timerBatches = ConcurrentHashMap.newKeySet(); // those without an answer
   private int running; // turns and reads
   private int runningPartitions; // that have any
   private long sweep = -1; // the timer while there are idle actors
@@ -172,6 +173,9 @@ public final class TurnRunner {
       fail(request, undeployed());
       return;
     }
+    if (request.timer() != null) {
+      timerBatches.add(request.inbound());
+    }
     String name = request.message().partition();
     ActivePartition partition = active.get(name);
     if (partition == null) {
@@ -203,6 +207,9 @@ public final class TurnRunner {
   /** Notes that a request has its reply or its failure. */
   void answered(TurnRequest request) {
     holding.remove(request.inbound());
+    if (request.timer() != null) {
+      timerBatches.remove(request.inbound());
+    }
     slots.release(request);
   }
 
@@ -282,6 +289,7 @@ public final class TurnRunner {
   private void stopActors() {
     stopped = true;
     holding.forEach(inbound -> inbound.holdReply(0)); // an undeployed context may never get to answer them
+    timerBatches.forEach(batch -> batch.fail(undeployed())); // their partitions' further timers wait for the answer
     idle.removeIf(null, each -> true).forEach(each -> each.giveUp(End.UNDEPLOYED));
     List.copyOf(active.values()).forEach(ActivePartition::stop);
     deadlines.failAll(undeployed());

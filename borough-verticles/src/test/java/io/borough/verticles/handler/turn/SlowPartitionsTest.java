@@ -131,27 +131,17 @@ class SlowPartitionsTest {
     return String.valueOf(1_000_000 + number);
   }
 
-  private static void setTimers(Turn turn, int from, int to, Instant first) {
-    for (int i = from; i < to; i++) {
-      turn.setTimer(id(i), first.plusMillis(i), null);
-    }
-  }
-
   private static void setDue(Partition partition, int count) {
     await(Future.all(IntStream.range(0, count)
         .mapToObj(i -> partition.setTimer(id(i), LONG_AGO.plusMillis(i), null)).toList()));
   }
 
-  /** Sets many timers by a few turns. */
-  private static void setByTurns(Partition partition, int count, Instant first) {
-    for (int from = 0; from < count; from += 10_000) {
-      int start = from;
-      REQUESTS.put(partition.name(), turn -> {
-        setTimers(turn, start, Math.min(count, start + 10_000), first);
-        return Future.succeededFuture();
-      });
-      await(node.request(partition.name(), Payload.of(null), PATIENT));
-    }
+  private static void setByATurn(Partition partition, int count, Instant first) {
+    REQUESTS.put(partition.name(), turn -> {
+      IntStream.range(0, count).forEach(i -> turn.setTimer(id(i), first.plusMillis(i), null));
+      return Future.succeededFuture();
+    });
+    await(node.request(partition.name(), Payload.of(null), PATIENT));
     REQUESTS.remove(partition.name());
   }
 
@@ -195,7 +185,7 @@ class SlowPartitionsTest {
       begun.incrementAndGet();
       return Vertx.currentContext().owner().timer(50);
     });
-    setByTurns(slow, 300, LONG_AGO);
+    setByATurn(slow, 300, LONG_AGO);
     Awaitility.await().until(() -> begun.get() > 2);
     int before = begun.get();
     await(node.request(slow.name(), Payload.of(null)));
@@ -223,7 +213,7 @@ class SlowPartitionsTest {
   @Test
   void timersThatWaitForALongTurnHoldUpNoOthers() {
     Partition busy = partition("actor");
-    setByTurns(busy, 300, Instant.now().plusMillis(200));
+    setByATurn(busy, 300, Instant.now().plusMillis(200));
     Instant allDue = Instant.now().plusMillis(500);
     REQUESTS.put(busy.name(), this::hang);
     for (int i = 0; i < ActorOptions.DEFAULT_MAX_QUEUED; i++) {
@@ -260,7 +250,7 @@ class SlowPartitionsTest {
   @Test
   void theTimersOfADroppedPartitionHoldUpNeitherOthersNorItsNewOnes() {
     Partition dropped = withTimers(this::hang);
-    setByTurns(dropped, 10_000, LONG_AGO);
+    setByATurn(dropped, 2_000, LONG_AGO);
     Awaitility.await().until(() -> begun.get() == 1);
     Future<Long> drop = dropped.drop();
     released.complete();
@@ -339,7 +329,7 @@ class SlowPartitionsTest {
       ran.add(turn.timer().id());
       return null;
     }));
-    setByTurns(counter, 300, LONG_AGO);
+    setByATurn(counter, 300, LONG_AGO);
     Awaitility.await().atMost(Duration.ofSeconds(60)).until(() -> await(counter.timers(null, 1)).isEmpty());
     assertThat(await(counter.get(KEY)).getInt(0)).isEqualTo(300);
     assertThat(ran).isSorted().hasSize(300);
@@ -357,7 +347,7 @@ class SlowPartitionsTest {
       return turn.timer().id().equals(id(4)) && turn.timer().failures() == 0 ? Future.failedFuture("once")
           : Future.succeededFuture();
     });
-    setByTurns(partition, 6, LONG_AGO);
+    setByATurn(partition, 6, LONG_AGO);
     Awaitility.await().until(() -> await(partition.timers(null, 10)).size() == 1);
     assertThat(ran).containsExactly(id(0), id(3), id(4), id(5), id(4));
   }

@@ -1,5 +1,6 @@
 package io.borough.verticles.handler.turn;
 
+import static io.borough.testing.Futures.await;
 import static io.borough.verticles.handler.turn.ActorNode.take;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -9,17 +10,29 @@ import io.borough.Payload;
 import io.borough.ReadTurn;
 import io.borough.Turn;
 import io.borough.error.ErrorCode;
+import io.borough.impl.message.HandlerMessages.FireTimer;
+import io.borough.impl.message.Service;
+import io.borough.impl.message.StorageMessages.DueTimer;
+import io.borough.impl.message.StorageMessages.ReadReply;
+import io.borough.impl.message.StorageMessages.ReadResult;
+import io.borough.impl.message.StorageMessages.StoredTimerRequest;
+import io.borough.impl.topology.ShardId;
+import io.borough.impl.transport.MessageDispatcher;
+import io.borough.impl.transport.Messenger;
 import io.borough.options.ActorOptions;
 import io.borough.testing.UnitTest;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.ThreadingModel;
 import io.vertx.core.Vertx;
+import io.vertx.core.buffer.Buffer;
 import io.vertx.junit5.VertxExtension;
+import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -82,6 +95,21 @@ class UndeployedActorsTest {
       assertThat(ActorNode.failureOf(request)).isEqualTo(ErrorCode.UNAVAILABLE);
       assertThat(node.numbers.oldestSeconds(System.nanoTime() + TimeUnit.HOURS.toNanos(1))).isZero();
       Awaitility.await().until(() -> node.closedGates.get() == 0);
+    }
+  }
+
+  /** A partition has one batch of timers at a time, and an undeployed context may never learn of the write. */
+  @Test
+  void timersWhoseWriteIsOnItsWayAreRefusedSoThatTheyComeAgain(Vertx vertx) {
+    try (ActorNode node = new ActorNode(vertx, () -> new Hanging("nothing"))) {
+      Messenger messenger = node.client.messenger();
+      await(messenger.handle(new MessageDispatcher(Service.STORAGE)
+          .on(StoredTimerRequest.class, read -> read.reply(new ReadReply(List.of(new ReadResult(null, 0)))))));
+      List<DueTimer> due = List.of(new DueTimer("actor-a", Buffer.buffer("t"), 1));
+      Future<?> fired = messenger.request(messenger.busId(), new FireTimer(ShardId.of(1), "actor-a", due, 1), 60_000);
+      take(node.writes);
+      node.undeploy();
+      assertThat(ActorNode.failureOf(fired)).isEqualTo(ErrorCode.UNAVAILABLE);
     }
   }
 }
