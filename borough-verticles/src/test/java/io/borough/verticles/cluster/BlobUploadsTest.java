@@ -80,17 +80,26 @@ class BlobUploadsTest {
 
   /** The other two began earlier, so that their leases would have lapsed too. */
   @Test
-  void thePartsOfAnUploadWhoseNodeHasEndedGoByThemselvesAndOtherBlobsStay() {
+  void thePartsOfAnUploadWhoseNodeOrVerticleHasEndedGoByThemselvesAndOtherBlobsStay() {
     Borough staying = client();
     Borough ending = client();
     await(staying.partition("finished").putBlob(KEY, new ByteSource(vertx, 2 * MIB, 65_536)));
     ByteSource slow = new ByteSource(vertx, 2 * MIB, 65_536);
     Future<Long> waiting = begin(staying.partition("waiting"), slow);
     begin(ending.partition("broken"), new ByteSource(vertx, 2 * MIB, 65_536));
+    String writer = await(vertx.deployVerticle(context -> {
+      staying.partition("undeployed").putBlob(KEY, new ByteSource(vertx, 2 * MIB, 65_536).holdAt(MIB));
+      return Future.succeededFuture();
+    }));
+    Awaitility.await().until(() -> keys("undeployed").size() >= CHUNKS_OF_A_MIB);
 
     await(ending.stop());
+    await(vertx.undeploy(writer));
 
-    Awaitility.await().atMost(Duration.ofSeconds(30)).until(() -> keys("broken").isEmpty());
+    Awaitility.await().atMost(Duration.ofSeconds(30)).untilAsserted(() -> {
+      assertThat(keys("broken")).as("of the stopped node").isEmpty();
+      assertThat(keys("undeployed")).as("of the undeployed verticle").isEmpty();
+    });
     slow.holdAt(Long.MAX_VALUE);
     assertThat(await(waiting)).isEqualTo(2 * MIB);
     assertThat(lengthOf("waiting")).isEqualTo(2 * MIB);

@@ -146,8 +146,8 @@ final class BlobClient {
       stream.resume();
       return read.future()
           .compose(ended -> writeWaiting(1))
+          .andThen(ended -> lease.stop()) // it outlasts the transaction, which a renewal would make run again
           .compose(revision -> partition.transact(this::publish))
-          .andThen(ended -> lease.stop())
           .recover(cause -> {
             stream.pause();
             waiting = Buffer.buffer();

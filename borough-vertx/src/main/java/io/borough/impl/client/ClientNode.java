@@ -117,8 +117,8 @@ public final class ClientNode extends AbstractNode {
       return closers.open(this::openVertx)
           .compose(vertx -> closers.open(() -> onOwnContext(vertx, () -> openClient(vertx)))
               .compose(opened -> closers.open(() -> onOwnContext(vertx, () -> follow(vertx)))))
-          .compose(following -> closers.whileOpen(following.ready())
-              .timeout(options.getStartTimeoutMs(), TimeUnit.MILLISECONDS))
+          .compose(following -> closers.whileOpen(following.ready()))
+          .timeout(options.getStartTimeoutMs(), TimeUnit.MILLISECONDS)
           .recover(cause -> Future.failedFuture(cause instanceof TimeoutException
               ? ErrorCode.NO_RING.failure("no data node of cluster " + options.getClusterName() + " answered within "
                   + options.getStartTimeoutMs() + " ms" + absent())

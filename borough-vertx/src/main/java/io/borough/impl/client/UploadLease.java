@@ -37,7 +37,7 @@ final class UploadLease {
   /**
    * Makes a lease that is not acquired.
    *
-   * @param context whose timers renew the lease: they end with the writer's verticle
+   * @param context the writer's: the renewals end when its verticle is undeployed
    * @param timeoutMs how long a write may take, and therefore a renewal
    */
   UploadLease(PartitionClient partition, ContextInternal context, Buffer prefix, long timeoutMs) {
@@ -81,13 +81,13 @@ final class UploadLease {
   private void renewLater() {
     try {
       context.setTimer(slackMs / RENEWALS_PER_SLACK, due -> renew());
-    } catch (RejectedExecutionException e) { // the writer's verticle or its Vert.x has ended
+    } catch (RejectedExecutionException e) { // the writer's Vert.x was closed
       stop();
     }
   }
 
   private void renew() {
-    if (stopped || silence.hasPassed()) {
+    if (stopped || silence.hasPassed() || context.closeFuture().isClosed()) { // a context's timer outlives its verticle
       return;
     }
     new BatchClient(partition).expect(prefix, Partition.PRESENT).putLease(prefix, ttlMs).write().onComplete(renewed -> {
