@@ -5,11 +5,13 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import picocli.CommandLine;
 import picocli.CommandLine.IDefaultValueProvider;
 import picocli.CommandLine.Model.ArgSpec;
 import picocli.CommandLine.Model.OptionSpec;
+import picocli.CommandLine.ParameterException;
 
 /**
  * Takes the value of a flag that is not on the command line from the environment: that of {@code --http-port} from
@@ -29,18 +31,36 @@ record EnvironmentDefaults(Map<String, String> environment) implements IDefaultV
   private static final Pattern OF_SERVICE =
       Pattern.compile("\\w+_(SERVICE_(HOST|PORT(_\\w+)?)|PORT_[0-9]+_(TCP|UDP|SCTP)_(PROTO|PORT|ADDR))");
 
+  /** What picocli replaces by a system property or a variable. It is neither escaped, nor has it or is it a default. */
+  private static final Pattern REFERENCE = Pattern.compile("(?<!\\$|:-)\\$\\{(?:env:|sys:)?([\\w.]+)}");
+
   @Override
   public String defaultValue(ArgSpec argument) {
     if (!(argument instanceof OptionSpec option) || option.arity().max() == 0) {
       return null;
     }
     String value = valueOf(variableOf(option.longestName()));
-    if (value == null || option.longestName().equals("--data")) { // a trimmed path would be another data folder
+    if (value == null) {
+      return null;
+    }
+    requireReferencesSet(option, value);
+    if (option.longestName().equals("--data")) { // a trimmed path would be another data folder
       return value;
     }
     String trimmed = option.type() == String.class ? value.replaceFirst("[\r\n]+\\z", "") // a key may end with a blank
         : value.strip();
     return trimmed.isEmpty() ? null : trimmed;
+  }
+
+  /** Refuses a reference to what is not set, for which picocli would write "null", or leave the flag out. */
+  private void requireReferencesSet(OptionSpec option, String value) {
+    Matcher reference = REFERENCE.matcher(value);
+    while (reference.find()) {
+      if (System.getProperty(reference.group(1)) == null && !environment.containsKey(reference.group(1))) {
+        throw new ParameterException(option.command().commandLine(),
+            variableOf(option.longestName()) + ": " + reference.group() + " is not set");
+      }
+    }
   }
 
   /** Returns the value of a variable; null when it is not set, empty, or set by Kubernetes. */

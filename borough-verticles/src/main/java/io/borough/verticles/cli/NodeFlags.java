@@ -159,8 +159,8 @@ final class NodeFlags {
   BoroughOptions toOptions(Console console) throws CommandException {
     Map<String, String> flags = new HashMap<>(FLAGS);
     flags.putAll(SHORTCUTS);
-    OptionVariables variables = new OptionVariables(new EnvironmentDefaults(console.environment()), option ->
-        flags.containsKey(option) && command.commandLine().getParseResult().hasMatchedOption(flags.get(option)));
+    OptionVariables variables = new OptionVariables(new EnvironmentDefaults(console.environment()),
+        (option, variable) -> isTyped(flags.get(option)) || isVariableOf(FLAGS.get(option), variable));
     BoroughOptions options = variables.over(config == null ? new BoroughOptions() : read(config));
     if (options.getRole() != Role.DATA) {
       boolean isOfFile = config != null && read(config).getRole() != Role.DATA;
@@ -172,6 +172,14 @@ final class NodeFlags {
     variables.requireIn(options, flags);
     warnOfOpenGateway(options, console);
     return options;
+  }
+
+  private boolean isTyped(String flag) {
+    return flag != null && command.commandLine().getParseResult().hasMatchedOption(flag);
+  }
+
+  private static boolean isVariableOf(String flag, String variable) {
+    return flag != null && EnvironmentDefaults.variableOf(flag).equals(variable);
   }
 
   private void setFlags(BoroughOptions options) throws CommandException {

@@ -10,7 +10,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.function.Predicate;
+import java.util.function.BiPredicate;
 
 /**
  * The options of a node that its environment sets. Every option has a variable: {@code raft.auditMs} is {@code
@@ -28,13 +28,13 @@ final class OptionVariables {
   /**
    * Reads the variables; a failure names the variable.
    *
-   * @param isTyped whether a flag on the command line sets an option, whose variables are then not read
+   * @param isLeftToFlag whether a flag decides instead of a variable, which is then not read; by option and variable
    */
-  OptionVariables(EnvironmentDefaults environment, Predicate<String> isTyped) throws CommandException {
+  OptionVariables(EnvironmentDefaults environment, BiPredicate<String, String> isLeftToFlag) throws CommandException {
     for (String option : DEFAULTS.keySet()) {
       for (String variable : variablesOf(option)) {
         String text = environment.valueOf(variable);
-        if (text != null && !text.isBlank() && !isTyped.test(option) && !isRoleOfToken(option, text)) {
+        if (text != null && !text.isBlank() && !isLeftToFlag.test(option, variable) && !isRoleOfToken(option, text)) {
           Setting setting = new Setting(variable, read(variable, option, text));
           Setting other = settings.putIfAbsent(option, setting);
           if (other != null && !other.value().equals(setting.value())) {

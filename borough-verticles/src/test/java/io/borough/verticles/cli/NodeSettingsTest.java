@@ -159,6 +159,9 @@ class NodeSettingsTest {
       CERTIFICATES=a,KEY_PATH=b               | BOROUGH_KEY_PATH and BOROUGH_CERTIFICATES give
       RAFT_FSYNC=nope                         | BOROUGH_RAFT_FSYNC: raft.fsync: must be true or false
       DATA=~/data                             | begins with ~
+      DATA=${NOT_SET}/d                       | BOROUGH_DATA: ${NOT_SET} is not set
+      TOKENS=${NOT_SET}                       | BOROUGH_TOKENS: ${NOT_SET} is not set
+      DATA_DIR=${HOME}/d                      | ${HOME} is not replaced
       CERTIFICATES=~/a                        | begins with ~
       ROLE=client                             | a CLIENT node serves nothing
       """)
@@ -169,6 +172,18 @@ class NodeSettingsTest {
 
     assertThat(run()).contains(message).doesNotContain("s3cret");
     assertThat(options).isNull();
+  }
+
+  /** The names are looked up in this process, of which a test can rely only on the system properties. */
+  @Test
+  void theVariableOfAFlagMayNameAnotherVariable() {
+    environment.putAll(Map.of("BOROUGH_DATA", "${user.home}/d", "BOROUGH_ADVERTISED_HOST", "${os.arch}.borough",
+        "BOROUGH_PORT", "${NOT_SET:-7001}"));
+
+    assertThat(run()).isEmpty();
+    assertThat(options.getDataDir()).isEqualTo(System.getProperty("user.home") + "/d");
+    assertThat(options.getAdvertisedHost()).isEqualTo(System.getProperty("os.arch") + ".borough");
+    assertThat(options.getPort()).isEqualTo(7001);
   }
 
   /** A node that has run with this variable has its data in the folder whose name ends with the line end. */
