@@ -39,7 +39,7 @@ public interface Borough {
    * @return a node that was not started
    * @throws IllegalArgumentException when two options do not fit each other; the message names them
    * @throws io.borough.error.RejectedException {@code PROVIDER_MISSING} when the role is DATA and borough-verticles is
-   *     not on the class path
+   *     not on the class path; {@code UNSUPPORTED} with a Vert.x before 5.1 or a Jackson before 2.16
    */
   static Borough create(Vertx vertx, BoroughOptions options) {
     return BoroughFactory.create(vertx, options);
@@ -51,7 +51,8 @@ public interface Borough {
    * @param options the node's settings; copied
    * @return a node that was not started
    * @throws IllegalArgumentException when two options do not fit each other; the message names them
-   * @throws io.borough.error.RejectedException {@code PROVIDER_MISSING} when borough-verticles is not on the class path
+   * @throws io.borough.error.RejectedException {@code PROVIDER_MISSING} when borough-verticles is not on the class
+   *     path; {@code UNSUPPORTED} with a Vert.x before 5.1 or a Jackson before 2.16
    */
   static Borough create(BoroughOptions options) {
     return BoroughFactory.create(options);

@@ -20,6 +20,7 @@ public final class BoroughFactory {
 
   public static Borough create(Vertx vertx, BoroughOptions options) {
     Objects.requireNonNull(vertx, "vertx");
+    LibraryVersions.check();
     BoroughOptions own = new BoroughOptions(options).validate();
     if (own.getRole() == Role.CLIENT) {
       return new ClientNode(ClientNode.VertxSource.given(vertx), own);
@@ -28,6 +29,7 @@ public final class BoroughFactory {
   }
 
   public static Borough create(BoroughOptions options) {
+    LibraryVersions.check();
     BoroughOptions own = new BoroughOptions(options).validate();
     if (own.getRole() == Role.CLIENT && SocketConfig.isWanted(own, true)) {
       return new ClientNode(new OwnPlainVertx(), own);
