@@ -13,6 +13,8 @@ import com.fasterxml.jackson.databind.ObjectWriter;
 import com.fasterxml.jackson.databind.SerializationFeature;
 import com.fasterxml.jackson.databind.SerializerProvider;
 import com.fasterxml.jackson.databind.jsontype.TypeSerializer;
+import com.fasterxml.jackson.databind.ser.impl.TypeWrappedSerializer;
+import com.fasterxml.jackson.databind.util.LRUMap;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
@@ -37,6 +39,20 @@ final class JacksonObjects {
       .filter(feature -> feature.name().equals("FAIL_ON_ORDER_MAP_BY_INCOMPARABLE_KEY"))
       .toArray(SerializationFeature[]::new);
 
+  /** Jackson keeps no serializers of a class under another declared type, and finding one takes reflection. */
+  private static final LRUMap<Usage, JsonSerializer<Object>> SERIALIZERS = new LRUMap<>(64, 2_000);
+
+  /** A class whose objects are written where a type is declared. */
+  private record Usage(ObjectMapper mapper, JavaType declared, Class<?> actual) {
+    JsonSerializer<Object> serializer(SerializerProvider provider) throws IOException {
+      JavaType type = !declared.hasGenericTypes() ? provider.constructType(actual)
+          : declared.isArrayType() ? declared : provider.constructSpecializedType(declared, actual);
+      JsonSerializer<Object> serializer = provider.findPrimaryPropertySerializer(type, null);
+      TypeSerializer marks = provider.findTypeSerializer(declared.isJavaLangObject() ? type : declared);
+      return marks == null ? serializer : new TypeWrappedSerializer(marks, serializer);
+    }
+  }
+
   private JacksonObjects() {}
 
   /** Writes an object as it is stored: as its own class, with decimals as numbers. */
@@ -56,8 +72,8 @@ final class JacksonObjects {
    */
   static byte[] toSent(Object value, Type type, boolean sorted) {
     ObjectMapper mapper = JsonMappers.current();
-    Declared declared = new Declared(value, mapper.constructType(type));
-    ObjectWriter writer = DecimalsAsText.enable(mapper.writer(), declared.type())
+    Declared declared = new Declared(value, new Usage(mapper, mapper.constructType(type), value.getClass()));
+    ObjectWriter writer = DecimalsAsText.enable(mapper.writer(), declared.usage().declared())
         .without(SerializationFeature.INDENT_OUTPUT);
     try {
       byte[] text = sorted ? sorted(writer, declared) : null;
@@ -131,18 +147,15 @@ final class JacksonObjects {
    * marks that its reader expects. Jackson's writer for a declared type would omit the fields of subclasses, and its
    * writer for an object the marks of a list's elements.
    */
-  private record Declared(Object value, JavaType type) implements JsonSerializable {
+  private record Declared(Object value, Usage usage) implements JsonSerializable {
     @Override
     public void serialize(JsonGenerator json, SerializerProvider provider) throws IOException {
-      JavaType actual = !type.hasGenericTypes() ? provider.constructType(value.getClass())
-          : type.isArrayType() ? type : provider.constructSpecializedType(type, value.getClass());
-      JsonSerializer<Object> serializer = provider.findPrimaryPropertySerializer(actual, null);
-      TypeSerializer marks = provider.findTypeSerializer(type.isJavaLangObject() ? actual : type);
-      if (marks == null) {
-        serializer.serialize(value, json, provider);
-      } else {
-        serializer.serializeWithType(value, json, provider, marks);
+      JsonSerializer<Object> serializer = SERIALIZERS.get(usage);
+      if (serializer == null) {
+        serializer = usage.serializer(provider);
+        SERIALIZERS.put(usage, serializer);
       }
+      serializer.serialize(value, json, provider);
     }
 
     @Override
