@@ -20,11 +20,12 @@ public abstract class RequestVerticle extends VerticleBase {
    * partition. The reply is sent when the future completes. A write is committed before the reply when the handler
    * waited for the write.
    *
-   * <p>A {@link io.borough.error.HandlerException} is an answer, which reaches the caller as it is. When the future
-   * fails with anything else, or this method throws it, the caller gets {@code HANDLER_FAILED} with the failure's
-   * message; so it does for any other BoroughException, because its code describes a call of the handler. Writes made
-   * before the failure stay. The node counts each failure but a HandlerException, and logs at most ten a second with
-   * their stack traces.
+   * <p>A {@link io.borough.error.HandlerException} is an answer, which reaches the caller as it is. So is a {@link
+   * io.borough.error.RejectedException} that the handler makes, which tells the caller that nothing was written. When
+   * the future fails with anything else, or this method throws it, the caller gets {@code HANDLER_FAILED} with the
+   * failure's message; so it does for the failure of a call that the handler has made, because its code describes that
+   * call. Writes made before the failure stay. The node counts each failure but an answer, and logs at most ten a
+   * second with their stack traces.
    *
    * <p>At the deadline of a request its caller gets {@code TIMEOUT}. A handler that was not called by then is not
    * called. One second after the deadline the request no longer counts as open, its streams are reset, and a reply is

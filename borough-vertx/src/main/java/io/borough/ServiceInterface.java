@@ -95,7 +95,7 @@ final class ServiceInterface {
    */
   static ServiceInterface of(Class<?> type) {
     if (type == null) {
-      throw ErrorCode.INVALID_ARGUMENT.failure("the service's interface is null");
+      throw Failures.received(ErrorCode.INVALID_ARGUMENT.failure("the service's interface is null"));
     }
     return INTERFACES.get(type);
   }
@@ -237,7 +237,7 @@ final class ServiceInterface {
   }
 
   private RuntimeException refused(String why) {
-    return ErrorCode.INVALID_ARGUMENT.failure(type.getName() + " cannot be a service: it " + why);
+    return Failures.received(ErrorCode.INVALID_ARGUMENT.failure(type.getName() + " cannot be a service: it " + why));
   }
 
   /**
@@ -332,8 +332,8 @@ final class ServiceInterface {
     } catch (RejectedException e) {
       return Future.failedFuture(e);
     } catch (RuntimeException e) { // whatever Jackson or an argument's method throws
-      return Future.failedFuture(ErrorCode.INVALID_ARGUMENT.failure(
-          "the arguments of " + operation.method().getName() + " have no JSON form: " + Failures.messageOf(e), e));
+      return Future.failedFuture(Failures.received(ErrorCode.INVALID_ARGUMENT.failure(
+          "the arguments of " + operation.method().getName() + " have no JSON form: " + Failures.messageOf(e), e)));
     }
     request.headers().set(ServiceActor.METHOD, operation.method().getName());
     Future<Payload> reply = operation.shared()

@@ -36,7 +36,7 @@ public final class Failures {
     if (cause instanceof ReplyException reply) {
       ErrorCode code = codeOf(reply);
       return code == ErrorCode.HANDLER_REFUSED ? HandlerException.ofReply(messageOf(reply), reply)
-          : because(reply, code);
+          : received(because(reply, code));
     }
     if ((cause instanceof CompletionException || cause instanceof ExecutionException) && cause.getCause() != null) {
       return of(cause.getCause());
@@ -45,6 +45,17 @@ public final class Failures {
       return because(cause, ErrorCode.INVALID_ARGUMENT);
     }
     return because(cause, ErrorCode.INTERNAL);
+  }
+
+  /**
+   * Returns a failure as a call to Borough reports it to the application. For nodes, not for applications: every
+   * rejection passes here before it leaves the API.
+   *
+   * @param failure not null
+   * @return for a rejection one that {@link RejectedException#isReceived}; any other failure as it is
+   */
+  public static BoroughException received(BoroughException failure) {
+    return failure instanceof RejectedException made && !made.isReceived() ? new RejectedException(made) : failure;
   }
 
   /**

@@ -16,23 +16,47 @@ public final class RejectedException extends BoroughException {
 
   private final long currentRevision;
   private final byte[] storedBody; // null without one
+  private final boolean received;
 
   RejectedException(ErrorCode code, String message, Throwable cause) {
     super(code, message, cause);
     this.currentRevision = NOT_KNOWN;
     this.storedBody = null;
+    this.received = false;
   }
 
   RejectedException(ErrorCode code, String message, long currentRevision) {
     super(code, message, null);
     this.currentRevision = currentRevision;
     this.storedBody = null;
+    this.received = false;
   }
 
   private RejectedException(String message, Buffer storedBody) {
     super(ErrorCode.REPLY_HAD_STREAMS, message, null);
     this.currentRevision = NOT_KNOWN;
     this.storedBody = storedBody.getBytes();
+    this.received = true;
+  }
+
+  /** Copies a rejection as one that {@link #isReceived}. */
+  RejectedException(RejectedException made) {
+    super(made.code(), made.getMessage(), made.getCause());
+    this.currentRevision = made.currentRevision;
+    this.storedBody = made.storedBody;
+    this.received = true;
+  }
+
+  /**
+   * Returns whether a call to Borough has failed with this exception. A request handler that lets it pass has not
+   * answered: its caller gets {@code HANDLER_FAILED}, because the handler may have written before. A rejection that the
+   * handler makes itself reaches the caller as it is.
+   *
+   * @return false for an exception that the application has made by {@link ErrorCode#failure(String)} or {@link
+   *     ErrorCode#mismatch}
+   */
+  public boolean isReceived() {
+    return received;
   }
 
   /**

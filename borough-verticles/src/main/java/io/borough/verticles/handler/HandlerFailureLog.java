@@ -23,7 +23,7 @@ final class HandlerFailureLog {
 
   /** Records that a handler threw, or that its future failed. */
   void failed(OpenRequest request, Throwable cause) {
-    if (Refusals.isAnswer(cause)) {
+    if (Refusals.isAnswer(cause) || Refusals.isOwnRejection(cause)) {
       return; // the handler's reply, not a failure
     }
     failures.increment();

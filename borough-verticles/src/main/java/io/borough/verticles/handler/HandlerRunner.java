@@ -7,6 +7,7 @@ import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.error.Failures;
 import io.borough.error.HandlerException;
+import io.borough.error.RejectedException;
 import io.borough.impl.client.ClientRuntime;
 import io.borough.impl.client.PayloadStreams;
 import io.borough.impl.client.ReceivedCall;
@@ -182,8 +183,9 @@ final class HandlerRunner {
       streams.abandonAfterSent(); // resets unread streams of the request after the reply was sent
     } catch (RuntimeException e) { // the caller must receive a failure
       streams.abandon();
-      failureLog.failed(request, e);
-      fail(request, e);
+      Throwable unsendable = e instanceof BoroughException known ? Failures.received(known) : e; // no answer
+      failureLog.failed(request, unsendable);
+      fail(request, unsendable);
     }
   }
 
@@ -194,6 +196,8 @@ final class HandlerRunner {
   private static void fail(OpenRequest request, Throwable cause) {
     if (Refusals.isAnswer(cause)) {
       Refusals.send(request.inbound(), request.message(), (HandlerException) cause, ErrorCode.HANDLER_FAILED);
+    } else if (Refusals.isOwnRejection(cause)) {
+      request.inbound().fail((RejectedException) cause);
     } else {
       request.inbound().fail(ErrorCode.HANDLER_FAILED.failure(Failures.messageOf(cause), cause));
     }

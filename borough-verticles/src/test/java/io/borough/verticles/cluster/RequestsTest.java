@@ -179,7 +179,7 @@ class RequestsTest {
       assertThat(failure(node.request(name(), ask("throw", null))).code()).isEqualTo(ErrorCode.HANDLER_FAILED);
       assertThat(failure(node.request(name(), ask("unavailable", null))).code()).isEqualTo(ErrorCode.HANDLER_FAILED);
       BoroughException rejected = failure(node.request(name(), ask("reject", null)));
-      assertThat(rejected.code()).isEqualTo(ErrorCode.HANDLER_FAILED); // it would speak of the caller's own arguments
+      assertThat(rejected.code()).isEqualTo(ErrorCode.INVALID_ARGUMENT); // the handler has made it
       assertThat(rejected).hasMessageContaining("not this");
     }
   }

@@ -69,7 +69,7 @@ final class BlobClient {
 
   private static Buffer idOf(Buffer head) {
     if (head.length() != HEAD_BYTES || head.getByte(0) != FORMAT) {
-      throw ErrorCode.INVALID_ARGUMENT.failure("the key has a value that is no blob");
+      throw Failures.received(ErrorCode.INVALID_ARGUMENT.failure("the key has a value that is no blob"));
     }
     return head.getBuffer(1, 17);
   }

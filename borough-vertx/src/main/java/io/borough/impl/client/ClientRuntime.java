@@ -142,7 +142,7 @@ public final class ClientRuntime {
     OpenState now = state;
     if (now == null) {
       throw stopped ? ErrorCode.STOPPED.failure("the node has stopped")
-          : ErrorCode.NOT_STARTED.failure("the node was not started");
+          : Failures.received(ErrorCode.NOT_STARTED.failure("the node was not started"));
     }
     return now;
   }
@@ -245,8 +245,8 @@ public final class ClientRuntime {
   /** Returns a failed future, on the caller's context while the node is open. */
   <T> Future<T> failed(BoroughException failure) {
     OpenState now = state;
-    return now == null ? Future.failedFuture(failure)
-        : CallerContext.failed(now.vertx(), failure);
+    BoroughException received = Failures.received(failure);
+    return now == null ? Future.failedFuture(received) : CallerContext.failed(now.vertx(), received);
   }
 
   ClientSessions clientSessions() {

@@ -221,7 +221,8 @@ final class FollowingStream<T, C extends Comparable<? super C>> implements Subsc
     } else if (answer.failed()) {
       lost(answer.cause());
     } else if (next == null) {
-      stop(ErrorCode.INVALID_ARGUMENT.failure("the function that asks for the stream returned none"));
+      stop(Failures.received(
+          ErrorCode.INVALID_ARGUMENT.failure("the function that asks for the stream returned none")));
     } else {
       subscribed = true;
       subscribedNanos = System.nanoTime();

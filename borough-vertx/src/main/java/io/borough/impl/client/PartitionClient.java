@@ -15,6 +15,7 @@ import io.borough.WriteBatch;
 import io.borough.codec.Codec;
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
+import io.borough.error.Failures;
 import io.borough.impl.command.Command;
 import io.borough.impl.message.Ack;
 import io.borough.impl.message.MembershipMessages.LeaderHint;
@@ -344,7 +345,7 @@ public final class PartitionClient implements Partition {
 
   ScanPages pages(ScanOptions options, boolean hold) {
     if (options == null) {
-      throw ErrorCode.INVALID_ARGUMENT.failure("the options are null");
+      throw Failures.received(ErrorCode.INVALID_ARGUMENT.failure("the options are null"));
     }
     return new ScanPages(node, name, new ScanOptions(options), hold, timeoutMs);
   }

@@ -1,6 +1,7 @@
 package io.borough.impl.client;
 
 import io.borough.Payload;
+import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.error.Failures;
 import io.borough.impl.message.HandlerMessages.HandlerRefusal;
@@ -64,11 +65,11 @@ final class RequestClient {
     String named = options.getRequestId();
     Buffer requestId = named.isEmpty() ? nextId() : Buffer.buffer(named);
     if (!named.isEmpty() && !RequestIds.isValid(named)) {
-      return CallerContext.failed(vertx, ErrorCode.INVALID_ARGUMENT.failure(
+      return failed(ErrorCode.INVALID_ARGUMENT.failure(
           "requestId: more than " + RequestIds.MAX_BYTES + " bytes, or with control characters"));
     }
     if (options.isRead() && !hasTurns.test(partition)) {
-      return CallerContext.failed(vertx, ErrorCode.NO_HANDLER.failure(
+      return failed(ErrorCode.NO_HANDLER.failure(
           "no node has actors for partition " + partition + ", and only actors answer reads; " + patterns.get()));
     }
     Payload sent = headed(payload == null ? Payload.of(null) : payload, options);
@@ -78,8 +79,12 @@ final class RequestClient {
         .map(answer -> sending.received(answer.busId(), answer.reply()))
         .recover(failure -> {
           sending.end();
-          return CallerContext.failed(vertx, Failures.of(failure));
+          return failed(Failures.of(failure));
         });
+  }
+
+  private Future<Payload> failed(BoroughException failure) {
+    return CallerContext.failed(vertx, Failures.received(failure));
   }
 
   private RetryPolicy policy(String partition, RequestOptions options) {

@@ -264,7 +264,7 @@ final class RoutedCall<R extends WireMessage> implements WaitingCalls.Waiter {
     router.asking.remove(this);
     boolean open = unknown != null && kind.changes() && !kind.settles(failure);
     try {
-      promise.tryFail(open ? unknown : failure);
+      promise.tryFail(open ? unknown : Failures.received(failure));
     } catch (RejectedExecutionException e) {
       return; // the caller's verticle is undeployed and its context takes no tasks
     }

@@ -3,6 +3,7 @@ package io.borough.impl.client;
 import io.borough.Entry;
 import io.borough.EntryIterator;
 import io.borough.error.ErrorCode;
+import io.borough.error.Failures;
 import io.borough.impl.message.StorageMessages.ScanEntry;
 import io.borough.impl.message.StorageMessages.ScanPage;
 import io.borough.impl.transport.CallerContext;
@@ -49,7 +50,7 @@ final class ScanIterator implements EntryIterator {
 
   private void ask(Promise<Entry> promise) {
     if (waiting != null) {
-      promise.fail(ErrorCode.ITERATOR_BUSY.failure("an earlier call is open"));
+      promise.fail(Failures.received(ErrorCode.ITERATOR_BUSY.failure("an earlier call is open")));
     } else if (failure != null) {
       promise.fail(failure);
       failure = null;
@@ -57,7 +58,7 @@ final class ScanIterator implements EntryIterator {
       promise.fail(ErrorCode.SCAN_EXPIRED.failure("the iterator was closed"));
     } else if (seekRefused) {
       end();
-      promise.fail(ErrorCode.INVALID_ARGUMENT.failure("seek: the key is null"));
+      promise.fail(Failures.received(ErrorCode.INVALID_ARGUMENT.failure("seek: the key is null")));
     } else {
       waiting = promise;
       give();

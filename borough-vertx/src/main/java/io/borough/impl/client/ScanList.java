@@ -4,6 +4,7 @@ import io.borough.Entry;
 import io.borough.EntryStream;
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
+import io.borough.error.Failures;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.util.ArrayList;
@@ -47,8 +48,8 @@ final class ScanList {
     BoroughException tooLarge = limits.ofBatch(bytes);
     if (tooLarge == null || entries.isEmpty()) { // the largest entry is no batch
       entries.add(entry);
-    } else if (read.tryFail(ErrorCode.BATCH_TOO_LARGE.failure(
-        "the entries of a list are larger together than maxBatchBytes: set a limit, or read a scan"))) {
+    } else if (read.tryFail(Failures.received(ErrorCode.BATCH_TOO_LARGE.failure(
+        "the entries of a list are larger together than maxBatchBytes: set a limit, or read a scan")))) {
       scan.close();
     }
   }

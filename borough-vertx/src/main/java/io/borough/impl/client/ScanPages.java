@@ -102,7 +102,7 @@ final class ScanPages implements PageSource {
     KeyRange range = options.getRange();
     BoroughException bad = node.limits().ofRange(range);
     if (bad != null) {
-      return Future.failedFuture(bad);
+      return Future.failedFuture(Failures.received(bad));
     }
     if (range.isEmpty() || options.getLimit() == 0) {
       return Future.succeededFuture(NOTHING);
@@ -150,7 +150,7 @@ final class ScanPages implements PageSource {
       case TIMEOUT -> noPageInTime();
       case CONNECTION_LOST, NODE_UNREACHABLE ->
           ErrorCode.SCAN_EXPIRED.failure("the connection to the node with the scan's snapshot was lost");
-      default -> failure;
+      default -> Failures.received(failure);
     };
   }
 

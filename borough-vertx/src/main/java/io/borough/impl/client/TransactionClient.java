@@ -7,6 +7,7 @@ import io.borough.ScanOptions;
 import io.borough.Transaction;
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
+import io.borough.error.Failures;
 import io.borough.impl.command.Command;
 import io.borough.impl.command.CommandView;
 import io.borough.impl.command.RangeCondition;
@@ -99,8 +100,8 @@ final class TransactionClient implements Transaction {
         newest = Math.max(newest, entry.revision());
         if (++scannedEntries > RangeCondition.MAX_ENTRIES) {
           stream.close();
-          promise.tryFail(ErrorCode.BATCH_TOO_LARGE.failure(
-              "a transaction lists at most " + RangeCondition.MAX_ENTRIES + " entries"));
+          promise.tryFail(Failures.received(ErrorCode.BATCH_TOO_LARGE.failure(
+              "a transaction lists at most " + RangeCondition.MAX_ENTRIES + " entries")));
         } else if (!own.decides(entry.key())) {
           found.add(entry);
           if (found.size() == limit) {
@@ -157,7 +158,7 @@ final class TransactionClient implements Transaction {
 
   private Transaction noted(Runnable write) {
     if (over) {
-      throw ErrorCode.TURN_OVER.failure("the transaction has ended");
+      throw Failures.received(ErrorCode.TURN_OVER.failure("the transaction has ended"));
     }
     if (batch.refusal() == null) {
       write.run();

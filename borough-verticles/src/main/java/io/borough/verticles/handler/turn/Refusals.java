@@ -2,6 +2,7 @@ package io.borough.verticles.handler.turn;
 
 import io.borough.error.ErrorCode;
 import io.borough.error.HandlerException;
+import io.borough.error.RejectedException;
 import io.borough.impl.message.HandlerMessages.HandlerRefusal;
 import io.borough.impl.message.HandlerMessages.HandlerRequest;
 import io.borough.impl.transport.Inbound;
@@ -13,6 +14,11 @@ public final class Refusals {
   /** Returns whether a failure is the answer of the handler or actor itself, and not of another one that it asked. */
   public static boolean isAnswer(Throwable failure) {
     return failure instanceof HandlerException refusal && !refusal.isReceived();
+  }
+
+  /** Returns whether a failure is a rejection that the application has made: a request handler may answer by one. */
+  public static boolean isOwnRejection(Throwable failure) {
+    return failure instanceof RejectedException rejection && !rejection.isReceived();
   }
 
   /**
