@@ -1,0 +1,63 @@
+package io.borough.verticles.release;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+
+/** Lines of text, grouped by their subjects. A file has each subject on a line, and its facts indented below it. */
+final class Facts {
+  private static final String INDENT = "  ";
+
+  private final Map<String, Set<String>> bySubject = new LinkedHashMap<>();
+
+  static Facts read(Path file) throws IOException {
+    Facts facts = new Facts();
+    String subject = null;
+    for (String line : Files.readAllLines(file)) {
+      if (line.startsWith(INDENT)) {
+        facts.add(subject, line);
+      } else {
+        subject = line;
+      }
+    }
+    if (facts.bySubject.isEmpty()) {
+      throw new IOException(file + " has no facts");
+    }
+    return facts;
+  }
+
+  void write(Path file) throws IOException {
+    StringBuilder text = new StringBuilder();
+    bySubject.forEach((subject, facts) -> {
+      text.append(subject).append('\n');
+      facts.forEach(fact -> text.append(INDENT).append(fact).append('\n'));
+    });
+    Files.writeString(file, text);
+  }
+
+  void add(String subject, String fact) {
+    bySubject.computeIfAbsent(subject, any -> new TreeSet<>()).add(fact.strip().replace("\n", "\\n"));
+  }
+
+  Set<String> subjects() {
+    return bySubject.keySet();
+  }
+
+  Set<String> of(String subject) {
+    return bySubject.getOrDefault(subject, Set.of());
+  }
+
+  /** Returns each of these facts that the others lack, with its subject. */
+  List<String> missingFrom(Facts others) {
+    List<String> missing = new ArrayList<>();
+    bySubject.forEach((subject, facts) -> facts.stream().filter(fact -> !others.of(subject).contains(fact))
+        .forEach(fact -> missing.add(subject + ": " + fact)));
+    return missing;
+  }
+}

@@ -1,0 +1,121 @@
+package io.borough.verticles.release;
+
+import java.io.File;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+
+/**
+ * Records the release whose jars are on the class path. The argument is the release's folder, which has three files:
+ * {@code Program.java} ({@link ReleasedProgram}), {@code requests.txt} and {@code commands.txt} ({@link GatewayFacts}).
+ *
+ * <p>It adds the compiled program, the data folders that the program leaves when its process is halted, and the facts
+ * that the tests compare. A reply is stored for minutes only, so a second data folder is written under the command
+ * {@code faketime}, with a clock that is centuries ahead. The clock of a log never goes back, so that folder's reply is
+ * as young as at the halt whenever a test opens it.
+ */
+public final class RecordRelease {
+  /** Without the variable, the JVM's timed waits return at once. */
+  private static final List<String> CLOCK_AHEAD =
+      List.of("env", "FAKETIME_FORCE_MONOTONIC_FIX=0", "faketime", "-m", "--exclude-monotonic", "2200-01-01 00:00:00");
+
+  private static final long WRITE_MINUTES = 5;
+
+  private RecordRelease() {}
+
+  /** Records a release, and ends the process. */
+  public static void main(String[] arguments) throws Exception {
+    Release release = new Release(Path.of(arguments[0]).toAbsolutePath());
+    Path work = Files.createTempDirectory("release-");
+    try {
+      record(release, work);
+    } finally {
+      try (Stream<Path> paths = Files.walk(work)) {
+        paths.sorted(Comparator.reverseOrder()).map(Path::toFile).forEach(File::delete);
+      }
+    }
+    System.exit(0); // the release may have left threads
+  }
+
+  private static void record(Release release, Path work) throws Exception {
+    ApiFacts.signatures(false).write(release.file("api.txt"));
+    ApiFacts.errorCodes().write(release.file("errors.txt"));
+    OptionFacts.accepted().write(release.file("options.txt"));
+    FlagFacts.offered(CommandRunner.FORKED).write(release.file("flags.txt"));
+    Zips.pack(ReleasedProgram.compile(release, work.resolve("classes")), release.file("program.jar"));
+    try (ReleasedProgram program = new ReleasedProgram(release.file("program.jar"))) {
+      program.values().write(release.file("values.txt"));
+      writeFolder(release, work.resolve("writing-data"), "data.zip", List.of(), "writeFirst", "writeLast");
+      program.start(Zips.unpack(release.file("data.zip"), work.resolve("data")));
+      program.read("read").write(release.file("data.txt"));
+      GatewayFacts gateway = program.gateway();
+      gateway.responses(release.script("requests.txt")).write(release.file("responses.txt"));
+      gateway.outputs(CommandRunner.FORKED, release.script("commands.txt")).write(release.file("outputs.txt"));
+      gateway.metrics().write(release.file("metrics.txt"));
+      program.stop();
+      if (program.storesReplies()) {
+        writeFolder(release, work.resolve("writing-reply"), "reply.zip", CLOCK_AHEAD, "writeReply");
+        program.start(Zips.unpack(release.file("reply.zip"), work.resolve("reply")));
+        program.read("readReply").write(release.file("reply.txt"));
+      }
+    }
+  }
+
+  private static void writeFolder(Release release, Path work, String archive, List<String> launcher, String... methods)
+      throws IOException, InterruptedException {
+    List<String> command = new ArrayList<>(launcher);
+    command.addAll(CommandRunner.java());
+    command.addAll(List.of("-Djava.io.tmpdir=" + work, Writer.class.getName(), release.file("program.jar").toString()));
+    command.addAll(List.of(methods));
+    Process writer = new ProcessBuilder(command).directory(Files.createDirectories(work).toFile()).inheritIO().start();
+    if (!writer.waitFor(WRITE_MINUTES, TimeUnit.MINUTES) || writer.exitValue() != 0) {
+      writer.descendants().forEach(ProcessHandle::destroyForcibly);
+      writer.destroyForcibly();
+      throw new IllegalStateException("the program did not write " + archive);
+    }
+    Path data = work.resolve(Writer.DATA);
+    if (release.facts("flags.txt").subjects().contains("borough adopt")) { // a node refuses a copy of its folder
+      List<String> adopt = List.of("adopt", "--always", "--data", data.toString());
+      if (CommandRunner.FORKED.run(Map.of(), adopt).exitCode() != 0) {
+        throw new IllegalStateException("the folder for " + archive + " was not adopted");
+      }
+    }
+    try (Stream<Path> files = Files.walk(data)) {
+      for (Path file : files.toList()) {
+        if (file.getFileName().toString().matches("LOG(\\.old\\..*)?")) {
+          Files.delete(file); // RocksDB's log for people, which describes the machine and is never read
+        }
+      }
+    }
+    Zips.pack(data, release.file(archive));
+  }
+
+  /** The process that writes a data folder. */
+  static final class Writer {
+    static final Path DATA = Path.of("data");
+
+    private Writer() {}
+
+    /** Starts the node of a program's jar once for each method that follows, and halts right after the last method. */
+    public static void main(String[] arguments) {
+      try {
+        ReleasedProgram program = new ReleasedProgram(Path.of(arguments[0]));
+        for (String method : List.of(arguments).subList(1, arguments.length)) {
+          program.stop();
+          program.start(DATA);
+          program.write(method);
+        }
+        Runtime.getRuntime().halt(0); // as a kill: nothing is flushed or closed
+      } catch (Exception | AssertionError e) {
+        e.printStackTrace();
+        Runtime.getRuntime().halt(1);
+      }
+    }
+  }
+}

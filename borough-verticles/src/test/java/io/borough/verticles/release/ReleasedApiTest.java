@@ -1,0 +1,92 @@
+package io.borough.verticles.release;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.borough.testing.UnitTest;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** This build offers what each release offered. A failure is corrected in the product, never in a record. */
+@UnitTest
+class ReleasedApiTest {
+  private static final String RELEASES = "io.borough.verticles.release.Release#all";
+
+  private static Facts signatures;
+  private static Facts flags;
+
+  @BeforeAll
+  static void describeThisBuild() throws Exception {
+    signatures = ApiFacts.signatures(true);
+    flags = FlagFacts.offered(CommandRunner.IN_PROCESS);
+  }
+
+  @Test
+  void noReleaseHasLostItsRecord() throws IOException {
+    assertThat(Release.all()).map(Release::toString).contains("level-0", "level-8");
+  }
+
+  @ParameterizedTest
+  @MethodSource(RELEASES)
+  void everyTypeAndMemberHasItsSignature(Release release) throws IOException {
+    assertThat(release.facts("api.txt").missingFrom(signatures))
+        .filteredOn(fact -> !fact.contains(": " + ApiFacts.REQUIRES)).isEmpty();
+  }
+
+  /** An application's codec, actor, decorator or test double would not compile. A new method needs a default. */
+  @ParameterizedTest
+  @MethodSource(RELEASES)
+  void noTypeRequiresAnotherMethodOfItsImplementations(Release release) throws IOException {
+    assertThat(newRequirements(release.facts("api.txt"), signatures, ApiFacts.REQUIRES)).isEmpty();
+  }
+
+  @ParameterizedTest
+  @MethodSource(RELEASES)
+  void everyErrorCodeHasItsNumberAndItsException(Release release) throws IOException {
+    assertThat(release.facts("errors.txt").missingFrom(ApiFacts.errorCodes())).isEmpty();
+  }
+
+  @ParameterizedTest
+  @MethodSource(RELEASES)
+  void everyOptionHasItsNameAndItsWholeRange(Release release) throws IOException, ReflectiveOperationException {
+    assertThat(OptionFacts.refused(release.facts("options.txt"))).isEmpty();
+  }
+
+  @ParameterizedTest
+  @MethodSource(RELEASES)
+  void everyCommandHasItsFlagsAndRequiresNoOthers(Release release) throws IOException {
+    Facts recorded = release.facts("flags.txt");
+    assertThat(recorded.missingFrom(flags)).filteredOn(fact -> !fact.contains(": " + FlagFacts.REQUIRES)).isEmpty();
+    assertThat(newRequirements(recorded, flags, FlagFacts.REQUIRES)).isEmpty();
+  }
+
+  @ParameterizedTest
+  @MethodSource(RELEASES)
+  void theProgramLinksAsABinary(Release release) throws Exception {
+    assertValues(release, release.file("program.jar"));
+  }
+
+  @ParameterizedTest
+  @MethodSource(RELEASES)
+  void theProgramCompilesFromItsSource(Release release, @TempDir Path classes) throws Exception {
+    assertValues(release, ReleasedProgram.compile(release, classes));
+  }
+
+  private static void assertValues(Release release, Path classes) throws Exception {
+    try (ReleasedProgram program = new ReleasedProgram(classes)) {
+      assertThat(release.facts("values.txt").missingFrom(program.values())).isEmpty();
+    }
+  }
+
+  /** Returns what this build requires for the subjects of a release, and the release did not. */
+  private static List<String> newRequirements(Facts recorded, Facts current, String prefix) {
+    return recorded.subjects().stream().flatMap(subject -> current.of(subject).stream()
+        .filter(fact -> fact.startsWith(prefix) && !recorded.of(subject).contains(fact))
+        .map(fact -> subject + ": " + fact)).toList();
+  }
+}

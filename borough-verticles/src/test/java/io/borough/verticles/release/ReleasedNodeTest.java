@@ -1,0 +1,67 @@
+package io.borough.verticles.release;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.SoftAssertions.assertSoftly;
+
+import io.borough.testing.NodeTest;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/**
+ * The binary of each release's program runs a node of this build, on a data folder that the release left when it was
+ * killed. A failure is corrected in the product, never in a record.
+ */
+@NodeTest
+class ReleasedNodeTest {
+  @TempDir
+  private Path folder;
+
+  static List<Release> releasesWithReplies() throws IOException {
+    return Release.all().stream().filter(release -> Files.exists(release.file("reply.zip"))).toList();
+  }
+
+  @ParameterizedTest
+  @MethodSource("io.borough.verticles.release.Release#all")
+  void theFolderOpensIntactAndRoutesCommandsAndMetricsAnswerAsInTheRelease(Release release) throws Exception {
+    try (ReleasedProgram program = new ReleasedProgram(release.file("program.jar"))) {
+      program.start(Zips.unpack(release.file("data.zip"), folder.resolve("data")));
+      Map<String, Facts> seen = new LinkedHashMap<>();
+      seen.put("data.txt", program.read("read"));
+      GatewayFacts gateway = program.gateway();
+      seen.put("responses.txt", gateway.responses(release.script("requests.txt")));
+      seen.put("outputs.txt", gateway.outputs(CommandRunner.IN_PROCESS, release.script("commands.txt")));
+      seen.put("metrics.txt", gateway.metrics());
+      Map<String, Facts> recorded = new LinkedHashMap<>();
+      for (String file : seen.keySet()) {
+        recorded.put(file, release.facts(file));
+      }
+      assertSoftly(softly -> seen.forEach((file, facts) -> softly.assertThat(recorded.get(file).missingFrom(facts))
+          .as(() -> file + "; this build has " + differences(recorded.get(file), facts)).isEmpty()));
+    }
+  }
+
+  /** A request that is sent again after an upgrade would take effect a second time. */
+  @ParameterizedTest
+  @MethodSource("releasesWithReplies")
+  void aStoredReplyIsReplayed(Release release) throws Exception {
+    try (ReleasedProgram program = new ReleasedProgram(release.file("program.jar"))) {
+      program.start(Zips.unpack(release.file("reply.zip"), folder.resolve("data")));
+      Facts recorded = release.facts("reply.txt");
+      Facts seen = program.read("readReply");
+      assertThat(recorded.missingFrom(seen)).as(() -> "this build has " + differences(recorded, seen)).isEmpty();
+    }
+  }
+
+  /** Returns what was seen of the subjects that lack a recorded fact. */
+  private static List<String> differences(Facts recorded, Facts seen) {
+    return recorded.subjects().stream().filter(subject -> !seen.of(subject).containsAll(recorded.of(subject)))
+        .map(subject -> "\n" + subject + ": " + seen.of(subject)).toList();
+  }
+}

@@ -1,0 +1,112 @@
+package io.borough.verticles.release;
+
+import io.borough.Borough;
+import io.borough.info.NodeInfo;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Method;
+import java.net.URL;
+import java.net.URLClassLoader;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.BiConsumer;
+import javax.tools.ToolProvider;
+
+/**
+ * The application that was written against a release, linked to the Borough on the class path.
+ *
+ * <p>It is the class {@code Program} of the release's folder, with these public static methods:
+ *
+ * <ul>
+ *   <li>{@code Borough start(String dataDir)} starts a single node with a gateway and handlers.
+ *   <li>{@code writeFirst(Borough)} writes what a stop will flush, {@code writeLast(Borough)} what only the log will
+ *       have, and {@code read(Borough, report)} reports both.
+ *   <li>{@code writeReply(Borough)} and {@code readReply(Borough, report)}, if the release stores replies.
+ *   <li>{@code values(report)} uses the part of the API that needs no node.
+ * </ul>
+ *
+ * <p>A report is a {@code BiConsumer<String, String>} of a subject and a fact.
+ */
+final class ReleasedProgram implements AutoCloseable {
+  private static final long WAIT_SECONDS = 60;
+
+  private final URLClassLoader loader;
+  private final Class<?> program;
+  private Borough node; // null unless it runs
+
+  /** Loads the program from a jar or a folder of classes. */
+  ReleasedProgram(Path classes) throws IOException, ClassNotFoundException {
+    loader = new URLClassLoader(new URL[] {classes.toUri().toURL()}, ReleasedProgram.class.getClassLoader());
+    program = loader.loadClass("Program");
+  }
+
+  /** Compiles the program of a release against the class path, into a folder, and returns the folder. */
+  static Path compile(Release release, Path classes) throws IOException {
+    ByteArrayOutputStream messages = new ByteArrayOutputStream();
+    int status = ToolProvider.getSystemJavaCompiler().run(null, messages, messages, "--release", "17", "-proc:none",
+        "-encoding", "UTF-8", "-cp", System.getProperty("java.class.path"),
+        "-d", Files.createDirectories(classes).toString(), release.file("Program.java").toString());
+    if (status != 0) {
+      throw new AssertionError(messages.toString(StandardCharsets.UTF_8));
+    }
+    return classes;
+  }
+
+  boolean storesReplies() {
+    return Arrays.stream(program.getMethods()).anyMatch(method -> method.getName().equals("writeReply"));
+  }
+
+  void start(Path data) throws ReflectiveOperationException {
+    node = (Borough) call("start", data.toString());
+  }
+
+  void stop() throws TimeoutException {
+    if (node != null) {
+      node.stop().await(WAIT_SECONDS, TimeUnit.SECONDS);
+      node = null;
+    }
+  }
+
+  void write(String method) throws ReflectiveOperationException {
+    call(method, node);
+  }
+
+  Facts read(String method) throws ReflectiveOperationException {
+    Facts facts = new Facts();
+    call(method, node, (BiConsumer<String, String>) facts::add);
+    return facts;
+  }
+
+  Facts values() throws ReflectiveOperationException {
+    Facts facts = new Facts();
+    call("values", (BiConsumer<String, String>) facts::add);
+    return facts;
+  }
+
+  GatewayFacts gateway() throws TimeoutException {
+    NodeInfo row = node.ring().await(WAIT_SECONDS, TimeUnit.SECONDS).nodes().get(0);
+    return new GatewayFacts(row.httpPort(), row.nodeId());
+  }
+
+  private Object call(String name, Object... arguments) throws ReflectiveOperationException {
+    Method method = Arrays.stream(program.getMethods()).filter(each -> each.getName().equals(name)).findFirst()
+        .orElseThrow(() -> new NoSuchMethodException("Program." + name));
+    try {
+      return method.invoke(null, arguments);
+    } catch (InvocationTargetException e) {
+      throw new AssertionError("Program." + name + " failed with " + e.getCause(), e.getCause());
+    }
+  }
+
+  @Override
+  public void close() throws IOException, TimeoutException {
+    try (loader) {
+      stop();
+    }
+  }
+}
