@@ -17,10 +17,13 @@ import io.borough.verticles.kit.ForkedNode;
 import io.borough.verticles.kit.PreviousBuild;
 import io.borough.verticles.kit.SteadyLoad;
 import io.vertx.core.buffer.Buffer;
+import java.io.File;
+import java.net.URISyntaxException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
@@ -36,57 +39,76 @@ class RollingUpgradeTest {
   @TempDir
   private Path folder;
 
-  /** As long as one node reads no newer formats, every node can go back to the previous build; after that none can. */
+  /**
+   * As long as one node reads no newer formats, every node can go back to the previous release. After that none can,
+   * unless this build has no further feature level.
+   */
   @Test
   @Timeout(value = 20, unit = TimeUnit.MINUTES)
-  void nodesOfTwoBuildsServeSideBySideUntilTheLevelRises() {
-    String previous = PreviousBuild.classPath();
-    try (ForkedCluster cluster = new ForkedCluster(folder)) {
-      List<ForkedNode> nodes = Stream.generate(cluster::make).limit(3).toList();
-      nodes.forEach(node -> node.running(previous));
-      cluster.start(nodes);
+  void nodesOfTwoBuildsServeSideBySideUntilTheLevelRises() throws URISyntaxException {
+    Path actors = Path.of(CountingActor.class.getProtectionDomain().getCodeSource().getLocation().toURI());
+    String previous = PreviousBuild.RELEASE.classPath() + File.pathSeparator + actors;
+    try (ForkedCluster cluster = new ForkedCluster(folder, "--actor", "counter/*=" + CountingActor.class.getName())) {
+      List<ForkedNode> nodes = start(cluster, previous);
       int level = nodes.get(0).api().ring().featureLevel();
       Borough client = cluster.client(new BoroughOptions());
-      try (SteadyLoad load = SteadyLoad.ofEntries(client)) {
+      MixedClusterCalls calls = new MixedClusterCalls(cluster, client);
+      try (SteadyLoad load = SteadyLoad.ofEntries(client).add("turn", calls::nextTurn)) {
+        BiConsumer<Integer, String> step = (index, classPath) -> {
+          restart(cluster, index, classPath, load);
+          calls.useEveryFeature();
+        };
         load.awaitServed(SERVED);
-        for (int upgraded : new int[] {0, 1}) {
-          restart(cluster, upgraded, null, load);
-        }
-        for (int restored : new int[] {0, 1}) {
-          restart(cluster, restored, previous, load);
-        }
-        for (int upgraded : new int[] {2, 1}) {
-          restart(cluster, upgraded, null, load);
-        }
+        calls.useEveryFeature();
+        List.of(0, 1).forEach(upgraded -> step.accept(upgraded, null));
+        List.of(0, 1).forEach(restored -> step.accept(restored, previous));
+        List.of(2, 1).forEach(upgraded -> step.accept(upgraded, null));
         assertThat(nodes.get(2).api().ring().featureLevel()).as("beside a node of the previous build").isEqualTo(level);
-        Partition partition = client.partition("expiring");
-        if (level == FeatureLevel.BASE) {
-          assertThatThrownBy(() -> putExpiring(partition)).hasMessageContaining("the cluster has level " + level)
-              .isInstanceOfSatisfying(RejectedException.class,
-                  e -> assertThat(e.code()).isEqualTo(ErrorCode.UNSUPPORTED));
-        }
-        restart(cluster, 0, null, load);
-        Awaitility.await().atMost(30, TimeUnit.SECONDS).until(() -> nodes.stream()
-            .allMatch(node -> node.api().ring().featureLevel() == FeatureLevel.NEWEST));
-        putExpiring(partition);
-        load.awaitServed(SERVED);
+        step.accept(0, null);
+        awaitNewestLevel(nodes);
         if (level < FeatureLevel.NEWEST) {
           refuseToReturn(nodes.get(1), previous);
           cluster.awaitSettled();
+          calls.useEveryFeature();
+        } else {
+          step.accept(1, previous);
         }
-        load.awaitServed(SERVED);
-        assertThat(load.failures()).as("of %d served", load.served()).isEmpty();
+        assertServedWithoutDamage(load, nodes);
       }
-      nodes.forEach(node -> assertThat(node.errors()).doesNotContain("this replica stops", "CORRUPT_DATA"));
     }
   }
 
-  /** Runs with any earlier build, also one whose nodes cannot run beside this build's. */
+  @Test
+  @Timeout(value = 20, unit = TimeUnit.MINUTES)
+  void aClusterRisesThroughEveryLevelWhenItsLastNodeIsUpgraded() {
+    String previous = PreviousBuild.WITHOUT_LEVELS.classPath();
+    try (ForkedCluster cluster = new ForkedCluster(folder)) {
+      List<ForkedNode> nodes = start(cluster, previous);
+      Borough client = cluster.client(new BoroughOptions());
+      try (SteadyLoad load = SteadyLoad.ofEntries(client)) {
+        load.awaitServed(SERVED);
+        List.of(2, 1).forEach(upgraded -> restart(cluster, upgraded, null, load));
+        Partition partition = client.partition("expiring");
+        assertThatThrownBy(() -> putExpiring(partition))
+            .hasMessageContaining("the cluster has level " + FeatureLevel.BASE).isInstanceOfSatisfying(
+                RejectedException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.UNSUPPORTED));
+        restart(cluster, 0, null, load);
+        awaitNewestLevel(nodes);
+        putExpiring(partition);
+        load.awaitServed(SERVED);
+        refuseToReturn(nodes.get(1), previous);
+        cluster.awaitSettled();
+        assertServedWithoutDamage(load, nodes);
+      }
+    }
+  }
+
+  /** The folder stays in place, unlike the recorded folders of {@code ReleasedNodeTest}. */
   @Test
   @Timeout(value = 20, unit = TimeUnit.MINUTES)
   void theFolderOfAnEarlierBuildOpensAndTakesTheNewFormats() {
     try (ForkedCluster cluster = new ForkedCluster(folder)) {
-      ForkedNode node = cluster.launch(cluster.make().running(PreviousBuild.classPath())).awaitReady();
+      ForkedNode node = cluster.launch(cluster.make().running(PreviousBuild.RELEASE.classPath())).awaitReady();
       assertThat(node.api().put("p", "stored", "1").status()).isEqualTo(204);
       node.stop();
       assertThat(node.launch().awaitReady().api().put("p", "logged", "2").status()).isEqualTo(204);
@@ -97,6 +119,24 @@ class RollingUpgradeTest {
     }
   }
 
+  private static List<ForkedNode> start(ForkedCluster cluster, String classPath) {
+    List<ForkedNode> nodes = Stream.generate(() -> cluster.make().running(classPath)).limit(3).toList();
+    cluster.start(nodes);
+    return nodes;
+  }
+
+  private static void awaitNewestLevel(List<ForkedNode> nodes) {
+    Awaitility.await().atMost(30, TimeUnit.SECONDS)
+        .until(() -> nodes.stream().allMatch(node -> node.api().ring().featureLevel() == FeatureLevel.NEWEST));
+  }
+
+  private static void assertServedWithoutDamage(SteadyLoad load, List<ForkedNode> nodes) {
+    load.awaitServed(SERVED);
+    assertThat(load.failures()).as("of %d served", load.served()).isEmpty();
+    nodes.forEach(node -> assertThat(node.errors())
+        .doesNotContain("this replica stops", "a replica differs", "CORRUPT_DATA"));
+  }
+
   private static void putExpiring(Partition partition) {
     Buffer key = Buffer.buffer("k");
     await(partition.put(key, key, Duration.ofHours(1)));
@@ -105,7 +145,7 @@ class RollingUpgradeTest {
   private static void refuseToReturn(ForkedNode node, String previous) {
     assertThat(node.stop()).isZero();
     assertThat(node.running(previous).launch().await()).as("a return to the previous build").isEqualTo(1);
-    assertThat(node.errors()).containsAnyOf("node.json has format 2, written by a newer version",
+    assertThat(node.errors()).containsAnyOf("written by a newer version",
         "the cluster has feature level " + FeatureLevel.NEWEST);
     node.running(null).launch().awaitReady();
   }

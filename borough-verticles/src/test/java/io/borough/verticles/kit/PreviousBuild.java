@@ -10,24 +10,32 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /**
- * The distribution of the build before this one, whose nodes must run beside this build's.
+ * The distribution of an earlier build, whose nodes must run beside this build's.
  *
- * <p>It is built from the repository's history and kept below {@code target}. The system property {@value #PROPERTY}
- * names the folder of a distribution that is built already. Thread: the test's.
+ * <p>It is built from the repository's history and kept below {@code target}, unless a system property names the folder
+ * of a distribution that is built already. Thread: the test's.
  */
-public final class PreviousBuild {
-  /** The last commit whose nodes know no feature level. */
-  public static final String COMMIT = "9eb0ca9";
+public enum PreviousBuild {
+  /** The newest release. */
+  RELEASE("f4286c65", "borough.previousBuild"),
 
-  private static final String PROPERTY = "borough.previousBuild";
+  /** The last commit whose nodes know no feature level, from which a cluster rises through every level. */
+  WITHOUT_LEVELS("9eb0ca9", "borough.buildWithoutLevels");
+
   private static final Path DISTRIBUTION = Path.of("borough-verticles", "target", "borough");
   private static final long BUILD_MINUTES = 10;
 
-  private PreviousBuild() {}
+  private final String commit;
+  private final String property;
+
+  PreviousBuild(String commit, String property) {
+    this.commit = commit;
+    this.property = property;
+  }
 
   /** Returns the class path of its nodes. The first call may take minutes, in which Maven builds it. */
-  public static String classPath() {
-    String given = System.getProperty(PROPERTY, "");
+  public String classPath() {
+    String given = System.getProperty(property, "");
     try (Stream<Path> libraries = Files.list((given.isEmpty() ? built() : Path.of(given)).resolve("lib"))) {
       List<String> jars = libraries.map(path -> path.toAbsolutePath().toString())
           .filter(path -> path.endsWith(".jar")).sorted().toList();
@@ -37,15 +45,15 @@ public final class PreviousBuild {
     }
   }
 
-  private static Path built() throws IOException {
+  private Path built() throws IOException {
     Path target = Path.of("target", "previous-build").toAbsolutePath();
-    Path kept = target.resolve(COMMIT);
+    Path kept = target.resolve(commit);
     if (!Files.exists(kept)) {
       Files.createDirectories(target);
       Path source = Files.createTempDirectory(target, "source-");
       Path archive = target.resolve("source.tar");
       Path repository = Path.of("").toAbsolutePath().getParent(); // of this module
-      run(repository, "git", "archive", "--output=" + archive, COMMIT); // a shallow clone does not have it
+      run(repository, "git", "archive", "--output=" + archive, commit); // a shallow clone does not have it
       run(source, "tar", "xf", archive.toString());
       run(source, "mvn", "-B", "-ntp", "package", "-DskipTests", "-Dexec.skip", "-Dspotless.check.skip",
           "-Dcheckstyle.skip", "-pl", "borough-verticles", "-am");
@@ -55,13 +63,13 @@ public final class PreviousBuild {
     return kept;
   }
 
-  private static void run(Path folder, String... command) throws IOException {
+  private void run(Path folder, String... command) throws IOException {
     Path log = Path.of("target", "previous-build", command[0] + ".log");
     Process process = new ProcessBuilder(command).directory(folder.toFile()).redirectErrorStream(true)
         .redirectOutput(log.toFile()).start();
     try {
       if (!process.waitFor(BUILD_MINUTES, TimeUnit.MINUTES) || process.exitValue() != 0) {
-        throw new IllegalStateException("commit " + COMMIT + " was not built; -D" + PROPERTY
+        throw new IllegalStateException("commit " + commit + " was not built; -D" + property
             + "=FOLDER names a distribution of it. " + String.join(" ", command) + " said:\n" + Files.readString(log));
       }
     } catch (InterruptedException e) {
