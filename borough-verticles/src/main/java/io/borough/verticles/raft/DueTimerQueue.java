@@ -23,7 +23,8 @@ import java.util.TreeSet;
  * range in which the front has passed further ones. That range is read again when the partition needs more. The store
  * reports the timers that are set behind the front.
  *
- * <p>Partitions take turns, each with one batch at a time. Those that have had no batch yet get every other place.
+ * <p>Partitions take turns, each with one batch at a time. They wait in three lines, which take turns too: those that
+ * have had no batch yet, those that have had one, and those whose last batch was refused.
  *
  * <p>Thread: the event loop. Bounds: {@link #MAX_PARTITIONS}, at which the front waits; each partition keeps an equal
  * share of {@link #SHARED_TIMERS}, and {@link #MIN_PARTITION_TIMERS} at least.
@@ -34,13 +35,18 @@ final class DueTimerQueue {
   private static final int SHARED_TIMERS = 4_096;
   private static final int MIN_PARTITION_TIMERS = 4;
   private static final int MAX_PARTITION_TIMERS = 512;
+  /** After so many refusals in a row a partition's timers are read again, because they may have been cancelled. */
+  private static final int REFUSALS_PER_READ = 10;
 
   private final ShardId shard;
   private final Map<String, Backlog> backlogs = new LinkedHashMap<>();
   private final Set<Backlog> drained = new LinkedHashSet<>(); // with an unread range, and no timer in memory
   private final ArrayDeque<Backlog> newcomers = new ArrayDeque<>(); // ready for their first batch
   private final ArrayDeque<Backlog> served = new ArrayDeque<>(); // ready for a further one
-  private boolean newcomerIsNext;
+  private final ArrayDeque<Backlog> refused = new ArrayDeque<>(); // ready for another attempt
+  private final List<ArrayDeque<Backlog>> lines = List.of(newcomers, served, refused);
+  private int nextLine;
+  private int retries; // the batches that the line of the refused may still begin
   private DueTimer front = DueTimer.firstAt(0);
   private long readUpToMs;
 
@@ -50,6 +56,7 @@ final class DueTimerQueue {
     private final TreeSet<DueTimer> timers = new TreeSet<>();
     private TimerRange unread; // null when the front has passed no others
     private int taken; // the timers of its open batch
+    private int refusals; // of its batches, in a row
     private boolean ready;
     private boolean wasServed;
 
@@ -190,21 +197,43 @@ final class DueTimerQueue {
       backlogs.remove(backlog.partition);
     } else {
       backlog.ready = true;
-      (backlog.wasServed ? served : newcomers).add(backlog);
+      (backlog.refusals > 0 ? refused : backlog.wasServed ? served : newcomers).add(backlog);
     }
   }
 
-  /** Returns the number of partitions that wait for a batch. */
-  int ready() {
+  /** Sets how many batches the partitions whose last one was refused may begin from now on. */
+  void allowRetries(int batches) {
+    retries = batches;
+  }
+
+  /** Returns whether a partition may begin a batch. */
+  boolean hasReady() {
+    return readyForMany() > 0 || mayBegin(refused);
+  }
+
+  private boolean mayBegin(ArrayDeque<Backlog> line) {
+    return !line.isEmpty() && (line != refused || retries > 0);
+  }
+
+  /** Returns the number of partitions that wait for a batch which may have several timers. */
+  int readyForMany() {
     return newcomers.size() + served.size();
   }
 
-  /** Removes the oldest timers of the next partition that is ready. It gets no other batch until {@link #ended}. */
+  /**
+   * Removes the oldest timers of the next partition that is ready; only one when its last batch was refused. The
+   * partition gets no other batch until {@link #ended} or {@link #refused}.
+   */
   List<DueTimer> take(int limit) {
-    newcomerIsNext = !newcomerIsNext;
-    Backlog backlog = (served.isEmpty() || newcomerIsNext && !newcomers.isEmpty() ? newcomers : served).remove();
+    ArrayDeque<Backlog> line;
+    do {
+      line = lines.get(nextLine);
+      nextLine = (nextLine + 1) % lines.size();
+    } while (!mayBegin(line));
+    retries -= line == refused ? 1 : 0;
+    Backlog backlog = line.remove();
     List<DueTimer> batch = new ArrayList<>();
-    while (batch.size() < limit && !backlog.timers.isEmpty()) {
+    while (batch.size() < (line == refused ? 1 : limit) && !backlog.timers.isEmpty()) {
       batch.add(backlog.timers.pollFirst());
     }
     backlog.ready = false;
@@ -228,6 +257,19 @@ final class DueTimerQueue {
     }
     backlog.timers.addAll(left);
     backlog.taken = 0;
+    backlog.refusals = 0;
+    file(backlog);
+  }
+
+  /** Ends a partition's batch of which no timer has an outcome. */
+  void refused(List<DueTimer> batch) {
+    Backlog backlog = backlogs.get(batch.get(0).partition());
+    backlog.timers.addAll(batch);
+    backlog.taken = 0;
+    if (++backlog.refusals % REFUSALS_PER_READ == 0) {
+      backlog.addUnread(new TimerRange(backlog.timers.first(), backlog.timers.last()));
+      backlog.timers.clear();
+    }
     file(backlog);
   }
 }

@@ -27,8 +27,8 @@ import java.util.Map;
  * <p>Paced, so that requests go on while millions of timers are due after a night without a cluster: a shard begins at
  * most {@link #ROUND_BATCHES} batches in {@link #ROUND_MS}. While no partition has to wait for that, the batches share
  * {@link #ROUND_FOLLOWERS} further timers, which are cheaper because they are pipelined. A batch that was refused, for
- * example because its node has no actors yet, comes again after {@link #AGAIN_MS}. What a turn has done is stored with
- * its timer, not here: this class may forget everything at any time.
+ * example because its node has no actors yet, comes again after {@link #AGAIN_MS}; such batches leave half of a round
+ * to the others. What a turn has done is stored with its timer, not here: this class may forget everything at any time.
  *
  * <p>Thread: the event loop. Bounds for each shard: those of its queue, and one read.
  */
@@ -133,6 +133,7 @@ final class TimerDriver {
     void beginRound() {
       batches = ROUND_BATCHES;
       followers = ROUND_FOLLOWERS;
+      queue.allowRetries(ROUND_BATCHES / 2);
       frontIsDue = true;
       readFailed = false;
       timer.after(ROUND_MS, this::endRound);
@@ -155,8 +156,9 @@ final class TimerDriver {
         return;
       }
       long nowMs = nowMs(shard);
-      while (batches > 0 && queue.ready() > 0 && nowMs >= queue.readUpToMs()) {
-        List<DueTimer> batch = queue.take(queue.ready() > batches ? 1 : 1 + followers / queue.ready());
+      while (batches > 0 && queue.hasReady() && nowMs >= queue.readUpToMs()) {
+        int sharing = Math.max(1, queue.readyForMany());
+        List<DueTimer> batch = queue.take(sharing > batches ? 1 : 1 + followers / sharing);
         batches--;
         followers -= batch.size() - 1;
         fire(batch, nowMs);
@@ -195,7 +197,7 @@ final class TimerDriver {
     private void fire(List<DueTimer> batch, long nowMs) {
       services.<TimerFired>request(new FireTimer(shard.shard(), batch.get(0).partition(), batch, nowMs), FIRE_MS)
           .onSuccess(fired -> fired(batch, fired.failures()))
-          .onFailure(cause -> timer.after(AGAIN_MS, () -> ended(batch, batch)));
+          .onFailure(cause -> timer.after(AGAIN_MS, () -> refused(batch)));
     }
 
     private void fired(List<DueTimer> batch, List<Integer> failures) {
@@ -210,11 +212,12 @@ final class TimerDriver {
           stats.ended(shard.shard(), batch.get(i), outcome >= Timer.STUCK_FAILURES);
         }
       }
-      ended(batch, left);
+      queue.ended(batch, left);
+      proceed();
     }
 
-    private void ended(List<DueTimer> batch, List<DueTimer> left) {
-      queue.ended(batch, left);
+    private void refused(List<DueTimer> batch) {
+      queue.refused(batch);
       proceed();
     }
   }

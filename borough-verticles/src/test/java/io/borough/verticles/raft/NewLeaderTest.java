@@ -4,11 +4,14 @@ import static io.borough.testing.Futures.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.borough.Borough;
+import io.borough.Deactivation;
 import io.borough.Entry;
 import io.borough.Partition;
+import io.borough.PartitionActor;
 import io.borough.Payload;
 import io.borough.ScanOptions;
 import io.borough.Turn;
+import io.borough.options.ActorOptions;
 import io.borough.options.BoroughOptions;
 import io.borough.options.RequestOptions;
 import io.borough.testing.NodeTest;
@@ -37,6 +40,30 @@ class NewLeaderTest {
 
   @TempDir
   private Path folder;
+
+  /** Pauses the followers with its turn, until it is deactivated because its leader has stepped down. */
+  private static final class PausingActor extends PartitionActor {
+    private final List<Long> commits;
+    private final CompletableFuture<Void> resumed;
+
+    PausingActor(List<Long> commits, CompletableFuture<Void> resumed) {
+      this.commits = commits;
+      this.resumed = resumed;
+    }
+
+    @Override
+    public Future<Payload> turn(Turn turn) {
+      turn.put(KEY, KEY).onCommit(commits::add);
+      resumed.completeOnTimeout(null, 60, TimeUnit.SECONDS); // so that the cluster can stop after a failure
+      CodeInjectionForTesting.put(APPENDED, (local, remote, args) -> resumed.thenApply(now -> true).join());
+      return Future.succeededFuture(Payload.of(null));
+    }
+
+    @Override
+    public void deactivate(Deactivation why) {
+      resumed.complete(null);
+    }
+  }
 
   private static Future<Payload> readKey(Turn turn) {
     return turn.get(KEY).map(value -> Payload.of(value == null ? "absent" : "present"));
@@ -82,14 +109,12 @@ class NewLeaderTest {
     CompletableFuture<Void> resumed = new CompletableFuture<>();
     try (LocalCluster cluster = new LocalCluster(folder.resolve("cluster"))) {
       for (int i = 0; i < 3; i++) {
-        cluster.add(cluster.options(i).setShards(1)).turns("p", turn -> {
-          turn.put(KEY, KEY).onCommit(commits::add);
-          resumed.completeOnTimeout(null, 3, TimeUnit.SECONDS);
-          CodeInjectionForTesting.put(APPENDED, (local, remote, args) -> resumed.thenApply(now -> true).join());
-          return Future.succeededFuture(Payload.of(null));
-        });
+        cluster.add(cluster.options(i).setShards(1));
       }
       cluster.awaitSettled();
+      for (int i = 0; i < 3; i++) {
+        await(cluster.node(i).deployActor("p", () -> new PausingActor(commits, resumed), new ActorOptions()));
+      }
       Payload reply = await(cluster.node(0).request("p", Payload.of(null), new RequestOptions().setTimeoutMs(60_000)));
       assertThat(reply.headers().get("borough-replayed")).isEqualTo("true");
       long revision = await(cluster.node(0).partition("p").getEntry(KEY)).revision();

@@ -266,6 +266,8 @@ class TimerDriverTest {
           assertThat(batch.timers()).isSorted().allMatch(timer -> timer.atMs() <= shard.nowMs);
           if (!batch.partition().equals("hangs") && random.nextBoolean()) {
             succeed(batch, 1 + random.nextInt(batch.timers().size()));
+          } else if (!batch.partition().equals("hangs") && random.nextInt(8) == 0) {
+            fired.remove(batch).fail(ErrorCode.OVERLOADED.failure("full"));
           }
         }
         assertThat(open()).extracting(FireTimer::partition).doesNotHaveDuplicates();
@@ -330,6 +332,51 @@ class TimerDriverTest {
       pass(TimerDriver.ROUND_MS);
     }
     assertThat(fired.keySet()).extracting(FireTimer::partition).contains("other");
+  }
+
+  /** Lets a round pass in which only the partition "other" has actors. */
+  private void refuseForARound() {
+    while (!open().isEmpty()) {
+      for (FireTimer batch : open()) {
+        if (batch.partition().equals("other")) {
+          succeed(batch);
+        } else {
+          fired.remove(batch).fail(ErrorCode.NO_HANDLER.failure("not deployed"));
+        }
+      }
+    }
+    pass(TimerDriver.ROUND_MS);
+  }
+
+  @Test
+  void aBacklogPassesThePartitionsThatAreRefusedAgainAndAgain() {
+    set(2_000, shard.nowMs);
+    driver.poll(shard);
+    for (int round = 0; round < 100; round++) {
+      refuseForARound();
+    }
+    setBacklog("other", 100);
+    for (int round = 0; round < 3; round++) {
+      refuseForARound();
+    }
+    assertThat(ran).hasSize(100).isSorted();
+  }
+
+  /** Cancelling is how an operator gets rid of the timers of partitions that have no actors. */
+  @Test
+  void timersThatAreCancelledWhileTheyAreRefusedLeaveRoomForOthers() {
+    set(DueTimerQueue.MAX_PARTITIONS, shard.nowMs);
+    driver.poll(shard);
+    for (int round = 0; round < 100; round++) {
+      refuseForARound();
+    }
+    stored.clear();
+    set("other", "t", shard.nowMs);
+    for (int round = 0; round < 1_500; round++) {
+      refuseForARound();
+    }
+    assertThat(ran).extracting(DueTimer::partition).containsExactly("other");
+    assertThat(tasks).isEmpty();
   }
 
   /** What a turn does outside would otherwise happen again each second, until the disk has room. */

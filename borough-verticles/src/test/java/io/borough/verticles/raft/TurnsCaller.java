@@ -55,7 +55,7 @@ final class TurnsCaller {
   static final class Ledger {
     private final SimulatedGroup group;
     private final Random random;
-    private final String partition;
+    final String partition;
     private final Map<String, Long> replies = new TreeMap<>(); // the value before each request that has counted
     private final List<String> named = new ArrayList<>(); // requests that may be sent again by others
     private int fired; // timers

@@ -37,6 +37,7 @@ import org.junit.jupiter.api.io.TempDir;
 @UnitTest
 class TurnsWalkTest {
   static final Buffer KEY = Buffer.buffer("count");
+  private static final Buffer OUT_OF_ORDER = Buffer.buffer("out of order");
   private static final int CALLERS = 4;
   private static final int MAX_STEPS = 200_000;
   private static final int FAULTY_STEPS = 1_500; // afterwards everything ends
@@ -95,8 +96,13 @@ class TurnsWalkTest {
 
     @Override
     public Future<Void> timer(Turn turn, Timer timer) {
-      return turn.get(KEY).map(stored -> {
-        turn.put(KEY, Buffer.buffer(Long.toString(++count)));
+      Buffer request = Buffer.buffer(timer.id().split("/")[0]); // the key that counts its timers
+      return turn.get(KEY).compose(stored -> turn.get(request)).map(stored -> {
+        int before = (int) numberOf(stored);
+        if (TurnsCaller.timersOf(request.toString()).indexOf(timer.id()) != before) {
+          turn.put(OUT_OF_ORDER, Buffer.buffer(timer.id()));
+        }
+        turn.put(request, Buffer.buffer(Integer.toString(before + 1))).put(KEY, Buffer.buffer(Long.toString(++count)));
         return null;
       });
     }
@@ -229,6 +235,7 @@ class TurnsWalkTest {
     private void check() {
       for (SimulatedReplica replica : group.replicas()) {
         assertThat(ledger.stored(replica)).as("the value, after " + ledger).isEqualTo(ledger.counted());
+        assertThat(replica.read(ledger.partition, OUT_OF_ORDER)).as("a timer that has passed an older one").isNull();
       }
     }
   }

@@ -42,9 +42,14 @@ final class TimerBatch {
     return inbound.message().nowMs() + TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - begunNanos);
   }
 
+  /** Returns whether a timer has ended without an outcome. It is fired again, and no later timer may pass it. */
+  boolean isRefused() {
+    return refusal != null;
+  }
+
   /** Returns whether the timer with an index is to be queued now, and then counts its turn as open. */
   boolean tryQueue(int index) {
-    if (index <= lastQueued || index >= outcomes.size() || refusal != null
+    if (index <= lastQueued || index >= outcomes.size() || isRefused()
         || System.nanoTime() - begunNanos > MAX_NANOS) {
       return false;
     }

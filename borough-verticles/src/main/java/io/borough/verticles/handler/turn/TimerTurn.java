@@ -52,6 +52,9 @@ final class TimerTurn {
 
   /** Reads the timer. Completes with whether the actor is to be called: if not, there is only something to store. */
   Future<Boolean> begin(TurnChain chain) {
+    if (batched.failure() == null && batched.batch().isRefused()) { // it was queued before a former write failed
+      return Future.failedFuture(TurnChain.over(due.partition()));
+    }
     List<DueTimer> asked = batched.failure() != null ? List.of(due) : batched.batch().from(batched.index());
     return chain.storedTimers(asked, call.request()).map(found -> {
       if (found.get(0).value() == null) {
