@@ -1,5 +1,6 @@
 package io.borough.verticles.cli;
 
+import io.borough.error.BoroughException;
 import io.borough.options.BoroughOptions;
 import io.borough.verticles.cli.CertificateAuthority.Holder;
 import io.netty.util.NetUtil;
@@ -63,7 +64,7 @@ final class CaCommand {
       } catch (NoSuchFileException e) {
         throw new CommandException(ExitCodes.FAILED,
             e.getFile() + " is missing: 'borough ca init' makes an authority", e);
-      } catch (GeneralSecurityException | IllegalArgumentException e) {
+      } catch (GeneralSecurityException | IllegalArgumentException | BoroughException e) {
         throw new CommandException(ExitCodes.FAILED, folder + " has no usable authority: " + e.getMessage(), e);
       }
       console.print(text + "\n");

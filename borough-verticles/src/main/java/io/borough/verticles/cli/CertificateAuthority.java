@@ -3,24 +3,22 @@ package io.borough.verticles.cli;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import io.borough.impl.security.CertificateIdentity;
+import io.borough.impl.security.PemFile;
 import io.borough.verticles.io.DurableFiles;
 import io.borough.verticles.io.PrivateFiles;
 import io.netty.util.NetUtil;
-import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.math.BigInteger;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
-import java.security.KeyFactory;
 import java.security.KeyPair;
 import java.security.KeyPairGenerator;
 import java.security.PrivateKey;
 import java.security.SecureRandom;
-import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
-import java.security.spec.PKCS8EncodedKeySpec;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -102,17 +100,25 @@ final class CertificateAuthority {
 
   /** Opens the authority in a folder. */
   static CertificateAuthority open(Path folder) throws IOException, GeneralSecurityException {
-    X509Certificate certificate = (X509Certificate) CertificateFactory.getInstance("X.509")
-        .generateCertificate(new ByteArrayInputStream(Files.readAllBytes(folder.resolve(TRUST))));
-    String pem = Files.readString(folder.resolve(AUTHORITY_KEY), US_ASCII).replaceAll("-----[A-Z ]+-----", "");
-    PrivateKey key = KeyFactory.getInstance("EC")
-        .generatePrivate(new PKCS8EncodedKeySpec(Base64.getMimeDecoder().decode(pem)));
+    X509Certificate certificate = read(folder.resolve(TRUST)).certificates().get(0);
+    String kind = certificate.getPublicKey().getAlgorithm();
+    if (!kind.equals("EC")) {
+      throw new GeneralSecurityException("its key is of the kind " + kind + ", and this command signs only with EC");
+    }
+    PrivateKey key = read(folder.resolve(AUTHORITY_KEY)).privateKey(certificate);
     RDN[] organisations = X500Name.getInstance(certificate.getSubjectX500Principal().getEncoded()).getRDNs(BCStyle.O);
     if (organisations.length != 1) {
       throw new GeneralSecurityException(folder.resolve(TRUST) + " does not name a cluster: borough ca init makes one");
     }
     return new CertificateAuthority(folder, certificate, key,
         IETFUtils.valueToString(organisations[0].getFirst().getValue()));
+  }
+
+  private static PemFile read(Path file) throws NoSuchFileException {
+    if (Files.notExists(file)) {
+      throw new NoSuchFileException(file.toString());
+    }
+    return PemFile.read("--ca", file.toString());
   }
 
   String clusterName() {

@@ -8,6 +8,7 @@ import io.borough.impl.security.NodeCertificates;
 import io.borough.options.BoroughOptions;
 import io.borough.options.Role;
 import io.borough.options.SecurityOptions;
+import io.borough.testing.Certificates;
 import io.borough.testing.UnitTest;
 import java.io.IOException;
 import java.io.InputStream;
@@ -16,6 +17,7 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
+import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
@@ -74,6 +76,21 @@ class CaCommandTest {
     assertThat(List.of("127.0.0.1", "::1", "localhost")).allMatch(identity("shop")::names);
     load("shop", Role.CLIENT, "my_shop");
     assertThatThrownBy(() -> load("shop", Role.DATA, "my_shop")).hasMessageContaining("it is a client's");
+  }
+
+  @Test
+  void anAuthorityIsReadInTheFormsThatANodeReadsAndAnotherKindOfKeyIsNamed() throws IOException {
+    assertThat(Run.of("ca", "init", "--ca", path("edited"), "--cluster", "my_shop").exitCode()).isZero();
+    Certificates.makeKeyTraditional(new SecurityOptions().setKeyPath(path("edited/ca-key.pem")));
+    Path certificate = folder.resolve("edited/ca.pem");
+    Files.writeString(certificate, "\uFEFF" + Files.readString(certificate).replace("\n", "\r\n"));
+    String[] issue = {"ca", "issue", "--ca", path("edited"), "--name", "two", "--to", path("two")};
+    assertThat(Run.of(issue).err()).isEmpty();
+    load("two", Role.DATA, "my_shop");
+
+    SecurityOptions edwards = new Certificates(folder.resolve("edwards"), "Ed25519", Duration.ofDays(1)).issue("a");
+    Files.writeString(certificate, Files.readString(Path.of(edwards.getTrustPath())));
+    assertThat(Run.of(issue).err()).contains("EdDSA").hasLineCount(1);
   }
 
   /** Whoever reads a key is the node. */
