@@ -18,6 +18,7 @@ import java.util.concurrent.locks.ReentrantReadWriteLock;
 import org.rocksdb.CompactRangeOptions;
 import org.rocksdb.CompactRangeOptions.BottommostLevelCompaction;
 import org.rocksdb.LiveFileMetaData;
+import org.rocksdb.Options;
 import org.rocksdb.Range;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
@@ -60,9 +61,18 @@ final class GuardedRocksDb {
    * @throws io.borough.error.RejectedException {@code FORMAT_TOO_NEW}
    */
   static GuardedRocksDb open(RocksSettings settings, Path folder) {
+    return open(settings, settings.existing(), folder);
+  }
+
+  /** Opens a database that begins no compaction by itself until {@link #resumeCompactions}. */
+  static GuardedRocksDb openPaused(RocksSettings settings, Path folder) {
+    return open(settings, settings.paused(), folder);
+  }
+
+  private static GuardedRocksDb open(RocksSettings settings, Options options, Path folder) {
     GuardedRocksDb opened;
     try {
-      opened = new GuardedRocksDb(folder, RocksDB.open(settings.existing(), folder.toString()));
+      opened = new GuardedRocksDb(folder, RocksDB.open(options, folder.toString()));
     } catch (RocksDBException e) {
       throw RocksFailures.ofOpening(e, "cannot open " + folder);
     }
@@ -331,6 +341,13 @@ final class GuardedRocksDb {
     synchronized (compactions) {
       compactions.remove(options);
     }
+  }
+
+  void resumeCompactions() {
+    use("resume compactions", rocks -> {
+      rocks.enableAutoCompaction(List.of(rocks.getDefaultColumnFamily()));
+      return null;
+    });
   }
 
   void cancelCompactions() {

@@ -53,6 +53,11 @@ final class RocksFailures {
     return failure.getCause() instanceof RocksDBException cause && codeOf(cause) == Status.Code.IOError;
   }
 
+  /** Returns whether RocksDB has refused a compaction as too large. Java has no constant for that code. */
+  static boolean isCompactionTooLarge(StorageException failure) {
+    return failure.getCause() instanceof RocksDBException cause && codeOf(cause) == Status.Code.Undefined;
+  }
+
   static Status.Code codeOf(RocksDBException cause) {
     return cause.getStatus() == null ? Status.Code.Undefined : cause.getStatus().getCode();
   }

@@ -53,6 +53,7 @@ final class RocksSettings implements AutoCloseable {
   private final TablePropertiesCollectorFactory removals;
   private final Options existing;
   private final Options fresh;
+  private final Options paused;
   private final WriteOptions writes;
   private final ReadOptions uncached;
   private final TableVerifier tables;
@@ -108,6 +109,7 @@ final class RocksSettings implements AutoCloseable {
             .setPinTopLevelIndexAndFilter(true));
     existing.setTablePropertiesCollectorFactory(List.of(removals));
     fresh = new Options(existing).setCreateIfMissing(true).setErrorIfExists(true);
+    paused = new Options(existing).setDisableAutoCompactions(true);
     writes = new WriteOptions().setDisableWAL(true);
     uncached = new ReadOptions().setFillCache(false);
     tables = new TableVerifier(System::nanoTime);
@@ -126,6 +128,11 @@ final class RocksSettings implements AutoCloseable {
   /** Returns the options for a database that exists. */
   Options existing() {
     return existing;
+  }
+
+  /** Returns the options for a database that exists, and is to begin no compaction by itself for now. */
+  Options paused() {
+    return paused;
   }
 
   /** Returns the options for a new database. */
@@ -168,6 +175,7 @@ final class RocksSettings implements AutoCloseable {
     tables.close();
     uncached.close();
     writes.close();
+    paused.close();
     fresh.close();
     existing.close();
     removals.close();

@@ -236,7 +236,39 @@ final class RocksStore implements ShardStore {
 
   @Override
   public Reclaimed reclaim(long roomBytes, boolean urgent) {
-    return failure != null ? Reclaimed.NOTHING : compactor.step(roomBytes, urgent);
+    return failure != null ? Reclaimed.NOTHING : compactor.step(roomBytes, urgent, this::rewrite);
+  }
+
+  /**
+   * Compacts the key range of a table. A database that has met a full disk refuses every compaction without room for
+   * twice its input, however little of that is live, until it is opened again.
+   */
+  private void rewrite(CompactionPlan.Table table) {
+    try {
+      database.rewrite(table.first(), table.last());
+    } catch (StorageException e) {
+      if (!RocksFailures.isCompactionTooLarge(e)) {
+        throw e;
+      }
+      LOG.info("shard {}: the store has met a full disk, and is opened again to be compacted", shard);
+      GuardedRocksDb reopened = reopenPaused(); // or the compaction that did not fit would come first
+      try {
+        reopened.rewrite(table.first(), table.last());
+      } finally {
+        reopened.resumeCompactions();
+      }
+    }
+  }
+
+  /** Replaces the database by a checkpoint of itself. After a failure the database stays in use. */
+  private synchronized GuardedRocksDb reopenPaused() {
+    checkUsable();
+    folder.clean(); // what an earlier attempt has left
+    Path copy = folder.next();
+    checkpoint(copy);
+    GuardedRocksDb next = GuardedRocksDb.openPaused(settings, copy);
+    replaceBy(next);
+    return next;
   }
 
   @Override
@@ -251,7 +283,10 @@ final class RocksStore implements ShardStore {
       throw ErrorCode.STORAGE_FAILED.failure("the store of shard " + shard + " is closed");
     }
     settings.tables().ensureWhole(checkpoint); // before it is opened, since an open database replaces its tables
-    GuardedRocksDb next = new StoreRecovery(folder, settings).openCopy(checkpoint);
+    replaceBy(new StoreRecovery(folder, settings).openCopy(checkpoint));
+  }
+
+  private void replaceBy(GuardedRocksDb next) {
     EntryApplier installed;
     try {
       installed = load(next);

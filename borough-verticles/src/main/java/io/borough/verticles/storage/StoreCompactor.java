@@ -8,6 +8,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 import org.rocksdb.LiveFileMetaData;
@@ -42,8 +43,12 @@ final class StoreCompactor {
     this.rangeDeletions = rangeDeletions;
   }
 
-  /** Takes a step as {@link io.borough.verticles.statemachine.ShardStore#reclaim} says. */
-  Reclaimed step(long roomBytes, boolean urgent) {
+  /**
+   * Takes a step as {@link io.borough.verticles.statemachine.ShardStore#reclaim} says.
+   *
+   * @param compaction compacts the key range of a table
+   */
+  Reclaimed step(long roomBytes, boolean urgent, Consumer<CompactionPlan.Table> compaction) {
     List<LiveFileMetaData> tables = database.use("list the tables", RocksDB::getLiveFilesMetaData);
     Set<String> names = namesOf(tables);
     examined.keySet().retainAll(names);
@@ -53,7 +58,7 @@ final class StoreCompactor {
     CompactionPlan plan = CompactionPlan.best(estimates(tables), roomBytes, urgent);
     if (plan != null) {
       examined.remove(plan.target().name()); // so that a compaction that fails is not repeated within this pass
-      database.rewrite(plan.target().first(), plan.target().last());
+      compaction.accept(plan.target());
       return Reclaimed.COMPACTED;
     }
     if (pass == null) {
