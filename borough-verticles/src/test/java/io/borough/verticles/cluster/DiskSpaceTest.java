@@ -174,6 +174,8 @@ class DiskSpaceTest {
       assertDiskFull(partition().put(key(0), value()));
       assertDiskFull(partition().batch().delete(key(0)).put(key(1), value()).write());
       assertDiskFull(partition().put(key(0), value(), Duration.ofHours(1)));
+      assertThatThrownBy(() -> putBlob(files, MIB))
+          .isInstanceOfSatisfying(BoroughException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.DISK_FULL));
       await(partition().compareAndDelete(key(0), await(partition().getEntry(key(0))).revision()));
       await(partition().delete(key(1)));
       WriteBatch deletes = partition().batch().delete(key(2)).delete(key(3));
