@@ -40,7 +40,7 @@ class DiskSpaceTest {
   private static final int VALUES = 128;
   private static final long DATA_BYTES = (long) VALUES * VALUE_BYTES;
   private static final long EMPTY_BYTES = 5 * MIB; // the open log files of two shards, and less than is reclaimed
-  private static final Duration PATIENCE = Duration.ofSeconds(Long.getLong("patience", 40));
+  private static final Duration PATIENCE = Duration.ofSeconds(40);
   private static final Buffer BLOB = Buffer.buffer("blob");
 
   @TempDir

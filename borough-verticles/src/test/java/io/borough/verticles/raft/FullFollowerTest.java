@@ -29,7 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 @NodeTest
 class FullFollowerTest {
   private static final UUID GROUP = UUID.fromString("6a1f1c1e-93f5-4c0e-8b1d-0c8f6b7a0010");
-  private static final Duration PATIENCE = Duration.ofSeconds(Long.getLong("patience", 40));
+  private static final Duration PATIENCE = Duration.ofSeconds(40);
   private static final int MIB = 1 << 20;
 
   @TempDir

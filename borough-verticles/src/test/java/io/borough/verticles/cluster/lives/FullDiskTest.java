@@ -57,7 +57,7 @@ class FullDiskTest {
     }
   }
 
-  /** With the default options but for the bound. The disks hold 224 MiB, and 64 MiB must be free. */
+  /** The disks hold 224 MiB, and only 64 MiB must be free: RocksDB's own compactions run into their end, too. */
   @Test
   @Timeout(value = 10, unit = TimeUnit.MINUTES)
   void twoOfThreeNodesThatWritesHaveFilledAreEmptiedByADrop(@TempDir Path folder) {
