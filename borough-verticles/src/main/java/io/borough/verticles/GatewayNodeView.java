@@ -14,6 +14,7 @@ import io.borough.info.RingInfo;
 import io.borough.options.RequestOptions;
 import io.borough.verticles.bus.BusAddresses;
 import io.borough.verticles.gateway.GatewayNode;
+import io.borough.verticles.gateway.Gauge;
 import io.borough.verticles.ring.RingVerticle;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.vertx.core.Future;
@@ -29,7 +30,7 @@ final class GatewayNodeView implements GatewayNode {
   private final ClientRuntime client;
   private final Supplier<RingVerticle> ring;
   private final Supplier<String> blockedLoop;
-  private final List<GatewayNode.Gauge> gauges;
+  private final List<Gauge> gauges;
   private final MeterRegistry applicationRegistry;
   private final CatchUpCheck catchUp;
 
@@ -42,7 +43,7 @@ final class GatewayNodeView implements GatewayNode {
    * @param applicationRegistry may be null
    */
   GatewayNodeView(NodeId nodeId, ClientRuntime client, Supplier<RingVerticle> ring, Supplier<String> blockedLoop,
-      List<GatewayNode.Gauge> gauges, MeterRegistry applicationRegistry) {
+      List<Gauge> gauges, MeterRegistry applicationRegistry) {
     this.nodeId = nodeId;
     this.client = client;
     this.ring = ring;
@@ -93,7 +94,7 @@ final class GatewayNodeView implements GatewayNode {
   }
 
   @Override
-  public List<GatewayNode.Gauge> gauges() {
+  public List<Gauge> gauges() {
     return gauges;
   }
 

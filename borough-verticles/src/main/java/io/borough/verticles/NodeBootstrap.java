@@ -24,8 +24,8 @@ import io.borough.verticles.bus.HostAddress;
 import io.borough.verticles.bus.HostResolver;
 import io.borough.verticles.bus.SeedAddresses;
 import io.borough.verticles.bus.SeparateEventLoops;
-import io.borough.verticles.gateway.GatewayNode;
 import io.borough.verticles.gateway.GatewayVerticle;
+import io.borough.verticles.gateway.Gauge;
 import io.borough.verticles.handler.EventBusBridgeVerticle;
 import io.borough.verticles.handler.HandlerPool;
 import io.borough.verticles.handler.RequestDispatcherVerticle;
@@ -267,7 +267,7 @@ final class NodeBootstrap implements NodeLifecycle.Run {
     return parts.deploy(front)
         .compose(deployed -> parts.deploy(new EventBusBridgeVerticle(options.getClusterName(), client)))
         .compose(deployed -> {
-          List<GatewayNode.Gauge> gauges =
+          List<Gauge> gauges =
               NodeGauges.of(raft, stores, front, client, certificates, guards, openFailures);
           resources.add(NodeGauges.publish(gauges, given, self.nodeId()));
           if (options.getHttpPort() < 0) {

@@ -6,7 +6,7 @@ import io.borough.impl.stream.StreamTransport;
 import io.borough.impl.topology.FeatureLevel;
 import io.borough.impl.topology.NodeId;
 import io.borough.verticles.access.PortGuards;
-import io.borough.verticles.gateway.GatewayNode.Gauge;
+import io.borough.verticles.gateway.Gauge;
 import io.borough.verticles.gateway.NodeMeters;
 import io.borough.verticles.handler.RequestDispatcherVerticle;
 import io.borough.verticles.handler.turn.TurnMetrics;

@@ -53,7 +53,7 @@ final class BodyReader {
    * @param use the function; the bytes count against the budget until its future completes
    */
   <T> Future<T> read(HttpExchange exchange, long maxBytes, ErrorCode tooLarge, Function<Buffer, Future<T>> use) {
-    if (declaredLength(exchange.request()) > maxBytes) {
+    if (RequestHeaders.declaredLength(exchange.request()) > maxBytes) {
       return Future.failedFuture(tooLarge(tooLarge, maxBytes)); // before the client sends it
     }
     return start(exchange, maxBytes,
@@ -82,7 +82,7 @@ final class BodyReader {
   }
 
   private <T> Future<T> start(HttpExchange exchange, Reading reading, Function<Start, Future<T>> use) {
-    long declared = declaredLength(exchange.request());
+    long declared = RequestHeaders.declaredLength(exchange.request());
     // Bodies that wait would use up the window that all requests of an HTTP/2 connection share.
     boolean waits = declared >= LargeRequests.LARGE_BYTES && exchange.request().version() != HttpVersion.HTTP_2;
     Future<Start> read =
@@ -103,7 +103,7 @@ final class BodyReader {
         throw mismatch;
       }
       work.run();
-    } else if (declaredLength(exchange.request()) > MAX_EMPTY_BYTES) {
+    } else if (RequestHeaders.declaredLength(exchange.request()) > MAX_EMPTY_BYTES) {
       throw unwanted(exchange);
     } else { // without a length, as with chunks and HTTP/2, only the end tells
       start(exchange, MAX_EMPTY_BYTES, start -> {
@@ -158,16 +158,6 @@ final class BodyReader {
       }
     });
     return body;
-  }
-
-  /** Returns the content length of a request, or -1 when it has none. */
-  static long declaredLength(HttpServerRequest request) {
-    String length = request.getHeader(HttpHeaders.CONTENT_LENGTH);
-    try {
-      return length == null ? -1 : Long.parseLong(length);
-    } catch (NumberFormatException e) {
-      return Long.MAX_VALUE; // the server has refused non-numbers, so the number is too large
-    }
   }
 
   /** Sends {@code 100 Continue} to a client that expects it, and whose version of HTTP has it. */

@@ -71,7 +71,7 @@ final class ConnectionTracker {
     if (connection.protocolVersion() != HttpVersion.HTTP_2) { // which calls the close handler in any case
       connection.exceptionHandler(failed -> { // a reset or malformed HTTP
         open.remove(connection);
-        ForcedClose.unlessFlushed(connection, HeldResponses.PATIENCE_NANOS); // no sweep finds it any more
+        ForcedClose.unlessFlushed(connection, HttpExchange.PATIENCE_NANOS); // no sweep finds it any more
       });
     }
   }

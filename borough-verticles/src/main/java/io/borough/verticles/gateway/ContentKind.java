@@ -22,6 +22,7 @@ enum ContentKind {
   /** Bytes, which are only streamed. */
   BYTES;
 
+  private static final String JSON_TYPE = "application/json";
   private static final String CHARSET = "charset=";
   private static final String FORM = "application/x-www-form-urlencoded";
 
@@ -32,7 +33,7 @@ enum ContentKind {
   static String contentType(HttpServerRequest request) {
     String given = request.getHeader(HttpHeaders.CONTENT_TYPE);
     return given != null && mediaType(given).equals(FORM) && request.headers().contains(ServiceActor.METHOD)
-        ? HttpResponses.JSON : given;
+        ? JSON_TYPE : given;
   }
 
   private static String mediaType(String contentType) {

@@ -29,7 +29,6 @@ import java.util.stream.Stream;
 final class CrossSiteGuard {
   private static final String ANY = "*";
   private static final String LOCALHOST = "localhost";
-  private static final String SEC_FETCH_SITE = "Sec-Fetch-Site";
   private static final int MAX_SHOWN = 100;
 
   private final boolean any;
@@ -89,11 +88,6 @@ final class CrossSiteGuard {
             "the request comes from a web page of another site, which the gateway refuses");
   }
 
-  /** Returns whether a browser has sent a request other than GET or HEAD: it adds one of these headers. */
-  static boolean isFromBrowser(HttpServerRequest request) {
-    return request.headers().contains(HttpHeaders.ORIGIN) || request.headers().contains(SEC_FETCH_SITE);
-  }
-
   /** Returns the origin of the page that has sent a request, if the options let the pages of that site in; or null. */
   String allowedOrigin(HttpServerRequest request) {
     if (origins.isEmpty()) {
@@ -123,7 +117,8 @@ final class CrossSiteGuard {
 
   private static boolean isSameSite(MultiMap headers, Authority host) {
     return headers.getAll(HttpHeaders.ORIGIN).stream().allMatch(origin -> isOrigin(origin, host))
-        && headers.getAll(SEC_FETCH_SITE).stream().allMatch(site -> site.equals("same-origin") || site.equals("none"));
+        && headers.getAll(RequestHeaders.SEC_FETCH_SITE).stream()
+            .allMatch(site -> site.equals("same-origin") || site.equals("none"));
   }
 
   /** Returns whether an origin is that of the requested host; the scheme may differ behind a TLS proxy. */

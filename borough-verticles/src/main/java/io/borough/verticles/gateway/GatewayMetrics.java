@@ -65,7 +65,7 @@ final class GatewayMetrics {
   }
 
   /** Shows a number of the node, which has published it in the application's registry itself. */
-  void show(GatewayNode.Gauge gauge) {
+  void show(Gauge gauge) {
     own.publish(gauge.name(), gauge.description(), gauge, shown -> shown.value().getAsLong());
   }
 

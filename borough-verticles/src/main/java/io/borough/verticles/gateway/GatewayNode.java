@@ -12,7 +12,6 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import java.util.List;
-import java.util.function.LongSupplier;
 
 /**
  * The operations of a node that its gateway uses.
@@ -177,13 +176,4 @@ public interface GatewayNode {
   default Future<Void> leave(String nodeId) {
     return Future.failedFuture(ErrorCode.UNSUPPORTED.failure("this version cannot drain a node: " + nodeId));
   }
-
-  /**
-   * A metric that the node provides and the gateway publishes.
-   *
-   * @param name a Micrometer name such as {@code borough.disk.free.bytes}; a name that ends in {@code .total} is a
-   *     counter
-   * @param value returns the current value; called on any thread
-   */
-  record Gauge(String name, String description, LongSupplier value) {}
 }

@@ -76,7 +76,7 @@ final class HeaderRules {
 
     /** Returns whether the value is the range of all bytes, as {@code curl -C -} sends it for a new upload. */
     boolean isWholeBody() {
-      long length = BodyReader.declaredLength(request);
+      long length = RequestHeaders.declaredLength(request);
       return length > 0 && is("bytes 0-" + (length - 1) + "/" + length);
     }
   }
@@ -97,7 +97,7 @@ final class HeaderRules {
     HttpServerRequest request = exchange.request();
     for (Map.Entry<String, String> header : request.headers()) {
       String name = header.getKey();
-      Rule rule = RULES.getOrDefault(name, RequestRoute.hasPrefix(name, OWN_PREFIX) ? OWN : null);
+      Rule rule = RULES.getOrDefault(name, RequestHeaders.hasPrefix(name, OWN_PREFIX) ? OWN : null);
       if (rule == null) {
         continue;
       }

@@ -11,7 +11,6 @@ import io.vertx.core.http.HttpHeaders;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /**
@@ -19,9 +18,6 @@ import java.util.function.Supplier;
  * taken theirs for long are disconnected. Belongs to the event loop.
  */
 final class HeldResponses {
-  /** 30 s: a slow line takes the largest response that its client may have to wait for. */
-  static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(30);
-
   private static final int LARGE_BYTES = 64 * 1_024; // takes a millisecond or less on the event loop
   private static final int PIECE_BYTES = 128 * 1_024; // the piece that waits for the client, at most
 
@@ -116,10 +112,10 @@ final class HeldResponses {
     endStalled(System.nanoTime());
   }
 
-  /** Disconnects the clients whose responses have waited for longer than {@link #PATIENCE_NANOS}. */
+  /** Disconnects the clients whose responses have waited for longer than {@link HttpExchange#PATIENCE_NANOS}. */
   void endStalled(long now) {
     sinceNanos.entrySet().stream()
-        .takeWhile(each -> now - each.getValue() > PATIENCE_NANOS)
+        .takeWhile(each -> now - each.getValue() > HttpExchange.PATIENCE_NANOS)
         .map(each -> each.getKey().request().connection())
         .toList() // because closing a connection removes its responses
         .forEach(ForcedClose::now);

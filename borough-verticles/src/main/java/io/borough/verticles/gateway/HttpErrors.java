@@ -97,7 +97,7 @@ final class HttpErrors {
   /** Returns whether a request has credentials of the scheme {@code Bearer}. */
   static boolean hasToken(HttpServerRequest request) {
     String authorization = request.getHeader(HttpHeaders.AUTHORIZATION);
-    return authorization != null && RequestRoute.hasPrefix(authorization, BEARER + " ");
+    return authorization != null && RequestHeaders.hasPrefix(authorization, BEARER + " ");
   }
 
   /** Asks for a token. A request without one gets no error code (RFC 6750, section 3.1). */

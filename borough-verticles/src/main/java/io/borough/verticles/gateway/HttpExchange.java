@@ -11,6 +11,7 @@ import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.http.HttpServerResponse;
 import io.vertx.core.http.HttpVersion;
 import io.vertx.core.json.JsonObject;
+import java.util.concurrent.TimeUnit;
 
 /**
  * One request and its response, from the request's head to the end of the response or of the connection.
@@ -22,6 +23,9 @@ final class HttpExchange {
 
   /** HTTP/2's code for a stream that breaks off. HTTP/1.1 closes the connection. */
   private static final long INTERNAL_ERROR = 2;
+
+  /** 30 s: a slow line takes the largest response that its client may have to wait for. */
+  static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(30);
 
   /** What Vert.x reads of a body that is paused: sixteen chunks. */
   static final long READ_AHEAD_BYTES = 512 * 1_024;
@@ -144,7 +148,7 @@ final class HttpExchange {
    * @throws io.borough.error.UnavailableException {@code OVERLOADED} when there is no room
    */
   void reserveReadAhead(ByteBudget.Account budget) {
-    long declared = BodyReader.declaredLength(request);
+    long declared = RequestHeaders.declaredLength(request);
     long bytes = declared < 0 ? READ_AHEAD_BYTES : Math.min(declared, READ_AHEAD_BYTES);
     if (ended || bytes < ByteBudget.COUNTED_BYTES || !UnreadBodyDrain.isUnread(request)) {
       return;
@@ -238,7 +242,7 @@ final class HttpExchange {
     if (!response().ended() && !response().closed()) {
       response().reset(INTERNAL_ERROR);
       if (request.version() == HttpVersion.HTTP_2) {
-        ForcedClose.unlessFlushed(request.connection(), HeldResponses.PATIENCE_NANOS);
+        ForcedClose.unlessFlushed(request.connection(), PATIENCE_NANOS);
       } else {
         ForcedClose.now(request.connection());
       }

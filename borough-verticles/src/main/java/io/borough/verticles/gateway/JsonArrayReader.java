@@ -90,7 +90,7 @@ final class JsonArrayReader {
    */
   static void checkContentType(HttpServerRequest request) {
     List<String> types = request.headers().getAll(HttpHeaders.CONTENT_TYPE);
-    if (CrossSiteGuard.isFromBrowser(request)
+    if (RequestHeaders.isFromBrowser(request)
         && (types.size() != 1 || ContentKind.of(types.get(0)) != ContentKind.JSON)) {
       throw ErrorCode.CONTENT_TYPE_REFUSED.failure("this path requires content-type: application/json");
     }

@@ -72,7 +72,7 @@ final class RequestRoute {
       send(exchange, target, Payload.of(null), body).onFailure(cause -> responses.sendFailure(exchange, cause));
     } else {
       Function<BodyReader.Start, Future<Void>> send = start -> sendBegun(exchange, target, start, contentType);
-      Future<Void> sent = kind == ContentKind.BYTES && BodyReader.declaredLength(request) < 0
+      Future<Void> sent = kind == ContentKind.BYTES && RequestHeaders.declaredLength(request) < 0
           ? bodies.startWithin(exchange, maxBodyBytes, WHOLE_WAIT_MS, send)
           : bodies.start(exchange, maxBodyBytes, send);
       sent.onFailure(cause -> responses.sendFailure(exchange, cause));
@@ -81,7 +81,7 @@ final class RequestRoute {
 
   /** Returns whether the handler is called before anything of the body is read. */
   private boolean isStreamed(HttpExchange exchange, PartitionRoutes.Target target, ContentKind kind) {
-    return BodyReader.declaredLength(exchange.request()) > maxBodyBytes
+    return RequestHeaders.declaredLength(exchange.request()) > maxBodyBytes
         || kind == ContentKind.BYTES && exchange.digests() == BodyDigests.NONE && !node.hasTurns(target.partition());
   }
 
@@ -164,16 +164,12 @@ final class RequestRoute {
       try {
         if (name.equalsIgnoreCase(HttpHeaders.CONTENT_TYPE.toString())) {
           to.set(name, header.getValue());
-        } else if (hasPrefix(name, "Borough-") || hasPrefix(name, "X-")) {
+        } else if (RequestHeaders.hasPrefix(name, "Borough-") || RequestHeaders.hasPrefix(name, "X-")) {
           to.add(name, header.getValue());
         }
       } catch (IllegalArgumentException e) {
         throw ErrorCode.HANDLER_FAILED.failure("a header of the reply cannot be sent: " + e.getMessage());
       }
     }
-  }
-
-  static boolean hasPrefix(String name, String prefix) {
-    return name.regionMatches(true, 0, prefix, 0, prefix.length());
   }
 }

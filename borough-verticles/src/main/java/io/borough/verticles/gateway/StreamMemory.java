@@ -101,9 +101,9 @@ final class StreamMemory {
     }
   }
 
-  /** Ends the streams that have waited for their clients for longer than {@link HeldResponses#PATIENCE_NANOS}. */
+  /** Ends the streams that have waited for their clients for longer than {@link HttpExchange#PATIENCE_NANOS}. */
   void endStalled(long now) {
-    taken.stream().filter(room -> room.waited.applyAsLong(now) > HeldResponses.PATIENCE_NANOS).toList()
+    taken.stream().filter(room -> room.waited.applyAsLong(now) > HttpExchange.PATIENCE_NANOS).toList()
         .forEach(room -> {
           if (room.exchange.isOpen()) { // an upload, which can be told
             room.exchange.fail(ErrorCode.OVERLOADED.failure(

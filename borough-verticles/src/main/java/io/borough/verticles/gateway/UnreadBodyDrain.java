@@ -52,7 +52,7 @@ final class UnreadBodyDrain {
     if (request.version() == HttpVersion.HTTP_2 || !isUnread(request)) {
       return false;
     }
-    long length = BodyReader.declaredLength(request);
+    long length = RequestHeaders.declaredLength(request);
     return length < 0 || length > SMALL_BYTES || request.headers().contains(HttpHeaders.EXPECT);
   }
 

@@ -17,7 +17,7 @@ final class InitialExpiry {
 
   private final LedShard shard;
   private final LongSupplier nanos;
-  private long term = HostedGroup.NO_TERM;
+  private long term = -1; // no term yet
   private long begunNanos;
   private long upToMs; // the log's clock when the term began; 0 while the leader does not know it
   private boolean done;

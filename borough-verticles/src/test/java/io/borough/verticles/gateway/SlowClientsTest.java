@@ -70,12 +70,12 @@ class SlowClientsTest {
       Awaitility.await().until(() -> budget.reserved() > 0);
       long begun = System.nanoTime();
       long patient = on(() -> {
-        uploads.endStalled(begun + HeldResponses.PATIENCE_NANOS / 2);
+        uploads.endStalled(begun + HttpExchange.PATIENCE_NANOS / 2);
         return Future.succeededFuture(budget.reserved());
       });
       assertThat(patient).isEqualTo(BlobRoutes.UPLOAD_BYTES);
       long ended = on(() -> {
-        uploads.endStalled(System.nanoTime() + HeldResponses.PATIENCE_NANOS + 1);
+        uploads.endStalled(System.nanoTime() + HttpExchange.PATIENCE_NANOS + 1);
         return Future.succeededFuture(budget.reserved());
       });
       assertThat(ended).isZero();

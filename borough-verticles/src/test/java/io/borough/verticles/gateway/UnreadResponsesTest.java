@@ -73,7 +73,7 @@ class UnreadResponsesTest {
   void aResponseThatWaitsTooLongIsFreedForOthers() {
     ask(this::sendWhole);
     assertThat(budget.reserved()).isEqualTo(BODY_BYTES);
-    context.runOnContext(now -> held.endStalled(System.nanoTime() + HeldResponses.PATIENCE_NANOS + 1));
+    context.runOnContext(now -> held.endStalled(System.nanoTime() + HttpExchange.PATIENCE_NANOS + 1));
     awaitNothingHeld();
   }
 

@@ -11,7 +11,9 @@ import io.vertx.core.internal.buffer.BufferInternal;
 /** A frame as the event bus carries it. It is sent once, and its sender does not use it afterwards. */
 public final class BusFrame {
   /** The length of the longest frame: a frame just below the limit, plus one largest message. */
-  public static final int MAX_BYTES = FrameSender.MAX_FRAME_BYTES + FrameWriter.MAX_MESSAGE_BYTES;
+  public static final int MAX_BYTES = FrameWriter.MAX_FRAME_BYTES + FrameWriter.MAX_MESSAGE_BYTES;
+  /** What a waiting frame or packet costs besides its bytes: its header, buffer, promises and place in a queue. */
+  static final int WRITE_OVERHEAD_BYTES = 512;
 
   private WireWriter wire; // null once the event bus has encoded the frame
 

@@ -97,7 +97,7 @@ final class FrameReader {
   void read(Listener listener) {
     int start = wire.position();
     while (wire.remaining() > 0) {
-      if (wire.position() - start > 2 * FrameSender.MAX_FRAME_BYTES) { // millions of small ones would fill the heap
+      if (wire.position() - start > 2 * FrameWriter.MAX_FRAME_BYTES) { // millions of small ones would fill the heap
         throw new WireFormatException("the frame has more messages than a node ever puts into one");
       }
       int kind = wire.int8();

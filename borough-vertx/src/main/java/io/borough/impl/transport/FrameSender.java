@@ -30,7 +30,6 @@ import java.util.function.Consumer;
  * dropped until {@link #resume} tells the client so.
  */
 final class FrameSender {
-  static final int MAX_FRAME_BYTES = 1 << 20; // a larger frame is sent before the end of the tick
   private static final long LEAST_WINDOW = 16 << 10; // in flight for each of many streams
 
   private final ContextInternal context;
@@ -255,7 +254,7 @@ final class FrameSender {
   }
 
   private void flushIfFull(PeerLane lane) {
-    if (lane.hasFrame() && lane.frame().length() >= MAX_FRAME_BYTES) {
+    if (lane.hasFrame() && lane.frame().length() >= FrameWriter.MAX_FRAME_BYTES) {
       flush(lane);
     }
   }
@@ -266,7 +265,7 @@ final class FrameSender {
       return;
     }
     String process = processOf(lane);
-    int bytes = lane.frame().length() + PeerLane.WRITE_OVERHEAD_BYTES + lane.link().busId().text().length();
+    int bytes = lane.frame().length() + BusFrame.WRITE_OVERHEAD_BYTES + lane.link().busId().text().length();
     if (process != null && (cutOff.contains(lane) || !backlog.tryReserve(process, bytes))) {
       lane.drop();
       if (cutOff.add(lane)) {

@@ -31,6 +31,8 @@ import java.util.UUID;
  * the frame.
  */
 final class FrameWriter {
+  /** A larger frame is sent before the end of the tick. */
+  static final int MAX_FRAME_BYTES = 1 << 20;
   static final int VERSION = 3; // 1 had no cluster; in 1 and 2 every message had a version of its own
   static final int CALL = 1;
   static final int REPLY = 2;

@@ -10,9 +10,6 @@ import java.util.function.LongSupplier;
  * <p>Thread: the messenger's, alone.
  */
 final class PeerLane {
-  /** What a waiting frame or packet costs besides its bytes: its header, buffer, promises and place in a queue. */
-  static final int WRITE_OVERHEAD_BYTES = 512;
-
   private final PeerConnection link;
   private final int number;
   private final Carrier.Output output;
@@ -102,7 +99,7 @@ final class PeerLane {
 
   /** Counts what the frame has grown by as an answer that was not reserved in the budget before it was made. */
   void answered(int lengthBefore) {
-    int bytes = frame.length() - lengthBefore + (frameAnswerBytes == 0 ? WRITE_OVERHEAD_BYTES : 0);
+    int bytes = frame.length() - lengthBefore + (frameAnswerBytes == 0 ? BusFrame.WRITE_OVERHEAD_BYTES : 0);
     frameAnswerBytes += bytes;
     link.addAnswerBytes(bytes);
   }

@@ -109,7 +109,7 @@ public final class PlainReplies {
 
   private void send(RemoteRequest request, Object body, DeliveryOptions options, long length) {
     String process = request.process();
-    long bytes = length + PeerLane.WRITE_OVERHEAD_BYTES + process.length() + request.message().replyAddress().length();
+    long bytes = length + BusFrame.WRITE_OVERHEAD_BYTES + process.length() + request.message().replyAddress().length();
     Future<?> written = request.reply(vertx, body, options);
     boolean isFailure = body instanceof ReplyException;
     count(process, bytes, isFailure);

@@ -127,7 +127,7 @@ final class SocketConnection {
     WireWriter wire = new WireWriter().int32(0).int8(kind);
     contents.accept(wire);
     wire.patchInt32(0, wire.length() - 4);
-    int bytes = wire.length() + PeerLane.WRITE_OVERHEAD_BYTES;
+    int bytes = wire.length() + BusFrame.WRITE_OVERHEAD_BYTES;
     waitingBytes += bytes;
     return write(wire.toBuffer()).onComplete(written -> waitingBytes -= bytes);
   }

@@ -131,7 +131,7 @@ class HostilePeerTest {
   @Test
   void aFrameOfMoreMessagesThanANodeWritesIsNotReadToItsEnd(Vertx vertx) {
     FrameWriter frame = new FrameWriter(client.busId(), 1, 0);
-    for (int i = 0; i < 3 * FrameSender.MAX_FRAME_BYTES; i++) {
+    for (int i = 0; i < 3 * FrameWriter.MAX_FRAME_BYTES; i++) {
       frame.ping();
     }
     frame.call(1, LONG_MS, new InfoRequest(SHARD));
