@@ -1,7 +1,7 @@
 package io.borough;
 
 import io.borough.error.RejectedException;
-import io.borough.impl.client.BoroughFactory;
+import io.borough.impl.node.BoroughFactory;
 import io.borough.info.RingInfo;
 import io.borough.options.BoroughOptions;
 import io.borough.options.RequestOptions;

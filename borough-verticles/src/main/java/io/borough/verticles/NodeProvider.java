@@ -2,7 +2,7 @@ package io.borough.verticles;
 
 import io.borough.Borough;
 import io.borough.BoroughProvider;
-import io.borough.impl.client.ClientNode;
+import io.borough.impl.node.ClientNode;
 import io.borough.options.BoroughOptions;
 import io.borough.options.Role;
 import io.borough.verticles.bus.OwnVertx;

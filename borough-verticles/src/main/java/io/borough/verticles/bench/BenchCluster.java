@@ -1,7 +1,7 @@
 package io.borough.verticles.bench;
 
-import io.borough.verticles.bus.FreePorts;
 import io.borough.verticles.io.DurableFiles;
+import io.borough.verticles.net.FreePorts;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;

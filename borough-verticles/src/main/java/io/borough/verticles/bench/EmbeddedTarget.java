@@ -2,9 +2,9 @@ package io.borough.verticles.bench;
 
 import io.borough.Borough;
 import io.borough.Payload;
-import io.borough.impl.client.ClientNode.VertxSource;
-import io.borough.impl.client.OwnPlainVertx;
-import io.borough.impl.transport.SocketConfig;
+import io.borough.impl.node.ClientNode.VertxSource;
+import io.borough.impl.node.OwnPlainVertx;
+import io.borough.impl.transport.socket.SocketConfig;
 import io.borough.info.RingInfo;
 import io.borough.options.BoroughOptions;
 import io.borough.options.RequestOptions;

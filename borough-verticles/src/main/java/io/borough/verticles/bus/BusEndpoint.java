@@ -1,6 +1,7 @@
 package io.borough.verticles.bus;
 
 import io.borough.impl.topology.HostAndPort;
+import io.borough.verticles.net.HostAddress;
 import io.netty.util.NetUtil;
 import java.net.InetSocketAddress;
 

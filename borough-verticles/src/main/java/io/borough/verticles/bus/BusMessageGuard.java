@@ -1,8 +1,8 @@
 package io.borough.verticles.bus;
 
-import io.borough.impl.transport.BusCarrier;
-import io.borough.impl.transport.BusFrame;
-import io.borough.impl.transport.UnfinishedFrames;
+import io.borough.impl.transport.bus.BusCarrier;
+import io.borough.impl.transport.frame.BusFrame;
+import io.borough.impl.transport.frame.UnfinishedFrames;
 import io.borough.verticles.access.MessageRefusals;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;

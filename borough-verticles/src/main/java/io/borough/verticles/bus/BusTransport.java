@@ -1,7 +1,7 @@
 package io.borough.verticles.bus;
 
 import io.borough.impl.security.CertificateIdentity;
-import io.borough.impl.transport.UnfinishedFrames;
+import io.borough.impl.transport.frame.UnfinishedFrames;
 import io.borough.verticles.access.MessageRefusals;
 import io.borough.verticles.access.PortGuards;
 import io.netty.channel.Channel;

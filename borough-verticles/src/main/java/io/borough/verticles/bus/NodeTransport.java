@@ -2,6 +2,8 @@ package io.borough.verticles.bus;
 
 import io.borough.verticles.access.HandshakeGuard;
 import io.borough.verticles.access.PortGuards;
+import io.borough.verticles.net.AcceptThrottle;
+import io.borough.verticles.net.HandshakeWatch;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandler;

@@ -2,6 +2,8 @@ package io.borough.verticles.gateway;
 
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
+import io.borough.verticles.gateway.syntax.RawPath;
+import io.borough.verticles.gateway.syntax.RequestHeaders;
 import io.netty.util.NetUtil;
 import io.vertx.core.MultiMap;
 import io.vertx.core.http.HttpHeaders;

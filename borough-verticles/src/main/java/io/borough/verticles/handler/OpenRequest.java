@@ -3,7 +3,7 @@ package io.borough.verticles.handler;
 import io.borough.Payload;
 import io.borough.error.BoroughException;
 import io.borough.impl.client.ClientRuntime;
-import io.borough.impl.client.PayloadStreams;
+import io.borough.impl.client.request.PayloadStreams;
 import io.borough.impl.message.HandlerMessages.HandlerRequest;
 import io.borough.impl.transport.Inbound;
 import io.borough.verticles.handler.turn.ReplyForecast;

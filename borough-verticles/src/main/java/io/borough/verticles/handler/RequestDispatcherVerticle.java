@@ -1,6 +1,7 @@
 package io.borough.verticles.handler;
 
 import io.borough.error.ErrorCode;
+import io.borough.impl.async.CallerContext;
 import io.borough.impl.client.ClientRuntime;
 import io.borough.impl.message.HandlerMessages.FireTimer;
 import io.borough.impl.message.HandlerMessages.HandlerRequest;
@@ -11,7 +12,6 @@ import io.borough.impl.message.MembershipMessages.LeaderHint;
 import io.borough.impl.message.Service;
 import io.borough.impl.topology.NodeId;
 import io.borough.impl.topology.ShardId;
-import io.borough.impl.transport.CallerContext;
 import io.borough.impl.transport.Inbound;
 import io.borough.impl.transport.MessageDispatcher;
 import io.borough.options.ActorOptions;

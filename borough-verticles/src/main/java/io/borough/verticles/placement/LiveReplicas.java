@@ -1,7 +1,7 @@
 package io.borough.verticles.placement;
 
 import io.borough.error.ErrorCode;
-import io.borough.impl.client.RoutingTable;
+import io.borough.impl.client.routing.RoutingTable;
 import io.borough.impl.message.MembershipMessages.NodeAnnouncement;
 import io.borough.impl.message.RaftMessages.GroupState;
 import io.borough.impl.message.RaftMessages.ReplicaRequest;

@@ -1,7 +1,12 @@
 package io.borough.verticles.raft;
 
+import io.borough.verticles.raft.folder.DiskSpaceGuard;
+import io.borough.verticles.raft.group.HostedGroup;
+import io.borough.verticles.raft.monitor.ConsistencyChecker;
 import io.borough.verticles.raft.snapshot.SnapshotRateLimiter;
 import io.borough.verticles.raft.snapshot.SnapshotResumer;
+import io.borough.verticles.raft.time.TimerDriver;
+import io.borough.verticles.raft.time.TimerStats;
 import java.util.Collection;
 import java.util.concurrent.atomic.LongAdder;
 

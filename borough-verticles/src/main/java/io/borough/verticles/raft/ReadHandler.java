@@ -14,7 +14,11 @@ import io.borough.impl.message.StorageMessages.TimersRequest;
 import io.borough.impl.topology.ShardId;
 import io.borough.impl.transport.Inbound;
 import io.borough.impl.transport.Messenger;
+import io.borough.verticles.raft.group.HostedGroup;
+import io.borough.verticles.raft.group.HostedGroups;
+import io.borough.verticles.raft.peer.PeerDirectory;
 import io.borough.verticles.raft.read.ReadIndexBarrier;
+import io.borough.verticles.raft.time.NodeClock;
 import java.util.ArrayList;
 import java.util.List;
 

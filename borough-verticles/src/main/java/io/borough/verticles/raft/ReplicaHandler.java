@@ -13,6 +13,9 @@ import io.borough.impl.message.RaftMessages.ReplicaRequest;
 import io.borough.impl.message.RaftMessages.SnapshotPartsReply;
 import io.borough.impl.message.RaftMessages.SnapshotPartsRequest;
 import io.borough.impl.transport.Inbound;
+import io.borough.verticles.raft.group.HostedGroup;
+import io.borough.verticles.raft.group.HostedGroups;
+import io.borough.verticles.raft.monitor.ConsistencyChecker;
 import io.vertx.core.Vertx;
 import java.util.List;
 

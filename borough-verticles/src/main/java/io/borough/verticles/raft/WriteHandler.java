@@ -9,6 +9,12 @@ import io.borough.impl.message.RaftMessages.TurnOutcomeRequest;
 import io.borough.impl.message.RaftMessages.WriteRequest;
 import io.borough.impl.topology.ShardId;
 import io.borough.impl.transport.Inbound;
+import io.borough.verticles.raft.folder.DiskSpaceGuard;
+import io.borough.verticles.raft.group.FullDisks;
+import io.borough.verticles.raft.group.HostedGroup;
+import io.borough.verticles.raft.group.HostedGroups;
+import io.borough.verticles.raft.server.RaftConfig;
+import io.borough.verticles.raft.write.RemovalCheck;
 import java.util.ArrayList;
 import java.util.List;
 

@@ -1,6 +1,6 @@
 package io.borough.verticles.ring;
 
-import io.borough.impl.client.RoutingTable;
+import io.borough.impl.client.routing.RoutingTable;
 import io.borough.impl.membership.LiveNodes;
 import io.borough.impl.message.MembershipMessages.LeaderHint;
 import io.borough.impl.message.MembershipMessages.NodeAnnouncement;

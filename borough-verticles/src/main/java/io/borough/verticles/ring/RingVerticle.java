@@ -4,7 +4,7 @@ import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.error.Failures;
 import io.borough.error.UnavailableException;
-import io.borough.impl.client.RoutingTable;
+import io.borough.impl.client.routing.RoutingTable;
 import io.borough.impl.membership.LiveNodes;
 import io.borough.impl.message.MembershipMessages.LeaderHint;
 import io.borough.impl.topology.NodeId;

@@ -8,6 +8,7 @@ import io.borough.ScanOptions;
 import io.borough.WriteBatch;
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
+import io.borough.impl.client.request.SizeLimits;
 import io.borough.options.BoroughOptions;
 import io.borough.testing.NodeTest;
 import io.borough.verticles.kit.ByteSource;

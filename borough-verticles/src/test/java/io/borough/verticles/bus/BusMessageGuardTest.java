@@ -2,8 +2,8 @@ package io.borough.verticles.bus;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.borough.impl.transport.BusCarrier;
-import io.borough.impl.transport.UnfinishedFrames;
+import io.borough.impl.transport.bus.BusCarrier;
+import io.borough.impl.transport.frame.UnfinishedFrames;
 import io.borough.testing.UnitTest;
 import io.borough.verticles.access.AuditLog;
 import io.borough.verticles.access.MessageRefusals;

@@ -11,6 +11,7 @@ import io.borough.options.SecurityOptions;
 import io.borough.testing.Certificates;
 import io.borough.testing.LongTest;
 import io.borough.testing.NodeTest;
+import io.borough.verticles.net.FreePorts;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;

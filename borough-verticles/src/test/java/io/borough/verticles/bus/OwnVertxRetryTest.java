@@ -8,6 +8,8 @@ import io.borough.options.BoroughOptions;
 import io.borough.options.SecurityOptions;
 import io.borough.testing.NodeTest;
 import io.borough.verticles.access.PortGuards;
+import io.borough.verticles.net.FreePorts;
+import io.borough.verticles.net.HostResolver;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.VertxException;

@@ -14,6 +14,7 @@ import io.borough.options.BoroughOptions;
 import io.borough.options.SecurityOptions;
 import io.borough.testing.NodeTest;
 import io.borough.verticles.access.PortGuards;
+import io.borough.verticles.net.FreePorts;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.core.spi.cluster.NodeInfo;

@@ -3,9 +3,10 @@ package io.borough.verticles.gateway;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.borough.impl.transport.ByteBudget;
+import io.borough.impl.memory.ByteBudget;
 import io.borough.options.BoroughOptions;
 import io.borough.testing.UnitTest;
+import io.borough.verticles.gateway.route.BlobRoutes;
 import io.vertx.core.Promise;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.borough.error.ErrorCode;
 import io.borough.options.Consistency;
 import io.borough.testing.UnitTest;
+import io.borough.verticles.gateway.syntax.RawPath;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.buffer.Buffer;

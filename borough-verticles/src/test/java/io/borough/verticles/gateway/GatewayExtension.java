@@ -2,7 +2,7 @@ package io.borough.verticles.gateway;
 
 import static io.borough.testing.Futures.await;
 
-import io.borough.impl.transport.ByteBudget;
+import io.borough.impl.memory.ByteBudget;
 import io.borough.options.BoroughOptions;
 import io.vertx.core.Vertx;
 import java.nio.charset.StandardCharsets;

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.borough.Entry;
 import io.borough.Payload;
 import io.borough.error.HandlerException;
-import io.borough.impl.transport.ByteBudget;
+import io.borough.impl.memory.ByteBudget;
 import io.borough.options.BoroughOptions;
 import io.borough.testing.SilentSource;
 import io.borough.testing.UnitTest;

@@ -5,14 +5,15 @@ import io.borough.Partition;
 import io.borough.Payload;
 import io.borough.Timer;
 import io.borough.error.ErrorCode;
+import io.borough.impl.memory.ByteBudget;
 import io.borough.impl.topology.FeatureLevel;
-import io.borough.impl.transport.ByteBudget;
 import io.borough.info.NodeInfo;
 import io.borough.info.NodeState;
 import io.borough.info.RingInfo;
 import io.borough.info.ShardInfo;
 import io.borough.options.Consistency;
 import io.borough.options.RequestOptions;
+import io.borough.verticles.gateway.route.GatewayNode;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
@@ -30,7 +31,7 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /** A node whose partitions are maps, and which does as a test tells it. Fields are set before a request is sent. */
-final class MemoryNode implements GatewayNode {
+public final class MemoryNode implements GatewayNode {
   private final Map<String, NavigableMap<byte[], Entry>> partitions = new ConcurrentHashMap<>();
   private final AtomicLong revision = new AtomicLong();
   final NavigableMap<String, Timer> timers = new ConcurrentSkipListMap<>(); // of all partitions
@@ -54,7 +55,7 @@ final class MemoryNode implements GatewayNode {
   volatile String blockedLoop;
   volatile Future<Void> quorum = Future.succeededFuture();
 
-  MemoryNode() {
+  public MemoryNode() {
     this(ByteBudget.ofHeap());
   }
 

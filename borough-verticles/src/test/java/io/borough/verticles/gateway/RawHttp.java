@@ -18,7 +18,7 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /** An HTTP client that changes nothing of what it is told to send: others normalise paths. Blocks its caller. */
-final class RawHttp implements AutoCloseable {
+public final class RawHttp implements AutoCloseable {
   private static final int TIMEOUT_MS = 30_000;
 
   private final Socket socket = new Socket();
@@ -27,12 +27,12 @@ final class RawHttp implements AutoCloseable {
   private boolean head;
 
   /** What was answered; {@code whole} says whether it ended as HTTP wants an end to be. */
-  record Answer(int status, Map<String, String> headers, byte[] body, boolean whole) {
+  public record Answer(int status, Map<String, String> headers, byte[] body, boolean whole) {
     String header(String name) {
       return headers.get(name.toLowerCase(Locale.ROOT));
     }
 
-    String text() {
+    public String text() {
       return new String(body, StandardCharsets.UTF_8);
     }
 
@@ -45,7 +45,7 @@ final class RawHttp implements AutoCloseable {
     }
 
     /** The code of an error, checked to be one as they all are. */
-    String code() {
+    public String code() {
       JsonObject json = json();
       if (json.getInteger("number") == null || json.getString("message") == null) {
         throw new AssertionError("not an error: " + json);
@@ -54,12 +54,12 @@ final class RawHttp implements AutoCloseable {
     }
   }
 
-  RawHttp(int port) {
+  public RawHttp(int port) {
     this(port, 0);
   }
 
   /** With a receive buffer of so many bytes, so that a reader that stops is noticed early. */
-  RawHttp(int port, int receiveBytes) {
+  public RawHttp(int port, int receiveBytes) {
     try {
       if (receiveBytes > 0) {
         socket.setReceiveBufferSize(receiveBytes);
@@ -80,11 +80,11 @@ final class RawHttp implements AutoCloseable {
     }
   }
 
-  static Answer ask(int port, String method, String target, String... headers) {
+  public static Answer ask(int port, String method, String target, String... headers) {
     return ask(port, method, target, null, headers);
   }
 
-  RawHttp request(String method, String target, byte[] body, String... headers) {
+  public RawHttp request(String method, String target, byte[] body, String... headers) {
     StringBuilder text = new StringBuilder(method + " " + target + " HTTP/1.1\r\nHost: localhost\r\n");
     for (String header : headers) {
       text.append(header).append("\r\n");
@@ -112,11 +112,11 @@ final class RawHttp implements AutoCloseable {
   }
 
   /** Sends a chunk of a chunked body; an empty one is its end. */
-  RawHttp chunk(byte[] bytes) {
+  public RawHttp chunk(byte[] bytes) {
     return send(Integer.toHexString(bytes.length) + "\r\n").send(bytes).send("\r\n");
   }
 
-  Answer read() {
+  public Answer read() {
     try {
       Answer start = readHead();
       while (start.status() == 100) {

@@ -10,7 +10,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
-import io.borough.impl.client.RoutingTable;
+import io.borough.impl.client.routing.RoutingTable;
 import io.borough.impl.message.Ack;
 import io.borough.impl.message.MembershipMessages.NodeAnnouncement;
 import io.borough.impl.message.PlacementMessages.PrepareReplica;

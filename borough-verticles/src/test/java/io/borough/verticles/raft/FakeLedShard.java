@@ -2,23 +2,24 @@ package io.borough.verticles.raft;
 
 import io.borough.impl.command.LogEntry;
 import io.borough.impl.topology.ShardId;
+import io.borough.verticles.raft.time.LedShard;
 import io.borough.verticles.statemachine.ShardStore;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.LongFunction;
 
 /** A shard whose clock and whose log the test moves. */
-final class FakeLedShard implements LedShard {
-  final List<LogEntry> proposed = new ArrayList<>();
-  boolean leads = true;
-  boolean writable = true;
-  boolean expiring;
-  long nowMs = 1_000_000;
+public final class FakeLedShard implements LedShard {
+  public final List<LogEntry> proposed = new ArrayList<>();
+  public boolean leads = true;
+  public boolean writable = true;
+  public boolean expiring;
+  public long nowMs = 1_000_000;
   long appliedMs = nowMs;
-  long nextExpiryMs = ShardStore.NEVER;
-  long nextTimerMs = ShardStore.NEVER;
-  Long lagMs = 0L;
-  long appliedLagMs;
+  public long nextExpiryMs = ShardStore.NEVER;
+  public long nextTimerMs = ShardStore.NEVER;
+  public Long lagMs = 0L;
+  public long appliedLagMs;
   private final List<Runnable> inFlight = new ArrayList<>();
 
   @Override
@@ -78,13 +79,13 @@ final class FakeLedShard implements LedShard {
   }
 
   /** Has the entries in flight applied. */
-  void apply() {
+  public void apply() {
     appliedMs = nowMs;
     end();
   }
 
   /** Has the entries in flight fail. */
-  void end() {
+  public void end() {
     List<Runnable> ended = List.copyOf(inFlight);
     inFlight.clear();
     ended.forEach(Runnable::run);

@@ -14,7 +14,8 @@ import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 
 /** A store whose disk fails, or that applies something else than the log says, when the test says so. */
-record FaultyStore(ShardStore store, BooleanSupplier failing, UnaryOperator<byte[]> reading) implements ShardStore {
+public record FaultyStore(ShardStore store, BooleanSupplier failing, UnaryOperator<byte[]> reading)
+    implements ShardStore {
   @Override
   public List<CommandResult> apply(long term, long index, byte[] entry) {
     check();

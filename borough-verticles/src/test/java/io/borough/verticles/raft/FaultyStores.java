@@ -12,7 +12,8 @@ import java.util.function.UnaryOperator;
  * @param wrapping called with each store that is opened
  * @param verifying called before a checkpoint is verified
  */
-record FaultyStores(ShardStores stores, UnaryOperator<ShardStore> wrapping, Runnable verifying) implements ShardStores {
+public record FaultyStores(ShardStores stores, UnaryOperator<ShardStore> wrapping, Runnable verifying)
+    implements ShardStores {
   @Override
   public ShardStore open(ShardId shard, Path root, Path snapshot) {
     return wrapping.apply(stores.open(shard, root, snapshot));

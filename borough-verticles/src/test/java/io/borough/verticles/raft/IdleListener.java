@@ -1,7 +1,9 @@
 package io.borough.verticles.raft;
 
+import io.borough.verticles.raft.server.GroupStateMachine;
+
 /** Takes reports of a group and does nothing. */
-class IdleListener implements GroupStateMachine.Listener {
+public class IdleListener implements GroupStateMachine.Listener {
   @Override
   public void changed() {}
 

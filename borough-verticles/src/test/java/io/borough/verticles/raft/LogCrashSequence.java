@@ -11,6 +11,7 @@ import io.borough.verticles.kit.disk.RecordedFolder;
 import io.borough.verticles.kit.disk.RecordingClassLoader;
 import io.borough.verticles.raft.log.LogRepair;
 import io.borough.verticles.raft.log.Tears;
+import io.borough.verticles.raft.server.LogOnDisk;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;

@@ -14,7 +14,7 @@ import io.borough.impl.message.Service;
 import io.borough.impl.topology.BusId;
 import io.borough.impl.topology.NodeId;
 import io.borough.impl.topology.RingNode;
-import io.borough.impl.transport.BusMessenger;
+import io.borough.impl.transport.peer.BusMessenger;
 import io.borough.info.NodeState;
 import io.borough.options.BoroughOptions;
 import io.borough.testing.LongTest;

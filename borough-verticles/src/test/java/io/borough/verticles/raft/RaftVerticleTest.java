@@ -29,6 +29,7 @@ import io.borough.options.RaftOptions;
 import io.borough.testing.NodeTest;
 import io.borough.testing.WatchedVertx;
 import io.borough.verticles.FakeBus;
+import io.borough.verticles.raft.time.NodeClock;
 import io.borough.verticles.statemachine.ShardStore;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;

@@ -8,7 +8,7 @@ import org.apache.ratis.server.storage.RaftStorageDirectory;
 import org.apache.ratis.server.storage.RaftStorageMetadataFile;
 
 /** A replica's folder as a state machine gets it from Ratis, without Ratis. */
-final class RecordedStorage implements RaftStorage, RaftStorageDirectory {
+public final class RecordedStorage implements RaftStorage, RaftStorageDirectory {
   private final Function<String, File> files;
 
   /**
@@ -16,7 +16,7 @@ final class RecordedStorage implements RaftStorage, RaftStorageDirectory {
    *
    * @param files returns a file of the replica's folder by its name, the folder itself for an empty name
    */
-  RecordedStorage(Function<String, File> files) {
+  public RecordedStorage(Function<String, File> files) {
     this.files = files;
   }
 

@@ -4,6 +4,9 @@ import io.borough.error.Failures;
 import io.borough.impl.topology.ShardId;
 import io.borough.options.RaftOptions;
 import io.borough.verticles.io.DurableFiles;
+import io.borough.verticles.raft.server.ShardStateMachine;
+import io.borough.verticles.raft.time.NodeClock;
+import io.borough.verticles.raft.time.ReplicaClock;
 import io.borough.verticles.statemachine.ShardStores;
 import io.borough.verticles.storage.ReferenceLog;
 import java.io.File;
@@ -35,8 +38,8 @@ import org.apache.ratis.util.MD5FileUtil;
  * and an empty file whose name says where the log begins. A purge renames it; like Ratis's deleting of segments, that
  * is not synced.
  */
-final class ShardOnDisk implements AutoCloseable {
-  static final ShardId SHARD = ShardId.of(1);
+public final class ShardOnDisk implements AutoCloseable {
+  public static final ShardId SHARD = ShardId.of(1);
   private static final UUID GROUP = new UUID(1, 1);
   private static final String SEGMENT = "log_inprogress_";
   private static final Set<String> KNOWN = Set.of("current", "db", "sm", "tmp");
@@ -55,7 +58,7 @@ final class ShardOnDisk implements AutoCloseable {
    * @param files returns a file of the replica's folder by its name, the folder itself for an empty name
    * @param log the entries of the group, of which this replica has some
    */
-  ShardOnDisk(Function<String, File> files, ShardStores stores, ReferenceLog log) throws IOException {
+  public ShardOnDisk(Function<String, File> files, ShardStores stores, ReferenceLog log) throws IOException {
     this.files = files;
     this.log = log;
     DurableFiles.createFolders(path("current"));
@@ -81,7 +84,7 @@ final class ShardOnDisk implements AutoCloseable {
   }
 
   /** Returns a server that has a name and does nothing. */
-  static RaftServer server() {
+  public static RaftServer server() {
     return (RaftServer) Proxy.newProxyInstance(RaftServer.class.getClassLoader(), new Class<?>[] {RaftServer.class},
         (proxy, method, arguments) -> {
           if (method.getName().equals("getId")) {
@@ -113,7 +116,7 @@ final class ShardOnDisk implements AutoCloseable {
   }
 
   /** Returns the file whose name says where the log begins, as those of Ratis's segments do; null before the first. */
-  Path segment() throws IOException {
+  public Path segment() throws IOException {
     for (Path file : DurableFiles.list(path("current"))) {
       if (file.getFileName().toString().startsWith(SEGMENT)) {
         return file;
@@ -132,7 +135,7 @@ final class ShardOnDisk implements AutoCloseable {
     return last;
   }
 
-  long applied() {
+  public long applied() {
     return applied;
   }
 
@@ -160,14 +163,14 @@ final class ShardOnDisk implements AutoCloseable {
   }
 
   /** Receives the next entry of the group's log, which is on the disk when this returns. */
-  void append() throws IOException {
+  public void append() throws IOException {
     last++;
     appended.write(ByteBuffer.allocate(Long.BYTES).putLong(last + 1).flip());
     appended.force(false);
   }
 
   /** Applies every entry that the replica has. */
-  void applyAll() {
+  public void applyAll() {
     while (applied < last) {
       apply(log.entry(applied + 1));
       applied++;
@@ -187,7 +190,7 @@ final class ShardOnDisk implements AutoCloseable {
   }
 
   /** Takes a snapshot and purges the log up to it. */
-  void snapshot() throws IOException {
+  public void snapshot() throws IOException {
     stateMachine.takeSnapshot();
     long index = snapshotIndex();
     if (index >= 0) {

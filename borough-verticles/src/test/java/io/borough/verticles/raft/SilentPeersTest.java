@@ -10,6 +10,7 @@ import io.borough.impl.message.RaftMessages.TransferLeader;
 import io.borough.testing.NodeTest;
 import io.borough.testing.WatchedVertx;
 import io.borough.verticles.FakeBus;
+import io.borough.verticles.raft.peer.PeerAddressRegistry;
 import io.vertx.core.Vertx;
 import io.vertx.core.net.NetClient;
 import io.vertx.core.net.NetServer;

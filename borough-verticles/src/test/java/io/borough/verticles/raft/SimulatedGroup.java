@@ -1,5 +1,7 @@
 package io.borough.verticles.raft;
 
+import io.borough.verticles.raft.write.InFlightEntry;
+import io.borough.verticles.raft.write.SimulatedReplica;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -10,14 +12,14 @@ import java.util.Random;
  *
  * <p>Thread: the one of its replicas.
  */
-final class SimulatedGroup {
+public final class SimulatedGroup {
   /**
    * One entry.
    *
    * @param bytes null for an entry of Raft itself
    * @param flight what waits for the outcome, at the leader that has proposed it; null for an entry of Raft itself
    */
-  record Entry(long term, byte[] bytes, InFlightEntry flight) {}
+  public record Entry(long term, byte[] bytes, InFlightEntry flight) {}
 
   private final List<Entry> log = new ArrayList<>();
   private final List<SimulatedReplica> replicas = new ArrayList<>();
@@ -36,7 +38,7 @@ final class SimulatedGroup {
   }
 
   /** Returns the term of the last election. */
-  long term() {
+  public long term() {
     return term;
   }
 
@@ -46,19 +48,19 @@ final class SimulatedGroup {
   }
 
   /** Returns the next time of the log's clock. */
-  long tick() {
+  public long tick() {
     return ++timeMs;
   }
 
-  int committed() {
+  public int committed() {
     return log.size();
   }
 
-  Entry entry(int index) {
+  public Entry entry(int index) {
     return log.get(index);
   }
 
-  boolean hasFaults() {
+  public boolean hasFaults() {
     return faults;
   }
 
@@ -67,7 +69,7 @@ final class SimulatedGroup {
   }
 
   /** Commits the next entry of a leader, unless another one was elected. */
-  boolean commit(SimulatedReplica proposer) {
+  public boolean commit(SimulatedReplica proposer) {
     if (proposer != leader || proposer.term != term || proposer.logged.isEmpty()) {
       return false;
     }

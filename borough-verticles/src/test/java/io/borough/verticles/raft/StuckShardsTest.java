@@ -10,6 +10,7 @@ import io.borough.impl.message.RaftMessages.TransferLeader;
 import io.borough.impl.wire.WireMessage;
 import io.borough.testing.LongTest;
 import io.borough.testing.NodeTest;
+import io.borough.verticles.raft.peer.PeerAddressRegistry;
 import io.vertx.core.Future;
 import io.vertx.core.net.NetClient;
 import io.vertx.core.net.NetServer;

@@ -6,8 +6,8 @@ import static io.borough.testing.Ids.busId;
 import io.borough.codec.BodyCodec;
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
-import io.borough.impl.client.RoutingTable;
-import io.borough.impl.client.StoredTimer;
+import io.borough.impl.client.request.StoredTimer;
+import io.borough.impl.client.routing.RoutingTable;
 import io.borough.impl.command.Command;
 import io.borough.impl.command.Command.Condition;
 import io.borough.impl.command.Command.Mutation;
@@ -43,6 +43,10 @@ import io.borough.verticles.FakeBus;
 import io.borough.verticles.access.AuditLog;
 import io.borough.verticles.access.HandshakeGuard;
 import io.borough.verticles.access.MessageRefusals;
+import io.borough.verticles.raft.peer.PeerAddressRegistry;
+import io.borough.verticles.raft.peer.PeerDirectory;
+import io.borough.verticles.raft.server.RaftConfig;
+import io.borough.verticles.raft.time.NodeClock;
 import io.borough.verticles.statemachine.ShardStore;
 import io.borough.verticles.statemachine.ShardStores;
 import io.borough.verticles.storage.ReadBounds;
@@ -62,7 +66,7 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 /** A node's Raft and storage parts, and the calls that tests make. */
-final class TestNode implements PeerDirectory {
+public final class TestNode implements PeerDirectory {
   static final ShardId SHARD = ShardId.of(1);
   static final String PARTITION = "orders";
   private static final long CALL_MS = 5_000;
@@ -97,7 +101,7 @@ final class TestNode implements PeerDirectory {
     LogWorkers.pollEvery(100);
   }
 
-  TestNode(Vertx vertx, FakeBus bus, String name, Path folder, RaftOptions options) {
+  public TestNode(Vertx vertx, FakeBus bus, String name, Path folder, RaftOptions options) {
     this.vertx = vertx;
     this.bus = bus;
     nodeId = new NodeId(name);
@@ -107,7 +111,7 @@ final class TestNode implements PeerDirectory {
   }
 
   /** Returns the lines of its audit log about refused connections. */
-  List<String> audited() {
+  public List<String> audited() {
     return audited;
   }
 
@@ -156,11 +160,11 @@ final class TestNode implements PeerDirectory {
     return this;
   }
 
-  static RaftOptions options() {
+  public static RaftOptions options() {
     return new RaftOptions().setElectionTimeoutMs(400).setMaxEntryBytes(256 * 1024).setFsync(false);
   }
 
-  TestNode start() {
+  public TestNode start() {
     return start(0);
   }
 
@@ -198,7 +202,7 @@ final class TestNode implements PeerDirectory {
     return raft.retire(20_000);
   }
 
-  void stop() {
+  public void stop() {
     stopAll(List.of(this));
   }
 
@@ -220,7 +224,7 @@ final class TestNode implements PeerDirectory {
     bus.kill(busId);
   }
 
-  static String peerId(NodeId nodeId) {
+  public static String peerId(NodeId nodeId) {
     return nodeId + "-i";
   }
 
@@ -236,11 +240,11 @@ final class TestNode implements PeerDirectory {
   }
 
   /** Returns the peers whose data folders this node takes for outdated, for the test to change. */
-  Set<String> outdated() {
+  public Set<String> outdated() {
     return outdated;
   }
 
-  long refusedMessages() {
+  public long refusedMessages() {
     return refusals.count();
   }
 
@@ -252,7 +256,7 @@ final class TestNode implements PeerDirectory {
     return stores.damagedTables();
   }
 
-  long failedReplicas() {
+  public long failedReplicas() {
     return raft.numbers().failedReplicas();
   }
 
@@ -264,11 +268,11 @@ final class TestNode implements PeerDirectory {
     return raft.numbers().snapshotBytesSpared();
   }
 
-  NodeId nodeId() {
+  public NodeId nodeId() {
     return nodeId;
   }
 
-  RingNode row() {
+  public RingNode row() {
     return new RingNode(nodeId, "i", "127.0.0.1", 1, 1, raft.raftPort(), -1, "", 1, NodeState.UP);
   }
 
@@ -283,7 +287,7 @@ final class TestNode implements PeerDirectory {
     return leader == null ? null : leader.nodeId();
   }
 
-  void open(UUID group, TestNode... founders) {
+  public void open(UUID group, TestNode... founders) {
     call(new OpenGroup(SHARD, group, List.of(founders).stream().map(TestNode::row).toList()));
   }
 
@@ -303,15 +307,15 @@ final class TestNode implements PeerDirectory {
     }
   }
 
-  GroupState state() {
+  public GroupState state() {
     return (GroupState) call(new ReplicaRequest(SHARD));
   }
 
-  boolean leads() {
+  public boolean leads() {
     return state().ready();
   }
 
-  Future<WriteReply> put(String key, String value) {
+  public Future<WriteReply> put(String key, String value) {
     return write(Command.of(PARTITION, new Mutation.Put(Buffer.buffer(key), Buffer.buffer(value))), CALL_MS);
   }
 
@@ -328,7 +332,7 @@ final class TestNode implements PeerDirectory {
     return messenger.request(busId, new ReadRequest(SHARD, local, PARTITION, List.of(Buffer.buffer(key))), timeoutMs);
   }
 
-  String get(String key) {
+  public String get(String key) {
     return text(await(read(key, false, CALL_MS)));
   }
 
@@ -341,7 +345,7 @@ final class TestNode implements PeerDirectory {
     return value == null ? null : value.toString();
   }
 
-  WireMessage call(WireMessage message) {
+  public WireMessage call(WireMessage message) {
     return await(answer(message));
   }
 
@@ -354,7 +358,7 @@ final class TestNode implements PeerDirectory {
   }
 
   /** Returns the setting of a timer without a payload. */
-  static Mutation timer(String id, long atMs) {
+  public static Mutation timer(String id, long atMs) {
     PayloadParts nothing = new PayloadParts(BodyCodec.KIND_NULL, "", Buffer.buffer(), List.of(), List.of());
     return new Mutation.SetTimer(Buffer.buffer(id), new StoredTimer(0, 0, 0, null, nothing).toBuffer(), atMs);
   }

@@ -1,8 +1,8 @@
 package io.borough.verticles.raft;
 
-import static io.borough.verticles.raft.SimulatedReplica.SHARD;
 import static io.borough.verticles.raft.TurnsWalkTest.KEY;
 import static io.borough.verticles.raft.TurnsWalkTest.numberOf;
+import static io.borough.verticles.raft.write.SimulatedReplica.SHARD;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.borough.Payload;
@@ -27,6 +27,7 @@ import io.borough.impl.message.StorageMessages.ReadReply;
 import io.borough.impl.message.StorageMessages.ReadRequest;
 import io.borough.impl.message.StorageMessages.ReadResult;
 import io.borough.impl.wire.WireMessage;
+import io.borough.verticles.raft.write.SimulatedReplica;
 import io.vertx.core.AsyncResult;
 import io.vertx.core.buffer.Buffer;
 import java.util.ArrayList;
@@ -41,7 +42,7 @@ import java.util.stream.IntStream;
 
 /**
  * One caller of a partition, whose requests follow each other. Sends each again until its outcome is known, as {@link
- * io.borough.impl.client.RequestRouter} does, and checks the reply.
+ * io.borough.impl.client.routing.RequestRouter} does, and checks the reply.
  *
  * <p>Thread: the one of the replicas.
  */

@@ -13,6 +13,7 @@ import io.borough.testing.LongTest;
 import io.borough.testing.NodeTest;
 import io.borough.testing.WatchedVertx;
 import io.borough.verticles.FakeBus;
+import io.borough.verticles.raft.time.NodeClock;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import java.nio.file.Path;

@@ -4,7 +4,7 @@ import static io.borough.testing.Futures.await;
 import static io.borough.testing.Ids.busId;
 
 import io.borough.error.ErrorCode;
-import io.borough.impl.client.RoutingTable;
+import io.borough.impl.client.routing.RoutingTable;
 import io.borough.impl.command.Command.Condition;
 import io.borough.impl.command.CommandView;
 import io.borough.impl.membership.LiveNodes;

@@ -5,6 +5,8 @@ import io.borough.Payload;
 import io.borough.WriteBatch;
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
+import io.borough.impl.client.request.SizeLimits;
+import io.borough.impl.client.request.StoredTimer;
 import io.borough.impl.command.Command;
 import io.borough.impl.command.Command.Condition;
 import io.borough.impl.command.Command.Mutation;

@@ -5,7 +5,15 @@ import io.borough.Payload;
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.error.Failures;
+import io.borough.impl.async.CallerContext;
+import io.borough.impl.client.request.PayloadStreams;
+import io.borough.impl.client.request.RequestClient;
+import io.borough.impl.client.request.SizeLimits;
+import io.borough.impl.client.routing.ClientSessions;
+import io.borough.impl.client.routing.RequestRouter;
+import io.borough.impl.client.routing.RoutingTable;
 import io.borough.impl.membership.Membership;
+import io.borough.impl.memory.ByteBudget;
 import io.borough.impl.message.HandlerMessages.HandlerReply;
 import io.borough.impl.message.MembershipMessages.LeaderHint;
 import io.borough.impl.message.StorageMessages.ScanClose;
@@ -17,13 +25,11 @@ import io.borough.impl.topology.BusId;
 import io.borough.impl.topology.FeatureLevel;
 import io.borough.impl.topology.Ring;
 import io.borough.impl.topology.RingNode;
-import io.borough.impl.transport.BusCarrier;
-import io.borough.impl.transport.BusMessenger;
-import io.borough.impl.transport.ByteBudget;
-import io.borough.impl.transport.CallerContext;
-import io.borough.impl.transport.Carrier;
 import io.borough.impl.transport.Messenger;
 import io.borough.impl.transport.RefusalLog;
+import io.borough.impl.transport.bus.BusCarrier;
+import io.borough.impl.transport.frame.Carrier;
+import io.borough.impl.transport.peer.BusMessenger;
 import io.borough.impl.wire.WireMessage;
 import io.borough.info.NodeState;
 import io.borough.info.RingInfo;
@@ -134,7 +140,7 @@ public final class ClientRuntime {
   }
 
   /** Returns whether calls can be sent. */
-  boolean isOpen() {
+  public boolean isOpen() {
     return state != null;
   }
 
@@ -178,7 +184,7 @@ public final class ClientRuntime {
   }
 
   /** Returns the names of partitions as a stream: see {@link io.borough.Borough#partitions}. */
-  ReadStream<String> partitions(String prefix) {
+  public ReadStream<String> partitions(String prefix) {
     return new PartitionNames(this, Objects.requireNonNull(prefix, "prefix"), options.getRequestTimeoutMs());
   }
 
@@ -304,7 +310,7 @@ public final class ClientRuntime {
     return state().streams;
   }
 
-  RequestRouter router() {
+  public RequestRouter router() {
     return state().router;
   }
 }

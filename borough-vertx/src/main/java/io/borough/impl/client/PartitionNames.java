@@ -2,6 +2,10 @@ package io.borough.impl.client;
 
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
+import io.borough.impl.async.CallerContext;
+import io.borough.impl.async.Deadline;
+import io.borough.impl.client.routing.RequestRouter;
+import io.borough.impl.client.routing.RetryPolicy;
 import io.borough.impl.message.StorageMessages.PartitionsPage;
 import io.borough.impl.message.StorageMessages.PartitionsRequest;
 import io.borough.impl.stream.Demand;
@@ -11,7 +15,6 @@ import io.borough.impl.topology.FeatureLevel;
 import io.borough.impl.topology.PartitionHash;
 import io.borough.impl.topology.Ring;
 import io.borough.impl.topology.ShardId;
-import io.borough.impl.transport.CallerContext;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
 import io.vertx.core.internal.ContextInternal;

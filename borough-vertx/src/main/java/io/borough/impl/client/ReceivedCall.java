@@ -1,9 +1,9 @@
 package io.borough.impl.client;
 
 import io.borough.Call;
+import io.borough.impl.async.CallerContext;
 import io.borough.impl.message.HandlerMessages.HandlerRequest;
 import io.borough.impl.message.MembershipMessages.NodeAnnouncement;
-import io.borough.impl.transport.CallerContext;
 import io.borough.impl.transport.Inbound;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;

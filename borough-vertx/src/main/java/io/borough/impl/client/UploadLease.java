@@ -4,6 +4,7 @@ import io.borough.Partition;
 import io.borough.WriteBatch;
 import io.borough.error.ErrorCode;
 import io.borough.error.Failures;
+import io.borough.impl.async.Deadline;
 import io.borough.impl.topology.FeatureLevel;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;

@@ -2,7 +2,7 @@ package io.borough.impl.membership;
 
 import io.borough.impl.message.MembershipMessages.NodeAnnouncement;
 import io.borough.impl.topology.BusId;
-import io.borough.impl.transport.Announcements;
+import io.borough.impl.transport.frame.Announcements;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import java.util.HashSet;

@@ -1,16 +1,16 @@
 package io.borough.impl.membership;
 
+import io.borough.impl.async.CallerContext;
+import io.borough.impl.async.ContextListeners;
 import io.borough.impl.message.MembershipMessages.NodeAnnouncement;
 import io.borough.impl.message.Service;
 import io.borough.impl.topology.BusId;
 import io.borough.impl.topology.NodeId;
-import io.borough.impl.transport.Announcements;
-import io.borough.impl.transport.BusMessenger;
-import io.borough.impl.transport.CallerContext;
 import io.borough.impl.transport.ClusterIdentity;
-import io.borough.impl.transport.ContextListeners;
 import io.borough.impl.transport.Inbound;
 import io.borough.impl.transport.MessageDispatcher;
+import io.borough.impl.transport.frame.Announcements;
+import io.borough.impl.transport.peer.BusMessenger;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
 import io.vertx.core.Promise;

@@ -4,7 +4,7 @@ import io.borough.impl.message.MembershipMessages.NodeAnnouncement;
 import io.borough.impl.topology.BusId;
 import io.borough.impl.topology.NamePattern;
 import io.borough.impl.topology.NodeId;
-import io.borough.impl.transport.ClientQuota;
+import io.borough.impl.transport.socket.ClientQuota;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.HashMap;

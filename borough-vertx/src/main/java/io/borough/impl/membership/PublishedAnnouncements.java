@@ -1,8 +1,8 @@
 package io.borough.impl.membership;
 
 import io.borough.impl.message.MembershipMessages.NodeAnnouncement;
-import io.borough.impl.transport.BusMessenger;
-import io.borough.impl.transport.PeerIdentity;
+import io.borough.impl.transport.frame.PeerIdentity;
+import io.borough.impl.transport.peer.BusMessenger;
 import io.borough.impl.wire.WireFormatException;
 import io.borough.impl.wire.WireReader;
 import java.util.function.Consumer;

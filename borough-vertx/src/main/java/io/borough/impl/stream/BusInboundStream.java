@@ -2,10 +2,10 @@ package io.borough.impl.stream;
 
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
+import io.borough.impl.async.CallerContext;
 import io.borough.impl.message.StreamMessages.StreamCredit;
 import io.borough.impl.message.StreamMessages.StreamReset;
 import io.borough.impl.topology.BusId;
-import io.borough.impl.transport.CallerContext;
 import io.vertx.core.Closeable;
 import io.vertx.core.Completable;
 import io.vertx.core.Handler;

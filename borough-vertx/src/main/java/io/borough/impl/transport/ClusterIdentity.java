@@ -14,7 +14,7 @@ import java.util.UUID;
  */
 public final class ClusterIdentity {
   /** The id in the frames of a node without a cluster. */
-  static final UUID NONE = new UUID(0, 0);
+  public static final UUID NONE = new UUID(0, 0);
 
   private volatile String id = "";
   private volatile UUID key = NONE;
@@ -38,7 +38,7 @@ public final class ClusterIdentity {
    * @return whether the node had no cluster before
    * @throws IllegalStateException when the node belongs to another cluster
    */
-  synchronized boolean join(String clusterId) {
+  public synchronized boolean join(String clusterId) {
     if (clusterId.isEmpty() || clusterId.equals(id)) {
       return false;
     }
@@ -78,7 +78,7 @@ public final class ClusterIdentity {
    *
    * @param ofNode false when the sender is known to be a client
    */
-  BoroughException refusal(MessageType type, UUID from, boolean ofNode) {
+  public BoroughException refusal(MessageType type, UUID from, boolean ofNode) {
     if (type.sender() == MessageType.Sender.SELF) {
       return ErrorCode.UNSUPPORTED.failure(type + " is never sent from one node to another");
     }

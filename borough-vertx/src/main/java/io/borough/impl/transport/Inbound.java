@@ -1,6 +1,7 @@
 package io.borough.impl.transport;
 
 import io.borough.error.BoroughException;
+import io.borough.impl.memory.ByteBudget;
 import io.borough.impl.message.MessageType;
 import io.borough.impl.topology.BusId;
 import io.borough.impl.wire.WireMessage;

@@ -37,7 +37,7 @@ public final class RefusalLog {
   }
 
   /** Returns how many frames, messages, hellos and connections were refused. */
-  long count() {
+  public long count() {
     return count.get();
   }
 
@@ -76,7 +76,7 @@ public final class RefusalLog {
   }
 
   /** Counts a one-way message that is not accepted from its sender. */
-  void message(BusId sender, RuntimeException why) {
+  public void message(BusId sender, RuntimeException why) {
     count.incrementAndGet();
     listener.accept(sender.text(), why.getMessage());
     if (messages.isDue()) {
@@ -87,13 +87,13 @@ public final class RefusalLog {
   }
 
   /** Counts what a carrier has refused of somebody who is connected. */
-  void forbidden(String sender, String why) {
+  public void forbidden(String sender, String why) {
     listener.accept(sender, why);
     connection(sender, why);
   }
 
   /** Counts a connection that is refused, by this node or by the other one. */
-  void connection(String address, String why) {
+  public void connection(String address, String why) {
     count.incrementAndGet();
     if (connections.isDue()) {
       LOG.warn("There is no connection with " + shown(address) + ": " + shown(why) + " (" + count

@@ -2,9 +2,9 @@
  * Messages between nodes and between the services of one node.
  *
  * <p>{@link io.borough.impl.transport.Messenger} may be called from any thread. Between two nodes, the messages of one
- * tick are sent as one frame for each {@code Lane}. A {@link io.borough.impl.transport.Carrier} takes the frames there:
- * {@link io.borough.impl.transport.BusCarrier} over the clustered event bus, or
- * {@link io.borough.impl.transport.SocketCarrier} over connections of its own. Within a node the message objects are
- * passed on as they are.
+ * tick are sent as one frame for each {@code Lane}. A {@link io.borough.impl.transport.frame.Carrier} takes the frames
+ * there: {@link io.borough.impl.transport.bus.BusCarrier} over the clustered event bus, or
+ * {@link io.borough.impl.transport.socket.SocketCarrier} over connections of its own. Within a node the message objects
+ * are passed on as they are.
  */
 package io.borough.impl.transport;

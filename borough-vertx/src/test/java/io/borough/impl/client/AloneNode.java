@@ -27,20 +27,20 @@ import java.util.UUID;
 import org.awaitility.Awaitility;
 
 /** A node's asking side that leads its only shard, with a test in the place of the parts that answer. */
-final class AloneNode implements AutoCloseable {
-  static final NodeId NODE_ID = new NodeId("n1");
+public final class AloneNode implements AutoCloseable {
+  public static final NodeId NODE_ID = new NodeId("n1");
 
-  final Vertx vertx;
-  final ClientRuntime client;
+  public final Vertx vertx;
+  public final ClientRuntime client;
 
   private final boolean ownsVertx;
 
-  AloneNode(BoroughOptions options) {
+  public AloneNode(BoroughOptions options) {
     this(options, Vertx.vertx(), NODE_ID, true);
   }
 
   /** Another node on the Vert.x of one, which closes it. */
-  AloneNode(BoroughOptions options, Vertx vertx, NodeId nodeId) {
+  public AloneNode(BoroughOptions options, Vertx vertx, NodeId nodeId) {
     this(options, vertx, nodeId, false);
   }
 
@@ -58,7 +58,7 @@ final class AloneNode implements AutoCloseable {
   }
 
   /** Answers what is sent to a part of the node, on a context of its own; sessions are known at once. */
-  AloneNode serve(Service service, Handler<Inbound<?>> handler) {
+  public AloneNode serve(Service service, Handler<Inbound<?>> handler) {
     return serveAll(service, inbound -> {
       if (id(inbound) != null && id(inbound).registers()) {
         inbound.reply(new WriteReply(0));
@@ -69,19 +69,19 @@ final class AloneNode implements AutoCloseable {
   }
 
   /** As {@link #serve}, introductions of sessions included. */
-  AloneNode serveAll(Service service, Handler<Inbound<?>> handler) {
+  public AloneNode serveAll(Service service, Handler<Inbound<?>> handler) {
     await(
         client.messenger().handle(OneHandler.of(service, handler)));
     return this;
   }
 
   /** Returns the id of a write, or null when it has none or the message is no write. */
-  static WriteId id(Inbound<?> inbound) {
+  public static WriteId id(Inbound<?> inbound) {
     return inbound.message() instanceof WriteRequest write ? write.id() : null;
   }
 
   /** The partition that a write is for. */
-  static String partition(Inbound<?> inbound) {
+  public static String partition(Inbound<?> inbound) {
     CommandView command = CommandView.checked(((WriteRequest) inbound.message()).command());
     return new String(command.bytes(), command.nameAt(), command.nameLength(), StandardCharsets.UTF_8);
   }

@@ -3,8 +3,8 @@ package io.borough.impl.stream;
 import static io.borough.testing.Futures.await;
 import static org.awaitility.Awaitility.await;
 
-import io.borough.impl.transport.BusMessenger;
 import io.borough.impl.transport.SocketNetwork;
+import io.borough.impl.transport.peer.BusMessenger;
 import io.borough.testing.LongTest;
 import io.borough.testing.NodeTest;
 import io.vertx.core.Vertx;

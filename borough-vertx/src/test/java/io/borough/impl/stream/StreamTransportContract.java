@@ -8,7 +8,7 @@ import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.error.HandlerException;
 import io.borough.impl.topology.BusId;
-import io.borough.impl.transport.BusMessenger;
+import io.borough.impl.transport.peer.BusMessenger;
 import io.borough.options.StreamOptions;
 import io.borough.testing.Futures;
 import io.borough.testing.TestSource;

@@ -8,7 +8,7 @@ import static org.awaitility.Awaitility.await;
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.impl.topology.BusId;
-import io.borough.impl.transport.BusMessenger;
+import io.borough.impl.transport.peer.BusMessenger;
 import io.borough.options.StreamOptions;
 import io.borough.testing.TestSource;
 import io.borough.testing.UnitTest;

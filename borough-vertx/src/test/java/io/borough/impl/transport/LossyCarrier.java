@@ -1,6 +1,8 @@
 package io.borough.impl.transport;
 
 import io.borough.impl.topology.BusId;
+import io.borough.impl.transport.frame.Announcements;
+import io.borough.impl.transport.frame.Carrier;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.internal.ContextInternal;
@@ -8,21 +10,21 @@ import java.util.List;
 import java.util.Set;
 
 /** Carries frames as another carrier does, and swallows them when it is told to. */
-final class LossyCarrier implements Carrier {
+public final class LossyCarrier implements Carrier {
   private final Carrier carrier;
   private volatile boolean losing;
 
-  LossyCarrier(Carrier carrier) {
+  public LossyCarrier(Carrier carrier) {
     this.carrier = carrier;
   }
 
   /** Swallows every frame from now on until {@link #end}. */
-  LossyCarrier lose() {
+  public LossyCarrier lose() {
     losing = true;
     return this;
   }
 
-  void end() {
+  public void end() {
     losing = false;
   }
 

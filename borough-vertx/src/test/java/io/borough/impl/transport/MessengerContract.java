@@ -19,6 +19,8 @@ import io.borough.impl.message.StorageMessages.SizeReply;
 import io.borough.impl.topology.BusId;
 import io.borough.impl.topology.NodeId;
 import io.borough.impl.topology.ShardId;
+import io.borough.impl.transport.frame.Carrier;
+import io.borough.impl.transport.peer.BusMessenger;
 import io.borough.impl.wire.WireMessage;
 import io.borough.options.StreamOptions;
 import io.borough.testing.Futures;

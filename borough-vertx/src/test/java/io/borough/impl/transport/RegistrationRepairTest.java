@@ -10,6 +10,7 @@ import io.borough.impl.message.Service;
 import io.borough.impl.message.StorageMessages.PropertyReply;
 import io.borough.impl.message.StorageMessages.PropertyRequest;
 import io.borough.impl.topology.ShardId;
+import io.borough.impl.transport.peer.BusMessenger;
 import io.borough.options.StreamOptions;
 import io.borough.testing.NodeTest;
 import io.vertx.core.Vertx;

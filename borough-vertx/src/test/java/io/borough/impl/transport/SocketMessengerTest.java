@@ -1,5 +1,6 @@
 package io.borough.impl.transport;
 
+import io.borough.impl.transport.frame.Carrier;
 import io.borough.testing.NodeTest;
 import io.vertx.core.Vertx;
 import io.vertx.core.internal.VertxInternal;

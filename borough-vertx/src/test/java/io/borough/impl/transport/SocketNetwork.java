@@ -3,6 +3,8 @@ package io.borough.impl.transport;
 import static io.borough.testing.Futures.await;
 
 import io.borough.impl.security.NodeCertificates;
+import io.borough.impl.transport.socket.SocketCarrier;
+import io.borough.impl.transport.socket.SocketConfig;
 import io.vertx.core.Vertx;
 import io.vertx.core.internal.VertxInternal;
 import java.util.ArrayList;
@@ -32,7 +34,7 @@ public final class SocketNetwork implements AutoCloseable {
   }
 
   /** Makes a carrier of a data node or of a client, which no other connects to. */
-  SocketCarrier carrier(VertxInternal vertx, boolean isNode, NodeCertificates certificates) {
+  public SocketCarrier carrier(VertxInternal vertx, boolean isNode, NodeCertificates certificates) {
     SocketCarrier carrier = new SocketCarrier(vertx, new SocketConfig("test", isNode, "127.0.0.1",
         isNode ? 0 : SocketConfig.NO_PORT, this::addresses, certificates));
     carriers.add(carrier);

@@ -9,7 +9,7 @@ import java.net.Socket;
 import java.util.concurrent.Semaphore;
 
 /** The public port of an event bus: passes one connection on to the real port, and stops reading when told so. */
-final class StalledPort implements AutoCloseable {
+public final class StalledPort implements AutoCloseable {
   private static final InetAddress LOOPBACK = InetAddress.getLoopbackAddress();
 
   private final ServerSocket server = new ServerSocket();
@@ -17,7 +17,7 @@ final class StalledPort implements AutoCloseable {
   private final int realPort;
   private boolean stalled;
 
-  StalledPort() throws IOException {
+  public StalledPort() throws IOException {
     server.setReceiveBufferSize(16 << 10);
     server.bind(new InetSocketAddress(LOOPBACK, 0));
     try (ServerSocket free = new ServerSocket(0, 1, LOOPBACK)) {
@@ -29,17 +29,17 @@ final class StalledPort implements AutoCloseable {
   }
 
   /** Returns the options of the event bus behind this port. */
-  EventBusOptions options() {
+  public EventBusOptions options() {
     return new EventBusOptions().setPort(realPort)
         .setClusterPublicHost("127.0.0.1").setClusterPublicPort(server.getLocalPort());
   }
 
-  void stall() {
+  public void stall() {
     reading.acquireUninterruptibly();
     stalled = true;
   }
 
-  void resume() {
+  public void resume() {
     if (stalled) {
       stalled = false;
       reading.release();

@@ -1,7 +1,7 @@
 package io.borough.verticles.bench.micro;
 
 import io.borough.impl.topology.BusId;
-import io.borough.impl.transport.BusMessenger;
+import io.borough.impl.transport.peer.BusMessenger;
 import io.borough.options.BoroughOptions;
 import io.borough.options.StreamOptions;
 import io.borough.verticles.bus.OwnVertx;

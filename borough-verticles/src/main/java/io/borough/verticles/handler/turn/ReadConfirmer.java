@@ -1,10 +1,10 @@
 package io.borough.verticles.handler.turn;
 
+import io.borough.impl.async.CallerContext;
 import io.borough.impl.client.ClientRuntime;
 import io.borough.impl.message.MembershipMessages.LeaderHint;
 import io.borough.impl.message.RaftMessages.ConfirmReads;
 import io.borough.impl.message.RaftMessages.ReadsConfirmed;
-import io.borough.impl.transport.CallerContext;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.internal.ContextInternal;

@@ -2,7 +2,7 @@ package io.borough.verticles.handler.turn;
 
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
-import io.borough.impl.transport.ByteBudget;
+import io.borough.impl.memory.ByteBudget;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.IntSupplier;

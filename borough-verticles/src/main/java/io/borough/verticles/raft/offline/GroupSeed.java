@@ -1,7 +1,7 @@
 package io.borough.verticles.raft.offline;
 
 import io.borough.verticles.io.DurableFiles;
-import io.borough.verticles.raft.ReplicaMarkers;
+import io.borough.verticles.raft.folder.ReplicaMarkers;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

@@ -15,7 +15,7 @@ import io.borough.verticles.kit.ForkedNode;
 import io.borough.verticles.kit.HttpApi;
 import io.borough.verticles.kit.LocalCluster;
 import io.borough.verticles.kit.PowerCutDisk;
-import io.borough.verticles.raft.GermanLocaleTest;
+import io.borough.verticles.raft.server.GermanLocaleTest;
 import io.vertx.core.buffer.Buffer;
 import java.io.IOException;
 import java.nio.file.Files;

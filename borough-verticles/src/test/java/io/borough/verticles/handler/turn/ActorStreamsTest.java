@@ -13,7 +13,7 @@ import io.borough.Turn;
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.error.HandlerException;
-import io.borough.impl.client.PayloadStreams;
+import io.borough.impl.client.request.PayloadStreams;
 import io.borough.impl.message.HandlerMessages.HandlerRequest;
 import io.borough.impl.message.HandlerMessages.PayloadParts;
 import io.borough.impl.message.HandlerMessages.StreamRef;

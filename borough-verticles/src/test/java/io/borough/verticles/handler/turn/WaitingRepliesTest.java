@@ -10,7 +10,7 @@ import io.borough.ReadTurn;
 import io.borough.Turn;
 import io.borough.error.ErrorCode;
 import io.borough.error.HandlerException;
-import io.borough.impl.transport.ByteBudget;
+import io.borough.impl.memory.ByteBudget;
 import io.borough.options.RequestOptions;
 import io.borough.testing.UnitTest;
 import io.vertx.core.DeploymentOptions;

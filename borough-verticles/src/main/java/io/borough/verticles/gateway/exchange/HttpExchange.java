@@ -1,0 +1,289 @@
+package io.borough.verticles.gateway.exchange;
+
+import io.borough.error.ErrorCode;
+import io.borough.impl.async.ForcedClose;
+import io.borough.impl.memory.ByteBudget;
+import io.borough.verticles.access.Grant;
+import io.borough.verticles.access.Permission;
+import io.borough.verticles.gateway.syntax.BodyDigests;
+import io.borough.verticles.gateway.syntax.RequestHeaders;
+import io.vertx.core.Future;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.http.HttpServerRequest;
+import io.vertx.core.http.HttpServerResponse;
+import io.vertx.core.http.HttpVersion;
+import io.vertx.core.json.JsonObject;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * One request and its response, from the request's head to the end of the response or of the connection.
+ *
+ * <p>Responds itself when the deadline has passed. Belongs to the event loop.
+ */
+public final class HttpExchange {
+  private static final long GRACE_NANOS = 200_000_000; // an operation's own timeout says more
+
+  /** HTTP/2's code for a stream that breaks off. HTTP/1.1 closes the connection. */
+  private static final long INTERNAL_ERROR = 2;
+
+  /** 30 s: a slow line takes the largest response that its client may have to wait for. */
+  public static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(30);
+
+  /** What Vert.x reads of a body that is paused: sixteen chunks. */
+  public static final long READ_AHEAD_BYTES = 512 * 1_024;
+  private static final long MAX_UNWRITTEN_BYTES = 128 * 1_024; // the socket's own buffer keeps the line busy
+
+  private final OpenExchanges exchanges;
+  private final HttpServerRequest request;
+  private final long startNanos = System.nanoTime();
+  private long deadlineNanos;
+  private long timeoutMs;
+  private ErrorCode timeoutCode = ErrorCode.READ_TIMEOUT;
+  private String route = "other";
+  private Grant client; // null until the credentials were checked, and for probes
+  private boolean isOperatorCall;
+  private boolean bodyPaused;
+  private BodyDigests digests = BodyDigests.NONE;
+  private boolean endless;
+  private String partition;
+  private long unwrittenBytes;
+  private boolean ended;
+  private Runnable onEnd;
+  private Runnable readAhead; // releases what reserveReadAhead has reserved; null for nothing
+
+  HttpExchange(OpenExchanges exchanges, HttpServerRequest request, long timeoutMs) {
+    this.exchanges = exchanges;
+    this.request = request;
+    setTimeoutMs(timeoutMs);
+  }
+
+  public HttpServerRequest request() {
+    return request;
+  }
+
+  public HttpServerResponse response() {
+    return request.response();
+  }
+
+  /** Returns the pattern of the path, a tag of the metrics. */
+  public String route() {
+    return route;
+  }
+
+  public HttpExchange setRoute(String newRoute) {
+    this.route = newRoute;
+    return this;
+  }
+
+  /** Sets who sent the request. */
+  public void setClient(Grant newClient) {
+    this.client = newClient;
+  }
+
+  /**
+   * Refuses the request when its client may not do something.
+   *
+   * @param about the name of the partition that the request is about; null for none
+   * @throws io.borough.error.RejectedException {@code FORBIDDEN}
+   */
+  public void requirePermission(Permission needed, String about) {
+    partition = about;
+    if (needed != Permission.NONE && !client.allows(needed, about)) {
+      throw ErrorCode.FORBIDDEN.failure("these credentials do not allow " + request.method() + " " + route
+          + (about == null ? "" : " for this partition"));
+    }
+    isOperatorCall = needed == Permission.OPERATE;
+  }
+
+  /** Returns the name of the partition that the request is about, or null. */
+  public String partition() {
+    return partition;
+  }
+
+  /** Returns whether the request may change the cluster. */
+  boolean isOperatorCall() {
+    return isOperatorCall;
+  }
+
+  /** Returns who asked for what, without keys and credentials, for the audit log. */
+  public JsonObject auditDetails() {
+    JsonObject details = new JsonObject().put("client", client == null ? null : client.name())
+        .put("from", String.valueOf(request.remoteAddress())).put("method", request.method().name())
+        .put("route", route);
+    return partition == null ? details : details.put("partition", partition);
+  }
+
+  /** Returns the digests that the body must have; whoever reads the body passes it to them. */
+  public BodyDigests digests() {
+    return digests;
+  }
+
+  public void setDigests(BodyDigests newDigests) {
+    digests = newDigests;
+  }
+
+  /** Notes that the response is a handler's stream, which may never end. */
+  public void setEndless() {
+    endless = true;
+  }
+
+  boolean isEndless() {
+    return endless;
+  }
+
+  /** Stops the body until somebody reads it, for requests that are routed later than in the call of their handler. */
+  public void pauseBody() {
+    bodyPaused = true;
+    request.pause();
+  }
+
+  /** Lets the body come to the handlers that the caller has set. */
+  public void resumeBody() {
+    if (bodyPaused) {
+      request.resume();
+    }
+  }
+
+  /**
+   * Counts what Vert.x reads of a streamed body while nobody takes it, until the exchange ends at the latest.
+   *
+   * @throws io.borough.error.UnavailableException {@code OVERLOADED} when there is no room
+   */
+  public void reserveReadAhead(ByteBudget.Account budget) {
+    long declared = RequestHeaders.declaredLength(request);
+    long bytes = declared < 0 ? READ_AHEAD_BYTES : Math.min(declared, READ_AHEAD_BYTES);
+    if (ended || bytes < ByteBudget.COUNTED_BYTES || !UnreadBodyDrain.isUnread(request)) {
+      return;
+    } else if (!budget.tryReserve(bytes)) {
+      throw ByteBudget.exhausted();
+    }
+    readAhead = () -> budget.release(bytes);
+  }
+
+  /** Releases what {@link #reserveReadAhead} has reserved. */
+  public void releaseReadAhead() {
+    if (readAhead != null) {
+      readAhead.run();
+      readAhead = null;
+    }
+  }
+
+  /** Sets the deadline, counted from the arrival of the request. */
+  public void setTimeoutMs(long newTimeoutMs) {
+    timeoutMs = newTimeoutMs;
+    deadlineNanos = startNanos + newTimeoutMs * 1_000_000;
+  }
+
+  /** Moves the deadline so that it is as far away as in the beginning: a part of a long body has arrived. */
+  public void renewDeadline() {
+    deadlineNanos = System.nanoTime() + timeoutMs * 1_000_000;
+  }
+
+  /** Returns the time to the deadline; at least 1. */
+  public long remainingMs() {
+    return Math.max(1, (deadlineNanos - System.nanoTime()) / 1_000_000);
+  }
+
+  public long elapsedNanos() {
+    return System.nanoTime() - startNanos;
+  }
+
+  /** Records that something may be written from now on: after a timeout the outcome is unknown. */
+  public void mayWrite() {
+    timeoutCode = ErrorCode.TIMEOUT;
+  }
+
+  /**
+   * Sets the task that runs when the exchange ends: after the response, or when the client disconnects. Replaces the
+   * previous task. Runs the task immediately when the exchange has ended.
+   *
+   * @param task releases the resources of the response; null for none
+   */
+  public void onEnd(Runnable task) {
+    onEnd = ended ? null : task;
+    if (ended && task != null) {
+      task.run();
+    }
+  }
+
+  public boolean isEnded() {
+    return ended;
+  }
+
+  /** Returns whether a response can still be started. */
+  public boolean isOpen() {
+    return !ended && HttpResponses.isOpen(response());
+  }
+
+  /**
+   * Writes a part of a streamed response.
+   *
+   * @return completes when the operating system has taken the bytes, or the connection has ended
+   */
+  public Future<Void> write(Buffer chunk) {
+    int bytes = chunk.length();
+    unwrittenBytes += bytes;
+    return response().write(chunk).andThen(done -> unwrittenBytes -= bytes);
+  }
+
+  /** Returns whether a streamed response must pause. Vert.x alone would queue sixteen chunks of any size. */
+  public boolean isWriteQueueFull() {
+    return !response().ended() && (unwrittenBytes >= MAX_UNWRITTEN_BYTES || response().writeQueueFull());
+  }
+
+  /** Sends an error response if no response was started. */
+  public void fail(Throwable cause) {
+    HttpErrors.send(request, cause);
+  }
+
+  /**
+   * Resets the connection, or with HTTP/2 the stream, of a started response, so that the client does not take it for
+   * complete. What the client has not read is dropped; with HTTP/2 the connection ends if the reset cannot be sent.
+   */
+  public void reset() {
+    if (!response().ended() && !response().closed()) {
+      response().reset(INTERNAL_ERROR);
+      if (request.version() == HttpVersion.HTTP_2) {
+        ForcedClose.unlessFlushed(request.connection(), PATIENCE_NANOS);
+      } else {
+        ForcedClose.now(request.connection());
+      }
+    }
+    end();
+  }
+
+  /** Sends a timeout when the deadline has passed and no response was started. */
+  void checkDeadline(long nowNanos) {
+    if (nowNanos - deadlineNanos > GRACE_NANOS && isOpen()) {
+      fail(timeoutCode.failure(timeoutCode == ErrorCode.TIMEOUT
+          ? "no response within " + timeoutMs + " ms; the request may still be executed"
+          : "no response within " + timeoutMs + " ms; nothing was written"));
+    }
+  }
+
+  /** Tells a client without a response that the node stops, and whether its request may have taken effect. */
+  void failStopped() {
+    fail(timeoutCode == ErrorCode.TIMEOUT
+        ? timeoutCode.failure("the node has stopped before the response; the request may still be executed")
+        : ErrorCode.STOPPED.failure("the node has stopped before the response; nothing was written"));
+  }
+
+  /** Registers for the end of the response and of the connection. */
+  void begin() {
+    response().endHandler(ended -> end());
+    response().closeHandler(closed -> end());
+  }
+
+  private void end() {
+    if (!ended) {
+      ended = true;
+      releaseReadAhead();
+      exchanges.ended(this);
+      Runnable task = onEnd;
+      onEnd = null;
+      if (task != null) {
+        task.run();
+      }
+    }
+  }
+}

@@ -1,0 +1,95 @@
+package io.borough.verticles.gateway.exchange;
+
+import io.borough.verticles.gateway.syntax.RequestHeaders;
+import io.vertx.core.Vertx;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.http.HttpHeaders;
+import io.vertx.core.http.HttpServerRequest;
+import io.vertx.core.http.HttpVersion;
+
+/**
+ * Reads and discards the rest of a request's body after the response was sent.
+ *
+ * <p>Closing a socket with unread bytes resets the connection, and the client may then lose the response. The
+ * connection is closed after the bounds below, or at the end of the body if the response has {@code Connection: close}.
+ * With HTTP/2 only the request's own stream ends.
+ */
+public final class UnreadBodyDrain {
+  /** 64 KiB: often received already, and cheaper to read than a new connection. */
+  private static final long SMALL_BYTES = 64L * 1_024;
+
+  private static final long MAX_BYTES = 16L * 1_024 * 1_024;
+  private static final long MAX_MS = 3_000;
+
+  /** HTTP/2's code for a stream whose request the server need not read to its end. */
+  private static final long NO_ERROR = 0;
+
+  private final Vertx vertx;
+  private final HttpServerRequest request;
+  private final boolean closeAtEnd;
+  private long bytes;
+  private long timer = -1; // no timer: the ids of Vert.x begin at 0
+
+  private UnreadBodyDrain(Vertx vertx, HttpServerRequest request) {
+    this.vertx = vertx;
+    this.request = request;
+    this.closeAtEnd = request.response().headers().contains(HttpHeaders.CONNECTION, HttpHeaders.CLOSE, true);
+  }
+
+  /** Returns whether a part of the request's body was not read. */
+  public static boolean isUnread(HttpServerRequest request) {
+    if (request.isEnded() || request.version() == HttpVersion.HTTP_2) {
+      return !request.isEnded();
+    }
+    String length = request.getHeader(HttpHeaders.CONTENT_LENGTH);
+    return length != null ? !length.equals("0") : request.headers().contains(HttpHeaders.TRANSFER_ENCODING);
+  }
+
+  /**
+   * Returns whether the connection must close after the response: much of the body is unread, or the client waits for
+   * {@code 100 Continue} and could send its next request instead of the body.
+   */
+  static boolean requiresClose(HttpServerRequest request) {
+    if (request.version() == HttpVersion.HTTP_2 || !isUnread(request)) {
+      return false;
+    }
+    long length = RequestHeaders.declaredLength(request);
+    return length < 0 || length > SMALL_BYTES || request.headers().contains(HttpHeaders.EXPECT);
+  }
+
+  /** Discards the rest of a request's body, if there is any. */
+  static void start(Vertx vertx, HttpServerRequest request) {
+    if (isUnread(request)) {
+      new UnreadBodyDrain(vertx, request).begin();
+    }
+  }
+
+  private void begin() {
+    timer = vertx.setTimer(MAX_MS, timeout -> breakOff());
+    request.handler(this::count).exceptionHandler(closed -> vertx.cancelTimer(timer)).endHandler(ended -> end());
+    request.resume();
+  }
+
+  private void count(Buffer chunk) {
+    bytes += chunk.length();
+    if (bytes > MAX_BYTES) {
+      vertx.cancelTimer(timer);
+      breakOff();
+    }
+  }
+
+  private void breakOff() {
+    if (request.version() == HttpVersion.HTTP_2) {
+      request.response().reset(NO_ERROR);
+    } else {
+      request.connection().close();
+    }
+  }
+
+  private void end() {
+    vertx.cancelTimer(timer);
+    if (closeAtEnd) {
+      request.connection().close();
+    }
+  }
+}

@@ -1,0 +1,53 @@
+package io.borough.verticles.gateway.flow;
+
+import io.borough.impl.stream.RepeatableStream;
+import io.vertx.core.Future;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.http.HttpServerRequest;
+import io.vertx.core.internal.ContextInternal;
+import io.vertx.core.streams.ReadStream;
+
+/**
+ * A body that was read whole, as a stream that every attempt of its request reads from the beginning.
+ *
+ * <p>Thread: the gateway's context, on which the attempts are made.
+ */
+public final class HeldBody extends RequestBodyStream implements RepeatableStream {
+  private final ContextInternal context;
+  private final HttpServerRequest request;
+  private Buffer bytes; // null when no attempt follows
+  private RequestBodyStream latest = this;
+
+  public HeldBody(ContextInternal context, HttpServerRequest request, Buffer bytes) {
+    super(context, request, bytes);
+    this.context = context;
+    this.request = request;
+    this.bytes = bytes;
+  }
+
+  @Override
+  public Buffer bytes() {
+    return bytes;
+  }
+
+  @Override
+  public ReadStream<Buffer> again() {
+    takeStart(); // the first attempt was withdrawn
+    latest = new RequestBodyStream(context, request, bytes);
+    return latest;
+  }
+
+  @Override
+  public Future<Void> released() {
+    bytes = null;
+    return latest == this ? super.released() : latest.released();
+  }
+
+  @Override
+  public void abandon() {
+    super.abandon();
+    if (latest != this) {
+      latest.abandon();
+    }
+  }
+}

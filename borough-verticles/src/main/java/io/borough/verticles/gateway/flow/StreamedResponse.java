@@ -1,0 +1,77 @@
+package io.borough.verticles.gateway.flow;
+
+import io.borough.verticles.gateway.exchange.HttpExchange;
+import io.borough.verticles.gateway.exchange.HttpResponses;
+import io.vertx.core.Future;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.http.HttpServerResponse;
+import io.vertx.core.internal.ContextInternal;
+import io.vertx.core.streams.ReadStream;
+
+/**
+ * Writes a stream as the body of a response, as fast as the client reads. A failure of the stream resets the
+ * connection, so that half a body is not taken for a whole one.
+ *
+ * <p>Belongs to the event loop; the stream may deliver on any context.
+ */
+public final class StreamedResponse {
+  private final ContextInternal context;
+  private final HttpExchange exchange;
+  private final HttpServerResponse response;
+  private final ReadStream<Buffer> body;
+
+  public StreamedResponse(ContextInternal context, HttpExchange exchange, ReadStream<Buffer> body) {
+    this.context = context;
+    this.exchange = exchange;
+    this.response = exchange.response();
+    this.body = body;
+  }
+
+  /**
+   * Sends the head of the response, which has its headers already, and then the stream.
+   *
+   * @param read called each time that the client has read what was written, or keeps up with it
+   */
+  public void begin(Runnable read) {
+    response.drainHandler(ready -> drained(read));
+    response.writeHead();
+    body.exceptionHandler(cause -> onContext(exchange::reset));
+    body.endHandler(end -> onContext(() -> {
+      if (!exchange.isEnded()) {
+        HttpResponses.endStreamed(exchange, Buffer.buffer());
+      }
+    }));
+    body.handler(chunk -> onContext(() -> write(chunk, read)));
+    body.resume();
+  }
+
+  private void write(Buffer chunk, Runnable read) {
+    if (!exchange.isEnded()) {
+      if (!exchange.isWriteQueueFull()) {
+        read.run(); // the client has kept up so far, however long this chunk took to come
+      }
+      Future<Void> written = exchange.write(chunk);
+      if (exchange.isWriteQueueFull()) {
+        body.pause();
+        written.onSuccess(done -> drained(read));
+      }
+    }
+  }
+
+  private void drained(Runnable read) {
+    if (!exchange.isEnded()) {
+      read.run();
+      if (!exchange.isWriteQueueFull()) {
+        body.resume();
+      }
+    }
+  }
+
+  private void onContext(Runnable task) {
+    if (context.inThread()) {
+      task.run();
+    } else {
+      context.runOnContext(ready -> task.run());
+    }
+  }
+}

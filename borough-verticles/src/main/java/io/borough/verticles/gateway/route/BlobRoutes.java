@@ -1,0 +1,134 @@
+package io.borough.verticles.gateway.route;
+
+import io.borough.BlobStream;
+import io.borough.Partition;
+import io.borough.error.ErrorCode;
+import io.borough.verticles.gateway.exchange.HttpExchange;
+import io.borough.verticles.gateway.exchange.HttpResponses;
+import io.borough.verticles.gateway.exchange.Preconditions;
+import io.borough.verticles.gateway.flow.BodyReader;
+import io.borough.verticles.gateway.flow.RequestBodyStream;
+import io.borough.verticles.gateway.flow.StreamMemory;
+import io.borough.verticles.gateway.flow.StreamedResponse;
+import io.vertx.core.Future;
+import io.vertx.core.Vertx;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.http.HttpHeaders;
+import io.vertx.core.http.HttpMethod;
+import io.vertx.core.http.HttpServerRequest;
+import io.vertx.core.internal.ContextInternal;
+import io.vertx.core.internal.VertxInternal;
+
+/**
+ * The routes of blobs: bodies of any length under a key, of which neither direction has more than a part in memory.
+ *
+ * <p>The deadline of an upload begins anew with each part of its body, since the whole takes as long as its client
+ * does.
+ */
+public final class BlobRoutes {
+  /** What a partition gathers of a stream before it writes it, one more chunk, and what Vert.x reads meanwhile. */
+  public static final long UPLOAD_BYTES = (1_024 + 64) * 1_024 + HttpExchange.READ_AHEAD_BYTES;
+
+  private static final String OCTET_STREAM = "application/octet-stream";
+  private static final int CHUNK_BYTES = 64 * 1_024; // as blobs are stored
+
+  private final Vertx vertx;
+  private final GatewayNode node;
+  private final BodyReader bodies;
+  private final StreamMemory uploads;
+  private final StreamMemory responses;
+
+  /**
+   * Creates the routes.
+   *
+   * @param uploads have room for {@link #UPLOAD_BYTES} each
+   */
+  public BlobRoutes(Vertx vertx, GatewayNode node, BodyReader bodies, StreamMemory uploads, StreamMemory responses) {
+    this.vertx = vertx;
+    this.node = node;
+    this.bodies = bodies;
+    this.uploads = uploads;
+    this.responses = responses;
+  }
+
+  void get(HttpExchange exchange, PartitionRoutes.Target target) {
+    target.parameters().end();
+    Preconditions conditions = Preconditions.ofRead(exchange.request().headers());
+    StreamMemory.Room room = responses.of(exchange, CHUNK_BYTES);
+    room.begin(() -> partition(exchange, target).getBlob(target.key())
+        .onSuccess(blob -> found(exchange, conditions, blob, room))
+        .onFailure(exchange::fail));
+  }
+
+  private void found(HttpExchange exchange, Preconditions conditions, BlobStream blob, StreamMemory.Room room) {
+    if (blob == null) {
+      exchange.fail(ErrorCode.NOT_FOUND.failure("there is no such blob"));
+      return;
+    }
+    exchange.onEnd(() -> { // also when the client has disconnected
+      blob.handler(null);
+      room.release();
+    });
+    if (!exchange.isOpen() || conditions.decide(exchange, blob.revision())) {
+      return;
+    }
+    exchange.response().putHeader(HttpHeaders.CONTENT_TYPE, OCTET_STREAM)
+        .putHeader(HttpHeaders.CONTENT_LENGTH, Long.toString(blob.length()));
+    if (exchange.request().method() == HttpMethod.HEAD) {
+      exchange.response().end();
+    } else {
+      new StreamedResponse(context(), exchange, blob).begin(room::read);
+    }
+  }
+
+  public void put(HttpExchange exchange, PartitionRoutes.Target target) {
+    target.parameters().end();
+    HttpServerRequest request = exchange.request();
+    RequestBodyStream body = bodies.stream(context(), exchange, Buffer.buffer());
+    StreamMemory.Room room = uploads.of(exchange, 0);
+    room.receives(body);
+    room.begin(() -> {
+      exchange.releaseReadAhead(); // the room counts from now on
+      exchange.renewDeadline();
+      body.onProgress(() -> {
+        exchange.renewDeadline();
+        if (request.isEnded()) {
+          exchange.mayWrite();
+        }
+      });
+      Future<Long> stored = partition(exchange, target).putBlob(target.key(), body);
+      exchange.onEnd(() -> {
+        body.abandon(); // a body that has not ended by now changes nothing
+        stored.onComplete(ended -> room.release()); // a part may still be on its way to the log
+      });
+      if (!stored.failed()) { // otherwise the client need not send the body
+        BodyReader.sendContinue(request);
+      }
+      answer(exchange, stored);
+    });
+  }
+
+  void delete(HttpExchange exchange, PartitionRoutes.Target target) {
+    target.parameters().end();
+    exchange.mayWrite();
+    answer(exchange, partition(exchange, target).deleteBlob(target.key()));
+  }
+
+  private static void answer(HttpExchange exchange, Future<?> written) {
+    written
+        .onSuccess(done -> {
+          if (exchange.isOpen()) {
+            HttpResponses.empty(exchange.request(), 204);
+          }
+        })
+        .onFailure(exchange::fail);
+  }
+
+  private Partition partition(HttpExchange exchange, PartitionRoutes.Target target) {
+    return node.partition(target.partition(), exchange.remainingMs());
+  }
+
+  private ContextInternal context() {
+    return ((VertxInternal) vertx).getOrCreateContext();
+  }
+}

@@ -1,0 +1,180 @@
+package io.borough.verticles.gateway.route;
+
+import io.borough.Entry;
+import io.borough.Partition;
+import io.borough.Payload;
+import io.borough.error.ErrorCode;
+import io.borough.impl.memory.ByteBudget;
+import io.borough.impl.topology.FeatureLevel;
+import io.borough.info.RingInfo;
+import io.borough.options.RequestOptions;
+import io.borough.verticles.metrics.Gauge;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.vertx.core.Future;
+import io.vertx.core.buffer.Buffer;
+import java.util.List;
+
+/**
+ * The operations of a node that its gateway uses.
+ *
+ * <p>Thread: called on the gateway's event loop, which must not be blocked. Futures complete on that event loop, and
+ * scans call their handlers on it; streams of replies may deliver on any context. Every failure is a {@link
+ * io.borough.error.BoroughException}.
+ */
+public interface GatewayNode {
+  /**
+   * Returns a partition whose operations have the given deadline.
+   *
+   * <p>As an addition to the API it accepts the expected revision -1, which matches any revision of an existing key.
+   *
+   * @param name 1 to 512 bytes of UTF-8
+   * @param timeoutMs the deadline of each operation, counted from its call: 1 to 3,600,000
+   * @return a partition; no I/O
+   */
+  Partition partition(String name, long timeoutMs);
+
+  /**
+   * Lists partitions in the order of their names' hashes.
+   *
+   * @param prefix the beginning of the names; empty for all
+   * @param after the last name of the list before, or null
+   * @param limit how many names at most
+   * @param timeoutMs the deadline
+   * @return the next names, fewer than the limit only when there are no more
+   */
+  Future<List<String>> partitions(String prefix, String after, int limit, long timeoutMs);
+
+  /**
+   * Reads many entries from one snapshot: {@link Partition#getMany(List)} with the revisions.
+   *
+   * @param partition the partition's name
+   * @param keys any number
+   * @param timeoutMs the deadline
+   * @return as many entries as keys, in their order, null where a key is absent
+   */
+  Future<List<Entry>> entries(String partition, List<Buffer> keys, long timeoutMs);
+
+  /**
+   * Sends a request to the handler of a partition, like {@link io.borough.Borough#request(String, Payload,
+   * RequestOptions)} does.
+   *
+   * @return the reply of the handler
+   */
+  Future<Payload> request(String partition, Payload request, RequestOptions options);
+
+  /**
+   * Returns whether turns answer the requests to a partition, which take effect once however often they are sent.
+   *
+   * @param partition the partition's name
+   * @return false by default
+   */
+  default boolean hasTurns(String partition) {
+    return false;
+  }
+
+  /**
+   * Returns the feature level that the cluster uses.
+   *
+   * @return this build's by default
+   */
+  default int featureLevel() {
+    return FeatureLevel.NEWEST;
+  }
+
+  /**
+   * Returns the ring: the nodes, and which of them hold and lead which shards.
+   *
+   * @return the newest ring known to this node; fails with {@code NO_RING} when it knows none
+   */
+  Future<RingInfo> ring();
+
+  /**
+   * Returns the node's id.
+   *
+   * @return an id of the ring
+   */
+  String nodeId();
+
+  /**
+   * Returns the metrics of the node that the gateway publishes with its own.
+   *
+   * @return the metrics
+   */
+  default List<Gauge> gauges() {
+    return List.of();
+  }
+
+  /**
+   * Returns the application's registry, in which the gateway registers its meters as the node does with its gauges.
+   *
+   * @return a registry that the application closes; null when it has none
+   */
+  default MeterRegistry applicationRegistry() {
+    return null;
+  }
+
+  /**
+   * Returns the budget in which the gateway counts the bodies and responses that it holds.
+   *
+   * @return the node's only budget
+   */
+  default ByteBudget budget() {
+    return ByteBudget.ofHeap();
+  }
+
+  /**
+   * Returns whether this node has joined a ring and is UP in it.
+   *
+   * @return true when it can serve requests
+   */
+  boolean ready();
+
+  /**
+   * Returns an event loop of the node that has run no task for two election timeouts.
+   *
+   * @return the name of its thread; null when all event loops respond
+   */
+  default String blockedLoop() {
+    return null;
+  }
+
+  /**
+   * Returns a message when another cluster with this cluster's name uses the same event bus.
+   *
+   * @return a message that names both clusters; null when there is no other cluster
+   */
+  default String otherCluster() {
+    return null;
+  }
+
+  /** Returns whether this node is on its event bus, by which it reaches the others. */
+  default boolean onBus() {
+    return true;
+  }
+
+  /**
+   * Checks that this node knows a leader for every shard.
+   *
+   * @return fails with the missing leaders
+   */
+  Future<Void> quorum();
+
+  /**
+   * Checks that each replica of this node has caught up with its leader since the node started.
+   *
+   * @return fails with the replicas that have not
+   */
+  default Future<Void> caughtUp() {
+    return Future.succeededFuture();
+  }
+
+  /**
+   * Begins to drain a node; may be repeated.
+   *
+   * @param nodeId a node of the ring
+   * @return completes when the node is DRAINING in the ring; the draining continues. {@code UNSUPPORTED} by default
+   */
+  default Future<Void> leave(String nodeId) {
+    return Future.failedFuture(ErrorCode.UNSUPPORTED.failure("this version cannot drain a node: " + nodeId));
+  }
+}

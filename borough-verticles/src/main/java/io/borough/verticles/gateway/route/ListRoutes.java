@@ -1,0 +1,59 @@
+package io.borough.verticles.gateway.route;
+
+import io.borough.Timer;
+import io.borough.verticles.gateway.exchange.HttpExchange;
+import io.borough.verticles.gateway.exchange.HttpResponses;
+import io.vertx.core.Future;
+import io.vertx.core.json.JsonArray;
+import io.vertx.core.json.JsonObject;
+import java.util.List;
+
+/** Lists the partitions, and the timers of one. */
+public final class ListRoutes {
+  private static final int MAX_LIMIT = 1_000;
+
+  private final GatewayNode node;
+
+  public ListRoutes(GatewayNode node) {
+    this.node = node;
+  }
+
+  void partitions(HttpExchange exchange, PartitionRoutes.Target target) {
+    String after = target.parameters().text("after");
+    int limit = target.parameters().limit(MAX_LIMIT);
+    target.parameters().end();
+    answer(exchange, node.partitions(target.partition(), after, limit, exchange.remainingMs()).map(JsonArray::new));
+  }
+
+  void timers(HttpExchange exchange, PartitionRoutes.Target target) {
+    String after = target.parameters().text("after");
+    int limit = target.parameters().limit(MAX_LIMIT);
+    target.parameters().end();
+    answer(exchange,
+        node.partition(target.partition(), exchange.remainingMs()).timers(after, limit).map(ListRoutes::json));
+  }
+
+  private static void answer(HttpExchange exchange, Future<JsonArray> list) {
+    list.onSuccess(all -> {
+      if (exchange.isOpen()) {
+        HttpResponses.json(exchange.request(), 200, all.toBuffer());
+      }
+    }).onFailure(exchange::fail);
+  }
+
+  private static JsonArray json(List<Timer> timers) {
+    JsonArray all = new JsonArray();
+    for (Timer timer : timers) {
+      JsonObject shown = new JsonObject().put("id", timer.id()).put("due", timer.due().toString());
+      if (timer.every() != null) {
+        shown.put("everyMs", timer.every().toMillis());
+      }
+      if (timer.failures() > 0) {
+        shown.put("next", timer.next().toString()).put("failures", timer.failures())
+            .put("lastFailure", timer.lastFailure()).put("stuck", timer.isStuck());
+      }
+      all.add(shown);
+    }
+    return all;
+  }
+}

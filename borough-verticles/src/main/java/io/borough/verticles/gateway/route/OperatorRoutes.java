@@ -1,0 +1,143 @@
+package io.borough.verticles.gateway.route;
+
+import io.borough.error.ErrorCode;
+import io.borough.impl.topology.LeaveProgress;
+import io.borough.info.NodeInfo;
+import io.borough.info.RingInfo;
+import io.borough.verticles.access.Permission;
+import io.borough.verticles.gateway.exchange.GatewayMetrics;
+import io.borough.verticles.gateway.exchange.HttpExchange;
+import io.borough.verticles.gateway.exchange.HttpResponses;
+import io.borough.verticles.gateway.flow.BodyReader;
+import io.borough.verticles.gateway.syntax.QueryParameters;
+import io.borough.verticles.gateway.syntax.RawPath;
+import io.vertx.core.Future;
+import io.vertx.core.Vertx;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.http.HttpMethod;
+import io.vertx.core.json.JsonArray;
+import io.vertx.core.json.JsonObject;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.BiConsumer;
+import java.util.function.Function;
+import java.util.stream.Stream;
+
+/**
+ * The routes for operators and monitoring: the ring, its nodes and shards, probes and metrics. Those that only read
+ * ignore the query, to which scrapers and load balancers add parameters of their own.
+ */
+public final class OperatorRoutes {
+  private static final String METRICS_TYPE = "text/plain; version=0.0.4; charset=utf-8";
+  private static final int NODE = 1;
+
+  private final Vertx vertx;
+  private final GatewayNode node;
+  private final GatewayMetrics metrics;
+  private final BodyReader bodies;
+  private final Map<List<String>, Route<RawPath>> routes = new HashMap<>(); // by the segments of the pattern
+
+  public OperatorRoutes(Vertx vertx, GatewayNode node, GatewayMetrics metrics, HealthProbes probes, BodyReader bodies) {
+    this.bodies = bodies;
+    this.vertx = vertx;
+    this.node = node;
+    this.metrics = metrics;
+    get("/ring", Permission.VIEW, json(RingInfo::toJson));
+    get("/nodes", Permission.VIEW, json(ring -> ring.toJson().getJsonArray("nodes")));
+    get("/shards", Permission.VIEW, json(ring -> ring.toJson().getJsonArray("shards")));
+    get("/nodes/{node}", Permission.VIEW, this::node);
+    add(new Route<RawPath>("/nodes/{node}/leave")
+        .on(HttpMethod.POST, Permission.OPERATE, Heeds.writing(), this::leave));
+    get("/health/live", Permission.NONE, (exchange, path) -> probes.live(exchange.request()));
+    get("/health/ready", Permission.NONE, (exchange, path) -> probes.ready(exchange.request()));
+    get("/metrics", Permission.VIEW, (exchange, path) -> metrics(exchange));
+  }
+
+  private void get(String pattern, Permission needed, BiConsumer<HttpExchange, RawPath> work) {
+    add(new Route<RawPath>(pattern).onGet(needed, Heeds.reading(), work));
+  }
+
+  private void add(Route<RawPath> route) {
+    routes.put(List.of(route.pattern().substring(1).split("/")), route);
+  }
+
+  /** Returns the method and the pattern of every route. */
+  public Stream<String> names() {
+    return routes.values().stream().flatMap(Route::names);
+  }
+
+  private Route<RawPath> routeOf(RawPath path) {
+    List<String> segments = new ArrayList<>();
+    for (int i = 0; i < path.size(); i++) {
+      segments.add(i == NODE && path.is(0, "nodes") ? "{node}" : path.text(i));
+    }
+    return routes.get(segments);
+  }
+
+  /**
+   * Handles a request.
+   *
+   * @throws io.borough.error.RejectedException when no route matches, or the client may not use this one
+   */
+  public void serve(HttpExchange exchange, RawPath path) {
+    Route<RawPath> route = routeOf(path);
+    if (route == null) {
+      throw ErrorCode.NO_SUCH_ROUTE.failure("there is no such path");
+    }
+    Route.Action<RawPath> action = route.actionOf(exchange);
+    if (action != null) {
+      exchange.requirePermission(action.needed(), null);
+      action.run(exchange, bodies, path);
+    }
+  }
+
+  /** Responds with a part of the ring. */
+  private BiConsumer<HttpExchange, RawPath> json(Function<RingInfo, Object> part) {
+    return (exchange, path) -> respond(exchange, 200, node.ring().map(part));
+  }
+
+  private void node(HttpExchange exchange, RawPath path) {
+    respond(exchange, 200, nodeRow(path.text(NODE)));
+  }
+
+  private void leave(HttpExchange exchange, RawPath path) {
+    QueryParameters parameters = QueryParameters.parse(path.query());
+    exchange.setTimeoutMs(parameters.timeoutMs());
+    parameters.end();
+    exchange.mayWrite();
+    String nodeId = path.text(NODE);
+    respond(exchange, 202, nodeRow(nodeId).compose(known -> node.leave(nodeId)).compose(accepted -> nodeRow(nodeId)));
+  }
+
+  /** Returns the row of a node, the number of its replicas, and what its leave waits for. */
+  private Future<Object> nodeRow(String nodeId) {
+    return node.ring().map(ring -> {
+      NodeInfo info = ring.nodes().stream().filter(each -> each.nodeId().equals(nodeId)).findFirst()
+          .orElseThrow(() -> ErrorCode.NOT_FOUND.failure("the ring has no such node"));
+      long replicas = ring.shards().stream().filter(shard -> shard.replicas().contains(nodeId)).count();
+      return info.toJson().put("replicas", replicas)
+          .put("waitsFor", new JsonArray(LeaveProgress.waitsFor(ring, nodeId)));
+    });
+  }
+
+  private static void respond(HttpExchange exchange, int status, Future<Object> json) {
+    json.onSuccess(value -> {
+      if (exchange.isOpen()) {
+        Buffer text = value instanceof JsonArray array ? array.toBuffer() : ((JsonObject) value).toBuffer();
+        HttpResponses.json(exchange.request(), status, text);
+      }
+    }).onFailure(exchange::fail);
+  }
+
+  private void metrics(HttpExchange exchange) {
+    vertx.executeBlocking(metrics::page, false)
+        .onSuccess(page -> {
+          if (exchange.isOpen()) {
+            HttpResponses.send(exchange.request(), 200, METRICS_TYPE, Buffer.buffer(page));
+          }
+        })
+        .onFailure(exchange::fail);
+  }
+}

@@ -1,0 +1,129 @@
+package io.borough.verticles.gateway.route;
+
+import io.borough.error.ErrorCode;
+import io.borough.impl.topology.PartitionHash;
+import io.borough.verticles.access.Permission;
+import io.borough.verticles.gateway.exchange.HttpExchange;
+import io.borough.verticles.gateway.flow.BodyReader;
+import io.borough.verticles.gateway.route.Heeds.Part;
+import io.borough.verticles.gateway.syntax.QueryParameters;
+import io.borough.verticles.gateway.syntax.RawPath;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.http.HttpMethod;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+
+/** The router for paths below {@code /partitions}: maps paths and methods to their routes. */
+public final class PartitionRoutes {
+  private static final int PARTITION = 1;
+  private static final int KIND = 2;
+  private static final int KEY = 3;
+  private final BodyReader bodies;
+  private final List<Route<Target>> routes = new ArrayList<>();
+  private final Route<Target> entry;
+  private final Route<Target> range;
+  private final Route<Target> batch;
+  private final Route<Target> reads;
+  private final Route<Target> all;
+  private final Route<Target> info;
+  private final Route<Target> requests;
+  private final Route<Target> timers;
+  private final Route<Target> blob;
+
+  public PartitionRoutes(BodyReader bodies, EntryRoutes entries, ScanRoute scans, BatchRoute batches,
+      MultiGetRoute manyReads, RequestRoute handlers, ListRoutes lists, BlobRoutes blobs) {
+    this.bodies = bodies;
+    entry = route("/partitions/{p}/entries/{key}")
+        .onGet(Permission.READ, Heeds.reading(Part.ENTITY_TAGS), entries::get)
+        .on(HttpMethod.PUT, Permission.WRITE, Heeds.writing(Part.ENTITY_TAGS, Part.BODY), entries::put)
+        .on(HttpMethod.DELETE, Permission.WRITE, Heeds.writing(Part.ENTITY_TAGS), entries::delete);
+    blob = route("/partitions/{p}/blobs/{key}")
+        .onGet(Permission.READ, Heeds.reading(Part.ENTITY_TAGS), blobs::get)
+        .on(HttpMethod.PUT, Permission.WRITE, Heeds.writing(Part.BODY), blobs::put)
+        .on(HttpMethod.DELETE, Permission.WRITE, Heeds.writing(), blobs::delete);
+    range = route("/partitions/{p}/entries")
+        .on(HttpMethod.GET, Permission.READ, Heeds.reading(), scans::scan)
+        .on(HttpMethod.DELETE, Permission.WRITE, Heeds.writing(), entries::clear);
+    batch = route("/partitions/{p}/batch")
+        .on(HttpMethod.POST, Permission.WRITE, Heeds.writing(Part.BODY), batches::write);
+    reads = route("/partitions/{p}/reads")
+        .on(HttpMethod.POST, Permission.READ, Heeds.reading(Part.BODY), manyReads::read);
+    all = route("/partitions").onGet(Permission.READ, Heeds.reading(), lists::partitions);
+    info = route("/partitions/{p}")
+        .onGet(Permission.VIEW, Heeds.reading(), entries::info)
+        .on(HttpMethod.DELETE, Permission.WRITE, Heeds.writing(), entries::drop);
+    timers = route("/partitions/{p}/timers").onGet(Permission.READ, Heeds.reading(), lists::timers);
+    requests = route("/partitions/{p}/requests").on(HttpMethod.POST, Permission.CALL,
+        Heeds.writing(Part.BODY, Part.REQUEST_ID, Part.HANDLER_HEADERS), handlers::request);
+  }
+
+  private Route<Target> route(String pattern) {
+    Route<Target> route = new Route<>(pattern);
+    routes.add(route);
+    return route;
+  }
+
+  /** Returns the method and the pattern of every route. */
+  public Stream<String> names() {
+    return routes.stream().flatMap(Route::names);
+  }
+
+  /**
+   * Handles a request.
+   *
+   * @throws io.borough.error.RejectedException when no route matches, or the client may not use this one
+   */
+  public void serve(HttpExchange exchange, RawPath path) {
+    Route.Action<Target> action = routeOf(path).actionOf(exchange);
+    if (action == null) {
+      return;
+    }
+    QueryParameters parameters = QueryParameters.parse(path.query());
+    String name = path.size() == PARTITION ? parameters.prefix() : nameOf(path);
+    exchange.requirePermission(action.needed(), name);
+    exchange.setTimeoutMs(parameters.timeoutMs());
+    action.run(exchange, bodies, new Target(name, path.size() > KEY ? path.bytes(KEY) : null, parameters));
+  }
+
+  private Route<Target> routeOf(RawPath path) {
+    if (path.size() == PARTITION) {
+      return all;
+    } else if (path.size() == PARTITION + 1) {
+      return info;
+    }
+    Route<Target> kind = path.is(KIND, "entries") ? range : path.is(KIND, "batch") ? batch
+        : path.is(KIND, "reads") ? reads : path.is(KIND, "requests") ? requests
+        : path.is(KIND, "timers") ? timers : null;
+    if (kind != null && path.size() == KIND + 1) {
+      return kind;
+    }
+    boolean ofBlob = path.is(KIND, "blobs");
+    if ((kind == range || ofBlob) && path.size() == KEY + 1) {
+      return ofBlob ? blob : entry; // a path that ends in a slash has the empty key
+    }
+    if (kind != null || ofBlob && path.size() > KEY || path.size() == KIND + 1 && path.endsInSlash()) {
+      throw ErrorCode.INVALID_ARGUMENT.failure("the path has an extra /; within a name or key write it as %2F");
+    }
+    throw ErrorCode.NO_SUCH_ROUTE.failure("there is no such path below /partitions");
+  }
+
+  private static String nameOf(RawPath path) {
+    String name = path.text(PARTITION);
+    int bytes = path.bytes(PARTITION).length();
+    if (name == null || bytes < 1 || bytes > PartitionHash.MAX_NAME_BYTES) {
+      throw ErrorCode.NAME_INVALID.failure("a partition's name is UTF-8 of 1 to " + PartitionHash.MAX_NAME_BYTES
+          + " bytes" + (name == null ? "" : ", not of " + bytes));
+    }
+    return name;
+  }
+
+  /**
+   * The partition, key and parameters of a request.
+   *
+   * @param partition the partition's name, checked; of a list of partitions, the beginning of their names
+   * @param key the key, or null on routes without one; its length is not checked
+   * @param parameters the query parameters; the route reads its own and then calls {@link QueryParameters#end()}
+   */
+  public record Target(String partition, Buffer key, QueryParameters parameters) {}
+}

@@ -1,0 +1,92 @@
+package io.borough.verticles.gateway.route;
+
+import io.borough.Payload;
+import io.borough.codec.BodyCodec;
+import io.borough.error.BoroughException;
+import io.borough.error.ErrorCode;
+import io.borough.impl.stream.InboundStream;
+import io.borough.verticles.gateway.exchange.HttpExchange;
+import io.borough.verticles.gateway.flow.HeldResponses;
+import io.borough.verticles.gateway.flow.RequestBodyStream;
+import io.borough.verticles.gateway.flow.StreamedResponse;
+import io.vertx.core.MultiMap;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.http.HttpHeaders;
+import io.vertx.core.http.HttpServerResponse;
+import io.vertx.core.internal.ContextInternal;
+import io.vertx.core.streams.ReadStream;
+
+/**
+ * The HTTP response for a handler's reply: its stream "body", or else its body. All other streams are abandoned.
+ *
+ * <p>Belongs to the event loop.
+ */
+final class ReplyResponse {
+  private static final String OCTET_STREAM = "application/octet-stream";
+
+  private final ContextInternal context;
+  private final HttpExchange exchange;
+  private final HttpServerResponse response;
+  private final RequestBodyStream requestBody;
+  private final HeldResponses responses;
+
+  ReplyResponse(ContextInternal context, HttpExchange exchange, RequestBodyStream requestBody,
+      HeldResponses responses) {
+    this.context = context;
+    this.exchange = exchange;
+    this.response = exchange.response();
+    this.requestBody = requestBody;
+    this.responses = responses;
+  }
+
+  void begin(Payload reply) {
+    ReadStream<Buffer> body = reply.stream(RequestRoute.STREAM);
+    reply.streamNames().stream().filter(name -> !name.equals(RequestRoute.STREAM))
+        .forEach(name -> abandon(reply.stream(name)));
+    if (!exchange.isOpen()) { // the client has disconnected, or the deadline has passed
+      abandon(body);
+      return;
+    }
+    try {
+      MultiMap headers = MultiMap.caseInsensitiveMultiMap();
+      RequestRoute.copyHeaders(reply.headers(), headers);
+      headers.forEach(header -> response.headers().add(header.getKey(), header.getValue()));
+      if (body != null) {
+        stream(body);
+      } else {
+        whole(reply.rawBody());
+      }
+    } catch (BoroughException | IllegalArgumentException e) {
+      abandon(body);
+      exchange.fail(ErrorCode.HANDLER_FAILED.failure("the reply cannot be sent: " + e.getMessage(), e));
+    }
+  }
+
+  private void whole(Object body) {
+    responses.sendReply(exchange, contentType(), body == null ? null : BodyCodec.encode(body).bytes());
+  }
+
+  private void stream(ReadStream<Buffer> body) {
+    exchange.setEndless();
+    exchange.onEnd(() -> {
+      requestBody.abandon();
+      abandon(body);
+    });
+    response.putHeader(HttpHeaders.CONTENT_TYPE, contentType()).setChunked(true);
+    new StreamedResponse(context, exchange, body).begin(() -> { });
+  }
+
+  private String contentType() {
+    String given = response.headers().get(HttpHeaders.CONTENT_TYPE);
+    return given == null ? OCTET_STREAM : given;
+  }
+
+  /** Stops reading a stream and informs its writer where possible; does nothing for null. */
+  private static void abandon(ReadStream<Buffer> stream) {
+    if (stream instanceof InboundStream received) {
+      received.abandon();
+    } else if (stream != null) { // a stream of a handler on this node
+      stream.pause().handler(null).exceptionHandler(null);
+    }
+  }
+}

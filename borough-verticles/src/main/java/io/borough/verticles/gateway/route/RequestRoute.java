@@ -1,0 +1,183 @@
+package io.borough.verticles.gateway.route;
+
+import io.borough.Payload;
+import io.borough.error.ErrorCode;
+import io.borough.impl.client.request.RequestIds;
+import io.borough.options.RequestOptions;
+import io.borough.verticles.gateway.exchange.HttpExchange;
+import io.borough.verticles.gateway.flow.BodyReader;
+import io.borough.verticles.gateway.flow.HeldBody;
+import io.borough.verticles.gateway.flow.HeldResponses;
+import io.borough.verticles.gateway.flow.RequestBodyStream;
+import io.borough.verticles.gateway.syntax.BodyDigests;
+import io.borough.verticles.gateway.syntax.ContentKind;
+import io.borough.verticles.gateway.syntax.RequestHeaders;
+import io.vertx.core.Future;
+import io.vertx.core.MultiMap;
+import io.vertx.core.Vertx;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.http.HttpHeaders;
+import io.vertx.core.http.HttpServerRequest;
+import io.vertx.core.internal.ContextInternal;
+import io.vertx.core.internal.VertxInternal;
+import java.util.Map;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+/**
+ * Passes requests to the handlers of partitions, with the HTTP body as a stream.
+ *
+ * <p>JSON and text of up to 1 MiB, or {@code maxBatchBytes} if that is less, are read first, because they become the
+ * payload's body as well. So are other bodies of that size, if a turn answers them or they have a digest.
+ * A request whose body was read whole can be sent again after a failover. Other bodies are streamed and are never in
+ * memory as a whole. The deadline ends with the head of the reply; streams may continue after it.
+ */
+public final class RequestRoute {
+  static final String STREAM = "body";
+
+  static final String REQUEST_ID = "Idempotency-Key";
+
+  static final String READ = "Borough-Read";
+
+  /** 1 MiB: longer JSON and text are only streamed. */
+  private static final int MAX_WHOLE_BYTES = 1_024 * 1_024;
+
+  /** 100 ms: a client that has not ended its bytes by then may be waiting for the reply to their beginning. */
+  private static final long WHOLE_WAIT_MS = 100;
+
+  private final Vertx vertx;
+  private final GatewayNode node;
+  private final BodyReader bodies;
+  private final HeldResponses responses;
+  private final int maxBodyBytes;
+
+  /**
+   * Creates the route.
+   *
+   * @param maxBatchBytes the most bytes of a payload's body
+   */
+  public RequestRoute(Vertx vertx, GatewayNode node, BodyReader bodies, HeldResponses responses, int maxBatchBytes) {
+    this.vertx = vertx;
+    this.node = node;
+    this.bodies = bodies;
+    this.responses = responses;
+    this.maxBodyBytes = Math.min(MAX_WHOLE_BYTES, maxBatchBytes);
+  }
+
+  void request(HttpExchange exchange, PartitionRoutes.Target target) {
+    target.parameters().end();
+    HttpServerRequest request = exchange.request();
+    String contentType = ContentKind.contentType(request);
+    ContentKind kind = ContentKind.of(contentType);
+    if (request.headers().contains(REQUEST_ID) && requestId(request).isEmpty()) {
+      throw ErrorCode.INVALID_ARGUMENT.failure(REQUEST_ID + ": is empty");
+    }
+    if (isRead(request.getHeader(READ))) {
+      read(exchange, target, kind, contentType);
+    } else if (isStreamed(exchange, target, kind)) {
+      RequestBodyStream body = bodies.stream(context(), exchange, Buffer.buffer());
+      BodyReader.sendContinue(request);
+      send(exchange, target, Payload.of(null), body).onFailure(cause -> responses.sendFailure(exchange, cause));
+    } else {
+      Function<BodyReader.Start, Future<Void>> send = start -> sendBegun(exchange, target, start, contentType);
+      Future<Void> sent = kind == ContentKind.BYTES && RequestHeaders.declaredLength(request) < 0
+          ? bodies.startWithin(exchange, maxBodyBytes, WHOLE_WAIT_MS, send)
+          : bodies.start(exchange, maxBodyBytes, send);
+      sent.onFailure(cause -> responses.sendFailure(exchange, cause));
+    }
+  }
+
+  /** Returns whether the handler is called before anything of the body is read. */
+  private boolean isStreamed(HttpExchange exchange, PartitionRoutes.Target target, ContentKind kind) {
+    return RequestHeaders.declaredLength(exchange.request()) > maxBodyBytes
+        || kind == ContentKind.BYTES && exchange.digests() == BodyDigests.NONE && !node.hasTurns(target.partition());
+  }
+
+  /**
+   * Passes on a request whose body was read, or its beginning.
+   *
+   * @return completes when these bytes are no longer held: a handler may stream its reply for hours and never read them
+   */
+  private Future<Void> sendBegun(HttpExchange exchange, PartitionRoutes.Target target, BodyReader.Start start,
+      String contentType) {
+    ContentKind kind = ContentKind.of(contentType);
+    RequestBodyStream stream = start.whole() ? new HeldBody(context(), exchange.request(), start.bytes())
+        : bodies.stream(context(), exchange, start.bytes());
+    return decoding(start.whole() ? kind : null, start.bytes(),
+        () -> send(exchange, target, Payload.of(start.whole() ? kind.body(start.bytes(), contentType) : null), stream))
+        .compose(replying -> stream.released());
+  }
+
+  private Future<Void> decoding(ContentKind kind, Buffer body, Supplier<Future<Void>> use) {
+    return kind == ContentKind.JSON ? bodies.decoding(body, use) : use.get();
+  }
+
+  /** Passes on a request that only reads: its body is no stream, because it may be read again. */
+  private void read(HttpExchange exchange, PartitionRoutes.Target target, ContentKind kind, String contentType) {
+    bodies
+        .read(exchange, maxBodyBytes, ErrorCode.PAYLOAD_TOO_LARGE, bytes -> decoding(kind, bytes, () -> {
+          Object body = bytes.length() == 0 ? null : kind == ContentKind.BYTES ? bytes : kind.body(bytes, contentType);
+          RequestBodyStream read = new RequestBodyStream(context(), exchange.request(), Buffer.buffer());
+          return send(exchange, target, Payload.of(body), read, true);
+        }))
+        .onFailure(cause -> responses.sendFailure(exchange, cause));
+  }
+
+  private Future<Void> send(HttpExchange exchange, PartitionRoutes.Target target, Payload payload,
+      RequestBodyStream body) {
+    return send(exchange, target, payload.stream(STREAM, body), body, false);
+  }
+
+  private Future<Void> send(HttpExchange exchange, PartitionRoutes.Target target, Payload payload,
+      RequestBodyStream body, boolean read) {
+    copyHeaders(exchange.request().headers(), payload.headers());
+    exchange.mayWrite();
+    exchange.onEnd(body::abandon);
+    ContextInternal context = context();
+    RequestOptions options = new RequestOptions().setTimeoutMs(exchange.remainingMs())
+        .setRequestId(requestId(exchange.request()))
+        .setRead(read);
+    return node.request(target.partition(), payload, options)
+        .map(reply -> {
+          new ReplyResponse(context, exchange, body, responses).begin(reply);
+          return null;
+        });
+  }
+
+  private String requestId(HttpServerRequest request) {
+    String key = request.getHeader(REQUEST_ID);
+    return key == null ? RequestOptions.DEFAULT_REQUEST_ID : RequestIds.ofKey(key, node.featureLevel());
+  }
+
+  private static boolean isRead(String header) {
+    if (header != null && !header.equals("true") && !header.equals("false")) {
+      throw ErrorCode.INVALID_ARGUMENT.failure(READ + ": \"" + header + "\" is neither true nor false");
+    }
+    return "true".equals(header);
+  }
+
+  private ContextInternal context() {
+    return ((VertxInternal) vertx).getOrCreateContext();
+  }
+
+  /**
+   * Copies the headers that pass between HTTP and payloads, in both directions: the content type, {@code Borough-*} and
+   * {@code X-*}.
+   *
+   * @throws io.borough.error.BoroughException {@code HANDLER_FAILED} when a header has characters that HTTP forbids
+   */
+  static void copyHeaders(MultiMap from, MultiMap to) {
+    for (Map.Entry<String, String> header : from) {
+      String name = header.getKey();
+      try {
+        if (name.equalsIgnoreCase(HttpHeaders.CONTENT_TYPE.toString())) {
+          to.set(name, header.getValue());
+        } else if (RequestHeaders.hasPrefix(name, "Borough-") || RequestHeaders.hasPrefix(name, "X-")) {
+          to.add(name, header.getValue());
+        }
+      } catch (IllegalArgumentException e) {
+        throw ErrorCode.HANDLER_FAILED.failure("a header of the reply cannot be sent: " + e.getMessage());
+      }
+    }
+  }
+}

@@ -1,0 +1,177 @@
+package io.borough.verticles.gateway.route;
+
+import io.borough.Entry;
+import io.borough.EntryStream;
+import io.borough.ScanOptions;
+import io.borough.verticles.gateway.exchange.HttpExchange;
+import io.borough.verticles.gateway.exchange.HttpResponses;
+import io.borough.verticles.gateway.flow.StreamMemory;
+import io.borough.verticles.gateway.syntax.ByteEncoding;
+import io.borough.verticles.gateway.syntax.EntryJson;
+import io.vertx.core.Context;
+import io.vertx.core.Future;
+import io.vertx.core.Vertx;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.http.HttpHeaders;
+import io.vertx.core.http.HttpServerResponse;
+
+/** Reads a range of keys as lines of JSON. */
+public final class ScanRoute {
+  private final Vertx vertx;
+  private final GatewayNode node;
+  private final StreamMemory rooms;
+  private final long maxValueBytes;
+
+  public ScanRoute(Vertx vertx, GatewayNode node, StreamMemory rooms, long maxValueBytes) {
+    this.vertx = vertx;
+    this.node = node;
+    this.rooms = rooms;
+    this.maxValueBytes = maxValueBytes;
+  }
+
+  void scan(HttpExchange exchange, PartitionRoutes.Target target) {
+    ByteEncoding encoding = target.parameters().encoding();
+    ScanOptions options = target.parameters().scan(encoding);
+    target.parameters().end();
+    EntryJson lines = new EntryJson(encoding, options.isKeys(), options.isValues());
+    StreamMemory.Room room = rooms.of(exchange, options.isValues() ? maxValueBytes : 0);
+    room.begin(() -> {
+      EntryStream entries = node.partition(target.partition(), exchange.remainingMs()).scan(options);
+      new ScanResponse(vertx.getOrCreateContext(), exchange, entries, lines, room).begin();
+    });
+  }
+
+  /**
+   * The response to one scan: a line for each entry, written as fast as the client reads.
+   *
+   * <p>The head is sent with the first entry or the end, when the snapshot exists; until then a failure is sent as an
+   * error response. After the head a failure resets the connection, so that only a complete scan ends normally. Belongs
+   * to the event loop.
+   */
+  private static final class ScanResponse {
+    private static final String NDJSON = "application/x-ndjson";
+    private static final int CHUNK_BYTES = 16 * 1_024; // many lines share a chunk
+
+    private final Context context;
+    private final HttpExchange exchange;
+    private final HttpServerResponse response;
+    private final EntryStream entries;
+    private final EntryJson lines;
+    private final StreamMemory.Room room;
+    private Buffer chunk = Buffer.buffer();
+    private boolean flushing;
+    private boolean growing; // an entry waits for room, and the scan is paused
+    private boolean complete; // there are no more entries
+
+    ScanResponse(Context context, HttpExchange exchange, EntryStream entries, EntryJson lines,
+        StreamMemory.Room room) {
+      this.context = context;
+      this.exchange = exchange;
+      this.response = exchange.response();
+      this.entries = entries;
+      this.lines = lines;
+      this.room = room;
+    }
+
+    void begin() {
+      exchange.onEnd(() -> { // also when the client disconnects
+        entries.close(); // releases the snapshot
+        room.release();
+      });
+      entries.exceptionHandler(this::failed).endHandler(end -> ended()).handler(this::entry);
+    }
+
+    private void entry(Entry entry) {
+      if (exchange.isEnded()) {
+        return; // delivered before the close took effect
+      }
+      long bytes = sizeOf(entry);
+      if (room.fits(bytes)) {
+        write(entry);
+      } else {
+        growing = true;
+        entries.pause();
+        room.grow(bytes, () -> {
+          growing = false;
+          write(entry);
+          if (complete) {
+            ended();
+          } else {
+            resume();
+          }
+        });
+      }
+    }
+
+    /** Returns the size by which a room counts an entry. A room has twice this size for the entry's text. */
+    private long sizeOf(Entry entry) {
+      int bytes = entry.value() == null ? 0 : entry.value().length();
+      return bytes < CHUNK_BYTES ? bytes : Math.max(bytes, lines.encoding().jsonBytes(entry.value()) / 2);
+    }
+
+    private void resume() {
+      if (!growing && !exchange.isWriteQueueFull()) {
+        entries.resume();
+      }
+    }
+
+    private void write(Entry entry) {
+      beginResponse();
+      lines.appendLine(chunk, entry);
+      if (chunk.length() >= CHUNK_BYTES) {
+        flush();
+      } else if (!flushing) { // the entries of a page share a chunk
+        flushing = true;
+        context.runOnContext(later -> flush());
+      }
+    }
+
+    private void beginResponse() {
+      if (!response.headWritten()) {
+        response.putHeader(HttpHeaders.CONTENT_TYPE, NDJSON).setChunked(true);
+        response.drainHandler(ready -> drained());
+        response.writeHead();
+      }
+    }
+
+    private void flush() {
+      flushing = false;
+      if (exchange.isEnded() || chunk.length() == 0) {
+        return;
+      }
+      Buffer full = chunk;
+      chunk = Buffer.buffer();
+      if (!exchange.isWriteQueueFull()) {
+        room.read(); // the client has kept up so far, however long this chunk took to come
+      }
+      Future<Void> written = exchange.write(full);
+      if (exchange.isWriteQueueFull()) {
+        entries.pause();
+        written.onSuccess(done -> drained());
+      }
+    }
+
+    private void drained() {
+      if (!exchange.isEnded()) {
+        room.read();
+        resume();
+      }
+    }
+
+    private void ended() {
+      complete = true;
+      if (!exchange.isEnded() && !growing) {
+        beginResponse();
+        HttpResponses.endStreamed(exchange, chunk);
+      }
+    }
+
+    private void failed(Throwable cause) {
+      if (exchange.isOpen()) {
+        exchange.fail(cause);
+      } else {
+        exchange.reset();
+      }
+    }
+  }
+}

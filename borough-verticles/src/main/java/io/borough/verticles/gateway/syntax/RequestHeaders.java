@@ -1,0 +1,31 @@
+package io.borough.verticles.gateway.syntax;
+
+import io.vertx.core.http.HttpHeaders;
+import io.vertx.core.http.HttpServerRequest;
+
+/** Reads the headers of a request that several parts of the gateway need. */
+public final class RequestHeaders {
+  public static final String SEC_FETCH_SITE = "Sec-Fetch-Site";
+
+  private RequestHeaders() {}
+
+  /** Returns the content length of a request, or -1 when it has none. */
+  public static long declaredLength(HttpServerRequest request) {
+    String length = request.getHeader(HttpHeaders.CONTENT_LENGTH);
+    try {
+      return length == null ? -1 : Long.parseLong(length);
+    } catch (NumberFormatException e) {
+      return Long.MAX_VALUE; // the server has refused non-numbers, so the number is too large
+    }
+  }
+
+  /** Returns whether a browser has sent a request other than GET or HEAD: it adds one of these headers. */
+  static boolean isFromBrowser(HttpServerRequest request) {
+    return request.headers().contains(HttpHeaders.ORIGIN) || request.headers().contains(SEC_FETCH_SITE);
+  }
+
+  /** Returns whether a name begins with a prefix, in any case. */
+  public static boolean hasPrefix(String name, String prefix) {
+    return name.regionMatches(true, 0, prefix, 0, prefix.length());
+  }
+}

@@ -1,0 +1,71 @@
+package io.borough.verticles.metrics;
+
+import io.micrometer.core.instrument.FunctionCounter;
+import io.micrometer.core.instrument.Gauge;
+import io.micrometer.core.instrument.Meter;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.Tags;
+import io.micrometer.core.instrument.Timer;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.function.ToDoubleFunction;
+
+/**
+ * The meters of one node in one registry, which others may use too: {@link #close} removes these meters and no others.
+ *
+ * <p>Thread: any, but one at a time. The values are read by whoever reads the registry.
+ */
+public final class NodeMeters {
+  private static final Duration[] BUCKETS = {
+    Duration.ofMillis(1), Duration.ofMillis(5), Duration.ofMillis(10), Duration.ofMillis(50), Duration.ofMillis(100),
+    Duration.ofMillis(500), Duration.ofSeconds(1), Duration.ofSeconds(5)
+  };
+
+  private final MeterRegistry registry;
+  private final Tags tags;
+  private final Map<Meter, Object> meters = new HashMap<>(); // with their owners, to which a registry refers weakly
+
+  private NodeMeters(MeterRegistry registry, Tags tags) {
+    this.registry = registry;
+    this.tags = tags;
+  }
+
+  /** Returns the meters in a registry of the node's own. */
+  public static NodeMeters inOwn(MeterRegistry registry) {
+    return new NodeMeters(registry, Tags.empty());
+  }
+
+  /**
+   * Returns the meters in a registry of the application. They have the tag {@code node}, since several nodes may run in
+   * one process and share the registry.
+   */
+  public static NodeMeters inShared(MeterRegistry registry, String nodeId) {
+    return new NodeMeters(registry, Tags.of("node", nodeId));
+  }
+
+  /**
+   * Publishes a number.
+   *
+   * @param name a Micrometer name; one that ends in {@code .total} is a counter
+   * @param value returns the current value, possibly stale; called on any thread
+   */
+  public <T> void publish(String name, String description, T owner, ToDoubleFunction<T> value) {
+    meters.put(name.endsWith(".total")
+        ? FunctionCounter.builder(name, owner, value).description(description).tags(tags).register(registry)
+        : Gauge.builder(name, owner, value).description(description).tags(tags).register(registry), owner);
+  }
+
+  public Timer timer(String name, String description, Tags more) {
+    Timer timer = Timer.builder(name).description(description).tags(tags.and(more)).serviceLevelObjectives(BUCKETS)
+        .register(registry);
+    meters.put(timer, timer);
+    return timer;
+  }
+
+  /** Removes the meters. */
+  public void close() {
+    meters.keySet().forEach(registry::remove);
+    meters.clear();
+  }
+}

@@ -1,0 +1,158 @@
+package io.borough.verticles.node;
+
+import io.borough.Entry;
+import io.borough.Partition;
+import io.borough.Payload;
+import io.borough.error.ErrorCode;
+import io.borough.impl.client.ClientRuntime;
+import io.borough.impl.memory.ByteBudget;
+import io.borough.impl.message.RingMessages.LeaveRequest;
+import io.borough.impl.topology.BusId;
+import io.borough.impl.topology.NodeId;
+import io.borough.info.NodeState;
+import io.borough.info.RingInfo;
+import io.borough.options.RequestOptions;
+import io.borough.verticles.bus.BusAddresses;
+import io.borough.verticles.gateway.route.GatewayNode;
+import io.borough.verticles.metrics.Gauge;
+import io.borough.verticles.ring.RingVerticle;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.vertx.core.Future;
+import io.vertx.core.buffer.Buffer;
+import java.util.List;
+import java.util.function.Supplier;
+
+/** The operations of a data node that its gateway needs. Any thread may call. */
+final class GatewayNodeView implements GatewayNode {
+  private static final long LEAVE_TIMEOUT_MS = 5_000;
+
+  private final NodeId nodeId;
+  private final ClientRuntime client;
+  private final Supplier<RingVerticle> ring;
+  private final Supplier<String> blockedLoop;
+  private final List<Gauge> gauges;
+  private final MeterRegistry applicationRegistry;
+  private final CatchUpCheck catchUp;
+
+  /**
+   * Creates the view of one node.
+   *
+   * @param ring returns null until the node begins to join its ring
+   * @param blockedLoop returns the name of a blocked event loop, or null
+   * @param gauges the metrics of the node
+   * @param applicationRegistry may be null
+   */
+  GatewayNodeView(NodeId nodeId, ClientRuntime client, Supplier<RingVerticle> ring, Supplier<String> blockedLoop,
+      List<Gauge> gauges, MeterRegistry applicationRegistry) {
+    this.nodeId = nodeId;
+    this.client = client;
+    this.ring = ring;
+    this.blockedLoop = blockedLoop;
+    this.gauges = List.copyOf(gauges);
+    this.applicationRegistry = applicationRegistry;
+    this.catchUp = new CatchUpCheck(nodeId, client);
+  }
+
+  @Override
+  public Partition partition(String name, long timeoutMs) {
+    return client.partition(name, timeoutMs);
+  }
+
+  @Override
+  public Future<List<String>> partitions(String prefix, String after, int limit, long timeoutMs) {
+    return client.partitions(prefix, after, limit, timeoutMs);
+  }
+
+  @Override
+  public Future<List<Entry>> entries(String partition, List<Buffer> keys, long timeoutMs) {
+    return client.partition(partition, timeoutMs).getEntries(keys);
+  }
+
+  @Override
+  public Future<Payload> request(String partition, Payload request, RequestOptions options) {
+    return client.request(partition, request, options);
+  }
+
+  @Override
+  public boolean hasTurns(String partition) {
+    return client.membership().turnsOf(partition) != null;
+  }
+
+  @Override
+  public int featureLevel() {
+    return client.routes().featureLevel();
+  }
+
+  @Override
+  public Future<RingInfo> ring() {
+    return client.ring();
+  }
+
+  @Override
+  public String nodeId() {
+    return nodeId.text();
+  }
+
+  @Override
+  public List<Gauge> gauges() {
+    return gauges;
+  }
+
+  @Override
+  public MeterRegistry applicationRegistry() {
+    return applicationRegistry;
+  }
+
+  @Override
+  public ByteBudget budget() {
+    return client.budget();
+  }
+
+  @Override
+  public boolean ready() {
+    RingVerticle joining = ring.get();
+    return joining != null && joining.ready().succeeded();
+  }
+
+  @Override
+  public boolean onBus() {
+    return BusAddresses.isMember(client.vertx());
+  }
+
+  @Override
+  public String blockedLoop() {
+    return blockedLoop.get();
+  }
+
+  @Override
+  public String otherCluster() {
+    RingVerticle joining = ring.get();
+    return joining == null ? null : joining.otherCluster();
+  }
+
+  @Override
+  public Future<Void> leave(String leaver) {
+    BusId self = client.messenger().busId();
+    return client.messenger().request(self, new LeaveRequest(new NodeId(leaver)), LEAVE_TIMEOUT_MS).mapEmpty();
+  }
+
+  @Override
+  public Future<Void> caughtUp() {
+    return ready() ? catchUp.check() : Future.failedFuture(ErrorCode.UNAVAILABLE.failure("the node has not joined"));
+  }
+
+  @Override
+  public Future<Void> quorum() {
+    return ring().compose(known -> {
+      List<Integer> leaderless = known.shards().stream().filter(shard -> shard.leader() == null)
+          .map(shard -> shard.shard()).toList();
+      boolean up = known.nodes().stream()
+          .anyMatch(node -> node.nodeId().equals(nodeId.text()) && node.state() == NodeState.UP);
+      if (leaderless.isEmpty() && up) {
+        return Future.succeededFuture();
+      }
+      return Future.failedFuture(ErrorCode.NO_QUORUM.failure(
+          up ? "shards " + leaderless + " have no leader" : "node " + nodeId + " is not UP in the ring"));
+    });
+  }
+}

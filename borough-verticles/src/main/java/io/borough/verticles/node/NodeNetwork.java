@@ -1,0 +1,164 @@
+package io.borough.verticles.node;
+
+import io.borough.impl.client.ClientRuntime;
+import io.borough.impl.node.OwnPlainVertx;
+import io.borough.impl.node.ResourceStack;
+import io.borough.impl.security.NodeCertificates;
+import io.borough.impl.topology.HostAndPort;
+import io.borough.impl.transport.socket.SocketCarrier;
+import io.borough.impl.transport.socket.SocketConfig;
+import io.borough.info.NodeState;
+import io.borough.options.BoroughOptions;
+import io.borough.options.Transport;
+import io.borough.verticles.access.PortGuards;
+import io.borough.verticles.bus.BusAddresses;
+import io.borough.verticles.bus.NodeTransport;
+import io.borough.verticles.bus.OwnVertx;
+import io.borough.verticles.logging.EscapingLogger;
+import io.borough.verticles.net.FreePorts;
+import io.borough.verticles.net.HostAddress;
+import io.borough.verticles.net.HostResolver;
+import io.borough.verticles.net.SeedAddresses;
+import io.borough.verticles.ring.DataFolder;
+import io.borough.verticles.ring.NodeRecord;
+import io.vertx.core.Future;
+import io.vertx.core.Vertx;
+import io.vertx.core.internal.VertxInternal;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import org.slf4j.Logger;
+
+/**
+ * Opens what a data node reaches others by: its Vert.x, and the event bus or sockets of its own.
+ *
+ * <p>Thread: any; {@link #open} is called once.
+ */
+final class NodeNetwork {
+  private static final Logger LOG = EscapingLogger.of(NodeNetwork.class);
+
+  private final BoroughOptions options;
+  private final Vertx given;
+  private final HostResolver names;
+  private final ClientRuntime client;
+  private final DataFolder folder;
+  private final HostAddress host;
+  private final NodeCertificates certificates;
+  private final PortGuards guards;
+  private final ResourceStack closers;
+
+  /**
+   * An open network.
+   *
+   * @param ports those of the network as they are now, the others as they were before
+   */
+  record Opened(Vertx vertx, NodeRecord.Ports ports) {}
+
+  /**
+   * Makes a network that is not open.
+   *
+   * @param given the application's Vert.x, or null for one of the node's own
+   * @param client opened with the network
+   * @param folder open
+   * @param host what ports bind and what other nodes connect to
+   * @param certificates null for none
+   * @param guards those of the node's ports
+   * @param closers gets what is to be closed when the node stops
+   */
+  NodeNetwork(BoroughOptions options, Vertx given, HostResolver names, ClientRuntime client, DataFolder folder,
+      HostAddress host, NodeCertificates certificates, PortGuards guards, ResourceStack closers) {
+    this.options = options;
+    this.given = given;
+    this.names = names;
+    this.client = client;
+    this.folder = folder;
+    this.host = host;
+    this.certificates = certificates;
+    this.guards = guards;
+    this.closers = closers;
+  }
+
+  /** Opens the network. Completes when messages can be sent and received. */
+  Future<Opened> open() {
+    return usesSockets() ? openSockets() : openBus();
+  }
+
+  private boolean usesSockets() {
+    if (!SocketConfig.isWanted(options, given == null)) {
+      return false;
+    }
+    boolean usedBus = folder.node().hasCluster() && folder.node().ports().busPort() > 0;
+    if (usedBus && options.getTransport() == Transport.AUTO) {
+      LOG.warn("This node goes on with the event bus, which its cluster has used so far. Sockets are better protected"
+          + " by certificates: to use them, stop all nodes and start them with transport set to SOCKETS");
+      return false;
+    }
+    return true;
+  }
+
+  private Future<Opened> openBus() {
+    NodeRecord.Ports before = folder.node().ports();
+    if (given != null) {
+      BusAddresses addresses = BusAddresses.of(given);
+      return openClient(client.open(given, folder.node().clusterId()), given,
+          new NodeRecord.Ports(addresses.port(), addresses.busPort(), before.raftPort(), before.httpPort()));
+    }
+    BoroughOptions resolved = new BoroughOptions(options) // so that no name is looked up twice with two answers
+        .setHost(host.boundText()).setAdvertisedHost(host.ipText());
+    if (certificates != null) {
+      certificates.keepInUse();
+    }
+    OwnVertx own = new OwnVertx(resolved, names, guards);
+    return own.open(before.port(), before.busPort(), peers()).compose(vertx -> {
+      closers.add(own::close);
+      return openClient(client.open(vertx, folder.node().clusterId()), vertx,
+          new NodeRecord.Ports(own.port(), own.busPort(), before.raftPort(), before.httpPort()));
+    });
+  }
+
+  private Future<Opened> openSockets() {
+    NodeRecord.Ports before = folder.node().ports();
+    OwnPlainVertx own = new OwnPlainVertx(new NodeTransport(guards));
+    return (given == null ? own.open() : Future.succeededFuture(given)).compose(vertx -> {
+      closers.add(own::close); // closes nothing when a Vert.x was given
+      return new FreePorts(host.bound()).bind(options.getPort(), before.port(), port -> {
+        SocketCarrier carrier = new SocketCarrier((VertxInternal) vertx,
+            new SocketConfig(options.getClusterName(), true, host.boundText(), port,
+                new HostAndPort(host.ip(), options.getAdvertisedPort()), this::resolvedPeers, certificates));
+        return client.open(vertx, carrier, folder.node().clusterId()).map(opened -> {
+          guards.bind(carrier.port(), guards.sockets());
+          return carrier;
+        });
+      }).compose(carrier -> openClient(Future.succeededFuture(), vertx,
+          new NodeRecord.Ports(carrier.port(), 0, before.raftPort(), before.httpPort())));
+    });
+  }
+
+  private Future<Opened> openClient(Future<Void> opening, Vertx vertx, NodeRecord.Ports ports) {
+    return opening.map(opened -> {
+      closers.add(client::close);
+      String port = ports.busPort() > 0 ? "busPort" : "port";
+      client.refusals().onRefusal((sender, why) -> guards.messages().record(port, sender, why));
+      return new Opened(vertx, ports);
+    });
+  }
+
+  /** Returns the addresses of other nodes: those in {@code base} and those in the stored copy of the ring. */
+  private List<String> peers() {
+    Set<String> peers = new LinkedHashSet<>(options.getBase());
+    if (folder.ring() != null) {
+      folder.ring().nodes().stream()
+          .filter(node -> !node.nodeId().equals(folder.node().nodeId()) && node.state() != NodeState.LEFT)
+          .forEach(node -> peers.add(node.address()));
+    }
+    return new ArrayList<>(peers);
+  }
+
+  /** Returns what {@link #peers} does, with the addresses of the known ring, names being resolved. Blocks on DNS. */
+  private List<String> resolvedPeers() {
+    Set<String> peers = new LinkedHashSet<>(peers());
+    peers.addAll(client.ringAddresses());
+    return SeedAddresses.of(List.copyOf(peers), names.ofNodesLike(host.ip())).found();
+  }
+}

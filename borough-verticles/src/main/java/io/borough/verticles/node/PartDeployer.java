@@ -1,0 +1,61 @@
+package io.borough.verticles.node;
+
+import io.borough.impl.node.ResourceStack;
+import io.vertx.core.Context;
+import io.vertx.core.Deployable;
+import io.vertx.core.DeploymentOptions;
+import io.vertx.core.Future;
+import io.vertx.core.Vertx;
+
+/**
+ * Deploys the verticles that a node consists of, on worker threads that no verticle of the application can take, and
+ * has a watchdog check their event loops. Thread: any; one deployment at a time.
+ */
+final class PartDeployer {
+  private static final String WORKERS = "borough-worker";
+
+  private final Vertx vertx;
+  private final ResourceStack resources;
+  private final EventLoopWatchdog watchdog;
+
+  /**
+   * Creates a deployer that has deployed nothing yet.
+   *
+   * @param messenger the context of the node's messenger, whose event loop is watched too
+   * @param resources close each part, and at last the watchdog
+   */
+  PartDeployer(Vertx vertx, Context messenger, ResourceStack resources, EventLoopWatchdog watchdog) {
+    this.vertx = vertx;
+    this.resources = resources;
+    this.watchdog = watchdog;
+    watchdog.watch(messenger);
+    resources.add(() -> {
+      watchdog.close();
+      return Future.succeededFuture();
+    });
+  }
+
+  Future<Void> deploy(Deployable part) {
+    Deployable watched = new Deployable() {
+      @Override
+      public Future<?> deploy(Context context) throws Exception {
+        watchdog.watch(context);
+        return part.deploy(context);
+      }
+
+      @Override
+      public Future<?> undeploy(Context context) throws Exception {
+        return part.undeploy(context);
+      }
+    };
+    return vertx.deployVerticle(watched, new DeploymentOptions().setWorkerPoolName(WORKERS)).map(id -> {
+      resources.addDeployed(vertx, id);
+      return null;
+    });
+  }
+
+  /** Returns the name of the thread of a blocked event loop, or null when all respond. */
+  String blockedLoop() {
+    return watchdog.blocked();
+  }
+}

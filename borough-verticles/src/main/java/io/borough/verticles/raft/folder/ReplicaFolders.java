@@ -1,0 +1,97 @@
+package io.borough.verticles.raft.folder;
+
+import io.borough.error.BoroughException;
+import io.borough.error.ErrorCode;
+import io.borough.verticles.io.DurableFiles;
+import io.borough.verticles.io.FileProblem;
+import io.borough.verticles.raft.log.LogRepair;
+import io.borough.verticles.raft.snapshot.SnapshotStore;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.UUID;
+
+/**
+ * The folders of this node's replicas: makes sure that Ratis may open one, and deletes those that are not needed.
+ *
+ * <p>Thread: any that may block, one at a time for each group.
+ */
+public final class ReplicaFolders {
+  private final Path folder;
+  private final PendingDeletions trash;
+  private final ReplicaMarkers held;
+  private final RemovalFloors floors;
+
+  /** Opens the folder of all replicas, which must exist, and completes deletions that a crash interrupted. */
+  public ReplicaFolders(Path folder) {
+    this.folder = folder;
+    this.trash = PendingDeletions.in(folder);
+    this.held = new ReplicaMarkers(folder);
+    this.floors = new RemovalFloors(folder);
+  }
+
+  public RemovalFloors floors() {
+    return floors;
+  }
+
+  /**
+   * Makes the folder of a replica ready to be opened, if there is one.
+   *
+   * @throws BoroughException {@code STORAGE_FAILED} when it cannot be read; {@code CORRUPT_DATA} when what it holds is
+   *     damaged, or when it is missing although this node had a replica of the group
+   */
+  public void prepare(UUID group) {
+    if (held.isLost(group)) {
+      throw ErrorCode.CORRUPT_DATA.failure("group " + group + " was here and its folder is gone: a replica that has"
+          + " forgotten its votes must not come back; give this node an empty dataDir, so that it joins as a new one");
+    }
+    repair(group);
+  }
+
+  /** Repairs what can be repaired of the files that Ratis is about to read, and refuses the replica otherwise. */
+  private void repair(UUID group) {
+    FileProblem damage;
+    try {
+      Path files = folder.resolve(group.toString());
+      SnapshotStore.finishRenewal(files.resolve("sm"));
+      damage = LogRepair.repair(files.resolve("current"), SnapshotStore.newestIndex(files.resolve("sm")));
+    } catch (IOException e) {
+      throw ErrorCode.STORAGE_FAILED.failure("the files of group " + group + " cannot be read: " + e, e);
+    }
+    if (damage != null) {
+      throw ErrorCode.CORRUPT_DATA.failure("group " + group + " is damaged: " + damage.file() + ", offset "
+          + damage.offset() + ": " + damage.problem());
+    }
+  }
+
+  /**
+   * Tries whether the disk takes writes again, before a replica that failed is opened again and perhaps leads.
+   *
+   * @param group the replica's group; each writes a file of its own
+   * @throws BoroughException {@code STORAGE_FAILED} when it does not
+   */
+  public void requireWritable(UUID group) {
+    Path probe = folder.resolve(".probe-" + group);
+    try {
+      DurableFiles.replace(probe, new byte[512]);
+      Files.delete(probe);
+    } catch (IOException e) {
+      throw ErrorCode.STORAGE_FAILED.failure("the disk takes no writes: " + e, e);
+    }
+  }
+
+  /** Records that this node has a replica of the group, whose folder must not be missing later. */
+  public void keep(UUID group) {
+    held.add(group);
+  }
+
+  /**
+   * Deletes the folder of a closed replica if there is one.
+   *
+   * @throws BoroughException {@code STORAGE_FAILED} when it cannot be deleted
+   */
+  public void delete(UUID group) {
+    held.remove(group);
+    trash.discard(group.toString());
+  }
+}

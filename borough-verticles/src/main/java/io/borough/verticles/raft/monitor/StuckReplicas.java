@@ -1,0 +1,189 @@
+package io.borough.verticles.raft.monitor;
+
+import io.borough.impl.message.RaftMessages.GroupState;
+import io.borough.impl.message.RaftMessages.ReplicaRequest;
+import io.borough.impl.topology.BusId;
+import io.borough.impl.transport.Messenger;
+import io.borough.verticles.logging.EscapingLogger;
+import io.borough.verticles.raft.group.HostedGroup;
+import io.borough.verticles.raft.peer.PeerDirectory;
+import io.borough.verticles.raft.server.Elections;
+import io.borough.verticles.raft.server.RatisThreads;
+import io.vertx.core.Vertx;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
+import org.apache.ratis.protocol.RaftPeer;
+import org.slf4j.Logger;
+
+/**
+ * Makes replicas begin anew as followers whose part in Raft has stopped, while nothing that the other voters see of
+ * them has ended. Without this a shard could stay without a working leader although a majority of its replicas is
+ * whole:
+ *
+ * <ul>
+ *   <li>An error, such as a lack of memory, ends the thread with which Ratis's leader commits entries. Its heartbeats
+ *       go on, so that nobody else stands for election.
+ *   <li>A leader ignores that a voter is in a later term, because Ratis takes the voter for a new one. Nothing is
+ *       committed, and no read answered, when the leader needs this voter.
+ *   <li>When a new replica cannot be added, a leader may stop to send to a voter too, for the same reason.
+ *   <li>A follower waits for the end of a request that has failed half-way, and never stands for election. Nobody else
+ *       can win when its log is the latest.
+ * </ul>
+ *
+ * <p>Ratis takes a voter for a new one after an error in reading the log for that voter.
+ *
+ * <p>Each {@link ReplicaSymptom} is also shown in normal work, for a moment. It counts when nothing has moved for four
+ * election timeouts. A false alarm costs a leader one election, and a follower nothing.
+ *
+ * <p>Thread: the event loop. Bounds: one open attempt for each group.
+ */
+public final class StuckReplicas {
+  private static final Logger LOG = EscapingLogger.of(StuckReplicas.class);
+
+  private final Vertx vertx;
+  private final Messenger messenger;
+  private final PeerDirectory peers;
+  private final Elections elections;
+  private final RatisThreads workers;
+  private final Predicate<HostedGroup> readsWait;
+  private final long electionTimeoutMs;
+  private final Standstills<HostedGroup> standstills;
+
+  public StuckReplicas(Vertx vertx, Messenger messenger, PeerDirectory peers, Elections elections, RatisThreads workers,
+      Predicate<HostedGroup> readsWait, long electionTimeoutMs) {
+    this.vertx = vertx;
+    this.messenger = messenger;
+    this.peers = peers;
+    this.elections = elections;
+    this.workers = workers;
+    this.readsWait = readsWait;
+    this.electionTimeoutMs = electionTimeoutMs;
+    this.standstills = new Standstills<>(electionTimeoutMs);
+  }
+
+  /** Looks at this node's replicas. Called a few times a second. */
+  public void poll(Collection<HostedGroup> open) {
+    standstills.begin(open, System.nanoTime());
+    for (HostedGroup group : open) {
+      ReplicaSymptom symptom = symptomOf(group);
+      if (standstills.isStuck(group, symptom)) {
+        mend(group, symptom);
+      }
+    }
+  }
+
+  private ReplicaSymptom symptomOf(HostedGroup group) {
+    ReplicaSymptom symptom = group.isMember() ? ReplicaSymptom.of(group.division(), electionTimeoutMs) : null;
+    long term = group.servingTerm();
+    return symptom == null && term != HostedGroup.NO_TERM && readsWait.test(group) // perhaps until a majority confirms
+        ? new ReplicaSymptom(ReplicaSymptom.Kind.NO_MAJORITY, term, 0) : symptom;
+  }
+
+  private void mend(HostedGroup group, ReplicaSymptom symptom) {
+    switch (symptom.kind()) {
+      case COMMITS_NOTHING -> stepDown(group, symptom, "a majority has written entries that it does not commit");
+      case FORGETS_VOTER -> stepDown(group, symptom, "it sends nothing to one of the voters");
+      case NO_MAJORITY -> askForLaterTerm(group, symptom);
+      default -> {
+        LOG.warn("Shard {}: a request of the last leader has not ended, and this replica begins anew as a follower",
+            group.shard());
+        begin(group, symptom.term());
+      }
+    }
+  }
+
+  /** A follower that only catches up is in the leader's term. */
+  private void askForLaterTerm(HostedGroup group, ReplicaSymptom symptom) {
+    for (RaftPeer peer : group.peers()) {
+      BusId busId = peer.getId().equals(group.self()) ? null : peers.busIdOf(peer.getId().toString());
+      if (busId != null) {
+        messenger.<GroupState>request(busId, new ReplicaRequest(group.shard()), electionTimeoutMs).onSuccess(voter -> {
+          if (voter.groupId().equals(group.groupId()) && voter.term() > symptom.term()
+              && group.role().term() == symptom.term()) {
+            stepDown(group, symptom, peer.getId() + " is in the later term " + voter.term());
+          }
+        });
+      }
+    }
+  }
+
+  private void stepDown(HostedGroup group, ReplicaSymptom symptom, String why) {
+    LOG.warn("Shard {}: this leader has stopped to work, and steps down: {}", group.shard(), why);
+    begin(group, symptom.term() + 1);
+  }
+
+  private void begin(HostedGroup group, long term) {
+    if (!standstills.setMending(group, true)) {
+      return;
+    }
+    workers.call(vertx, () -> {
+      elections.followAnew(group.division(), term);
+      return null;
+    }).onFailure(failure -> LOG.warn("Shard {}: the replica does not begin anew: {}", group.shard(),
+        failure.toString())).onComplete(ended -> standstills.setMending(group, false));
+  }
+
+  /**
+   * Knows since when each group shows the same symptom.
+   *
+   * @param <G> a group
+   */
+  static final class Standstills<G> {
+    private final long pauseNanos;
+    private final Map<G, Standstill> standstills = new HashMap<>();
+    private long now;
+
+    Standstills(long electionTimeoutMs) {
+      this.pauseNanos = TimeUnit.MILLISECONDS.toNanos(electionTimeoutMs);
+      this.now = System.nanoTime();
+    }
+
+    /** Begins a look at the groups that are open. Forgets all symptoms when this process was paused since the last. */
+    void begin(Collection<G> open, long nowNanos) {
+      if (nowNanos - now > pauseNanos) {
+        standstills.values().forEach(each -> each.sinceNanos = nowNanos);
+      }
+      now = nowNanos;
+      standstills.keySet().retainAll(open);
+    }
+
+    /**
+     * Notes what a group shows.
+     *
+     * @param symptom null for none
+     * @return whether it has shown this for four election timeouts; then the time begins again
+     */
+    boolean isStuck(G group, ReplicaSymptom symptom) {
+      Standstill last = standstills.computeIfAbsent(group, first -> new Standstill());
+      if (symptom == null || !symptom.equals(last.symptom) || last.mending) {
+        last.symptom = symptom;
+        last.sinceNanos = now;
+        return false;
+      }
+      boolean stuck = now - last.sinceNanos > 4 * pauseNanos;
+      if (stuck) {
+        last.sinceNanos = now;
+      }
+      return stuck;
+    }
+
+    /** Notes whether a group is being mended. Returns false when that was noted already, or the group has closed. */
+    boolean setMending(G group, boolean mending) {
+      Standstill last = standstills.get(group);
+      if (last == null || last.mending == mending) {
+        return false;
+      }
+      last.mending = mending;
+      return true;
+    }
+  }
+
+  private static final class Standstill {
+    private ReplicaSymptom symptom;
+    private long sinceNanos;
+    private boolean mending;
+  }
+}

@@ -1,0 +1,124 @@
+package io.borough.verticles.raft.server;
+
+import io.borough.verticles.logging.EscapingLogger;
+import java.io.IOException;
+import java.util.List;
+import java.util.concurrent.locks.Lock;
+import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
+import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
+import org.apache.ratis.proto.RaftProtos.StartLeaderElectionRequestProto;
+import org.apache.ratis.proto.RaftProtos.TermIndexProto;
+import org.apache.ratis.protocol.RaftPeer;
+import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.server.RaftConfiguration;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.protocol.TermIndex;
+import org.apache.ratis.util.ProtoUtils;
+import org.slf4j.Logger;
+
+/**
+ * Starts elections at once, instead of after an election timeout. Thread: never an event loop, because Ratis's locks
+ * and the disk block.
+ */
+public record Elections(RaftServer server) {
+  private static final Logger LOG = EscapingLogger.of(Elections.class);
+
+  /**
+   * Makes a group whose only voter is this node elect its leader at once, instead of after an election timeout. Does
+   * nothing to other groups. When Ratis refuses, the group elects its leader after the timeout.
+   */
+  public void electAlone(RaftServer.Division division) {
+    try {
+      if (isOnlyVoter(division.getRaftConf())) {
+        elect(division, server.getId());
+      }
+    } catch (IOException | RuntimeException e) { // the group was closed in the meantime
+      LOG.debug("{} elects after its timeout", division.getMemberId(), e);
+    }
+  }
+
+  /**
+   * Makes a group elect another leader at once, with this node as the candidate. Does nothing when the group follows
+   * another leader by now.
+   *
+   * @param leader the leader, whose process has ended
+   */
+  public void electInPlaceOf(RaftServer.Division division, RaftPeerId leader) {
+    try {
+      if (leader.equals(division.getInfo().getLeaderId())) {
+        elect(division, leader);
+      }
+    } catch (IOException | RuntimeException e) {
+      LOG.debug("{} elects after its timeout", division.getMemberId(), e);
+    }
+  }
+
+  /**
+   * Asks a voter of a group that this node leads to stand for election at once. Its log must be as new as this node's.
+   * This node remains the leader until the voter is elected. Blocks until the voter answers.
+   *
+   * @return whether the voter stands
+   * @throws IOException when it does not answer
+   */
+  public boolean electFollower(RaftServer.Division division, RaftPeerId voter) throws IOException {
+    return server.getServerRpc().startLeaderElection(request(division, server.getId(), voter))
+        .getServerReply().getSuccess();
+  }
+
+  /**
+   * Makes a replica a follower with a new election timer, whatever has become of Ratis's threads for its role. Sends it
+   * requests for its vote in the name of each voter, with an empty log, so that it refuses them. A candidate of its own
+   * term counts for Ratis only if the replica has voted for no other.
+   *
+   * @param term a later term than the replica's if it leads, so that it steps down; its own if it follows, so that a
+   *     leader that lives after all is not disturbed. Nothing happens when the replica is in a later term by now
+   */
+  public void followAnew(RaftServer.Division division, long term) throws IOException {
+    Lock requests = SerializedRequests.lockOf(division);
+    requests.lock();
+    try {
+      for (RaftPeer voter : division.getRaftConf().getCurrentPeers()) {
+        server.requestVote(RequestVoteRequestProto.newBuilder()
+            .setServerRequest(header(division, voter.getId(), server.getId()))
+            .setCandidateTerm(term)
+            .setCandidateLastEntry(TermIndexProto.getDefaultInstance())
+            .build());
+      }
+    } finally {
+      requests.unlock();
+    }
+  }
+
+  private boolean isOnlyVoter(RaftConfiguration configuration) {
+    List<RaftPeerId> voters = configuration.getCurrentPeers().stream().map(RaftPeer::getId).toList();
+    return configuration.getPreviousPeers().isEmpty() && voters.equals(List.of(server.getId()));
+  }
+
+  /** Sends this server the StartLeaderElection request (TimeoutNow in the Raft thesis) in the name of a leader. */
+  private void elect(RaftServer.Division division, RaftPeerId leader) throws IOException {
+    Lock requests = SerializedRequests.lockOf(division);
+    requests.lock(); // else Ratis might add entries of the last leader after those of this replica's own term
+    try {
+      server.startLeaderElection(request(division, leader, server.getId()));
+    } finally {
+      requests.unlock();
+    }
+  }
+
+  private static StartLeaderElectionRequestProto request(
+      RaftServer.Division division, RaftPeerId leader, RaftPeerId candidate) {
+    TermIndex last = division.getRaftLog().getLastEntryTermIndex();
+    return StartLeaderElectionRequestProto.newBuilder()
+        .setServerRequest(header(division, leader, candidate))
+        .setLeaderLastEntry(last == null ? TermIndexProto.getDefaultInstance() : last.toProto())
+        .build();
+  }
+
+  private static RaftRpcRequestProto header(RaftServer.Division division, RaftPeerId from, RaftPeerId to) {
+    return RaftRpcRequestProto.newBuilder()
+        .setRequestorId(from.toByteString())
+        .setReplyId(to.toByteString())
+        .setRaftGroupId(ProtoUtils.toRaftGroupIdProtoBuilder(division.getGroup().getGroupId()))
+        .build();
+  }
+}

@@ -1,0 +1,353 @@
+package io.borough.verticles.raft.server;
+
+import io.borough.error.BoroughException;
+import io.borough.error.ErrorCode;
+import io.borough.error.Failures;
+import io.borough.impl.security.NodeCertificates;
+import io.borough.options.RaftOptions;
+import io.borough.verticles.logging.EscapingLogger;
+import io.borough.verticles.raft.folder.MaxEntrySizeFile;
+import io.borough.verticles.raft.folder.ReplicaFolders;
+import io.borough.verticles.raft.peer.PeerDirectory;
+import io.borough.verticles.raft.peer.PeerOnlyInterceptor;
+import io.borough.verticles.raft.peer.TermLimit;
+import io.borough.verticles.raft.peer.WatchedNegotiator;
+import io.borough.verticles.raft.snapshot.SnapshotRateLimiter;
+import io.borough.verticles.raft.snapshot.SnapshotResumer;
+import io.borough.verticles.raft.snapshot.ThrottledGrpc;
+import io.borough.verticles.raft.write.InFlightEntry;
+import java.io.File;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
+import org.apache.ratis.conf.Parameters;
+import org.apache.ratis.conf.RaftProperties;
+import org.apache.ratis.grpc.GrpcConfigKeys;
+import org.apache.ratis.grpc.GrpcTlsConfig;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.protocol.ClientId;
+import org.apache.ratis.protocol.GroupManagementRequest;
+import org.apache.ratis.protocol.RaftClientReply;
+import org.apache.ratis.protocol.RaftClientRequest;
+import org.apache.ratis.protocol.RaftGroup;
+import org.apache.ratis.protocol.RaftGroupId;
+import org.apache.ratis.protocol.RaftPeer;
+import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.protocol.SetConfigurationRequest;
+import org.apache.ratis.protocol.SnapshotManagementRequest;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.RaftServerConfigKeys;
+import org.apache.ratis.statemachine.StateMachine;
+import org.apache.ratis.thirdparty.io.grpc.ServerInterceptor;
+import org.apache.ratis.util.ProtoUtils;
+import org.slf4j.Logger;
+
+/**
+ * This node's Ratis server. It starts without groups, so that one bad folder does not keep the others from opening.
+ *
+ * <p>Thread: every method blocks on the disk or on Ratis's locks, and is never called on an event loop. Futures
+ * complete on Ratis's threads.
+ */
+public final class RatisServer implements AutoCloseable {
+  private static final Logger LOG = EscapingLogger.of(RatisServer.class);
+
+  private static final long MAX_CLOSING_MS = 30_000; // else the disk hangs
+
+  private final RaftServer server;
+  private final ReplicaFolders folders;
+  private final Map<RaftGroupId, StateMachine> prepared;
+  private final GroupClosings closings = new GroupClosings(MAX_CLOSING_MS);
+  private final ClientId clientId = ClientId.randomId();
+  private final AtomicLong callIds = new AtomicLong();
+
+  private RatisServer(RaftServer server, ReplicaFolders folders, Map<RaftGroupId, StateMachine> prepared) {
+    this.server = server;
+    this.folders = folders;
+    this.prepared = prepared;
+  }
+
+  /**
+   * Starts a server.
+   *
+   * @param setup the node's identity, address and folder; creates the folder if it is missing
+   * @param rate limits how fast snapshots are sent
+   * @param resumer decides which files of a snapshot are sent
+   * @param heldBack knows the followers that get no entries
+   * @param streamEnded called with a peer's id when a stream of entries from the peer has ended; any thread
+   * @throws BoroughException {@code ADDRESS_IN_USE} when the port is taken; {@code STORAGE_FAILED} when the folder
+   *     cannot be used; nothing is left running
+   */
+  public static RatisServer start(
+      RaftConfig setup, PeerDirectory peers, SnapshotRateLimiter rate, SnapshotResumer resumer,
+      ThrottledGrpc.HeldBack heldBack, Consumer<String> streamEnded) {
+    RaftOptions options = setup.options();
+    RatisSideEffects.contain();
+    Path folder = setup.folder();
+    int maxEntryBytes = MaxEntrySizeFile.of(folder, options.getMaxEntryBytes());
+    File nothing = folder.resolve(".none").toFile();
+    RaftProperties properties = RatisSettings.of(
+        options, setup.snapshotBytesPerSecond(), setup.host(), setup.raftPort(), nothing, maxEntryBytes);
+    ReplicaFolders folders = new ReplicaFolders(folder);
+    Map<RaftGroupId, StateMachine> prepared = new ConcurrentHashMap<>();
+    AtomicReference<RaftServer> built = new AtomicReference<>(); // set before the server takes requests
+    PeerOnlyInterceptor peersOnly = new PeerOnlyInterceptor(
+        setup.peerId(), peers, folders.floors(),
+        new TermLimit(group -> built.get().getDivision(group).getInfo().getCurrentTerm()),
+        setup.certificates(), setup.refusals(),
+        new PeerOnlyInterceptor.Listener() {
+          @Override
+          public void entries(AppendEntriesRequestProto request) throws IOException {
+            RaftGroupId group = ProtoUtils.toRaftGroupId(request.getServerRequest().getRaftGroupId());
+            replica(built.get(), group).heard(request, built.get().getDivision(group).getInfo().getCurrentTerm());
+          }
+
+          @Override
+          public void streamEnded(String peerId) {
+            streamEnded.accept(peerId);
+          }
+        });
+    DurableVotes votes = new DurableVotes(group -> replica(built.get(), group).syncVote());
+    SerializedRequests serialized = new SerializedRequests(group -> built.get().getDivision(group));
+    RaftServer server = null;
+    try {
+      server = RaftServer.newBuilder().setThreadGroup(RatisSideEffects.THREADS)
+          .setServerId(RaftPeerId.valueOf(setup.peerId()))
+          .setProperties(properties)
+          .setParameters(parameters(
+              setup, List.of(serialized, votes, peersOnly), rate, resumer, heldBack))
+          .setStateMachineRegistry(group -> stateMachineOf(prepared, group))
+          .build();
+      built.set(server);
+      RatisThreads.openGroupsInParallel(server);
+      RaftServerConfigKeys.setStorageDir(properties, List.of(folder.toFile())); // Ratis reads this for each group
+      server.start();
+      return new RatisServer(server, folders, prepared);
+    } catch (IOException | RuntimeException e) {
+      closeQuietly(server);
+      throw startFailure(setup.host(), setup.raftPort(), e);
+    }
+  }
+
+  private static GroupStateMachine replica(RaftServer server, RaftGroupId group) throws IOException {
+    return (GroupStateMachine) server.getDivision(group).getStateMachine();
+  }
+
+  private static StateMachine stateMachineOf(Map<RaftGroupId, StateMachine> prepared, RaftGroupId group) {
+    StateMachine stateMachine = prepared.remove(group);
+    if (stateMachine == null) {
+      throw new IllegalStateException(group + " was not opened by this node");
+    }
+    return stateMachine;
+  }
+
+  /** Closes the connections to a peer without waiting for their streams, which begin again on new connections. */
+  public void reconnect(RaftPeerId peer) {
+    Thread.currentThread().interrupt(); // Ratis waits up to 3 s for the streams of each connection otherwise
+    try {
+      server.getServerRpc().handleException(peer, new IOException("the peer does not reply"), true);
+    } finally {
+      Thread.interrupted();
+    }
+  }
+
+  private static Parameters parameters(
+      RaftConfig setup, List<ServerInterceptor> interceptors, SnapshotRateLimiter rate, SnapshotResumer resumer,
+      ThrottledGrpc.HeldBack heldBack) {
+    NodeCertificates certificates = setup.certificates();
+    Parameters parameters = new Parameters();
+    ThrottledGrpc.use(parameters, rate, resumer, heldBack);
+    GrpcConfigKeys.Server.setServicesCustomizer(parameters, (builder, types) -> {
+      interceptors.forEach(builder::intercept); // the last one sees a request first
+      return WatchedNegotiator.watch(builder, certificates, setup.handshakes());
+    });
+    if (certificates != null) {
+      GrpcConfigKeys.TLS.setConf(parameters, GrpcTlsConfig.newBuilder().setSslProvider(WatchedNegotiator.PROVIDER)
+          .setKeyManager(certificates.keyManager()).setTrustManager(certificates.trustManager(true))
+          .setMutualTls(true).build());
+    }
+    return parameters;
+  }
+
+  private static void closeQuietly(RaftServer server) {
+    if (server == null) {
+      return;
+    }
+    try {
+      server.close();
+    } catch (IOException e) {
+      throw ErrorCode.INTERNAL.failure("the Raft server neither starts nor closes: " + e.getMessage(), e);
+    }
+  }
+
+  private static BoroughException startFailure(String host, int port, Exception failure) {
+    for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
+      if (Failures.messageOf(cause).startsWith("Failed to bind")) { // the class depends on the platform
+        Throwable why = cause.getCause() == null ? cause : cause.getCause();
+        return ErrorCode.ADDRESS_IN_USE.failure(
+            "raftPort: port " + port + " of " + host + " cannot be bound: " + Failures.messageOf(why), failure);
+      }
+    }
+    return ErrorCode.STORAGE_FAILED.failure("the Raft server does not start: " + Failures.messageOf(failure), failure);
+  }
+
+  /** Sizes the logs of the groups that are opened from now on for so many replicas. Never blocks. */
+  public void expectReplicas(RaftOptions options, long replicas) {
+    RatisSettings.shareLogMemory(server.getProperties(), options, replicas);
+  }
+
+  /** Returns the port that the server listens on. */
+  public int port() {
+    return server.getServerRpc().getInetSocketAddress().getPort();
+  }
+
+  /**
+   * Opens a group from its folder, or creates an empty one when there is no folder.
+   *
+   * @param initial the configuration of a group that has not logged one: a new group, or a group whose founder stopped
+   *     before it logged its first entry. A group that has logged a configuration keeps it
+   * @throws BoroughException {@code STORAGE_FAILED} when the folder cannot be read; {@code CORRUPT_DATA} when what it
+   *     holds is damaged, or when it is missing although this node had a replica of the group
+   */
+  public RaftServer.Division open(UUID group, Collection<RaftPeer> initial, ShardStateMachine stateMachine) {
+    RaftGroupId groupId = RaftGroupId.valueOf(group);
+    folders.prepare(group);
+    stateMachine.leadOnlyFrom(folders.floors().of(group));
+    RaftServer.Division division = add(groupId, initial, stateMachine);
+    stateMachine.opened(division.getRaftLog());
+    try {
+      folders.keep(group);
+      return division;
+    } catch (BoroughException e) {
+      close(group);
+      throw e;
+    }
+  }
+
+  /** Returns the folders of the groups' replicas. */
+  public ReplicaFolders folders() {
+    return folders;
+  }
+
+  /** Returns the open groups. */
+  public List<RaftServer.Division> divisions() {
+    List<RaftServer.Division> open = new ArrayList<>();
+    for (RaftGroupId group : server.getGroupIds()) {
+      try {
+        open.add(server.getDivision(group));
+      } catch (IOException e) { // it was closed in the meantime
+        LOG.debug("Group {} is not open", group, e);
+      }
+    }
+    return open;
+  }
+
+  /** Returns what starts elections at once. */
+  public Elections elections() {
+    return new Elections(server);
+  }
+
+  private RaftServer.Division add(RaftGroupId groupId, Collection<RaftPeer> initial, ShardStateMachine stateMachine) {
+    prepared.put(groupId, stateMachine);
+    try {
+      await(server.groupManagementAsync(GroupManagementRequest.newAdd(
+          clientId, server.getId(), callIds.incrementAndGet(), RaftGroup.valueOf(groupId, initial), false)));
+      return server.getDivision(groupId);
+    } catch (IOException | RuntimeException e) {
+      prepared.remove(groupId);
+      stateMachine.abandon();
+      throw RaftFailures.ofOpening(groupId.getUuid(), e);
+    }
+  }
+
+  /**
+   * Closes a group if it is open. Keeps its folder.
+   *
+   * @throws BoroughException {@code STORAGE_FAILED} when that takes too long
+   */
+  public void close(UUID group) {
+    closings.close(group, () -> remove(RaftGroupId.valueOf(group)));
+  }
+
+  private void remove(RaftGroupId groupId) {
+    for (RaftGroupId each : server.getGroupIds()) {
+      if (each.equals(groupId)) {
+        await(server.groupManagementAsync(GroupManagementRequest.newRemove(
+            clientId, server.getId(), callIds.incrementAndGet(), groupId, false, false)));
+      }
+    }
+  }
+
+  /**
+   * Closes a group if it is open and deletes its folder if there is one.
+   *
+   * @throws BoroughException {@code STORAGE_FAILED} when the folder cannot be deleted
+   */
+  public void discard(UUID group) {
+    close(group);
+    folders.delete(group);
+  }
+
+  /** Returns a request to append one entry. */
+  public RaftClientRequest entry(UUID group, InFlightEntry entry) {
+    return RaftClientRequest.newBuilder()
+        .setClientId(clientId)
+        .setServerId(server.getId())
+        .setGroupId(RaftGroupId.valueOf(group))
+        .setCallId(callIds.incrementAndGet())
+        .setMessage(entry)
+        .setType(RaftClientRequest.writeRequestType())
+        .build();
+  }
+
+  /** Changes a group's configuration if it is the expected one. */
+  public CompletableFuture<RaftClientReply> setConfiguration(UUID group, List<RaftPeer> expected, List<RaftPeer> next) {
+    SetConfigurationRequest.Arguments change = SetConfigurationRequest.Arguments.newBuilder()
+        .setMode(SetConfigurationRequest.Mode.COMPARE_AND_SET)
+        .setServersInCurrentConf(expected)
+        .setServersInNewConf(next)
+        .build();
+    return attempt(() -> server.setConfigurationAsync(new SetConfigurationRequest(
+        clientId, server.getId(), RaftGroupId.valueOf(group), callIds.incrementAndGet(), change)));
+  }
+
+  /** Makes a group's updater take a snapshot and purge the log entries before it. */
+  public CompletableFuture<RaftClientReply> snapshot(UUID group, long timeoutMs) {
+    return attempt(() -> server.snapshotManagementAsync(SnapshotManagementRequest.newCreate(
+        clientId, server.getId(), RaftGroupId.valueOf(group), callIds.incrementAndGet(), timeoutMs)));
+  }
+
+  private static <T> CompletableFuture<T> attempt(Call<T> call) {
+    try {
+      return call.run();
+    } catch (IOException | RuntimeException | Error e) {
+      return CompletableFuture.failedFuture(e);
+    }
+  }
+
+  private static void await(CompletableFuture<RaftClientReply> reply) {
+    RaftClientReply done = reply.join();
+    if (!done.isSuccess()) {
+      throw new CompletionException(done.getException());
+    }
+  }
+
+  /** Applies what is committed, closes every group, and then the server. */
+  @Override
+  public void close() {
+    closeQuietly(server);
+  }
+
+  private interface Call<T> {
+    CompletableFuture<T> run() throws IOException;
+  }
+}

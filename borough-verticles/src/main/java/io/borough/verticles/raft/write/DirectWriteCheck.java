@@ -1,0 +1,58 @@
+package io.borough.verticles.raft.write;
+
+import io.borough.error.ErrorCode;
+import io.borough.impl.client.request.StoredTimer;
+import io.borough.impl.command.CommandView;
+import io.borough.impl.topology.FeatureLevel;
+import io.vertx.core.buffer.Buffer;
+
+/**
+ * Refuses what no caller's write contains, unless the caller is hostile: a stored reply, which only turns write, and a
+ * timer that could neither run nor be removed. Thread: any.
+ */
+record DirectWriteCheck(byte[] bytes, int maxTimerBytes) implements CommandView.Visitor<RuntimeException> {
+  private static final int MAX_TIMER_BYTES = 1 << 20; // more than the largest body and headers, with their lengths
+  private static final int FAILURE_BYTES = 8 * 1024; // room in an entry for writing the timer again with its failure
+
+  /**
+   * Checks a write that no turn has made.
+   *
+   * @throws io.borough.error.RejectedException {@code FORBIDDEN} or {@code INVALID_ARGUMENT}
+   */
+  static void check(CommandView command, int maxEntryBytes) {
+    if (command.level() >= FeatureLevel.TURNS) {
+      command.forEach(new DirectWriteCheck(command.bytes(), Math.min(MAX_TIMER_BYTES, maxEntryBytes - FAILURE_BYTES)));
+    }
+  }
+
+  @Override
+  public void storeReply(int requestId, int requestIdLength, int reply, int replyLength, long keepMs) {
+    throw ErrorCode.FORBIDDEN.failure("only a turn stores a reply");
+  }
+
+  @Override
+  public void setTimer(int id, int idLength, int timer, int timerLength, long atMs) {
+    if (atMs == 0 || idLength < 1 || idLength > StoredTimer.MAX_ID_BYTES || timerLength > maxTimerBytes
+        || !StoredTimer.isNew(Buffer.buffer(timerLength).appendBytes(bytes, timer, timerLength))) {
+      throw ErrorCode.INVALID_ARGUMENT.failure("the write sets a timer that is malformed or too large");
+    }
+  }
+
+  @Override
+  public void put(int key, int keyLength, int value, int valueLength) {}
+
+  @Override
+  public void putExpiring(int key, int keyLength, int value, int valueLength, long ttlMs) {}
+
+  @Override
+  public void removeTimer(int id, int idLength, long atMs) {}
+
+  @Override
+  public void drop() {}
+
+  @Override
+  public void delete(int key, int keyLength) {}
+
+  @Override
+  public void clear(int from, int fromLength, int to, int toLength) {}
+}

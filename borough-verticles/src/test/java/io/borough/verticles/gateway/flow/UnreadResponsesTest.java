@@ -1,0 +1,121 @@
+package io.borough.verticles.gateway.flow;
+
+import static io.borough.testing.Futures.await;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.borough.impl.async.ForcedClose;
+import io.borough.impl.memory.ByteBudget;
+import io.borough.testing.UnitTest;
+import io.borough.verticles.access.AuditLog;
+import io.borough.verticles.gateway.RawHttp;
+import io.borough.verticles.gateway.exchange.ConnectionTracker;
+import io.borough.verticles.gateway.exchange.GatewayMetrics;
+import io.borough.verticles.gateway.exchange.HttpExchange;
+import io.borough.verticles.gateway.exchange.OpenExchanges;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import io.vertx.core.Vertx;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.http.HttpServer;
+import io.vertx.core.internal.ContextInternal;
+import io.vertx.core.internal.VertxInternal;
+import java.time.Duration;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/** Clients whose sockets stay open and are not read. Vert.x's own close of a connection waits for such a client. */
+@UnitTest
+class UnreadResponsesTest {
+  private static final int BODY_BYTES = 12 << 20; // more than the buffers of the operating system take
+  private static final long IDLE_MS = 120_000;
+
+  private final Vertx vertx = Vertx.vertx();
+  private final ContextInternal context = ((VertxInternal) vertx).createEventLoopContext();
+  private final ByteBudget budget = new ByteBudget(64 << 20);
+  private final HeldResponses held = new HeldResponses(vertx, budget.account(1));
+  private final ConnectionTracker connections = new ConnectionTracker(10, IDLE_MS, null);
+  private final Promise<HttpExchange> answered = Promise.promise();
+  private RawHttp client;
+
+  @AfterEach
+  void close() {
+    client.close();
+    await(vertx.close());
+  }
+
+  /** Sends a request to a server that answers as it is told, and reads nothing. */
+  private HttpExchange ask(Consumer<HttpExchange> answer) {
+    OpenExchanges exchanges =
+        new OpenExchanges(vertx, new GatewayMetrics(null, "node-1"), connections, new AuditLog());
+    int port = await(Future.<HttpServer>future(bound -> context.runOnContext(now -> vertx.createHttpServer()
+        .connectionHandler(connections::opened)
+        .requestHandler(request -> {
+          HttpExchange exchange = exchanges.begin(request, 60_000);
+          answer.accept(exchange);
+          answered.tryComplete(exchange);
+        })
+        .listen(0, "127.0.0.1").onComplete(bound)))).actualPort();
+    client = new RawHttp(port, 4_096).request("GET", "/", null);
+    return await(answered.future());
+  }
+
+  private void sendWhole(HttpExchange exchange) {
+    held.send(exchange, "application/octet-stream", Buffer.buffer(new byte[BODY_BYTES]));
+  }
+
+  private int openConnections() {
+    return await(Future.future(size -> context.runOnContext(now -> size.complete(connections.size()))));
+  }
+
+  private void awaitNothingHeld() {
+    Awaitility.await().until(() -> budget.reserved() == 0 && openConnections() == 0);
+  }
+
+  @Test
+  void aResponseThatWaitsTooLongIsFreedForOthers() {
+    ask(this::sendWhole);
+    assertThat(budget.reserved()).isEqualTo(BODY_BYTES);
+    context.runOnContext(now -> held.endStalled(System.nanoTime() + HttpExchange.PATIENCE_NANOS + 1));
+    awaitNothingHeld();
+  }
+
+  @Test
+  void anIdleConnectionEndsAlthoughItsLastResponseIsNotRead() {
+    ask(this::sendWhole);
+    context.runOnContext(now -> connections.sweep(System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(2 * IDLE_MS + 1)));
+    awaitNothingHeld();
+  }
+
+  /** A connection counts as idle from the moment at which its response is handed to Vert.x. */
+  @Test
+  void aSlowClientGetsItsLastResponseAfterTheIdleTime() {
+    ask(this::sendWhole);
+    context.runOnContext(now -> connections.sweep(System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(IDLE_MS + 1)));
+    assertThat(openConnections()).isEqualTo(1);
+    assertThat(client.read().body().length).isEqualTo(BODY_BYTES);
+    awaitNothingHeld();
+  }
+
+  /** The budget no longer counts the bytes of a stream that was given up. */
+  @Test
+  void aStreamedResponseThatIsResetEndsItsConnection() {
+    HttpExchange exchange = ask(begun -> begun.response().setChunked(true).write(Buffer.buffer(new byte[BODY_BYTES])));
+    context.runOnContext(now -> exchange.reset());
+    awaitNothingHeld();
+  }
+
+  @Test
+  void aConnectionThatMustFlushInTimeEndsOnlyWhileItsClientDoesNotRead() {
+    HttpExchange exchange = ask(this::sendWhole);
+    assertThat(client.read().status()).isEqualTo(200);
+    ForcedClose.unlessFlushed(exchange.request().connection(), TimeUnit.MILLISECONDS.toNanos(100));
+    Awaitility.await().during(Duration.ofMillis(200)).until(() -> openConnections() == 1);
+    client.request("GET", "/", null);
+    Awaitility.await().until(() -> budget.reserved() == BODY_BYTES);
+    ForcedClose.unlessFlushed(exchange.request().connection(), TimeUnit.MILLISECONDS.toNanos(100));
+    awaitNothingHeld();
+  }
+}

@@ -1,0 +1,60 @@
+package io.borough.verticles.raft.monitor;
+
+import static io.borough.testing.Ids.busId;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.borough.impl.topology.BusId;
+import io.borough.testing.UnitTest;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.apache.ratis.protocol.RaftPeer;
+import org.apache.ratis.protocol.RaftPeerId;
+import org.junit.jupiter.api.Test;
+
+@UnitTest
+class RestartedPeersTest {
+  private final Map<String, BusId> live = new HashMap<>();
+  private final List<RaftPeerId> reconnected = new ArrayList<>();
+  private final RestartedPeers peers = new RestartedPeers(live::get, reconnected::add);
+
+  private void poll(String... members) {
+    peers.poll(List.of(List.of(members).stream().map(id -> RaftPeer.newBuilder().setId(id).build()).toList()));
+  }
+
+  @Test
+  void aPeerIsConnectedToAnewWhenItIsBackInAnotherProcess() {
+    live.put("a", busId("a1"));
+    live.put("b", busId("b1"));
+    poll("a", "b");
+    live.remove("a");
+    poll("a", "b");
+    assertThat(reconnected).isEmpty();
+    live.put("a", busId("a2"));
+    poll("a", "b");
+    poll("a", "b");
+    assertThat(reconnected).containsExactly(RaftPeerId.valueOf("a"));
+  }
+
+  @Test
+  void aPeerThatWasDownFromTheBeginningIsConnectedToWhenItComes() {
+    poll("a");
+    assertThat(reconnected).isEmpty();
+    live.put("a", busId("a1"));
+    poll("a");
+    poll("a");
+    assertThat(reconnected).containsExactly(RaftPeerId.valueOf("a"));
+  }
+
+  @Test
+  void aPeerThatWasOnlyOutOfSightKeepsItsConnections() {
+    live.put("a", busId("a1"));
+    poll("a");
+    live.remove("a");
+    poll("a");
+    live.put("a", busId("a1"));
+    poll("a");
+    assertThat(reconnected).isEmpty();
+  }
+}

@@ -1,0 +1,95 @@
+package io.borough.impl.async;
+
+import io.vertx.core.Context;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import io.vertx.core.Vertx;
+import io.vertx.core.internal.ContextInternal;
+import io.vertx.core.internal.VertxInternal;
+import java.util.concurrent.RejectedExecutionException;
+
+/**
+ * Futures that complete on the caller's Vert.x context, and tasks that run on one.
+ *
+ * <p>The caller's context is the current one, whichever Vert.x it belongs to. A calling thread that has none, such as
+ * the main thread or a virtual thread, gets a context of the node's Vert.x. Thread: any.
+ */
+public final class CallerContext {
+  private CallerContext() {}
+
+  /**
+   * Returns the caller's context.
+   *
+   * @param vertx the node's Vert.x, which makes a context for a thread that has none
+   */
+  public static ContextInternal of(Vertx vertx) {
+    ContextInternal current = ContextInternal.current(); // Vert.x itself ignores a context of another Vert.x
+    return current != null ? current : ((VertxInternal) vertx).getOrCreateContext();
+  }
+
+  /** Returns a promise whose future completes on the caller's context. */
+  public static <T> Promise<T> promise(Vertx vertx) {
+    return of(vertx).promise();
+  }
+
+  /** Returns a future that has succeeded and calls its listeners on the caller's context. */
+  public static <T> Future<T> succeeded(Vertx vertx, T result) {
+    return of(vertx).succeededFuture(result);
+  }
+
+  /** Returns a future that has failed and calls its listeners on the caller's context. */
+  public static <T> Future<T> failed(Vertx vertx, Throwable cause) {
+    return of(vertx).failedFuture(cause);
+  }
+
+  /**
+   * Returns a future that completes as {@code work} does, but on the context that is current now. Without one, or when
+   * that context takes no more tasks, it completes on the thread that completes {@code work}.
+   */
+  public static <T> Future<T> returning(Future<T> work) {
+    Context caller = Vertx.currentContext();
+    if (caller == null) {
+      return work;
+    }
+    Promise<T> promise = Promise.promise();
+    work.onComplete(done -> {
+      if (!runLater(caller, () -> promise.handle(done))) {
+        promise.handle(done); // others may hold the future
+      }
+    });
+    return promise.future();
+  }
+
+  /** Returns a new context on an event loop. Undeploying a verticle does not end its timers and consumers. */
+  public static ContextInternal ofNode(Vertx vertx) {
+    return ((VertxInternal) vertx).createEventLoopContext();
+  }
+
+  /**
+   * Runs a task on a context: at once when the calling thread is on it, otherwise later.
+   *
+   * @return false when the context takes no more tasks: its verticle was undeployed or its Vert.x was closed
+   */
+  public static boolean run(Context context, Runnable task) {
+    try {
+      ((ContextInternal) context).emit(task, Runnable::run);
+      return true;
+    } catch (RejectedExecutionException e) {
+      return false;
+    }
+  }
+
+  /**
+   * Runs a task on a context after what it runs now.
+   *
+   * @return false when the context takes no more tasks: its verticle was undeployed or its Vert.x was closed
+   */
+  public static boolean runLater(Context context, Runnable task) {
+    try {
+      context.runOnContext(now -> task.run());
+      return true;
+    } catch (RejectedExecutionException e) {
+      return false;
+    }
+  }
+}

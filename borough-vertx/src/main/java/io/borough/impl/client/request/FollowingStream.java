@@ -1,0 +1,349 @@
+package io.borough.impl.client.request;
+
+import io.borough.Subscribers;
+import io.borough.Subscription;
+import io.borough.error.BoroughException;
+import io.borough.error.ErrorCode;
+import io.borough.error.Failures;
+import io.borough.error.HandlerException;
+import io.borough.error.UnavailableException;
+import io.borough.impl.async.CallerContext;
+import io.borough.impl.stream.Demand;
+import io.borough.impl.stream.FinalEvent;
+import io.borough.impl.text.EscapingLog;
+import io.vertx.core.AsyncResult;
+import io.vertx.core.Closeable;
+import io.vertx.core.Completable;
+import io.vertx.core.Future;
+import io.vertx.core.Handler;
+import io.vertx.core.Promise;
+import io.vertx.core.internal.ContextInternal;
+import io.vertx.core.streams.ReadStream;
+import java.util.Objects;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
+import java.util.function.Function;
+
+/**
+ * Reads a stream, and asks for it again from the last item when it breaks.
+ *
+ * <p>It has one source at a time, of which it fetches one item at a time. A source that breaks while an item waits is
+ * replaced when that item was read, so that a reader that has paused costs nobody anything.
+ *
+ * <p>Thread: the context on which it was made owns the state; methods may be called from any.
+ */
+public final class FollowingStream<T, C extends Comparable<? super C>> implements Subscription<T>, Closeable {
+  private static final long FIRST_PAUSE_MS = 100; // at most: thousands of readers lose their streams together
+  private static final long LAST_PAUSE_MS = 10_000;
+  private static final int LOGGED_LOSSES = 10; // after some 20 seconds
+  private static final AtomicLong LOGGED_NANOS = new AtomicLong(System.nanoTime() - 60_000_000_000L);
+  private static final EscapingLog LOG = new EscapingLog(FollowingStream.class);
+
+  /** Runs a task later, on the current context. */
+  public interface Timers {
+    void set(long delayMs, Runnable task);
+  }
+
+  private final ContextInternal context;
+  private final Timers timers;
+  private final BooleanSupplier nodeRuns;
+  private final Function<C, Future<ReadStream<T>>> subscribe;
+  private final Function<T, C> cursorOf;
+  private final FinalEvent<Void> end;
+  private final FinalEvent<Throwable> failed;
+
+  private C last; // the cursor of the last item
+  private ReadStream<T> source; // null while there is none
+  private boolean busy; // asks for a source, or pauses before that
+  private boolean subscribed; // has had a source
+  private long subscribedNanos;
+  private boolean gained; // the last source has given something new
+  private int losses; // since the last new item
+  private T held; // an item that its reader has not asked for yet
+  private boolean giving;
+  private boolean ended; // by its source, or by a failure
+  private BoroughException failure;
+  private boolean over; // calls no handler any more
+  private long demand = Demand.UNBOUNDED;
+  private Handler<T> handler;
+  private boolean begun; // has had a handler
+
+  public FollowingStream(ContextInternal context, Timers timers, BooleanSupplier nodeRuns, C after,
+      Function<C, Future<ReadStream<T>>> subscribe, Function<T, C> cursorOf) {
+    this.context = context;
+    this.timers = timers;
+    this.nodeRuns = nodeRuns;
+    this.last = after;
+    this.subscribe = subscribe;
+    this.cursorOf = cursorOf;
+    this.end = new FinalEvent<>(context);
+    this.failed = new FinalEvent<>(context);
+  }
+
+  @Override
+  public Subscription<T> handler(Handler<T> next) {
+    return onContext(() -> {
+      if (next != null && !begun) {
+        begun = true;
+        if (context.isDeployment()) {
+          context.addCloseHook(this);
+        }
+      }
+      handler = next;
+      letGoIfUnread();
+      goOn();
+    });
+  }
+
+  @Override
+  public Subscription<T> endHandler(Handler<Void> next) {
+    end.setHandler(next);
+    return this;
+  }
+
+  @Override
+  public Subscription<T> exceptionHandler(Handler<Throwable> next) {
+    failed.setHandler(next);
+    return this;
+  }
+
+  @Override
+  public Subscription<T> pause() {
+    return onContext(() -> demand = 0);
+  }
+
+  @Override
+  public Subscription<T> resume() {
+    return fetch(Demand.UNBOUNDED);
+  }
+
+  @Override
+  public Subscription<T> fetch(long amount) {
+    Demand.check(amount);
+    return onContext(() -> {
+      demand = Demand.plus(demand, amount);
+      letGoIfUnread();
+      goOn();
+    });
+  }
+
+  /** Ends it when its handler is removed while it flows, as a pipe does that ends, and no other one is set. */
+  private void letGoIfUnread() {
+    if (isUnread()) {
+      CallerContext.runLater(context, () -> {
+        if (isUnread()) {
+          finish();
+        }
+      });
+    }
+  }
+
+  private boolean isUnread() {
+    return begun && handler == null && demand > 0 && !over;
+  }
+
+  @Override
+  public Future<Void> close() {
+    Promise<Void> closed = CallerContext.promise(context.owner());
+    boolean begun = CallerContext.run(context, () -> {
+      finish();
+      closed.complete();
+    });
+    return begun ? closed.future() : Future.succeededFuture();
+  }
+
+  /** Called when the context's verticle is undeployed. */
+  @Override
+  public void close(Completable<Void> completion) {
+    close().onComplete(completion);
+  }
+
+  private Subscription<T> onContext(Runnable task) {
+    CallerContext.run(context, task); // a context that takes no more tasks has no handlers to call
+    return this;
+  }
+
+  /** Gives the item that waits, and then does what comes next. */
+  private void goOn() {
+    if (giving) {
+      return; // called by the handler, or by a source that gives its next item at once
+    }
+    giving = true;
+    try {
+      while (!over && held != null && demand > 0 && handler != null) {
+        T item = held;
+        held = null;
+        demand = Demand.minusOne(demand);
+        context.dispatch(item, handler); // may wait on a virtual thread: other tasks then find that it is giving
+        if (!over && source != null) {
+          source.fetch(1);
+        }
+      }
+    } finally {
+      giving = false;
+    }
+    if (over || held != null) {
+      return;
+    }
+    if (ended) {
+      finish();
+      if (failure == null) {
+        end.happen(null);
+      } else if (!failed.happen(failure)) {
+        context.reportException(failure);
+      }
+    } else if (source == null && !busy && handler != null) {
+      ask();
+    }
+  }
+
+  private void ask() {
+    busy = true;
+    Future<ReadStream<T>> asked;
+    try {
+      asked = Objects.requireNonNullElse(subscribe.apply(last), Future.succeededFuture());
+    } catch (RuntimeException e) { // the application's function
+      asked = Future.failedFuture(e);
+    }
+    asked.onComplete(answer -> {
+      if (!CallerContext.run(context, () -> answered(answer))) {
+        letGo(answer.result());
+      }
+    });
+  }
+
+  private void answered(AsyncResult<ReadStream<T>> answer) {
+    busy = false;
+    ReadStream<T> next = answer.result();
+    if (over) {
+      letGo(next);
+    } else if (answer.failed()) {
+      lost(answer.cause());
+    } else if (next == null) {
+      stop(Failures.received(
+          ErrorCode.INVALID_ARGUMENT.failure("the function that asks for the stream returned none")));
+    } else {
+      subscribed = true;
+      subscribedNanos = System.nanoTime();
+      gained = false;
+      source = next;
+      next.pause().exceptionHandler(cause -> of(next, () -> broken(cause))).endHandler(done -> of(next, this::ended));
+      next.handler(item -> of(next, () -> take(item))).fetch(1);
+    }
+  }
+
+  /** Runs a task for an event of a source, unless that was let go. */
+  private void of(ReadStream<T> one, Runnable task) {
+    CallerContext.run(context, () -> {
+      if (source == one) {
+        task.run();
+      }
+    });
+  }
+
+  private void take(T item) {
+    C cursor;
+    boolean again;
+    try {
+      cursor = cursorOf.apply(item);
+      again = last != null && cursor.compareTo(last) <= 0;
+    } catch (RuntimeException e) { // the application's function, or its cursor is null
+      stop(Failures.of(e));
+      return;
+    }
+    if (again) {
+      source.fetch(1);
+      return;
+    }
+    last = cursor;
+    gained = true;
+    losses = 0;
+    held = item;
+    goOn();
+  }
+
+  private void ended() {
+    source = null;
+    ended = true;
+    goOn();
+  }
+
+  private void stop(BoroughException cause) {
+    leaveSource();
+    failure = cause;
+    ended = true;
+    goOn();
+  }
+
+  private void broken(Throwable cause) {
+    source = null;
+    if (System.nanoTime() - subscribedNanos > LAST_PAUSE_MS * 1_000_000) {
+      losses = 0; // it has worked, though there may have been nothing new
+    }
+    lost(cause);
+  }
+
+  /** Asks again, after a break or a refusal. */
+  private void lost(Throwable cause) {
+    BoroughException loss = Failures.of(cause);
+    if (!isTemporary(loss)) {
+      stop(loss);
+      return;
+    }
+    if (losses == LOGGED_LOSSES) {
+      log(loss);
+    }
+    long most = hasMore(loss) && gained ? 1
+        : Math.min(LAST_PAUSE_MS, FIRST_PAUSE_MS << Math.min(losses++, 10));
+    busy = true;
+    timers.set(1 + ThreadLocalRandom.current().nextLong(most), () -> {
+      busy = false;
+      goOn();
+    });
+  }
+
+  private static void log(BoroughException loss) {
+    long now = System.nanoTime();
+    long before = LOGGED_NANOS.get();
+    if (now - before > LAST_PAUSE_MS * 1_000_000 && LOGGED_NANOS.compareAndSet(before, now)) { // thousands may wait
+      LOG.warn("A stream that is followed was asked for " + LOGGED_LOSSES + " times in vain, and is asked for again: "
+          + loss);
+    }
+  }
+
+  private static boolean hasMore(BoroughException loss) {
+    return loss instanceof HandlerException answer && answer.reason().equals(Subscribers.MORE);
+  }
+
+  private boolean isTemporary(BoroughException loss) {
+    return switch (loss.code()) {
+      case HANDLER_REFUSED -> hasMore(loss);
+      case STOPPED -> nodeRuns.getAsBoolean(); // otherwise another node has stopped
+      case TIMEOUT, CONNECTION_LOST, LEADERSHIP_LOST, REPLY_HAD_STREAMS -> true; // whoever asks twice has two streams
+      case NO_HANDLER, TURN_FAILED, ACTIVATION_FAILED, HANDLER_FAILED ->
+          subscribed; // it has worked: nodes may be being replaced
+      default -> loss instanceof UnavailableException;
+    };
+  }
+
+  private void finish() {
+    over = true;
+    held = null;
+    context.removeCloseHook(this);
+    leaveSource();
+  }
+
+  private void leaveSource() {
+    ReadStream<T> gone = source;
+    source = null; // first: it may give something while it is let go
+    letGo(gone);
+  }
+
+  /** Gives up a stream, perhaps one that has had no handler yet. Ignores null. */
+  private static void letGo(ReadStream<?> stream) {
+    if (stream != null) {
+      stream.pause().handler(item -> { }).endHandler(null).exceptionHandler(null).handler(null).resume();
+    }
+  }
+}

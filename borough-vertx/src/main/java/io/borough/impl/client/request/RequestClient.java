@@ -1,0 +1,206 @@
+package io.borough.impl.client.request;
+
+import io.borough.Payload;
+import io.borough.error.BoroughException;
+import io.borough.error.ErrorCode;
+import io.borough.error.Failures;
+import io.borough.impl.async.CallerContext;
+import io.borough.impl.client.routing.RequestRouter;
+import io.borough.impl.client.routing.RetryPolicy;
+import io.borough.impl.message.HandlerMessages.HandlerRefusal;
+import io.borough.impl.message.HandlerMessages.HandlerReply;
+import io.borough.impl.message.HandlerMessages.HandlerRequest;
+import io.borough.impl.message.HandlerMessages.PayloadParts;
+import io.borough.impl.message.HandlerMessages.ReadTurnRequest;
+import io.borough.impl.message.HandlerMessages.StreamDigest;
+import io.borough.impl.message.MembershipMessages.LeaderHint;
+import io.borough.impl.stream.RepeatableStream;
+import io.borough.impl.stream.StreamHasher;
+import io.borough.impl.stream.StreamTransport;
+import io.borough.impl.topology.BusId;
+import io.borough.impl.topology.ShardId;
+import io.borough.impl.wire.WireMessage;
+import io.borough.options.RequestOptions;
+import io.vertx.core.Future;
+import io.vertx.core.MultiMap;
+import io.vertx.core.Vertx;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.streams.ReadStream;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+
+/** Sends requests to partitions' handlers. Thread: any. */
+public final class RequestClient {
+  private final Vertx vertx;
+  private final RequestRouter router;
+  private final StreamTransport transport;
+  private final int maxBodyBytes;
+  private final Predicate<String> hasTurns;
+  private final Supplier<String> patterns;
+  private final UUID id = UUID.randomUUID(); // with a number it is the id of a request
+  private final AtomicLong requests = new AtomicLong();
+
+  /**
+   * Makes a client.
+   *
+   * @param hasTurns tells whether turns answer the requests to a partition
+   * @param patterns describes the cluster's patterns
+   */
+  public RequestClient(Vertx vertx, RequestRouter router, StreamTransport transport, int maxBodyBytes,
+      Predicate<String> hasTurns, Supplier<String> patterns) {
+    this.patterns = patterns;
+    this.vertx = vertx;
+    this.hasTurns = hasTurns;
+    this.router = router;
+    this.transport = transport;
+    this.maxBodyBytes = maxBodyBytes;
+  }
+
+  /** Does what {@link io.borough.Borough#request(String, Payload, RequestOptions)} says. */
+  public Future<Payload> request(String partition, Payload payload, RequestOptions options, List<String> chain) {
+    String named = options.getRequestId();
+    Buffer requestId = named.isEmpty() ? nextId() : Buffer.buffer(named);
+    if (!named.isEmpty() && !RequestIds.isValid(named)) {
+      return failed(ErrorCode.INVALID_ARGUMENT.failure(
+          "requestId: more than " + RequestIds.MAX_BYTES + " bytes, or with control characters"));
+    }
+    if (options.isRead() && !hasTurns.test(partition)) {
+      return failed(ErrorCode.NO_HANDLER.failure(
+          "no node has actors for partition " + partition + ", and only actors answer reads; " + patterns.get()));
+    }
+    Payload sent = headed(payload == null ? Payload.of(null) : payload, options);
+    Sending sending = new Sending(partition, sent, requestId, !named.isEmpty(), options.isRead(), chain);
+    return router
+        .<WireMessage>call(partition, sending::attempt, policy(partition, options), null, options.getTimeoutMs())
+        .map(answer -> sending.received(answer.busId(), answer.reply()))
+        .recover(failure -> {
+          sending.end();
+          return failed(Failures.of(failure));
+        });
+  }
+
+  private Future<Payload> failed(BoroughException failure) {
+    return CallerContext.failed(vertx, Failures.received(failure));
+  }
+
+  private RetryPolicy policy(String partition, RequestOptions options) {
+    return options.isRead() ? RetryPolicy.READ_TURN
+        : hasTurns.test(partition) ? RetryPolicy.TURN
+        : options.isIdempotent() ? RetryPolicy.IDEMPOTENT : RetryPolicy.ONCE;
+  }
+
+  /** Returns an id that no caller can choose, because it begins with a control character. */
+  private Buffer nextId() {
+    return Buffer.buffer(25).appendByte((byte) 0).appendLong(id.getMostSignificantBits())
+        .appendLong(id.getLeastSignificantBits()).appendLong(requests.incrementAndGet());
+  }
+
+  /** Returns the payload with the headers of the options added, without changing the caller's payload. */
+  private static Payload headed(Payload payload, RequestOptions options) {
+    if (options.getHeaders().isEmpty()) {
+      return payload;
+    }
+    MultiMap headers = MultiMap.caseInsensitiveMultiMap().addAll(payload.headers());
+    options.getHeaders().forEach(header -> headers.set(header.getKey(), header.getValue()));
+    Map<String, ReadStream<Buffer>> streams = new LinkedHashMap<>();
+    payload.streamNames().forEach(name -> streams.put(name, payload.stream(name)));
+    return Payload.received(payload.rawBody(), headers, streams);
+  }
+
+  /**
+   * One request with its attempts. Its streams are sent to one node at a time, and to another node only when nothing
+   * was read from them, or when they can be repeated.
+   */
+  private final class Sending {
+    private final String partition;
+    private final Payload payload;
+    private final Buffer requestId;
+    private final boolean named;
+    private final boolean read;
+    private final List<String> chain;
+    private final List<StreamDigest> digests;
+    private PayloadStreams streams;
+    private BusId receiver; // of the last attempt
+
+    Sending(String partition, Payload payload, Buffer requestId, boolean named, boolean read,
+        List<String> chain) {
+      this.read = read;
+      this.chain = chain;
+      this.partition = partition;
+      this.payload = payload;
+      this.requestId = requestId;
+      this.named = named;
+      this.digests = named && payload.rawBody() == null ? digestsOf(payload) : List.of(); // a body is compared itself
+    }
+
+    private static List<StreamDigest> digestsOf(Payload payload) {
+      List<StreamDigest> known = new ArrayList<>();
+      for (String name : payload.streamNames()) {
+        if (payload.stream(name) instanceof RepeatableStream stream) {
+          known.add(StreamHasher.ofWhole(name, stream.bytes()));
+        }
+      }
+      return known;
+    }
+
+    /** Withdraws the streams of the last attempt, and returns the payload of the next one. */
+    private Payload withdrawn() {
+      boolean untouched = streams.withdraw();
+      Map<String, ReadStream<Buffer>> next = new LinkedHashMap<>();
+      for (String name : payload.streamNames()) {
+        if (payload.stream(name) instanceof RepeatableStream stream) {
+          next.put(name, stream.again());
+        } else if (untouched) {
+          next.put(name, payload.stream(name));
+        } else {
+          throw ErrorCode.STREAM_RESET.failure(
+              "the request's streams had begun to flow to a node that did not take it");
+        }
+      }
+      return Payload.received(payload.rawBody(), payload.headers(), next);
+    }
+
+    WireMessage attempt(ShardId shard, BusId busId) {
+      Payload next = streams == null ? payload : withdrawn();
+      streams = new PayloadStreams(transport, busId, maxBodyBytes);
+      receiver = busId;
+      PayloadParts parts = streams.send(next);
+      LeaderHint leader = router.routes.leaderOf(shard);
+      HandlerRequest request = new HandlerRequest(
+          shard, partition, parts, requestId, named, true, chain, leader == null ? 0 : leader.term(), digests);
+      return read ? new ReadTurnRequest(request) : request;
+    }
+
+    /** Decodes the reply. A reply that cannot be decoded still has streams, which are abandoned. */
+    Payload received(BusId from, WireMessage reply) {
+      if (reply instanceof HandlerRefusal refusal) {
+        throw refusal.toException();
+      }
+      PayloadParts parts = ((HandlerReply) reply).payload();
+      if (!from.equals(receiver)) { // an earlier attempt was answered after all: its node writes the reply's streams
+        streams.abandon();
+        streams = new PayloadStreams(transport, from, maxBodyBytes);
+      }
+      try {
+        return streams.receive(parts);
+      } catch (RuntimeException e) {
+        streams.refuse(parts);
+        // The code of a rejection would say that the request had no effect.
+        throw ErrorCode.INTERNAL.failure("the request has run, but its reply cannot be read: " + Failures.messageOf(e),
+            e);
+      }
+    }
+
+    void end() {
+      if (streams != null) {
+        streams.abandon();
+      }
+    }
+  }
+}

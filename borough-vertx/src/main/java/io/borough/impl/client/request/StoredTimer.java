@@ -1,0 +1,171 @@
+package io.borough.impl.client.request;
+
+import io.borough.Payload;
+import io.borough.Timer;
+import io.borough.error.BoroughException;
+import io.borough.error.ErrorCode;
+import io.borough.impl.command.Command.Mutation;
+import io.borough.impl.message.HandlerMessages.PayloadParts;
+import io.borough.impl.wire.WireFormatException;
+import io.borough.impl.wire.WireReader;
+import io.borough.impl.wire.WireWriter;
+import io.vertx.core.buffer.Buffer;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.concurrent.ThreadLocalRandom;
+
+/**
+ * A timer as the store keeps it beside its id and the time at which it runs next. Encoded: the format (1 byte), the
+ * fields in their order, texts and the payload as in messages.
+ *
+ * @param dueMs when it was to run first; 0 while it has not failed, and then it is the time beside it
+ * @param everyMs the time between two runs; 0 when it runs once
+ * @param failures of its turns in a row
+ * @param lastFailure their last message, or null
+ */
+public record StoredTimer(long dueMs, long everyMs, int failures, String lastFailure, PayloadParts payload) {
+  /** The most bytes of an id. */
+  public static final int MAX_ID_BYTES = 64;
+  /** The most bytes of an encoded payload. */
+  public static final int MAX_PAYLOAD_BYTES = 64 * 1_024;
+  /** The most timers of a list. */
+  static final int MAX_LISTED = 1_000;
+  /** The shortest time between two runs. */
+  static final long MIN_EVERY_MS = 100;
+
+  static final long FIRST_PAUSE_MS = 1_000;
+  static final long LONGEST_PAUSE_MS = 600_000;
+  private static final int VERSION = 1;
+  private static final int MAX_FAILURE_CHARACTERS = 1_000;
+  private static final long MAX_MS = Duration.ofDays(365_000).toMillis(); // so that no sum of two times overflows
+
+  /** Returns the failure of an invalid id, or null. */
+  public static BoroughException refusalOf(String id) {
+    if (id == null || id.isEmpty() || !StandardCharsets.UTF_8.newEncoder().canEncode(id)
+        || id.getBytes(StandardCharsets.UTF_8).length > MAX_ID_BYTES) {
+      return ErrorCode.INVALID_ARGUMENT.failure("a timer's id is UTF-8 of 1 to " + MAX_ID_BYTES + " bytes");
+    }
+    return null;
+  }
+
+  /**
+   * Returns the failure of a list with an invalid argument, or null.
+   *
+   * @param after an id or null
+   */
+  public static BoroughException refusalOf(String after, int limit) {
+    BoroughException bad = after == null ? null : refusalOf(after);
+    return bad != null || limit >= 1 && limit <= MAX_LISTED ? bad
+        : ErrorCode.INVALID_ARGUMENT.failure("limit: " + limit + " is not 1 to " + MAX_LISTED);
+  }
+
+  /** Returns a point in time as {@link Mutation.SetTimer} has it. What lies before 1970 is due at once. */
+  public static long at(Instant due) {
+    if (due == null) {
+      throw ErrorCode.INVALID_ARGUMENT.failure("the timer's due time is null");
+    }
+    return due.isBefore(Instant.EPOCH) ? 1
+        : due.isAfter(Instant.ofEpochMilli(MAX_MS)) ? MAX_MS : Math.max(1, due.toEpochMilli());
+  }
+
+  /** Returns a time from the write on as {@link Mutation.SetTimer} has it, rounded up. */
+  public static long after(Duration delay) {
+    if (delay == null || delay.isNegative()) {
+      throw ErrorCode.INVALID_ARGUMENT.failure("the timer's delay is " + delay + ", and not 0 or more");
+    }
+    return -Math.max(1, Math.min(MAX_MS, SizeLimits.ttlMs(delay)));
+  }
+
+  /** Returns the milliseconds between two runs. */
+  public static long every(Duration period) {
+    if (period == null || period.compareTo(Duration.ofMillis(MIN_EVERY_MS)) < 0) {
+      throw ErrorCode.INVALID_ARGUMENT.failure(
+          "the timer's period is " + period + ", and not " + MIN_EVERY_MS + " ms or more");
+    }
+    return Math.min(MAX_MS, SizeLimits.ttlMs(period));
+  }
+
+  /**
+   * Returns a new timer.
+   *
+   * @throws io.borough.error.RejectedException {@code PAYLOAD_TOO_LARGE}, or {@code INVALID_ARGUMENT} when the payload
+   *     has streams or cannot be encoded
+   */
+  public static StoredTimer of(Payload payload, long everyMs) {
+    Payload given = payload == null ? Payload.of(null) : payload;
+    if (!given.streamNames().isEmpty()) {
+      throw ErrorCode.INVALID_ARGUMENT.failure("the payload of a timer has streams");
+    }
+    PayloadParts parts = new PayloadStreams(null, null, MAX_PAYLOAD_BYTES).send(given);
+    return new StoredTimer(0, everyMs, 0, null, parts);
+  }
+
+  public Buffer toBuffer() {
+    return Buffer.buffer(new WireWriter().int8(VERSION).int64(dueMs).int64(everyMs).int32(failures)
+        .nullableText(lastFailure).message(payload).toBytes());
+  }
+
+  /** Returns whether the bytes are a timer as callers set it: one that has not run, with a valid period. */
+  public static boolean isNew(Buffer stored) {
+    try {
+      StoredTimer timer = of(stored);
+      return timer.dueMs == 0 && timer.failures == 0 && timer.payload.streams().isEmpty()
+          && (timer.everyMs == 0 || timer.everyMs >= MIN_EVERY_MS && timer.everyMs <= MAX_MS)
+          && timer.toBuffer().equals(stored); // malformed text would grow when the timer is written again
+    } catch (WireFormatException e) {
+      return false;
+    }
+  }
+
+  /** Reads a stored timer. */
+  public static StoredTimer of(Buffer stored) {
+    WireReader wire = new WireReader(stored.getBytes());
+    wire.version(VERSION);
+    return new StoredTimer(
+        wire.int64(), wire.int64(), wire.int32(), wire.nullableText(), PayloadParts.readFrom(wire));
+  }
+
+  /**
+   * Returns the timer for the application.
+   *
+   * @param atMs the time beside it
+   */
+  public Timer toTimer(Buffer id, long atMs) {
+    return new Timer(
+        id.toString(),
+        Instant.ofEpochMilli(dueMs(atMs)),
+        everyMs == 0 ? null : Duration.ofMillis(everyMs),
+        new PayloadStreams(null, null, 0).receive(payload),
+        failures,
+        lastFailure,
+        Instant.ofEpochMilli(atMs));
+  }
+
+  private long dueMs(long atMs) {
+    return dueMs == 0 ? atMs : dueMs;
+  }
+
+  /**
+   * Returns what becomes of the timer when its turn has succeeded: it is removed, or set to the next of its times that
+   * is not past.
+   */
+  public Mutation succeeded(Buffer id, long atMs, long nowMs) {
+    if (everyMs == 0) {
+      return new Mutation.RemoveTimer(id, atMs);
+    }
+    long due = dueMs(atMs);
+    long passed = Math.max(0, nowMs - due) / everyMs;
+    return new Mutation.SetTimer(id, new StoredTimer(0, everyMs, 0, null, payload).toBuffer(),
+        due + (passed + 1) * everyMs);
+  }
+
+  /** Returns what becomes of the timer when its turn has failed: it runs again after a pause, which grows. */
+  public Mutation failed(Buffer id, long atMs, String failure) {
+    String shown = failure.length() > MAX_FAILURE_CHARACTERS ? failure.substring(0, MAX_FAILURE_CHARACTERS) : failure;
+    long pauseMs = Math.min(LONGEST_PAUSE_MS, FIRST_PAUSE_MS << Math.min(failures, 20));
+    long earlierMs = ThreadLocalRandom.current().nextLong(pauseMs / 4); // so that many do not come back at once
+    StoredTimer next = new StoredTimer(dueMs(atMs), everyMs, failures + 1, shown, payload);
+    return new Mutation.SetTimer(id, next.toBuffer(), earlierMs - pauseMs);
+  }
+}

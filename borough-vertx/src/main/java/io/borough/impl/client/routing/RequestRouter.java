@@ -1,0 +1,193 @@
+package io.borough.impl.client.routing;
+
+import io.borough.error.BoroughException;
+import io.borough.error.ErrorCode;
+import io.borough.impl.async.CallerContext;
+import io.borough.impl.membership.Membership;
+import io.borough.impl.message.MembershipMessages.LeaderHint;
+import io.borough.impl.message.MembershipMessages.NodeAnnouncement;
+import io.borough.impl.topology.BusId;
+import io.borough.impl.topology.PartitionHash;
+import io.borough.impl.topology.ShardId;
+import io.borough.impl.transport.Messenger;
+import io.borough.impl.wire.WireMessage;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import io.vertx.core.Vertx;
+import io.vertx.core.internal.ContextInternal;
+import java.lang.ref.WeakReference;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BiFunction;
+
+/**
+ * Sends a request to the node that {@link RoutingTable#replicaFor} names, usually the leader of the partition's shard,
+ * and retries it, also on other nodes, while that is safe and its deadline has not passed. Sends an open call also to a
+ * new leader, or to another replica when its node is silent.
+ *
+ * <p>Thread: any. Futures complete on the caller's context.
+ */
+public final class RequestRouter {
+  private static final long CHECK_MS = 500;
+
+  final Messenger messenger;
+  final Membership membership;
+  public final RoutingTable routes;
+  final RingRefresher rings;
+  final WaitingCalls waiting = new WaitingCalls(); // for their next attempt
+  final Set<RoutedCall<?>> asking = ConcurrentHashMap.newKeySet(); // calls that may be sent to another node
+  private final Vertx vertx;
+  private final int maxWaiting;
+  private final ContextInternal clock; // the node's context: a verticle's timers end with the verticle
+  private final AtomicBoolean checking = new AtomicBoolean(); // true while the timer of checkOpen is set
+  private volatile boolean closed;
+
+  /** A reply and the node that sent it. */
+  public record Answer<R>(BusId busId, R reply) {}
+
+  /**
+   * Makes a router.
+   *
+   * @param maxWaiting how many calls may wait for another attempt before new calls fail; the messenger bounds the calls
+   *     that are sent
+   */
+  public RequestRouter(Vertx vertx, Messenger messenger, Membership membership, RoutingTable routes, int maxWaiting) {
+    this.vertx = vertx;
+    this.messenger = messenger;
+    this.membership = membership;
+    this.routes = routes;
+    this.rings = new RingRefresher(messenger, routes);
+    this.maxWaiting = maxWaiting;
+    this.clock = CallerContext.ofNode(vertx);
+    routes.onLeader(this::redirectTo);
+    routes.onRing(newer -> waiting.wake(ShardId.SYSTEM));
+  }
+
+  /**
+   * Sends a message to the leader of the partition's shard. {@code request} makes the message from the shard and the
+   * bus id of the receiver.
+   *
+   * <p>Fails by the deadline as {@link RetryPolicy} says, or at once with {@code OVERLOADED} when too many calls wait.
+   *
+   * @param request may throw {@link ClientSessions.PendingException}
+   * @param fence the only leader and term that may reply, or null for any leader
+   * @param timeoutMs 1 or more
+   */
+  public <R extends WireMessage> Future<Answer<R>> call(String partition,
+      BiFunction<ShardId, BusId, WireMessage> request, RetryPolicy kind, LeaderHint fence, long timeoutMs) {
+    return send(partition, PartitionHash.of(partition), request, kind, fence, timeoutMs);
+  }
+
+  private <R extends WireMessage> Future<Answer<R>> send(String partition, long point,
+      BiFunction<ShardId, BusId, WireMessage> request, RetryPolicy kind, LeaderHint fence, long timeoutMs) {
+    ContextInternal context = CallerContext.of(vertx);
+    if (waiting.size() >= maxWaiting) {
+      return context.failedFuture(ErrorCode.OVERLOADED.failure(maxWaiting + " calls of this node wait for a leader"));
+    }
+    RoutedCall<R> call = new RoutedCall<>(this, context, partition, point, request, kind, fence, timeoutMs);
+    if (fence == null && kind.mayRedirect()) {
+      asking.add(call); // until it completes
+      checkLater();
+    }
+    call.attempt();
+    return call.future();
+  }
+
+  /**
+   * Sends a message to the leader of the shard whose arc contains a point, otherwise as {@link #call} does.
+   *
+   * @param point a hash, as partitions' names have
+   */
+  public <R extends WireMessage> Future<Answer<R>> callAt(
+      long point, BiFunction<ShardId, BusId, WireMessage> request, RetryPolicy kind, long timeoutMs) {
+    return send("", point, request, kind, null, timeoutMs);
+  }
+
+  /**
+   * Sends a call as {@link #call} does, for the node itself: it ends also when the verticle that needed it is
+   * undeployed.
+   */
+  public <R extends WireMessage> Future<Answer<R>> callForNode(
+      String partition, BiFunction<ShardId, BusId, WireMessage> request, RetryPolicy kind, long timeoutMs) {
+    Promise<Answer<R>> ended = Promise.promise();
+    clock.runOnContext(now -> this.<R>call(partition, request, kind, null, timeoutMs).onComplete(ended));
+    return ended.future();
+  }
+
+  /**
+   * Sends the calls of a shard to its new leader at once: those that wait for their next attempt, and open ones,
+   * because the former leader may hang.
+   */
+  private void redirectTo(LeaderHint leader) {
+    NodeAnnouncement node = membership.byNodeId(leader.nodeId());
+    if (node != null && !closed) {
+      waiting.wake(leader.shard());
+      asking.forEach(call -> call.redirectTo(leader.shard(), node.busId()));
+    }
+  }
+
+  /** Sets a timer while a call is open that may be sent to another node. */
+  private void checkLater() {
+    if (checking.compareAndSet(false, true)) {
+      try {
+        clock.setTimer(CHECK_MS, timer -> checkOpen());
+      } catch (RejectedExecutionException e) { // the Vert.x was closed, and open calls end with it
+        checking.set(false);
+      }
+    }
+  }
+
+  private void checkOpen() {
+    checking.set(false);
+    if (closed) {
+      return;
+    }
+    long now = System.nanoTime();
+    asking.forEach(call -> call.checkOpen(now));
+    if (!asking.isEmpty()) {
+      checkLater();
+    }
+  }
+
+  /** Returns whether one more call may wait for the actors of its partition: such calls leave half of the room. */
+  boolean mayWaitForActors() {
+    return waiting.forActors() < Math.max(1, maxWaiting / 2);
+  }
+
+  /** Makes a call wait for its next attempt, which begins after this time at the latest. */
+  void retryLater(ShardId shard, WaitingCalls.Waiter call, long waitMs) {
+    waiting.add(shard, call);
+    // Only the waiting calls keep the call: once it is woken early, its request and its reply must not stay in memory.
+    WeakReference<WaitingCalls.Waiter> waiter = new WeakReference<>(call);
+    try {
+      clock.setTimer(waitMs, timer -> Optional.ofNullable(waiter.get()).ifPresent(WaitingCalls.Waiter::wake));
+    } catch (RejectedExecutionException e) { // the Vert.x was closed without stopping the node
+      closed = true;
+    }
+    if (closed) { // close() may have run before the call was added
+      call.wake();
+    }
+  }
+
+  /** Ends all retries: calls that wait for another attempt, and later ones, fail with {@code STOPPED}. */
+  public void close() {
+    closed = true;
+    waiting.forEach(WaitingCalls.Waiter::wake); // which fails them
+  }
+
+  boolean isClosed() {
+    return closed;
+  }
+
+  /** Returns how many calls wait for their next attempt. */
+  int waiting() {
+    return waiting.size();
+  }
+
+  static BoroughException stopped() {
+    return ErrorCode.STOPPED.failure("the node has stopped");
+  }
+}

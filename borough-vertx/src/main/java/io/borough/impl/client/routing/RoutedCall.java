@@ -1,0 +1,272 @@
+package io.borough.impl.client.routing;
+
+import io.borough.error.BoroughException;
+import io.borough.error.ErrorCode;
+import io.borough.error.Failures;
+import io.borough.impl.message.HandlerMessages.HandlerRefusal;
+import io.borough.impl.message.HandlerMessages.HandlerReply;
+import io.borough.impl.message.HandlerMessages.HandlerRequest;
+import io.borough.impl.message.HandlerMessages.RepeatedRequest;
+import io.borough.impl.message.MembershipMessages.LeaderHint;
+import io.borough.impl.topology.BusId;
+import io.borough.impl.topology.Ring;
+import io.borough.impl.topology.RingShard;
+import io.borough.impl.topology.ShardId;
+import io.borough.impl.wire.WireMessage;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import io.vertx.core.internal.ContextInternal;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.function.BiFunction;
+
+/**
+ * One call of a {@link RequestRouter}, with its attempts.
+ *
+ * <p>Thread: the caller's context, except where a method says otherwise.
+ */
+final class RoutedCall<R extends WireMessage> implements WaitingCalls.Waiter {
+  private final RequestRouter router;
+  private final ContextInternal context;
+  private final String partition;
+  private final long point; // the hash of its name
+  private final BiFunction<ShardId, BusId, WireMessage> request;
+  private final RetryPolicy kind;
+  private final LeaderHint fence;
+  private final long deadlineNanos;
+  private final Promise<RequestRouter.Answer<R>> promise;
+  private volatile Asked asked; // the last attempt
+  private volatile ShardId awaited; // the shard that the call waits for, or has waited for; null before
+  private int attempts;
+  private volatile boolean onlyTurns = true; // every node that was asked answers the partition's requests by turns
+  private volatile BoroughException last;
+  private BoroughException unknown; // the failure of the first attempt with an unknown outcome
+
+  /** An attempt: its number, from 1, its receiver, and its time by {@link System#nanoTime}. */
+  private record Asked(int number, ShardId shard, BusId busId, long nanos) {}
+
+  RoutedCall(RequestRouter router, ContextInternal context, String partition, long point,
+      BiFunction<ShardId, BusId, WireMessage> request, RetryPolicy kind, LeaderHint fence, long timeoutMs) {
+    this.router = router;
+    this.context = context;
+    this.partition = partition;
+    this.point = point;
+    this.request = request;
+    this.kind = kind;
+    this.fence = fence;
+    this.deadlineNanos = System.nanoTime() + timeoutMs * 1_000_000;
+    this.promise = context.promise();
+  }
+
+  Future<RequestRouter.Answer<R>> future() {
+    return promise.future();
+  }
+
+  /** Sends the call, to a node that depends on how often it was sent before. */
+  void attempt() {
+    if (promise.future().isComplete()) {
+      return; // an earlier attempt got its reply while this one waited
+    }
+    long remainingMs = remainingMs();
+    if (remainingMs <= 0) {
+      end(kind.atDeadline(last));
+      return;
+    }
+    attempts++;
+    Ring ring = router.routes.ring();
+    if (ring == null) {
+      retry(ShardId.SYSTEM, ErrorCode.NO_RING.failure("this node does not know the ring yet"));
+      return;
+    }
+    RingShard shard = ring.shardAt(point);
+    BusId busId = target(shard, attempts);
+    if (busId == null) {
+      retry(shard.shard(),
+          ErrorCode.NO_QUORUM.failure("no node with a replica of shard " + shard.shard() + " is reachable"));
+      return;
+    }
+    if (kind == RetryPolicy.READ_TURN && !router.membership.hasTurns(busId, partition)) {
+      retry(shard.shard(), ErrorCode.NO_HANDLER.failure("node " + busId + " has no actors for " + partition));
+      return;
+    }
+    WireMessage message;
+    try {
+      message = request.apply(shard.shard(), busId);
+      if (kind == RetryPolicy.TURN && unknown != null) {
+        message = new RepeatedRequest((HandlerRequest) message);
+      }
+      onlyTurns &= kind == RetryPolicy.TURN && router.membership.hasTurns(busId, partition);
+    } catch (ClientSessions.PendingException e) {
+      retry(shard.shard(), e.why());
+      return;
+    } catch (RuntimeException e) { // the message cannot be sent, or not a second time
+      end(Failures.of(e));
+      return;
+    }
+    int number = attempts;
+    asked = new Asked(number, shard.shard(), busId, System.nanoTime());
+    router.messenger.<R>request(busId, message, kind.attemptMs(remainingMs))
+        .onComplete(answer -> {
+          if (answer.succeeded() && number != attempts && mayBeRepeated(answer.result())) {
+            return; // the last attempt's turn may write, and decides
+          } else if (kind == RetryPolicy.IDEMPOTENT && unknown != null && answer.result() instanceof HandlerRefusal) {
+            stopWaiting();
+            end(unknown); // the handler may refuse because an earlier attempt has written
+          } else if (answer.succeeded()) {
+            stopWaiting();
+            router.asking.remove(this);
+            promise.tryComplete(new RequestRouter.Answer<>(busId, answer.result())); // whichever attempt it answers
+            if (kind != RetryPolicy.LOCAL_READ) { // which says nothing of the leader
+              router.waiting.succeeded(shard.shard());
+            }
+          } else {
+            BoroughException failure = Failures.of(answer.cause());
+            if (failure.code() == ErrorCode.PARTITION_MOVED) {
+              router.rings.ask(busId);
+            }
+            failed(number, shard.shard(), failure);
+          }
+        });
+  }
+
+  /** Forgets that the call waits for another attempt; returns false when it does not wait. */
+  private boolean stopWaiting() {
+    return awaited != null && router.waiting.remove(awaited, this);
+  }
+
+  /** Returns whether a turn has written nothing, so that another attempt runs it again. */
+  private boolean mayBeRepeated(WireMessage reply) {
+    return kind == RetryPolicy.TURN && (reply instanceof HandlerRefusal
+        || reply instanceof HandlerReply answer && answer.payload().headers().stream()
+            .noneMatch(header -> header.name().equalsIgnoreCase(HandlerReply.REVISION)));
+  }
+
+  private void failed(int number, ShardId shard, BoroughException failure) {
+    if (kind.settles(failure) && (kind != RetryPolicy.TURN || number == attempts)) {
+      stopWaiting();
+      end(failure); // settles the call for all attempts
+    } else if (number == attempts) {
+      retry(failure.code() == ErrorCode.PARTITION_MOVED ? ShardId.SYSTEM : shard, failure);
+    }
+  }
+
+  /**
+   * Sends the call to another node when its receiver has been silent for a while and is not the leader any more. A
+   * node does not get the call twice, because the first copy may wait in its queue. Thread: any.
+   */
+  void checkOpen(long now) {
+    if (now - deadlineNanos >= 0) { // its caller's context may take no more tasks, and then nothing else ends it
+      router.asking.remove(this);
+      return;
+    }
+    Asked last = asked;
+    Ring ring = router.routes.ring();
+    if (last == null || ring == null || now - last.nanos < RetryPolicy.FIRST_ATTEMPT_MS * 1_000_000) {
+      return;
+    }
+    BusId next = target(ring.shardAt(point), last.number + 1);
+    if (next != null) {
+      redirectTo(last.shard, next);
+    }
+  }
+
+  /** Sends the call to another node if its last attempt is open and went to a different node. Thread: any. */
+  void redirectTo(ShardId shard, BusId busId) {
+    Asked last = asked;
+    if (last == null || !last.shard.equals(shard) || last.busId.equals(busId)
+        || kind == RetryPolicy.TURN && !onlyTurns) {
+      return;
+    }
+    try {
+      context.runOnContext(now -> {
+        boolean waits = awaited != null && router.waiting.contains(awaited, this);
+        if (last.number == attempts && !waits && !promise.future().isComplete()) {
+          if (kind.changes() && unknown == null) {
+            unknown = ErrorCode.LEADERSHIP_LOST.failure("another node was asked before the first had answered");
+          }
+          attempt();
+        }
+      });
+    } catch (RejectedExecutionException e) {
+      return; // the caller's context takes no more tasks
+    }
+  }
+
+  private void retry(ShardId shard, BoroughException failure) {
+    if (fence != null && RetryPolicy.isLeadership(failure.code())) {
+      end(failure); // only the leader and term of the fence may reply
+      return;
+    }
+    if (!kind.again(failure, unknown != null)) {
+      end(failure);
+      return;
+    }
+    unknown = unknown == null && RetryPolicy.isUnknown(failure) ? failure : unknown;
+    if (kind == RetryPolicy.TURN && unknown != null && !onlyTurns) {
+      end(failure); // a handler of another kind may have written
+      return;
+    }
+    if (router.isClosed()) {
+      end(RequestRouter.stopped());
+      return;
+    }
+    last = last != null && failure.code() == ErrorCode.TIMEOUT ? last : failure; // a time-out keeps the earlier cause
+    int others = waitsForActors() ? router.waiting.forActors() : router.waiting.size(shard);
+    long waitMs = Math.min(RetryPolicy.waitMs(attempts, failure.code(), others), remainingMs());
+    if (waitMs <= 0 || waitsForActors() && !router.mayWaitForActors()) {
+      end(kind.atDeadline(last));
+      return;
+    }
+    awaited = shard;
+    router.retryLater(shard, this, waitMs);
+  }
+
+  @Override
+  public void wake() {
+    if (!stopWaiting()) {
+      return;
+    }
+    if (router.isClosed()) {
+      end(RequestRouter.stopped());
+      return;
+    }
+    try {
+      context.runOnContext(now -> attempt());
+    } catch (RejectedExecutionException e) { // the caller's context takes no more tasks
+      end(last);
+    }
+  }
+
+  @Override
+  public boolean mayFollow() {
+    return !RetryPolicy.isFull(last.code());
+  }
+
+  @Override
+  public boolean waitsForActors() {
+    return last.code() == ErrorCode.NO_HANDLER;
+  }
+
+  /** Returns the node that an attempt goes to, or null when none is reachable. */
+  private BusId target(RingShard shard, int attempt) {
+    return fence != null ? router.messenger.busId()
+        : router.routes.replicaFor(shard, attempt, kind == RetryPolicy.LOCAL_READ, router.membership);
+  }
+
+  private long remainingMs() {
+    return (deadlineNanos - System.nanoTime()) / 1_000_000;
+  }
+
+  /**
+   * Ends the call. When an earlier attempt has an unknown outcome, the call fails with that failure, unless this one
+   * settles all attempts.
+   */
+  private void end(BoroughException failure) {
+    router.asking.remove(this);
+    boolean open = unknown != null && kind.changes() && !kind.settles(failure);
+    try {
+      promise.tryFail(open ? unknown : Failures.received(failure));
+    } catch (RejectedExecutionException e) {
+      return; // the caller's verticle is undeployed and its context takes no tasks
+    }
+  }
+}

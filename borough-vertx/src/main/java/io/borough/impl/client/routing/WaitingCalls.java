@@ -1,0 +1,114 @@
+package io.borough.impl.client.routing;
+
+import io.borough.impl.topology.ShardId;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
+
+/**
+ * The calls of a node that wait for their next attempt, by the shard that they wait for. The first of them that
+ * succeeds has the others sent too, so that the more of them wait, the less often each has to try: see {@link
+ * RetryPolicy#waitMs}.
+ *
+ * <p>Calls that wait for the actors of their partition say nothing of the shard. They are counted by themselves, so
+ * that they neither lengthen the waits of other calls nor take all their room.
+ *
+ * <p>Calls that wait for a newer ring are those of the system shard, which holds it. Thread: any.
+ */
+final class WaitingCalls {
+  /** 250 ms: a shard that fails every other call does not have all of them sent after each success. */
+  private static final long BETWEEN_WAKES_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
+
+  private final Map<ShardId, Group> groups = new ConcurrentHashMap<>(); // at most one for each shard
+  private final AtomicInteger size = new AtomicInteger();
+  private final AtomicInteger forActors = new AtomicInteger(); // among them
+
+  /** A call that waits. */
+  interface Waiter {
+    /** Makes the next attempt if the call still waits. */
+    void wake();
+
+    /** Returns whether the success of another call to the same leader shows that this one may succeed too. */
+    boolean mayFollow();
+
+    /** Returns whether the call was refused because the leader lacks the actors of its partition. */
+    default boolean waitsForActors() {
+      return false;
+    }
+  }
+
+  private static final class Group {
+    private final Map<Waiter, AtomicInteger> calls = new ConcurrentHashMap<>(); // with the size that counts each
+    private final AtomicInteger size = new AtomicInteger();
+    private final AtomicLong wokenNanos = new AtomicLong(System.nanoTime() - BETWEEN_WAKES_NANOS);
+  }
+
+  void add(ShardId shard, Waiter call) {
+    Group group = groups.computeIfAbsent(shard, first -> new Group());
+    AtomicInteger counted = call.waitsForActors() ? forActors : group.size;
+    if (group.calls.putIfAbsent(call, counted) == null) {
+      counted.incrementAndGet();
+      size.incrementAndGet();
+    }
+  }
+
+  boolean contains(ShardId shard, Waiter call) {
+    Group group = groups.get(shard);
+    return group != null && group.calls.containsKey(call);
+  }
+
+  /** Removes a call; returns false when it does not wait. Of several threads one removes it. */
+  boolean remove(ShardId shard, Waiter call) {
+    Group group = groups.get(shard);
+    AtomicInteger counted = group == null ? null : group.calls.remove(call);
+    if (counted == null) {
+      return false;
+    }
+    counted.decrementAndGet();
+    size.decrementAndGet();
+    return true;
+  }
+
+  int size() {
+    return size.get();
+  }
+
+  /** Returns how many calls wait for the actors of their partitions. */
+  int forActors() {
+    return forActors.get();
+  }
+
+  /** Returns how many other calls wait for a shard. */
+  int size(ShardId shard) {
+    Group group = groups.get(shard);
+    return group == null ? 0 : group.size.get();
+  }
+
+  /** Wakes the calls of a shard, which has another leader, or of the system shard, which has another ring. */
+  void wake(ShardId shard) {
+    Group group = groups.get(shard);
+    if (group != null) {
+      group.calls.keySet().forEach(Waiter::wake);
+    }
+  }
+
+  /** Wakes the calls that may succeed because another call to their shard's leader has. */
+  void succeeded(ShardId shard) {
+    Group group = groups.get(shard);
+    if (group == null || group.calls.isEmpty()) {
+      return;
+    }
+    long now = System.nanoTime();
+    long last = group.wokenNanos.get();
+    if (now - last >= BETWEEN_WAKES_NANOS && group.wokenNanos.compareAndSet(last, now)) {
+      group.calls.keySet().stream().filter(Waiter::mayFollow).forEach(Waiter::wake);
+    }
+  }
+
+  void forEach(Consumer<Waiter> action) {
+    groups.values().forEach(group -> group.calls.keySet().forEach(action));
+  }
+}

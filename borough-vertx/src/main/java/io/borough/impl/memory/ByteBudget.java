@@ -1,0 +1,150 @@
+package io.borough.impl.memory;
+
+import io.borough.error.BoroughException;
+import io.borough.error.ErrorCode;
+import io.borough.impl.transport.peer.BusMessenger;
+import io.borough.impl.wire.WireMessage;
+import java.util.concurrent.atomic.AtomicLong;
+
+/**
+ * Bounds the bytes that a node holds in memory for others: requests, replies, frames, pages of scans, unread streams
+ * and HTTP bodies. A node has one budget, its {@link BusMessenger#budget}.
+ *
+ * <p>Whoever keeps bytes for longer than a task has an {@link Account}: each other node, the gateway, the streams, the
+ * calls of this node. It reserves the bytes before it keeps them, and releases the same number once, however the
+ * keeping ends. Where {@link Account#tryReserve} returns false, the caller hears {@link #exhausted}, or the reader is
+ * paused. Everything is released when nothing is open, so that a leak shows in {@link #reserved}.
+ *
+ * <p>Messages of less than {@value #COUNTED_BYTES} bytes are not counted: their number is bounded.
+ *
+ * <p>Thread: any. A reservation costs two atomic additions.
+ */
+public final class ByteBudget {
+  /** A smaller message costs less to hold than to count. */
+  public static final int COUNTED_BYTES = 1_024;
+
+  /** A quarter of the heap: a counted byte exists up to twice while it is copied, and the log has its own copies. */
+  private static final int HEAP_SHARE = 4;
+
+  private final long maxBytes;
+  private final AtomicLong reserved = new AtomicLong();
+
+  public ByteBudget(long maxBytes) {
+    this.maxBytes = maxBytes;
+  }
+
+  /** Makes the budget of a node in this process. */
+  public static ByteBudget ofHeap() {
+    return new ByteBudget(Runtime.getRuntime().maxMemory() / HEAP_SHARE);
+  }
+
+  /** Returns the bytes that a message counts as: those of its keys, values or body, or 0 when it is small. */
+  public static int costOf(WireMessage message) {
+    int bytes = message.heldBytes();
+    return bytes < COUNTED_BYTES ? 0 : bytes;
+  }
+
+  /**
+   * Opens an account, which needs no close.
+   *
+   * @param share the part of the budget that the account may take: more than 0, at most 1
+   */
+  public Account account(double share) {
+    return new Account((long) (share * maxBytes));
+  }
+
+  /** Returns the bytes that are reserved now, by all accounts. */
+  public long reserved() {
+    return reserved.get();
+  }
+
+  public long maxBytes() {
+    return maxBytes;
+  }
+
+  /** Returns whether the accounts together have the whole budget. */
+  public boolean isFull() {
+    return reserved.get() >= maxBytes;
+  }
+
+  /** Returns whether bytes that could not be refused have taken an eighth of the budget besides the budget itself. */
+  public boolean isOverdrawn() {
+    return reserved.get() > maxBytes + maxBytes / 8;
+  }
+
+  /** Returns the failure of a call whose bytes do not fit; the call had no effect. */
+  public static BoroughException exhausted() {
+    return ErrorCode.OVERLOADED.failure("the node holds as many bytes in memory for its callers as it may");
+  }
+
+  /** Returns the failure of a call that has run, and whose reply finds no room. */
+  public static BoroughException dropped() {
+    return ErrorCode.CONNECTION_LOST.failure("the reply was dropped: the node holds too many bytes that were not read");
+  }
+
+  /** The bytes that one party holds. */
+  public final class Account {
+    private final long maxAccountBytes;
+    private final AtomicLong held = new AtomicLong();
+
+    private Account(long maxAccountBytes) {
+      this.maxAccountBytes = maxAccountBytes;
+    }
+
+    /**
+     * Reserves bytes, or returns false and reserves none when they exceed the account's share or the budget. An account
+     * without bytes takes any number that fits into the budget, so that no message is too large for ever.
+     */
+    public boolean tryReserve(long bytes) {
+      long after = held.addAndGet(bytes);
+      if (after <= maxAccountBytes || after == bytes) {
+        if (reserved.addAndGet(bytes) <= maxBytes) {
+          return true;
+        }
+        reserved.addAndGet(-bytes);
+      }
+      held.addAndGet(-bytes);
+      return false;
+    }
+
+    /** Reserves bytes that are in memory already and cannot be refused any more. */
+    public void reserve(long bytes) {
+      held.addAndGet(bytes);
+      reserved.addAndGet(bytes);
+    }
+
+    public void release(long bytes) {
+      held.addAndGet(-bytes);
+      reserved.addAndGet(-bytes);
+    }
+
+    /** Returns whether nothing more should be begun that ends with bytes on this account. */
+    public boolean isFull() {
+      return held.get() >= maxAccountBytes || ByteBudget.this.isFull();
+    }
+
+    /** Returns what {@link ByteBudget#isOverdrawn} does. */
+    public boolean isOverdrawn() {
+      return ByteBudget.this.isOverdrawn();
+    }
+
+    /** Returns the bytes of the whole budget. */
+    public long budgetBytes() {
+      return maxBytes;
+    }
+
+    /** Returns whether others may need this account's bytes: it has its whole share, or half of the budget is taken. */
+    public boolean isScarce() {
+      return held.get() >= maxAccountBytes || reserved.get() >= maxBytes / 2;
+    }
+
+    public long maxBytes() {
+      return maxAccountBytes;
+    }
+
+    /** Returns the bytes that are reserved now, by this account. */
+    public long reserved() {
+      return held.get();
+    }
+  }
+}

@@ -1,0 +1,70 @@
+package io.borough.impl.node;
+
+import io.borough.Borough;
+import io.borough.Partition;
+import io.borough.Payload;
+import io.borough.Subscription;
+import io.borough.Turn;
+import io.borough.impl.async.CallerContext;
+import io.borough.impl.client.ClientRuntime;
+import io.borough.impl.client.request.FollowingStream;
+import io.borough.info.RingInfo;
+import io.borough.options.RequestOptions;
+import io.vertx.core.Future;
+import io.vertx.core.internal.ContextInternal;
+import io.vertx.core.streams.ReadStream;
+import java.util.Objects;
+import java.util.function.Function;
+
+/**
+ * The calls that every node answers alike, whatever its role: they go through its {@link ClientRuntime}. Thread: any.
+ */
+public abstract class AbstractNode implements Borough {
+  private static final RequestOptions DEFAULT_REQUEST = new RequestOptions(); // never changed
+
+  private final ClientRuntime client;
+
+  /** Makes a node that sends its calls through this client. */
+  protected AbstractNode(ClientRuntime client) {
+    this.client = client;
+  }
+
+  @Override
+  public final Partition partition(String name) {
+    return client.partition(name);
+  }
+
+  @Override
+  public final ReadStream<String> partitions(String prefix) {
+    return client.partitions(prefix);
+  }
+
+  @Override
+  public final Future<Payload> request(String partition, Payload request) {
+    return client.request(partition, request, DEFAULT_REQUEST);
+  }
+
+  @Override
+  public final Future<Payload> request(String partition, Payload request, RequestOptions requestOptions) {
+    return client.request(partition, request, requestOptions);
+  }
+
+  @Override
+  public final Borough turns(String partitions, Function<Turn, Future<Payload>> turn) {
+    return turns(partitions, turn, null);
+  }
+
+  @Override
+  public final <T, C extends Comparable<? super C>> Subscription<T> follow(C after,
+      Function<C, Future<ReadStream<T>>> subscribe, Function<T, C> cursor) {
+    ContextInternal context = CallerContext.of(client.vertx());
+    return new FollowingStream<>(context, (delayMs, task) -> context.owner().setTimer(delayMs, now -> task.run()),
+        client::isOpen, after, Objects.requireNonNull(subscribe, "subscribe"),
+        Objects.requireNonNull(cursor, "cursor"));
+  }
+
+  @Override
+  public final Future<RingInfo> ring() {
+    return client.ring();
+  }
+}

@@ -1,0 +1,66 @@
+package io.borough.impl.node;
+
+import io.borough.impl.async.CallerContext;
+import io.vertx.core.Future;
+import java.util.function.Supplier;
+
+/**
+ * Runs a node's starts and stops one after the other, so that a node never runs twice and never after its last stop.
+ *
+ * <p>Thread: any.
+ */
+public final class NodeLifecycle {
+  private final Supplier<Run> runs;
+  private Run run; // guarded by this, as all below
+  private Future<Void> started;
+  private Future<Void> stopped = Future.succeededFuture();
+
+  /** The work between a start and a stop. */
+  public interface Run {
+    /** Opens everything. Called once. After a failure {@link #stop} closes what is open. */
+    Future<Void> start();
+
+    /**
+     * Closes what is open. May be called before and during the start, which then fails with {@code STOPPED}, and
+     * repeatedly.
+     */
+    Future<Void> stop();
+  }
+
+  /** Makes the lifecycle of a node that was not started. */
+  public NodeLifecycle(Supplier<Run> runs) {
+    this.runs = runs;
+  }
+
+  /** Does what {@link io.borough.Borough#start()} says. */
+  public Future<Void> start() {
+    return start(runs);
+  }
+
+  /** Starts the node as {@link #start()} does, with the given run. Ignores the run when a start has begun. */
+  public synchronized Future<Void> start(Supplier<Run> special) {
+    if (started == null) {
+      Run next = special.get();
+      run = next;
+      started = stopped.transform(before -> next.start())
+          .recover(cause -> next.stop().transform(undone -> Future.failedFuture(cause)));
+    }
+    return CallerContext.returning(started);
+  }
+
+  /** Does what {@link io.borough.Borough#stop()} says. */
+  public synchronized Future<Void> stop() {
+    if (run != null) {
+      Future<Void> ending = run.stop(); // at once, so that a start that is under way goes no further
+      stopped = stopped.transform(before -> ending);
+      run = null;
+      started = null;
+    }
+    return CallerContext.returning(stopped);
+  }
+
+  /** Returns whether the node was started and has neither failed nor been stopped. */
+  public synchronized boolean isBegun() {
+    return started != null && !started.failed();
+  }
+}

@@ -1,0 +1,54 @@
+package io.borough.impl.node;
+
+import io.borough.impl.node.ClientNode.VertxSource;
+import io.vertx.core.Future;
+import io.vertx.core.Vertx;
+import io.vertx.core.VertxOptions;
+import io.vertx.core.file.FileSystemOptions;
+import io.vertx.core.transport.Transport;
+
+/**
+ * A Vert.x without a cluster manager that a node opens when it starts and closes when it stops.
+ *
+ * <p>Thread: any. {@code open} must not be called while another call is in progress.
+ */
+public final class OwnPlainVertx implements VertxSource {
+  // half of the processors: Raft, the stores and the workers use the rest
+  private static final int EVENT_LOOPS = Math.max(1, Runtime.getRuntime().availableProcessors() / 2);
+
+  private final Transport transport;
+  private volatile Vertx opened;
+
+  /** Creates a closed Vert.x with Vert.x's own transport. */
+  public OwnPlainVertx() {
+    this(Transport.NIO);
+  }
+
+  /** Creates a closed Vert.x with a transport, which makes its event loops. */
+  public OwnPlainVertx(Transport transport) {
+    this.transport = transport;
+  }
+
+  @Override
+  public Future<Vertx> open() {
+    FileSystemOptions files = new FileSystemOptions() // otherwise Vert.x creates a folder for files of the class path
+        .setClassPathResolvingEnabled(false).setFileCachingEnabled(false);
+    opened = Vertx.builder()
+        .with(new VertxOptions().setEventLoopPoolSize(EVENT_LOOPS).setFileSystemOptions(files))
+        .withTransport(transport)
+        .build();
+    return Future.succeededFuture(opened);
+  }
+
+  @Override
+  public boolean isOwn() {
+    return true;
+  }
+
+  @Override
+  public Future<Void> close() {
+    Vertx closing = opened;
+    opened = null;
+    return closing == null ? Future.succeededFuture() : closing.close();
+  }
+}

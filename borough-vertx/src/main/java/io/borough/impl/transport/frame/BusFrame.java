@@ -1,0 +1,78 @@
+package io.borough.impl.transport.frame;
+
+import io.borough.impl.wire.WireFormatException;
+import io.borough.impl.wire.WireReader;
+import io.borough.impl.wire.WireWriter;
+import io.netty.buffer.ByteBuf;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.eventbus.MessageCodec;
+import io.vertx.core.internal.buffer.BufferInternal;
+
+/** A frame as the event bus carries it. It is sent once, and its sender does not use it afterwards. */
+public final class BusFrame {
+  /** The length of the longest frame: a frame just below the limit, plus one largest message. */
+  public static final int MAX_BYTES = FrameWriter.MAX_FRAME_BYTES + FrameWriter.MAX_MESSAGE_BYTES;
+  /** What a waiting frame or packet costs besides its bytes: its header, buffer, promises and place in a queue. */
+  public static final int WRITE_OVERHEAD_BYTES = 512;
+
+  private WireWriter wire; // null once the event bus has encoded the frame
+
+  BusFrame(WireWriter wire) {
+    this.wire = wire;
+  }
+
+  public int length() {
+    return wire.length();
+  }
+
+  public void appendTo(Buffer buffer) {
+    wire.appendTo(buffer);
+  }
+
+  public WireReader reader() {
+    return wire.reader();
+  }
+
+  /** Passes frames between Vert.x instances as their length and their bytes. */
+  public static final class Codec implements MessageCodec<BusFrame, BusFrame> {
+    public static final String NAME = "borough.frame";
+
+    @Override
+    public void encodeToWire(Buffer buffer, BusFrame frame) {
+      ByteBuf bytes = ((BufferInternal) buffer).unwrap();
+      int needed = buffer.length() + Integer.BYTES + frame.length();
+      if (needed > bytes.capacity()) { // Netty would round up to a power of two, and the budget counts the length
+        bytes.capacity(needed);
+      }
+      buffer.appendInt(frame.length());
+      frame.appendTo(buffer);
+      frame.wire = null; // Vert.x keeps the message, besides this copy, until the socket has taken the copy
+    }
+
+    @Override
+    public BusFrame decodeFromWire(int position, Buffer buffer) {
+      int length = buffer.getInt(position);
+      int start = position + 4;
+      if (length < 0 || length > buffer.length() - start) {
+        throw new WireFormatException("a frame of " + length + " bytes in " + (buffer.length() - start));
+      }
+      byte[] bytes = buffer.getBytes(start, start + length);
+      return new BusFrame(WireWriter.over(bytes));
+    }
+
+    @Override
+    public BusFrame transform(BusFrame frame) {
+      return frame;
+    }
+
+    @Override
+    public String name() {
+      return NAME;
+    }
+
+    @Override
+    public byte systemCodecID() {
+      return -1;
+    }
+  }
+}

@@ -1,0 +1,329 @@
+package io.borough.impl.transport.peer;
+
+import io.borough.error.ErrorCode;
+import io.borough.impl.async.CallerContext;
+import io.borough.impl.memory.ByteBudget;
+import io.borough.impl.message.MessageType;
+import io.borough.impl.message.Service;
+import io.borough.impl.topology.BusId;
+import io.borough.impl.transport.ClusterIdentity;
+import io.borough.impl.transport.Inbound;
+import io.borough.impl.transport.MessageDispatcher;
+import io.borough.impl.transport.Messenger;
+import io.borough.impl.transport.RefusalLog;
+import io.borough.impl.transport.bus.BusCarrier;
+import io.borough.impl.transport.frame.Carrier;
+import io.borough.impl.wire.WireMessage;
+import io.borough.options.StreamOptions;
+import io.vertx.core.Context;
+import io.vertx.core.Future;
+import io.vertx.core.Handler;
+import io.vertx.core.Promise;
+import io.vertx.core.Vertx;
+import io.vertx.core.internal.ContextInternal;
+import io.vertx.core.internal.VertxInternal;
+import java.security.SecureRandom;
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.HashSet;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.BiConsumer;
+import java.util.function.Predicate;
+
+/**
+ * Sends messages: directly between the services of this node, and in frames to other nodes.
+ *
+ * <p>Thread: any may call. A message to a service of this node goes into that service's inbox. A message to another
+ * node goes to the connection of that node, on the messenger's own event loop. The code that opens the messenger closes
+ * it before its Vert.x.
+ */
+public final class BusMessenger implements Messenger {
+  private static final long MAX_TIMEOUT_MS = 86_400_000;
+  private static final double OWN_SHARE = 0.5; // the calls of this node leave room for those of others
+  private static final SecureRandom RANDOM = new SecureRandom();
+
+  private final VertxInternal vertx;
+  private final BusId busId;
+  private final ClusterIdentity cluster = new ClusterIdentity();
+  private final Carrier carrier;
+  private final ByteBudget budget;
+  private final PendingCalls pending;
+  private final PeerConnections connections;
+  private final Map<Service, ServiceInbox> inboxes = new EnumMap<>(Service.class);
+  private volatile boolean stopped;
+  private Future<Void> closing; // guarded by this
+
+  private BusMessenger(VertxInternal vertx, Carrier carrier, String clusterId, StreamOptions options,
+      ByteBudget budget) {
+    this.vertx = vertx;
+    this.budget = budget;
+    this.carrier = carrier;
+    cluster.join(clusterId);
+    byte[] random = new byte[8];
+    RANDOM.nextBytes(random);
+    busId = new BusId(carrier.instance() + "." + HexFormat.of().formatHex(random));
+    pending = new PendingCalls(options.getMaxPendingCalls(), budget.account(OWN_SHARE));
+    connections = new PeerConnections(vertx, carrier, busId, cluster, pending, options, budget, this::deliverAll);
+    for (Service service : Service.values()) {
+      String name = service.name().toLowerCase(Locale.ROOT);
+      inboxes.put(service, new ServiceInbox(vertx, "borough." + name + "." + busId));
+    }
+  }
+
+  /**
+   * Opens a messenger on the event bus.
+   *
+   * @param vertx clustered; one that is not clustered reaches only nodes on the same Vert.x
+   * @param clusterName only nodes with the same name exchange messages
+   * @param clusterId the id of the cluster that this node belongs to, or empty until {@link #belongTo} sets it
+   * @param options the bounds of waiting calls and bytes, and the time after which a silent node is given up
+   * @return completes when other nodes can reach this one; fails as the cluster manager does
+   */
+  public static Future<BusMessenger> open(Vertx vertx, String clusterName, String clusterId, StreamOptions options) {
+    return open(vertx, new BusCarrier((VertxInternal) vertx, clusterName), clusterId, options);
+  }
+
+  /**
+   * Opens a messenger.
+   *
+   * @param carrier not open; the messenger opens and closes it
+   * @param clusterId the id of the cluster that this node belongs to, or empty until {@link #belongTo} sets it
+   * @param options the bounds of waiting calls and bytes, and the time after which a silent node is given up
+   * @return completes when other nodes can reach this one; fails as the carrier does
+   */
+  public static Future<BusMessenger> open(Vertx vertx, Carrier carrier, String clusterId, StreamOptions options) {
+    return open(vertx, carrier, clusterId, options, ByteBudget.ofHeap());
+  }
+
+  /** Opens a messenger with another budget than that of this process's heap. */
+  public static Future<BusMessenger> open(Vertx vertx, Carrier carrier, String clusterId, StreamOptions options,
+      ByteBudget budget) {
+    BusMessenger messenger = new BusMessenger((VertxInternal) vertx, carrier, clusterId, options, budget);
+    return messenger.connections.open().map(messenger);
+  }
+
+  /**
+   * Sets the cluster that this node belongs to. From then on it exchanges messages only with nodes of that cluster.
+   *
+   * @throws IllegalStateException when it belongs to another cluster already
+   */
+  public void belongTo(String clusterId) {
+    if (cluster.join(clusterId)) {
+      connections.joined();
+    }
+  }
+
+  /** Returns the id of the cluster that this node belongs to, or an empty text. */
+  public String clusterId() {
+    return cluster.id();
+  }
+
+  public ClusterIdentity cluster() {
+    return cluster;
+  }
+
+  /** Returns what carries the frames. */
+  public Carrier carrier() {
+    return carrier;
+  }
+
+  public RefusalLog refusals() {
+    return connections.refusals();
+  }
+
+  /** Stops to exchange messages with a node of another cluster. */
+  public void block(BusId peer) {
+    connections.block(peer);
+  }
+
+  /** Exchanges messages again with a node that has announced that it belongs to this cluster. */
+  public void unblock(BusId peer) {
+    connections.unblock(peer);
+  }
+
+  /** Notes that a peer has announced itself as a data node. On the event bus all others have the bounds of clients. */
+  public void addDataNode(BusId peer) {
+    connections.addDataNode(peer);
+  }
+
+  /** Sets the check whether a bus id is of a node of this cluster; it is called on the messenger's event loop. */
+  public void memberCheck(Predicate<BusId> known) {
+    connections.memberCheck(known);
+  }
+
+  @Override
+  public BusId busId() {
+    return busId;
+  }
+
+  /** Returns the budget in which every part of this node counts the bytes that it holds for others. */
+  public ByteBudget budget() {
+    return budget;
+  }
+
+  /** Returns the messenger's event loop, for services that share it. */
+  public Context context() {
+    return connections.context();
+  }
+
+  @Override
+  @SuppressWarnings("unchecked") // the caller knows the reply class of its message
+  public <R extends WireMessage> Future<R> request(BusId to, WireMessage message, long timeoutMs) {
+    ContextInternal context = CallerContext.of(vertx);
+    if (stopped) {
+      return context.failedFuture(ErrorCode.STOPPED.failure("this node has stopped"));
+    }
+    Promise<WireMessage> promise = context.promise();
+    long deadlineNanos = System.nanoTime() + Math.max(1, Math.min(timeoutMs, MAX_TIMEOUT_MS)) * 1_000_000;
+    PendingCalls.Call call = pending.add(to, deadlineNanos, promise, message);
+    if (call == null && ByteBudget.costOf(message) > budget.maxBytes()) {
+      return context.failedFuture(ErrorCode.PAYLOAD_TOO_LARGE.failure("the call takes " + ByteBudget.costOf(message)
+          + " bytes in memory, and this node's heap has " + budget.maxBytes() + " for all calls"));
+    } else if (call == null) {
+      return context.failedFuture(
+          ErrorCode.OVERLOADED.failure("too many calls, or too many bytes in them, wait for a reply"));
+    }
+    if (to.equals(busId)) {
+      deliver(call.carry(message));
+    } else {
+      connections.request(call, message);
+    }
+    if (stopped) { // closed meanwhile: nothing else may find the call any more
+      call.fail(ErrorCode.CONNECTION_LOST.failure("this node stopped before the reply came"));
+    }
+    return (Future<R>) (Future<?>) promise.future();
+  }
+
+  @Override
+  public void send(BusId to, WireMessage message) {
+    if (stopped) {
+      return; // one-way messages are sent at most once, and a stopped node sends none
+    }
+    if (to.equals(busId)) {
+      deliver(new Inbound.OneWay<>(busId, MessageType.of(message), message));
+    } else {
+      connections.send(to, message);
+    }
+  }
+
+  @Override
+  public Future<Void> handle(MessageDispatcher dispatcher) {
+    return inboxes.get(dispatcher.service()).open(dispatcher::dispatch);
+  }
+
+  @Override
+  public void forward(Service service, List<? extends Inbound<?>> messages) {
+    ServiceInbox inbox = inboxes.get(service);
+    messages.forEach(inbox::add);
+    inbox.announce();
+  }
+
+  private void deliver(Inbound<?> inbound) {
+    ServiceInbox inbox = add(inbound);
+    if (inbox != null) {
+      inbox.announce();
+    }
+  }
+
+  private void deliverAll(List<Inbound<?>> messages) {
+    Set<ServiceInbox> filled = new HashSet<>();
+    messages.forEach(inbound -> filled.add(add(inbound)));
+    filled.remove(null);
+    filled.forEach(ServiceInbox::announce);
+  }
+
+  private ServiceInbox add(Inbound<?> inbound) {
+    Service service = inbound.type().service();
+    if (service == null) {
+      inbound.fail(ErrorCode.UNSUPPORTED.failure(inbound.type() + " is a reply"));
+      return null;
+    }
+    ServiceInbox inbox = inboxes.get(service);
+    inbox.add(inbound);
+    return inbox;
+  }
+
+  @Override
+  public void onPeerLost(Handler<BusId> handler) {
+    connections.events().peerLost.add(handler);
+  }
+
+  /**
+   * Calls back on the current context when one-way messages or replies between this node and a live peer may have been
+   * lost. Calls in them have failed by then. Anything else that needs every message in order must start over.
+   */
+  public void onLinkBroken(Handler<BusId> handler) {
+    connections.events().linkBroken.add(handler);
+  }
+
+  /**
+   * Calls back with every reply that came after its call had ended, and with the bus id of its sender, so that what the
+   * reply holds at its sender can be released. Called on the thread that received the reply. A new handler replaces the
+   * previous one.
+   */
+  public void onLateReply(BiConsumer<BusId, WireMessage> handler) {
+    pending.onLateReply(handler);
+  }
+
+  /**
+   * Calls back on the current context with the bus id of a node from which the first frame arrives, also after the node
+   * was given up.
+   */
+  public void onPeerConnected(Handler<BusId> handler) {
+    connections.events().peerConnected.add(handler);
+  }
+
+  /** Calls back on the current context with the id of a process that can be reached from now on. */
+  public void onNodeJoined(Handler<String> handler) {
+    connections.events().nodeJoined.add(handler);
+  }
+
+  /** Calls back on the current context with the id of a process that cannot be reached any more. */
+  public void onNodeLeft(Handler<String> handler) {
+    connections.events().nodeLeft.add(handler);
+  }
+
+  /**
+   * Makes {@link #onPeerLost} report a node even while no call to it is pending. Calls are counted: each needs its
+   * {@link #unwatch}. For a node that cannot be reached, {@link #onPeerLost} is called soon.
+   */
+  public void watch(BusId peer) {
+    connections.watch(peer, 1);
+  }
+
+  public void unwatch(BusId peer) {
+    connections.watch(peer, -1);
+  }
+
+  /** Returns the ids of all processes that can be reached, at most half a second old. */
+  public Set<String> nodes() {
+    return connections.nodes();
+  }
+
+  @Override
+  public void disconnect(BusId peer, String reason) {
+    connections.disconnect(peer, reason);
+  }
+
+  /**
+   * Sends a BYE to every peer and fails the open calls with {@code CONNECTION_LOST}. Later calls fail with {@code
+   * STOPPED}.
+   *
+   * @return completes when no node can reach this one any more; the same future at every call
+   */
+  public synchronized Future<Void> close() {
+    if (closing == null) {
+      stopped = true; // before the open calls are failed, so that none is added unseen after that
+      closing = connections.close().eventually(() -> {
+        List<Future<Void>> inboxesClosed = new ArrayList<>();
+        inboxes.values().forEach(inbox -> inboxesClosed.add(inbox.close()));
+        return Future.join(inboxesClosed);
+      });
+    }
+    return closing;
+  }
+}

@@ -1,0 +1,148 @@
+package io.borough.impl.transport.peer;
+
+import io.borough.impl.transport.frame.BusFrame;
+import io.borough.impl.transport.frame.Carrier;
+import io.borough.impl.transport.frame.FrameSequence;
+import io.borough.impl.transport.frame.FrameWriter;
+import io.vertx.core.Future;
+import java.util.function.LongSupplier;
+
+/**
+ * One lane between this node and a peer: the frame that is being filled, and the numbers of the frames sent and
+ * received.
+ *
+ * <p>Thread: the messenger's, alone.
+ */
+final class PeerLane {
+  private final PeerConnection link;
+  private final int number;
+  private final Carrier.Output output;
+  private final LongSupplier linkIds;
+  private FrameSequence inbound = new FrameSequence();
+  private long linkId;
+  private long nextSeq;
+  private FrameWriter frame;
+  private long unflushedBytes;
+  private int frameAnswerBytes; // of the frame that is being filled
+  private boolean written; // a frame, since the last call of stalledMs
+  private long movedNanos = System.nanoTime();
+  private boolean ended;
+
+  PeerLane(PeerConnection link, int number, Carrier.Output output, LongSupplier linkIds) {
+    this.link = link;
+    this.number = number;
+    this.output = output;
+    this.linkIds = linkIds;
+    this.linkId = linkIds.getAsLong();
+  }
+
+  PeerConnection link() {
+    return link;
+  }
+
+  /** Returns the lane's index at both ends. */
+  int number() {
+    return number;
+  }
+
+  long linkId() {
+    return linkId;
+  }
+
+  /** Returns the number of the frame that is being filled. */
+  long seq() {
+    return nextSeq;
+  }
+
+  FrameSequence inbound() {
+    return inbound;
+  }
+
+  void resume(FrameSequence received) {
+    inbound = received;
+    inbound.forget();
+  }
+
+  /** Returns the frame to write into. {@link #hasFrame} is true from then on until {@link #flush}. */
+  FrameWriter frame() {
+    if (frame == null) {
+      frame = link.newFrame(linkId, nextSeq);
+    }
+    return frame;
+  }
+
+  boolean hasFrame() {
+    return frame != null;
+  }
+
+  /** Sends the frame. The future completes when the carrier has written it to the socket. */
+  Future<Void> flush() {
+    BusFrame next = link.finish(frame);
+    frame = null;
+    nextSeq++;
+    int length = next.length(); // the handler below must not keep the frame: the carrier has a copy
+    int answerBytes = frameAnswerBytes;
+    frameAnswerBytes = 0;
+    unflushedBytes += length;
+    link.account().reserve(length);
+    return output.write(next).onComplete(done -> {
+      written = true;
+      unflushedBytes -= length;
+      link.account().release(length);
+      link.addAnswerBytes(-answerBytes);
+    });
+  }
+
+  /** Drops the frame. Its number is not used again, so that the peer notices the gap. */
+  void drop() {
+    link.addAnswerBytes(-frameAnswerBytes);
+    frameAnswerBytes = 0;
+    frame = null;
+    nextSeq++;
+  }
+
+  /** Counts what the frame has grown by as an answer that was not reserved in the budget before it was made. */
+  void answered(int lengthBefore) {
+    int bytes = frame.length() - lengthBefore + (frameAnswerBytes == 0 ? BusFrame.WRITE_OVERHEAD_BYTES : 0);
+    frameAnswerBytes += bytes;
+    link.addAnswerBytes(bytes);
+  }
+
+  boolean hasUnwrittenFrames() {
+    return unflushedBytes > 0;
+  }
+
+  /** Returns the milliseconds for which frames have waited and none was written. To be called at every sweep. */
+  long stalledMs(long nowNanos) {
+    if (written || !hasUnwrittenFrames()) {
+      written = false;
+      movedNanos = nowNanos;
+    }
+    return (nowNanos - movedNanos) / 1_000_000;
+  }
+
+  /** Ignores a time during which this process was paused. */
+  void forgive(long nanos) {
+    movedNanos += nanos;
+  }
+
+  /** Notes that the peer sends nothing more on this lane; returns whether that is so on all its lanes. */
+  boolean saidBye() {
+    ended = true;
+    return link.lanes().stream().allMatch(lane -> lane.ended);
+  }
+
+  /** Returns the number of bytes that were not written to the socket yet. */
+  long outboxBytes() {
+    return unflushedBytes + (frame == null ? 0 : frame.length());
+  }
+
+  /**
+   * Begins another link, so that the peer notices that frames of the last one are missing. To be called only between
+   * frames.
+   */
+  void restart() {
+    linkId = linkIds.getAsLong();
+    nextSeq = 0;
+  }
+}

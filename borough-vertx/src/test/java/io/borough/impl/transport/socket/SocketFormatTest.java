@@ -1,0 +1,90 @@
+package io.borough.impl.transport.socket;
+
+import static io.borough.testing.Ids.busId;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.borough.impl.message.MessageType;
+import io.borough.impl.transport.frame.Lane;
+import io.borough.impl.wire.WireFormatException;
+import io.borough.impl.wire.WireReader;
+import io.borough.impl.wire.WireWriter;
+import io.borough.testing.UnitTest;
+import io.vertx.core.buffer.Buffer;
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** The bytes on a connection between two nodes: nodes of two versions read them. */
+@UnitTest
+class SocketFormatTest {
+  private static final SocketHello HELLO = new SocketHello("c", busId("i.1"), true, 2, "h:1");
+  private static final String BYTES = "424f524f" + "01" + "00000001" + "63" + "00000003" + "692e31" + "01" + "02"
+      + "00000003" + "683a31";
+
+  @Test
+  void aHelloIsTheseBytes() {
+    WireWriter wire = new WireWriter();
+    HELLO.writeTo(wire);
+    assertThat(HexFormat.of().formatHex(wire.toBytes())).isEqualTo(BYTES);
+    byte[] later = HexFormat.of().parseHex(BYTES + "ffff"); // with a field of a later build
+    assertThat(SocketHello.readFrom(new WireReader(later))).isEqualTo(HELLO);
+  }
+
+  /** The reason reaches the log of both nodes. */
+  @Test
+  void aHelloOfAnotherVersionIsRefusedByName() {
+    byte[] bytes = HexFormat.of().parseHex(BYTES);
+    bytes[4] = 2;
+    assertThatThrownBy(() -> SocketHello.readFrom(new WireReader(bytes))).isInstanceOf(WireFormatException.class)
+        .hasMessageContaining("version 2").hasMessageContaining("this node 1");
+  }
+
+  /** This node would connect to it. */
+  @Test
+  void aHelloWithAnAddressThatIsNoneIsRefused() {
+    for (String address : List.of("h", "h:", ":1", "h:0", "h:65536", "h:-1", "h:+1", "h:99999999999", "a b:1")) {
+      WireWriter wire = new WireWriter();
+      new SocketHello("c", busId("i.1"), true, 2, address).writeTo(wire);
+      assertThatThrownBy(() -> SocketHello.readFrom(new WireReader(wire.toBytes()))).as(address)
+          .isInstanceOf(WireFormatException.class).hasMessageContaining("address");
+    }
+    for (String address : List.of("", "::1:7000", "node-1.example.org:65535")) {
+      WireWriter wire = new WireWriter();
+      new SocketHello("c", busId("i.1"), true, 2, address).writeTo(wire);
+      assertThat(SocketHello.readFrom(new WireReader(wire.toBytes())).address()).isEqualTo(address);
+    }
+  }
+
+  /** A request that overtook its first copy would be carried out before it, and that one again. */
+  @Test
+  void aRequestAndItsRepetitionTakeOneLane() {
+    assertThat(Lane.of(MessageType.REPEATED_REQUEST)).isEqualTo(Lane.of(MessageType.HANDLER_REQUEST))
+        .isEqualTo(Lane.of(MessageType.READ_TURN_REQUEST));
+  }
+
+  /** TCP cuts where it likes. */
+  @Test
+  void packetsAreReadHoweverTheyAreCut() {
+    Buffer all = Buffer.buffer();
+    for (int i = 1; i <= 5; i++) {
+      all.appendInt(i * 3).appendBytes(new byte[i * 3]);
+    }
+    for (int cut = 1; cut <= all.length(); cut++) {
+      List<Integer> lengths = new ArrayList<>();
+      PacketReader reader = new PacketReader(15, packet -> lengths.add(packet.remaining()));
+      for (int from = 0; from < all.length(); from += cut) {
+        reader.received(all.slice(from, Math.min(all.length(), from + cut)));
+      }
+      assertThat(lengths).as("cut after %d bytes", cut).containsExactly(3, 6, 9, 12, 15);
+    }
+  }
+
+  @Test
+  void aPacketThatIsTooLongIsRefusedByItsLength() {
+    PacketReader reader = new PacketReader(15, packet -> { });
+    assertThatThrownBy(() -> reader.received(Buffer.buffer().appendInt(16))).isInstanceOf(WireFormatException.class)
+        .hasMessageContaining("16 bytes");
+  }
+}
