@@ -6,7 +6,7 @@ import io.borough.impl.message.MessageType;
 import io.borough.impl.message.RaftMessages.WriteRequest;
 import io.borough.impl.topology.BusId;
 import io.borough.impl.topology.ShardId;
-import io.borough.impl.transport.frame.BusFrame;
+import io.borough.impl.transport.frame.Frame;
 import io.borough.impl.transport.frame.FrameReader;
 import io.borough.impl.transport.frame.FrameSequence;
 import io.borough.impl.transport.frame.FrameWriter;
@@ -37,7 +37,7 @@ public class FrameBenchmark extends MicroBenchmark {
   private static final ShardId SHARD = ShardId.of(1);
   private static final UUID CLUSTER = new UUID(1, 2);
 
-  private final BusFrame.Codec codec = new BusFrame.Codec();
+  private final Frame.Codec codec = new Frame.Codec();
   private final String busId = Samples.session(Samples.random()) + ".0123456789abcdef";
   private final List<WriteRequest> requests = requests(Samples.random());
   private final Buffer encoded = encode();

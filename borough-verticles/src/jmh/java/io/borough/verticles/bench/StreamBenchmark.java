@@ -1,6 +1,6 @@
 package io.borough.verticles.bench;
 
-import io.borough.impl.stream.BusStreams;
+import io.borough.impl.stream.MessageStreams;
 import io.borough.impl.stream.OutboundStream;
 import io.borough.options.StreamOptions;
 import io.borough.verticles.bench.micro.MicroBenchmark;
@@ -36,8 +36,8 @@ public class StreamBenchmark extends MicroBenchmark {
 
   private TwoNodes nodes;
   private TwoNodes.Node reader;
-  private BusStreams outbound;
-  private BusStreams inbound;
+  private MessageStreams outbound;
+  private MessageStreams inbound;
   private Context writing;
   private Context reading;
 
@@ -51,8 +51,8 @@ public class StreamBenchmark extends MicroBenchmark {
     reading = reader.context();
   }
 
-  private static BusStreams streams(TwoNodes.Node node) {
-    return TwoNodes.await(BusStreams.open(node.vertx(), node.messenger(), new StreamOptions()));
+  private static MessageStreams streams(TwoNodes.Node node) {
+    return TwoNodes.await(MessageStreams.open(node.vertx(), node.messenger(), new StreamOptions()));
   }
 
   @TearDown

@@ -1,7 +1,7 @@
 package io.borough.verticles.bus;
 
 import io.borough.impl.transport.bus.BusCarrier;
-import io.borough.impl.transport.frame.BusFrame;
+import io.borough.impl.transport.frame.Frame;
 import io.borough.impl.transport.frame.UnfinishedFrames;
 import io.borough.verticles.access.MessageRefusals;
 import io.netty.buffer.ByteBuf;
@@ -27,7 +27,7 @@ import javax.net.ssl.SSLPeerUnverifiedException;
  */
 final class BusMessageGuard extends ByteToMessageDecoder {
   /** Borough's largest frame plus 64 KiB for a message's address and headers. */
-  static final int MAX_MESSAGE_BYTES = BusFrame.MAX_BYTES + (64 << 10);
+  static final int MAX_MESSAGE_BYTES = Frame.MAX_BYTES + (64 << 10);
 
   private final PeerCertificate certificate;
   private final MessageRefusals refusals;

@@ -12,7 +12,7 @@ import io.borough.impl.message.MessageSamples;
 import io.borough.impl.message.MessageType;
 import io.borough.impl.message.Service;
 import io.borough.impl.transport.OneHandler;
-import io.borough.impl.transport.peer.BusMessenger;
+import io.borough.impl.transport.peer.FrameMessenger;
 import io.borough.options.BoroughOptions;
 import io.borough.options.Role;
 import io.borough.options.SecurityOptions;
@@ -44,8 +44,8 @@ class BusClientsTest {
   private static OwnVertx ofNode;
   private static OwnVertx ofClient;
   private static Vertx nodeVertx;
-  private static BusMessenger node;
-  private static BusMessenger client;
+  private static FrameMessenger node;
+  private static FrameMessenger client;
 
   @BeforeAll
   static void open() throws IOException {
@@ -54,8 +54,8 @@ class BusClientsTest {
     nodeVertx = await(ofNode.open());
     ofClient = new OwnVertx(options(authority.issue("c", "borough://clients/client/c")));
     Vertx clientVertx = await(ofClient.open(0, 0, List.of("127.0.0.1:" + ofNode.port())));
-    node = await(BusMessenger.open(nodeVertx, CLUSTER, "c1", new StreamOptions()));
-    client = await(BusMessenger.open(clientVertx, CLUSTER, "c1", new StreamOptions()));
+    node = await(FrameMessenger.open(nodeVertx, CLUSTER, "c1", new StreamOptions()));
+    client = await(FrameMessenger.open(clientVertx, CLUSTER, "c1", new StreamOptions()));
   }
 
   private static BoroughOptions options(SecurityOptions security) {

@@ -14,7 +14,7 @@ import io.borough.impl.message.Service;
 import io.borough.impl.topology.BusId;
 import io.borough.impl.topology.NodeId;
 import io.borough.impl.topology.RingNode;
-import io.borough.impl.transport.peer.BusMessenger;
+import io.borough.impl.transport.peer.FrameMessenger;
 import io.borough.info.NodeState;
 import io.borough.options.BoroughOptions;
 import io.borough.testing.LongTest;
@@ -59,7 +59,7 @@ class NodeFuzzTest {
     try {
       await(node.start());
       String clusterId = await(node.ring()).clusterId();
-      BusMessenger peer = await(BusMessenger.open(vertx, options.getClusterName(), clusterId, options.getStream()));
+      FrameMessenger peer = await(FrameMessenger.open(vertx, options.getClusterName(), clusterId, options.getStream()));
       Membership members = await(Membership.open(vertx, peer));
       members.setSelf(new NodeAnnouncement(peer.busId(), false,
           new RingNode(new NodeId("peer"), "", "h", 0, 0, 0, -1, "", 1, NodeState.UP), clusterId, List.of(), true));

@@ -19,7 +19,7 @@ import io.borough.impl.message.MembershipMessages.LeaderHint;
 import io.borough.impl.message.StorageMessages.ScanClose;
 import io.borough.impl.message.StorageMessages.ScanPage;
 import io.borough.impl.message.StreamMessages.StreamReset;
-import io.borough.impl.stream.BusStreams;
+import io.borough.impl.stream.MessageStreams;
 import io.borough.impl.stream.StreamTransport;
 import io.borough.impl.topology.BusId;
 import io.borough.impl.topology.FeatureLevel;
@@ -29,7 +29,7 @@ import io.borough.impl.transport.Messenger;
 import io.borough.impl.transport.RefusalLog;
 import io.borough.impl.transport.bus.BusCarrier;
 import io.borough.impl.transport.frame.Carrier;
-import io.borough.impl.transport.peer.BusMessenger;
+import io.borough.impl.transport.peer.FrameMessenger;
 import io.borough.impl.wire.WireMessage;
 import io.borough.info.NodeState;
 import io.borough.info.RingInfo;
@@ -60,8 +60,8 @@ public final class ClientRuntime {
   private volatile boolean stopped;
 
   /** The parts that exist from {@link #open} to {@link #close}. */
-  private record OpenState(Vertx vertx, BusMessenger messenger, Membership membership, RoutingTable routes,
-      BusStreams streams, RequestRouter router, RequestClient requests, ClientSessions writes,
+  private record OpenState(Vertx vertx, FrameMessenger messenger, Membership membership, RoutingTable routes,
+      MessageStreams streams, RequestRouter router, RequestClient requests, ClientSessions writes,
       ByteBudget.Account turnWrites) {}
 
   public ClientRuntime(BoroughOptions options) {
@@ -85,10 +85,10 @@ public final class ClientRuntime {
    * @param clusterId the id of the cluster that the node belongs to, or empty while it has none
    */
   public Future<Void> open(Vertx vertx, Carrier carrier, String clusterId) {
-    return BusMessenger.open(vertx, carrier, clusterId, options.getStream())
+    return FrameMessenger.open(vertx, carrier, clusterId, options.getStream())
         .compose(messenger -> RoutingTable.open(vertx, messenger)
             .compose(routes -> Membership.open(vertx, messenger)
-                .compose(membership -> BusStreams.open(vertx, messenger, options.getStream())
+                .compose(membership -> MessageStreams.open(vertx, messenger, options.getStream())
                     .onSuccess(streams -> begin(vertx, messenger, membership, routes, streams))
                     .recover(failure -> membership.close().transform(closed -> Future.failedFuture(failure)))))
             .<Void>mapEmpty()
@@ -104,7 +104,7 @@ public final class ClientRuntime {
   }
 
   private void begin(
-      Vertx vertx, BusMessenger messenger, Membership membership, RoutingTable routes, BusStreams streams) {
+      Vertx vertx, FrameMessenger messenger, Membership membership, RoutingTable routes, MessageStreams streams) {
     messenger.onLateReply((from, reply) -> releaseLate(messenger, from, reply));
     RequestRouter router = new RequestRouter(vertx, messenger, membership, routes,
         options.getStream().getMaxPendingCalls());
@@ -116,7 +116,7 @@ public final class ClientRuntime {
   }
 
   /** Releases what a late reply still holds on its sender: an open scan, or unread streams. */
-  private static void releaseLate(BusMessenger messenger, BusId from, WireMessage reply) {
+  private static void releaseLate(FrameMessenger messenger, BusId from, WireMessage reply) {
     if (reply instanceof ScanPage page) {
       messenger.send(from, new ScanClose(page.scanId()));
     } else if (reply instanceof HandlerReply late) {

@@ -10,7 +10,7 @@ import io.borough.impl.transport.ClusterIdentity;
 import io.borough.impl.transport.Inbound;
 import io.borough.impl.transport.MessageDispatcher;
 import io.borough.impl.transport.frame.Announcements;
-import io.borough.impl.transport.peer.BusMessenger;
+import io.borough.impl.transport.peer.FrameMessenger;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
 import io.vertx.core.Promise;
@@ -37,7 +37,7 @@ public final class Membership implements LiveNodes {
   private static final long CHECK_MS = 2_000; // of the nodes of other clusters
 
   private final VertxInternal vertx;
-  private final BusMessenger messenger;
+  private final FrameMessenger messenger;
   private final ContextInternal context;
   private final Announcements announcements;
   private final ForeignNodes foreign;
@@ -56,7 +56,7 @@ public final class Membership implements LiveNodes {
   private boolean introduced;
   private boolean closed;
 
-  private Membership(VertxInternal vertx, BusMessenger messenger) {
+  private Membership(VertxInternal vertx, FrameMessenger messenger) {
     this.vertx = vertx;
     this.messenger = messenger;
     this.context = (ContextInternal) messenger.context();
@@ -67,7 +67,7 @@ public final class Membership implements LiveNodes {
   }
 
   /** Opens the membership. It receives announcements at once and sends none before {@link #setSelf}. */
-  public static Future<Membership> open(Vertx vertx, BusMessenger messenger) {
+  public static Future<Membership> open(Vertx vertx, FrameMessenger messenger) {
     Membership membership = new Membership((VertxInternal) vertx, messenger);
     Promise<Void> opened = CallerContext.promise(vertx);
     membership.context.runOnContext(start -> membership.start().onComplete(opened));

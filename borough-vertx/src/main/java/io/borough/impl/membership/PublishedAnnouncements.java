@@ -2,17 +2,17 @@ package io.borough.impl.membership;
 
 import io.borough.impl.message.MembershipMessages.NodeAnnouncement;
 import io.borough.impl.transport.frame.PeerIdentity;
-import io.borough.impl.transport.peer.BusMessenger;
+import io.borough.impl.transport.peer.FrameMessenger;
 import io.borough.impl.wire.WireFormatException;
 import io.borough.impl.wire.WireReader;
 import java.util.function.Consumer;
 
 /** Reads the announcements that nodes publish as bytes. Thread: the messenger's event loop. */
 final class PublishedAnnouncements {
-  private final BusMessenger messenger;
+  private final FrameMessenger messenger;
   private final Consumer<NodeAnnouncement> receiver;
 
-  PublishedAnnouncements(BusMessenger messenger, Consumer<NodeAnnouncement> receiver) {
+  PublishedAnnouncements(FrameMessenger messenger, Consumer<NodeAnnouncement> receiver) {
     this.messenger = messenger;
     this.receiver = receiver;
   }

@@ -2,13 +2,13 @@ package io.borough.impl.memory;
 
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
-import io.borough.impl.transport.peer.BusMessenger;
+import io.borough.impl.transport.peer.FrameMessenger;
 import io.borough.impl.wire.WireMessage;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * Bounds the bytes that a node holds in memory for others: requests, replies, frames, pages of scans, unread streams
- * and HTTP bodies. A node has one budget, its {@link BusMessenger#budget}.
+ * and HTTP bodies. A node has one budget, its {@link FrameMessenger#budget}.
  *
  * <p>Whoever keeps bytes for longer than a task has an {@link Account}: each other node, the gateway, the streams, the
  * calls of this node. It reserves the bytes before it keeps them, and releases the same number once, however the

@@ -7,6 +7,6 @@
  * and is never resumed after an error.
  *
  * <p>Threads: each end of a stream runs on the context on which it was made, and its methods may be called on any.
- * {@link io.borough.impl.stream.BusStreams} passes arriving messages to the streams. Start there.
+ * {@link io.borough.impl.stream.MessageStreams} passes arriving messages to the streams. Start there.
  */
 package io.borough.impl.stream;

@@ -16,7 +16,7 @@ import io.borough.impl.transport.FrameLoss;
 import io.borough.impl.transport.Inbound;
 import io.borough.impl.transport.OneHandler;
 import io.borough.impl.transport.VertxCluster;
-import io.borough.impl.transport.peer.BusMessenger;
+import io.borough.impl.transport.peer.FrameMessenger;
 import io.borough.info.NodeState;
 import io.borough.options.StreamOptions;
 import io.borough.testing.NodeTest;
@@ -46,7 +46,7 @@ class MembershipTest {
   private final List<Node> nodes = new ArrayList<>();
 
   /** One node's part of it. */
-  private record Node(Vertx vertx, BusMessenger messenger, Membership directory) {
+  private record Node(Vertx vertx, FrameMessenger messenger, Membership directory) {
     NodeAnnouncement hello(String nodeId) {
       return hello(nodeId, 3);
     }
@@ -69,7 +69,7 @@ class MembershipTest {
   }
 
   private Node node(Vertx vertx) {
-    BusMessenger messenger = await(BusMessenger.open(vertx, "test", "c1",
+    FrameMessenger messenger = await(FrameMessenger.open(vertx, "test", "c1",
         new StreamOptions().setPingMs(100).setIdleTimeoutMs(1_000)));
     Node node = new Node(vertx, messenger, await(Membership.open(vertx, messenger)));
     nodes.add(node);

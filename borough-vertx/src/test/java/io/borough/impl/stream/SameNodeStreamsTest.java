@@ -4,7 +4,7 @@ import static io.borough.testing.Futures.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.borough.error.ErrorCode;
-import io.borough.impl.transport.peer.BusMessenger;
+import io.borough.impl.transport.peer.FrameMessenger;
 import io.borough.testing.UnitTest;
 import io.vertx.core.Vertx;
 import io.vertx.junit5.VertxExtension;
@@ -16,13 +16,13 @@ import org.junit.jupiter.api.extension.ExtendWith;
 @UnitTest
 @ExtendWith(VertxExtension.class)
 class SameNodeStreamsTest extends StreamTransportContract {
-  private BusStreams streams;
+  private MessageStreams streams;
   private End node;
 
   @BeforeEach
   void open(Vertx vertx) {
-    BusMessenger messenger = await(BusMessenger.open(vertx, "test", "c1", options()));
-    streams = await(BusStreams.open(vertx, messenger, options()));
+    FrameMessenger messenger = await(FrameMessenger.open(vertx, "test", "c1", options()));
+    streams = await(MessageStreams.open(vertx, messenger, options()));
     node = new End(vertx, streams, messenger.busId());
   }
 

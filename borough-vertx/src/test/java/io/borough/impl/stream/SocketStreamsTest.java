@@ -4,7 +4,7 @@ import static io.borough.testing.Futures.await;
 import static org.awaitility.Awaitility.await;
 
 import io.borough.impl.transport.SocketNetwork;
-import io.borough.impl.transport.peer.BusMessenger;
+import io.borough.impl.transport.peer.FrameMessenger;
 import io.borough.testing.LongTest;
 import io.borough.testing.NodeTest;
 import io.vertx.core.Vertx;
@@ -17,8 +17,8 @@ import org.junit.jupiter.api.BeforeEach;
 @LongTest
 class SocketStreamsTest extends StreamTransportContract {
   private final SocketNetwork network = new SocketNetwork();
-  private BusMessenger a;
-  private BusMessenger b;
+  private FrameMessenger a;
+  private FrameMessenger b;
   private End writer;
   private End reader;
 
@@ -31,8 +31,8 @@ class SocketStreamsTest extends StreamTransportContract {
     reader = end(network.vertx(1), b);
   }
 
-  private BusMessenger messenger(Vertx vertx) {
-    return await(BusMessenger.open(vertx, network.carrier((VertxInternal) vertx), "c1", options()));
+  private FrameMessenger messenger(Vertx vertx) {
+    return await(FrameMessenger.open(vertx, network.carrier((VertxInternal) vertx), "c1", options()));
   }
 
   @AfterEach

@@ -8,7 +8,7 @@ import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.error.HandlerException;
 import io.borough.impl.topology.BusId;
-import io.borough.impl.transport.peer.BusMessenger;
+import io.borough.impl.transport.peer.FrameMessenger;
 import io.borough.options.StreamOptions;
 import io.borough.testing.Futures;
 import io.borough.testing.TestSource;
@@ -45,8 +45,8 @@ abstract class StreamTransportContract {
   /** One end. */
   record End(Vertx vertx, StreamTransport transport, BusId busId) {}
 
-  static End end(Vertx vertx, BusMessenger messenger) {
-    return new End(vertx, await(BusStreams.open(vertx, messenger, options())), messenger.busId());
+  static End end(Vertx vertx, FrameMessenger messenger) {
+    return new End(vertx, await(MessageStreams.open(vertx, messenger, options())), messenger.busId());
   }
 
   static StreamOptions options() {

@@ -8,7 +8,7 @@ import static org.awaitility.Awaitility.await;
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.impl.topology.BusId;
-import io.borough.impl.transport.peer.BusMessenger;
+import io.borough.impl.transport.peer.FrameMessenger;
 import io.borough.options.StreamOptions;
 import io.borough.testing.TestSource;
 import io.borough.testing.UnitTest;
@@ -30,7 +30,7 @@ class UnreadStreamsTest {
   private static final long TEN_MINUTES = TimeUnit.MINUTES.toNanos(10);
 
   private Vertx vertx;
-  private BusStreams streams;
+  private MessageStreams streams;
   private BusId busId;
 
   @BeforeEach
@@ -39,8 +39,8 @@ class UnreadStreamsTest {
   }
 
   private void open(StreamOptions options) {
-    BusMessenger messenger = await(BusMessenger.open(vertx, "test", "c1", options));
-    streams = await(BusStreams.open(vertx, messenger, options));
+    FrameMessenger messenger = await(FrameMessenger.open(vertx, "test", "c1", options));
+    streams = await(MessageStreams.open(vertx, messenger, options));
     busId = messenger.busId();
   }
 
@@ -52,8 +52,8 @@ class UnreadStreamsTest {
     return StreamTransportContract.on(TestSource.context(vertx), () -> streams.send(busId, source));
   }
 
-  private BusInboundStream receive(OutboundStream stream) {
-    return (BusInboundStream) StreamTransportContract.on(
+  private MessageInboundStream receive(OutboundStream stream) {
+    return (MessageInboundStream) StreamTransportContract.on(
         TestSource.context(vertx), () -> streams.receive(busId, stream.streamId()));
   }
 
@@ -92,7 +92,7 @@ class UnreadStreamsTest {
   @Test
   void whatIsLeftOfABrokenStreamIsGivenUpToo() {
     open(new StreamOptions().setUnreadTimeoutMs(FOR_MS));
-    BusInboundStream left = receive(
+    MessageInboundStream left = receive(
         send(new TestSource(TestSource.context(vertx), 7, 10_000, 1_000, new IllegalStateException("disk on fire"))));
     await().until(() -> streams.stats().receivedBytes() == 10_000 && streams.stats().receiving() == 0);
     await().until(() -> streams.stats().unreadBytes() == 0);
@@ -105,7 +105,7 @@ class UnreadStreamsTest {
   @Test
   void aBrokenStreamCanBeGivenUp() {
     open(new StreamOptions());
-    BusInboundStream left = receive(
+    MessageInboundStream left = receive(
         send(new TestSource(TestSource.context(vertx), 7, 10_000, 1_000, new IllegalStateException("disk on fire"))));
     await().until(() -> streams.stats().receivedBytes() == 10_000 && streams.stats().receiving() == 0);
     assertThat(streams.stats().unreadBytes()).isEqualTo(10_000);
@@ -136,7 +136,7 @@ class UnreadStreamsTest {
   @Test
   void aReaderThatAsksNowAndThenIsNeverGivenUp() {
     open(new StreamOptions());
-    BusInboundStream slow = receive(send(source()));
+    MessageInboundStream slow = receive(send(source()));
     assertThat(slow.isUnread(System.nanoTime() + TEN_MINUTES, TEN_MINUTES)).isTrue();
     AtomicInteger read = new AtomicInteger();
     slow.pause();
@@ -162,10 +162,10 @@ class UnreadStreamsTest {
     open(new StreamOptions());
     Context middle = TestSource.context(vertx);
     OutboundStream there = send(source());
-    BusInboundStream passed = (BusInboundStream) StreamTransportContract.on(
+    MessageInboundStream passed = (MessageInboundStream) StreamTransportContract.on(
         middle, () -> streams.receive(busId, there.streamId()));
     OutboundStream back = StreamTransportContract.on(middle, () -> streams.send(busId, passed));
-    BusInboundStream last = receive(back);
+    MessageInboundStream last = receive(back);
     assertThat(passed.isUnread(System.nanoTime() + TEN_MINUTES, TEN_MINUTES)).isFalse();
     assertThat(last.isUnread(System.nanoTime() + TEN_MINUTES, TEN_MINUTES)).isTrue();
     last.abandon(ErrorCode.STREAM_RESET.failure("enough"));
@@ -178,7 +178,7 @@ class UnreadStreamsTest {
   void aStreamThatIsNoLongerPassedOnCountsAgain() {
     open(new StreamOptions());
     Context middle = TestSource.context(vertx);
-    BusInboundStream passed = receive(send(source()));
+    MessageInboundStream passed = receive(send(source()));
     OutboundStream back = StreamTransportContract.on(middle, () -> streams.send(busId, passed));
     StreamTransportContract.on(middle, back::withdraw);
     assertThat(passed.isUnread(System.nanoTime() + TEN_MINUTES, TEN_MINUTES)).isTrue();

@@ -13,7 +13,7 @@ import io.borough.impl.transport.frame.Announcements;
 import io.borough.impl.transport.frame.Carrier;
 import io.borough.impl.transport.frame.FrameWriter;
 import io.borough.impl.transport.frame.PeerIdentity;
-import io.borough.impl.transport.peer.BusMessenger;
+import io.borough.impl.transport.peer.FrameMessenger;
 import io.borough.impl.transport.socket.RawPeer;
 import io.borough.impl.transport.socket.SocketCarrier;
 import io.borough.impl.transport.socket.SocketConfig;
@@ -42,13 +42,13 @@ class ManyClientsTest {
   private final SocketNetwork network = new SocketNetwork();
   private final List<RawPeer> peers = new ArrayList<>();
   private final List<String> audited = new CopyOnWriteArrayList<>();
-  private BusMessenger node;
+  private FrameMessenger node;
 
   @BeforeEach
   void start() {
     Vertx vertx = network.start();
     SocketConfig config = new SocketConfig("test", true, "127.0.0.1", 0, List::of, null);
-    node = await(BusMessenger.open(vertx, new SocketCarrier((VertxInternal) vertx, config, HEAP_OF_FOUR_CLIENTS), "c1",
+    node = await(FrameMessenger.open(vertx, new SocketCarrier((VertxInternal) vertx, config, HEAP_OF_FOUR_CLIENTS), "c1",
         new StreamOptions()));
     node.refusals().onRefusal((sender, why) -> audited.add(why));
   }
@@ -97,7 +97,7 @@ class ManyClientsTest {
   void framesOfManyClientsLeaveRoomForThoseOfANode() {
     Vertx vertx = network.vertx(0);
     List<Carrier.Receiver> receivers = new ArrayList<>();
-    BusMessenger messenger = await(BusMessenger.open(vertx, new Tapped(network.carrier((VertxInternal) vertx),
+    FrameMessenger messenger = await(FrameMessenger.open(vertx, new Tapped(network.carrier((VertxInternal) vertx),
         receivers), "c1", new StreamOptions()));
     messenger.refusals().onRefusal((sender, why) -> audited.add(why));
     List<BusId> served = new CopyOnWriteArrayList<>();

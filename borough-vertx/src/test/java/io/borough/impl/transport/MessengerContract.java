@@ -20,7 +20,7 @@ import io.borough.impl.topology.BusId;
 import io.borough.impl.topology.NodeId;
 import io.borough.impl.topology.ShardId;
 import io.borough.impl.transport.frame.Carrier;
-import io.borough.impl.transport.peer.BusMessenger;
+import io.borough.impl.transport.peer.FrameMessenger;
 import io.borough.impl.wire.WireMessage;
 import io.borough.options.StreamOptions;
 import io.borough.testing.Futures;
@@ -47,11 +47,11 @@ abstract class MessengerContract {
   private static final long LONG_MS = 60_000;
   private static final PropertyRequest ASK = new PropertyRequest(SHARD, "what");
 
-  private final Map<BusMessenger, LossyCarrier> carriers = new HashMap<>();
+  private final Map<FrameMessenger, LossyCarrier> carriers = new HashMap<>();
   private Vertx vertxA;
   private Vertx vertxB;
-  private BusMessenger a;
-  private BusMessenger b;
+  private FrameMessenger a;
+  private FrameMessenger b;
 
   /** Starts one more Vert.x that reaches the others. */
   abstract Vertx start();
@@ -74,19 +74,19 @@ abstract class MessengerContract {
     meet(a, b);
   }
 
-  private BusMessenger open(Vertx vertx, StreamOptions options) {
+  private FrameMessenger open(Vertx vertx, StreamOptions options) {
     LossyCarrier carrier = new LossyCarrier(carrier(vertx));
-    BusMessenger messenger = await(BusMessenger.open(vertx, carrier, "c1", options));
+    FrameMessenger messenger = await(FrameMessenger.open(vertx, carrier, "c1", options));
     carriers.put(messenger, carrier);
     return messenger;
   }
 
-  private static void meet(BusMessenger one, BusMessenger other) {
+  private static void meet(FrameMessenger one, FrameMessenger other) {
     await().until(() -> one.nodes().contains(other.busId().instance())
         && other.nodes().contains(one.busId().instance()));
   }
 
-  private LossyCarrier lose(BusMessenger messenger) {
+  private LossyCarrier lose(FrameMessenger messenger) {
     return carriers.get(messenger).lose();
   }
 
@@ -217,7 +217,7 @@ abstract class MessengerContract {
   /** Without a bound a node that answers nothing would fill the memory of those that ask. */
   @Test
   void moreCallsThanMayBePendingAreRefused() {
-    BusMessenger small = open(vertxA, options().setMaxPendingCalls(3));
+    FrameMessenger small = open(vertxA, options().setMaxPendingCalls(3));
     meet(small, b);
     serve(vertxB, b, Service.STORAGE, inbound -> { });
     for (int i = 0; i < 3; i++) {
@@ -230,7 +230,7 @@ abstract class MessengerContract {
   /** What the socket does not take must not gather without bound. */
   @Test
   void bytesThatDoNotLeaveAreBounded() {
-    BusMessenger small = open(vertxA, options().setMaxOutboxBytes(65_536));
+    FrameMessenger small = open(vertxA, options().setMaxOutboxBytes(65_536));
     meet(small, b);
     serve(vertxB, b, Service.STORAGE, inbound -> inbound.reply(new Ack()));
     LossyCarrier stuck = lose(small);
@@ -268,7 +268,7 @@ abstract class MessengerContract {
   @Test
   void callsToAVertxThatLeavesFailSoon() {
     Vertx vertxC = start();
-    BusMessenger c = open(vertxC, options());
+    FrameMessenger c = open(vertxC, options());
     meet(a, c);
     List<BusId> gone = gone(vertxA, a);
     serve(vertxC, c, Service.STORAGE, inbound -> vertxC.close());
@@ -350,8 +350,8 @@ abstract class MessengerContract {
   @Test
   void nodesOnOneVertxReachEachOther() {
     for (Vertx vertx : List.of(Vertx.vertx(), vertxA)) {
-      BusMessenger one = open(vertx, options());
-      BusMessenger other = open(vertx, options());
+      FrameMessenger one = open(vertx, options());
+      FrameMessenger other = open(vertx, options());
       meet(one, other);
       serve(vertx, other, Service.STORAGE, inbound -> inbound.reply(new Ack()));
       assertThat(ask(one, other, ASK)).isEqualTo(new Ack());
@@ -364,16 +364,16 @@ abstract class MessengerContract {
     }
   }
 
-  private static void serve(Vertx vertx, BusMessenger messenger, Service service, Handler<Inbound<?>> handler) {
+  private static void serve(Vertx vertx, FrameMessenger messenger, Service service, Handler<Inbound<?>> handler) {
     await(onContext(vertx, () -> messenger.handle(OneHandler.of(service, handler))));
   }
 
-  private static WireMessage ask(BusMessenger from, BusMessenger to, WireMessage message) {
+  private static WireMessage ask(FrameMessenger from, FrameMessenger to, WireMessage message) {
     return await(from.request(to.busId(), message, LONG_MS));
   }
 
   /** Asks a node that was closed: its goodbye may still be on its way, and whoever asks meanwhile cannot know. */
-  private static void awaitUnreachable(BusMessenger from, BusId closed) {
+  private static void awaitUnreachable(FrameMessenger from, BusId closed) {
     await().until(() -> failure(from.request(closed, ASK, LONG_MS)).code() == ErrorCode.NODE_UNREACHABLE);
   }
 
@@ -381,7 +381,7 @@ abstract class MessengerContract {
     return Future.future(promise -> vertx.getOrCreateContext().runOnContext(go -> action.get().onComplete(promise)));
   }
 
-  private static List<BusId> gone(Vertx vertx, BusMessenger messenger) {
+  private static List<BusId> gone(Vertx vertx, FrameMessenger messenger) {
     List<BusId> peers = new CopyOnWriteArrayList<>();
     await(onContext(vertx, () -> {
       messenger.onPeerLost(peers::add);
@@ -390,7 +390,7 @@ abstract class MessengerContract {
     return peers;
   }
 
-  private static List<BusId> broken(Vertx vertx, BusMessenger messenger) {
+  private static List<BusId> broken(Vertx vertx, FrameMessenger messenger) {
     List<BusId> peers = new CopyOnWriteArrayList<>();
     await(onContext(vertx, () -> {
       messenger.onLinkBroken(peers::add);
@@ -400,7 +400,7 @@ abstract class MessengerContract {
   }
 
   /** Waits until everything asked of a messenger before has been put into frames. */
-  private static void ticked(BusMessenger messenger) {
+  private static void ticked(FrameMessenger messenger) {
     for (int i = 0; i < 2; i++) {
       await(Future.<Void>future(promise -> messenger.context().runOnContext(tick -> promise.complete())));
     }
@@ -412,10 +412,10 @@ abstract class MessengerContract {
 
   /** Serves the store's part in a verticle. */
   private static final class Part extends VerticleBase {
-    private final BusMessenger messenger;
+    private final FrameMessenger messenger;
     private final Handler<Inbound<?>> handler;
 
-    Part(BusMessenger messenger, Handler<Inbound<?>> handler) {
+    Part(FrameMessenger messenger, Handler<Inbound<?>> handler) {
       this.messenger = messenger;
       this.handler = handler;
     }

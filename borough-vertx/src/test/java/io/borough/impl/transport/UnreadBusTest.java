@@ -25,9 +25,9 @@ import io.borough.impl.topology.BusId;
 import io.borough.impl.topology.RingNode;
 import io.borough.impl.topology.ShardId;
 import io.borough.impl.transport.bus.BusCarrier;
-import io.borough.impl.transport.frame.BusFrame;
+import io.borough.impl.transport.frame.Frame;
 import io.borough.impl.transport.frame.FrameWriter;
-import io.borough.impl.transport.peer.BusMessenger;
+import io.borough.impl.transport.peer.FrameMessenger;
 import io.borough.impl.wire.WireMessage;
 import io.borough.info.NodeState;
 import io.borough.options.StreamOptions;
@@ -77,13 +77,13 @@ class UnreadBusTest {
 
   private final String name = "unread" + NAMES.incrementAndGet();
   private final ByteBudget budget = new ByteBudget(16 * MIB);
-  private final List<BusMessenger> messengers = new ArrayList<>();
+  private final List<FrameMessenger> messengers = new ArrayList<>();
   private final List<Membership> memberships = new ArrayList<>();
   private final AtomicInteger marks = new AtomicInteger();
-  private BusMessenger node;
+  private FrameMessenger node;
   private Membership members;
-  private BusMessenger healthy; // a client in another process than the one that does not read
-  private BusMessenger paused; // a client in the process that does not read
+  private FrameMessenger healthy; // a client in another process than the one that does not read
+  private FrameMessenger paused; // a client in the process that does not read
   private long lastLinkId;
 
   @BeforeAll
@@ -124,20 +124,20 @@ class UnreadBusTest {
     messengers.forEach(messenger -> await(messenger.close()));
   }
 
-  private BusMessenger messenger(Vertx vertx, ByteBudget bytes) {
-    messengers.add(await(BusMessenger.open(vertx, new BusCarrier((VertxInternal) vertx, name), "c1", PATIENT, bytes)));
+  private FrameMessenger messenger(Vertx vertx, ByteBudget bytes) {
+    messengers.add(await(FrameMessenger.open(vertx, new BusCarrier((VertxInternal) vertx, name), "c1", PATIENT, bytes)));
     return messengers.get(messengers.size() - 1);
   }
 
-  private Membership announce(Vertx vertx, BusMessenger dataNode) {
+  private Membership announce(Vertx vertx, FrameMessenger dataNode) {
     Membership membership = await(Membership.open(vertx, dataNode));
     memberships.add(membership);
     membership.setSelf(announcement(dataNode.busId(), true, "c1"));
     return membership;
   }
 
-  private BusMessenger dataNode(Vertx vertx) {
-    BusMessenger other = messenger(vertx, ByteBudget.ofHeap());
+  private FrameMessenger dataNode(Vertx vertx) {
+    FrameMessenger other = messenger(vertx, ByteBudget.ofHeap());
     announce(vertx, other);
     until(() -> members.byBusId(other.busId()) != null);
     return other;
@@ -148,7 +148,7 @@ class UnreadBusTest {
     return new NodeAnnouncement(id, data, place, clusterId, List.of(), true);
   }
 
-  private Future<WireMessage> ask(BusMessenger from, WireMessage message) {
+  private Future<WireMessage> ask(FrameMessenger from, WireMessage message) {
     return from.request(node.busId(), message, TIMEOUT_MS);
   }
 
@@ -170,7 +170,7 @@ class UnreadBusTest {
     FrameWriter frame = new FrameWriter(from, ++lastLinkId, 0);
     contents.accept(frame);
     deaf.eventBus().send(((BusCarrier) node.carrier()).addressOf(node.busId()),
-        frame.toFrame(ClusterIdentity.keyOf("c1")), new DeliveryOptions().setCodecName(BusFrame.Codec.NAME));
+        frame.toFrame(ClusterIdentity.keyOf("c1")), new DeliveryOptions().setCodecName(Frame.Codec.NAME));
   }
 
   /** Waits until the node has read and answered all that the process has sent. */
@@ -199,7 +199,7 @@ class UnreadBusTest {
 
   @Test
   void theIdsOfAProcessShareOneBoundAndLeaveRoomForNodesAndOtherClients() {
-    BusMessenger other = dataNode(here);
+    FrameMessenger other = dataNode(here);
     flood(round -> listen(deafId(round)), id -> { });
     await(ask(other, LARGE));
     await(ask(healthy, LARGE));
@@ -255,7 +255,7 @@ class UnreadBusTest {
   void clientsHearOfTheirLossWhenTheyReadAgain() {
     List<BusId> broken = new CopyOnWriteArrayList<>();
     paused.onLinkBroken(broken::add);
-    BusMessenger late = messenger(deaf, ByteBudget.ofHeap());
+    FrameMessenger late = messenger(deaf, ByteBudget.ofHeap());
     for (int i = 0; i < 24; i++) {
       node.send(paused.busId(), CHUNK);
       settle();
@@ -279,7 +279,7 @@ class UnreadBusTest {
   /** It is sent more than all clients may leave unread, also after it was given up and is no member. */
   @Test
   void aDataNodeThatPausesLosesNothing() {
-    BusMessenger other = dataNode(deaf);
+    FrameMessenger other = dataNode(deaf);
     AtomicInteger received = new AtomicInteger();
     await(other.handle(OneHandler.of(Service.STREAM, inbound -> received.incrementAndGet())));
     await(memberships.remove(1).close());

@@ -16,7 +16,7 @@ import io.borough.impl.topology.ShardId;
 import io.borough.impl.transport.frame.Announcements;
 import io.borough.impl.transport.frame.FrameWriter;
 import io.borough.impl.transport.frame.Lane;
-import io.borough.impl.transport.peer.BusMessenger;
+import io.borough.impl.transport.peer.FrameMessenger;
 import io.borough.impl.transport.socket.RawPeer;
 import io.borough.options.StreamOptions;
 import io.borough.testing.UnitTest;
@@ -46,7 +46,7 @@ class UnreadSocketsTest {
   private final ByteBudget budget = new ByteBudget(16 * MIB);
   private final List<BusId> gone = new CopyOnWriteArrayList<>();
   private final AtomicInteger served = new AtomicInteger();
-  private BusMessenger node;
+  private FrameMessenger node;
 
   @AfterEach
   void stop() {
@@ -56,7 +56,7 @@ class UnreadSocketsTest {
 
   private void open(StreamOptions options, Consumer<Inbound<?>> answer) {
     Vertx vertx = network.start();
-    node = await(BusMessenger.open(vertx, network.carrier((VertxInternal) vertx), "c1", options, budget));
+    node = await(FrameMessenger.open(vertx, network.carrier((VertxInternal) vertx), "c1", options, budget));
     node.onPeerLost(gone::add);
     await(node.handle(OneHandler.of(Service.STORAGE, inbound -> {
       answer.accept(inbound);

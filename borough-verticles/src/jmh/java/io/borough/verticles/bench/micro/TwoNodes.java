@@ -1,7 +1,7 @@
 package io.borough.verticles.bench.micro;
 
 import io.borough.impl.topology.BusId;
-import io.borough.impl.transport.peer.BusMessenger;
+import io.borough.impl.transport.peer.FrameMessenger;
 import io.borough.options.BoroughOptions;
 import io.borough.options.StreamOptions;
 import io.borough.verticles.bus.OwnVertx;
@@ -27,7 +27,7 @@ public final class TwoNodes implements AutoCloseable {
   private final Node second;
 
   /** One of them. */
-  public record Node(Vertx vertx, BusMessenger messenger) {
+  public record Node(Vertx vertx, FrameMessenger messenger) {
     /** Another event loop of it. */
     public Context context() {
       return ((VertxInternal) vertx).createEventLoopContext();
@@ -46,7 +46,7 @@ public final class TwoNodes implements AutoCloseable {
   }
 
   private Node node(Vertx vertx) {
-    return new Node(vertx, await(BusMessenger.open(vertx, options.getClusterName(), "c1", new StreamOptions())));
+    return new Node(vertx, await(FrameMessenger.open(vertx, options.getClusterName(), "c1", new StreamOptions())));
   }
 
   public Node first() {

@@ -13,7 +13,7 @@ import io.borough.impl.topology.RingShard;
 import io.borough.impl.topology.ShardId;
 import io.borough.impl.topology.ShardMove;
 import io.borough.impl.transport.MessageDispatcher;
-import io.borough.impl.transport.peer.BusMessenger;
+import io.borough.impl.transport.peer.FrameMessenger;
 import io.borough.info.NodeInfo;
 import io.borough.info.RingInfo;
 import io.borough.info.ShardInfo;
@@ -53,7 +53,7 @@ public final class RoutingTable {
   }
 
   /** Creates an empty table that stores the {@link LeaderHint} messages sent to this node. */
-  public static Future<RoutingTable> open(Vertx vertx, BusMessenger messenger) {
+  public static Future<RoutingTable> open(Vertx vertx, FrameMessenger messenger) {
     RoutingTable routes = new RoutingTable(messenger.busId());
     Promise<Void> served = ((VertxInternal) vertx).getOrCreateContext().promise();
     messenger.context().runOnContext(

@@ -4,8 +4,8 @@ import io.borough.impl.message.MembershipMessages.NodeAnnouncement;
 import io.borough.impl.text.EscapingLog;
 import io.borough.impl.topology.BusId;
 import io.borough.impl.transport.frame.Announcements;
-import io.borough.impl.transport.frame.BusFrame;
 import io.borough.impl.transport.frame.Carrier;
+import io.borough.impl.transport.frame.Frame;
 import io.borough.impl.transport.frame.FrameReader;
 import io.borough.impl.transport.frame.PeerIdentity;
 import io.borough.impl.wire.WireReader;
@@ -81,9 +81,9 @@ public final class BusCarrier implements Carrier {
     receiver = frames;
     speakers.isNode(own);
     try {
-      vertx.eventBus().registerCodec(new BusFrame.Codec());
+      vertx.eventBus().registerCodec(new Frame.Codec());
     } catch (IllegalStateException e) {
-      if (!e.getMessage().contains(BusFrame.Codec.NAME)) { // else another node on this Vert.x has registered it
+      if (!e.getMessage().contains(Frame.Codec.NAME)) { // else another node on this Vert.x has registered it
         return Future.failedFuture(e);
       }
     }
@@ -100,7 +100,7 @@ public final class BusCarrier implements Carrier {
   }
 
   private void received(Message<Object> message) {
-    BusFrame frame = message.body() instanceof BusFrame body ? body : null;
+    Frame frame = message.body() instanceof Frame body ? body : null;
     String client = clientOf(message);
     PeerIdentity sender = null;
     if (client != null && frame != null) {
@@ -137,9 +137,9 @@ public final class BusCarrier implements Carrier {
   @Override
   public List<Output> outputs(BusId peer) {
     DeliveryOptions options = new DeliveryOptions()
-        .setCodecName(BusFrame.Codec.NAME)
+        .setCodecName(Frame.Codec.NAME)
         .setTracingPolicy(TracingPolicy.IGNORE);
-    MessageProducer<BusFrame> producer = vertx.eventBus().sender(addressOf(peer), options);
+    MessageProducer<Frame> producer = vertx.eventBus().sender(addressOf(peer), options);
     return List.of(producer::write);
   }
 

@@ -5,7 +5,7 @@ import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.impl.memory.ByteBudget;
 import io.borough.impl.transport.RefusalLog;
-import io.borough.impl.transport.frame.BusFrame;
+import io.borough.impl.transport.frame.Frame;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
@@ -112,7 +112,7 @@ public final class PlainReplies {
 
   private void send(RemoteRequest request, Object body, DeliveryOptions options, long length) {
     String process = request.process();
-    long bytes = length + BusFrame.WRITE_OVERHEAD_BYTES + process.length() + request.message().replyAddress().length();
+    long bytes = length + Frame.WRITE_OVERHEAD_BYTES + process.length() + request.message().replyAddress().length();
     Future<?> written = request.reply(vertx, body, options);
     boolean isFailure = body instanceof ReplyException;
     count(process, bytes, isFailure);

@@ -56,7 +56,7 @@ public interface Carrier {
      * Sends a frame. Completes when the operating system has it. Fails with a {@link java.net.ConnectException} when
      * the frame was surely not read, and with another exception when it may have been.
      */
-    Future<Void> write(BusFrame frame);
+    Future<Void> write(Frame frame);
   }
 
   /** Receives what arrives. */

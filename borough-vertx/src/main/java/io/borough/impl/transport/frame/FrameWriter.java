@@ -102,10 +102,10 @@ public final class FrameWriter {
    *
    * @param cluster that the sender belongs to when the frame is sent
    */
-  public BusFrame toFrame(UUID cluster) {
+  public Frame toFrame(UUID cluster) {
     wire.patchInt64(CLUSTER_AT, cluster.getMostSignificantBits());
     wire.patchInt64(CLUSTER_AT + 8, cluster.getLeastSignificantBits());
-    return new BusFrame(wire);
+    return new Frame(wire);
   }
 
   private void message(int start, WireMessage message) {

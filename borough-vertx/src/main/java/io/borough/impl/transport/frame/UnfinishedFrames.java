@@ -19,7 +19,7 @@ public final class UnfinishedFrames {
   private static final int HEAP_SHARE = 8; // a growing buffer is up to twice as large as its bytes
 
   private final ByteBudget.Account account =
-      new ByteBudget(Math.max(BusFrame.MAX_BYTES, Runtime.getRuntime().maxMemory() / HEAP_SHARE)).account(1);
+      new ByteBudget(Math.max(Frame.MAX_BYTES, Runtime.getRuntime().maxMemory() / HEAP_SHARE)).account(1);
 
   /** Returns the count of a new connection. */
   public Connection connection() {

@@ -7,7 +7,7 @@ import io.borough.impl.memory.ByteBudget;
 import io.borough.impl.message.HandlerMessages.HandlerReply;
 import io.borough.impl.message.MessageType;
 import io.borough.impl.topology.BusId;
-import io.borough.impl.transport.frame.BusFrame;
+import io.borough.impl.transport.frame.Frame;
 import io.borough.impl.transport.frame.FrameSequence;
 import io.borough.impl.transport.frame.FrameWriter;
 import io.borough.impl.wire.WireMessage;
@@ -269,7 +269,7 @@ final class FrameSender {
       return;
     }
     String process = processOf(lane);
-    int bytes = lane.frame().length() + BusFrame.WRITE_OVERHEAD_BYTES + lane.link().busId().text().length();
+    int bytes = lane.frame().length() + Frame.WRITE_OVERHEAD_BYTES + lane.link().busId().text().length();
     if (process != null && (cutOff.contains(lane) || !backlog.tryReserve(process, bytes))) {
       lane.drop();
       if (cutOff.add(lane)) {

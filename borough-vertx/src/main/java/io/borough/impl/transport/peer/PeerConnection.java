@@ -4,8 +4,8 @@ import io.borough.impl.memory.ByteBudget;
 import io.borough.impl.message.MessageType;
 import io.borough.impl.topology.BusId;
 import io.borough.impl.transport.ClusterIdentity;
-import io.borough.impl.transport.frame.BusFrame;
 import io.borough.impl.transport.frame.Carrier;
+import io.borough.impl.transport.frame.Frame;
 import io.borough.impl.transport.frame.FrameSequence;
 import io.borough.impl.transport.frame.FrameWriter;
 import io.borough.impl.transport.frame.Lane;
@@ -123,7 +123,7 @@ final class PeerConnection {
   }
 
   /** Returns the frame that is ready to be sent, with the cluster that this node belongs to now. */
-  BusFrame finish(FrameWriter frame) {
+  Frame finish(FrameWriter frame) {
     return frame.toFrame(clusterIdentity.key());
   }
 

@@ -1,7 +1,7 @@
 package io.borough.impl.transport.peer;
 
-import io.borough.impl.transport.frame.BusFrame;
 import io.borough.impl.transport.frame.Carrier;
+import io.borough.impl.transport.frame.Frame;
 import io.borough.impl.transport.frame.FrameSequence;
 import io.borough.impl.transport.frame.FrameWriter;
 import io.vertx.core.Future;
@@ -77,7 +77,7 @@ final class PeerLane {
 
   /** Sends the frame. The future completes when the carrier has written it to the socket. */
   Future<Void> flush() {
-    BusFrame next = link.finish(frame);
+    Frame next = link.finish(frame);
     frame = null;
     nextSeq++;
     int length = next.length(); // the handler below must not keep the frame: the carrier has a copy
@@ -103,7 +103,7 @@ final class PeerLane {
 
   /** Counts what the frame has grown by as an answer that was not reserved in the budget before it was made. */
   void answered(int lengthBefore) {
-    int bytes = frame.length() - lengthBefore + (frameAnswerBytes == 0 ? BusFrame.WRITE_OVERHEAD_BYTES : 0);
+    int bytes = frame.length() - lengthBefore + (frameAnswerBytes == 0 ? Frame.WRITE_OVERHEAD_BYTES : 0);
     frameAnswerBytes += bytes;
     link.addAnswerBytes(bytes);
   }

@@ -1,7 +1,7 @@
 package io.borough.impl.transport.socket;
 
 import io.borough.impl.async.ForcedClose;
-import io.borough.impl.transport.frame.BusFrame;
+import io.borough.impl.transport.frame.Frame;
 import io.borough.impl.transport.frame.UnfinishedFrames;
 import io.borough.impl.wire.WireFormatException;
 import io.borough.impl.wire.WireReader;
@@ -112,10 +112,10 @@ final class SocketConnection {
   /** Sets who is at the other end, and accepts frames from then on. */
   void identified(SocketPeer other) {
     peer = other;
-    reader.setMaxBytes(BusFrame.MAX_BYTES + 1);
+    reader.setMaxBytes(Frame.MAX_BYTES + 1);
   }
 
-  Future<Void> frame(BusFrame frame) {
+  Future<Void> frame(Frame frame) {
     Buffer packet = Buffer.buffer(frame.length() + 5).appendInt(frame.length() + 1).appendByte((byte) FRAME);
     frame.appendTo(packet);
     return write(packet);
@@ -130,7 +130,7 @@ final class SocketConnection {
     WireWriter wire = new WireWriter().int32(0).int8(kind);
     contents.accept(wire);
     wire.patchInt32(0, wire.length() - 4);
-    int bytes = wire.length() + BusFrame.WRITE_OVERHEAD_BYTES;
+    int bytes = wire.length() + Frame.WRITE_OVERHEAD_BYTES;
     waitingBytes += bytes;
     return write(wire.toBuffer()).onComplete(written -> waitingBytes -= bytes);
   }

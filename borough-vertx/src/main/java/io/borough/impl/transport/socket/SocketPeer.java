@@ -1,6 +1,6 @@
 package io.borough.impl.transport.socket;
 
-import io.borough.impl.transport.frame.BusFrame;
+import io.borough.impl.transport.frame.Frame;
 import io.borough.impl.transport.frame.Lane;
 import io.borough.impl.transport.frame.PeerIdentity;
 import io.vertx.core.Future;
@@ -41,7 +41,7 @@ final class SocketPeer {
     private final Deque<Waiting> waiting = new ArrayDeque<>(); // bounded by the sender, who counts unsent bytes
   }
 
-  private record Waiting(BusFrame frame, Promise<Void> written) {}
+  private record Waiting(Frame frame, Promise<Void> written) {}
 
   /** Makes a peer without connections. */
   SocketPeer(PeerIdentity identity) {
@@ -171,7 +171,7 @@ final class SocketPeer {
   }
 
   /** Sends a frame, or keeps it while a connection is made. Fails when this node cannot make one. */
-  Future<Void> write(int lane, BusFrame frame) {
+  Future<Void> write(int lane, Frame frame) {
     Way way = ways.get(lane);
     if (!way.open.isEmpty()) {
       return way.open.get(0).frame(frame);

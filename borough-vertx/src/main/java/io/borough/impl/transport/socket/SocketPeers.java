@@ -2,8 +2,8 @@ package io.borough.impl.transport.socket;
 
 import io.borough.error.Failures;
 import io.borough.impl.topology.BusId;
-import io.borough.impl.transport.frame.BusFrame;
 import io.borough.impl.transport.frame.Carrier;
+import io.borough.impl.transport.frame.Frame;
 import io.borough.impl.transport.frame.Lane;
 import io.borough.impl.transport.frame.PeerIdentity;
 import io.netty.channel.ConnectTimeoutException;
@@ -120,7 +120,7 @@ final class SocketPeers {
     }
   }
 
-  Future<Void> write(BusId to, int lane, BusFrame frame) {
+  Future<Void> write(BusId to, int lane, Frame frame) {
     SocketPeer peer = peers.get(to);
     return peer == null ? Future.failedFuture(new ConnectException(to + " cannot be reached"))
         : peer.write(lane, frame);

@@ -15,9 +15,9 @@ import io.borough.impl.topology.BusId;
 import io.borough.impl.topology.ShardId;
 import io.borough.impl.transport.ClusterIdentity;
 import io.borough.impl.transport.OneHandler;
-import io.borough.impl.transport.frame.BusFrame;
+import io.borough.impl.transport.frame.Frame;
 import io.borough.impl.transport.frame.FrameWriter;
-import io.borough.impl.transport.peer.BusMessenger;
+import io.borough.impl.transport.peer.FrameMessenger;
 import io.borough.options.StreamOptions;
 import io.borough.testing.UnitTest;
 import io.vertx.core.Vertx;
@@ -42,13 +42,13 @@ class BusSendersTest {
   private final List<String> read = new CopyOnWriteArrayList<>();
   private final List<String> announced = new CopyOnWriteArrayList<>();
   private Vertx vertx;
-  private BusMessenger messenger;
+  private FrameMessenger messenger;
   private long links = 1;
 
   @BeforeEach
   void open(Vertx vertx) {
     this.vertx = vertx;
-    messenger = await(BusMessenger.open(vertx, "test", "c1", new StreamOptions()));
+    messenger = await(FrameMessenger.open(vertx, "test", "c1", new StreamOptions()));
     await(messenger.handle(OneHandler.of(Service.STORAGE, inbound -> {
       read.add(((PropertyRequest) inbound.message()).property());
       inbound.reply(new Ack());
@@ -70,7 +70,7 @@ class BusSendersTest {
     FrameWriter frame = new FrameWriter(name, links++, 0);
     frame.call(1, 20_000, new PropertyRequest(ShardId.of(1), what));
     vertx.eventBus().send(((BusCarrier) messenger.carrier()).addressOf(messenger.busId()),
-        frame.toFrame(ClusterIdentity.keyOf("c1")), by(client).setCodecName(BusFrame.Codec.NAME));
+        frame.toFrame(ClusterIdentity.keyOf("c1")), by(client).setCodecName(Frame.Codec.NAME));
   }
 
   private void announce(String client, BusId name) {

@@ -25,7 +25,7 @@ import io.borough.impl.topology.ShardId;
 import io.borough.impl.transport.ClusterIdentity;
 import io.borough.impl.transport.OneHandler;
 import io.borough.impl.transport.bus.BusCarrier;
-import io.borough.impl.transport.peer.BusMessenger;
+import io.borough.impl.transport.peer.FrameMessenger;
 import io.borough.impl.wire.WireMessage;
 import io.borough.impl.wire.WireWriter;
 import io.borough.info.NodeState;
@@ -59,7 +59,7 @@ class ClustersOfOneNameTest {
   private Vertx vertx;
 
   /** One node, which notes what reaches its parts. */
-  private record Node(BusMessenger messenger, Membership directory, List<WireMessage> read) {
+  private record Node(FrameMessenger messenger, Membership directory, List<WireMessage> read) {
     NodeAnnouncement hello(String nodeId, String clusterId) {
       RingNode node = new RingNode(nodeId(nodeId), "i", "127.0.0.1", 1, 2, 3, -1, "", 1, NodeState.UP);
       return new NodeAnnouncement(messenger.busId(), true, node, clusterId, List.of(), true);
@@ -84,7 +84,7 @@ class ClustersOfOneNameTest {
   }
 
   private Node node(String clusterId) {
-    BusMessenger messenger = await(BusMessenger.open(vertx, "test", clusterId,
+    FrameMessenger messenger = await(FrameMessenger.open(vertx, "test", clusterId,
         new StreamOptions().setPingMs(100).setIdleTimeoutMs(1_000)));
     Node node = new Node(messenger, await(Membership.open(vertx, messenger)), new CopyOnWriteArrayList<>());
     for (Service service : Service.values()) {
@@ -204,7 +204,7 @@ class ClustersOfOneNameTest {
     assertThat(ours.directory.foreign()).isEmpty();
   }
 
-  private static BusFrame ping(BusId sender, String clusterId) {
+  private static Frame ping(BusId sender, String clusterId) {
     return new FrameWriter(sender, 7, 0).toFrame(ClusterIdentity.keyOf(clusterId));
   }
 
@@ -246,8 +246,8 @@ class ClustersOfOneNameTest {
 
   private void send(Node to, Object frame) {
     DeliveryOptions options = new DeliveryOptions();
-    if (frame instanceof BusFrame) {
-      options.setCodecName(BusFrame.Codec.NAME);
+    if (frame instanceof Frame) {
+      options.setCodecName(Frame.Codec.NAME);
     }
     String address = ((BusCarrier) to.messenger.carrier()).addressOf(to.messenger.busId());
     vertx.eventBus().send(address, frame, options);
@@ -259,10 +259,10 @@ class ClustersOfOneNameTest {
     Node ours = node(OURS);
     ours.directory.setSelf(ours.hello("n1", OURS));
     WireWriter frame1 = new WireWriter().int8(1).text("local.1").int64(1).int64(0).int8(FrameWriter.PING);
-    send(ours, new BusFrame(frame1));
+    send(ours, new Frame(frame1));
     WireWriter frame2 = new WireWriter().int8(2).int64(0).int64(0).text("local.2").int64(1).int64(0)
         .int8(FrameWriter.PING);
-    send(ours, new BusFrame(frame2));
+    send(ours, new Frame(frame2));
     byte[] hello = new NodeAnnouncement(busId("local.3"), true, ours.hello("n9", "").node(), OURS, List.of(), true)
         .toPublishedBytes();
     hello[0] = 2;
@@ -289,14 +289,14 @@ class ClustersOfOneNameTest {
       frame.call(i, 1_000, MessageSamples.of(types[random.nextInt(types.length)]));
       frame.oneWay(MessageSamples.of(types[random.nextInt(types.length)]));
       WireWriter wire = new WireWriter();
-      BusFrame whole = frame.toFrame(ClusterIdentity.keyOf(OURS));
+      Frame whole = frame.toFrame(ClusterIdentity.keyOf(OURS));
       byte[] bytes = whole.reader().raw(whole.length());
       for (int damage = random.nextInt(4); damage >= 0; damage--) {
         int at = random.nextInt(bytes.length - 4);
         byte[] with = wire.int32(random.nextBoolean() ? random.nextInt() : Integer.MAX_VALUE).toBytes();
         System.arraycopy(with, with.length - 4, bytes, at, random.nextBoolean() ? 4 : 1);
       }
-      send(ours, new BusFrame(WireWriter.over(random.nextInt(10) == 0 ? new byte[random.nextInt(40)] : bytes)));
+      send(ours, new Frame(WireWriter.over(random.nextInt(10) == 0 ? new byte[random.nextInt(40)] : bytes)));
     }
     send(ours, "no frame");
     vertx.eventBus().publish("borough.test.hello." + NodeAnnouncement.VERSION, new byte[0]);

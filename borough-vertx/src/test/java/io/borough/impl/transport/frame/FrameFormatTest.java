@@ -88,10 +88,10 @@ public class FrameFormatTest {
   /** The event bus adds only a length. */
   @Test
   void theEventBusCarriesAFrameAsItIs() {
-    BusFrame.Codec codec = new BusFrame.Codec();
+    Frame.Codec codec = new Frame.Codec();
     Buffer wire = Buffer.buffer("header");
     codec.encodeToWire(wire, sample().toFrame(CLUSTER));
-    BusFrame read = codec.decodeFromWire(6, wire);
+    Frame read = codec.decodeFromWire(6, wire);
     assertThat(read.length()).isEqualTo(sample().length());
     Buffer bytes = Buffer.buffer();
     read.appendTo(bytes);
@@ -105,9 +105,9 @@ public class FrameFormatTest {
   /** The budget counts a waiting frame once. With Vert.x's message and Netty's spare room it took four times that. */
   @Test
   void aFrameThatWaitsForItsSocketTakesItsLengthOnce() {
-    BusFrame frame = new BusFrame(WireWriter.over(new byte[1 << 20]));
+    Frame frame = new Frame(WireWriter.over(new byte[1 << 20]));
     Buffer wire = Buffer.buffer("header");
-    new BusFrame.Codec().encodeToWire(wire, frame);
+    new Frame.Codec().encodeToWire(wire, frame);
     assertThat(((BufferInternal) wire).unwrap().capacity()).isEqualTo(wire.length());
     assertThat(frame).extracting("wire").isNull();
   }

@@ -15,7 +15,7 @@ import io.borough.impl.topology.ShardId;
 import io.borough.impl.transport.Inbound;
 import io.borough.impl.transport.OneHandler;
 import io.borough.impl.transport.bus.BusCarrier;
-import io.borough.impl.transport.peer.BusMessenger;
+import io.borough.impl.transport.peer.FrameMessenger;
 import io.borough.impl.wire.WireWriter;
 import io.borough.options.BoroughOptions;
 import io.borough.testing.LongTest;
@@ -54,16 +54,16 @@ class FrameFuzzTest {
   private final Vertx vertx = new WatchedVertx().get();
   private final List<Throwable> escaped = new CopyOnWriteArrayList<>();
   private final ClientRuntime node = new ClientRuntime(new BoroughOptions());
-  private BusMessenger messenger;
-  private BusMessenger friend;
+  private FrameMessenger messenger;
+  private FrameMessenger friend;
   private long frames;
 
   @BeforeEach
   void begin() {
     vertx.exceptionHandler(escaped::add);
     await(node.open(vertx, "c1"));
-    messenger = (BusMessenger) node.messenger();
-    friend = await(BusMessenger.open(vertx, new BoroughOptions().getClusterName(), "c1",
+    messenger = (FrameMessenger) node.messenger();
+    friend = await(FrameMessenger.open(vertx, new BoroughOptions().getClusterName(), "c1",
         new BoroughOptions().getStream()));
     for (Service service : EnumSet.complementOf(EnumSet.copyOf(REAL))) {
       await(messenger.handle(OneHandler.of(service, FrameFuzzTest::answer)));
@@ -101,10 +101,10 @@ class FrameFuzzTest {
   }
 
   private void sendBatch(Values values) {
-    DeliveryOptions options = new DeliveryOptions().setCodecName(BusFrame.Codec.NAME);
+    DeliveryOptions options = new DeliveryOptions().setCodecName(Frame.Codec.NAME);
     String address = ((BusCarrier) messenger.carrier()).addressOf(messenger.busId());
     for (int i = 0; i < BATCH; i++) {
-      vertx.eventBus().send(address, new BusFrame(WireWriter.over(frame(values))), options);
+      vertx.eventBus().send(address, new Frame(WireWriter.over(frame(values))), options);
     }
     PropertyReply reply = await(friend.request(messenger.busId(), ASK, 30_000));
     assertThat(reply.value()).isEqualTo("answered");

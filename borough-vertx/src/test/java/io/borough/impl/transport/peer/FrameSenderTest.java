@@ -15,8 +15,8 @@ import io.borough.impl.topology.BusId;
 import io.borough.impl.topology.ShardId;
 import io.borough.impl.transport.ClusterIdentity;
 import io.borough.impl.transport.bus.BusCarrier;
-import io.borough.impl.transport.frame.BusFrame;
 import io.borough.impl.transport.frame.Carrier;
+import io.borough.impl.transport.frame.Frame;
 import io.borough.impl.transport.frame.FrameFormatTest;
 import io.borough.impl.transport.frame.FrameReader;
 import io.borough.impl.transport.frame.FrameSequence;
@@ -232,11 +232,11 @@ class FrameSenderTest {
 
   /** Takes frames, and completes their writes when the test says so. */
   private static final class Bus implements Carrier.Output {
-    private final List<BusFrame> frames = new ArrayList<>();
+    private final List<Frame> frames = new ArrayList<>();
     private final List<Promise<Void>> writes = new ArrayList<>();
 
     @Override
-    public Future<Void> write(BusFrame frame) {
+    public Future<Void> write(Frame frame) {
       frames.add(frame);
       Promise<Void> written = Promise.promise();
       writes.add(written);

@@ -23,7 +23,7 @@ import io.borough.impl.transport.ClusterIdentity;
 import io.borough.impl.transport.Inbound;
 import io.borough.impl.transport.OneHandler;
 import io.borough.impl.transport.bus.BusCarrier;
-import io.borough.impl.transport.frame.BusFrame;
+import io.borough.impl.transport.frame.Frame;
 import io.borough.impl.transport.frame.FrameWriter;
 import io.borough.options.StreamOptions;
 import io.borough.testing.UnitTest;
@@ -54,13 +54,13 @@ class HostilePeerTest {
   private static final long LONG_MS = 60_000;
 
   private final Queue<Inbound<?>> taken = new ConcurrentLinkedQueue<>();
-  private BusMessenger node;
-  private BusMessenger client;
+  private FrameMessenger node;
+  private FrameMessenger client;
 
   @BeforeEach
   void open(Vertx vertx) {
-    node = await(BusMessenger.open(vertx, "test", "c1", new StreamOptions()));
-    client = await(BusMessenger.open(vertx, "test", "c1", new StreamOptions().setMaxPendingCalls(1_000_000)));
+    node = await(FrameMessenger.open(vertx, "test", "c1", new StreamOptions()));
+    client = await(FrameMessenger.open(vertx, "test", "c1", new StreamOptions().setMaxPendingCalls(1_000_000)));
     await(node.handle(OneHandler.of(Service.RAFT, taken::add)));
     await(node.handle(OneHandler.of(Service.HANDLER, taken::add)));
   }
@@ -143,7 +143,7 @@ class HostilePeerTest {
     }
     frame.call(1, LONG_MS, new InfoRequest(SHARD));
     vertx.eventBus().send(((BusCarrier) node.carrier()).addressOf(node.busId()),
-        frame.toFrame(ClusterIdentity.keyOf("c1")), new DeliveryOptions().setCodecName(BusFrame.Codec.NAME));
+        frame.toFrame(ClusterIdentity.keyOf("c1")), new DeliveryOptions().setCodecName(Frame.Codec.NAME));
     await().until(() -> node.refusals().count() == 1 || !taken.isEmpty());
     assertThat(taken).isEmpty();
   }

@@ -5,7 +5,7 @@ import static io.borough.testing.Ids.busId;
 import io.borough.impl.topology.BusId;
 import io.borough.impl.transport.ClusterIdentity;
 import io.borough.impl.transport.frame.FrameWriter;
-import io.borough.impl.transport.peer.BusMessenger;
+import io.borough.impl.transport.peer.FrameMessenger;
 import io.borough.impl.wire.WireWriter;
 import io.vertx.core.buffer.Buffer;
 import java.io.DataInputStream;
@@ -26,11 +26,11 @@ public final class RawPeer implements AutoCloseable {
   private final List<Socket> sockets = new ArrayList<>();
   private long seq;
 
-  public RawPeer(BusMessenger node, String name) {
+  public RawPeer(FrameMessenger node, String name) {
     this(node, busId(name + ".0000000000000001"));
   }
 
-  public RawPeer(BusMessenger node, BusId id) {
+  public RawPeer(FrameMessenger node, BusId id) {
     port = ((SocketCarrier) node.carrier()).port();
     this.id = id;
   }

@@ -19,14 +19,14 @@ import io.borough.impl.transport.ClusterIdentity;
 import io.borough.impl.transport.LossyCarrier;
 import io.borough.impl.transport.OneHandler;
 import io.borough.impl.transport.SocketNetwork;
-import io.borough.impl.transport.frame.BusFrame;
 import io.borough.impl.transport.frame.Carrier;
+import io.borough.impl.transport.frame.Frame;
 import io.borough.impl.transport.frame.FrameFormatTest;
 import io.borough.impl.transport.frame.FrameReader;
 import io.borough.impl.transport.frame.FrameWriter;
 import io.borough.impl.transport.frame.Lane;
 import io.borough.impl.transport.frame.PeerIdentity;
-import io.borough.impl.transport.peer.BusMessenger;
+import io.borough.impl.transport.peer.FrameMessenger;
 import io.borough.impl.wire.WireReader;
 import io.borough.impl.wire.WireWriter;
 import io.borough.options.BoroughOptions;
@@ -70,7 +70,7 @@ class SocketAccessTest {
   private static Certificates authority;
 
   private final SocketNetwork network = new SocketNetwork();
-  private final List<BusMessenger> messengers = new ArrayList<>();
+  private final List<FrameMessenger> messengers = new ArrayList<>();
   private final List<NodeCertificates> certificates = new ArrayList<>();
   private final Set<MessageType> read = ConcurrentHashMap.newKeySet();
   private final List<String> answers = new CopyOnWriteArrayList<>(); // to those who connect without a messenger
@@ -100,13 +100,13 @@ class SocketAccessTest {
    * @param cluster the name that the certificate is checked against, if there is one
    * @param isNode whether it says that it is a node
    */
-  private BusMessenger open(SecurityOptions security, String cluster, boolean isNode) {
+  private FrameMessenger open(SecurityOptions security, String cluster, boolean isNode) {
     NodeCertificates own = NodeCertificates.open(
         new BoroughOptions().setClusterName(cluster).setRole(Role.CLIENT).setSecurity(security));
     if (own != null) {
       certificates.add(own);
     }
-    BusMessenger messenger = await(BusMessenger.open(vertx, network.carrier((VertxInternal) vertx, isNode, own), "c1",
+    FrameMessenger messenger = await(FrameMessenger.open(vertx, network.carrier((VertxInternal) vertx, isNode, own), "c1",
         new StreamOptions()));
     messengers.add(messenger);
     for (Service service : Service.values()) {
@@ -118,24 +118,24 @@ class SocketAccessTest {
     return messenger;
   }
 
-  private static boolean haveMet(BusMessenger one, BusMessenger other) {
+  private static boolean haveMet(FrameMessenger one, FrameMessenger other) {
     return one.nodes().contains(other.busId().instance()) && other.nodes().contains(one.busId().instance());
   }
 
   /** Whoever is let in reads and writes everything. */
   @Test
   void strangersOtherClustersAndClientsThatCallThemselvesNodesAreKeptOut() throws IOException {
-    BusMessenger node = open(authority.issue("a", "borough://test/node/a"), "test", true);
-    BusMessenger friend = open(authority.issue("b", "borough://test/node/b"), "test", true);
+    FrameMessenger node = open(authority.issue("a", "borough://test/node/a"), "test", true);
+    FrameMessenger friend = open(authority.issue("b", "borough://test/node/b"), "test", true);
     await().until(() -> haveMet(node, friend));
-    List<BusMessenger> others = List.of(
+    List<FrameMessenger> others = List.of(
         open(Certificates.selfSigned(folder, "stranger"), "test", true),
         open(authority.issue("c", "borough://other/node/c"), "other", true),
         open(authority.issue("d", "borough://test/client/d"), "test", true));
-    for (BusMessenger other : others) {
+    for (FrameMessenger other : others) {
       await().until(() -> node.refusals().count() > 0 && other.refusals().count() > 0);
     }
-    BusMessenger client = open(authority.issue("e", "borough://test/client/e"), "test", false);
+    FrameMessenger client = open(authority.issue("e", "borough://test/client/e"), "test", false);
     await().until(() -> haveMet(node, client)); // by now the others have tried, too
     assertThat(node.nodes()).containsExactlyInAnyOrder(
         node.busId().instance(), friend.busId().instance(), client.busId().instance());
@@ -145,7 +145,7 @@ class SocketAccessTest {
   /** The certificate and the hello are right each time, as the last connection shows. */
   @Test
   void onlyTls13ForThisVersionOfTheProtocolIsLetIn() throws IOException {
-    BusMessenger node = open(authority.issue("q", "borough://test/node/q"), "test", true);
+    FrameMessenger node = open(authority.issue("q", "borough://test/node/q"), "test", true);
     SecurityOptions client = authority.issue("r", "borough://test/client/r");
     assertThat(isGreeted(node, client, "TLSv1.2", "borough/1")).isFalse();
     assertThat(isGreeted(node, client, "TLSv1.3", "borough/2")).isFalse();
@@ -154,7 +154,7 @@ class SocketAccessTest {
   }
 
   /** Says hello over a version of TLS that offers {@code protocols}; returns whether the node says hello, too. */
-  private boolean isGreeted(BusMessenger node, SecurityOptions files, String tls, String... protocols) {
+  private boolean isGreeted(FrameMessenger node, SecurityOptions files, String tls, String... protocols) {
     WireWriter hello = new WireWriter().int8(SocketConnection.HELLO);
     new SocketHello("test", busId("greeter.0000000000000001"), false, 0, "").writeTo(hello);
     NetClient client = vertx.createNetClient(new NetClientOptions().setSsl(true).setTrustAll(true)
@@ -173,8 +173,8 @@ class SocketAccessTest {
   /** A client's certificate is in many hands: with it nobody may change the ring or replicas. */
   @Test
   void aClientMaySayOnlyWhatClientsSay() throws IOException {
-    BusMessenger node = open(authority.issue("m", "borough://test/node/m"), "test", true);
-    BusMessenger client = open(authority.issue("n", "borough://test/client/n"), "test", false);
+    FrameMessenger node = open(authority.issue("m", "borough://test/node/m"), "test", true);
+    FrameMessenger client = open(authority.issue("n", "borough://test/client/n"), "test", false);
     List<String> audited = audit(node);
     await().until(() -> haveMet(node, client));
     Set<MessageType> allowed = EnumSet.noneOf(MessageType.class);
@@ -202,7 +202,7 @@ class SocketAccessTest {
   }
 
   /** Returns the senders of what a node refuses from now on. */
-  private static List<String> audit(BusMessenger node) {
+  private static List<String> audit(FrameMessenger node) {
     List<String> senders = new CopyOnWriteArrayList<>();
     node.refusals().onRefusal((sender, why) -> senders.add(sender));
     return senders;
@@ -211,7 +211,7 @@ class SocketAccessTest {
   /** A node's certificate does not let its holder be another node, nor say what a node says only to itself. */
   @Test
   void noMessageOfAWrongNodeIsReadAndEachIsAudited() throws IOException {
-    BusMessenger node = open(authority.issue("o", "borough://test/node/o"), "test", true);
+    FrameMessenger node = open(authority.issue("o", "borough://test/node/o"), "test", true);
     BusId name = busId("wrong.0000000000000001");
     SocketCarrier wrong = connect(name, true, authority.issue("p", "borough://test/node/p"), node);
     List<String> audited = audit(node);
@@ -234,8 +234,8 @@ class SocketAccessTest {
   /** Otherwise a client could send in the name of a node. */
   @Test
   void aFrameInAnothersNameIsNotRead() {
-    BusMessenger node = open(new SecurityOptions(), "test", true);
-    BusMessenger client = open(new SecurityOptions(), "test", false);
+    FrameMessenger node = open(new SecurityOptions(), "test", true);
+    FrameMessenger client = open(new SecurityOptions(), "test", false);
     await().until(() -> haveMet(node, client));
     FrameWriter frame = new FrameWriter(busId("another.0000000000000001"), 1, 0);
     frame.call(1, 20_000, ASK);
@@ -245,7 +245,7 @@ class SocketAccessTest {
   }
 
   /** Connects in the name of {@code busId}; returns once {@code node} can be reached or has refused it. */
-  private SocketCarrier connect(BusId busId, boolean isNode, SecurityOptions security, BusMessenger node) {
+  private SocketCarrier connect(BusId busId, boolean isNode, SecurityOptions security, FrameMessenger node) {
     NodeCertificates own = NodeCertificates.open(
         new BoroughOptions().setClusterName("test").setRole(Role.CLIENT).setSecurity(security));
     if (own != null) {
@@ -279,24 +279,24 @@ class SocketAccessTest {
     return carrier;
   }
 
-  private static void write(SocketCarrier from, BusId busId, long link, MessageType type, BusMessenger to) {
+  private static void write(SocketCarrier from, BusId busId, long link, MessageType type, FrameMessenger to) {
     write(from, busId, link, type, to, "c1");
   }
 
-  private static void write(SocketCarrier from, BusId busId, long link, MessageType type, BusMessenger to,
+  private static void write(SocketCarrier from, BusId busId, long link, MessageType type, FrameMessenger to,
       String clusterId) {
     FrameWriter frame = new FrameWriter(busId, link, 0);
     frame.call(1, 1_000, MessageSamples.of(type));
-    BusFrame whole = frame.toFrame(ClusterIdentity.keyOf(clusterId));
+    Frame whole = frame.toFrame(ClusterIdentity.keyOf(clusterId));
     to.context().runOnContext(now -> from.outputs(to.busId()).get(Lane.DATA.ordinal()).write(whole));
   }
 
   /** Every node tells its bus id to whoever connects, and a client that took it would have the node's rights. */
   @Test
   void aClientCannotConnectInTheNameOfAnother() throws IOException {
-    BusMessenger node = open(authority.issue("f", "borough://test/node/f"), "test", true);
-    BusMessenger friend = open(authority.issue("g", "borough://test/node/g"), "test", true);
-    BusMessenger client = open(authority.issue("h", "borough://test/client/h"), "test", false);
+    FrameMessenger node = open(authority.issue("f", "borough://test/node/f"), "test", true);
+    FrameMessenger friend = open(authority.issue("g", "borough://test/node/g"), "test", true);
+    FrameMessenger client = open(authority.issue("h", "borough://test/client/h"), "test", false);
     await().until(() -> haveMet(node, friend) && haveMet(node, client));
     SecurityOptions thief = authority.issue("i", "borough://test/client/i");
     for (BusId stolen : List.of(friend.busId(), client.busId(), busId(friend.busId().instance() + ".1"))) {
@@ -313,7 +313,7 @@ class SocketAccessTest {
   /** A client that was faster must not keep a node out, nor have the node's first frames taken for late ones. */
   @Test
   void aNodeReplacesAClientThatTookItsName() throws IOException {
-    BusMessenger node = open(authority.issue("j", "borough://test/node/j"), "test", true);
+    FrameMessenger node = open(authority.issue("j", "borough://test/node/j"), "test", true);
     BusId name = busId("later.0000000000000001");
     SocketCarrier thief = connect(name, false, authority.issue("k", "borough://test/client/k"), node);
     write(thief, name, Long.MAX_VALUE, MessageType.PROPERTY_REQUEST, node);
@@ -326,7 +326,7 @@ class SocketAccessTest {
   /** A ping is one byte: a frame of them would make more tasks than the node has memory for. */
   @Test
   void manyPingsInAFrameAreAnsweredOnce() {
-    BusMessenger node = open(new SecurityOptions(), "test", true);
+    FrameMessenger node = open(new SecurityOptions(), "test", true);
     BusId name = busId("pinger.0000000000000001");
     SocketCarrier pinger = connect(name, false, new SecurityOptions(), node);
     FrameWriter frame = new FrameWriter(name, 1, 0);
@@ -334,7 +334,7 @@ class SocketAccessTest {
       frame.ping();
     }
     frame.call(1, 20_000, ASK);
-    BusFrame whole = frame.toFrame(ClusterIdentity.keyOf("c1"));
+    Frame whole = frame.toFrame(ClusterIdentity.keyOf("c1"));
     node.context().runOnContext(now -> pinger.outputs(node.busId()).get(Lane.CONTROL.ordinal()).write(whole));
     await().until(() -> answers.stream().anyMatch(answer -> answer.startsWith("reply 1")));
     assertThat(answeredBytes).hasValueLessThan(1_000); // an answer to a ping is a byte, too
@@ -344,12 +344,12 @@ class SocketAccessTest {
   @Test
   void whoeverAsksAndDoesNotReadIsDisconnected() {
     LossyCarrier stuck = new LossyCarrier(network.carrier((VertxInternal) vertx));
-    BusMessenger node = await(BusMessenger.open(vertx, stuck, "c1", new StreamOptions().setMaxOutboxBytes(1 << 16)
+    FrameMessenger node = await(FrameMessenger.open(vertx, stuck, "c1", new StreamOptions().setMaxOutboxBytes(1 << 16)
         .setPeerBudgetBytes(1 << 16).setWindowBytes(1 << 16).setMaxStreams(1)));
     messengers.add(node);
     String why = "x".repeat(4_000);
     await(node.handle(OneHandler.of(Service.STORAGE, inbound -> inbound.fail(ErrorCode.INTERNAL.failure(why)))));
-    BusMessenger client = open(new SecurityOptions(), "test", false);
+    FrameMessenger client = open(new SecurityOptions(), "test", false);
     await().until(() -> haveMet(node, client));
     List<BusId> gone = new CopyOnWriteArrayList<>();
     node.onPeerLost(gone::add);
@@ -362,8 +362,8 @@ class SocketAccessTest {
     await().until(() -> haveMet(node, client));
   }
 
-  private static void write(BusMessenger from, BusMessenger to, FrameWriter frame) {
-    BusFrame whole = frame.toFrame(ClusterIdentity.keyOf("c1"));
+  private static void write(FrameMessenger from, FrameMessenger to, FrameWriter frame) {
+    Frame whole = frame.toFrame(ClusterIdentity.keyOf("c1"));
     from.context().runOnContext(
         now -> from.carrier().outputs(to.busId()).get(Lane.DATA.ordinal()).write(whole));
   }
@@ -371,7 +371,7 @@ class SocketAccessTest {
   /** Refusing the newest would keep nodes out for as long as somebody opens connections and says nothing. */
   @Test
   void silentConnectionsGiveWayToLaterOnes() {
-    BusMessenger node = open(new SecurityOptions(), "test", true);
+    FrameMessenger node = open(new SecurityOptions(), "test", true);
     int port = ((SocketCarrier) node.carrier()).port();
     NetClient stranger = vertx.createNetClient();
     List<Integer> closed = new CopyOnWriteArrayList<>();
@@ -387,7 +387,7 @@ class SocketAccessTest {
   /** Any program may reach the port, and a length alone must not cost memory. */
   @Test
   void whateverIsNotTheProtocolEndsItsConnection() {
-    BusMessenger node = open(new SecurityOptions(), "test", true);
+    FrameMessenger node = open(new SecurityOptions(), "test", true);
     int port = ((SocketCarrier) node.carrier()).port();
     List<Buffer> garbage = List.of(Buffer.buffer("GET / HTTP/1.1\r\n\r\n"), Buffer.buffer("HZC"), Buffer.buffer()
         .appendInt(Integer.MAX_VALUE), Buffer.buffer().appendInt(0), Buffer.buffer().appendInt(1).appendByte((byte) 3),
@@ -417,7 +417,7 @@ class SocketAccessTest {
     SocketConfig config = new SocketConfig("test", true, "127.0.0.1", 0, new HostAndPort("fd00::1", 17_001),
         () -> List.of("127.0.0.1:" + port), null);
     messengers.add(
-        await(BusMessenger.open(vertx, new SocketCarrier((VertxInternal) vertx, config), "c1", new StreamOptions())));
+        await(FrameMessenger.open(vertx, new SocketCarrier((VertxInternal) vertx, config), "c1", new StreamOptions())));
     await(told.future());
   }
 }

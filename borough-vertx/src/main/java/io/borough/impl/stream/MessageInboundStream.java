@@ -21,8 +21,8 @@ import java.util.concurrent.atomic.AtomicLong;
  *
  * <p>Thread: the context on which it was made owns the plain fields; handlers and demand may be set from any.
  */
-final class BusInboundStream implements InboundStream, Closeable {
-  private final BusStreams streams;
+final class MessageInboundStream implements InboundStream, Closeable {
+  private final MessageStreams streams;
   private final BusId peer;
   private final long streamId;
   private final ContextInternal context;
@@ -46,7 +46,7 @@ final class BusInboundStream implements InboundStream, Closeable {
   private boolean finished; // the end or the failure has been handed over
   private boolean delivering;
 
-  BusInboundStream(BusStreams streams, BusId peer, long streamId, ContextInternal context) {
+  MessageInboundStream(MessageStreams streams, BusId peer, long streamId, ContextInternal context) {
     this.streams = streams;
     this.peer = peer;
     this.streamId = streamId;

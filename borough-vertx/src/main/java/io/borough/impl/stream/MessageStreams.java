@@ -14,7 +14,7 @@ import io.borough.impl.text.EscapingLog;
 import io.borough.impl.topology.BusId;
 import io.borough.impl.transport.Inbound;
 import io.borough.impl.transport.MessageDispatcher;
-import io.borough.impl.transport.peer.BusMessenger;
+import io.borough.impl.transport.peer.FrameMessenger;
 import io.borough.impl.wire.WireMessage;
 import io.borough.options.StreamOptions;
 import io.vertx.core.Future;
@@ -42,21 +42,21 @@ import java.util.function.Consumer;
  *
  * @see "docs/decisions/0004-streams-over-frames.md"
  */
-public final class BusStreams implements StreamTransport {
+public final class MessageStreams implements StreamTransport {
   private static final int MIN_WINDOW_BYTES = 16 * 1024;
   private static final double BUDGET_SHARE = 0.25; // past it, every stream gets the least window
   private static final int LOOKS = 10; // checks for unread streams within their time-out
-  private static final EscapingLog LOG = new EscapingLog(BusStreams.class);
+  private static final EscapingLog LOG = new EscapingLog(MessageStreams.class);
 
   private final Vertx vertx;
-  private final BusMessenger messenger;
+  private final FrameMessenger messenger;
   private final StreamOptions options;
   private final AtomicLong lastId = new AtomicLong();
   private final AtomicInteger open = new AtomicInteger();
   private final AtomicBoolean closed = new AtomicBoolean();
-  private final Map<Key, BusOutboundStream> sending = new ConcurrentHashMap<>();
-  private final Map<Key, BusInboundStream> receiving = new ConcurrentHashMap<>();
-  private final Set<BusInboundStream> broken = ConcurrentHashMap.newKeySet(); // those with bytes that are not read yet
+  private final Map<Key, MessageOutboundStream> sending = new ConcurrentHashMap<>();
+  private final Map<Key, MessageInboundStream> receiving = new ConcurrentHashMap<>();
+  private final Set<MessageInboundStream> broken = ConcurrentHashMap.newKeySet(); // those with bytes that are not read yet
   private final Set<Key> refused = ConcurrentHashMap.newKeySet(); // at most maxStreams whose readers may not know it
   private final Map<BusId, Integer> receivingFrom = new ConcurrentHashMap<>(); // how many streams
   private final LongAdder receivedBytes = new LongAdder();
@@ -65,7 +65,7 @@ public final class BusStreams implements StreamTransport {
 
   private record Key(BusId peer, long streamId) {}
 
-  private BusStreams(Vertx vertx, BusMessenger messenger, StreamOptions options) {
+  private MessageStreams(Vertx vertx, FrameMessenger messenger, StreamOptions options) {
     this.vertx = vertx;
     this.messenger = messenger;
     this.options = options;
@@ -73,8 +73,8 @@ public final class BusStreams implements StreamTransport {
   }
 
   /** Opens the transport. */
-  public static Future<BusStreams> open(Vertx vertx, BusMessenger messenger, StreamOptions options) {
-    BusStreams streams = new BusStreams(vertx, messenger, options);
+  public static Future<MessageStreams> open(Vertx vertx, FrameMessenger messenger, StreamOptions options) {
+    MessageStreams streams = new MessageStreams(vertx, messenger, options);
     Promise<Void> opened = CallerContext.promise(vertx);
     messenger.context().runOnContext(start -> {
       messenger.onPeerLost(peer -> streams.lose(peer, "the other node is gone"));
@@ -90,7 +90,7 @@ public final class BusStreams implements StreamTransport {
   public OutboundStream send(BusId peerBusId, ReadStream<Buffer> source) {
     ContextInternal context = CallerContext.of(vertx);
     long id = lastId.incrementAndGet();
-    BusOutboundStream stream = new BusOutboundStream(this, peerBusId, id, source, context);
+    MessageOutboundStream stream = new MessageOutboundStream(this, peerBusId, id, source, context);
     BoroughException refusal = admit();
     sending.put(new Key(peerBusId, id), stream);
     watch(peerBusId);
@@ -104,12 +104,12 @@ public final class BusStreams implements StreamTransport {
   @Override
   public InboundStream receive(BusId peerBusId, long streamId) {
     ContextInternal context = CallerContext.of(vertx);
-    BusInboundStream stream = new BusInboundStream(this, peerBusId, streamId, context);
+    MessageInboundStream stream = new MessageInboundStream(this, peerBusId, streamId, context);
     BoroughException refusal = admit();
     if (receiving.size() >= messenger.budget().maxBytes() / Math.min(MIN_WINDOW_BYTES, options.getWindowBytes())) {
       refusal = ByteBudget.exhausted(); // even the least windows of all would not fit
     }
-    BusInboundStream same = receiving.putIfAbsent(new Key(peerBusId, streamId), stream);
+    MessageInboundStream same = receiving.putIfAbsent(new Key(peerBusId, streamId), stream);
     if (same != null) {
       open.decrementAndGet();
       throw new IllegalArgumentException("stream " + streamId + " of " + peerBusId + " is received already");
@@ -145,20 +145,20 @@ public final class BusStreams implements StreamTransport {
   }
 
   /** Notes that there was no room for a stream. Its reader begins later, and is to hear that it must wait. */
-  void refuse(BusOutboundStream stream) {
+  void refuse(MessageOutboundStream stream) {
     if (refused.size() >= options.getMaxStreams()) {
       refused.clear(); // their readers seem not to begin; those that do hear that the stream has ended
     }
     refused.add(new Key(stream.peer(), stream.streamId()));
   }
 
-  void remove(BusOutboundStream stream) {
+  void remove(MessageOutboundStream stream) {
     if (sending.remove(new Key(stream.peer(), stream.streamId()), stream)) {
       unwatch(stream.peer());
     }
   }
 
-  void remove(BusInboundStream stream) {
+  void remove(MessageInboundStream stream) {
     if (receiving.remove(new Key(stream.peer(), stream.streamId()), stream)) {
       receivingFrom.computeIfPresent(stream.peer(), (peer, count) -> count == 1 ? null : Integer.valueOf(count - 1));
       unwatch(stream.peer());
@@ -166,12 +166,12 @@ public final class BusStreams implements StreamTransport {
   }
 
   /** Keeps a stream that has ended by a failure for as long as it has unread bytes, unless nobody reads them. */
-  void keep(BusInboundStream stream) {
+  void keep(MessageInboundStream stream) {
     broken.add(stream);
   }
 
   /** Ends what {@link #keep} began; to be called once nothing is unread. */
-  void letGo(BusInboundStream stream) {
+  void letGo(MessageInboundStream stream) {
     broken.remove(stream);
   }
 
@@ -226,8 +226,8 @@ public final class BusStreams implements StreamTransport {
     toReader(inbound.from(), end.streamId(), reader -> reader.end(end.frames()));
   }
 
-  private void toReader(BusId from, long streamId, Consumer<BusInboundStream> action) {
-    BusInboundStream reader = receiving.get(new Key(from, streamId));
+  private void toReader(BusId from, long streamId, Consumer<MessageInboundStream> action) {
+    MessageInboundStream reader = receiving.get(new Key(from, streamId));
     if (reader != null) {
       action.accept(reader);
     } else { // given up here, and the writer may not know it
@@ -239,7 +239,7 @@ public final class BusStreams implements StreamTransport {
     BusId from = inbound.from();
     StreamCredit credit = inbound.message();
     Key key = new Key(from, credit.streamId());
-    BusOutboundStream writer = sending.get(key);
+    MessageOutboundStream writer = sending.get(key);
     if (writer != null) {
       writer.granted(credit.grantedBytes());
     } else if (refused.remove(key)) {
@@ -268,12 +268,12 @@ public final class BusStreams implements StreamTransport {
     BoroughException failure = failure(reset);
     Key key = new Key(inbound.from(), reset.streamId());
     if (reset.fromWriter()) {
-      BusInboundStream reader = receiving.get(key);
+      MessageInboundStream reader = receiving.get(key);
       if (reader != null) {
         reader.broken(failure);
       }
     } else {
-      BusOutboundStream writer = sending.get(key);
+      MessageOutboundStream writer = sending.get(key);
       if (writer != null) {
         writer.broken(failure);
       }
@@ -304,19 +304,19 @@ public final class BusStreams implements StreamTransport {
         "the stream was not read for stream.unreadTimeoutMs = " + forMs);
     int ended = 0;
     BusId peer = null; // of one of them
-    for (BusInboundStream stream : receiving.values()) {
+    for (MessageInboundStream stream : receiving.values()) {
       if (stream.isUnread(now, forNanos)) {
         stream.abandon(failure);
         ended++;
         peer = stream.peer();
       }
     }
-    for (BusInboundStream stream : broken) {
+    for (MessageInboundStream stream : broken) {
       if (stream.isUnread(now, forNanos)) {
         stream.abandon(failure);
       }
     }
-    for (BusOutboundStream stream : sending.values()) {
+    for (MessageOutboundStream stream : sending.values()) {
       if (stream.isUnread(now, forNanos)) {
         stream.giveUp(failure);
         ended++;

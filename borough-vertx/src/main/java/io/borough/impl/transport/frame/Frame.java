@@ -9,7 +9,7 @@ import io.vertx.core.eventbus.MessageCodec;
 import io.vertx.core.internal.buffer.BufferInternal;
 
 /** A frame as the event bus carries it. It is sent once, and its sender does not use it afterwards. */
-public final class BusFrame {
+public final class Frame {
   /** The length of the longest frame: a frame just below the limit, plus one largest message. */
   public static final int MAX_BYTES = FrameWriter.MAX_FRAME_BYTES + FrameWriter.MAX_MESSAGE_BYTES;
   /** What a waiting frame or packet costs besides its bytes: its header, buffer, promises and place in a queue. */
@@ -17,7 +17,7 @@ public final class BusFrame {
 
   private WireWriter wire; // null once the event bus has encoded the frame
 
-  BusFrame(WireWriter wire) {
+  Frame(WireWriter wire) {
     this.wire = wire;
   }
 
@@ -34,11 +34,11 @@ public final class BusFrame {
   }
 
   /** Passes frames between Vert.x instances as their length and their bytes. */
-  public static final class Codec implements MessageCodec<BusFrame, BusFrame> {
+  public static final class Codec implements MessageCodec<Frame, Frame> {
     public static final String NAME = "borough.frame";
 
     @Override
-    public void encodeToWire(Buffer buffer, BusFrame frame) {
+    public void encodeToWire(Buffer buffer, Frame frame) {
       ByteBuf bytes = ((BufferInternal) buffer).unwrap();
       int needed = buffer.length() + Integer.BYTES + frame.length();
       if (needed > bytes.capacity()) { // Netty would round up to a power of two, and the budget counts the length
@@ -50,18 +50,18 @@ public final class BusFrame {
     }
 
     @Override
-    public BusFrame decodeFromWire(int position, Buffer buffer) {
+    public Frame decodeFromWire(int position, Buffer buffer) {
       int length = buffer.getInt(position);
       int start = position + 4;
       if (length < 0 || length > buffer.length() - start) {
         throw new WireFormatException("a frame of " + length + " bytes in " + (buffer.length() - start));
       }
       byte[] bytes = buffer.getBytes(start, start + length);
-      return new BusFrame(WireWriter.over(bytes));
+      return new Frame(WireWriter.over(bytes));
     }
 
     @Override
-    public BusFrame transform(BusFrame frame) {
+    public Frame transform(Frame frame) {
       return frame;
     }
 

@@ -27,8 +27,8 @@ import java.util.concurrent.atomic.AtomicReference;
  * <p>Thread: the context on which it was made owns the fields. The source may call its handlers on another thread; then
  * it is paused on that thread, before too many buffers wait for this context.
  */
-final class BusOutboundStream implements OutboundStream, Closeable {
-  private final BusStreams streams;
+final class MessageOutboundStream implements OutboundStream, Closeable {
+  private final MessageStreams streams;
   private final BusId peer;
   private final long streamId;
   private final ReadStream<Buffer> source;
@@ -54,7 +54,7 @@ final class BusOutboundStream implements OutboundStream, Closeable {
     OVER
   }
 
-  BusOutboundStream(BusStreams streams, BusId peer, long streamId, ReadStream<Buffer> source,
+  MessageOutboundStream(MessageStreams streams, BusId peer, long streamId, ReadStream<Buffer> source,
       ContextInternal context) {
     this.streams = streams;
     this.peer = peer;
@@ -69,7 +69,7 @@ final class BusOutboundStream implements OutboundStream, Closeable {
     if (context.isDeployment()) {
       context.addCloseHook(this);
     }
-    if (source instanceof BusInboundStream inbound) {
+    if (source instanceof MessageInboundStream inbound) {
       inbound.passOn(true);
     }
     try {
@@ -313,7 +313,7 @@ final class BusOutboundStream implements OutboundStream, Closeable {
   }
 
   private void letGo() {
-    if (source instanceof BusInboundStream inbound) {
+    if (source instanceof MessageInboundStream inbound) {
       inbound.passOn(false);
     }
     try {

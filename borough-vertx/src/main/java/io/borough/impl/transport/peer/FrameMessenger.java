@@ -41,7 +41,7 @@ import java.util.function.Predicate;
  * node goes to the connection of that node, on the messenger's own event loop. The code that opens the messenger closes
  * it before its Vert.x.
  */
-public final class BusMessenger implements Messenger {
+public final class FrameMessenger implements Messenger {
   private static final long MAX_TIMEOUT_MS = 86_400_000;
   private static final double OWN_SHARE = 0.5; // the calls of this node leave room for those of others
   private static final SecureRandom RANDOM = new SecureRandom();
@@ -57,7 +57,7 @@ public final class BusMessenger implements Messenger {
   private volatile boolean stopped;
   private Future<Void> closing; // guarded by this
 
-  private BusMessenger(VertxInternal vertx, Carrier carrier, String clusterId, StreamOptions options,
+  private FrameMessenger(VertxInternal vertx, Carrier carrier, String clusterId, StreamOptions options,
       ByteBudget budget) {
     this.vertx = vertx;
     this.budget = budget;
@@ -83,7 +83,7 @@ public final class BusMessenger implements Messenger {
    * @param options the bounds of waiting calls and bytes, and the time after which a silent node is given up
    * @return completes when other nodes can reach this one; fails as the cluster manager does
    */
-  public static Future<BusMessenger> open(Vertx vertx, String clusterName, String clusterId, StreamOptions options) {
+  public static Future<FrameMessenger> open(Vertx vertx, String clusterName, String clusterId, StreamOptions options) {
     return open(vertx, new BusCarrier((VertxInternal) vertx, clusterName), clusterId, options);
   }
 
@@ -95,14 +95,14 @@ public final class BusMessenger implements Messenger {
    * @param options the bounds of waiting calls and bytes, and the time after which a silent node is given up
    * @return completes when other nodes can reach this one; fails as the carrier does
    */
-  public static Future<BusMessenger> open(Vertx vertx, Carrier carrier, String clusterId, StreamOptions options) {
+  public static Future<FrameMessenger> open(Vertx vertx, Carrier carrier, String clusterId, StreamOptions options) {
     return open(vertx, carrier, clusterId, options, ByteBudget.ofHeap());
   }
 
   /** Opens a messenger with another budget than that of this process's heap. */
-  public static Future<BusMessenger> open(Vertx vertx, Carrier carrier, String clusterId, StreamOptions options,
+  public static Future<FrameMessenger> open(Vertx vertx, Carrier carrier, String clusterId, StreamOptions options,
       ByteBudget budget) {
-    BusMessenger messenger = new BusMessenger((VertxInternal) vertx, carrier, clusterId, options, budget);
+    FrameMessenger messenger = new FrameMessenger((VertxInternal) vertx, carrier, clusterId, options, budget);
     return messenger.connections.open().map(messenger);
   }
 
