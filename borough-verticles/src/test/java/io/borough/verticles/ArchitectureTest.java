@@ -16,7 +16,9 @@ import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
 import io.borough.testing.UnitTest;
 import java.nio.channels.FileChannel;
+import java.util.Arrays;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
@@ -97,7 +99,7 @@ class ArchitectureTest {
   /** Hazelcast connects the bus and decides nothing, so nobody else may ask it. */
   @Test
   void onlyTheBusImportsHazelcast() {
-    noClasses().that().resideOutsideOfPackages("io.borough.verticles.bus..", "io.borough.verticles")
+    noClasses().that().resideOutsideOfPackage("io.borough.verticles.bus..")
         .should().dependOnClassesThat().resideInAPackage("com.hazelcast..").check(classes);
   }
 
@@ -147,9 +149,29 @@ class ArchitectureTest {
     }
   }
 
+  /** In each part a package imports only those that are named after it, so that the part can be read from its end. */
+  @Test
+  void thePackagesOfEachPartImportDownwards() {
+    assertOrder("verticles.raft", "", ".monitor", ".group", ".server", ".write", ".time", ".peer", ".folder");
+    assertOrder("verticles.gateway", "", ".route", ".flow", ".exchange", ".syntax");
+    assertOrder("verticles", "", ".node", ".bus", ".net", ".metrics");
+    assertOrder("impl", ".node", ".client", ".client.request", ".client.routing");
+    assertOrder("impl", ".transport.peer", ".transport.bus", ".transport.socket", ".transport.frame", ".transport",
+        ".memory", ".async");
+  }
+
+  private static void assertOrder(String part, String... fromTopToBottom) {
+    String[] packages = Stream.of(fromTopToBottom).map(each -> "io.borough." + part + each).toArray(String[]::new);
+    for (int i = 1; i < packages.length; i++) {
+      noClasses().that().resideInAPackage(packages[i])
+          .should().dependOnClassesThat().resideInAnyPackage(Arrays.copyOf(packages, i)).check(classes);
+    }
+  }
+
   @Test
   void thereAreNoCycles() {
     slices().matching("io.borough.impl.(*)..").should().beFreeOfCycles().check(classes);
+    slices().matching("io.borough.impl.(**)").should().beFreeOfCycles().check(classes);
     slices().matching("io.borough.verticles.(*)..").should().beFreeOfCycles().check(classes);
     slices().matching("io.borough.verticles.(**)").should().beFreeOfCycles().check(classes);
   }

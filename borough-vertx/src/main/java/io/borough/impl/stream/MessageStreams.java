@@ -56,7 +56,7 @@ public final class MessageStreams implements StreamTransport {
   private final AtomicBoolean closed = new AtomicBoolean();
   private final Map<Key, MessageOutboundStream> sending = new ConcurrentHashMap<>();
   private final Map<Key, MessageInboundStream> receiving = new ConcurrentHashMap<>();
-  private final Set<MessageInboundStream> broken = ConcurrentHashMap.newKeySet(); // those with bytes that are not read yet
+  private final Set<MessageInboundStream> broken = ConcurrentHashMap.newKeySet(); // with bytes that are not read yet
   private final Set<Key> refused = ConcurrentHashMap.newKeySet(); // at most maxStreams whose readers may not know it
   private final Map<BusId, Integer> receivingFrom = new ConcurrentHashMap<>(); // how many streams
   private final LongAdder receivedBytes = new LongAdder();

@@ -48,8 +48,8 @@ class ManyClientsTest {
   void start() {
     Vertx vertx = network.start();
     SocketConfig config = new SocketConfig("test", true, "127.0.0.1", 0, List::of, null);
-    node = await(FrameMessenger.open(vertx, new SocketCarrier((VertxInternal) vertx, config, HEAP_OF_FOUR_CLIENTS), "c1",
-        new StreamOptions()));
+    node = await(FrameMessenger.open(vertx, new SocketCarrier((VertxInternal) vertx, config, HEAP_OF_FOUR_CLIENTS),
+        "c1", new StreamOptions()));
     node.refusals().onRefusal((sender, why) -> audited.add(why));
   }
 

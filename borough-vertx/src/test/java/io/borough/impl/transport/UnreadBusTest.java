@@ -125,7 +125,8 @@ class UnreadBusTest {
   }
 
   private FrameMessenger messenger(Vertx vertx, ByteBudget bytes) {
-    messengers.add(await(FrameMessenger.open(vertx, new BusCarrier((VertxInternal) vertx, name), "c1", PATIENT, bytes)));
+    messengers.add(
+        await(FrameMessenger.open(vertx, new BusCarrier((VertxInternal) vertx, name), "c1", PATIENT, bytes)));
     return messengers.get(messengers.size() - 1);
   }
 

@@ -106,8 +106,8 @@ class SocketAccessTest {
     if (own != null) {
       certificates.add(own);
     }
-    FrameMessenger messenger = await(FrameMessenger.open(vertx, network.carrier((VertxInternal) vertx, isNode, own), "c1",
-        new StreamOptions()));
+    FrameMessenger messenger = await(FrameMessenger.open(vertx, network.carrier((VertxInternal) vertx, isNode, own),
+        "c1", new StreamOptions()));
     messengers.add(messenger);
     for (Service service : Service.values()) {
       await(messenger.handle(OneHandler.of(service, inbound -> {
