@@ -21,10 +21,12 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
-/** The tables of docs/operations.md say what the code says. */
+/** The tables of options, error codes and metrics in docs/ say what the code says. */
 @UnitTest
 class OperationsDocTest {
-  private static final Path PAGE = Path.of("..", "docs", "operations.md");
+  private static final Path OPTIONS = Path.of("..", "docs", "options.md");
+  private static final Path ERRORS = Path.of("..", "docs", "errors.md");
+  private static final Path MONITORING = Path.of("..", "docs", "monitoring.md");
   private static final Path GAUGES = Path.of(
       "..", "borough-verticles", "src", "main", "java", "io", "borough", "verticles", "NodeGauges.java");
   private static final Pattern GAUGE = Pattern.compile("new Gauge\\(\\s*\"([a-z.]+)\"");
@@ -37,7 +39,7 @@ class OperationsDocTest {
   /** A default that was changed in the code only is found out in production. */
   @Test
   void everyOptionIsThereWithItsDefault() throws IOException {
-    assertThat(table(OPTION)).isEqualTo(defaults("", new BoroughOptions().toJson()));
+    assertThat(table(OPTIONS, OPTION)).isEqualTo(defaults("", new BoroughOptions().toJson()));
   }
 
   /** A range that was changed in the code only is found out when a node does not start. */
@@ -49,7 +51,7 @@ class OperationsDocTest {
         ranges.put(path, range(path));
       }
     });
-    assertThat(table(OPTION_RANGE)).isEqualTo(ranges);
+    assertThat(table(OPTIONS, OPTION_RANGE)).isEqualTo(ranges);
   }
 
   @Test
@@ -58,20 +60,20 @@ class OperationsDocTest {
     for (ErrorCode code : ErrorCode.values()) {
       codes.put(Integer.toString(code.number()), code.name());
     }
-    assertThat(table(CODE)).isEqualTo(codes);
+    assertThat(table(ERRORS, CODE)).isEqualTo(codes);
   }
 
   /** A number that nobody knows of is not watched. */
   @Test
   void everyNumberThatANodePublishesIsExplained() throws IOException {
-    String page = Files.readString(PAGE);
+    String page = Files.readString(MONITORING);
     assertThat(GAUGE.matcher(Files.readString(GAUGES)).results().map(found -> found.group(1).replace('.', '_')))
         .hasSizeGreaterThan(20)
         .allSatisfy(name -> assertThat(page).contains("`" + name + "`"));
   }
 
-  private static Map<String, String> table(Pattern row) throws IOException {
-    return row.matcher(Files.readString(PAGE)).results()
+  private static Map<String, String> table(Path page, Pattern row) throws IOException {
+    return row.matcher(Files.readString(page)).results()
         .collect(Collectors.toMap(found -> found.group(1), (MatchResult found) -> found.group(2), (a, b) -> a + b,
             TreeMap::new));
   }

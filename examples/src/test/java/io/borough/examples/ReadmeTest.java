@@ -18,8 +18,8 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /**
- * The README shows code that runs. A snippet stands there below {@code <!-- snippet: name -->} as a block of Java; here
- * it is the region {@code // snippet: name} to {@code // end} of an example, without its indentation.
+ * The README and the guides show code that runs. A snippet is a block of Java below {@code <!-- snippet: name -->}; it
+ * equals the region {@code // snippet: name} to {@code // end} of an example, without its indentation.
  */
 @UnitTest
 class ReadmeTest {
@@ -32,6 +32,8 @@ class ReadmeTest {
   private static final Pattern MARK = Pattern.compile("(?m)^.*<!-- snippet: .*$");
   private static final Pattern JAVA_BLOCK = Pattern.compile("(?m)^```java$");
   private static final Path DOCS = Path.of("..", "docs");
+  private static final List<Path> GUIDES = List.of(README, DOCS.resolve("getting-started.md"),
+      DOCS.resolve("partitions.md"), DOCS.resolve("handlers.md"), DOCS.resolve("actors.md"));
   private static final Path CLI = Path.of(
       "..", "borough-verticles", "src", "main", "java", "io", "borough", "verticles", "cli");
   private static final Pattern COMMAND = Pattern.compile("(?m)(?:^|/|\\$ |`)borough ([a-z]+)");
@@ -51,9 +53,10 @@ class ReadmeTest {
   /** A mark that the pattern does not read would be a snippet that nobody compares. */
   @Test
   void everyMarkHasItsBlock() throws IOException {
-    String readme = Files.readString(README);
-
-    assertThat(find(SNIPPET, readme)).hasSize((int) MARK.matcher(readme).results().count());
+    for (Path guide : GUIDES) {
+      String text = Files.readString(guide);
+      assertThat(find(SNIPPET, text)).as("snippets in %s", guide).hasSize((int) MARK.matcher(text).results().count());
+    }
   }
 
   /** After a fence that was not closed, all of a page is code; a fence with text behind it closes nothing. */
@@ -74,9 +77,11 @@ class ReadmeTest {
   /** Code that nobody runs goes stale. */
   @Test
   void thereIsNoOtherJava() throws IOException {
-    String readme = Files.readString(README);
-
-    assertThat(find(SNIPPET, readme)).hasSize((int) JAVA_BLOCK.matcher(readme).results().count());
+    for (Path guide : GUIDES) {
+      String text = Files.readString(guide);
+      assertThat(find(SNIPPET, text)).as("snippets in %s", guide)
+          .hasSize((int) JAVA_BLOCK.matcher(text).results().count());
+    }
   }
 
   /** A command that was renamed would be a reader's first impression. */

@@ -33,7 +33,7 @@ class HttpErrorsTest {
   @EnumSource(ErrorCode.class)
   void theStatusIsThatOfThePage(ErrorCode code) throws IOException {
     String row = "| " + code.number() + " | `" + code + "` | " + HttpErrors.statusOf(code) + " |";
-    assertThat(Files.readString(Path.of("..", "docs", "operations.md"))).contains(row);
+    assertThat(Files.readString(Path.of("..", "docs", "errors.md"))).contains(row);
   }
 
   /** 503 promises that nothing was proposed to the log: a client may send its write again. */
