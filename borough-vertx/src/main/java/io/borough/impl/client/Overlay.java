@@ -1,6 +1,8 @@
 package io.borough.impl.client;
 
+import io.borough.Entry;
 import io.borough.KeyRange;
+import io.borough.ScanOptions;
 import io.vertx.core.buffer.Buffer;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -69,6 +71,19 @@ public final class Overlay {
   /** Returns the last write to each key, in the keys' order; null for a deleted one. */
   Map<Buffer, Buffer> written() {
     return written;
+  }
+
+  /** Returns the entries that a reader sees: those found in the store, and these writes. */
+  List<Entry> merged(List<Entry> found, ScanOptions options, int limit) {
+    List<Entry> all = new ArrayList<>(found);
+    written.forEach((key, value) -> {
+      if (value != null && options.getRange().contains(key)) {
+        all.add(new Entry(key.copy(), value.copy(), 0));
+      }
+    });
+    Comparator<Entry> order = Comparator.comparing(Entry::key, ORDER);
+    all.sort(options.isReverse() ? order.reversed() : order);
+    return all.size() > limit ? new ArrayList<>(all.subList(0, limit)) : all;
   }
 
   boolean hasCleared() {

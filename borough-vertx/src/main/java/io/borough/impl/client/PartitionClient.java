@@ -352,7 +352,8 @@ public final class PartitionClient implements Partition {
     if (options == null) {
       throw Failures.received(ErrorCode.INVALID_ARGUMENT.failure("the options are null"));
     }
-    return new ScanPages(node, name, new ScanOptions(options), hold, timeoutMs);
+    return new ScanPages(node.vertx(), node.messenger(), node.router(), node.limits(), name,
+        new ScanOptions(options), hold, timeoutMs);
   }
 
   @Override

@@ -22,7 +22,6 @@ import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
@@ -226,19 +225,6 @@ public class ReadView extends ReceivedCall implements ReadTurn {
     if (scans != null) {
       List.copyOf(scans).forEach(TurnPages::close);
     }
-  }
-
-  /** Returns the entries that a reader sees: those found in the store, and what was written since. */
-  static List<Entry> merged(List<Entry> found, ScanOptions options, int limit, Overlay written) {
-    List<Entry> all = new ArrayList<>(found);
-    written.written().forEach((key, value) -> {
-      if (value != null && options.getRange().contains(key)) {
-        all.add(new Entry(key.copy(), value.copy(), 0));
-      }
-    });
-    Comparator<Entry> order = Comparator.comparing(Entry::key, Overlay.ORDER);
-    all.sort(options.isReverse() ? order.reversed() : order);
-    return all.size() > limit ? new ArrayList<>(all.subList(0, limit)) : all;
   }
 
   final BoroughException isOver() {

@@ -7,6 +7,8 @@ import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.error.Failures;
 import io.borough.impl.async.Deadline;
+import io.borough.impl.client.request.SizeLimits;
+import io.borough.impl.client.routing.RequestRouter;
 import io.borough.impl.client.routing.RetryPolicy;
 import io.borough.impl.message.StorageMessages.ScanClose;
 import io.borough.impl.message.StorageMessages.ScanEntry;
@@ -15,7 +17,9 @@ import io.borough.impl.message.StorageMessages.ScanOpen;
 import io.borough.impl.message.StorageMessages.ScanPage;
 import io.borough.impl.topology.BusId;
 import io.borough.impl.topology.ShardId;
+import io.borough.impl.transport.Messenger;
 import io.vertx.core.Future;
+import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import java.time.Instant;
 import java.util.List;
@@ -32,7 +36,10 @@ final class ScanPages implements PageSource {
   /** The last page of a scan without entries. */
   static final ScanPage NOTHING = new ScanPage(0, List.of(), true);
 
-  private final ClientRuntime node;
+  private final Vertx vertx;
+  private final Messenger messenger;
+  private final RequestRouter router;
+  private final SizeLimits limits;
   private final String partition;
   private final ScanOptions options;
   private final boolean hold;
@@ -48,8 +55,12 @@ final class ScanPages implements PageSource {
    * @param hold whether the snapshot is kept after the last page, until {@link #close}
    * @param timeoutMs returns the time that a page may take which is asked for now
    */
-  ScanPages(ClientRuntime node, String partition, ScanOptions options, boolean hold, LongSupplier timeoutMs) {
-    this.node = node;
+  ScanPages(Vertx vertx, Messenger messenger, RequestRouter router, SizeLimits limits, String partition,
+      ScanOptions options, boolean hold, LongSupplier timeoutMs) {
+    this.vertx = vertx;
+    this.messenger = messenger;
+    this.router = router;
+    this.limits = limits;
     this.partition = partition;
     this.options = options;
     this.hold = hold;
@@ -64,11 +75,7 @@ final class ScanPages implements PageSource {
 
   @Override
   public Future<ScanPage> next(Buffer seek) {
-    try {
-      return page(seek, Deadline.after(timeoutMs.getAsLong()));
-    } catch (BoroughException e) { // the node was stopped meanwhile
-      return node.failed(e);
-    }
+    return page(seek, Deadline.after(timeoutMs.getAsLong()));
   }
 
   private Future<ScanPage> page(Buffer seek, Deadline deadline) {
@@ -88,21 +95,21 @@ final class ScanPages implements PageSource {
   /** Asks an overloaded node again: it refuses before it reads, so that the scan stays where it is. */
   private Future<ScanPage> nextOf(Buffer seek, Deadline deadline, int attempt) {
     long remainingMs = Math.max(1, deadline.remainingMs());
-    return node.messenger().<ScanPage>request(busId, new ScanNext(scanId, seek), remainingMs)
+    return messenger.<ScanPage>request(busId, new ScanNext(scanId, seek), remainingMs)
         .recover(cause -> {
           BoroughException failure = Failures.of(cause);
           long waitMs = RetryPolicy.waitMs(attempt, failure.code(), 1);
           if (failure.code() != ErrorCode.OVERLOADED || waitMs >= remainingMs || closed) {
             return Future.failedFuture(asRead(failure));
           }
-          return node.vertx().timer(waitMs, TimeUnit.MILLISECONDS)
+          return vertx.timer(waitMs, TimeUnit.MILLISECONDS)
               .compose(waited -> nextOf(seek, deadline, attempt + 1));
         });
   }
 
   private Future<ScanPage> open(Deadline deadline) {
     KeyRange range = options.getRange();
-    BoroughException bad = node.limits().ofRange(range);
+    BoroughException bad = limits.ofRange(range);
     if (bad != null) {
       return Future.failedFuture(Failures.received(bad));
     }
@@ -111,13 +118,12 @@ final class ScanPages implements PageSource {
     }
     long remainingMs = Math.max(1, deadline.remainingMs());
     if (localShard != null) {
-      BusId self = node.messenger().busId();
-      return node.messenger().<ScanPage>request(self, opening(localShard), remainingMs)
+      BusId self = messenger.busId();
+      return messenger.<ScanPage>request(self, opening(localShard), remainingMs)
           .recover(cause -> Future.failedFuture(asRead(Failures.of(cause))))
           .map(page -> opened(self, page));
     }
-    return node.router()
-        .<ScanPage>call(partition, (shard, target) -> opening(shard), RetryPolicy.READ, null, remainingMs)
+    return router.<ScanPage>call(partition, (shard, target) -> opening(shard), RetryPolicy.READ, null, remainingMs)
         .map(answer -> opened(answer.busId(), answer.reply()));
   }
 
@@ -171,11 +177,8 @@ final class ScanPages implements PageSource {
   }
 
   private void release() {
-    try {
-      node.messenger().send(busId, new ScanClose(scanId));
-    } catch (BoroughException e) {
-      return; // a stopped node sends nothing: the other node frees the snapshot after scanIdleMs
-    }
+    // A stopped node sends nothing: the other node frees the snapshot after scanIdleMs.
+    messenger.send(busId, new ScanClose(scanId));
   }
 
   static Entry entry(ScanEntry entry) {

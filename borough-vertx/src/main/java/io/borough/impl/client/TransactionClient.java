@@ -76,7 +76,7 @@ final class TransactionClient implements Transaction {
       return Future.succeededFuture(List.of());
     }
     ScanOptions asked = new ScanOptions(options).setKeys(true).setValues(true);
-    return new Scan(asked, limit).read().map(found -> ReadView.merged(found, asked, limit, own));
+    return new Scan(asked, limit).read().map(found -> own.merged(found, asked, limit));
   }
 
   /** One scan. It ends as soon as it has enough entries, so that what comes after them may change. */
