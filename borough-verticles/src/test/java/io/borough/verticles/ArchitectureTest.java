@@ -155,7 +155,7 @@ class ArchitectureTest {
     assertOrder("verticles.raft", "", ".monitor", ".group", ".server", ".write", ".time", ".peer", ".folder");
     assertOrder("verticles.gateway", "", ".route", ".flow", ".exchange", ".syntax");
     assertOrder("verticles", "", ".node", ".bus", ".net", ".metrics");
-    assertOrder("impl", ".node", ".client", ".client.request", ".client.routing");
+    assertOrder("impl", ".node", ".client", ".client.scan", ".client.request", ".client.routing");
     assertOrder("impl", ".transport.peer", ".transport.bus", ".transport.socket", ".transport.frame", ".transport",
         ".memory", ".async");
   }

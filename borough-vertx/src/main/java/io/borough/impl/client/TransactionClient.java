@@ -8,6 +8,7 @@ import io.borough.Transaction;
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.error.Failures;
+import io.borough.impl.client.scan.ScanList;
 import io.borough.impl.command.Command;
 import io.borough.impl.command.CommandView;
 import io.borough.impl.command.RangeCondition;

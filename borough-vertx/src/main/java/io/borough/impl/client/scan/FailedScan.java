@@ -1,4 +1,4 @@
-package io.borough.impl.client;
+package io.borough.impl.client.scan;
 
 import io.borough.Entry;
 import io.borough.EntryIterator;
@@ -16,14 +16,14 @@ import io.vertx.core.buffer.Buffer;
  *
  * <p>Thread: one caller at a time; handlers are called on the context on which it was made, if there was one.
  */
-final class FailedScan implements EntryStream, EntryIterator {
+public final class FailedScan implements EntryStream, EntryIterator {
   private final BoroughException reason;
   private final Context context = Vertx.currentContext();
   private boolean begun; // a handler was set
   private boolean done;
   private Handler<Throwable> exceptionHandler;
 
-  FailedScan(BoroughException reason) {
+  public FailedScan(BoroughException reason) {
     this.reason = reason;
   }
 

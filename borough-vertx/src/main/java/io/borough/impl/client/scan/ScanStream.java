@@ -1,4 +1,4 @@
-package io.borough.impl.client;
+package io.borough.impl.client.scan;
 
 import io.borough.Entry;
 import io.borough.EntryStream;
@@ -20,7 +20,7 @@ import java.util.Queue;
  *
  * <p>Thread: the context on which it was made owns the state; methods may be called from any.
  */
-final class ScanStream implements EntryStream {
+public final class ScanStream implements EntryStream {
   private enum State {
     /** No handler was set yet. */
     NEW,
@@ -44,7 +44,7 @@ final class ScanStream implements EntryStream {
   private final FinalEvent<Void> end;
   private final FinalEvent<Throwable> failed;
 
-  ScanStream(Vertx vertx, PageSource pages) {
+  public ScanStream(Vertx vertx, PageSource pages) {
     this.vertx = vertx;
     this.context = CallerContext.of(vertx);
     this.end = new FinalEvent<>(context);

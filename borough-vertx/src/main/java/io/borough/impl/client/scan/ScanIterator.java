@@ -1,4 +1,4 @@
-package io.borough.impl.client;
+package io.borough.impl.client.scan;
 
 import io.borough.Entry;
 import io.borough.EntryIterator;
@@ -20,7 +20,7 @@ import java.util.Queue;
  *
  * <p>Thread: one caller at a time, on any thread. The state belongs to the context of the first call.
  */
-final class ScanIterator implements EntryIterator {
+public final class ScanIterator implements EntryIterator {
   private final Vertx vertx;
   private final PageSource pages;
   private volatile Context context; // of the first call; it owns the fields below
@@ -36,7 +36,7 @@ final class ScanIterator implements EntryIterator {
   private Promise<Entry> waiting; // the open call, or null
   private Throwable failure; // of a page fetched ahead: the next call fails with it
 
-  ScanIterator(Vertx vertx, PageSource pages) {
+  public ScanIterator(Vertx vertx, PageSource pages) {
     this.vertx = vertx;
     this.pages = pages;
   }

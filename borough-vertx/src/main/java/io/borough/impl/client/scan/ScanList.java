@@ -1,4 +1,4 @@
-package io.borough.impl.client;
+package io.borough.impl.client.scan;
 
 import io.borough.Entry;
 import io.borough.EntryStream;
@@ -12,7 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** Reads a scan into a list. The list belongs to the scan's context until the future has completed. */
-final class ScanList {
+public final class ScanList {
   /** The most entries of a list. */
   static final int MAX_ENTRIES = 10_000;
 
@@ -33,14 +33,14 @@ final class ScanList {
    *
    * @param read gets the entries, or {@code BATCH_TOO_LARGE} when they are larger together than a batch
    */
-  static Future<List<Entry>> of(Promise<List<Entry>> read, EntryStream scan, SizeLimits limits) {
+  public static Future<List<Entry>> of(Promise<List<Entry>> read, EntryStream scan, SizeLimits limits) {
     ScanList list = new ScanList(read, scan, limits);
     scan.exceptionHandler(read::tryFail).endHandler(end -> read.tryComplete(list.entries)).handler(list::add);
     return read.future();
   }
 
   /** Returns the limit of a scan for a list. */
-  static int limit(long asked) {
+  public static int limit(long asked) {
     return (int) (asked < 0 ? MAX_ENTRIES : Math.min(MAX_ENTRIES, asked));
   }
 

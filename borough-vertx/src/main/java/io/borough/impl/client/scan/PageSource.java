@@ -1,11 +1,11 @@
-package io.borough.impl.client;
+package io.borough.impl.client.scan;
 
 import io.borough.impl.message.StorageMessages.ScanPage;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 
 /** The pages that a scan's stream or iterator gives out. Thread: one caller at a time, one page at a time. */
-interface PageSource {
+public interface PageSource {
   /**
    * Fetches the next page, which may be empty without being the last. The first call opens the scan.
    *

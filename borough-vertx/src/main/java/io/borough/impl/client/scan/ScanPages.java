@@ -1,4 +1,4 @@
-package io.borough.impl.client;
+package io.borough.impl.client.scan;
 
 import io.borough.Entry;
 import io.borough.KeyRange;
@@ -32,7 +32,7 @@ import java.util.function.LongSupplier;
  *
  * <p>Thread: one caller at a time, one page at a time.
  */
-final class ScanPages implements PageSource {
+public final class ScanPages implements PageSource {
   /** The last page of a scan without entries. */
   static final ScanPage NOTHING = new ScanPage(0, List.of(), true);
 
@@ -55,7 +55,7 @@ final class ScanPages implements PageSource {
    * @param hold whether the snapshot is kept after the last page, until {@link #close}
    * @param timeoutMs returns the time that a page may take which is asked for now
    */
-  ScanPages(Vertx vertx, Messenger messenger, RequestRouter router, SizeLimits limits, String partition,
+  public ScanPages(Vertx vertx, Messenger messenger, RequestRouter router, SizeLimits limits, String partition,
       ScanOptions options, boolean hold, LongSupplier timeoutMs) {
     this.vertx = vertx;
     this.messenger = messenger;
@@ -68,7 +68,7 @@ final class ScanPages implements PageSource {
   }
 
   /** Makes a scan that is not open yet read this node's replica of a shard as it is. Returns this. */
-  ScanPages onOwnReplica(ShardId shard) {
+  public ScanPages onOwnReplica(ShardId shard) {
     localShard = shard;
     return this;
   }
@@ -186,7 +186,7 @@ final class ScanPages implements PageSource {
   }
 
   /** Returns the time of an expiry, or null when there is none. */
-  static Instant instant(long expiresMs) {
+  public static Instant instant(long expiresMs) {
     return expiresMs == 0 ? null : Instant.ofEpochMilli(expiresMs);
   }
 }
