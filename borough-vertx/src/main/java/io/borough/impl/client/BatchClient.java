@@ -22,7 +22,7 @@ import java.util.function.LongSupplier;
 /**
  * Collects one atomic write. After an operation was refused, {@link #write} fails with the refusal and sends nothing.
  */
-final class BatchClient implements WriteBatch {
+public final class BatchClient implements WriteBatch {
   private static final int MUTATION_OVERHEAD_BYTES = 16;
 
   private final PartitionClient partition;
@@ -32,7 +32,7 @@ final class BatchClient implements WriteBatch {
   private int conditions;
   private BoroughException bad;
 
-  BatchClient(PartitionClient partition) {
+  public BatchClient(PartitionClient partition) {
     this.partition = partition;
     this.command = new Command.Builder(partition.name());
   }
@@ -84,7 +84,7 @@ final class BatchClient implements WriteBatch {
    * @param atMs as {@link Mutation.SetTimer} has it
    * @param everyMs 0 for a timer that runs once
    */
-  BatchClient setTimer(String id, LongSupplier atMs, LongSupplier everyMs, Payload payload) {
+  public BatchClient setTimer(String id, LongSupplier atMs, LongSupplier everyMs, Payload payload) {
     refuse(StoredTimer.refusalOf(id));
     if (bad == null) {
       try {
@@ -97,11 +97,11 @@ final class BatchClient implements WriteBatch {
     return this;
   }
 
-  BatchClient setPeriodic(String id, Duration every, Payload payload) {
+  public BatchClient setPeriodic(String id, Duration every, Payload payload) {
     return setTimer(id, () -> -StoredTimer.every(every), () -> StoredTimer.every(every), payload);
   }
 
-  BatchClient cancelTimer(String id) {
+  public BatchClient cancelTimer(String id) {
     refuse(StoredTimer.refusalOf(id));
     if (bad == null) {
       add(new Mutation.RemoveTimer(Buffer.buffer(id), 0), id.length());
@@ -114,7 +114,7 @@ final class BatchClient implements WriteBatch {
     return this;
   }
 
-  boolean isEmpty() {
+  public boolean isEmpty() {
     return mutations == 0;
   }
 
@@ -164,12 +164,12 @@ final class BatchClient implements WriteBatch {
   }
 
   /** Returns why an operation was refused, or null. */
-  BoroughException refusal() {
+  public BoroughException refusal() {
     return bad;
   }
 
   /** Returns the collected write behind another mutation, or throws the refusal. */
-  Command commandAfter(Mutation first) {
+  public Command commandAfter(Mutation first) {
     if (bad != null) {
       throw bad;
     }
@@ -184,7 +184,7 @@ final class BatchClient implements WriteBatch {
    *
    * @param replied the id of a request that must have a stored reply, or null
    */
-  Command command(Mutation last, Buffer replied) {
+  public Command command(Mutation last, Buffer replied) {
     if (bad != null) {
       throw bad;
     }
@@ -195,12 +195,12 @@ final class BatchClient implements WriteBatch {
   }
 
   /** Returns the size of the collected write. */
-  long bytes() {
+  public long bytes() {
     return bytes;
   }
 
   /** Refuses the whole write, unless the reason is null. The first reason counts. */
-  void refuse(BoroughException reason) {
+  public void refuse(BoroughException reason) {
     if (bad == null) {
       bad = reason;
     }

@@ -207,7 +207,7 @@ public final class ClientRuntime {
    *
    * @param chain the partitions whose turns wait for the reply
    */
-  Future<Payload> request(String partition, Payload payload, RequestOptions requestOptions, List<String> chain) {
+  public Future<Payload> request(String partition, Payload payload, RequestOptions requestOptions, List<String> chain) {
     if (requestOptions == null) {
       return failed(ErrorCode.INVALID_ARGUMENT.failure("the options are null"));
     }
@@ -260,11 +260,11 @@ public final class ClientRuntime {
   }
 
   /** Returns the account of the writes that open turns have collected. */
-  ByteBudget.Account turnWrites() {
+  public ByteBudget.Account turnWrites() {
     return state().turnWrites;
   }
 
-  SizeLimits limits() {
+  public SizeLimits limits() {
     return limits;
   }
 

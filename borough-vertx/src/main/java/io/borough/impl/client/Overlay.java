@@ -13,7 +13,7 @@ import java.util.TreeMap;
 /** Writes to a partition that are not in its store yet, as later reads must see them. Thread: one after the other. */
 public final class Overlay {
   /** The order of keys in a partition. */
-  static final Comparator<Buffer> ORDER = Overlay::compare;
+  public static final Comparator<Buffer> ORDER = Overlay::compare;
   /** No writes; not to be changed. */
   public static final Overlay NONE = new Overlay(); // after the order, which it uses
 
@@ -33,13 +33,13 @@ public final class Overlay {
   }
 
   /** Notes a put, or a deletion when the value is null. */
-  void put(Buffer key, Buffer value) {
+  public void put(Buffer key, Buffer value) {
     written.put(key, value);
     bytes += key.length() + (value == null ? 0 : value.length());
   }
 
   /** Notes a clear. Keeps only the two bounds that decide, since a batch counts no others. */
-  void clear(KeyRange range) {
+  public void clear(KeyRange range) {
     if (range.isEmpty()) {
       return;
     }
@@ -52,24 +52,24 @@ public final class Overlay {
   }
 
   /** Notes later writes. */
-  void add(Overlay later) {
+  public void add(Overlay later) {
     later.cleared.forEach(this::clear);
     later.written.forEach(this::put);
   }
 
   /** Returns whether the writes say what a key's value is: then the store's value does not count. */
-  boolean decides(Buffer key) {
+  public boolean decides(Buffer key) {
     return written.containsKey(key) || !cleared.isEmpty() && cleared.stream().anyMatch(range -> range.contains(key));
   }
 
   /** Returns a copy of the value of a key that the writes decide; null when it is absent. */
-  Buffer get(Buffer key) {
+  public Buffer get(Buffer key) {
     Buffer value = written.get(key);
     return value == null ? null : value.copy(); // the same buffer is on its way to the log
   }
 
   /** Returns the last write to each key, in the keys' order; null for a deleted one. */
-  Map<Buffer, Buffer> written() {
+  public Map<Buffer, Buffer> written() {
     return written;
   }
 
@@ -86,7 +86,7 @@ public final class Overlay {
     return all.size() > limit ? new ArrayList<>(all.subList(0, limit)) : all;
   }
 
-  boolean hasCleared() {
+  public boolean hasCleared() {
     return !cleared.isEmpty();
   }
 

@@ -353,7 +353,7 @@ public final class PartitionClient implements Partition {
     }
   }
 
-  ScanPages pages(ScanOptions options, boolean hold) {
+  public ScanPages pages(ScanOptions options, boolean hold) {
     if (options == null) {
       throw Failures.received(ErrorCode.INVALID_ARGUMENT.failure("the options are null"));
     }

@@ -7,8 +7,6 @@ import io.borough.error.Failures;
 import io.borough.error.HandlerException;
 import io.borough.impl.async.CallerContext;
 import io.borough.impl.client.ClientRuntime;
-import io.borough.impl.client.ReadView;
-import io.borough.impl.client.TurnView;
 import io.borough.impl.client.request.PayloadStreams;
 import io.borough.impl.memory.ByteBudget;
 import io.borough.impl.message.HandlerMessages.HandlerRefusal;

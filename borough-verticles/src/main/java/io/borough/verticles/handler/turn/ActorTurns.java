@@ -5,8 +5,6 @@ import io.borough.error.BoroughException;
 import io.borough.error.Failures;
 import io.borough.error.HandlerException;
 import io.borough.impl.client.ClientRuntime;
-import io.borough.impl.client.ReadView;
-import io.borough.impl.client.TurnView;
 import io.borough.impl.memory.ByteBudget;
 import io.borough.impl.message.HandlerMessages.HandlerReply;
 import io.borough.impl.message.HandlerMessages.PayloadParts;

@@ -3,8 +3,6 @@ package io.borough.verticles.handler.turn;
 import io.borough.Partition;
 import io.borough.impl.client.ClientRuntime;
 import io.borough.impl.client.Overlay;
-import io.borough.impl.client.ReadView;
-import io.borough.impl.client.TurnView;
 import io.borough.impl.message.MembershipMessages.LeaderHint;
 import io.borough.impl.message.RaftMessages.TurnBegun;
 

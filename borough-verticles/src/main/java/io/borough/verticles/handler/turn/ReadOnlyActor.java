@@ -2,7 +2,6 @@ package io.borough.verticles.handler.turn;
 
 import io.borough.PartitionActor;
 import io.borough.impl.client.Overlay;
-import io.borough.impl.client.ReadView;
 import io.borough.verticles.handler.turn.Activation.End;
 import io.vertx.core.Future;
 

@@ -8,7 +8,6 @@ import io.borough.error.Failures;
 import io.borough.error.HandlerException;
 import io.borough.error.RejectedException;
 import io.borough.impl.client.ClientRuntime;
-import io.borough.impl.client.TurnView;
 import io.borough.impl.client.request.StoredTimer;
 import io.borough.impl.command.Command.Mutation;
 import io.borough.impl.command.Command.Mutation.RemoveTimer;

@@ -7,7 +7,6 @@ import io.borough.error.UnavailableException;
 import io.borough.error.UnknownOutcomeException;
 import io.borough.impl.client.ClientRuntime;
 import io.borough.impl.client.Overlay;
-import io.borough.impl.client.TurnView;
 import io.borough.impl.client.request.RequestIds;
 import io.borough.impl.command.Command;
 import io.borough.impl.command.Command.Mutation;

@@ -11,7 +11,6 @@ import io.borough.Timer;
 import io.borough.Turn;
 import io.borough.error.ErrorCode;
 import io.borough.impl.client.Overlay;
-import io.borough.impl.client.TurnView;
 import io.borough.impl.command.Command.Condition;
 import io.borough.impl.command.Command.Mutation.RemoveTimer;
 import io.borough.impl.command.CommandView;

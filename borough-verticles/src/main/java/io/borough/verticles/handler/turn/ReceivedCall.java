@@ -1,7 +1,8 @@
-package io.borough.impl.client;
+package io.borough.verticles.handler.turn;
 
 import io.borough.Call;
 import io.borough.impl.async.CallerContext;
+import io.borough.impl.client.ClientRuntime;
 import io.borough.impl.message.HandlerMessages.HandlerRequest;
 import io.borough.impl.message.MembershipMessages.NodeAnnouncement;
 import io.borough.impl.transport.Inbound;

@@ -1,6 +1,7 @@
-package io.borough.impl.client;
+package io.borough.verticles.handler.turn;
 
 import io.borough.ScanOptions;
+import io.borough.impl.client.Overlay;
 import io.borough.impl.client.scan.PageSource;
 import io.borough.impl.message.StorageMessages.ScanEntry;
 import io.borough.impl.message.StorageMessages.ScanPage;

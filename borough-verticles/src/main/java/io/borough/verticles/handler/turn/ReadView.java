@@ -1,4 +1,4 @@
-package io.borough.impl.client;
+package io.borough.verticles.handler.turn;
 
 import io.borough.Entry;
 import io.borough.EntryIterator;
@@ -12,6 +12,9 @@ import io.borough.codec.Codec;
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.impl.async.CallerContext;
+import io.borough.impl.client.ClientRuntime;
+import io.borough.impl.client.Overlay;
+import io.borough.impl.client.PartitionClient;
 import io.borough.impl.client.scan.FailedScan;
 import io.borough.impl.client.scan.ScanIterator;
 import io.borough.impl.client.scan.ScanList;
@@ -37,7 +40,7 @@ import java.util.Set;
  *
  * <p>Thread: the actor's context.
  */
-public class ReadView extends ReceivedCall implements ReadTurn {
+class ReadView extends ReceivedCall implements ReadTurn {
   /** The most turns that wait for one another. */
   static final int MAX_CHAIN = 32;
 
@@ -63,7 +66,7 @@ public class ReadView extends ReceivedCall implements ReadTurn {
    * @param request names the partitions whose turns wait for this one
    * @param before the writes of former turns that may not be applied yet; not changed
    */
-  public ReadView(ClientRuntime node, Partition partition, LeaderHint leader, Payload payload, Inbound<?> inbound,
+  ReadView(ClientRuntime node, Partition partition, LeaderHint leader, Payload payload, Inbound<?> inbound,
       HandlerRequest request, Overlay before) {
     this(node, partition, leader, payload, inbound, request, List.of(before));
   }
@@ -81,7 +84,7 @@ public class ReadView extends ReceivedCall implements ReadTurn {
   }
 
   /** Sets the shard's time and revision, before the actor is called. */
-  public final void begin(long shardMs, long shardRevision) {
+  final void begin(long shardMs, long shardRevision) {
     nowMs = shardMs;
     revision = shardRevision;
   }

@@ -1,4 +1,4 @@
-package io.borough.impl.client;
+package io.borough.verticles.handler.turn;
 
 import io.borough.KeyRange;
 import io.borough.Partition;
@@ -9,6 +9,9 @@ import io.borough.TypedTurn;
 import io.borough.codec.Codec;
 import io.borough.error.ErrorCode;
 import io.borough.error.HandlerException;
+import io.borough.impl.client.BatchClient;
+import io.borough.impl.client.ClientRuntime;
+import io.borough.impl.client.Overlay;
 import io.borough.impl.client.request.StoredTimer;
 import io.borough.impl.command.Command;
 import io.borough.impl.memory.ByteBudget;
@@ -29,7 +32,7 @@ import java.util.Objects;
  *
  * <p>Thread: the actor's context.
  */
-public final class TurnView extends ReadView implements Turn {
+final class TurnView extends ReadView implements Turn {
   private final BatchClient batch;
   private final Overlay own;
   private final Timer timer;
@@ -50,13 +53,13 @@ public final class TurnView extends ReadView implements Turn {
    * @param request names the partitions whose turns wait for this one
    * @param before the writes of former turns that may not be applied yet; not changed
    */
-  public TurnView(ClientRuntime node, Partition partition, LeaderHint leader, Payload payload, Inbound<?> inbound,
+  TurnView(ClientRuntime node, Partition partition, LeaderHint leader, Payload payload, Inbound<?> inbound,
       HandlerRequest request, Overlay before) {
     this(node, partition, leader, payload, null, inbound, request, before, new Overlay());
   }
 
   /** Makes the view of a timer's turn. */
-  public TurnView(ClientRuntime node, Partition partition, LeaderHint leader, Timer timer, Overlay before) {
+  TurnView(ClientRuntime node, Partition partition, LeaderHint leader, Timer timer, Overlay before) {
     this(node, partition, leader, timer.payload(), timer, null, null, before, new Overlay());
   }
 
@@ -154,11 +157,11 @@ public final class TurnView extends ReadView implements Turn {
   }
 
   /** Returns why the actor has aborted the turn, or null. */
-  public HandlerException aborted() {
+  HandlerException aborted() {
     return aborted;
   }
 
-  public boolean hasCommitHandlers() {
+  boolean hasCommitHandlers() {
     return !commitHandlers.isEmpty();
   }
 
@@ -168,7 +171,7 @@ public final class TurnView extends ReadView implements Turn {
    * @param revision the one of the turn's writes, or 0
    * @param failure takes what a handler throws
    */
-  public void committed(long revision, Handler<Throwable> failure) {
+  void committed(long revision, Handler<Throwable> failure) {
     for (Handler<Long> handler : commitHandlers) {
       try {
         handler.handle(revision);
@@ -210,7 +213,7 @@ public final class TurnView extends ReadView implements Turn {
   }
 
   /** Returns whether a write was refused because the node holds too many bytes. */
-  public boolean isOverloaded() {
+  boolean isOverloaded() {
     return batch.refusal() != null && batch.refusal().code() == ErrorCode.OVERLOADED;
   }
 
@@ -234,7 +237,7 @@ public final class TurnView extends ReadView implements Turn {
   }
 
   /** Returns whether the turn has written something, or has tried to. */
-  public boolean hasWrites() {
+  boolean hasWrites() {
     return batch.refusal() != null || !batch.isEmpty();
   }
 
@@ -246,7 +249,7 @@ public final class TurnView extends ReadView implements Turn {
    *     not in the log, these do not count either
    * @throws io.borough.error.RejectedException when one of the writes was refused
    */
-  public Command command(Command.Mutation.StoreReply reply, Buffer former) {
+  Command command(Command.Mutation.StoreReply reply, Buffer former) {
     return batch.command(reply, former).withTerm(leader().term());
   }
 
@@ -256,12 +259,12 @@ public final class TurnView extends ReadView implements Turn {
    * @param outcome what becomes of the timer; the turn's own changes of it come after that
    * @throws io.borough.error.RejectedException when one of the writes was refused
    */
-  public Command command(Command.Mutation outcome) {
+  Command command(Command.Mutation outcome) {
     return batch.commandAfter(outcome).withTerm(leader().term());
   }
 
   /** Adds the turn's writes to those of former turns. */
-  public void addTo(Overlay writes) {
+  void addTo(Overlay writes) {
     writes.add(own);
   }
 
