@@ -5,6 +5,7 @@ import com.hazelcast.core.Hazelcast;
 import com.hazelcast.core.HazelcastInstance;
 import com.hazelcast.core.LifecycleEvent.LifecycleState;
 import io.borough.error.Failures;
+import io.borough.impl.async.Backoff;
 import io.borough.verticles.logging.EscapingLogger;
 import io.vertx.core.Completable;
 import io.vertx.core.Context;
@@ -40,8 +41,7 @@ import org.slf4j.Logger;
  */
 final class RejoiningClusterManager implements ClusterManager {
   private static final Logger LOG = EscapingLogger.of(RejoiningClusterManager.class);
-  private static final long FIRST_PAUSE_MS = 500;
-  private static final long LONGEST_PAUSE_MS = 10_000;
+  private static final Backoff REJOIN_BACKOFF = new Backoff(500, 10_000);
   private static final long INFO_PAUSE_MS = 100;
   private static final int INFO_TRIES = 20;
 
@@ -125,10 +125,9 @@ final class RejoiningClusterManager implements ClusterManager {
 
   /** Makes another Hazelcast until one has joined or the node is stopped. */
   private void rejoin() {
-    long pauseMs = FIRST_PAUSE_MS;
-    while (!hasLeft()) {
+    for (int retries = 0; !hasLeft(); retries++) {
       try {
-        Thread.sleep(pauseMs);
+        Thread.sleep(REJOIN_BACKOFF.delayMs(retries));
         replace(Hazelcast.newHazelcastInstance(config)); // whose attributes name the same Vert.x node
         return;
       } catch (InterruptedException e) {
@@ -136,7 +135,6 @@ final class RejoiningClusterManager implements ClusterManager {
       } catch (Exception e) { // Hazelcast's, also when the port is not free yet
         LOG.warn("The node could not join its event bus again: {}", Failures.messageOf(e));
       }
-      pauseMs = Math.min(LONGEST_PAUSE_MS, 2 * pauseMs);
     }
   }
 

@@ -1,5 +1,6 @@
 package io.borough.verticles.placement;
 
+import io.borough.impl.async.Backoff;
 import io.borough.impl.topology.NodeId;
 import java.util.HashMap;
 import java.util.Map;
@@ -16,7 +17,7 @@ final class TransferBackoff {
   static final long FIRST_WAIT_MS = 5_000;
   static final long LONGEST_WAIT_MS = 60_000;
 
-  private static final int MOST_DOUBLINGS = 4;
+  private static final Backoff BACKOFF = new Backoff(FIRST_WAIT_MS, LONGEST_WAIT_MS);
 
   private final Map<NodeId, Wait> waits = new HashMap<>(); // of the nodes that did not take over the last time
   private NodeId underWay;
@@ -39,10 +40,10 @@ final class TransferBackoff {
     return true;
   }
 
-  /** Ends an attempt that was given up because the other node lags behind. */
+  /** Ends an attempt that was abandoned because the other node lags behind. */
   void putOff(long nowNanos) {
     underWay = null;
-    nextNanos = nowNanos + nanos(PAUSE_MS);
+    nextNanos = nowNanos + TimeUnit.MILLISECONDS.toNanos(PAUSE_MS);
   }
 
   void succeeded(long nowNanos) {
@@ -52,13 +53,8 @@ final class TransferBackoff {
 
   void failed(long nowNanos) {
     Wait last = waits.getOrDefault(underWay, new Wait(0, nowNanos));
-    waits.values().removeIf(wait -> nowNanos - wait.untilNanos > nanos(LONGEST_WAIT_MS)); // perhaps it has left
-    long ms = Math.min(LONGEST_WAIT_MS, FIRST_WAIT_MS << last.failures);
-    waits.put(underWay, new Wait(Math.min(MOST_DOUBLINGS, last.failures + 1), nowNanos + nanos(ms)));
+    waits.values().removeIf(wait -> nowNanos - wait.untilNanos > BACKOFF.maxNanos()); // perhaps it has left
+    waits.put(underWay, new Wait(last.failures + 1, nowNanos + BACKOFF.delayNanos(last.failures)));
     putOff(nowNanos);
-  }
-
-  private static long nanos(long ms) {
-    return TimeUnit.MILLISECONDS.toNanos(ms);
   }
 }

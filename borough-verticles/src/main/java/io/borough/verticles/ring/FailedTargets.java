@@ -1,5 +1,6 @@
 package io.borough.verticles.ring;
 
+import io.borough.impl.async.Backoff;
 import io.borough.impl.message.RingMessages.MoveCompleted;
 import io.borough.impl.topology.Ring;
 import io.borough.impl.topology.RingShard;
@@ -7,7 +8,6 @@ import io.borough.verticles.planner.FailedTarget;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 
 /**
@@ -17,20 +17,19 @@ import java.util.stream.Collectors;
  * such a node once more. Thread: the ring verticle's event loop.
  */
 final class FailedTargets {
-  private static final long FIRST_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(10);
-  private static final long LONGEST_PAUSE_NANOS = TimeUnit.MINUTES.toNanos(10);
+  private static final Backoff BACKOFF = new Backoff(10_000, 600_000);
   private static final int MAX_TARGETS = 10_000;
 
   private final Map<FailedTarget, Pause> pauses = new HashMap<>();
 
   /** The time in which a node gets no replica of a shard. */
-  private record Pause(long nanos, long untilNanos) {
+  private record Pause(int retries, long untilNanos) {
     boolean isOver(long nowNanos) {
       return nowNanos - untilNanos >= 0;
     }
   }
 
-  /** Notes a report that gives a move up, if it is of the move in this ring. */
+  /** Notes a report that abandons a move, if it is of the move in this ring. */
   void note(Ring ring, MoveCompleted report, long nowNanos) {
     RingShard row = ring == null ? null : ring.shard(report.shard());
     if (report.targetFailed() && row != null && row.epoch() == report.epoch() && row.move() != null
@@ -38,15 +37,15 @@ final class FailedTargets {
       FailedTarget target = new FailedTarget(row.shard(), row.move().add());
       Pause last = pauses.get(target);
       if (last == null || last.isOver(nowNanos)) { // otherwise the report was sent again
-        long nanos = last == null ? FIRST_PAUSE_NANOS : Math.min(LONGEST_PAUSE_NANOS, 2 * last.nanos());
-        pauses.put(target, new Pause(nanos, nowNanos + nanos));
+        int retries = last == null ? 0 : last.retries() + 1;
+        pauses.put(target, new Pause(retries, nowNanos + BACKOFF.delayNanos(retries)));
       }
     }
   }
 
   /** Returns the nodes that are not to be given a replica of a shard now. */
   Set<FailedTarget> at(long nowNanos) {
-    pauses.values().removeIf(pause -> pause.isOver(nowNanos - LONGEST_PAUSE_NANOS));
+    pauses.values().removeIf(pause -> pause.isOver(nowNanos - BACKOFF.maxNanos()));
     return pauses.keySet().stream().filter(target -> !pauses.get(target).isOver(nowNanos))
         .collect(Collectors.toUnmodifiableSet());
   }

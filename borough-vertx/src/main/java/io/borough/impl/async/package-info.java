@@ -1,5 +1,5 @@
 /**
- * Contexts, deadlines and mailboxes: how work crosses from one thread to another.
+ * Contexts, mailboxes, deadlines and back-offs: how work crosses from one thread to another, and when it is retried.
  *
  * <p>Thread: any. Start reading at {@code CallerContext}.
  */

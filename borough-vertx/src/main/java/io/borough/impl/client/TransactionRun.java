@@ -4,6 +4,7 @@ import io.borough.Transaction;
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.error.Failures;
+import io.borough.impl.async.Backoff;
 import io.borough.impl.async.CallerContext;
 import io.borough.impl.async.Deadline;
 import io.vertx.core.AsyncResult;
@@ -20,7 +21,7 @@ import java.util.function.Function;
  * <p>Thread: the caller's context.
  */
 final class TransactionRun<T> {
-  private static final int LAST_WAIT_MS = 64; // the first is up to 2 ms, and the next ones twice as long each
+  private static final Backoff BACKOFF = new Backoff(2, 64); // each wait is random, up to this delay
   private static final long GRACE_MS = 50; // a read that fails at the deadline comes first, because it names a cause
 
   private final PartitionClient partition;
@@ -114,7 +115,7 @@ final class TransactionRun<T> {
   /** Begins no run that is likely to be writing at the deadline, because its outcome would be unknown. */
   private void again() {
     long lastRunMs = remainingAtRunMs - deadline.remainingMs();
-    int waitMs = 1 + ThreadLocalRandom.current().nextInt(Math.min(LAST_WAIT_MS, 1 << Math.min(runs, 10)));
+    long waitMs = 1 + ThreadLocalRandom.current().nextLong(BACKOFF.delayMs(runs - 1));
     if (deadline.remainingMs() <= waitMs + lastRunMs + GRACE_MS) {
       promise.fail(ErrorCode.UNAVAILABLE.failure("partition " + partition.name() + " has changed during each of the "
           + runs + " runs of the transaction; nothing was written"));

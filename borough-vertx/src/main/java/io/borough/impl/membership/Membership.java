@@ -1,5 +1,6 @@
 package io.borough.impl.membership;
 
+import io.borough.impl.async.Backoff;
 import io.borough.impl.async.CallerContext;
 import io.borough.impl.async.ContextListeners;
 import io.borough.impl.message.MembershipMessages.NodeAnnouncement;
@@ -32,8 +33,7 @@ import java.util.stream.Stream;
  * <p>Thread: any may read; changes are made on the messenger's event loop.
  */
 public final class Membership implements LiveNodes {
-  private static final long FIRST_WAIT_MS = 250;
-  private static final long LAST_WAIT_MS = 30_000;
+  private static final Backoff BACKOFF = new Backoff(250, 30_000);
   private static final long CHECK_MS = 2_000; // of the nodes of other clusters
 
   private final VertxInternal vertx;
@@ -51,7 +51,7 @@ public final class Membership implements LiveNodes {
   private volatile NodeAnnouncement twin; // of this node's node id
 
   private long checkTimer = -1; // no timer: the ids of Vert.x begin at 0
-  private long waitMs = FIRST_WAIT_MS;
+  private int repeats; // of the present announcement
   private long timer = -1; // no timer: the ids of Vert.x begin at 0
   private boolean introduced;
   private boolean closed;
@@ -333,7 +333,7 @@ public final class Membership implements LiveNodes {
   }
 
   private void publishOften() {
-    waitMs = FIRST_WAIT_MS;
+    repeats = 0;
     publish();
   }
 
@@ -347,8 +347,8 @@ public final class Membership implements LiveNodes {
     announcements.publish(own.withAnswer(unannounced || !introduced).toPublishedBytes());
     introduced = true;
     vertx.cancelTimer(timer);
-    boolean isNews = waitMs <= 2 * FIRST_WAIT_MS; // repeated twice: the bus may not know a new subscriber yet
-    timer = vertx.setTimer(unannounced || isNews ? waitMs : LAST_WAIT_MS, again -> publish());
-    waitMs = Math.min(LAST_WAIT_MS, 2 * waitMs);
+    boolean isNews = repeats < 2; // repeated twice: the bus may not know a new subscriber yet
+    timer = vertx.setTimer(unannounced || isNews ? BACKOFF.delayMs(repeats) : BACKOFF.maxMs(), again -> publish());
+    repeats++;
   }
 }

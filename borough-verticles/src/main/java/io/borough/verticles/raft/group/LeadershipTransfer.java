@@ -2,6 +2,7 @@ package io.borough.verticles.raft.group;
 
 import io.borough.error.ErrorCode;
 import io.borough.error.Failures;
+import io.borough.impl.async.Backoff;
 import io.borough.impl.message.Ack;
 import io.borough.impl.message.HandlerMessages.PauseRequests;
 import io.borough.impl.transport.Messenger;
@@ -26,7 +27,7 @@ import org.apache.ratis.protocol.RaftPeer;
  */
 public final class LeadershipTransfer {
   private static final long PAUSE_MS = 14_000; // open requests get half: their default deadline, and the grace period
-  private static final int MOST_DOUBLINGS = 4;
+  private static final Backoff PAUSES = new Backoff(PAUSE_MS, 16 * PAUSE_MS);
   private static final long DRAIN_MS = 2_000;
   private static final long LOOK_MS = 5;
 
@@ -85,7 +86,7 @@ public final class LeadershipTransfer {
    * @param failures how many transfers in a row open requests have prevented
    */
   static long pauseMs(int failures) {
-    return PAUSE_MS << Math.min(MOST_DOUBLINGS, failures);
+    return PAUSES.delayMs(failures);
   }
 
   /**

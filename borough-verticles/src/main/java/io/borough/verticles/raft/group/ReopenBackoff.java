@@ -1,5 +1,6 @@
 package io.borough.verticles.raft.group;
 
+import io.borough.impl.async.Backoff;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.UUID;
@@ -9,21 +10,20 @@ import java.util.function.LongSupplier;
 /**
  * Decides when a replica that has failed is opened again: a second after the failure was noticed, then after pauses
  * that double up to a minute. A replica that was open for ten minutes begins with a second again. One that was opened
- * eight times, in about three minutes, and has failed each time, is given up: its disk does not recover.
+ * eight times, in about three minutes, and has failed each time, is abandoned: its disk does not recover.
  *
  * <p>Thread: the caller's, one at a time. Holds an entry for each group that has failed, until {@link #forget}.
  */
 final class ReopenBackoff {
-  private static final long FIRST_NANOS = TimeUnit.SECONDS.toNanos(1);
-  private static final long LAST_NANOS = TimeUnit.SECONDS.toNanos(60);
+  private static final Backoff BACKOFF = new Backoff(1_000, 60_000);
   private static final long CALM_NANOS = TimeUnit.MINUTES.toNanos(10);
   private static final int MAX_OPENINGS = 8;
 
   private final Map<UUID, Pause> pauses = new HashMap<>();
   private final LongSupplier clock;
 
-  /** The openings so far, the pause before the next one, and when that pause began. */
-  private record Pause(int openings, long nanos, long sinceNanos) {}
+  /** The openings so far, and when the pause before the next one began. */
+  private record Pause(int openings, long sinceNanos) {}
 
   /** What to do with a replica that has failed. */
   enum Decision {
@@ -46,16 +46,16 @@ final class ReopenBackoff {
     long now = clock.getAsLong();
     Pause last = pauses.get(groupId);
     if (last == null || now - last.sinceNanos() > CALM_NANOS) {
-      pauses.put(groupId, new Pause(0, FIRST_NANOS, now));
+      pauses.put(groupId, new Pause(0, now));
       return Decision.WAIT;
     }
     if (last.openings() == MAX_OPENINGS) {
       return Decision.GIVE_UP;
     }
-    if (now - last.sinceNanos() < last.nanos()) {
+    if (now - last.sinceNanos() < BACKOFF.delayNanos(last.openings())) {
       return Decision.WAIT;
     }
-    pauses.put(groupId, new Pause(last.openings() + 1, Math.min(2 * last.nanos(), LAST_NANOS), now));
+    pauses.put(groupId, new Pause(last.openings() + 1, now));
     return Decision.OPEN;
   }
 

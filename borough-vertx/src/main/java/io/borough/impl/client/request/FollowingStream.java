@@ -7,6 +7,7 @@ import io.borough.error.ErrorCode;
 import io.borough.error.Failures;
 import io.borough.error.HandlerException;
 import io.borough.error.UnavailableException;
+import io.borough.impl.async.Backoff;
 import io.borough.impl.async.CallerContext;
 import io.borough.impl.stream.Demand;
 import io.borough.impl.stream.FinalEvent;
@@ -34,8 +35,8 @@ import java.util.function.Function;
  * <p>Thread: the context on which it was made owns the state; methods may be called from any.
  */
 public final class FollowingStream<T, C extends Comparable<? super C>> implements Subscription<T>, Closeable {
-  private static final long FIRST_PAUSE_MS = 100; // at most: thousands of readers lose their streams together
-  private static final long LAST_PAUSE_MS = 10_000;
+  /** Each pause is random, up to this delay, because thousands of readers lose their streams together. */
+  private static final Backoff BACKOFF = new Backoff(100, 10_000);
   private static final int LOGGED_LOSSES = 10; // after some 20 seconds
   private static final AtomicLong LOGGED_NANOS = new AtomicLong(System.nanoTime() - 60_000_000_000L);
   private static final EscapingLog LOG = new EscapingLog(FollowingStream.class);
@@ -278,7 +279,7 @@ public final class FollowingStream<T, C extends Comparable<? super C>> implement
 
   private void broken(Throwable cause) {
     source = null;
-    if (System.nanoTime() - subscribedNanos > LAST_PAUSE_MS * 1_000_000) {
+    if (System.nanoTime() - subscribedNanos > BACKOFF.maxNanos()) {
       losses = 0; // it has worked, though there may have been nothing new
     }
     lost(cause);
@@ -294,8 +295,7 @@ public final class FollowingStream<T, C extends Comparable<? super C>> implement
     if (losses == LOGGED_LOSSES) {
       log(loss);
     }
-    long most = hasMore(loss) && gained ? 1
-        : Math.min(LAST_PAUSE_MS, FIRST_PAUSE_MS << Math.min(losses++, 10));
+    long most = hasMore(loss) && gained ? 1 : BACKOFF.delayMs(losses++);
     busy = true;
     timers.set(1 + ThreadLocalRandom.current().nextLong(most), () -> {
       busy = false;
@@ -306,7 +306,7 @@ public final class FollowingStream<T, C extends Comparable<? super C>> implement
   private static void log(BoroughException loss) {
     long now = System.nanoTime();
     long before = LOGGED_NANOS.get();
-    if (now - before > LAST_PAUSE_MS * 1_000_000 && LOGGED_NANOS.compareAndSet(before, now)) { // thousands may wait
+    if (now - before > BACKOFF.maxNanos() && LOGGED_NANOS.compareAndSet(before, now)) { // thousands may wait
       LOG.warn("A stream that is followed was asked for " + LOGGED_LOSSES + " times in vain, and is asked for again: "
           + loss);
     }

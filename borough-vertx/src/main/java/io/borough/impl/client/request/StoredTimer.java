@@ -4,6 +4,7 @@ import io.borough.Payload;
 import io.borough.Timer;
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
+import io.borough.impl.async.Backoff;
 import io.borough.impl.command.Command.Mutation;
 import io.borough.impl.message.HandlerMessages.PayloadParts;
 import io.borough.impl.wire.WireFormatException;
@@ -34,8 +35,7 @@ public record StoredTimer(long dueMs, long everyMs, int failures, String lastFai
   /** The shortest time between two runs. */
   static final long MIN_EVERY_MS = 100;
 
-  static final long FIRST_PAUSE_MS = 1_000;
-  static final long LONGEST_PAUSE_MS = 600_000;
+  private static final Backoff BACKOFF = new Backoff(1_000, 600_000);
   private static final int VERSION = 1;
   private static final int MAX_FAILURE_CHARACTERS = 1_000;
   private static final long MAX_MS = Duration.ofDays(365_000).toMillis(); // so that no sum of two times overflows
@@ -163,7 +163,7 @@ public record StoredTimer(long dueMs, long everyMs, int failures, String lastFai
   /** Returns what becomes of the timer when its turn has failed: it runs again after a pause, which grows. */
   public Mutation failed(Buffer id, long atMs, String failure) {
     String shown = failure.length() > MAX_FAILURE_CHARACTERS ? failure.substring(0, MAX_FAILURE_CHARACTERS) : failure;
-    long pauseMs = Math.min(LONGEST_PAUSE_MS, FIRST_PAUSE_MS << Math.min(failures, 20));
+    long pauseMs = BACKOFF.delayMs(failures);
     long earlierMs = ThreadLocalRandom.current().nextLong(pauseMs / 4); // so that many do not come back at once
     StoredTimer next = new StoredTimer(dueMs(atMs), everyMs, failures + 1, shown, payload);
     return new Mutation.SetTimer(id, next.toBuffer(), earlierMs - pauseMs);

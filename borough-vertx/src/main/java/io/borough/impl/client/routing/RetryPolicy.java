@@ -5,6 +5,7 @@ import io.borough.error.ErrorCode;
 import io.borough.error.RejectedException;
 import io.borough.error.UnavailableException;
 import io.borough.error.UnknownOutcomeException;
+import io.borough.impl.async.Backoff;
 import java.util.concurrent.ThreadLocalRandom;
 
 /**
@@ -35,9 +36,8 @@ public enum RetryPolicy {
   /** The time limit of one attempt, so that a hanging leader does not use up the whole deadline. */
   static final long FIRST_ATTEMPT_MS = 1_500;
 
-  private static final long FIRST_WAIT_MS = 10;
-  private static final long LAST_WAIT_MS = 200;
-  private static final long LAST_WAIT_OVERLOADED_MS = 1_000; // a full queue needs longer than an election
+  private static final Backoff BACKOFF = new Backoff(10, 200);
+  private static final Backoff FULL_BACKOFF = new Backoff(10, 1_000); // a full queue needs longer than an election
   private static final long SHARED_WAIT_MS = 10; // for each call that waits for the same shard
   private static final long LAST_SHARED_WAIT_MS = 5_000;
 
@@ -83,11 +83,10 @@ public enum RetryPolicy {
   public static long waitMs(int attempt, ErrorCode code, int waiting) {
     ThreadLocalRandom random = ThreadLocalRandom.current();
     long shared = Math.min(LAST_SHARED_WAIT_MS, waiting * SHARED_WAIT_MS);
-    if (shared > LAST_WAIT_MS && !isFull(code)) {
+    if (shared > BACKOFF.maxMs() && !isFull(code)) {
       return 1 + random.nextLong(2 * shared);
     }
-    long last = isFull(code) ? LAST_WAIT_OVERLOADED_MS : LAST_WAIT_MS;
-    long wait = Math.min(last, FIRST_WAIT_MS << Math.min(attempt - 1, 10));
+    long wait = (isFull(code) ? FULL_BACKOFF : BACKOFF).delayMs(attempt - 1);
     return wait - wait / 4 + random.nextLong(wait / 2 + 1);
   }
 
