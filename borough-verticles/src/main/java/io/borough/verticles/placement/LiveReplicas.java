@@ -18,7 +18,6 @@ import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import java.util.HashSet;
-import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.Function;
@@ -92,7 +91,7 @@ record LiveReplicas(NodeId nodeId, Messenger messenger, RoutingTable routes,
 
   /** Returns the state of a node's replica after a read has confirmed that the node leads the shard. */
   Future<GroupState> describeLeader(BusId node, RingShard row) {
-    ReadRequest barrier = new ReadRequest(row.shard(), false, "", List.of()); // reads no key
+    ReadRequest barrier = ReadRequest.confirmLeadership(row.shard(), "");
     return messenger.<ReadReply>request(node, barrier, ASK_TIMEOUT_MS).compose(leads -> describe(node, row));
   }
 

@@ -34,6 +34,16 @@ public sealed interface StorageMessages extends RecordMessage {
       keys = List.copyOf(keys);
     }
 
+    /**
+     * Returns a read of no keys. It succeeds only when a majority confirms that the receiver leads the shard, and the
+     * receiver has applied everything that was committed before.
+     *
+     * @param partition the partition that the sender is about to read; empty for none
+     */
+    public static ReadRequest confirmLeadership(ShardId shard, String partition) {
+      return new ReadRequest(shard, false, partition, List.of());
+    }
+
     @Override
     public void writeTo(WireWriter wire) {
       wire.message(shard).bool(local).text(partition).list(keys, WireWriter::bytes);

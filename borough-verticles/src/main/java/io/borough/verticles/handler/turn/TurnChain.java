@@ -118,7 +118,7 @@ final class TurnChain {
 
   /** Returns when this node leads, and has applied what was committed before. */
   Future<Void> confirm(TurnRequest request) {
-    return ask(client, request, new ReadRequest(leader.shard(), false, partition, List.of())).mapEmpty();
+    return ask(client, request, ReadRequest.confirmLeadership(leader.shard(), partition)).mapEmpty();
   }
 
   /** Returns the reply that the store or a turn of the chain has for a request, or null. */
