@@ -166,7 +166,8 @@ class InternalsDocTest {
 
   private static List<Path> pages() throws IOException {
     List<Path> pages = new ArrayList<>(List.of(ROOT.resolve("CONTRIBUTING.md"), MAP,
-        ROOT.resolve("docs").resolve("design.md"), ROOT.resolve("docs").resolve("guarantees.md")));
+        ROOT.resolve("docs").resolve("design.md"), ROOT.resolve("docs").resolve("guarantees.md"),
+        ROOT.resolve("docs").resolve("ratis.md")));
     try (Stream<Path> files = Files.list(ROOT.resolve("docs").resolve("decisions"))) {
       files.filter(path -> path.toString().endsWith(".md")).forEach(pages::add);
     }

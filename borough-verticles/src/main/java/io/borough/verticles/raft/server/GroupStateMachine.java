@@ -99,7 +99,7 @@ public class GroupStateMachine extends BaseStateMachine {
   /** Prepares the log for being closed, which Ratis does after it has closed the state machine. */
   void stopCacheEviction() {
     if (log != null) {
-      RatisThreads.stopCacheEviction(log);
+      RatisPatches.stopCacheEviction(log);
     }
   }
 

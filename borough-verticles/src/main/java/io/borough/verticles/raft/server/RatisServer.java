@@ -91,7 +91,7 @@ public final class RatisServer implements AutoCloseable {
       RaftConfig setup, PeerDirectory peers, SnapshotRateLimiter rate, SnapshotResumer resumer,
       ThrottledGrpc.HeldBack heldBack, Consumer<String> streamEnded) {
     RaftOptions options = setup.options();
-    RatisSideEffects.contain();
+    RatisPatches.containSideEffects();
     Path folder = setup.folder();
     int maxEntryBytes = MaxEntrySizeFile.of(folder, options.getMaxEntryBytes());
     File nothing = folder.resolve(".none").toFile();
@@ -120,7 +120,7 @@ public final class RatisServer implements AutoCloseable {
     SerializedRequests serialized = new SerializedRequests(group -> built.get().getDivision(group));
     RaftServer server = null;
     try {
-      server = RaftServer.newBuilder().setThreadGroup(RatisSideEffects.THREADS)
+      server = RaftServer.newBuilder().setThreadGroup(RatisPatches.THREADS)
           .setServerId(RaftPeerId.valueOf(setup.peerId()))
           .setProperties(properties)
           .setParameters(parameters(
@@ -128,7 +128,7 @@ public final class RatisServer implements AutoCloseable {
           .setStateMachineRegistry(group -> stateMachineOf(prepared, group))
           .build();
       built.set(server);
-      RatisThreads.openGroupsInParallel(server);
+      RatisPatches.openGroupsInParallel(server);
       RaftServerConfigKeys.setStorageDir(properties, List.of(folder.toFile())); // Ratis reads this for each group
       server.start();
       return new RatisServer(server, folders, prepared);

@@ -74,7 +74,7 @@ public final class LogOnDisk implements AutoCloseable {
 
   @Override
   public void close() throws IOException {
-    RatisThreads.stopCacheEviction(log);
+    RatisPatches.stopCacheEviction(log);
     log.close();
   }
 }

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** What Borough reaches by reflection is still there in the Ratis that it is built with. */
 @NodeTest
-class RatisThreadsTest {
+class RatisPatchesTest {
   @TempDir
   private Path folder;
 
@@ -24,7 +24,7 @@ class RatisThreadsTest {
       Set<Thread> evicting = new HashSet<>(Thread.getAllStackTraces().keySet());
       evicting.removeIf(thread -> before.contains(thread) || !thread.getName().contains("cacheEviction"));
       assertThat(evicting).hasSize(1);
-      RatisThreads.stopCacheEviction(disk.log);
+      RatisPatches.stopCacheEviction(disk.log);
       assertThat(evicting).noneMatch(Thread::isAlive);
       assertThat(disk.log.isOpened()).isTrue();
     }

@@ -1,0 +1,105 @@
+package io.borough.verticles.raft.server;
+
+import io.borough.verticles.logging.EscapingLogger;
+import java.lang.Thread.UncaughtExceptionHandler;
+import java.lang.reflect.Field;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ForkJoinPool;
+import java.util.logging.Level;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.raftlog.RaftLog;
+import org.apache.ratis.util.AwaitToRun;
+import org.apache.ratis.util.ExitUtils;
+import org.apache.ratis.util.MemoizedSupplier;
+import org.slf4j.Logger;
+
+/**
+ * Changes what Ratis has no setting for: keeps it from acting on the whole JVM, which belongs to the application, and
+ * reaches two of its private fields by reflection. Thread: any.
+ *
+ * @see "docs/ratis.md"
+ */
+final class RatisPatches {
+  private static final Logger LOG = EscapingLogger.of(RatisPatches.class);
+
+  /**
+   * The logger of a class that reports on standard error, in every JVM, that it has found epoll. Kept in a field,
+   * because the JVM may discard a logger without references, and its level with it.
+   */
+  private static final java.util.logging.Logger CHATTER =
+      java.util.logging.Logger.getLogger("org.apache.ratis.thirdparty.io.grpc.netty.TcpMetrics");
+
+  /**
+   * The group of Ratis's threads. Ratis closes a log without waiting for its leader's thread, which may then end with
+   * an exception. That exception is no fault, and must not reach an application's handler that ends the JVM.
+   */
+  static final ThreadGroup THREADS = new ThreadGroup("borough-ratis") {
+    @Override
+    public void uncaughtException(Thread thread, Throwable thrown) {
+      if (thrown instanceof IllegalStateException
+          && String.valueOf(thrown.getMessage()).endsWith("RaftLog is expected to be opened but it is CLOSED")) {
+        LOG.debug("Thread {} has ended after its log was closed", thread.getName());
+      } else {
+        super.uncaughtException(thread, thrown);
+      }
+    }
+  };
+
+  static {
+    UncaughtExceptionHandler before = Thread.getDefaultUncaughtExceptionHandler();
+    ExitUtils.disableSystemExit();
+    ExitUtils.setTerminateOnUncaughtException(false);
+    Thread.setDefaultUncaughtExceptionHandler(before);
+    CHATTER.setLevel(Level.WARNING);
+    if (ForkJoinPool.commonPool().getParallelism() < 2) {
+      LOG.warn("the JVM's common pool has one thread, so that every asynchronous step of Raft starts a new one:"
+          + " start the JVM with -Djava.util.concurrent.ForkJoinPool.common.parallelism=2 or more");
+    }
+  }
+
+  private RatisPatches() {}
+
+  /**
+   * Returns when Ratis's effects on the JVM are prevented. The first use of its {@code ExitUtils} installs a default
+   * handler for uncaught exceptions that ends the JVM, and a server that cannot start calls {@link System#exit}.
+   */
+  static void containSideEffects() {
+    // the class's initializer has prevented them
+  }
+
+  /**
+   * Makes Ratis open several groups at once. It has one thread for that, on which a group whose disk hangs would hold
+   * up all others, and no option for more. The groups that it finds when it starts it opens in parallel itself.
+   *
+   * <p>Bound: a thread for each call, which waits for it. Call it before the server's first group is added.
+   */
+  static void openGroupsInParallel(RaftServer server) {
+    try {
+      Field supplier = server.getClass().getDeclaredField("implExecutor");
+      supplier.setAccessible(true);
+      Field executor = MemoizedSupplier.class.getSuperclass().getDeclaredField("value");
+      executor.setAccessible(true);
+      executor.set(supplier.get(server), Executors.newCachedThreadPool(task -> {
+        Thread thread = new Thread(task, server.getId() + "-groupManagement");
+        thread.setDaemon(true);
+        return thread;
+      }));
+    } catch (ReflectiveOperationException | RuntimeException e) { // Ratis is in a module of its own, or another version
+      LOG.warn("groups are opened one after another, and one whose disk hangs holds up the others: {}", e.toString());
+    }
+  }
+
+  /**
+   * Ends the thread that evicts a log's cache. Call it before the log is closed: Ratis waits for that thread while it
+   * holds the lock for which the thread may be waiting, just after a segment was closed. Blocks.
+   */
+  static void stopCacheEviction(RaftLog log) {
+    try {
+      Field eviction = log.getClass().getDeclaredField("cacheEviction");
+      eviction.setAccessible(true);
+      ((AwaitToRun) eviction.get(log)).close();
+    } catch (ReflectiveOperationException | RuntimeException e) {
+      LOG.warn("This version of Ratis evicts its cache in another way, and closing a log may hang: {}", e.toString());
+    }
+  }
+}
