@@ -17,7 +17,6 @@ import io.borough.verticles.raft.server.ShardStateMachine;
 import io.borough.verticles.raft.time.ClockLagProposer;
 import io.borough.verticles.raft.time.InitialExpiry;
 import io.borough.verticles.raft.time.LedShard;
-import io.borough.verticles.raft.time.LogClock;
 import io.borough.verticles.raft.time.ReplicaClock;
 import io.borough.verticles.raft.time.TermClock;
 import io.borough.verticles.raft.write.CommandBatcher;
@@ -57,7 +56,7 @@ public final class HostedGroup implements RaftReplica, LedShard {
   private final Executor eventLoop;
   private final SerialExecutor executor;
   private final CommandBatcher batcher;
-  private final LogClock clock;
+  private final TermClock clock;
   private final LastLogEntry lastEntry;
   private final PreVotes preVotes = new PreVotes();
   private final InitialExpiry initialExpiry = new InitialExpiry(this, System::nanoTime);

@@ -29,10 +29,10 @@ public interface LedShard {
   /** See {@link io.borough.verticles.statemachine.ShardStore#clockLagMs}. */
   long appliedClockLagMs();
 
-  /** Returns the time that an entry gets which is proposed now; see {@link LogClock#nowMs}. */
+  /** Returns the time that an entry gets which is proposed now; see {@link TermClock#nowMs}. */
   long clockMs();
 
-  /** Returns how far the log's clock is behind the voters' clocks, or null; see {@link LogClock#lagMs}. */
+  /** Returns how far the log's clock is behind the voters' clocks, or null; see {@link TermClock#lagMs}. */
   Long clockLagMs();
 
   /**

@@ -6,7 +6,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 /**
- * The clock of a log as its leader continues it. Wrong clocks of single machines do not move it, nor do changes of
+ * The clock of a shard's log as its leader continues it: the time that the leader writes into each entry, by which
+ * entries and sessions expire on every replica. Wrong clocks of single machines do not move it, nor do changes of
  * leader.
  *
  * <p>What holds for the times that leaders write into a log:
@@ -28,7 +29,7 @@ import java.util.function.LongSupplier;
  *
  * <p>Any thread.
  */
-public final class TermClock implements LogClock {
+public final class TermClock {
   /** Tells the median of the voters' clocks, or null while no majority agrees. */
   public interface Voters {
     Long medianMs();
@@ -37,7 +38,7 @@ public final class TermClock implements LogClock {
   /** How long a leader without a time waits for the voters to agree, and takes no value with a time to live. */
   static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(10);
 
-  private static final long LOOK_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
+  private static final long ADJUST_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
   private final NodeClock node;
   private final ReplicaClock replica;
@@ -61,7 +62,12 @@ public final class TermClock implements LogClock {
     this.voters = voters;
   }
 
-  @Override
+  /**
+   * Returns the time of an entry that is proposed now, in milliseconds since 1970; 0 until the clock is set. The log's
+   * clock stands still in an entry with an earlier time.
+   *
+   * @param leaderTerm the term in which this node leads the shard; within a term the time never goes back
+   */
   public synchronized long nowMs(long leaderTerm) {
     long nanos = node.nanos();
     if (leaderTerm != term) {
@@ -72,7 +78,7 @@ public final class TermClock implements LogClock {
     }
     if (reading == null) {
       reading = begin(nanos);
-    } else if (nanos - reading.nanos() >= LOOK_NANOS) {
+    } else if (nanos - reading.nanos() >= ADJUST_NANOS) {
       reading = reading.towards(voters.medianMs(), nanos);
     }
     return reading == null ? 0 : (long) reading.earliest(nanos);
@@ -92,12 +98,18 @@ public final class TermClock implements LogClock {
     return new Reading(last == null ? node.wallMs() : heardMs, nanos); // a log without entries may begin at any time
   }
 
-  @Override
+  /**
+   * Returns whether the clock has been set in a term. Until then it may jump ahead, so that nothing may be given a time
+   * to live: it would end early.
+   */
   public synchronized boolean isSet(long leaderTerm) {
     return nowMs(leaderTerm) != 0;
   }
 
-  @Override
+  /**
+   * Returns how many milliseconds the clock is behind the median of the voters' clocks, or null when either is not
+   * known; {@link LogEntry#UNKNOWN_LAG_MS} when the voters have not told it in this term.
+   */
   public synchronized Long lagMs(long leaderTerm) {
     long nowMs = nowMs(leaderTerm);
     Long median = voters.medianMs();
