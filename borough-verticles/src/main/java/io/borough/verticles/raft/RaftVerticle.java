@@ -39,6 +39,7 @@ import io.borough.verticles.raft.group.LeadershipTransfer;
 import io.borough.verticles.raft.group.VoterClocks;
 import io.borough.verticles.raft.monitor.ConsistencyChecker;
 import io.borough.verticles.raft.monitor.DeadLeaders;
+import io.borough.verticles.raft.monitor.GroupMonitor;
 import io.borough.verticles.raft.monitor.HangingLogs;
 import io.borough.verticles.raft.monitor.IsolatedLeaders;
 import io.borough.verticles.raft.monitor.RestartedPeers;
@@ -62,6 +63,7 @@ import io.vertx.core.Promise;
 import io.vertx.core.VerticleBase;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
@@ -244,29 +246,18 @@ public final class RaftVerticle extends VerticleBase {
         new HostedGroups(server, stores, setup, clocks, space, leadership, eventLoop, workers, this);
     private final LeadershipTransfer transfers =
         new LeadershipTransfer(vertx, messenger, server.elections(), transferring, eventLoop, this::changed);
-    private final IsolatedLeaders isolated =
-        new IsolatedLeaders(messenger, peers, transfers, options.getElectionTimeoutMs());
-    private final SilentPeers silent =
-        new SilentPeers(vertx, server, workers, rate, options.getElectionTimeoutMs());
-    private final RestartedPeers restarted =
-        new RestartedPeers(peers, peer -> workers.execute(() -> server.reconnect(peer)));
-    private final HangingLogs hanging =
-        new HangingLogs(vertx, server.elections(), workers, options.getElectionTimeoutMs());
     private final MembershipChanges changes = new MembershipChanges(server, groups, transfers, eventLoop);
     private final WriteHandler writes = new WriteHandler(setup, groups, space, fullDisks, numbers);
     private final ReadHandler reads = new ReadHandler(messenger, peers, groups, setup.clock(), numbers,
         options.getMaxQueuedCommands(), Math.max(200, options.getElectionTimeoutMs()));
-    private final StuckReplicas stuck = new StuckReplicas(vertx, messenger, peers, server.elections(), workers,
-        reads.barrier()::hasReads, options.getElectionTimeoutMs());
     private final ExpiryDriver expiries =
         new ExpiryDriver((ms, task) -> vertx.setTimer(ms, timer -> task.run()), setup.features(), watchMs());
-    private final SpaceReclaimer reclaimer = new SpaceReclaimer(vertx, eventLoop, workers, space,
-        group -> fullDisks.includesFull(group.quorum()), options.getReclaimMs());
     private final DeadlineSweep deadlines = new DeadlineSweep(vertx, writes, reads.barrier());
     private final ReplicaHandler replicas =
         new ReplicaHandler(vertx, groups, new ReplicaStatusQuery(messenger, peers));
     private final DeadLeaders deadLeaders =
         new DeadLeaders(vertx, messenger, peers, groups, server.elections(), eventLoop, workers);
+    private final List<GroupMonitor> monitors = monitors(options.getElectionTimeoutMs());
 
     MessageDispatcher dispatcher() {
       return new MessageDispatcher(Service.RAFT)
@@ -306,29 +297,36 @@ public final class RaftVerticle extends VerticleBase {
       deadlines.watch();
     }
 
-    /** Checks every group, because Ratis reports most changes but not all. */
+    /** Returns the monitors in the order in which they are polled. */
+    private List<GroupMonitor> monitors(long electionTimeoutMs) {
+      RestartedPeers restarted = new RestartedPeers(peers, peer -> workers.execute(() -> server.reconnect(peer)));
+      return List.of(
+          open -> groups.poll(),
+          numbers::poll,
+          clocks::poll,
+          GroupMonitor.ofEachGroup(List.of(
+              this::changed, // Ratis reports most changes but not all
+              group -> fullDisks.poll(group.groupId(), group.quorum(), voter -> group.keepsUp(voter, electionTimeoutMs),
+                  group.stateMachine().footprint()),
+              group -> group.checkMajority(electionTimeoutMs),
+              arcs::poll,
+              lags::poll,
+              expiries::poll,
+              writes::poll,
+              timers::poll)),
+          timers::measure,
+          new IsolatedLeaders(messenger, peers, transfers, electionTimeoutMs),
+          new SilentPeers(vertx, server, workers, rate, electionTimeoutMs),
+          open -> restarted.poll(open.stream().map(HostedGroup::peers).toList()),
+          new HangingLogs(vertx, server.elections(), workers, electionTimeoutMs),
+          new StuckReplicas(vertx, messenger, peers, server.elections(), workers, reads.barrier()::hasReads,
+              electionTimeoutMs),
+          new SpaceReclaimer(vertx, eventLoop, workers, space, group -> fullDisks.includesFull(group.quorum()),
+              options.getReclaimMs()));
+    }
+
     void pollGroups() {
-      groups.poll();
-      numbers.poll(groups.all());
-      clocks.poll(groups.all());
-      for (HostedGroup group : groups.all()) {
-        changed(group);
-        fullDisks.poll(group.groupId(), group.quorum(), voter -> group.keepsUp(voter, options.getElectionTimeoutMs()),
-            group.stateMachine().footprint());
-        group.checkMajority(options.getElectionTimeoutMs());
-        arcs.poll(group);
-        lags.poll(group);
-        expiries.poll(group);
-        writes.poll(group);
-        timers.poll(group);
-      }
-      timers.measure(groups.all());
-      isolated.poll(groups.all());
-      silent.poll(groups.all());
-      restarted.poll(groups.all().stream().map(HostedGroup::peers).toList());
-      hanging.poll(groups.all());
-      stuck.poll(groups.all());
-      reclaimer.poll(groups.all());
+      monitors.forEach(monitor -> monitor.poll(groups.all()));
     }
 
     Future<Void> retire(long patienceMs) {

@@ -26,7 +26,7 @@ import org.slf4j.Logger;
  *
  * <p>Thread: the event loop. Bounds: one open request for each shard, to one voter after another.
  */
-public final class HangingLogs {
+public final class HangingLogs implements GroupMonitor {
   private static final Logger LOG = EscapingLogger.of(HangingLogs.class);
 
   private final Vertx vertx;
@@ -43,7 +43,7 @@ public final class HangingLogs {
     this.electionTimeoutMs = electionTimeoutMs;
   }
 
-  /** Looks at the logs of the shards that this node leads. Called a few times a second. */
+  @Override
   public void poll(Collection<HostedGroup> open) {
     long now = System.nanoTime();
     if (now - lookedNanos > TimeUnit.MILLISECONDS.toNanos(electionTimeoutMs)) {

@@ -33,7 +33,7 @@ import org.slf4j.Logger;
  *
  * <p>Thread: the event loop. Bounds: one open question for each voter.
  */
-public final class IsolatedLeaders {
+public final class IsolatedLeaders implements GroupMonitor {
   private static final Logger LOG = EscapingLogger.of(IsolatedLeaders.class);
   private static final long TRANSFER_MS = 2_000;
   /** 10 s: when the bus has failed between all nodes, no transfer helps. */
@@ -59,7 +59,8 @@ public final class IsolatedLeaders {
     this.lookedNanos = askedNanos;
   }
 
-  /** Asks the voters, and transfers the shards of which too few have replied. Called a few times a second. */
+  /** Asks the voters, and transfers the shards of which too few have replied. */
+  @Override
   public void poll(Collection<HostedGroup> open) {
     long now = System.nanoTime();
     List<HostedGroup> led = open.stream().filter(group -> group.role().ready() && group.isMember()).toList();

@@ -28,7 +28,7 @@ import org.apache.ratis.protocol.RaftPeerId;
  *
  * <p>Thread: the event loop. Bounds: one replacement a second for each peer, and one when a leader is found.
  */
-public final class SilentPeers {
+public final class SilentPeers implements GroupMonitor {
   private static final long AGAIN_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   private final Vertx vertx;
@@ -49,6 +49,7 @@ public final class SilentPeers {
   }
 
   /** Replaces the connections to each voter that is needed, and has replied in no shard that this node leads. */
+  @Override
   public void poll(Collection<HostedGroup> open) {
     long now = System.nanoTime();
     List<HostedGroup> members = open.stream().filter(HostedGroup::isMember).toList();

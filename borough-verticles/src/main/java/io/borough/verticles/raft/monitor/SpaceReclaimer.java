@@ -25,7 +25,7 @@ import org.slf4j.Logger;
  * last step, the snapshot is renewed and the log is purged. Thread: the event loop; steps run on a worker. Bounds: one
  * step at a time, and examining takes a tenth of the time unless a disk is full.
  */
-public final class SpaceReclaimer {
+public final class SpaceReclaimer implements GroupMonitor {
   private static final Logger LOG = EscapingLogger.of(SpaceReclaimer.class);
 
   private static final long URGENT_NANOS = TimeUnit.SECONDS.toNanos(1);
@@ -51,7 +51,8 @@ public final class SpaceReclaimer {
     this.intervalNanos = TimeUnit.MILLISECONDS.toNanos(reclaimMs);
   }
 
-  /** Begins a check of every replica when one is due. Call it a few times a second. */
+  /** Begins a check of every replica when one is due. */
+  @Override
   public void poll(Collection<HostedGroup> groups) {
     long sinceNanos = System.nanoTime() - checkedNanos;
     if (sinceNanos >= intervalNanos || sinceNanos >= URGENT_NANOS && groups.stream().anyMatch(this::isUrgent)) {

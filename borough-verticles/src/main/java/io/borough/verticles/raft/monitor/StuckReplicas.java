@@ -40,7 +40,7 @@ import org.slf4j.Logger;
  *
  * <p>Thread: the event loop. Bounds: one open attempt for each group.
  */
-public final class StuckReplicas {
+public final class StuckReplicas implements GroupMonitor {
   private static final Logger LOG = EscapingLogger.of(StuckReplicas.class);
 
   private final Vertx vertx;
@@ -64,7 +64,7 @@ public final class StuckReplicas {
     this.standstills = new Standstills<>(electionTimeoutMs);
   }
 
-  /** Looks at this node's replicas. Called a few times a second. */
+  @Override
   public void poll(Collection<HostedGroup> open) {
     standstills.begin(open, System.nanoTime());
     for (HostedGroup group : open) {

@@ -2,7 +2,7 @@
  * Watches the Raft groups of a node and acts where Ratis does not: dead, isolated and stuck leaders, hanging logs,
  * peers that are silent or have restarted, replicas that differ, and disk space that can be reclaimed.
  *
- * <p>Thread: the Raft verticle's event loop, which polls the monitors a few times a second. Start reading at {@code
- * StuckReplicas}.
+ * <p>Thread: the Raft verticle's event loop, which polls each {@code GroupMonitor} a few times a second. Start reading
+ * at {@code StuckReplicas}.
  */
 package io.borough.verticles.raft.monitor;
