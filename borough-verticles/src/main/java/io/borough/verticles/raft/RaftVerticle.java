@@ -42,8 +42,7 @@ import io.borough.verticles.raft.monitor.DeadLeaders;
 import io.borough.verticles.raft.monitor.GroupMonitor;
 import io.borough.verticles.raft.monitor.HangingLogs;
 import io.borough.verticles.raft.monitor.IsolatedLeaders;
-import io.borough.verticles.raft.monitor.RestartedPeers;
-import io.borough.verticles.raft.monitor.SilentPeers;
+import io.borough.verticles.raft.monitor.PeerReconnector;
 import io.borough.verticles.raft.monitor.SpaceReclaimer;
 import io.borough.verticles.raft.monitor.StepDownOnStall;
 import io.borough.verticles.raft.monitor.StepDownOnStop;
@@ -67,6 +66,7 @@ import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import org.apache.ratis.protocol.RaftPeerId;
 
 /**
  * Runs Raft on this node: starts and stops the Ratis server, and connects its groups with the handlers of their
@@ -299,7 +299,6 @@ public final class RaftVerticle extends VerticleBase {
 
     /** Returns the monitors in the order in which they are polled. */
     private List<GroupMonitor> monitors(long electionTimeoutMs) {
-      RestartedPeers restarted = new RestartedPeers(peers, peer -> workers.execute(() -> server.reconnect(peer)));
       return List.of(
           open -> groups.poll(),
           numbers::poll,
@@ -316,13 +315,19 @@ public final class RaftVerticle extends VerticleBase {
               timers::poll)),
           timers::measure,
           new IsolatedLeaders(messenger, peers, transfers, electionTimeoutMs),
-          new SilentPeers(vertx, server, workers, rate, electionTimeoutMs),
-          open -> restarted.poll(open.stream().map(HostedGroup::peers).toList()),
+          new PeerReconnector(peers, this::reconnect, rate::isSendingTo, electionTimeoutMs),
           new HangingLogs(vertx, server.elections(), workers, electionTimeoutMs),
           new StuckReplicas(vertx, messenger, peers, server.elections(), workers, reads.barrier()::hasReads,
               electionTimeoutMs),
           new SpaceReclaimer(vertx, eventLoop, workers, space, group -> fullDisks.includesFull(group.quorum()),
               options.getReclaimMs()));
+    }
+
+    private void reconnect(RaftPeerId peer) {
+      workers.call(vertx, () -> {
+        server.reconnect(peer);
+        return null;
+      });
     }
 
     void pollGroups() {

@@ -14,13 +14,14 @@ import org.apache.ratis.protocol.RaftPeerId;
 import org.junit.jupiter.api.Test;
 
 @UnitTest
-class RestartedPeersTest {
+class PeerReconnectorTest {
   private final Map<String, BusId> live = new HashMap<>();
   private final List<RaftPeerId> reconnected = new ArrayList<>();
-  private final RestartedPeers peers = new RestartedPeers(live::get, reconnected::add);
+  private final PeerReconnector peers = new PeerReconnector(live::get, reconnected::add, peerId -> false, 1_000);
 
   private void poll(String... members) {
-    peers.poll(List.of(List.of(members).stream().map(id -> RaftPeer.newBuilder().setId(id).build()).toList()));
+    peers.reconnectRestarted(
+        List.of(List.of(members).stream().map(id -> RaftPeer.newBuilder().setId(id).build()).toList()));
   }
 
   @Test
