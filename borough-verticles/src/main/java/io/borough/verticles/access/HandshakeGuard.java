@@ -1,10 +1,12 @@
 package io.borough.verticles.access;
 
 import com.sun.management.UnixOperatingSystemMXBean;
+import io.borough.impl.text.LogLimiter;
 import io.vertx.core.json.JsonObject;
 import java.lang.management.ManagementFactory;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
+import java.time.Duration;
 import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
@@ -33,16 +35,15 @@ public final class HandshakeGuard {
   private static final int MAX_OPENING = 1_024;
   private static final int MIN_OPENING = 32;
   private static final int FILES_SHARE = 16;
-  private static final long QUIET_NANOS = 60_000_000_000L;
 
   private final String option;
   private final int maxOpening;
   private final AuditLog audit;
   private final LongSupplier nanoTime;
   private final AtomicLong refusals = new AtomicLong();
+  private final Map<HandshakeFailure, LogLimiter> limiters = new EnumMap<>(HandshakeFailure.class);
   private final Set<Opening> opening = new LinkedHashSet<>(); // oldest first; guarded by this, as all below
   private final Map<String, Integer> byHost = new HashMap<>();
-  private final Map<HandshakeFailure, Unreported> unreported = new EnumMap<>(HandshakeFailure.class);
 
   /** A connection whose other end has not shown yet who it is. */
   public static final class Opening {
@@ -56,12 +57,6 @@ public final class HandshakeGuard {
       this.address = String.valueOf(address).replaceFirst("^/", "");
       this.close = close;
     }
-  }
-
-  /** Refusals for one reason since the last line about it. */
-  private static final class Unreported {
-    private long count;
-    private long nextNanos;
   }
 
   /**
@@ -83,6 +78,9 @@ public final class HandshakeGuard {
     this.maxOpening = maxOpening;
     this.audit = audit;
     this.nanoTime = nanoTime;
+    for (HandshakeFailure reason : HandshakeFailure.values()) {
+      limiters.put(reason, new LogLimiter(1, Duration.ofMinutes(1)));
+    }
   }
 
   /** Returns 1,024, or a sixteenth of the files that this process may open, and at least 32. */
@@ -150,20 +148,11 @@ public final class HandshakeGuard {
       return;
     }
     refusals.incrementAndGet();
-    long count;
-    synchronized (this) {
-      Unreported since = unreported.computeIfAbsent(why, first -> new Unreported());
-      long now = nanoTime.getAsLong();
-      since.count++;
-      if (since.nextNanos != 0 && now - since.nextNanos < 0) {
-        return;
-      }
-      since.nextNanos = now + QUIET_NANOS;
-      count = since.count;
-      since.count = 0;
+    long omitted = limiters.get(why).tryAcquire(nanoTime.getAsLong());
+    if (omitted != LogLimiter.NO_LINE) {
+      audit.record(AuditLog.Event.REFUSED, new JsonObject().put("port", option).put("reason", why.name())
+          .put("from", connection.address).put("count", omitted + 1));
     }
-    audit.record(AuditLog.Event.REFUSED, new JsonObject().put("port", option).put("reason", why.name())
-        .put("from", connection.address).put("count", count));
   }
 
   /** Returns the bound of {@link #opening}. */

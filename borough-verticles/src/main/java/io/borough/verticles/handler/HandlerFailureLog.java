@@ -1,9 +1,10 @@
 package io.borough.verticles.handler;
 
 import io.borough.error.BoroughException;
+import io.borough.impl.text.LogLimiter;
 import io.borough.verticles.handler.turn.Refusals;
 import io.borough.verticles.logging.EscapingLogger;
-import java.util.concurrent.TimeUnit;
+import java.time.Duration;
 import java.util.concurrent.atomic.LongAdder;
 import org.slf4j.Logger;
 
@@ -16,8 +17,8 @@ final class HandlerFailureLog {
 
   private static final Logger LOG = EscapingLogger.of(HandlerFailureLog.class);
 
-  private final LogRateLimiter failureLines = new LogRateLimiter(LINES, TimeUnit.SECONDS.toNanos(1), System.nanoTime());
-  private final LogRateLimiter overdueLines = new LogRateLimiter(1, TimeUnit.SECONDS.toNanos(10), System.nanoTime());
+  private final LogLimiter failureLines = new LogLimiter(LINES, Duration.ofSeconds(1));
+  private final LogLimiter overdueLines = new LogLimiter(1, Duration.ofSeconds(10));
   private final LongAdder failures = new LongAdder();
   private final LongAdder overdue = new LongAdder();
 
@@ -28,7 +29,7 @@ final class HandlerFailureLog {
     }
     failures.increment();
     long omitted = failureLines.tryAcquire(System.nanoTime());
-    if (omitted == LogRateLimiter.NO_LINE) {
+    if (omitted == LogLimiter.NO_LINE) {
       return;
     }
     String handler = request.instance().name();
@@ -44,7 +45,7 @@ final class HandlerFailureLog {
   void overdue(OpenRequest request) {
     overdue.increment();
     long omitted = overdueLines.tryAcquire(System.nanoTime());
-    if (omitted != LogRateLimiter.NO_LINE) {
+    if (omitted != LogLimiter.NO_LINE) {
       LOG.warn("{} did not reply to a request for partition {} within its deadline and {} ms: the request no longer"
           + " counts as open, and a later reply will be dropped{}", request.instance().name(), request.partition(),
           OpenRequests.GRACE_MS, more(omitted));
@@ -61,38 +62,5 @@ final class HandlerFailureLog {
 
   long overdue() {
     return overdue.sum();
-  }
-
-  /** Limits the log lines of one kind in a period and counts those left out. Any thread. */
-  static final class LogRateLimiter {
-    static final long NO_LINE = -1;
-
-    private final int lines;
-    private final long periodNanos;
-    private long beginNanos; // of the period; this and the following fields are guarded by this
-    private int written; // lines in this period
-    private long omitted; // lines since the last one that was written
-
-    LogRateLimiter(int lines, long periodNanos, long nowNanos) {
-      this.lines = lines;
-      this.periodNanos = periodNanos;
-      this.beginNanos = nowNanos;
-    }
-
-    /** Returns how many lines were omitted before this one, or {@link #NO_LINE} when this one must be omitted. */
-    synchronized long tryAcquire(long nowNanos) {
-      if (nowNanos - beginNanos >= periodNanos) {
-        beginNanos = nowNanos;
-        written = 0;
-      }
-      if (written == lines) {
-        omitted++;
-        return NO_LINE;
-      }
-      written++;
-      long before = omitted;
-      omitted = 0;
-      return before;
-    }
   }
 }

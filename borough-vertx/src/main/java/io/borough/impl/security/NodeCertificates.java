@@ -2,6 +2,7 @@ package io.borough.impl.security;
 
 import io.borough.error.Failures;
 import io.borough.impl.text.EscapingLog;
+import io.borough.impl.text.LogLimiter;
 import io.borough.options.BoroughOptions;
 import io.borough.options.Role;
 import io.borough.options.SecurityOptions;
@@ -42,10 +43,10 @@ public final class NodeCertificates implements AutoCloseable {
   private final AtomicLong refusals = new AtomicLong();
   private final AtomicLong failedReloads = new AtomicLong();
   private final ScheduledExecutorService watcher;
+  private final LogLimiter expiryWarnings = new LogLimiter(1, Duration.ofDays(1));
   private volatile State state;
   private volatile Instant keptExpiry = Instant.MAX;
-  private Instant warnedAt = Instant.EPOCH; // this and the next two belong to reload
-  private String problem = ""; // why the files could not be used at the last look
+  private String problem = ""; // why the files could not be used at the last poll; this and the next belong to reload
   private int problemLooks;
 
   /** The content in use, and the keys of the one before it, for handshakes that have begun with them. */
@@ -224,9 +225,7 @@ public final class NodeCertificates implements AutoCloseable {
   }
 
   private void warnOfExpiry() {
-    Instant now = Instant.now();
-    if (Duration.between(now, expiry()).toDays() < WARN_DAYS && Duration.between(warnedAt, now).toDays() >= 1) {
-      warnedAt = now;
+    if (Duration.between(Instant.now(), expiry()).toDays() < WARN_DAYS && expiryWarnings.allows()) {
       LOG.warn("The certificate in " + security.getCertPath() + ", or one that it is signed by, is valid until "
           + expiry() + ". After that, others may refuse this node. " + (keptExpiry.equals(Instant.MAX)
               ? "A new certificate is used without a restart" : "The event bus uses a new one only after a restart"));

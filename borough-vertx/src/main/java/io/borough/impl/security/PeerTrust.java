@@ -1,13 +1,12 @@
 package io.borough.impl.security;
 
 import io.borough.impl.text.EscapingLog;
+import io.borough.impl.text.LogLimiter;
 import io.borough.options.SecurityOptions;
 import java.net.Socket;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
-import java.util.HashSet;
-import java.util.Set;
-import java.util.concurrent.TimeUnit;
+import java.time.Duration;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLEngine;
@@ -24,7 +23,6 @@ import javax.net.ssl.X509ExtendedTrustManager;
  */
 final class PeerTrust extends X509ExtendedTrustManager {
   private static final EscapingLog LOG = new EscapingLog(PeerTrust.class);
-  private static final long QUIET_NANOS = TimeUnit.MINUTES.toNanos(1);
   private static final int MAX_LOGGED = 64;
   private static final int MAX_TEXT = 300;
 
@@ -33,8 +31,7 @@ final class PeerTrust extends X509ExtendedTrustManager {
   private final SecurityOptions security;
   private final boolean nodesOnly;
   private final AtomicLong refusals;
-  private final Set<String> logged = new HashSet<>(); // in this minute; guarded by itself
-  private long loggedSinceNanos = System.nanoTime();
+  private final LogLimiter limiter = new LogLimiter(MAX_LOGGED, Duration.ofMinutes(1));
 
   /**
    * Creates a trust manager.
@@ -82,17 +79,9 @@ final class PeerTrust extends X509ExtendedTrustManager {
   private void log(X509Certificate[] chain, CertificateException why) {
     String subject = chain == null || chain.length == 0 ? "" : chain[0].getSubjectX500Principal().getName();
     String line = shortened("The certificate of " + subject + " is refused: " + why.getMessage());
-    synchronized (logged) {
-      long now = System.nanoTime();
-      if (now - loggedSinceNanos > QUIET_NANOS) {
-        logged.clear();
-        loggedSinceNanos = now;
-      }
-      if (logged.size() >= MAX_LOGGED || !logged.add(line)) {
-        return;
-      }
+    if (limiter.allowsDistinct(line, System.nanoTime())) {
+      LOG.warn(line + " (" + refusals + " refused so far)");
     }
-    LOG.warn(line + " (" + refusals + " refused so far)");
   }
 
   private static String shortened(String text) {

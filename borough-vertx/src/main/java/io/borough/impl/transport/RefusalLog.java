@@ -1,7 +1,9 @@
 package io.borough.impl.transport;
 
 import io.borough.impl.text.EscapingLog;
+import io.borough.impl.text.LogLimiter;
 import io.borough.impl.topology.BusId;
+import java.time.Duration;
 import java.util.HashSet;
 import java.util.Set;
 import java.util.UUID;
@@ -15,16 +17,16 @@ import java.util.function.BiConsumer;
  */
 public final class RefusalLog {
   private static final EscapingLog LOG = new EscapingLog(RefusalLog.class);
-  private static final long QUIET_NANOS = 60_000_000_000L;
+  private static final Duration LOG_PERIOD = Duration.ofMinutes(1);
   private static final int MAX_NAMED = 64;
   private static final int MAX_NAME = 100;
 
   private final AtomicLong count = new AtomicLong();
   private final Set<String> named = new HashSet<>(); // nodes of other versions that were logged
-  private final NowAndThen foreign = new NowAndThen();
-  private final NowAndThen unreadable = new NowAndThen();
-  private final NowAndThen messages = new NowAndThen();
-  private final NowAndThen connections = new NowAndThen();
+  private final LogLimiter foreign = new LogLimiter(1, LOG_PERIOD);
+  private final LogLimiter unreadable = new LogLimiter(1, LOG_PERIOD);
+  private final LogLimiter messages = new LogLimiter(1, LOG_PERIOD);
+  private final LogLimiter connections = new LogLimiter(1, LOG_PERIOD);
   private volatile BiConsumer<String, String> listener = (sender, why) -> { };
 
   /**
@@ -45,7 +47,7 @@ public final class RefusalLog {
   public void foreign(String sender, UUID theirs, UUID own) {
     count.incrementAndGet();
     listener.accept(sender, "it belongs to cluster " + theirs);
-    if (foreign.isDue()) {
+    if (foreign.allows()) {
       LOG.warn("Frames of another cluster are not read: " + shown(sender) + " belongs to cluster " + theirs
           + ", this node to " + own + " (" + count + " refused so far)");
     }
@@ -70,7 +72,7 @@ public final class RefusalLog {
   public void unreadable(String what, RuntimeException why) {
     count.incrementAndGet();
     listener.accept(null, "a " + what + " was dropped: " + why.getMessage());
-    if (unreadable.isDue()) {
+    if (unreadable.allows()) {
       LOG.warn("Bytes that are not a " + what + " were dropped: " + why + " (" + count + " refused so far)");
     }
   }
@@ -79,7 +81,7 @@ public final class RefusalLog {
   public void message(BusId sender, RuntimeException why) {
     count.incrementAndGet();
     listener.accept(sender.text(), why.getMessage());
-    if (messages.isDue()) {
+    if (messages.allows()) {
       LOG.warn(
           "A message from " + shown(sender.text()) + " is not read: " + why.getMessage() + " (" + count
               + " refused so far)");
@@ -95,23 +97,9 @@ public final class RefusalLog {
   /** Counts a connection that is refused, by this node or by the other one. */
   public void connection(String address, String why) {
     count.incrementAndGet();
-    if (connections.isDue()) {
+    if (connections.allows()) {
       LOG.warn("There is no connection with " + shown(address) + ": " + shown(why) + " (" + count
           + " refused so far)");
-    }
-  }
-
-  /** Returns true at the first call, and again when the last time was long enough ago. */
-  private static final class NowAndThen {
-    private long next = System.nanoTime();
-
-    boolean isDue() {
-      long now = System.nanoTime();
-      if (now - next < 0) {
-        return false;
-      }
-      next = now + QUIET_NANOS;
-      return true;
     }
   }
 }

@@ -1,13 +1,13 @@
 package io.borough.verticles.raft.peer;
 
 import io.borough.impl.security.NodeCertificates;
+import io.borough.impl.text.LogLimiter;
 import io.borough.verticles.access.MessageRefusals;
 import io.borough.verticles.logging.EscapingLogger;
 import io.borough.verticles.raft.folder.RemovalFloors;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.Set;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicLong;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.proto.grpc.RaftServerProtocolServiceGrpc;
@@ -34,7 +34,6 @@ import org.slf4j.Logger;
  */
 public final class PeerOnlyInterceptor implements ServerInterceptor {
   private static final Logger LOG = EscapingLogger.of(PeerOnlyInterceptor.class);
-  private static final long WARN_EVERY_NANOS = TimeUnit.MINUTES.toNanos(1);
 
   /** The calls that Borough's peers make, and whose requests are checked here. Ratis has more, and may add others. */
   private static final Set<String> CALLS = Set.of(
@@ -50,7 +49,7 @@ public final class PeerOnlyInterceptor implements ServerInterceptor {
   private final NodeCertificates certificates;
   private final MessageRefusals refusals;
   private final Listener listener;
-  private final AtomicLong warnAtNanos = new AtomicLong(System.nanoTime());
+  private final LogLimiter limiter = new LogLimiter(1, Duration.ofMinutes(1));
 
   /**
    * Creates the interceptor.
@@ -103,9 +102,7 @@ public final class PeerOnlyInterceptor implements ServerInterceptor {
   private void report(ServerCall<?, ?> call, String refusal) {
     String from = String.valueOf(call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR));
     refusals.record("raftPort", from, refusal);
-    long now = System.nanoTime();
-    long at = warnAtNanos.get();
-    if (now - at >= 0 && warnAtNanos.compareAndSet(at, now + WARN_EVERY_NANOS)) {
+    if (limiter.allows()) {
       LOG.warn("A request to Raft from {} is refused: {}. Further refusals are logged at most once a minute",
           from, refusal);
     }

@@ -12,6 +12,7 @@ import io.borough.impl.async.CallerContext;
 import io.borough.impl.stream.Demand;
 import io.borough.impl.stream.FinalEvent;
 import io.borough.impl.text.EscapingLog;
+import io.borough.impl.text.LogLimiter;
 import io.vertx.core.AsyncResult;
 import io.vertx.core.Closeable;
 import io.vertx.core.Completable;
@@ -20,9 +21,9 @@ import io.vertx.core.Handler;
 import io.vertx.core.Promise;
 import io.vertx.core.internal.ContextInternal;
 import io.vertx.core.streams.ReadStream;
+import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.ThreadLocalRandom;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 
@@ -38,7 +39,7 @@ public final class FollowingStream<T, C extends Comparable<? super C>> implement
   /** Each pause is random, up to this delay, because thousands of readers lose their streams together. */
   private static final Backoff BACKOFF = new Backoff(100, 10_000);
   private static final int LOGGED_LOSSES = 10; // after some 20 seconds
-  private static final AtomicLong LOGGED_NANOS = new AtomicLong(System.nanoTime() - 60_000_000_000L);
+  private static final LogLimiter LIMITER = new LogLimiter(1, Duration.ofSeconds(10)); // thousands may wait
   private static final EscapingLog LOG = new EscapingLog(FollowingStream.class);
 
   /** Runs a task later, on the current context. */
@@ -292,8 +293,9 @@ public final class FollowingStream<T, C extends Comparable<? super C>> implement
       stop(loss);
       return;
     }
-    if (losses == LOGGED_LOSSES) {
-      log(loss);
+    if (losses == LOGGED_LOSSES && LIMITER.allows()) {
+      LOG.warn("A stream that is followed was asked for " + LOGGED_LOSSES + " times in vain, and is asked for again: "
+          + loss);
     }
     long most = hasMore(loss) && gained ? 1 : BACKOFF.delayMs(losses++);
     busy = true;
@@ -301,15 +303,6 @@ public final class FollowingStream<T, C extends Comparable<? super C>> implement
       busy = false;
       goOn();
     });
-  }
-
-  private static void log(BoroughException loss) {
-    long now = System.nanoTime();
-    long before = LOGGED_NANOS.get();
-    if (now - before > BACKOFF.maxNanos() && LOGGED_NANOS.compareAndSet(before, now)) { // thousands may wait
-      LOG.warn("A stream that is followed was asked for " + LOGGED_LOSSES + " times in vain, and is asked for again: "
-          + loss);
-    }
   }
 
   private static boolean hasMore(BoroughException loss) {

@@ -1,0 +1,77 @@
+package io.borough.impl.text;
+
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.Set;
+
+/**
+ * Limits the rate of the log lines of one kind, so that nobody who causes them fills the disk, and counts the lines
+ * that are omitted. The first period begins with the first line. Times are those of {@link System#nanoTime}.
+ *
+ * <p>Thread: any.
+ */
+public final class LogLimiter {
+  /** The result of {@link #tryAcquire} for a line that must be omitted. */
+  public static final long NO_LINE = -1;
+
+  private final int burst;
+  private final int linesPerPeriod;
+  private final long periodNanos;
+  private final Set<String> distinct = new HashSet<>(); // of this period; guarded by this, as the fields below
+  private long beginNanos; // of this period
+  private long available;
+  private long omitted; // since the last line that was written
+
+  /** Creates a limit of so many lines in each period. */
+  public LogLimiter(int linesPerPeriod, Duration period) {
+    this(linesPerPeriod, period, linesPerPeriod);
+  }
+
+  /**
+   * Creates a limit under which unused lines add up.
+   *
+   * @param burst the most lines that are written at once
+   */
+  public LogLimiter(int linesPerPeriod, Duration period, int burst) {
+    this.burst = burst;
+    this.linesPerPeriod = linesPerPeriod;
+    this.periodNanos = period.toNanos();
+    this.available = burst;
+  }
+
+  /** Returns how many lines were omitted before this one, or {@link #NO_LINE} when this one must be omitted. */
+  public synchronized long tryAcquire(long nowNanos) {
+    refill(nowNanos);
+    if (available == 0) {
+      omitted++;
+      return NO_LINE;
+    }
+    available--;
+    long before = omitted;
+    omitted = 0;
+    return before;
+  }
+
+  /** Returns whether a line may be written now, for a caller that does not report omitted lines. */
+  public boolean allows() {
+    return tryAcquire(System.nanoTime()) != NO_LINE;
+  }
+
+  /** Returns whether a line may be written. A repetition within a period is omitted, and does not use the limit. */
+  public synchronized boolean allowsDistinct(String line, long nowNanos) {
+    refill(nowNanos);
+    return !distinct.contains(line) && tryAcquire(nowNanos) != NO_LINE && distinct.add(line);
+  }
+
+  private void refill(long nowNanos) {
+    long periods = (nowNanos - beginNanos) / periodNanos;
+    if (periods > 0) {
+      available = Math.min(burst, available + Math.min(periods, burst) * linesPerPeriod);
+      beginNanos += periods * periodNanos;
+      distinct.clear();
+    }
+    if (available == burst) {
+      beginNanos = nowNanos;
+    }
+  }
+}
