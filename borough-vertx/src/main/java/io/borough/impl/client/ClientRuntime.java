@@ -22,7 +22,6 @@ import io.borough.impl.message.StreamMessages.StreamReset;
 import io.borough.impl.stream.MessageStreams;
 import io.borough.impl.stream.StreamTransport;
 import io.borough.impl.topology.BusId;
-import io.borough.impl.topology.FeatureLevel;
 import io.borough.impl.topology.Ring;
 import io.borough.impl.topology.RingNode;
 import io.borough.impl.transport.Messenger;
@@ -293,13 +292,6 @@ public final class ClientRuntime {
 
   public Membership membership() {
     return state().membership;
-  }
-
-  /** Throws {@code UNSUPPORTED} while the cluster's feature level is lower than a call needs. */
-  void ensure(int level, String what) {
-    if (routes().featureLevel() < level) {
-      throw FeatureLevel.unsupported(what, level, routes().featureLevel());
-    }
   }
 
   public RoutingTable routes() {

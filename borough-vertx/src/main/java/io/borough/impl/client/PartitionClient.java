@@ -45,7 +45,7 @@ import io.borough.impl.message.StorageMessages.SizeReply;
 import io.borough.impl.message.StorageMessages.SizeRequest;
 import io.borough.impl.message.StorageMessages.TimersRequest;
 import io.borough.impl.topology.BusId;
-import io.borough.impl.topology.FeatureLevel;
+import io.borough.impl.topology.Feature;
 import io.borough.impl.topology.ShardId;
 import io.borough.impl.wire.WireMessage;
 import io.borough.info.PartitionInfo;
@@ -286,16 +286,15 @@ public final class PartitionClient implements Partition {
   public Future<List<Timer>> timers(String after, int limit) {
     BoroughException bad = StoredTimer.refusalOf(after, limit);
     return bad != null ? node.failed(bad) : this.<ScanPage>call((shard, busId) -> {
-      node.ensure(FeatureLevel.TIMERS, "a list of timers"); // an earlier version does not know the message
+      Feature.TIMER_LISTS.require(featureLevel()); // an earlier version does not know the message
       return new TimersRequest(shard, name, after == null ? Buffer.buffer() : Buffer.buffer(after), limit);
     }, RetryPolicy.READ).map(page -> page.entries().stream()
         .map(entry -> StoredTimer.of(entry.value()).toTimer(entry.key(), entry.expiresMs())).toList());
   }
 
-  /** Returns the failure of a call that needs a higher feature level than the cluster has, or null. */
-  BoroughException unsupported(int level, String what) {
-    int has = node.routes().featureLevel();
-    return has < level ? FeatureLevel.unsupported(what, level, has) : null;
+  /** Returns the cluster's feature level. */
+  int featureLevel() {
+    return node.routes().featureLevel();
   }
 
   /** Sends one atomic write. */

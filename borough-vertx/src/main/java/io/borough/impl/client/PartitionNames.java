@@ -11,7 +11,7 @@ import io.borough.impl.message.StorageMessages.PartitionsRequest;
 import io.borough.impl.stream.Demand;
 import io.borough.impl.stream.FinalEvent;
 import io.borough.impl.topology.Arc;
-import io.borough.impl.topology.FeatureLevel;
+import io.borough.impl.topology.Feature;
 import io.borough.impl.topology.PartitionHash;
 import io.borough.impl.topology.Ring;
 import io.borough.impl.topology.ShardId;
@@ -87,7 +87,7 @@ final class PartitionNames implements ReadStream<String> {
       return node.failed(e);
     }
     return router.<PartitionsPage>callAt(from.point(), (shard, busId) -> {
-      node.ensure(FeatureLevel.TIMERS, "a list of partitions"); // an earlier version does not know the message
+      Feature.PARTITION_LISTS.require(node.routes().featureLevel()); // an earlier version does not know the message
       return new PartitionsRequest(shard, from.point(), from.after(), prefix, limit);
     }, RetryPolicy.READ, timeoutMs).map(answer -> {
       PartitionsPage page = answer.reply();

@@ -12,7 +12,7 @@ import io.borough.impl.client.scan.ScanList;
 import io.borough.impl.command.Command;
 import io.borough.impl.command.CommandView;
 import io.borough.impl.command.RangeCondition;
-import io.borough.impl.topology.FeatureLevel;
+import io.borough.impl.topology.Feature;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.buffer.Buffer;
@@ -68,9 +68,10 @@ final class TransactionClient implements Transaction {
     if (over || options == null) {
       return over ? isOver() : partition.failed(ErrorCode.INVALID_ARGUMENT.failure("the options are null"));
     }
-    BoroughException early = partition.unsupported(FeatureLevel.RANGES, "a transaction that lists entries");
-    if (early != null) { // nodes of an earlier version would take the range for a key
-      return partition.failed(early);
+    try {
+      Feature.TRANSACTION_LISTS.require(partition.featureLevel()); // an earlier version takes the range for a key
+    } catch (BoroughException e) {
+      return partition.failed(e);
     }
     int limit = ScanList.limit(options.getLimit());
     if (limit == 0) {

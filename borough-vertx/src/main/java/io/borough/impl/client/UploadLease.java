@@ -5,7 +5,7 @@ import io.borough.WriteBatch;
 import io.borough.error.ErrorCode;
 import io.borough.error.Failures;
 import io.borough.impl.async.Deadline;
-import io.borough.impl.topology.FeatureLevel;
+import io.borough.impl.topology.Feature;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.internal.ContextInternal;
@@ -15,7 +15,7 @@ import java.util.concurrent.TimeUnit;
 /**
  * Keeps the parts of one upload in their partition for as long as their writer lives. The lease is an entry under the
  * parts' common prefix, which the writer renews. When it expires, the shard removes it together with the parts,
- * whatever has become of the writer. Below {@link FeatureLevel#LEASES} there is no lease.
+ * whatever has become of the writer. Below the level of {@link Feature#LEASES} there is no lease.
  *
  * <p>Thread: any.
  */
@@ -51,7 +51,7 @@ final class UploadLease {
 
   /** Writes the lease and renews it until {@link #stop}. Succeeds without a lease where the shard has none yet. */
   Future<Long> acquire() {
-    if (partition.unsupported(FeatureLevel.LEASES, "a lease") != null) {
+    if (!Feature.LEASES.isAvailable(partition.featureLevel())) {
       return Future.succeededFuture();
     }
     return new BatchClient(partition).putLease(prefix, ttlMs).write()

@@ -61,16 +61,4 @@ public interface FeatureLevel {
     return ErrorCode.FORMAT_TOO_NEW.failure("the cluster has feature level " + level + ", which never falls, and "
         + node + " reads levels up to " + readable + ": start the node with the version that the other nodes run");
   }
-
-  /**
-   * Returns the failure of a call that the cluster cannot answer yet.
-   *
-   * @param what names what the call asked for, such as "a value with a time to live"
-   * @param needed the first level that has it
-   * @param level the ring's
-   */
-  static BoroughException unsupported(String what, int needed, int level) {
-    return ErrorCode.UNSUPPORTED.failure(what + " needs feature level " + needed + ", and the cluster has level "
-        + level + " until every node runs a version that reads a higher one");
-  }
 }

@@ -9,6 +9,7 @@ import io.borough.impl.message.RaftMessages.BeginTurn;
 import io.borough.impl.message.RaftMessages.EndTurn;
 import io.borough.impl.message.RaftMessages.TurnOutcomeRequest;
 import io.borough.impl.message.RaftMessages.WriteRequest;
+import io.borough.impl.topology.Feature;
 import io.borough.impl.topology.FeatureLevel;
 import io.borough.impl.transport.Inbound;
 import io.borough.options.RaftOptions;
@@ -124,14 +125,7 @@ public final class CommandBatcher {
   }
 
   private int sizeOf(CommandView checked, WriteId id, int length) {
-    if (checked.level() > features.level()) {
-      throw FeatureLevel.unsupported(switch (checked.level()) {
-        case FeatureLevel.RANGES -> "a transaction that has scanned";
-        case FeatureLevel.TIMERS -> "a timer";
-        case FeatureLevel.TURNS -> "a turn";
-        default -> "a value with a time to live";
-      }, checked.level(), features.level());
-    }
+    Feature.requireForWrite(checked.level(), features.level());
     if (checked.level() > FeatureLevel.BASE && !clockAllows.test(checked.level())) {
       throw ErrorCode.UNAVAILABLE.failure("the shard's new leader does not know the time of a majority yet");
     }

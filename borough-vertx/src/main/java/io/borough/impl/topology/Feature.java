@@ -1,0 +1,57 @@
+package io.borough.impl.topology;
+
+import io.borough.error.BoroughException;
+import io.borough.error.ErrorCode;
+import java.util.stream.Stream;
+
+/** What a caller can use only from a certain {@link FeatureLevel} on. Thread: any. */
+public enum Feature {
+  EXPIRY(FeatureLevel.ENTRY_KINDS, "a value with a time to live"),
+  TURNS(FeatureLevel.TURNS, "a turn"),
+  TIMERS(FeatureLevel.TIMERS, "a timer"),
+  TIMER_LISTS(FeatureLevel.TIMERS, "a list of timers"),
+  PARTITION_LISTS(FeatureLevel.TIMERS, "a list of partitions"),
+  RANGE_CONDITIONS(FeatureLevel.RANGES, "a transaction that has scanned"),
+  TRANSACTION_LISTS(FeatureLevel.RANGES, "a transaction that lists entries"),
+  LEASES(FeatureLevel.LEASES, "a lease");
+
+  private final int firstLevel;
+  private final String description;
+
+  Feature(int firstLevel, String description) {
+    this.firstLevel = firstLevel;
+    this.description = description;
+  }
+
+  /** Returns whether a cluster of this level has the feature. */
+  public boolean isAvailable(int level) {
+    return level >= firstLevel;
+  }
+
+  /** Throws {@code UNSUPPORTED} unless a cluster of this level has the feature. */
+  public void require(int level) {
+    if (!isAvailable(level)) {
+      throw unsupported(description, firstLevel, level);
+    }
+  }
+
+  /**
+   * Throws {@code UNSUPPORTED} unless a cluster can read a write. The failure names the first feature of the needed
+   * level, so the features that are writes come first among those of one level.
+   *
+   * @param needed the first level that reads the write
+   * @param level the cluster's level
+   */
+  public static void requireForWrite(int needed, int level) {
+    if (level < needed) {
+      String what = Stream.of(values()).filter(each -> each.firstLevel == needed).map(each -> each.description)
+          .findFirst().orElse("the write");
+      throw unsupported(what, needed, level);
+    }
+  }
+
+  private static BoroughException unsupported(String what, int needed, int level) {
+    return ErrorCode.UNSUPPORTED.failure(what + " needs feature level " + needed + ", and the cluster has level "
+        + level + " until every node runs a version that reads a higher one");
+  }
+}
