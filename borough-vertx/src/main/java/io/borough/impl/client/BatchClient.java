@@ -25,14 +25,14 @@ import java.util.function.LongSupplier;
 public final class BatchClient implements WriteBatch {
   private static final int MUTATION_OVERHEAD_BYTES = 16;
 
-  private final PartitionClient partition;
+  private final PartitionCalls partition;
   private final Command.Builder command;
   private long bytes;
   private int mutations;
   private int conditions;
   private BoroughException bad;
 
-  public BatchClient(PartitionClient partition) {
+  public BatchClient(PartitionCalls partition) {
     this.partition = partition;
     this.command = new Command.Builder(partition.name());
   }

@@ -55,13 +55,7 @@ public final class ClientRuntime {
 
   private final BoroughOptions options;
   private final SizeLimits limits;
-  private volatile OpenState state;
-  private volatile boolean stopped;
-
-  /** The parts that exist from {@link #open} to {@link #close}. */
-  private record OpenState(Vertx vertx, FrameMessenger messenger, Membership membership, RoutingTable routes,
-      MessageStreams streams, RequestRouter router, RequestClient requests, ClientSessions writes,
-      ByteBudget.Account turnWrites) {}
+  private final ClientState state = new ClientState();
 
   public ClientRuntime(BoroughOptions options) {
     this.options = options;
@@ -96,7 +90,7 @@ public final class ClientRuntime {
 
   /** Returns host:port of the nodes in the ring that have not left it; empty while the ring is not known. */
   public List<String> ringAddresses() {
-    OpenState now = state;
+    ClientState.Parts now = state.partsOrNull();
     Ring ring = now == null ? null : now.routes().ring();
     return ring == null ? List.of()
         : ring.nodes().stream().filter(node -> node.state() != NodeState.LEFT).map(RingNode::address).toList();
@@ -107,11 +101,10 @@ public final class ClientRuntime {
     messenger.onLateReply((from, reply) -> releaseLate(messenger, from, reply));
     RequestRouter router = new RequestRouter(vertx, messenger, membership, routes,
         options.getStream().getMaxPendingCalls());
-    state = new OpenState(vertx, messenger, membership, routes, streams, router,
+    state.open(new ClientState.Parts(vertx, messenger, membership, routes, streams, router,
         new RequestClient(vertx, router, streams, limits.maxBatchBytes(),
             partition -> membership.turnsOf(partition) != null, this::describePatterns), new ClientSessions(),
-        messenger.budget().account(TURN_WRITES_SHARE));
-    stopped = false;
+        messenger.budget().account(TURN_WRITES_SHARE)));
   }
 
   /** Releases what a late reply still holds on its sender: an open scan, or unread streams. */
@@ -126,12 +119,10 @@ public final class ClientRuntime {
 
   /** Leaves the bus. Open calls fail. */
   public Future<Void> close() {
-    OpenState closing = state;
+    ClientState.Parts closing = state.close();
     if (closing == null) {
       return Future.succeededFuture();
     }
-    stopped = true;
-    state = null;
     closing.router().close();
     return closing.streams().close()
         .transform(done -> closing.membership().close())
@@ -140,16 +131,7 @@ public final class ClientRuntime {
 
   /** Returns whether calls can be sent. */
   public boolean isOpen() {
-    return state != null;
-  }
-
-  private OpenState state() {
-    OpenState now = state;
-    if (now == null) {
-      throw stopped ? ErrorCode.STOPPED.failure("the node has stopped")
-          : Failures.received(ErrorCode.NOT_STARTED.failure("the node was not started"));
-    }
-    return now;
+    return state.partsOrNull() != null;
   }
 
   /** Returns a partition whose operations have the node's default deadline. */
@@ -158,13 +140,18 @@ public final class ClientRuntime {
   }
 
   /** Returns a partition whose operations have this deadline. */
-  public PartitionClient partition(String name, long timeoutMs) {
-    return new PartitionClient(this, name, null, timeoutMs);
+  public Partition partition(String name, long timeoutMs) {
+    return new PartitionClient(new PartitionCalls(state, limits, name, null, timeoutMs));
   }
 
   /** Returns a partition whose writes are valid only while this node leads the shard in the term of {@code fence}. */
-  public PartitionClient localPartition(String name, LeaderHint fence) {
-    return new PartitionClient(this, name, fence, options.getRequestTimeoutMs());
+  public Partition localPartition(String name, LeaderHint fence) {
+    return new PartitionClient(new PartitionCalls(state, limits, name, fence, options.getRequestTimeoutMs()));
+  }
+
+  /** Returns the sender of a partition's reads and writes, with the node's default deadline. */
+  public PartitionCalls callsOf(String name) {
+    return new PartitionCalls(state, limits, name, null, options.getRequestTimeoutMs());
   }
 
   /** Returns the streams of a request that a peer has sent to this node, and of its reply. */
@@ -184,7 +171,7 @@ public final class ClientRuntime {
 
   /** Returns the names of partitions as a stream: see {@link io.borough.Borough#partitions}. */
   public ReadStream<String> partitions(String prefix) {
-    return new PartitionNames(this, Objects.requireNonNull(prefix, "prefix"), options.getRequestTimeoutMs());
+    return new PartitionNames(state, Objects.requireNonNull(prefix, "prefix"), options.getRequestTimeoutMs());
   }
 
   /**
@@ -193,7 +180,7 @@ public final class ClientRuntime {
    * @param after the last name of the list before, or null
    */
   public Future<List<String>> partitions(String prefix, String after, int limit, long timeoutMs) {
-    return PartitionNames.list(this, prefix, after, limit, timeoutMs);
+    return PartitionNames.list(state, prefix, after, limit, timeoutMs);
   }
 
   /** Sends a request to a partition's handler. */
@@ -208,17 +195,17 @@ public final class ClientRuntime {
    */
   public Future<Payload> request(String partition, Payload payload, RequestOptions requestOptions, List<String> chain) {
     if (requestOptions == null) {
-      return failed(ErrorCode.INVALID_ARGUMENT.failure("the options are null"));
+      return state.failed(ErrorCode.INVALID_ARGUMENT.failure("the options are null"));
     }
     try {
       SizeLimits.name(partition);
     } catch (IllegalArgumentException e) {
-      return failed(ErrorCode.NAME_INVALID.failure(e.getMessage()));
+      return state.failed(ErrorCode.NAME_INVALID.failure(e.getMessage()));
     }
     try {
-      return state().requests.request(partition, payload, requestOptions, chain);
+      return state.parts().requests().request(partition, payload, requestOptions, chain);
     } catch (RuntimeException e) {
-      return failed(Failures.of(e));
+      return state.failed(Failures.of(e));
     }
   }
 
@@ -226,17 +213,11 @@ public final class ClientRuntime {
   public Future<RingInfo> ring() {
     try {
       Ring ring = routes().ring();
-      return ring == null ? failed(ErrorCode.NO_RING.failure("this node does not know the ring yet"))
+      return ring == null ? state.failed(ErrorCode.NO_RING.failure("this node does not know the ring yet"))
           : CallerContext.succeeded(vertx(), routes().info(ring, membership()));
     } catch (BoroughException e) {
-      return failed(e);
+      return state.failed(e);
     }
-  }
-
-  /** Returns the number of the shard that holds a partition by the ring that this node knows, or -1 without a ring. */
-  int shardOf(String partition) {
-    Ring ring = routes().ring();
-    return ring == null ? -1 : ring.shardOf(partition).shard().number();
   }
 
   /** Returns the cluster's patterns in words, for a caller whose partition matches none. */
@@ -247,62 +228,47 @@ public final class ClientRuntime {
             + (patterns.size() > NAMED_PATTERNS ? " and " + (patterns.size() - NAMED_PATTERNS) + " more" : "");
   }
 
-  /** Returns a failed future, on the caller's context while the node is open. */
-  <T> Future<T> failed(BoroughException failure) {
-    OpenState now = state;
-    BoroughException received = Failures.received(failure);
-    return now == null ? Future.failedFuture(received) : CallerContext.failed(now.vertx(), received);
-  }
-
-  ClientSessions clientSessions() {
-    return state().writes;
-  }
-
   /** Returns the account of the writes that open turns have collected. */
   public ByteBudget.Account turnWrites() {
-    return state().turnWrites;
-  }
-
-  public SizeLimits limits() {
-    return limits;
+    return state.parts().turnWrites();
   }
 
   public Vertx vertx() {
-    return state().vertx;
+    return state.parts().vertx();
   }
 
   /** Returns the context on which the messenger sends and receives frames. */
   public Context messengerContext() {
-    return state().messenger.context();
+    return state.parts().messenger().context();
   }
 
   public Messenger messenger() {
-    return state().messenger;
+    return state.parts().messenger();
   }
 
   /** Returns the record of the frames and messages that this node refuses. */
   public RefusalLog refusals() {
-    return state().messenger.refusals();
+    return state.parts().messenger().refusals();
   }
 
   /** Returns the budget in which every part of this node counts the bytes that it holds for others. */
   public ByteBudget budget() {
-    return state().messenger.budget();
+    return state.parts().messenger().budget();
   }
 
   public Membership membership() {
-    return state().membership;
+    return state.parts().membership();
   }
 
   public RoutingTable routes() {
-    return state().routes;
+    return state.parts().routes();
   }
 
   public StreamTransport streams() {
-    return state().streams;
+    return state.parts().streams();
   }
 
   public RequestRouter router() {
-    return state().router;
+    return state.parts().router();
   }
 }

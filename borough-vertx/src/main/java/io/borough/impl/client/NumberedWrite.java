@@ -27,7 +27,7 @@ final class NumberedWrite {
   private static final int MAX_SESSIONS = 3; // a write gives up after three sessions were evicted in a row
   private static final long NEWER_RING_MS = 50; // by then this node has the ring of the node that refused a partition
 
-  private final ClientRuntime node;
+  private final ClientState node;
   private final String partition;
   private final byte[] command;
   private final Deadline deadline;
@@ -37,7 +37,7 @@ final class NumberedWrite {
    *
    * @param command encoded, without a term
    */
-  NumberedWrite(ClientRuntime node, String partition, byte[] command, long timeoutMs) {
+  NumberedWrite(ClientState node, String partition, byte[] command, long timeoutMs) {
     this.node = node;
     this.partition = partition;
     this.command = command;
@@ -57,8 +57,8 @@ final class NumberedWrite {
     ClientSessions.Write write;
     RequestRouter router;
     try {
-      write = node.clientSessions().write(command, this::register);
-      router = node.router();
+      write = node.parts().sessions().write(command, this::register);
+      router = node.parts().router();
     } catch (BoroughException e) { // not started, or stopped
       return node.failed(e);
     }
@@ -80,15 +80,15 @@ final class NumberedWrite {
   }
 
   private Future<Void> newerRing() {
-    Promise<Void> waited = CallerContext.of(node.vertx()).promise();
-    CallerContext.ofNode(node.vertx()).setTimer(NEWER_RING_MS, timer -> waited.complete());
+    Promise<Void> waited = CallerContext.of(node.parts().vertx()).promise();
+    CallerContext.ofNode(node.parts().vertx()).setTimer(NEWER_RING_MS, timer -> waited.complete());
     return waited.future();
   }
 
   /** Registers this node's session with the shard; may be repeated. */
   private Future<?> register(ShardId shard, WriteId id) {
     byte[] registration = new Command(partition, 0, List.of(), List.of()).toBytes();
-    return node.router().<WriteReply>callForNode(partition, (now, busId) -> {
+    return node.parts().router().<WriteReply>callForNode(partition, (now, busId) -> {
       if (!now.equals(shard)) {
         throw ErrorCode.STALE_EPOCH.failure("partition " + partition + " has come to shard " + now + " meanwhile");
       }

@@ -32,7 +32,7 @@ import java.util.Queue;
 final class PartitionNames implements ReadStream<String> {
   private static final int PAGE_NAMES = 1_000;
 
-  private final ClientRuntime node;
+  private final ClientState node;
   private final ContextInternal context;
   private final String prefix;
   private final long timeoutMs;
@@ -66,9 +66,9 @@ final class PartitionNames implements ReadStream<String> {
    */
   record Page(List<String> names, Position next) {}
 
-  PartitionNames(ClientRuntime node, String prefix, long timeoutMs) {
+  PartitionNames(ClientState node, String prefix, long timeoutMs) {
     this.node = node;
-    this.context = CallerContext.of(node.vertx());
+    this.context = CallerContext.of(node.parts().vertx());
     this.end = new FinalEvent<>(context);
     this.failed = new FinalEvent<>(context);
     this.prefix = prefix;
@@ -79,20 +79,21 @@ final class PartitionNames implements ReadStream<String> {
    * Reads a page from one shard. It may have no names although there are more, because a shard looks at a bounded
    * number of names for each page.
    */
-  static Future<Page> page(ClientRuntime node, String prefix, Position from, int limit, long timeoutMs) {
+  static Future<Page> page(ClientState node, String prefix, Position from, int limit, long timeoutMs) {
     RequestRouter router;
     try {
-      router = node.router();
+      router = node.parts().router();
     } catch (BoroughException e) { // not started, or stopped
       return node.failed(e);
     }
     return router.<PartitionsPage>callAt(from.point(), (shard, busId) -> {
-      Feature.PARTITION_LISTS.require(node.routes().featureLevel()); // an earlier version does not know the message
+      // An earlier version does not know the message.
+      Feature.PARTITION_LISTS.require(node.parts().routes().featureLevel());
       return new PartitionsRequest(shard, from.point(), from.after(), prefix, limit);
     }, RetryPolicy.READ, timeoutMs).map(answer -> {
       PartitionsPage page = answer.reply();
       return new Page(page.names(), page.last() != null ? Position.after(page.last())
-          : behind(page.end() != null ? page.end() : endOf(page.shard(), node.routes().ring())));
+          : behind(page.end() != null ? page.end() : endOf(page.shard(), node.parts().routes().ring())));
     });
   }
 
@@ -101,11 +102,11 @@ final class PartitionNames implements ReadStream<String> {
    *
    * @param after a name or null
    */
-  static Future<List<String>> list(ClientRuntime node, String prefix, String after, int limit, long timeoutMs) {
+  static Future<List<String>> list(ClientState node, String prefix, String after, int limit, long timeoutMs) {
     return list(node, prefix, Position.after(after), limit, new ArrayList<>(), Deadline.after(timeoutMs));
   }
 
-  private static Future<List<String>> list(ClientRuntime node, String prefix, Position from, int limit,
+  private static Future<List<String>> list(ClientState node, String prefix, Position from, int limit,
       List<String> found, Deadline deadline) {
     return page(node, prefix, from, limit - found.size(), deadline.remainingMs()).compose(page -> {
       found.addAll(page.names());

@@ -28,7 +28,7 @@ import java.util.Map;
  * <p>Thread: the context on which the transaction runs.
  */
 final class TransactionClient implements Transaction {
-  private final PartitionClient partition;
+  private final PartitionCalls partition;
   private final BatchClient batch;
   private final Overlay own = new Overlay();
   private final Map<Buffer, Long> read = new HashMap<>(); // revisions; one more than a write may depend on
@@ -38,7 +38,7 @@ final class TransactionClient implements Transaction {
   private boolean changed; // a key was read twice, with two revisions
   private volatile boolean over; // a function that has outlasted the deadline may be on any thread
 
-  TransactionClient(PartitionClient partition) {
+  TransactionClient(PartitionCalls partition) {
     this.partition = partition;
     this.batch = new BatchClient(partition);
   }

@@ -24,7 +24,7 @@ final class TransactionRun<T> {
   private static final Backoff BACKOFF = new Backoff(2, 64); // each wait is random, up to this delay
   private static final long GRACE_MS = 50; // a read that fails at the deadline comes first, because it names a cause
 
-  private final PartitionClient partition;
+  private final PartitionCalls partition;
   private final Function<Transaction, Future<T>> work;
   private final ContextInternal context;
   private final Promise<T> promise;
@@ -38,7 +38,7 @@ final class TransactionRun<T> {
    *
    * @param partition whose operations end by the deadline
    */
-  TransactionRun(PartitionClient partition, ContextInternal context, Deadline deadline,
+  TransactionRun(PartitionCalls partition, ContextInternal context, Deadline deadline,
       Function<Transaction, Future<T>> work) {
     this.partition = partition;
     this.work = work;

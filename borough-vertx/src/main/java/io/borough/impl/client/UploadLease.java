@@ -26,7 +26,7 @@ final class UploadLease {
   private static final int RENEWALS_PER_SLACK = 5;
   private static final long MAX_SILENCE_MS = TimeUnit.DAYS.toMillis(1); // a stream may never end
 
-  private final PartitionClient partition;
+  private final PartitionCalls partition;
   private final ContextInternal context;
   private final Buffer prefix;
   private final long slackMs;
@@ -41,7 +41,7 @@ final class UploadLease {
    * @param context the writer's: the renewals end when its verticle is undeployed
    * @param timeoutMs how long a write may take, and therefore a renewal
    */
-  UploadLease(PartitionClient partition, ContextInternal context, Buffer prefix, long timeoutMs) {
+  UploadLease(PartitionCalls partition, ContextInternal context, Buffer prefix, long timeoutMs) {
     this.partition = partition;
     this.context = context;
     this.prefix = prefix;

@@ -1,8 +1,8 @@
 package io.borough.verticles.handler.turn;
 
-import io.borough.Partition;
 import io.borough.impl.client.ClientRuntime;
 import io.borough.impl.client.Overlay;
+import io.borough.impl.client.PartitionCalls;
 import io.borough.impl.message.MembershipMessages.LeaderHint;
 import io.borough.impl.message.RaftMessages.TurnBegun;
 
@@ -14,7 +14,7 @@ import io.borough.impl.message.RaftMessages.TurnBegun;
 final class PartitionViews {
   private final ClientRuntime client;
   private final String name;
-  private Partition partition; // null before its first use, which may refuse the name
+  private PartitionCalls partition; // null before its first use, which may refuse the name
   private long clockOffsetMs; // of the shard's time from the monotonic clock, as the last chain found it
   private long revision; // of the shard; every write to the partition up to it is applied
 
@@ -55,9 +55,9 @@ final class PartitionViews {
     return view;
   }
 
-  private Partition partition() {
+  private PartitionCalls partition() {
     if (partition == null) {
-      partition = client.partition(name);
+      partition = client.callsOf(name);
     }
     return partition;
   }

@@ -14,7 +14,7 @@ import io.borough.error.ErrorCode;
 import io.borough.impl.async.CallerContext;
 import io.borough.impl.client.ClientRuntime;
 import io.borough.impl.client.Overlay;
-import io.borough.impl.client.PartitionClient;
+import io.borough.impl.client.PartitionCalls;
 import io.borough.impl.client.scan.FailedScan;
 import io.borough.impl.client.scan.ScanIterator;
 import io.borough.impl.client.scan.ScanList;
@@ -48,7 +48,7 @@ class ReadView extends ReceivedCall implements ReadTurn {
 
   private final ClientRuntime node;
   private final LeaderHint leader;
-  private final PartitionClient partition;
+  private final PartitionCalls partition;
   private final Payload payload;
   private final List<Overlay> writes;
   private final List<String> chain;
@@ -66,19 +66,19 @@ class ReadView extends ReceivedCall implements ReadTurn {
    * @param request names the partitions whose turns wait for this one
    * @param before the writes of former turns that may not be applied yet; not changed
    */
-  ReadView(ClientRuntime node, Partition partition, LeaderHint leader, Payload payload, Inbound<?> inbound,
+  ReadView(ClientRuntime node, PartitionCalls partition, LeaderHint leader, Payload payload, Inbound<?> inbound,
       HandlerRequest request, Overlay before) {
     this(node, partition, leader, payload, inbound, request, List.of(before));
   }
 
   /** Makes a view with several writes, the last ones first. */
-  ReadView(ClientRuntime node, Partition partition, LeaderHint leader, Payload payload, Inbound<?> inbound,
+  ReadView(ClientRuntime node, PartitionCalls partition, LeaderHint leader, Payload payload, Inbound<?> inbound,
       HandlerRequest request, List<Overlay> writes) {
     super(node, inbound, request);
     this.chain = request == null ? List.of() : request.chain();
     this.node = node;
     this.leader = leader;
-    this.partition = (PartitionClient) partition;
+    this.partition = partition;
     this.payload = payload;
     this.writes = writes;
   }
@@ -99,7 +99,7 @@ class ReadView extends ReceivedCall implements ReadTurn {
     return revision;
   }
 
-  final PartitionClient client() {
+  final PartitionCalls calls() {
     return partition;
   }
 
@@ -138,7 +138,7 @@ class ReadView extends ReceivedCall implements ReadTurn {
 
   @Override
   public Future<Buffer> get(Buffer key) {
-    BoroughException bad = hasEnded() ? isOver() : node.limits().ofKey(key);
+    BoroughException bad = hasEnded() ? isOver() : partition.limits().ofKey(key);
     if (bad != null) {
       return Future.failedFuture(bad);
     }
@@ -161,7 +161,7 @@ class ReadView extends ReceivedCall implements ReadTurn {
     List<Buffer> asked = new ArrayList<>(); // of the store
     List<Integer> places = new ArrayList<>(); // of these keys' values
     for (Buffer key : keys) {
-      BoroughException bad = node.limits().ofKey(key);
+      BoroughException bad = partition.limits().ofKey(key);
       if (bad != null) {
         return Future.failedFuture(bad);
       }
@@ -189,19 +189,19 @@ class ReadView extends ReceivedCall implements ReadTurn {
     }
     ScanOptions listed =
         new ScanOptions(options).setKeys(true).setValues(true).setLimit(ScanList.limit(options.getLimit()));
-    return ScanList.of(CallerContext.promise(node.vertx()), scan(listed), node.limits());
+    return ScanList.of(CallerContext.promise(partition.vertx()), scan(listed), partition.limits());
   }
 
   @Override
   public EntryStream scan(ScanOptions options) {
     return hasEnded() || options == null ? new FailedScan(refusedScan())
-        : new ScanStream(node.vertx(), pages(options, false));
+        : new ScanStream(partition.vertx(), pages(options, false));
   }
 
   @Override
   public EntryIterator iterator(ScanOptions options) {
     return hasEnded() || options == null ? new FailedScan(refusedScan())
-        : new ScanIterator(node.vertx(), pages(options, true));
+        : new ScanIterator(partition.vertx(), pages(options, true));
   }
 
   private BoroughException refusedScan() {

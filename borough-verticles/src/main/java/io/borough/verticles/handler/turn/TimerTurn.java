@@ -79,7 +79,7 @@ final class TimerTurn {
     } catch (RuntimeException e) { // of a type that this node does not know, for example
       throw ErrorCode.TURN_FAILED.failure("the timer's payload cannot be read: " + Failures.messageOf(e), e);
     }
-    view = new TurnView(client, client.partition(due.partition()), chain.leader(), timer, chain.pending());
+    view = new TurnView(client, client.callsOf(due.partition()), chain.leader(), timer, chain.pending());
     Mutation succeeded = stored.succeeded(due.id(), due.atMs(), batched.batch().nowMs());
     return call.runTurn(() -> actor.timer(dated.apply(view), timer))
         .onComplete(done -> view.end())

@@ -54,7 +54,7 @@ final class TurnPages implements PageSource {
     // Each write may hide one stored entry, and a clear any number.
     long needed = writes.hasCleared() || remaining > Integer.MAX_VALUE ? ScanOptions.DEFAULT_LIMIT
         : remaining + writes.written().size();
-    stored = view.client().pages(new ScanOptions(options).setKeys(true).setLimit(needed), hold)
+    stored = view.calls().pages(new ScanOptions(options).setKeys(true).setLimit(needed), hold)
         .onOwnReplica(view.leader().shard());
   }
 

@@ -1,7 +1,6 @@
 package io.borough.verticles.handler.turn;
 
 import io.borough.KeyRange;
-import io.borough.Partition;
 import io.borough.Payload;
 import io.borough.Timer;
 import io.borough.Turn;
@@ -12,6 +11,7 @@ import io.borough.error.HandlerException;
 import io.borough.impl.client.BatchClient;
 import io.borough.impl.client.ClientRuntime;
 import io.borough.impl.client.Overlay;
+import io.borough.impl.client.PartitionCalls;
 import io.borough.impl.client.request.StoredTimer;
 import io.borough.impl.command.Command;
 import io.borough.impl.memory.ByteBudget;
@@ -53,22 +53,22 @@ final class TurnView extends ReadView implements Turn {
    * @param request names the partitions whose turns wait for this one
    * @param before the writes of former turns that may not be applied yet; not changed
    */
-  TurnView(ClientRuntime node, Partition partition, LeaderHint leader, Payload payload, Inbound<?> inbound,
+  TurnView(ClientRuntime node, PartitionCalls partition, LeaderHint leader, Payload payload, Inbound<?> inbound,
       HandlerRequest request, Overlay before) {
     this(node, partition, leader, payload, null, inbound, request, before, new Overlay());
   }
 
   /** Makes the view of a timer's turn. */
-  TurnView(ClientRuntime node, Partition partition, LeaderHint leader, Timer timer, Overlay before) {
+  TurnView(ClientRuntime node, PartitionCalls partition, LeaderHint leader, Timer timer, Overlay before) {
     this(node, partition, leader, timer.payload(), timer, null, null, before, new Overlay());
   }
 
-  private TurnView(ClientRuntime node, Partition partition, LeaderHint leader, Payload payload, Timer timer,
+  private TurnView(ClientRuntime node, PartitionCalls partition, LeaderHint leader, Payload payload, Timer timer,
       Inbound<?> inbound, HandlerRequest request, Overlay before, Overlay own) {
     super(node, partition, leader, payload, inbound, request, List.of(own, before));
     this.own = own;
     this.timer = timer;
-    this.batch = new BatchClient(client());
+    this.batch = new BatchClient(partition);
     this.account = node.turnWrites();
     this.formerBytes = before.bytes();
     if (formerBytes >= ByteBudget.COUNTED_BYTES) {

@@ -120,7 +120,7 @@ class ActorReadsTest {
   void aTimersWriteCountsInItsTermAlone() {
     Timer timer = new Timer("t", Instant.EPOCH, null, Payload.of(null), 0, null, Instant.EPOCH);
     LeaderHint leader = node.client.routes().leaderOf(ShardId.of(1));
-    TurnView turn = new TurnView(node.client, node.client.partition("actor-a"), leader, timer, Overlay.NONE);
+    TurnView turn = new TurnView(node.client, node.client.callsOf("actor-a"), leader, timer, Overlay.NONE);
     assertThat(turn.command(new RemoveTimer(KEY, 1)).term()).isEqualTo(7);
   }
 

@@ -1,0 +1,69 @@
+package io.borough.impl.client;
+
+import io.borough.error.BoroughException;
+import io.borough.error.ErrorCode;
+import io.borough.error.Failures;
+import io.borough.impl.async.CallerContext;
+import io.borough.impl.client.request.RequestClient;
+import io.borough.impl.client.routing.ClientSessions;
+import io.borough.impl.client.routing.RequestRouter;
+import io.borough.impl.client.routing.RoutingTable;
+import io.borough.impl.membership.Membership;
+import io.borough.impl.memory.ByteBudget;
+import io.borough.impl.stream.MessageStreams;
+import io.borough.impl.transport.peer.FrameMessenger;
+import io.vertx.core.Future;
+import io.vertx.core.Vertx;
+
+/**
+ * Holds the parts that send a node's calls while the node runs. Partitions refer to this object and not to the parts,
+ * so they may be created before the start and kept over restarts.
+ *
+ * <p>Thread: any.
+ */
+final class ClientState {
+  private volatile Parts parts; // null while the node does not run
+  private volatile boolean stopped;
+
+  /** The parts that exist from a start of the node to its stop. */
+  record Parts(Vertx vertx, FrameMessenger messenger, Membership membership, RoutingTable routes,
+      MessageStreams streams, RequestRouter router, RequestClient requests, ClientSessions sessions,
+      ByteBudget.Account turnWrites) {}
+
+  void open(Parts opened) {
+    parts = opened;
+    stopped = false;
+  }
+
+  /** Makes further calls fail with {@code STOPPED}. Returns the parts to close, or null when none are open. */
+  Parts close() {
+    Parts closing = parts;
+    if (closing != null) {
+      stopped = true;
+      parts = null;
+    }
+    return closing;
+  }
+
+  /** Returns the parts, or null while the node does not run. */
+  Parts partsOrNull() {
+    return parts;
+  }
+
+  /** Returns the parts. Throws {@code NOT_STARTED} or {@code STOPPED} while the node does not run. */
+  Parts parts() {
+    Parts now = parts;
+    if (now == null) {
+      throw stopped ? ErrorCode.STOPPED.failure("the node has stopped")
+          : Failures.received(ErrorCode.NOT_STARTED.failure("the node was not started"));
+    }
+    return now;
+  }
+
+  /** Returns a failed future, which is on the caller's context while the node runs. */
+  <T> Future<T> failed(BoroughException failure) {
+    Parts now = parts;
+    BoroughException received = Failures.received(failure);
+    return now == null ? Future.failedFuture(received) : CallerContext.failed(now.vertx(), received);
+  }
+}
