@@ -17,24 +17,10 @@ import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.impl.async.CallerContext;
 import io.borough.impl.async.Deadline;
-import io.borough.impl.client.request.StoredTimer;
-import io.borough.impl.client.routing.RetryPolicy;
 import io.borough.impl.client.scan.FailedScan;
 import io.borough.impl.client.scan.ScanIterator;
 import io.borough.impl.client.scan.ScanList;
-import io.borough.impl.message.Ack;
-import io.borough.impl.message.RaftMessages.InfoReply;
-import io.borough.impl.message.RaftMessages.InfoRequest;
-import io.borough.impl.message.StorageMessages.CompactRequest;
-import io.borough.impl.message.StorageMessages.PropertyReply;
-import io.borough.impl.message.StorageMessages.PropertyRequest;
-import io.borough.impl.message.StorageMessages.ScanPage;
-import io.borough.impl.message.StorageMessages.SizeReply;
-import io.borough.impl.message.StorageMessages.SizeRequest;
-import io.borough.impl.message.StorageMessages.TimersRequest;
-import io.borough.impl.topology.Feature;
 import io.borough.info.PartitionInfo;
-import io.borough.info.ReplicaInfo;
 import io.borough.options.Consistency;
 import io.borough.options.ReadOptions;
 import io.vertx.core.Future;
@@ -43,7 +29,6 @@ import io.vertx.core.streams.ReadStream;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
-import java.util.Objects;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
@@ -185,27 +170,22 @@ final class PartitionClient implements Partition {
 
   @Override
   public Future<Long> setTimer(String id, Instant due, Payload payload) {
-    return new BatchClient(calls).setTimer(id, () -> StoredTimer.at(due), () -> 0, payload).write();
+    return new TimerClient(calls).set(id, due, payload);
   }
 
   @Override
   public Future<Long> setPeriodic(String id, Duration every, Payload payload) {
-    return new BatchClient(calls).setPeriodic(id, every, payload).write();
+    return new TimerClient(calls).setPeriodic(id, every, payload);
   }
 
   @Override
   public Future<Long> cancelTimer(String id) {
-    return new BatchClient(calls).cancelTimer(id).write();
+    return new TimerClient(calls).cancel(id);
   }
 
   @Override
   public Future<List<Timer>> timers(String after, int limit) {
-    BoroughException bad = StoredTimer.refusalOf(after, limit);
-    return bad != null ? calls.failed(bad) : calls.<ScanPage>call((shard, busId) -> {
-      Feature.TIMER_LISTS.require(calls.featureLevel()); // an earlier version does not know the message
-      return new TimersRequest(shard, name(), after == null ? Buffer.buffer() : Buffer.buffer(after), limit);
-    }, RetryPolicy.READ).map(page -> page.entries().stream()
-        .map(entry -> StoredTimer.of(entry.value()).toTimer(entry.key(), entry.expiresMs())).toList());
+    return new TimerClient(calls).list(after, limit);
   }
 
   private <T> Future<T> isNull(String what) {
@@ -242,45 +222,22 @@ final class PartitionClient implements Partition {
 
   @Override
   public Future<Long> approximateSize(KeyRange range) {
-    Future<Long> refused = refused(range);
-    return refused != null ? refused
-        : calls.<SizeReply>call((shard, busId) -> new SizeRequest(shard, name(), range.startInclusive(),
-            range.endExclusive()), RetryPolicy.READ).map(SizeReply::bytes);
+    return new AdminClient(calls).approximateSize(range);
   }
 
   @Override
   public Future<String> property(String property) {
-    if (property == null) {
-      return calls.failed(ErrorCode.INVALID_ARGUMENT.failure("the property is null"));
-    }
-    return calls.<PropertyReply>call((shard, busId) -> new PropertyRequest(shard, property), RetryPolicy.READ)
-        .map(PropertyReply::value);
+    return new AdminClient(calls).property(property);
   }
 
   @Override
   public Future<Void> compact(KeyRange range) {
-    Future<Void> refused = refused(range);
-    return refused != null ? refused
-        : calls.<Ack>call((shard, busId) -> new CompactRequest(shard, name(), range.startInclusive(),
-            range.endExclusive()), RetryPolicy.LONG_READ).mapEmpty();
-  }
-
-  private <T> Future<T> refused(KeyRange range) {
-    BoroughException bad = calls.limits().ofRange(range);
-    return bad == null ? null : calls.failed(bad);
+    return new AdminClient(calls).compact(range);
   }
 
   @Override
   public Future<PartitionInfo> info() {
-    return calls.<InfoReply>call((shard, busId) -> new InfoRequest(shard), RetryPolicy.READ).map(this::info);
-  }
-
-  private PartitionInfo info(InfoReply reply) {
-    List<ReplicaInfo> replicas = reply.replicas().stream()
-        .map(each -> new ReplicaInfo(each.nodeId().text(), each.role().shown(), each.appliedIndex(), each.lag()))
-        .toList();
-    return new PartitionInfo(name(), calls.shardNumber(), Objects.toString(reply.leader(), null), reply.term(),
-        replicas);
+    return new AdminClient(calls).info();
   }
 
   @Override

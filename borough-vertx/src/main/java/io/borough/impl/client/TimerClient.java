@@ -1,0 +1,49 @@
+package io.borough.impl.client;
+
+import io.borough.Payload;
+import io.borough.Timer;
+import io.borough.error.BoroughException;
+import io.borough.impl.client.request.StoredTimer;
+import io.borough.impl.client.routing.RetryPolicy;
+import io.borough.impl.message.StorageMessages.ScanPage;
+import io.borough.impl.message.StorageMessages.TimersRequest;
+import io.borough.impl.topology.Feature;
+import io.vertx.core.Future;
+import io.vertx.core.buffer.Buffer;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+
+/** Sets, cancels and lists the timers of one partition from outside its turns. Thread: any. */
+final class TimerClient {
+  private final PartitionCalls partition;
+
+  TimerClient(PartitionCalls partition) {
+    this.partition = partition;
+  }
+
+  Future<Long> set(String id, Instant due, Payload payload) {
+    return new BatchClient(partition).setTimer(id, () -> StoredTimer.at(due), () -> 0, payload).write();
+  }
+
+  Future<Long> setPeriodic(String id, Duration every, Payload payload) {
+    return new BatchClient(partition).setPeriodic(id, every, payload).write();
+  }
+
+  Future<Long> cancel(String id) {
+    return new BatchClient(partition).cancelTimer(id).write();
+  }
+
+  /** Lists the timers whose ids follow {@code after}, or the first ones when it is null. */
+  Future<List<Timer>> list(String after, int limit) {
+    BoroughException bad = StoredTimer.refusalOf(after, limit);
+    if (bad != null) {
+      return partition.failed(bad);
+    }
+    return partition.<ScanPage>call((shard, busId) -> {
+      Feature.TIMER_LISTS.require(partition.featureLevel()); // an earlier version does not know the message
+      return new TimersRequest(shard, partition.name(), after == null ? Buffer.buffer() : Buffer.buffer(after), limit);
+    }, RetryPolicy.READ).map(page -> page.entries().stream()
+        .map(entry -> StoredTimer.of(entry.value()).toTimer(entry.key(), entry.expiresMs())).toList());
+  }
+}
