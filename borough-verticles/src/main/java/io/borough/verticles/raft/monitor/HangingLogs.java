@@ -10,7 +10,6 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.server.RaftServer;
 import org.slf4j.Logger;
@@ -33,36 +32,31 @@ public final class HangingLogs implements GroupMonitor {
   private final Elections elections;
   private final RatisThreads workers;
   private final long electionTimeoutMs;
-  private final Map<HostedGroup, Stall> stalls = new HashMap<>(); // of the logs that other voters are ahead of
-  private long lookedNanos = System.nanoTime();
+  private final StallTimer<HostedGroup> stalls;
+  private final Map<HostedGroup, String> asked = new HashMap<>(); // the peer id of the voter that was asked last
 
   public HangingLogs(Vertx vertx, Elections elections, RatisThreads workers, long electionTimeoutMs) {
     this.vertx = vertx;
     this.elections = elections;
     this.workers = workers;
     this.electionTimeoutMs = electionTimeoutMs;
+    this.stalls = new StallTimer<>(electionTimeoutMs, 2);
   }
 
   @Override
   public void poll(Collection<HostedGroup> open) {
     long now = System.nanoTime();
-    if (now - lookedNanos > TimeUnit.MILLISECONDS.toNanos(electionTimeoutMs)) {
-      stalls.clear(); // this process was paused, and its log with it
-    }
-    lookedNanos = now;
-    stalls.keySet().retainAll(open);
-    open.forEach(group -> poll(group, now));
-  }
-
-  private void poll(HostedGroup group, long now) {
-    long written = group.division().getRaftLog().getFlushIndex();
-    Stall stall = stalls.get(group);
-    if (group.isClosed() || !isBehind(group.division(), written)) {
-      stalls.remove(group);
-    } else if (stall == null || stall.written != written) {
-      stalls.put(group, new Stall(written, now));
-    } else if (!stall.asking && now - stall.sinceNanos > TimeUnit.MILLISECONDS.toNanos(2 * electionTimeoutMs)) {
-      replace(group, stall);
+    stalls.begin(open, now);
+    asked.keySet().retainAll(open);
+    for (HostedGroup group : open) {
+      long written = group.division().getRaftLog().getFlushIndex();
+      boolean behind = !group.isClosed() && isBehind(group.division(), written);
+      stalls.observe(group, behind ? written : null);
+      if (!behind) {
+        asked.remove(group);
+      } else if (stalls.hasExpired(group, now)) {
+        replace(group);
+      }
     }
   }
 
@@ -79,35 +73,22 @@ public final class HangingLogs implements GroupMonitor {
     return false;
   }
 
-  private void replace(HostedGroup group, Stall stall) {
+  private void replace(HostedGroup group) {
     List<RaftPeer> successors = Quorum.successors(group.division(), electionTimeoutMs);
     if (successors.isEmpty()) {
       return; // no majority is left without this node
     }
-    RaftPeer next = IsolatedLeaders.inOrder(successors, voter -> false, stall.asked).get(0);
-    stall.asked = next.getId().toString();
-    stall.asking = true;
-    LOG.warn("Shard {}: the disk of this node's log hangs, and {} is asked to lead", group.shard(), stall.asked);
+    RaftPeer next = IsolatedLeaders.inOrder(successors, voter -> false, asked.getOrDefault(group, "")).get(0);
+    asked.put(group, next.getId().toString());
+    stalls.setRepairing(group, true);
+    LOG.warn("Shard {}: the disk of this node's log hangs, and {} is asked to lead", group.shard(), next.getId());
     workers.call(vertx, () -> elections.electFollower(group.division(), next.getId())).onComplete(answer -> {
       if (answer.failed() || !answer.result()) {
         LOG.warn("Shard {}: {} does not stand for election: {}", group.shard(), next.getId(),
             answer.failed() ? answer.cause().toString() : "its log is older, or it follows another leader");
       }
-      stall.asking = false;
-      stall.sinceNanos = System.nanoTime(); // the next voter gets its turn when this one is not elected in time
+      stalls.setRepairing(group, false);
+      stalls.restart(group, System.nanoTime()); // the next voter gets its turn when this one is not elected in time
     });
-  }
-
-  /** A log that has written nothing since a time. */
-  private static final class Stall {
-    private final long written; // the last entry that the log has written
-    private long sinceNanos;
-    private boolean asking;
-    private String asked = ""; // the peer id of the voter that was asked last
-
-    Stall(long written, long sinceNanos) {
-      this.written = written;
-      this.sinceNanos = sinceNanos;
-    }
   }
 }

@@ -43,11 +43,10 @@ public final class IsolatedLeaders implements GroupMonitor {
   private final PeerDirectory peers;
   private final LeadershipTransfer transfers;
   private final long electionTimeoutMs;
-  private final Map<String, Long> replies = new HashMap<>(); // by peer id; when the voter replied last
+  private final StallTimer<String> silences; // by peer id; since the voter replied last
   private final Set<String> asked = new HashSet<>(); // peer ids of voters that have not replied yet
   private final Map<HostedGroup, Attempts> attempts = new HashMap<>();
   private long askedNanos;
-  private long lookedNanos;
 
   public IsolatedLeaders(Messenger messenger, PeerDirectory peers, LeadershipTransfer transfers,
       long electionTimeoutMs) {
@@ -55,8 +54,8 @@ public final class IsolatedLeaders implements GroupMonitor {
     this.peers = peers;
     this.transfers = transfers;
     this.electionTimeoutMs = electionTimeoutMs;
+    this.silences = new StallTimer<>(electionTimeoutMs, 2);
     this.askedNanos = System.nanoTime();
-    this.lookedNanos = askedNanos;
   }
 
   /** Asks the voters, and transfers the shards of which too few have replied. */
@@ -68,12 +67,7 @@ public final class IsolatedLeaders implements GroupMonitor {
     Set<String> voters = new HashSet<>();
     led.forEach(group -> group.peers().stream().filter(peer -> !peer.getId().equals(group.self()))
         .forEach(peer -> voters.add(peer.getId().toString())));
-    replies.keySet().retainAll(voters);
-    voters.forEach(voter -> replies.putIfAbsent(voter, now));
-    if (now - lookedNanos > TimeUnit.MILLISECONDS.toNanos(electionTimeoutMs)) {
-      replies.replaceAll((voter, replied) -> now); // this process was paused, and replies may still wait to be read
-    }
-    lookedNanos = now;
+    silences.begin(voters, now);
     if (now - askedNanos >= TimeUnit.MILLISECONDS.toNanos(electionTimeoutMs) / 2) {
       askedNanos = now;
       voters.forEach(this::ask);
@@ -85,7 +79,7 @@ public final class IsolatedLeaders implements GroupMonitor {
     BusId busId = peers.busIdOf(voter);
     if (busId != null && asked.add(voter)) {
       messenger.<TermsConfirmed>request(busId, new ConfirmTerms(List.of()), electionTimeoutMs)
-          .onSuccess(reply -> replies.replace(voter, System.nanoTime()))
+          .onSuccess(reply -> silences.restart(voter, System.nanoTime()))
           .onComplete(ended -> asked.remove(voter));
     }
   }
@@ -101,7 +95,7 @@ public final class IsolatedLeaders implements GroupMonitor {
   }
 
   private boolean hasReplied(RaftPeerId voter, long now) {
-    return now - replies.getOrDefault(voter.toString(), now) < TimeUnit.MILLISECONDS.toNanos(2 * electionTimeoutMs);
+    return !silences.hasExpired(voter.toString(), now);
   }
 
   private void transfer(HostedGroup group, long now) {

@@ -11,17 +11,13 @@ import io.borough.verticles.raft.server.Elections;
 import io.borough.verticles.raft.server.RatisThreads;
 import io.vertx.core.Vertx;
 import java.util.Collection;
-import java.util.HashMap;
-import java.util.Map;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import org.apache.ratis.protocol.RaftPeer;
 import org.slf4j.Logger;
 
 /**
- * Makes replicas begin anew as followers whose part in Raft has stopped, while nothing that the other voters see of
- * them has ended. Without this a shard could stay without a working leader although a majority of its replicas is
- * whole:
+ * Restarts a replica as a follower when its part in Raft has stopped in a way that the other voters cannot see. Without
+ * this a shard could stay without a working leader although a majority of its replicas is intact:
  *
  * <ul>
  *   <li>An error, such as a lack of memory, ends the thread with which Ratis's leader commits entries. Its heartbeats
@@ -50,7 +46,7 @@ public final class StuckReplicas implements GroupMonitor {
   private final RatisThreads workers;
   private final Predicate<HostedGroup> readsWait;
   private final long electionTimeoutMs;
-  private final Standstills<HostedGroup> standstills;
+  private final StallTimer<HostedGroup> stalls;
 
   public StuckReplicas(Vertx vertx, Messenger messenger, PeerDirectory peers, Elections elections, RatisThreads workers,
       Predicate<HostedGroup> readsWait, long electionTimeoutMs) {
@@ -61,16 +57,16 @@ public final class StuckReplicas implements GroupMonitor {
     this.workers = workers;
     this.readsWait = readsWait;
     this.electionTimeoutMs = electionTimeoutMs;
-    this.standstills = new Standstills<>(electionTimeoutMs);
+    this.stalls = new StallTimer<>(electionTimeoutMs, 4);
   }
 
   @Override
   public void poll(Collection<HostedGroup> open) {
-    standstills.begin(open, System.nanoTime());
+    stalls.begin(open, System.nanoTime());
     for (HostedGroup group : open) {
       ReplicaSymptom symptom = symptomOf(group);
-      if (standstills.isStuck(group, symptom)) {
-        mend(group, symptom);
+      if (stalls.isStuck(group, symptom)) {
+        repair(group, symptom);
       }
     }
   }
@@ -82,7 +78,7 @@ public final class StuckReplicas implements GroupMonitor {
         ? new ReplicaSymptom(ReplicaSymptom.Kind.NO_MAJORITY, term, 0) : symptom;
   }
 
-  private void mend(HostedGroup group, ReplicaSymptom symptom) {
+  private void repair(HostedGroup group, ReplicaSymptom symptom) {
     switch (symptom.kind()) {
       case COMMITS_NOTHING -> stepDown(group, symptom, "a majority has written entries that it does not commit");
       case FORGETS_VOTER -> stepDown(group, symptom, "it sends nothing to one of the voters");
@@ -116,74 +112,13 @@ public final class StuckReplicas implements GroupMonitor {
   }
 
   private void begin(HostedGroup group, long term) {
-    if (!standstills.setMending(group, true)) {
+    if (!stalls.setRepairing(group, true)) {
       return;
     }
     workers.call(vertx, () -> {
       elections.followAnew(group.division(), term);
       return null;
     }).onFailure(failure -> LOG.warn("Shard {}: the replica does not begin anew: {}", group.shard(),
-        failure.toString())).onComplete(ended -> standstills.setMending(group, false));
-  }
-
-  /**
-   * Knows since when each group shows the same symptom.
-   *
-   * @param <G> a group
-   */
-  static final class Standstills<G> {
-    private final long pauseNanos;
-    private final Map<G, Standstill> standstills = new HashMap<>();
-    private long now;
-
-    Standstills(long electionTimeoutMs) {
-      this.pauseNanos = TimeUnit.MILLISECONDS.toNanos(electionTimeoutMs);
-      this.now = System.nanoTime();
-    }
-
-    /** Begins a look at the groups that are open. Forgets all symptoms when this process was paused since the last. */
-    void begin(Collection<G> open, long nowNanos) {
-      if (nowNanos - now > pauseNanos) {
-        standstills.values().forEach(each -> each.sinceNanos = nowNanos);
-      }
-      now = nowNanos;
-      standstills.keySet().retainAll(open);
-    }
-
-    /**
-     * Notes what a group shows.
-     *
-     * @param symptom null for none
-     * @return whether it has shown this for four election timeouts; then the time begins again
-     */
-    boolean isStuck(G group, ReplicaSymptom symptom) {
-      Standstill last = standstills.computeIfAbsent(group, first -> new Standstill());
-      if (symptom == null || !symptom.equals(last.symptom) || last.mending) {
-        last.symptom = symptom;
-        last.sinceNanos = now;
-        return false;
-      }
-      boolean stuck = now - last.sinceNanos > 4 * pauseNanos;
-      if (stuck) {
-        last.sinceNanos = now;
-      }
-      return stuck;
-    }
-
-    /** Notes whether a group is being mended. Returns false when that was noted already, or the group has closed. */
-    boolean setMending(G group, boolean mending) {
-      Standstill last = standstills.get(group);
-      if (last == null || last.mending == mending) {
-        return false;
-      }
-      last.mending = mending;
-      return true;
-    }
-  }
-
-  private static final class Standstill {
-    private ReplicaSymptom symptom;
-    private long sinceNanos;
-    private boolean mending;
+        failure.toString())).onComplete(ended -> stalls.setRepairing(group, false));
   }
 }

@@ -4,11 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.borough.testing.UnitTest;
 import io.borough.verticles.raft.monitor.ReplicaSymptom.Kind;
-import io.borough.verticles.raft.monitor.StuckReplicas.Standstills;
 import io.borough.verticles.raft.read.Quorum;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.apache.ratis.proto.RaftProtos.FollowerInfoProto;
 import org.apache.ratis.proto.RaftProtos.ServerRpcProto;
@@ -24,10 +22,6 @@ class StuckReplicasTest {
   private static final RaftPeerId A = RaftPeerId.valueOf("a");
   private static final RaftPeerId B = RaftPeerId.valueOf("b");
   private static final RaftPeerId C = RaftPeerId.valueOf("c");
-  private static final ReplicaSymptom SYMPTOM = new ReplicaSymptom(Kind.COMMITS_NOTHING, TERM, 10);
-
-  private final Standstills<String> standstills = new Standstills<>(ELECTION_MS);
-  private final long begun = System.nanoTime();
 
   /** Returns what leader a shows when it has committed entry 10. */
   private static Kind leader(boolean ready, Map<RaftPeerId, Long> written) {
@@ -68,60 +62,5 @@ class StuckReplicasTest {
   private static ReplicaSymptom follower(int requests, long silentMs) {
     return ReplicaSymptom.ofFollower(TERM, FollowerInfoProto.newBuilder().setOutstandingOp(requests)
         .setLeaderInfo(ServerRpcProto.newBuilder().setLastRpcElapsedTimeMs(silentMs)).build(), ELECTION_MS);
-  }
-
-  /** Looks every 250 ms from one time to another, and returns when the group was found stuck first, or -1. */
-  private long stuckAfter(long fromMs, long toMs, TreeMap<Long, ReplicaSymptom> shown) {
-    for (long ms = fromMs; ms <= toMs; ms += 250) {
-      standstills.begin(List.of("group"), begun + ms * 1_000_000);
-      if (standstills.isStuck("group", shown.floorEntry(ms).getValue())) {
-        return ms;
-      }
-    }
-    return -1;
-  }
-
-  @Test
-  void aSymptomCountsWhenNothingHasMovedForFourElectionTimeouts() {
-    TreeMap<Long, ReplicaSymptom> shown = new TreeMap<>(Map.of(0L, SYMPTOM));
-    assertThat(stuckAfter(0, 10_000, shown)).isEqualTo(4_250);
-    assertThat(stuckAfter(4_500, 20_000, shown)).as("it is mended again only after as long").isEqualTo(8_500);
-  }
-
-  @Test
-  void aLeaderThatCommitsSlowlyIsNotStuck() {
-    TreeMap<Long, ReplicaSymptom> shown = new TreeMap<>();
-    for (long i = 0; i < 10; i++) {
-      shown.put(i * 3_000, new ReplicaSymptom(Kind.COMMITS_NOTHING, TERM, i));
-    }
-    assertThat(stuckAfter(0, 30_000, shown)).isEqualTo(-1);
-    assertThat(stuckAfter(30_250, 40_000, shown)).as("after the last one").isPositive();
-  }
-
-  /** The entry that a slow follower has written after a long time is committed a moment later. */
-  @Test
-  void aFollowerThatWasSlowMakesNoLeaderStuck() {
-    TreeMap<Long, ReplicaSymptom> shown =
-        new TreeMap<>(Map.of(0L, new ReplicaSymptom(Kind.NO_MAJORITY, TERM, 10), 3_900L, SYMPTOM));
-    assertThat(stuckAfter(0, 7_750, shown)).isEqualTo(-1);
-  }
-
-  @Test
-  void theTimeInWhichThisProcessWasPausedDoesNotCount() {
-    TreeMap<Long, ReplicaSymptom> shown = new TreeMap<>(Map.of(0L, SYMPTOM));
-    assertThat(stuckAfter(0, 3_000, shown)).isEqualTo(-1);
-    assertThat(stuckAfter(60_000, 70_000, shown)).isEqualTo(64_250);
-  }
-
-  @Test
-  void aGroupIsMendedOnceAtATime() {
-    TreeMap<Long, ReplicaSymptom> shown = new TreeMap<>(Map.of(0L, SYMPTOM));
-    assertThat(standstills.setMending("group", true)).as("it is not open").isFalse();
-    stuckAfter(0, 5_000, shown);
-    assertThat(standstills.setMending("group", true)).isTrue();
-    assertThat(standstills.setMending("group", true)).isFalse();
-    assertThat(stuckAfter(5_000, 20_000, shown)).isEqualTo(-1);
-    standstills.setMending("group", false);
-    assertThat(stuckAfter(20_250, 30_000, shown)).isPositive();
   }
 }
