@@ -2,7 +2,6 @@ package io.borough.verticles.raft.monitor;
 
 import io.borough.verticles.logging.EscapingLogger;
 import io.borough.verticles.raft.group.HostedGroup;
-import io.borough.verticles.raft.read.Quorum;
 import io.borough.verticles.raft.server.Elections;
 import io.borough.verticles.raft.server.RatisThreads;
 import io.vertx.core.Vertx;
@@ -74,11 +73,11 @@ public final class HangingLogs implements GroupMonitor {
   }
 
   private void replace(HostedGroup group) {
-    List<RaftPeer> successors = Quorum.successors(group.division(), electionTimeoutMs);
+    List<RaftPeer> successors = Successors.withMajority(group.division(), electionTimeoutMs);
     if (successors.isEmpty()) {
       return; // no majority is left without this node
     }
-    RaftPeer next = IsolatedLeaders.inOrder(successors, voter -> false, asked.getOrDefault(group, "")).get(0);
+    RaftPeer next = Successors.inTurn(successors, voter -> false, asked.getOrDefault(group, "")).get(0);
     asked.put(group, next.getId().toString());
     stalls.setRepairing(group, true);
     LOG.warn("Shard {}: the disk of this node's log hangs, and {} is asked to lead", group.shard(), next.getId());

@@ -8,17 +8,14 @@ import io.borough.verticles.logging.EscapingLogger;
 import io.borough.verticles.raft.group.HostedGroup;
 import io.borough.verticles.raft.group.LeadershipTransfer;
 import io.borough.verticles.raft.peer.PeerDirectory;
-import io.borough.verticles.raft.read.Quorum;
 import io.vertx.core.Future;
 import java.util.Collection;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Predicate;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.slf4j.Logger;
@@ -99,13 +96,13 @@ public final class IsolatedLeaders implements GroupMonitor {
   }
 
   private void transfer(HostedGroup group, long now) {
-    List<RaftPeer> reached = Quorum.successors(group.division(), electionTimeoutMs);
+    List<RaftPeer> reached = Successors.withMajority(group.division(), electionTimeoutMs);
     if (reached.isEmpty()) {
       return; // the others elect a leader by themselves, or could neither elect one nor commit
     }
     Attempts own = attempts.computeIfAbsent(group, first -> new Attempts());
     own.open = true;
-    LeadershipTransfer.toFirstOf(inOrder(reached, peer -> hasReplied(peer.getId(), now), own.last),
+    LeadershipTransfer.toFirstOf(Successors.inTurn(reached, peer -> hasReplied(peer.getId(), now), own.last),
             transferee -> transfer(group, transferee, own))
         .onFailure(failure -> LOG.warn("Shard {}: this node stays the leader: {}", group.shard(), failure.toString()))
         .onComplete(ended -> {
@@ -124,21 +121,6 @@ public final class IsolatedLeaders implements GroupMonitor {
     return transfers.to(group, transferee, TRANSFER_MS).onFailure(failure ->
         LOG.warn("Shard {}: {} does not take the leadership over: {}", group.shard(), transferee.getId(),
             failure.toString()));
-  }
-
-  /**
-   * Returns the voters in the order in which they are tried. Those that do not reply over the bus come first: when the
-   * bus is split, the majority is among them. Among equals each gets its turn, in the order of the peer ids: a voter
-   * that did not take over, or gave the leadership back, is not tried first again.
-   *
-   * @param last the peer id of the voter that was tried last; empty before the first attempt
-   */
-  static List<RaftPeer> inOrder(Collection<RaftPeer> voters, Predicate<RaftPeer> hasReplied, String last) {
-    return voters.stream()
-        .sorted(Comparator.comparing(hasReplied::test)
-            .thenComparing(peer -> peer.getId().toString().compareTo(last) <= 0)
-            .thenComparing(peer -> peer.getId().toString()))
-        .toList();
   }
 
   /** The attempts to transfer one shard. */

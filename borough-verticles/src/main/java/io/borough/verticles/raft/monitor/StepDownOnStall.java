@@ -1,12 +1,9 @@
 package io.borough.verticles.raft.monitor;
 
 import io.borough.verticles.logging.EscapingLogger;
-import io.borough.verticles.raft.read.Quorum;
 import io.borough.verticles.raft.server.RatisServer;
 import io.borough.verticles.raft.server.RatisThreads;
 import io.borough.verticles.raft.server.VoterElection;
-import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.RejectedExecutionException;
 import org.apache.ratis.protocol.RaftPeer;
@@ -47,11 +44,7 @@ public final class StepDownOnStall {
     if (!division.getInfo().isLeader()) {
       return;
     }
-    List<RaftPeer> voters = new ArrayList<>(division.getRaftConf().getCurrentPeers());
-    voters.removeIf(peer -> peer.getId().equals(division.getMemberId().getPeerId())
-        || !Quorum.hasReplied(division, peer.getId(), electionTimeoutMs));
-    Collections.shuffle(voters); // one node should not get all shards
-    transfer(division, voters);
+    transfer(division, Successors.shuffled(division, electionTimeoutMs));
   }
 
   private void transfer(RaftServer.Division division, List<RaftPeer> voters) {

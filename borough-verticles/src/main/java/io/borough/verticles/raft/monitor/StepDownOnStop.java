@@ -4,7 +4,6 @@ import io.borough.error.ErrorCode;
 import io.borough.error.Failures;
 import io.borough.impl.message.RaftMessages.GroupState;
 import io.borough.impl.message.RaftMessages.ReplicaRequest;
-import io.borough.impl.message.RaftRole;
 import io.borough.impl.topology.BusId;
 import io.borough.impl.transport.Messenger;
 import io.borough.verticles.logging.EscapingLogger;
@@ -15,7 +14,6 @@ import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -63,7 +61,7 @@ public final class StepDownOnStop {
     List<Future<Void>> each = new ArrayList<>();
     groups.stream().filter(group -> !group.isClosed() && group.isMember())
         .forEach(group -> each.add(awaitOthers(group, -1, untilNanos)
-            .compose(answers -> group.role().ready() ? pass(group, transferees(answers.states()))
+            .compose(answers -> group.role().ready() ? pass(group, Successors.byAppliedIndex(answers.states()))
                 : Future.succeededFuture())
             .otherwiseEmpty()));
     return Future.join(each).otherwiseEmpty().mapEmpty();
@@ -131,15 +129,6 @@ public final class StepDownOnStop {
       }
     }
     return Future.join(asked).transform(all -> Future.succeededFuture(new Answers(states, late.get())));
-  }
-
-  /** Returns the voters that follow, the highest applied index first. */
-  private static List<RaftPeer> transferees(Map<RaftPeer, GroupState> states) {
-    return states.entrySet().stream()
-        .filter(each -> each.getValue().role() == RaftRole.FOLLOWER)
-        .sorted(Comparator.comparingLong(each -> -each.getValue().appliedIndex()))
-        .map(Map.Entry::getKey)
-        .toList();
   }
 
   private Future<Void> pass(HostedGroup group, List<RaftPeer> transferees) {

@@ -2,7 +2,6 @@ package io.borough.verticles.raft.read;
 
 import java.util.Collection;
 import java.util.HashSet;
-import java.util.List;
 import java.util.Set;
 import java.util.function.Predicate;
 import org.apache.ratis.proto.RaftProtos.RoleInfoProto;
@@ -75,18 +74,8 @@ public final class Quorum {
     }
   }
 
-  /**
-   * Returns the voters of which one can lead in place of a group's leader: the others that have replied to it within
-   * that time, if they are a majority without it. Otherwise there is none. Any thread; does not wait.
-   */
-  public static List<RaftPeer> successors(RaftServer.Division leader, long withinMs) {
-    RaftConfiguration conf = leader.getRaftConf();
-    Set<RaftPeerId> replied = of(conf).successors(leader.getMemberId().getPeerId(),
-        voter -> hasReplied(leader, voter, withinMs));
-    return conf.getCurrentPeers().stream().filter(peer -> replied.contains(peer.getId())).toList();
-  }
-
-  Set<RaftPeerId> successors(RaftPeerId leader, Predicate<RaftPeerId> hasReplied) {
+  /** Returns the other voters that have replied to a leader, if they are a majority without it; otherwise none. */
+  public Set<RaftPeerId> successors(RaftPeerId leader, Predicate<RaftPeerId> hasReplied) {
     Set<RaftPeerId> replied = except(leader);
     replied.removeIf(hasReplied.negate());
     return isMajority(replied::contains) ? replied : Set.of();
