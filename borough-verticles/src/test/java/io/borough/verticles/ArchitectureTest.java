@@ -59,7 +59,7 @@ class ArchitectureTest {
   void onlyClassesThatLeaveTheEventLoopReadTheLog() {
     noClasses().that().haveNameNotMatching(
             ".*\\.(LastLogEntry|Elections|VoterElection|SerializedRequests|ReplicaContinuity|StoreRecovery"
-                + "|ShardStateMachine|GroupStateMachine)")
+                + "|ShardStateMachine|ReplicaHealth)")
         .should().callMethodWhere(target(owner(assignableTo("org.apache.ratis.server.raftlog.RaftLog")))
             .and(target(nameMatching("getLastCommittedIndex|getFlushIndex")).negate())) // these have no lock
         .check(classes);

@@ -74,7 +74,7 @@ final class ReplicaHandler {
     HostedGroup group = groups.of(differs.groupId());
     if (group != null && !group.isClosed() && ConsistencyChecker.differs(group.stateMachine().store().digests(),
         differs.majority())) {
-      group.stateMachine().fail("it differs from most replicas", ErrorCode.CORRUPT_DATA.failure(
+      group.health().fail("it differs from most replicas", ErrorCode.CORRUPT_DATA.failure(
           "shard " + group.shard() + " has another digest than most replicas at index " + differs.majority().index()));
     }
     message.reply(new Ack());

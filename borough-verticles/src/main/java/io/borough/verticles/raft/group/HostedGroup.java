@@ -12,6 +12,7 @@ import io.borough.verticles.raft.read.RaftReplica;
 import io.borough.verticles.raft.server.RaftConfig;
 import io.borough.verticles.raft.server.RaftFailures;
 import io.borough.verticles.raft.server.RatisServer;
+import io.borough.verticles.raft.server.ReplicaHealth;
 import io.borough.verticles.raft.server.SerialExecutor;
 import io.borough.verticles.raft.server.ShardStateMachine;
 import io.borough.verticles.raft.time.ClockLagProposer;
@@ -103,6 +104,10 @@ public final class HostedGroup implements RaftReplica, LedShard {
     return stateMachine;
   }
 
+  public ReplicaHealth health() {
+    return stateMachine.health();
+  }
+
   public CommandBatcher batcher() {
     return batcher;
   }
@@ -188,7 +193,7 @@ public final class HostedGroup implements RaftReplica, LedShard {
   /** Returns whether the replica has stopped: because of its disk, or because it was removed from its group. */
   @Override
   public boolean isClosed() {
-    return stateMachine.hasFailed() || division.getInfo().getLifeCycleState().isClosingOrClosed();
+    return health().hasFailed() || division.getInfo().getLifeCycleState().isClosingOrClosed();
   }
 
   /** Returns whether the replica runs and its configuration names it, so that it votes. */

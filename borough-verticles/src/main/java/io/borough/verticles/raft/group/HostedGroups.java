@@ -100,7 +100,7 @@ public final class HostedGroups {
   public void damaged(UUID groupId, StorageException cause) {
     HostedGroup group = of(groupId);
     if (group != null) {
-      group.stateMachine().readFailed(cause);
+      group.health().readFailed(cause);
     }
   }
 
@@ -125,7 +125,7 @@ public final class HostedGroups {
     } else if (known != null && !known.groupId().equals(request.groupId())) {
       message.fail(ErrorCode.STALE_EPOCH.failure(
           "shard " + request.shard() + " is open here as group " + known.groupId() + ", not " + request.groupId()));
-    } else if (known != null && known.stateMachine().hasFailed()) {
+    } else if (known != null && known.health().hasFailed()) {
       openFailed(message, known);
     } else if (known != null && !known.isClosed()) {
       message.reply(new Ack());
@@ -136,7 +136,7 @@ public final class HostedGroups {
 
   private void openFailed(Inbound<OpenGroup> message, HostedGroup failed) {
     String what = "the replica of shard " + failed.shard();
-    if (failed.stateMachine().isDamaged()) {
+    if (failed.health().isDamaged()) {
       message.fail(ErrorCode.CORRUPT_DATA.failure(what + " is damaged"));
       return;
     }
@@ -231,7 +231,7 @@ public final class HostedGroups {
   /** Runs on the task's thread. Opens a voter again, unless it has failed: its group may need it for a majority. */
   private Runnable keep(Inbound<CloseGroup> message, HostedGroup group) {
     BoroughException refusal = ErrorCode.UNAVAILABLE.failure("this node is a voter of group " + group.groupId());
-    if (group.stateMachine().hasFailed()) {
+    if (group.health().hasFailed()) {
       return () -> message.fail(refusal);
     }
     Runnable opened = openNow(new OpenGroup(group.shard(), group.groupId(), List.of()), false);
@@ -272,7 +272,7 @@ public final class HostedGroups {
     }
     new Events(group.shard()).changed(); // reports during the opening found no group
     opening.remove(group.groupId()).forEach(message -> message.reply(new Ack()));
-    if (group.stateMachine().hasFailed()) {
+    if (group.health().hasFailed()) {
       observer.failed(group);
     } else {
       group.executor().execute(() -> server.elections().electAlone(group.division()));

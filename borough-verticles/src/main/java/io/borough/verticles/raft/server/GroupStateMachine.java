@@ -1,30 +1,17 @@
 package io.borough.verticles.raft.server;
 
-import io.borough.error.ErrorCode;
-import io.borough.error.StorageException;
-import io.borough.verticles.io.SystemErrors;
 import io.borough.verticles.logging.EscapingLogger;
-import io.borough.verticles.raft.folder.RemovalFloors;
-import io.borough.verticles.raft.folder.ReplicaContinuity;
-import io.borough.verticles.raft.log.VoteFiles;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.file.FileSystemException;
 import java.util.Collection;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
-import java.util.stream.Stream;
-import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftGroupMemberId;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
-import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.server.storage.RaftStorage;
 import org.apache.ratis.statemachine.TransactionContext;
@@ -34,25 +21,25 @@ import org.slf4j.Logger;
 /**
  * The part of a state machine to which Ratis reports changes of its group.
  *
- * <p>Thread: Ratis's, often under a lock of Ratis, so methods only pass the report on to the listener.
+ * <p>Thread: Ratis's, often under a lock of Ratis. Methods pass each report on: to the {@link ReplicaHealth}, which may
+ * wait for the disk, and to the listener, which never waits.
  */
 public class GroupStateMachine extends BaseStateMachine {
   private static final Logger LOG = EscapingLogger.of(GroupStateMachine.class);
 
-  private static final long LATE_HEARTBEAT_NANOS = TimeUnit.SECONDS.toNanos(5); // one that is as late is none
-
   private final Listener listener;
   private final Lock requests = new ReentrantLock();
-  private volatile TermIndex floor; // null unless this node has deleted a replica of the group
+  private final ReplicaHealth health;
   private volatile RaftLog log; // null before the group is open
-  private volatile boolean logFailed;
   private volatile RaftStorage files; // the group's folder, which is locked; null before the group is opened
-  private volatile VoteFiles votes; // null before the group is opened
-  private final AtomicReference<Throwable> failure = new AtomicReference<>();
-  private final AtomicLong ahead = new AtomicLong(); // since when the leader has committed less than this replica; or 0
 
   GroupStateMachine(Listener listener) {
     this.listener = listener;
+    this.health = new ReplicaHealth(this::getLastAppliedTermIndex, listener::failed);
+  }
+
+  public ReplicaHealth health() {
+    return health;
   }
 
   public Listener listener() {
@@ -68,8 +55,7 @@ public class GroupStateMachine extends BaseStateMachine {
   public void initialize(RaftServer server, RaftGroupId groupId, RaftStorage storage) throws IOException {
     super.initialize(server, groupId, storage);
     files = storage;
-    votes = new VoteFiles(storage.getStorageDir().getCurrentDir().toPath());
-    votes.copyPresent();
+    health.open(server, groupId, storage.getStorageDir().getCurrentDir().toPath());
   }
 
   /**
@@ -103,63 +89,6 @@ public class GroupStateMachine extends BaseStateMachine {
     }
   }
 
-  /** Marks this replica as failed: it can apply or log nothing more. Only the first failure counts. */
-  public void fail(String what, Throwable cause) {
-    if (failure.compareAndSet(null, cause)) {
-      listener.failed(what, cause);
-    }
-  }
-
-  /** Returns whether this replica has failed and applies nothing more. Any thread. */
-  public boolean hasFailed() {
-    return failure.get() != null;
-  }
-
-  /**
-   * Returns whether this replica must be built again from another one: its files are damaged, it differs from the
-   * others, or its log could not be written. After a sync that failed, the log may look whole and not be on the disk. A
-   * full disk is no such case, because it refuses the write before; nor is a file that could not be opened. After any
-   * other failure the files may be whole.
-   */
-  public boolean isDamaged() {
-    boolean damaged = logFailed;
-    for (Throwable cause = failure.get(); cause != null; cause = cause.getCause()) {
-      if (cause instanceof StorageException known && known.code() == ErrorCode.CORRUPT_DATA) {
-        return true;
-      }
-      damaged &= !SystemErrors.isDiskFull(cause) && !isNotOpened(cause);
-    }
-    return damaged;
-  }
-
-  /** Returns whether a file could not be opened, as with too many open files; a missing file has a class of its own. */
-  private static boolean isNotOpened(Throwable cause) {
-    return cause.getClass() == FileSystemException.class;
-  }
-
-  /**
-   * Stops this replica because its disk failed a read: another replica leads then, and this one is opened or built
-   * again. The only voter of a group does not stop, because nobody else could serve what it can still read.
-   *
-   * @return whether the replica stops
-   */
-  public boolean readFailed(StorageException cause) {
-    if (isOnlyVoter()) {
-      LOG.error("{}: a read failed, and the group has no other replica: {}", getId(), cause.getMessage());
-      return false;
-    }
-    fail("a read of its store failed", cause);
-    return true;
-  }
-
-  private boolean isOnlyVoter() {
-    try {
-      return getServer().getNow(null).getDivision(getGroupId()).getRaftConf().getCurrentPeers().size() == 1;
-    } catch (IOException | RuntimeException e) { // the group is being closed
-      return false;
-    }
-  }
-
   /**
    * Takes the report that this replica leads or follows a new leader. Ratis makes it before it appends an entry of that
    * leader. So the term and this replica's vote are on the disk before, also the vote of a leader for itself.
@@ -167,72 +96,11 @@ public class GroupStateMachine extends BaseStateMachine {
   @Override
   public void notifyLeaderChanged(RaftGroupMemberId member, RaftPeerId leader) {
     try {
-      syncVote();
-      if (floor != null && member.getPeerId().equals(leader)) {
-        requireFloor();
-      }
+      health.leaderChanged(member, leader);
     } catch (IOException e) {
       throw new UncheckedIOException(e); // it neither leads nor follows
     } finally {
       listener.changed();
-    }
-  }
-
-  /** Sets the entry that this replica must have to lead: see {@link RemovalFloors}. Null for none. */
-  void leadOnlyFrom(TermIndex removalFloor) {
-    floor = removalFloor;
-  }
-
-  /** Blocks; runs on the thread of Ratis that has won the election. */
-  private void requireFloor() throws IOException {
-    TermIndex logged = getServer().getNow(null).getDivision(getGroupId()).getRaftLog().getLastEntryTermIndex();
-    if (Stream.of(logged, getLastAppliedTermIndex()).noneMatch(last -> last != null && last.compareTo(floor) >= 0)) {
-      IOException outdated = new IOException("its log lacks the committed entry " + floor);
-      fail("voters of an outdated configuration have elected it", outdated);
-      throw outdated;
-    }
-  }
-
-  /**
-   * Forces the name of the file with this replica's term and vote to the disk, which Ratis does not, and a copy with a
-   * checksum. Fails the replica when that fails: a later sync might succeed without having written anything.
-   */
-  void syncVote() throws IOException {
-    try {
-      votes.copyVote();
-    } catch (IOException e) {
-      logFailed = true;
-      fail("its vote could not be stored", e);
-      throw e;
-    }
-  }
-
-  /**
-   * Fails this replica when a leader sends entries that contradict what it has applied. That happens when a majority
-   * has lost acknowledged entries with its disks, and elected a leader without them. Ratis would refuse the leader's
-   * entries for ever, and say nothing.
-   *
-   * @param term this replica's; what a leader of an earlier term sends means nothing, and Ratis refuses it
-   */
-  void heard(AppendEntriesRequestProto request, long term) {
-    if (request.getLeaderTerm() < term) {
-      return;
-    }
-    TermIndex applied = getLastAppliedTermIndex();
-    if (applied == null || applied.getIndex() <= request.getLeaderCommit()) {
-      ahead.set(0);
-    }
-    String contradiction = ReplicaContinuity.contradiction(applied, request);
-    if (contradiction == null && ReplicaContinuity.isAhead(applied, request)) {
-      long now = System.nanoTime() | 1; // never 0
-      long since = ahead.compareAndExchange(0, now);
-      contradiction = since == 0 || now - since < LATE_HEARTBEAT_NANOS ? null : "this replica has applied entry "
-          + applied.getIndex() + ", and its leader has no more than entry " + request.getLeaderCommit();
-    }
-    if (contradiction != null && !hasFailed()) {
-      fail("the other replicas have lost acknowledged writes that this one has", ErrorCode.STORAGE_FAILED.failure(
-          contradiction + ". It is tried again for some minutes, and then built again from the others: copy its folder"
-              + " if these writes matter"));
     }
   }
 
@@ -248,18 +116,13 @@ public class GroupStateMachine extends BaseStateMachine {
 
   @Override
   public void notifyConfigurationChanged(long term, long index, RaftConfigurationProto configuration) {
-    try {
-      votes.copyConfiguration();
-    } catch (IOException e) { // the file is then newer than its copy, or restored from it
-      LOG.warn("{}: the configuration has no copy with a checksum: {}", getId(), e.getMessage());
-    }
+    health.configurationChanged();
     listener.changed();
   }
 
   @Override
   public void notifyLogFailed(Throwable cause, LogEntryProto entry) {
-    logFailed = true;
-    fail("the log could not be written", cause);
+    health.logFailed(cause);
   }
 
   /** Takes reports of a group. Called on Ratis's threads, perhaps under its locks, so that no method may wait. */

@@ -108,7 +108,7 @@ public final class RatisServer implements AutoCloseable {
           @Override
           public void entries(AppendEntriesRequestProto request) throws IOException {
             RaftGroupId group = ProtoUtils.toRaftGroupId(request.getServerRequest().getRaftGroupId());
-            replica(built.get(), group).heard(request, built.get().getDivision(group).getInfo().getCurrentTerm());
+            health(built.get(), group).heard(request, built.get().getDivision(group).getInfo().getCurrentTerm());
           }
 
           @Override
@@ -116,7 +116,7 @@ public final class RatisServer implements AutoCloseable {
             streamEnded.accept(peerId);
           }
         });
-    DurableVotes votes = new DurableVotes(group -> replica(built.get(), group).syncVote());
+    DurableVotes votes = new DurableVotes(group -> health(built.get(), group).syncVote());
     SerializedRequests serialized = new SerializedRequests(group -> built.get().getDivision(group));
     RaftServer server = null;
     try {
@@ -138,8 +138,8 @@ public final class RatisServer implements AutoCloseable {
     }
   }
 
-  private static GroupStateMachine replica(RaftServer server, RaftGroupId group) throws IOException {
-    return (GroupStateMachine) server.getDivision(group).getStateMachine();
+  private static ReplicaHealth health(RaftServer server, RaftGroupId group) throws IOException {
+    return ((GroupStateMachine) server.getDivision(group).getStateMachine()).health();
   }
 
   private static StateMachine stateMachineOf(Map<RaftGroupId, StateMachine> prepared, RaftGroupId group) {
@@ -221,7 +221,7 @@ public final class RatisServer implements AutoCloseable {
   public RaftServer.Division open(UUID group, Collection<RaftPeer> initial, ShardStateMachine stateMachine) {
     RaftGroupId groupId = RaftGroupId.valueOf(group);
     folders.prepare(group);
-    stateMachine.leadOnlyFrom(folders.floors().of(group));
+    stateMachine.health().leadOnlyFrom(folders.floors().of(group));
     RaftServer.Division division = add(groupId, initial, stateMachine);
     stateMachine.opened(division.getRaftLog());
     try {

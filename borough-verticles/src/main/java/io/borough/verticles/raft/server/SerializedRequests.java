@@ -125,7 +125,7 @@ final class SerializedRequests implements ServerInterceptor {
             return; // the leader asks again
           }
           if (System.nanoTime() - begun > STUCK_NANOS && hasForgottenEntries(replica)) {
-            ((GroupStateMachine) replica.getStateMachine()).fail("its log does not write what it has in memory",
+            healthOf(replica).fail("its log does not write what it has in memory",
                 ErrorCode.STORAGE_FAILED.failure("no entry after the last snapshot has reached the disk"));
             return;
           }
@@ -136,10 +136,13 @@ final class SerializedRequests implements ServerInterceptor {
     }
   }
 
+  private static ReplicaHealth healthOf(RaftServer.Division replica) {
+    return ((GroupStateMachine) replica.getStateMachine()).health();
+  }
+
   /** Returns whether a replica writes nothing more: its closing waits for the thread that would wait for the disk. */
   private static boolean isClosing(RaftServer.Division replica) {
-    return ((GroupStateMachine) replica.getStateMachine()).hasFailed()
-        || replica.getInfo().getLifeCycleState().isClosingOrClosed();
+    return healthOf(replica).hasFailed() || replica.getInfo().getLifeCycleState().isClosingOrClosed();
   }
 
   /**

@@ -106,7 +106,7 @@ public final class ShardStateMachine extends GroupStateMachine {
         snapshotOnOpening(log);
       }
       clock.heard(store.timeMs(), false);
-      store.onReadFailure(this::readFailed);
+      store.onReadFailure(health()::readFailed);
       passed = snapshots.newestIndex(); // Ratis continues after the snapshot, even when the store is ahead
       setLastAppliedTermIndex(storeIndex());
     }
@@ -155,7 +155,7 @@ public final class ShardStateMachine extends GroupStateMachine {
     List<CommandResult> outcomes = apply(entry.getTerm(), entry.getIndex(),
         entry.getStateMachineLogEntry().getLogData());
     wakeReaders();
-    if (hasFailed()) {
+    if (health().hasFailed()) {
       return CompletableFuture.failedFuture(new IOException("the replica of shard " + shard + " has failed"));
     }
     appended.applied(entry.getTerm(), entry.getIndex(), outcomes);
@@ -164,7 +164,7 @@ public final class ShardStateMachine extends GroupStateMachine {
 
   private List<CommandResult> apply(long term, long index, ByteString entry) {
     synchronized (lock) {
-      if (hasFailed() || isPaused()) {
+      if (health().hasFailed() || isPaused()) {
         return List.of();
       }
       try {
@@ -174,7 +174,7 @@ public final class ShardStateMachine extends GroupStateMachine {
         countBytes(entry.size());
         return outcomes;
       } catch (RuntimeException e) {
-        fail("entry " + index + " was not applied", e);
+        health().fail("entry " + index + " was not applied", e);
         return List.of();
       }
     }
@@ -183,14 +183,14 @@ public final class ShardStateMachine extends GroupStateMachine {
   @Override
   public void notifyTermIndexUpdated(long term, long index) {
     synchronized (lock) {
-      if (hasFailed() || isPaused()) {
+      if (health().hasFailed() || isPaused()) {
         return;
       }
       try {
         store.passOver(term, index);
         advance(term, index);
       } catch (RuntimeException e) {
-        fail("entry " + index + " was not noted", e);
+        health().fail("entry " + index + " was not noted", e);
       }
     }
     wakeReaders();
@@ -250,7 +250,8 @@ public final class ShardStateMachine extends GroupStateMachine {
 
   /** Returns whether snapshots may be changed. In a replay the store is ahead of what Ratis knows to be applied. */
   private boolean isSteady() {
-    return !closed && !hasFailed() && getLifeCycleState() != LifeCycle.State.PAUSED && store.appliedIndex() <= passed;
+    return !closed && !health().hasFailed() && getLifeCycleState() != LifeCycle.State.PAUSED
+        && store.appliedIndex() <= passed;
   }
 
   private void snapshot() throws IOException {
@@ -355,7 +356,7 @@ public final class ShardStateMachine extends GroupStateMachine {
       try {
         store.install(snapshots.newestFolder());
       } catch (BoroughException e) {
-        fail("the snapshot " + received.getTermIndex() + " was not installed", e);
+        health().fail("the snapshot " + received.getTermIndex() + " was not installed", e);
         return;
       }
       if (store.appliedIndex() != received.getIndex()) {
@@ -393,7 +394,7 @@ public final class ShardStateMachine extends GroupStateMachine {
     lastOnOpening = log.getNextIndex() - 1;
     BoroughException difference = ReplicaContinuity.difference(shard, store, log);
     if (difference != null) {
-      fail("its store is ahead of its log", difference);
+      health().fail("its store is ahead of its log", difference);
     }
   }
 

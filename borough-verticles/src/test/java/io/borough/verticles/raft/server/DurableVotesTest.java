@@ -96,7 +96,7 @@ class DurableVotesTest {
     List<String> sent = new ArrayList<>();
     DurableVotes votes = new DurableVotes(group -> {
       assertThat(group).isEqualTo(GROUP);
-      replica.syncVote();
+      replica.health().syncVote();
     });
     ServerCall<RequestVoteRequestProto, RequestVoteReplyProto> call = new Call(() -> sent.add(voteAfterPowerCut()));
     RequestVoteReplyProto reply = RequestVoteReplyProto.newBuilder().setServerReply(RaftRpcReplyProto.newBuilder()
@@ -153,7 +153,7 @@ class DurableVotesTest {
     assertThatThrownBy(() -> answer(false, true)).isInstanceOf(StatusRuntimeException.class);
     assertThatThrownBy(() -> replica.notifyLeaderChanged(null, null)).isInstanceOf(UncheckedIOException.class);
     assertThat(failures).containsExactly("its vote could not be stored");
-    assertThat(replica.isDamaged()).isTrue();
+    assertThat(replica.health().isDamaged()).isTrue();
   }
 
   private interface Sending {

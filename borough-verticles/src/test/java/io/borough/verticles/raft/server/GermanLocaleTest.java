@@ -90,7 +90,7 @@ public class GermanLocaleTest {
         outcomes.setProperty("text", e.getMessage());
         replica.notifyLogFailed(e, null);
       }
-      outcomes.setProperty("damagedByFullDisk", String.valueOf(replica.isDamaged()));
+      outcomes.setProperty("damagedByFullDisk", String.valueOf(replica.health().isDamaged()));
       outcomes.setProperty("missingFile", openWithoutManifest(folder.resolve("store")));
       outcomes.setProperty("takenPort", startOnTakenPort(folder.resolve("node")));
       try (Writer file = Files.newBufferedWriter(folder.resolve("outcomes"))) {

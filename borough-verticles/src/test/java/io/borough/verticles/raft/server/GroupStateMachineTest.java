@@ -33,20 +33,21 @@ class GroupStateMachineTest {
       failures.add(what + ": " + cause.getMessage());
     }
   });
+  private final ReplicaHealth health = stateMachine.health();
 
   /** Its pages may be taken for written although they are not: the entries would count as this replica's votes. */
   @Test
   void aLogWhoseSyncFailedIsNotBelieved() {
     stateMachine.notifyLogFailed(new IOException("Input/output error"), null);
-    assertThat(stateMachine.hasFailed()).isTrue();
-    assertThat(stateMachine.isDamaged()).isTrue();
+    assertThat(health.hasFailed()).isTrue();
+    assertThat(health.isDamaged()).isTrue();
   }
 
   @Test
   void aLogThatMetAFullDiskIsWhole() {
     stateMachine.notifyLogFailed(new CompletionException(new IOException("No space left on device")), null);
-    assertThat(stateMachine.hasFailed()).isTrue();
-    assertThat(stateMachine.isDamaged()).isFalse();
+    assertThat(health.hasFailed()).isTrue();
+    assertThat(health.isDamaged()).isFalse();
   }
 
   /** Its copies are whole, and the replica is opened again from them. */
@@ -57,9 +58,9 @@ class GroupStateMachineTest {
     stateMachine.initialize(ShardOnDisk.server(), RaftGroupId.valueOf(new UUID(1, 1)),
         new RecordedStorage(name -> folder.resolve(name).toFile()));
     Files.write(vote, new byte[0]);
-    assertThatThrownBy(stateMachine::syncVote).isInstanceOf(IOException.class);
-    assertThat(stateMachine.hasFailed()).isTrue();
-    assertThat(stateMachine.isDamaged()).isFalse();
+    assertThatThrownBy(health::syncVote).isInstanceOf(IOException.class);
+    assertThat(health.hasFailed()).isTrue();
+    assertThat(health.isDamaged()).isFalse();
   }
 
   /** A deposed leader that wakes up knows less than this replica, and no write is lost. */
@@ -68,37 +69,37 @@ class GroupStateMachineTest {
     stateMachine.notifyTermIndexUpdated(3, 10);
     AppendEntriesRequestProto request = AppendEntriesRequestProto.newBuilder().setLeaderTerm(4)
         .setPreviousLog(TermIndex.valueOf(4, 5).toProto()).build();
-    stateMachine.heard(request, 5);
-    assertThat(stateMachine.hasFailed()).isFalse();
-    stateMachine.heard(request, 4);
-    assertThat(stateMachine.hasFailed()).isTrue();
+    health.heard(request, 5);
+    assertThat(health.hasFailed()).isFalse();
+    health.heard(request, 4);
+    assertThat(health.hasFailed()).isTrue();
   }
 
   /** A node that has too many files open for a moment would otherwise throw whole replicas away. */
   @Test
   void aLogWhoseFileCouldNotBeOpenedIsWhole() {
     stateMachine.notifyLogFailed(new FileSystemException("log_inprogress_7", null, "Too many open files"), null);
-    assertThat(stateMachine.isDamaged()).isFalse();
+    assertThat(health.isDamaged()).isFalse();
   }
 
   @Test
   void aLogWhoseFolderIsMissingIsDamaged() {
     stateMachine.notifyLogFailed(new NoSuchFileException("log_inprogress_7"), null);
-    assertThat(stateMachine.isDamaged()).isTrue();
+    assertThat(health.isDamaged()).isTrue();
   }
 
   @Test
   void aStoreThatIsDamagedIsNotOpenedAgainAndOneThatFailedIs() {
-    stateMachine.fail("entry 1 was not applied", ErrorCode.STORAGE_FAILED.failure("?"));
-    assertThat(stateMachine.isDamaged()).isFalse();
-    stateMachine.fail("entry 2 was not applied", ErrorCode.CORRUPT_DATA.failure("!"));
+    health.fail("entry 1 was not applied", ErrorCode.STORAGE_FAILED.failure("?"));
+    assertThat(health.isDamaged()).isFalse();
+    health.fail("entry 2 was not applied", ErrorCode.CORRUPT_DATA.failure("!"));
     assertThat(failures).as("the first failure alone counts").hasSize(1);
-    assertThat(stateMachine.isDamaged()).isFalse();
+    assertThat(health.isDamaged()).isFalse();
   }
 
   @Test
   void damageIsSeenThroughOtherFailures() {
-    stateMachine.fail("?", new IOException("?", ErrorCode.CORRUPT_DATA.failure("!")));
-    assertThat(stateMachine.isDamaged()).isTrue();
+    health.fail("?", new IOException("?", ErrorCode.CORRUPT_DATA.failure("!")));
+    assertThat(health.isDamaged()).isTrue();
   }
 }
