@@ -6,6 +6,8 @@ import io.borough.impl.topology.Arc;
 import io.borough.impl.topology.FeatureLevel;
 import io.borough.impl.topology.Ring;
 import io.borough.impl.topology.RingShard;
+import java.util.HashSet;
+import java.util.Set;
 
 /**
  * Writes into a shard's log which partitions the shard holds, so that its replicas refuse all others by themselves.
@@ -17,6 +19,7 @@ import io.borough.impl.topology.RingShard;
 public final class ArcProposer {
   private final RoutingTable routes;
   private final FeatureLevel features;
+  private final Set<HostedGroup> proposing = new HashSet<>(); // groups with an arc in flight
 
   public ArcProposer(RoutingTable routes, FeatureLevel features) {
     this.routes = routes;
@@ -27,15 +30,15 @@ public final class ArcProposer {
   public void poll(HostedGroup group) {
     Ring ring = routes.ring();
     int level = features.level();
-    if (ring == null || level < FeatureLevel.ENTRY_KINDS || group.isSettingArc() || group.isRetiring()
+    if (ring == null || level < FeatureLevel.ENTRY_KINDS || proposing.contains(group) || group.isRetiring()
         || !group.role().ready() || group.stateMachine().store().arc() != null) {
       return;
     }
     RingShard row = ring.shard(group.shard());
     if (row != null && row.groupId().equals(group.groupId())) {
       Arc arc = ring.arcOf(group.shard());
-      group.setSettingArc(true);
-      group.batcher().propose(timeMs -> LogEntry.setArc(level, timeMs, arc), () -> group.setSettingArc(false));
+      proposing.add(group);
+      group.batcher().propose(timeMs -> LogEntry.setArc(level, timeMs, arc), () -> proposing.remove(group));
     }
   }
 }

@@ -61,11 +61,7 @@ public final class HostedGroup implements RaftReplica, LedShard {
   private final LastLogEntry lastEntry;
   private final PreVotes preVotes = new PreVotes();
   private final InitialExpiry initialExpiry = new InitialExpiry(this, System::nanoTime);
-  private long ledTerm = NO_TERM; // the term in which this replica leads, as noted in the routes
-  private boolean readingRole; // whether the executor is reading role and term
-  private boolean steppingDown;
-  private int failedPauses;
-  private boolean settingArc; // whether an entry with the shard's arc is in flight
+  private boolean retiring;
   private boolean writable; // whether callers' writes are taken while this replica leads
   private boolean cutOff; // this replica leads, but no majority has replied for a while
 
@@ -114,7 +110,7 @@ public final class HostedGroup implements RaftReplica, LedShard {
 
   @Override
   public boolean mayPropose() {
-    return !steppingDown && role().ready();
+    return !retiring && role().ready();
   }
 
   @Override
@@ -202,23 +198,6 @@ public final class HostedGroup implements RaftReplica, LedShard {
         && division.getRaftConf().getPeer(self()) != null;
   }
 
-  /** Returns the term in which this replica was last noted as leader, or {@link #NO_TERM}. */
-  long ledTerm() {
-    return ledTerm;
-  }
-
-  void setLedTerm(long next) {
-    ledTerm = next;
-  }
-
-  boolean isReadingRole() {
-    return readingRole;
-  }
-
-  void setReadingRole(boolean next) {
-    readingRole = next;
-  }
-
   public boolean isCutOff() {
     return cutOff;
   }
@@ -246,30 +225,13 @@ public final class HostedGroup implements RaftReplica, LedShard {
         info -> info.getCommitIndex() >= needed && info.getServer().getId().equals(voter.toByteString()));
   }
 
-  boolean isSettingArc() {
-    return settingArc;
-  }
-
-  void setSettingArc(boolean next) {
-    settingArc = next;
-  }
-
   public boolean isRetiring() {
-    return steppingDown;
+    return retiring;
   }
 
   /** Notes whether a transfer of leadership is under way, during which no writes are taken. */
   void setRetiring(boolean next) {
-    steppingDown = next;
-  }
-
-  /** Returns how many transfers of leadership in a row were prevented by requests that did not end. */
-  int failedPauses() {
-    return failedPauses;
-  }
-
-  void setFailedPauses(int next) {
-    failedPauses = next;
+    retiring = next;
   }
 
   @Override

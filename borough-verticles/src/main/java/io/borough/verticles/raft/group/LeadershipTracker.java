@@ -7,6 +7,10 @@ import io.borough.impl.topology.NodeId;
 import io.borough.impl.transport.Inbound;
 import io.borough.impl.transport.Messenger;
 import io.borough.verticles.raft.peer.RaftPeers;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Set;
+import java.util.WeakHashMap;
 import java.util.concurrent.Executor;
 import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
 import org.apache.ratis.protocol.RaftPeerId;
@@ -23,6 +27,9 @@ public final class LeadershipTracker {
   private final Messenger messenger;
   private final RoutingTable routes;
   private final Executor eventLoop;
+  /** The term in which each replica leads, as noted in the routes. Weak: a transfer may refresh a removed group. */
+  private final Map<HostedGroup, Long> ledTerms = new WeakHashMap<>();
+  private final Set<HostedGroup> reading = new HashSet<>(); // groups whose executors are reading role and term
 
   public LeadershipTracker(NodeId nodeId, Messenger messenger, RoutingTable routes, Executor eventLoop) {
     this.nodeId = nodeId;
@@ -38,18 +45,18 @@ public final class LeadershipTracker {
    */
   public boolean refresh(HostedGroup group) {
     RoleSnapshot role = group.role();
-    long ledTerm = group.ledTerm();
+    long ledTerm = ledTerms.getOrDefault(group, HostedGroup.NO_TERM);
     boolean leads = group.division().getInfo().isLeader() && !group.isClosed(); // a closing replica keeps its role
     boolean lost = isOver(ledTerm, role, leads);
     if (role.ready()) {
       if (ledTerm < role.term()) {
-        group.setLedTerm(role.term());
+        ledTerms.put(group, role.term());
         routes.setLeader(new LeaderHint(group.shard(), nodeId, role.term()));
       }
       return lost;
     }
     if (lost) {
-      group.setLedTerm(HostedGroup.NO_TERM);
+      ledTerms.remove(group);
       routes.removeLeader(group.shard(), nodeId, ledTerm);
     }
     if (role.role() != RaftPeerRole.LEADER && role.leader() != null && isNewer(group, role)) {
@@ -75,14 +82,13 @@ public final class LeadershipTracker {
   }
 
   private void readExactly(HostedGroup group) {
-    if (group.isReadingRole()) {
+    if (!reading.add(group)) {
       return;
     }
-    group.setReadingRole(true);
     group.executor().execute(() -> {
       RoleSnapshot role = RoleSnapshot.exactly(group.division());
       eventLoop.execute(() -> {
-        group.setReadingRole(false);
+        reading.remove(group);
         if (role.leader() != null && !role.leader().equals(group.self()) && isNewer(group, role)) {
           routes.setLeader(new LeaderHint(group.shard(), RaftPeers.nodeIdOf(role.leader()), role.term()));
         }

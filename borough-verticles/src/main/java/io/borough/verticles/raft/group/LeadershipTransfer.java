@@ -13,6 +13,8 @@ import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import java.util.List;
+import java.util.Map;
+import java.util.WeakHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -37,6 +39,8 @@ public final class LeadershipTransfer {
   private final Executor workers;
   private final Executor eventLoop;
   private final Consumer<HostedGroup> changed;
+  /** How many transfers in a row open requests have prevented. Weak, so that a record ends with its group. */
+  private final Map<HostedGroup, Integer> failedPauses = new WeakHashMap<>();
 
   /**
    * Creates the transfers of a node.
@@ -67,9 +71,9 @@ public final class LeadershipTransfer {
       return Future.failedFuture(ErrorCode.UNAVAILABLE.failure(
           transferee.getId() + " does not reply to the leader of shard " + group.shard()));
     }
-    return pause(group, pauseMs(group.failedPauses()))
-        .onSuccess(idle -> group.setFailedPauses(0))
-        .onFailure(open -> group.setFailedPauses(group.failedPauses() + 1))
+    return pause(group, pauseMs(failedPauses.getOrDefault(group, 0)))
+        .onSuccess(idle -> failedPauses.remove(group))
+        .onFailure(open -> failedPauses.merge(group, 1, Integer::sum))
         .compose(paused -> drain(group))
         .compose(idle -> transfer(group, transferee, timeoutMs))
         .onComplete(done -> {
