@@ -1,6 +1,7 @@
 package io.borough.verticles.raft.group;
 
 import io.borough.verticles.logging.EscapingLogger;
+import io.borough.verticles.net.DedicatedThread;
 import java.util.ArrayDeque;
 import java.util.HashMap;
 import java.util.Map;
@@ -84,10 +85,7 @@ final class GroupTasks {
     while (running < LANES && !waiting.isEmpty()) {
       Task task = waiting.element();
       try {
-        Thread thread = threads.newThread(() -> run(task));
-        thread.setName("borough-raft-" + task.group);
-        thread.setDaemon(true);
-        thread.start();
+        DedicatedThread.start(threads, "raft-" + task.group, () -> run(task));
       } catch (OutOfMemoryError e) {
         LOG.warn("Group {} waits, because the machine has no thread left: {}", task.group, e.getMessage());
         return; // until the next look

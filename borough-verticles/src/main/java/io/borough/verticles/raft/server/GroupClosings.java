@@ -3,9 +3,10 @@ package io.borough.verticles.raft.server;
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.error.Failures;
-import java.util.Map;
+import io.borough.verticles.net.DedicatedThread;
+import io.vertx.core.Future;
+import java.util.Set;
 import java.util.UUID;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ThreadFactory;
@@ -19,9 +20,8 @@ import java.util.concurrent.TimeoutException;
  * <p>Blocks; any thread. Bound: one thread for each group that is closing.
  */
 final class GroupClosings {
-  private final Map<UUID, CompletableFuture<Void>> running = new ConcurrentHashMap<>();
+  private final Set<UUID> running = ConcurrentHashMap.newKeySet();
   private final long limitMs;
-
   private final ThreadFactory threads;
 
   GroupClosings(long limitMs) {
@@ -39,21 +39,18 @@ final class GroupClosings {
    * @throws BoroughException {@code STORAGE_FAILED} when the group is not closed yet; otherwise the failure of closing
    */
   void close(UUID group, Runnable closing) {
-    CompletableFuture<Void> mine = new CompletableFuture<>();
-    if (running.putIfAbsent(group, mine) != null) {
+    if (!running.add(group)) {
       throw ErrorCode.STORAGE_FAILED.failure("group " + group + " is still being closed");
     }
+    Future<Void> closed;
     try {
-      Thread thread = threads.newThread(() -> run(group, closing, mine));
-      thread.setName("borough-close-" + group);
-      thread.setDaemon(true);
-      thread.start();
+      closed = DedicatedThread.run(threads, "close-" + group, () -> run(group, closing));
     } catch (OutOfMemoryError e) { // the machine has no thread left
       running.remove(group);
       throw ErrorCode.STORAGE_FAILED.failure("group " + group + " cannot be closed now: " + e.getMessage(), e);
     }
     try {
-      mine.get(limitMs, TimeUnit.MILLISECONDS);
+      closed.toCompletionStage().toCompletableFuture().get(limitMs, TimeUnit.MILLISECONDS);
     } catch (TimeoutException e) {
       throw ErrorCode.STORAGE_FAILED.failure("group " + group + " does not close within " + limitMs + " ms", e);
     } catch (ExecutionException e) {
@@ -64,18 +61,12 @@ final class GroupClosings {
     }
   }
 
-  private void run(UUID group, Runnable closing, CompletableFuture<Void> result) {
-    Throwable failure = null;
+  private Void run(UUID group, Runnable closing) {
     try {
       closing.run();
-    } catch (RuntimeException | Error e) {
-      failure = e;
-    }
-    running.remove(group); // before the caller goes on, who may close the group again
-    if (failure == null) {
-      result.complete(null);
-    } else {
-      result.completeExceptionally(failure);
+      return null;
+    } finally {
+      running.remove(group); // before the caller goes on, who may close the group again
     }
   }
 }
