@@ -34,7 +34,7 @@ import org.apache.ratis.server.RaftConfiguration;
  * longer asks for majorities of both configurations. When the configurations differ by one node, a majority of one and
  * a majority of the other always share a node.
  *
- * <p>Thread: the event loop; Ratis is called on the group's lane.
+ * <p>Thread: the event loop; Ratis is called on the group's executor.
  */
 final class MembershipChanges {
   private static final long TRANSFER_MS = 3_000; // writes wait during a transfer

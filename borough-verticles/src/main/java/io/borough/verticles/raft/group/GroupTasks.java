@@ -18,14 +18,14 @@ import org.slf4j.Logger;
  * Runs the tasks that open and delete groups, each on a thread of its own. A disk that hangs may hold such a task for
  * ever, and the node's other groups must open meanwhile.
  *
- * <p>Thread: the event loop. Bounds: {@value #LANES} tasks at once, and one for each group. A task that has run for
- * {@link #LIMIT_NANOS} is late: another may run in its place, and its group stays busy until it ends.
+ * <p>Thread: the event loop. Bounds: {@value #MAX_RUNNING} tasks at once, and one for each group. A task that has run
+ * for {@link #LIMIT_NANOS} is late: another may run in its place, and its group stays busy until it ends.
  */
 final class GroupTasks {
   /** 4: opening is half computing and half waiting for the disk, and the groups that are open need their share. */
-  static final int LANES = 4;
+  static final int MAX_RUNNING = 4;
 
-  /** 25 s: less than a caller waits, so that the caller hears the reason. */
+  /** 25 s: less than a caller waits, so that the caller gets the reason. */
   static final long LIMIT_NANOS = TimeUnit.SECONDS.toNanos(25);
 
   private static final Logger LOG = EscapingLogger.of(GroupTasks.class);
@@ -69,7 +69,7 @@ final class GroupTasks {
   }
 
   /**
-   * Runs a task as soon as there is a lane for it. The group must not be busy.
+   * Runs a task as soon as fewer than {@value #MAX_RUNNING} run. The group must not be busy.
    *
    * @param work may block, and must not throw; returns what to do then on the event loop, where the group is free again
    * @param late called at every {@link #poll} for as long as the task is late
@@ -82,13 +82,13 @@ final class GroupTasks {
   }
 
   private void next() {
-    while (running < LANES && !waiting.isEmpty()) {
+    while (running < MAX_RUNNING && !waiting.isEmpty()) {
       Task task = waiting.element();
       try {
         DedicatedThread.start(threads, "raft-" + task.group, () -> run(task));
       } catch (OutOfMemoryError e) {
         LOG.warn("Group {} waits, because the machine has no thread left: {}", task.group, e.getMessage());
-        return; // until the next look
+        return; // until the next poll
       }
       waiting.remove();
       running++;
@@ -110,7 +110,7 @@ final class GroupTasks {
     });
   }
 
-  /** Looks for late tasks. Call it a few times a second. */
+  /** Finds late tasks. Call it a few times a second. */
   void poll() {
     for (Task task : byGroup.values().toArray(new Task[0])) {
       if (task.runs && !task.isLate && clock.getAsLong() - task.begunNanos > LIMIT_NANOS) {

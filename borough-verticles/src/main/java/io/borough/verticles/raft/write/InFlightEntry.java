@@ -23,8 +23,8 @@ import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
  * <p>Whether Ratis began to append the entry decides what a later failure means: before that the writes have not
  * happened, afterwards their outcome is unknown. The results stay in this process, so Ratis's reply has no content.
  *
- * <p>Threads: the event loop makes and ends an entry, the group's lane encodes it, and Ratis's threads append and apply
- * it in between.
+ * <p>Threads: the event loop makes and ends an entry, the group's executor encodes it, and Ratis's threads append and
+ * apply it in between.
  */
 public final class InFlightEntry implements Message {
   private final List<Inbound<WriteRequest>> writes;

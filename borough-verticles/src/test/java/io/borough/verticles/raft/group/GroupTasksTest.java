@@ -54,7 +54,7 @@ class GroupTasksTest {
   }
 
   @Test
-  void aGroupThatHangsLeavesTheOtherLanes() {
+  void aGroupThatHangsHoldsUpNoOther() {
     UUID hanging = hang(1);
     for (int number = 2; number < 9; number++) {
       UUID group = new UUID(0, number);
@@ -80,8 +80,8 @@ class GroupTasksTest {
   }
 
   @Test
-  void whenEveryLaneHangsTheOthersWaitForTheLimitAndNoLonger() {
-    for (int number = 0; number < GroupTasks.LANES; number++) {
+  void whenEveryRunningTaskHangsTheOthersWaitForTheLimitAndNoLonger() {
+    for (int number = 0; number < GroupTasks.MAX_RUNNING; number++) {
       hang(number);
     }
     tasks.start(new UUID(1, 1), () -> () -> done.add("other"), () -> { });
@@ -90,16 +90,16 @@ class GroupTasksTest {
     assertThat(late).isZero();
     nanos.incrementAndGet();
     tasks.poll();
-    assertThat(late).isEqualTo(GroupTasks.LANES);
+    assertThat(late).isEqualTo(GroupTasks.MAX_RUNNING);
     runOne();
     assertThat(done).containsExactly("other");
     disk.countDown();
-    while (done.size() < 1 + GroupTasks.LANES) {
+    while (done.size() < 1 + GroupTasks.MAX_RUNNING) {
       runOne();
     }
     assertThat(tasks.isBusy(new UUID(0, 0))).isFalse();
-    hang(0); // and the lanes are free again
+    hang(0); // and tasks start at once again
     runOne();
-    assertThat(done).hasSize(2 + GroupTasks.LANES);
+    assertThat(done).hasSize(2 + GroupTasks.MAX_RUNNING);
   }
 }

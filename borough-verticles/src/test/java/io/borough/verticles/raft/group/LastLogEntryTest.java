@@ -14,12 +14,12 @@ import org.junit.jupiter.api.Test;
 class LastLogEntryTest {
   private static final TermIndex LAST = TermIndex.valueOf(3, 10);
 
-  private final Queue<Runnable> lane = new ArrayDeque<>();
+  private final Queue<Runnable> executor = new ArrayDeque<>();
   private final Queue<Runnable> eventLoop = new ArrayDeque<>();
   private int reads;
   private long nowNanos;
   private TermIndex logged = LAST;
-  private final LastLogEntry entry = new LastLogEntry(this::last, lane::add, eventLoop::add, () -> nowNanos);
+  private final LastLogEntry entry = new LastLogEntry(this::last, executor::add, eventLoop::add, () -> nowNanos);
 
   private TermIndex last() {
     reads++;
@@ -27,16 +27,16 @@ class LastLogEntryTest {
   }
 
   private void runAll() {
-    lane.remove().run();
+    executor.remove().run();
     eventLoop.remove().run();
   }
 
   @Test
-  void theLogIsReadOnTheLaneAndTheAnswerComesOnTheEventLoop() {
+  void theLogIsReadOnTheExecutorAndTheAnswerComesOnTheEventLoop() {
     Future<TermIndex> read = entry.read();
     assertThat(reads).as("the event loop waits for no lock of the log").isZero();
-    lane.remove().run();
-    assertThat(read.isComplete()).as("on the lane").isFalse();
+    executor.remove().run();
+    assertThat(read.isComplete()).as("on the executor").isFalse();
     eventLoop.remove().run();
     assertThat(read.result()).isEqualTo(LAST);
     assertThat(entry.isBeingRead()).isFalse();
@@ -46,7 +46,7 @@ class LastLogEntryTest {
   void thoseWhoAskAtTheSameTimeShareARead() {
     Future<TermIndex> one = entry.read();
     Future<TermIndex> other = entry.read();
-    assertThat(lane).hasSize(1);
+    assertThat(executor).hasSize(1);
     runAll();
     assertThat(one.result()).isEqualTo(LAST);
     assertThat(other.result()).isEqualTo(LAST);
@@ -60,7 +60,7 @@ class LastLogEntryTest {
     Future<TermIndex> first = entry.read();
     nowNanos = LastLogEntry.VALID_NANOS + 1;
     assertThat(entry.read().failed()).as("refused at once").isTrue();
-    assertThat(lane).hasSize(1);
+    assertThat(executor).hasSize(1);
     runAll();
     assertThat(first.failed()).as("too old to be of use").isTrue();
     assertThat(entry.isBeingRead()).isFalse();
@@ -75,10 +75,10 @@ class LastLogEntryTest {
   }
 
   @Test
-  void aClosedLogAndAClosedLaneFailTheRead() {
+  void aClosedLogAndAClosedExecutorFailTheRead() {
     LastLogEntry closed = new LastLogEntry(() -> {
       throw new IllegalStateException("closed");
-    }, lane::add, eventLoop::add, () -> 0);
+    }, executor::add, eventLoop::add, () -> 0);
     Future<TermIndex> read = closed.read();
     runAll();
     assertThat(read.failed()).isTrue();

@@ -16,17 +16,17 @@ class SerialExecutorTest {
   private final Queue<Runnable> pool = new ArrayDeque<>();
   private final List<String> ran = new ArrayList<>();
 
-  /** The lane of a group, or of all groups that are opened, would do nothing more until the process ends. */
+  /** The executor of a group, or of all groups that are opened, would do nothing more until the process ends. */
   @Test
   void theTasksAfterAnErrorRun() {
-    SerialExecutor lane = new SerialExecutor(pool::add);
-    lane.execute(() -> {
+    SerialExecutor executor = new SerialExecutor(pool::add);
+    executor.execute(() -> {
       throw new StackOverflowError("thrown by the test");
     });
-    lane.execute(() -> ran.add("next"));
+    executor.execute(() -> ran.add("next"));
     assertThat(pool).hasSize(1);
     pool.remove().run();
-    lane.execute(() -> ran.add("last"));
+    executor.execute(() -> ran.add("last"));
     pool.remove().run();
     assertThat(ran).containsExactly("next", "last");
   }
@@ -35,15 +35,16 @@ class SerialExecutorTest {
   @Test
   void aTaskWithoutAThreadIsRejectedAndTheNextOneRuns() {
     boolean[] outOfThreads = {true};
-    SerialExecutor lane = new SerialExecutor(task -> {
+    SerialExecutor executor = new SerialExecutor(task -> {
       if (outOfThreads[0]) {
         throw new OutOfMemoryError("unable to create native thread");
       }
       pool.add(task);
     });
-    assertThatThrownBy(() -> lane.execute(() -> ran.add("rejected"))).isInstanceOf(RejectedExecutionException.class);
+    assertThatThrownBy(() -> executor.execute(() -> ran.add("rejected")))
+        .isInstanceOf(RejectedExecutionException.class);
     outOfThreads[0] = false;
-    lane.execute(() -> ran.add("next"));
+    executor.execute(() -> ran.add("next"));
     pool.remove().run();
     assertThat(ran).containsExactly("next");
   }
