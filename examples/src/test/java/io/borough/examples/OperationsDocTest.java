@@ -28,7 +28,7 @@ class OperationsDocTest {
   private static final Path ERRORS = Path.of("..", "docs", "errors.md");
   private static final Path MONITORING = Path.of("..", "docs", "monitoring.md");
   private static final Path GAUGES = Path.of(
-      "..", "borough-verticles", "src", "main", "java", "io", "borough", "verticles", "NodeGauges.java");
+      "..", "borough-verticles", "src", "main", "java", "io", "borough", "verticles", "node", "NodeGauges.java");
   private static final Pattern GAUGE = Pattern.compile("new Gauge\\(\\s*\"([a-z.]+)\"");
   private static final Pattern OPTION = Pattern.compile("(?m)^\\| `([a-z][A-Za-z.]*)` \\| `([^`]*)` \\|");
   private static final Pattern OPTION_RANGE =
