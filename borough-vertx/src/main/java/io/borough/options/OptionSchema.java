@@ -54,8 +54,9 @@ final class OptionSchema {
         value -> Checks.length(name, value, 0, most));
   }
 
+  /** Adds a path. In JSON a variable is refused anywhere in it; a flag or a program may give a folder any name. */
   Option<String> path(String name, String initial, int least, int most) {
-    return add(name, initial, value -> readText(name, value), value -> value,
+    return add(name, initial, value -> Checks.noVariable(name, readText(name, value)), value -> value,
         value -> OptionValues.path(name, Checks.length(name, value, least, most)));
   }
 

@@ -95,13 +95,14 @@ public final class OptionValues {
    * Checks a path. It is never changed, because a node that looked into another folder would start without its data.
    *
    * @param name the option's name, for a refusal
-   * @param text refused when it has what only a shell replaces ({@code ~/}, {@code ${HOME}}), or a blank at an end
+   * @param text refused when it begins with what only a shell replaces ({@code ~/}, {@code ${HOME}}), or has a blank at
+   *     an end
    * @return the text
    */
   public static String path(String name, String text) {
     Checks.that(text.equals(text.strip()), name + ": \"" + text + "\" begins or ends with a blank or a line break");
     Checks.that(!HOME.matcher(text).matches(), name + ": \"" + text + "\" begins with ~, which only a shell replaces: "
         + "write the full path, or ./" + text + " for a folder of that name");
-    return Checks.noVariable(name, text);
+    return text.startsWith("$") ? Checks.noVariable(name, text) : text;
   }
 }

@@ -223,7 +223,7 @@ class ClustersOfOneNameTest {
     assertThat(type.sender() == MessageType.Sender.SELF).isEqualTo(switch (type) {
       case OPEN_GROUP, CHANGE_GROUP, TRANSFER_LEADER, CLOSE_GROUP, PAUSE_REQUESTS, GROUPS_REQUEST, GROUPS_REPLY,
           BEGIN_TURN, TURN_BEGUN, END_TURN, STORED_REPLY_REQUEST, CONFIRM_READS, READS_CONFIRMED, FIRE_TIMER,
-          TIMER_FIRED, DUE_TIMERS_REQUEST, DUE_TIMERS, STORED_TIMER_REQUEST -> true;
+          TIMER_FIRED, DUE_TIMERS_REQUEST, DUE_TIMERS, STORED_TIMER_REQUEST, TURN_OUTCOME_REQUEST -> true;
       default -> false;
     });
     if (type.sender() != MessageType.Sender.SELF || type.service() == null) {
