@@ -17,6 +17,7 @@ final class HeldBody extends RequestBodyStream implements RepeatableStream {
   private final HttpServerRequest request;
   private Buffer bytes; // null when no attempt follows
   private RequestBodyStream latest = this;
+  private boolean abandoned;
 
   HeldBody(ContextInternal context, HttpServerRequest request, Buffer bytes) {
     super(context, request, bytes);
@@ -34,6 +35,9 @@ final class HeldBody extends RequestBodyStream implements RepeatableStream {
   public ReadStream<Buffer> again() {
     takeStart(); // the first attempt was withdrawn
     latest = new RequestBodyStream(context, request, bytes);
+    if (abandoned) { // the exchange has ended, so nothing else would release a stream that the handler does not read
+      latest.abandon();
+    }
     return latest;
   }
 
@@ -45,6 +49,7 @@ final class HeldBody extends RequestBodyStream implements RepeatableStream {
 
   @Override
   void abandon() {
+    abandoned = true;
     super.abandon();
     if (latest != this) {
       latest.abandon();

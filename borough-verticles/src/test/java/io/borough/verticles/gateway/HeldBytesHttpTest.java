@@ -6,12 +6,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.borough.Entry;
 import io.borough.Payload;
 import io.borough.error.HandlerException;
+import io.borough.impl.stream.RepeatableStream;
 import io.borough.impl.transport.ByteBudget;
 import io.borough.options.BoroughOptions;
 import io.borough.testing.SilentSource;
 import io.borough.testing.UnitTest;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
+import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
@@ -121,6 +123,25 @@ class HeldBytesHttpTest {
       assertThat(budget.reserved()).as("the text, and not its objects").isEqualTo(json.length);
     }
     Awaitility.await().until(() -> budget.reserved() == 0);
+  }
+
+  /** A client gives up during a failover, and the next leader replies without reading the body's stream. */
+  @Test
+  void aBodyThatIsSentAgainAfterItsClientHasLeftIsReleased() {
+    gateway.node().handler = request -> {
+      Promise<Payload> reply = Promise.promise();
+      RepeatableStream body = (RepeatableStream) request.stream("body");
+      body.exceptionHandler(clientLeft -> Vertx.currentContext().runOnContext(nextAttempt -> {
+        body.again();
+        reply.complete(Payload.of(null));
+      }));
+      return reply.future();
+    };
+    try (RawHttp http = new RawHttp(gateway.port())) {
+      http.request("POST", "/partitions/p/requests", "x".repeat(2_000).getBytes(UTF_8), "Content-Type: text/plain");
+      Awaitility.await().until(() -> gateway.node().lastRequestId != null && budget.reserved() > 0);
+    }
+    Awaitility.await().untilAsserted(() -> assertThat(budget.reserved()).isZero());
   }
 
   /** After {@code OVERLOADED} a client would send the request again, and the handler would run twice. */
