@@ -168,9 +168,9 @@ final class ServiceInterface {
       services.removeIf(service -> !service.isPlain());
     }
     if (services.size() != 1) {
-      throw ErrorCode.INVALID_ARGUMENT.failure(actor.getName() + " implements " + services.size()
+      throw Failures.received(ErrorCode.INVALID_ARGUMENT.failure(actor.getName() + " implements " + services.size()
           + " interfaces that can be services: " + (services.isEmpty() ? String.join("; ", refusals)
-              : "deployService names the one that it serves"));
+              : "deployService names the one that it serves")));
     }
     return services.get(0);
   }

@@ -2,6 +2,7 @@ package io.borough;
 
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
+import io.borough.error.Failures;
 import io.vertx.core.Future;
 
 /**
@@ -12,7 +13,8 @@ final class Unimplemented {
   private Unimplemented() {}
 
   static BoroughException failure(Object implementation, String method) {
-    return ErrorCode.UNSUPPORTED.failure(implementation.getClass().getName() + " does not implement " + method);
+    return Failures.received(
+        ErrorCode.UNSUPPORTED.failure(implementation.getClass().getName() + " does not implement " + method));
   }
 
   static <T> Future<T> future(Object implementation, String method) {

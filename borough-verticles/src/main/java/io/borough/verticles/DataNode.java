@@ -7,6 +7,7 @@ import io.borough.ReadTurn;
 import io.borough.Request;
 import io.borough.RequestVerticle;
 import io.borough.Turn;
+import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.error.Failures;
 import io.borough.impl.client.AbstractNode;
@@ -109,7 +110,7 @@ final class DataNode extends AbstractNode {
   @Override
   public synchronized Future<Void> join(List<String> addresses) {
     if (life.isBegun()) {
-      return Future.failedFuture(ErrorCode.UNSUPPORTED.failure("join: the node is a member of a cluster already"));
+      return refused(ErrorCode.UNSUPPORTED.failure("join: the node is a member of a cluster already"));
     }
     List<String> before = options.getBase();
     try {
@@ -118,7 +119,7 @@ final class DataNode extends AbstractNode {
       }
       options.setBase(addresses);
     } catch (RuntimeException e) { // malformed, or null
-      return Future.failedFuture(ErrorCode.INVALID_ARGUMENT.failure("join: " + Failures.messageOf(e), e));
+      return refused(ErrorCode.INVALID_ARGUMENT.failure("join: " + Failures.messageOf(e), e));
     }
     return life.stop() // a start that failed makes room for this one
         .compose(stopped -> life.start())
@@ -128,7 +129,7 @@ final class DataNode extends AbstractNode {
   @Override
   public synchronized Future<Void> leave() {
     if (!life.isBegun()) {
-      return Future.failedFuture(ErrorCode.NOT_STARTED.failure("leave: the node was not started"));
+      return refused(ErrorCode.NOT_STARTED.failure("leave: the node was not started"));
     }
     if (leaving != null) {
       return CallerContext.returning(leaving.done());
@@ -186,13 +187,13 @@ final class DataNode extends AbstractNode {
   @Override
   public Future<String> deploy(Supplier<? extends RequestVerticle> handler, DeploymentOptions deploymentOptions) {
     if (handler == null || deploymentOptions == null) {
-      return Future.failedFuture(ErrorCode.INVALID_ARGUMENT.failure("deploy: the handler or its options are null"));
+      return refused(ErrorCode.INVALID_ARGUMENT.failure("deploy: the handler or its options are null"));
     }
     try {
       return deployOfUser(() -> new HandlerVerticle(handlers, handler.get(), options.getMaxRequestsInFlight()),
           deploymentOptions);
     } catch (RuntimeException e) {
-      return Future.failedFuture(Failures.of(e));
+      return refused(Failures.of(e));
     }
   }
 
@@ -200,7 +201,7 @@ final class DataNode extends AbstractNode {
   public Future<String> deploy(String partitions, Supplier<? extends RequestVerticle> handler,
       DeploymentOptions deploymentOptions) {
     if (handler == null || deploymentOptions == null) {
-      return Future.failedFuture(ErrorCode.INVALID_ARGUMENT.failure("deploy: the handler or its options are null"));
+      return refused(ErrorCode.INVALID_ARGUMENT.failure("deploy: the handler or its options are null"));
     }
     return deployKind(() -> turns.addHandlers(partitions), kind -> {
       HandlerPool pool = handlers.addKind(kind);
@@ -215,7 +216,7 @@ final class DataNode extends AbstractNode {
     try {
       kind = reserve.get();
     } catch (RuntimeException e) {
-      return Future.failedFuture(Failures.of(e));
+      return refused(Failures.of(e));
     }
     try {
       return deployOfUser(verticles.apply(kind), deploymentOptions).andThen(done -> {
@@ -225,8 +226,12 @@ final class DataNode extends AbstractNode {
       });
     } catch (RuntimeException e) { // the node has no Vert.x yet, or Vert.x refuses the options
       remove(kind);
-      return Future.failedFuture(Failures.of(e));
+      return refused(Failures.of(e));
     }
+  }
+
+  private static <T> Future<T> refused(BoroughException failure) {
+    return Future.failedFuture(Failures.received(failure));
   }
 
   private void remove(TurnHandlers.Kind kind) {
@@ -239,7 +244,7 @@ final class DataNode extends AbstractNode {
     Vertx vertx = given != null ? given : client.vertx(); // without a given one, only a running node has a Vert.x
     Future<String> deployed = SeparateEventLoops.forHandlers(() -> vertx.deployVerticle(
         verticle, given != null ? deploymentOptions : withOwnWorkers(deploymentOptions)));
-    return CallerContext.returning(deployed.recover(cause -> Future.failedFuture(Failures.of(cause))));
+    return CallerContext.returning(deployed.recover(cause -> refused(Failures.of(cause))));
   }
 
   /** Returns the options with a worker pool for handlers unless they name one: the event bus needs the default one. */
@@ -259,7 +264,7 @@ final class DataNode extends AbstractNode {
   public Future<String> deployActor(String partitions, Supplier<? extends PartitionActor> actor,
       DeploymentOptions deploymentOptions) {
     if (actor == null || deploymentOptions == null) {
-      return Future.failedFuture(ErrorCode.INVALID_ARGUMENT.failure("deployActor: the actor or its options are null"));
+      return refused(ErrorCode.INVALID_ARGUMENT.failure("deployActor: the actor or its options are null"));
     }
     ActorOptions bounds = new ActorOptions(deploymentOptions);
     return deployKind(() -> turns.add(partitions, actor, deploymentOptions.getInstances()),

@@ -1,6 +1,7 @@
 package io.borough.options;
 
 import io.borough.error.ErrorCode;
+import io.borough.error.Failures;
 import io.vertx.core.DeploymentOptions;
 
 /**
@@ -137,7 +138,7 @@ public final class ActorOptions extends DeploymentOptions {
 
   private static long within(String option, long value, long most) {
     if (value < 1 || value > most) {
-      throw ErrorCode.INVALID_OPTION.failure(option + ": " + value + " is not within 1 to " + most);
+      throw Failures.received(ErrorCode.INVALID_OPTION.failure(option + ": " + value + " is not within 1 to " + most));
     }
     return value;
   }

@@ -228,7 +228,7 @@ public final class ClientNode extends AbstractNode {
 
   @Override
   public Borough requestHandler(Function<Request, Future<Payload>> handler) {
-    throw ErrorCode.UNSUPPORTED.failure("a CLIENT node leads no shard, so it has no handlers");
+    throw Failures.received(ErrorCode.UNSUPPORTED.failure("a CLIENT node leads no shard, so it has no handlers"));
   }
 
   @Override
@@ -245,7 +245,7 @@ public final class ClientNode extends AbstractNode {
   @Override
   public Borough turns(String partitions, Function<Turn, Future<Payload>> turn,
       Function<ReadTurn, Future<Payload>> read) {
-    throw ErrorCode.UNSUPPORTED.failure("a CLIENT node leads no shard, so it has no turns");
+    throw Failures.received(ErrorCode.UNSUPPORTED.failure("a CLIENT node leads no shard, so it has no turns"));
   }
 
   @Override
@@ -255,7 +255,7 @@ public final class ClientNode extends AbstractNode {
   }
 
   private static <T> Future<T> onlyData(String what) {
-    return Future.failedFuture(ErrorCode.UNSUPPORTED.failure(what + ": only a DATA node can"));
+    return Future.failedFuture(Failures.received(ErrorCode.UNSUPPORTED.failure(what + ": only a DATA node can")));
   }
 
   @Override

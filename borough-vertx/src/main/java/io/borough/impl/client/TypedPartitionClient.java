@@ -130,9 +130,8 @@ final class TypedPartitionClient<K, V> implements TypedPartition<K, V> {
   }
 
   private static BoroughException refused(RuntimeException cause) {
-    return cause instanceof BoroughException known ? known
-        : Failures.received(
-            ErrorCode.INVALID_ARGUMENT.failure("the codec refused: " + Failures.messageOf(cause), cause));
+    return Failures.received(cause instanceof BoroughException known ? known
+        : ErrorCode.INVALID_ARGUMENT.failure("the codec refused: " + Failures.messageOf(cause), cause));
   }
 
   /** Decodes the entries of a scan. An entry that cannot be decoded ends the scan. Thread: that of the scan. */

@@ -6,6 +6,7 @@ import io.borough.ReadTurn;
 import io.borough.Timer;
 import io.borough.Turn;
 import io.borough.error.ErrorCode;
+import io.borough.error.Failures;
 import io.borough.impl.topology.NamePattern;
 import io.borough.impl.topology.PartitionHash;
 import io.borough.impl.topology.ShardId;
@@ -114,12 +115,13 @@ public final class TurnHandlers {
 
   private Kind add(String pattern, Supplier<? extends PartitionActor> actor, int instances, boolean kept) {
     if (!NamePattern.isValid(pattern)) {
-      throw ErrorCode.INVALID_ARGUMENT.failure("the pattern \"" + pattern
-          + "\" is neither a name nor the beginning of names with a * behind it");
+      throw Failures.received(ErrorCode.INVALID_ARGUMENT.failure("the pattern \"" + pattern
+          + "\" is neither a name nor the beginning of names with a * behind it"));
     }
     Kind kind = new Kind(pattern, actor, instances, kept);
     if (kinds.putIfAbsent(pattern, kind) != null) {
-      throw ErrorCode.INVALID_ARGUMENT.failure("the pattern \"" + pattern + "\" has actors or handlers already");
+      throw Failures.received(
+          ErrorCode.INVALID_ARGUMENT.failure("the pattern \"" + pattern + "\" has actors or handlers already"));
     }
     tell();
     undeploy(pattern);

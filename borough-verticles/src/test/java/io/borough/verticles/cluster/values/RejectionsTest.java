@@ -5,15 +5,20 @@ import static io.borough.testing.Futures.failure;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.borough.Borough;
 import io.borough.Partition;
 import io.borough.Payload;
 import io.borough.Request;
 import io.borough.ScanOptions;
+import io.borough.ServiceActor;
 import io.borough.codec.Codec;
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.error.Failures;
 import io.borough.error.RejectedException;
+import io.borough.options.ActorOptions;
+import io.borough.options.BoroughOptions;
+import io.borough.options.Role;
 import io.borough.testing.NodeTest;
 import io.borough.verticles.kit.HttpApi.Answer;
 import io.vertx.core.Future;
@@ -54,9 +59,30 @@ class RejectionsTest {
       Map.entry("the plain bus", partition -> node.vertx().eventBus().request("borough.borough", "no partition")
           .recover(cause -> Future.failedFuture(Failures.of(cause)))),
       Map.entry("a service", partition -> Future.succeededFuture(node.borough().service(List.class, "p"))),
+      Map.entry("an option", partition -> Future.succeededFuture(new ActorOptions().setIdleMs(0))),
+      Map.entry("no service", partition -> Future.succeededFuture(ServiceActor.serviceOf(ServiceActor.class))),
+      Map.entry("a pattern", partition -> Future.succeededFuture(node.borough().turns("*a*", turn -> null))),
+      Map.entry("a deployment", partition -> node.borough().deployActor("a", null, null)),
+      Map.entry("no instances", partition -> node.borough().deploy(() -> null, new ActorOptions().setInstances(0))),
+      Map.entry("a join", partition -> node.borough().join(List.of())),
+      Map.entry("a client", partition -> Borough.create(node.vertx(), new BoroughOptions().setRole(Role.CLIENT))
+          .leave()),
+      Map.entry("a codec's rejection", partition -> partition.as(Codec.string(), new RejectingCodec()).get("key")),
       Map.entry("a name", partition -> node.borough().request("", Payload.of(null))),
       Map.entry("a large body", partition -> node.borough().request("p", Payload.of("x".repeat(5_000_000)))),
       Map.entry("another handler", partition -> node.borough().request("other", Payload.of("NOT_FOUND"))));
+
+  private static final class RejectingCodec implements Codec<String> {
+    @Override
+    public Buffer encode(String value) {
+      return Buffer.buffer(value);
+    }
+
+    @Override
+    public String decode(Buffer bytes) {
+      throw ErrorCode.INVALID_ARGUMENT.failure("not these bytes");
+    }
+  }
 
   private static Future<Payload> handle(Request request) {
     String what = request.payload().body();
