@@ -52,6 +52,7 @@ final class ServiceInterface {
   private final Class<?> type;
   private final Map<String, Map<Integer, Operation>> operations = new TreeMap<>(); // by name and number of arguments
   private final Set<Method> readable = ConcurrentHashMap.newKeySet(); // whose results this process can read
+  private final Set<Method> readBack = ConcurrentHashMap.newKeySet(); // whose results only their values can prove
 
   /** Sends requests: a node, or a turn. */
   interface Sender {
@@ -122,7 +123,10 @@ final class ServiceInterface {
     for (Map<Integer, Operation> overloads : operations.values()) {
       for (Operation operation : overloads.values()) {
         List.of(operation.arguments()).forEach(each -> checkType(operation, "argument", each, false));
-        checkResult(operation);
+        if (operation.returnedJson() != null && checkType(operation, "result", operation.returnedJson(), true)) {
+          readBack.add(operation.method());
+        }
+        readable.add(operation.method());
       }
     }
     return this;
@@ -135,9 +139,10 @@ final class ServiceInterface {
     }
   }
 
-  private void checkType(Operation operation, String role, Type checked, boolean written) {
+  /** Returns whether the type has values that name their class. */
+  private boolean checkType(Operation operation, String role, Type checked, boolean written) {
     try {
-      JsonValues.requireReadable(checked, written);
+      return JsonValues.requireReadable(checked, written);
     } catch (IllegalArgumentException | IllegalStateException e) {
       throw refused("has a method " + operation.method().getName() + " whose " + role + " " + checked.getTypeName()
           + " cannot be read from JSON: " + Failures.messageOf(e));
@@ -255,16 +260,16 @@ final class ServiceInterface {
     Object body = request.rawBody();
     Operation first = overloads.values().iterator().next();
     Operation operation = overloads.size() == 1 ? first : overloads.getOrDefault(JsonValues.count(body), first);
-    if (read && !operation.shared()) {
-      return Future.failedFuture(new HandlerException(400, METHOD_WRITES,
-          type.getSimpleName() + "." + name + " is not marked @Shared: send the request without \"read\""));
-    }
     Object[] arguments;
     try {
       arguments = JsonValues.fromBody(body, operation.arguments());
     } catch (RuntimeException e) { // also whatever the constructor of an argument's class throws
       return Future.failedFuture(new HandlerException(400, "UNREADABLE_ARGUMENTS",
           type.getSimpleName() + "." + name + ": " + Failures.messageOf(e) + advice(request, overloads.keySet())));
+    }
+    if (read && !operation.shared()) {
+      return Future.failedFuture(new HandlerException(400, METHOD_WRITES,
+          type.getSimpleName() + "." + name + " is not marked @Shared: send the request without \"read\""));
     }
     try {
       Future<?> result = (Future<?>) operation.method().invoke(service, arguments);
@@ -288,15 +293,29 @@ final class ServiceInterface {
   }
 
   @SuppressWarnings("unchecked") // the interface says that it is a stream of Buffers
-  private static Payload reply(Operation operation, Object value) {
+  private Payload reply(Operation operation, Object value) {
     if (!operation.streams() || value == null) {
-      return Payload.of(JsonValues.toText(value, operation.result()));
+      JsonText json = JsonValues.toText(value, operation.result());
+      if (json != null && !operation.shared() && readBack.contains(operation.method())) {
+        requireReadable(operation, json);
+      }
+      return Payload.of(json);
     } else if (operation.item() == Buffer.class) {
       return Payload.of(null).stream(STREAM, (ReadStream<Buffer>) value);
     }
     Payload reply = Payload.of(null).stream(STREAM, JsonLines.write((ReadStream<?>) value, operation.item()));
     reply.headers().set(HttpHeaders.CONTENT_TYPE, JsonLines.CONTENT_TYPE);
     return reply;
+  }
+
+  /** Fails the turn before it takes effect: Jackson also writes a class that {@code @JsonSubTypes} does not list. */
+  private static void requireReadable(Operation operation, JsonText result) {
+    try {
+      JsonValues.fromBody(result, operation.result());
+    } catch (IllegalArgumentException e) {
+      throw new IllegalArgumentException(
+          "the result of " + operation.method().getName() + " cannot be read: " + Failures.messageOf(e), e);
+    }
   }
 
   /** Returns an object whose methods send requests to a partition. */

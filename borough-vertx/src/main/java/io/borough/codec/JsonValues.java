@@ -196,11 +196,12 @@ public final class JsonValues {
    *
    * @param type perhaps generic
    * @param written whether Jackson also writes the values, and must read what it writes
+   * @return whether the type has values that name their class, of which some may be unreadable all the same
    * @throws IllegalArgumentException with the class within the type that cannot be read, and the reason
    */
-  public static void requireReadable(Type type, boolean written) {
+  public static boolean requireReadable(Type type, boolean written) {
     requireDatabind(type);
-    ReadableTypes.check(type, written);
+    return ReadableTypes.check(type, written);
   }
 
   /** Throws unless objects can be JSON here: {@link JacksonObjects} must not be touched then. */

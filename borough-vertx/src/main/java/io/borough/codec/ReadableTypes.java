@@ -33,6 +33,7 @@ final class ReadableTypes {
   private final DeserializationContext reading;
   private final SerializerProvider writing; // null where clients may write JSON that Jackson would not
   private final Set<JavaType> visited = new HashSet<>();
+  private boolean marked;
 
   private ReadableTypes(ObjectMapper mapper, boolean written) {
     reading = ((DefaultDeserializationContext) mapper.getDeserializationContext())
@@ -44,15 +45,18 @@ final class ReadableTypes {
    * Checks a type, by a mapper of its own: a mapper that has seen a class ignores the mix-ins that are added later.
    *
    * @param written whether Jackson also writes the values
+   * @return whether it has values that name their class, which are not checked
    * @throws IllegalArgumentException with the class that cannot be read
    */
-  static void check(Type type, boolean written) {
+  static boolean check(Type type, boolean written) {
     ObjectMapper mapper = JsonMappers.derive(DatabindCodec.mapper());
     if (mapper.getDeserializationConfig().getProblemHandlers() != null) {
-      return; // the application's handler may make any value
+      return false; // the application's handler may make any value
     }
     try {
-      new ReadableTypes(mapper, written).visit(mapper.constructType(type), null, null);
+      ReadableTypes types = new ReadableTypes(mapper, written);
+      types.visit(mapper.constructType(type), null, null);
+      return types.marked;
     } catch (JsonMappingException e) {
       throw new IllegalArgumentException(e.getOriginalMessage(), e);
     }
@@ -75,6 +79,7 @@ final class ReadableTypes {
       throw refused(type, property, "is abstract: name its classes by @JsonTypeInfo and @JsonSubTypes, or its only"
           + " class by @JsonDeserialize(as = ...)");
     } else if (marks != null) {
+      marked = true;
       return; // each value names its class, and some of these may be readable
     }
     if (deserializer instanceof UnsupportedTypeDeserializer) {

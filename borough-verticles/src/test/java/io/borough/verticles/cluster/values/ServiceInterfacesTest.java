@@ -123,6 +123,53 @@ class ServiceInterfacesTest {
     assertThat(node.call(Users.class, "age", "[1,2,3]").body()).contains("UNREADABLE_ARGUMENTS");
   }
 
+  @JsonTypeInfo(use = JsonTypeInfo.Id.NAME)
+  @JsonSubTypes(@JsonSubTypes.Type(Cash.class))
+  sealed interface Payment {}
+
+  record Cash(long cents) implements Payment {}
+
+  record Card(long cents) implements Payment {}
+
+  interface Till {
+    Future<List<Payment>> pay(boolean cash);
+
+    @Shared
+    Future<Integer> pay(int one, int other);
+  }
+
+  static final class TillActor extends ServiceActor implements Till {
+    @Override
+    public Future<List<Payment>> pay(boolean cash) {
+      turn().put(KEY, KEY);
+      return Future.succeededFuture(List.of(cash ? new Cash(1) : new Card(1)));
+    }
+
+    @Override
+    public Future<Integer> pay(int one, int other) {
+      return Future.succeededFuture(one + other);
+    }
+  }
+
+  @Test
+  void aResultOfASubtypeThatIsNotListedFailsItsTurn() {
+    Till till = node.deploy(Till.class, Till.class, TillActor::new);
+    BoroughException failure = failure(till.pay(false));
+    assertThat(failure.code()).isEqualTo(ErrorCode.TURN_FAILED);
+    assertThat(failure).hasMessageContainingAll("pay", "Card");
+    assertThat(await(node.borough().partition("Till").get(KEY))).isNull();
+    assertThat(await(till.pay(true))).containsExactly(new Cash(1));
+  }
+
+  @Test
+  void aReadWhoseBodyFitsNoOverloadHasUnreadableArguments() {
+    await(node.borough().deployService("reads", Till.class, TillActor::new, new DeploymentOptions()));
+    String[] headers = {"Borough-Method", "pay", "Borough-Read", "true", "Content-Type", "application/json"};
+    assertThat(node.post("reads", "[1,2,3]", headers).body()).contains("UNREADABLE_ARGUMENTS");
+    assertThat(node.post("reads", "[true]", headers).body()).contains("METHOD_WRITES");
+    assertThat(node.post("reads", "[1,2]", headers).body()).isEqualTo("[3]");
+  }
+
   record Loan(LocalDate from, Duration term, Optional<User> by) {}
 
   interface Loans {
