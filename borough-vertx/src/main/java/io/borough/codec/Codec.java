@@ -93,8 +93,8 @@ public interface Codec<T> {
 
   /**
    * Turns objects of a class into JSON by Jackson, with the modules and settings of Vert.x's mapper ({@code
-   * DatabindCodec.mapper()}); {@code Optional} and {@code java.time} need no module. It skips unknown fields, and
-   * refuses a value that its field cannot hold, such as 1.9 or null for an int.
+   * DatabindCodec.mapper()}); {@code Optional} and {@code java.time} need no module. It skips unknown fields, reads
+   * null for a primitive as 0 or false, and refuses a fraction for an integer.
    *
    * @param type a class that Jackson can write and read, such as a record
    * @param <T> the type

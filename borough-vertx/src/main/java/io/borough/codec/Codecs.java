@@ -26,7 +26,7 @@ final class Codecs {
   static <T> Codec<T> jackson(Class<T> type) {
     Objects.requireNonNull(type, "type");
     JsonValues.requireDatabind(type);
-    return json(JacksonObjects::toStored, bytes -> JacksonObjects.decode(bytes, type));
+    return json(JacksonObjects::toStored, bytes -> JacksonObjects.fromStored(bytes, type));
   }
 
   private static <T> Codec<T> of(String contentType, Function<T, Buffer> encode, Function<Buffer, T> decode) {

@@ -9,6 +9,7 @@ import com.fasterxml.jackson.databind.JavaType;
 import com.fasterxml.jackson.databind.JsonSerializable;
 import com.fasterxml.jackson.databind.JsonSerializer;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.ObjectReader;
 import com.fasterxml.jackson.databind.ObjectWriter;
 import com.fasterxml.jackson.databind.SerializationFeature;
 import com.fasterxml.jackson.databind.SerializerProvider;
@@ -95,12 +96,19 @@ final class JacksonObjects {
     return text.toByteArray();
   }
 
+  /** Reads a stored value, with the few checks of {@link StrictScalars#forStored}. */
+  static <T> T fromStored(Buffer text, Type type) {
+    return decode(StrictScalars.forStored(JsonMappers.current().reader()), text, type);
+  }
+
   /** Reads the text of one JSON value. */
   static <T> T decode(Buffer text, Type type) {
-    ObjectMapper mapper = JsonMappers.current();
+    return decode(JsonMappers.current().reader(), text, type);
+  }
+
+  private static <T> T decode(ObjectReader reader, Buffer text, Type type) {
     try {
-      return mapper.readerFor(mapper.constructType(type)).with(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
-          .readValue(text.getBytes());
+      return reader.forType(type).with(DeserializationFeature.FAIL_ON_TRAILING_TOKENS).readValue(text.getBytes());
     } catch (IOException e) {
       throw refused(e);
     }

@@ -58,6 +58,16 @@ enum ScalarRule {
     }
   }
 
+  /** Returns whether Jackson would cut off the fraction of a token's value. */
+  boolean truncates(JsonToken token, String text) {
+    try {
+      return token == JsonToken.VALUE_NUMBER_FLOAT && (this == BYTE || this == INTEGER || this == BIG_INTEGER)
+          && !isWhole(new BigDecimal(text));
+    } catch (NumberFormatException | ArithmeticException e) {
+      return true;
+    }
+  }
+
   private static boolean isWhole(BigDecimal number) {
     return number.stripTrailingZeros().scale() <= 0;
   }

@@ -12,6 +12,7 @@ import com.fasterxml.jackson.databind.JsonDeserializer;
 import com.fasterxml.jackson.databind.JsonMappingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.KeyDeserializer;
+import com.fasterxml.jackson.databind.ObjectReader;
 import com.fasterxml.jackson.databind.deser.BeanDeserializerModifier;
 import com.fasterxml.jackson.databind.deser.std.DelegatingDeserializer;
 import com.fasterxml.jackson.databind.deser.std.JsonNodeDeserializer;
@@ -41,6 +42,18 @@ final class StrictScalars extends BeanDeserializerModifier {
   static void addTo(SimpleModule module, ApplicationModules application) {
     module.setDeserializerModifier(new StrictScalars());
     List.of(JsonNode.class, ObjectNode.class, ArrayNode.class).forEach(type -> addTree(module, application, type));
+  }
+
+  /**
+   * Returns a reader that refuses only a fraction for an integer. The sender of a refused value can correct it; the
+   * refusal of a stored one locks an application out of its data.
+   */
+  static ObjectReader forStored(ObjectReader reader) {
+    return reader.withAttribute(StrictScalars.class, true);
+  }
+
+  private static boolean isStored(DeserializationContext context) {
+    return context.getAttribute(StrictScalars.class) != null;
   }
 
   /** Jackson passes the deserializers of its trees to no modifier. */
@@ -74,7 +87,7 @@ final class StrictScalars extends BeanDeserializerModifier {
     return rule == null || !isStandard(standard) ? standard : new KeyDeserializer() {
       @Override
       public Object deserializeKey(String key, DeserializationContext context) throws IOException {
-        return rule.keeps(JsonToken.VALUE_STRING, key) ? standard.deserializeKey(key, context)
+        return isStored(context) || rule.keeps(JsonToken.VALUE_STRING, key) ? standard.deserializeKey(key, context)
             : context.reportInputMismatch(type, "the key %s is no %s", key, type.getRawClass().getSimpleName());
       }
     };
@@ -92,7 +105,8 @@ final class StrictScalars extends BeanDeserializerModifier {
 
   private static void check(JsonParser parser, DeserializationContext context, Class<?> type) throws IOException {
     JsonToken token = parser.currentToken();
-    boolean kept = token == JsonToken.VALUE_NULL ? !type.isPrimitive()
+    boolean kept = isStored(context) ? !ScalarRule.of(type).truncates(token, parser.getText())
+        : token == JsonToken.VALUE_NULL ? !type.isPrimitive()
         : !token.isScalarValue() || ScalarRule.of(type).keeps(token, parser.getText());
     if (!kept) {
       String quote = token == JsonToken.VALUE_STRING ? "\"" : "";
@@ -141,7 +155,8 @@ final class StrictScalars extends BeanDeserializerModifier {
     private Object bytes(JsonParser parser, DeserializationContext context) throws IOException {
       String text = parser.getText();
       if (!parser.hasToken(JsonToken.VALUE_STRING)) {
-        return context.reportInputMismatch(type, "bytes are sent as text in base64");
+        return isStored(context) ? super.deserialize(parser, context)
+            : context.reportInputMismatch(type, "bytes are sent as text in base64");
       } else if (text.indexOf('+') < 0 && text.indexOf('/') < 0) {
         return super.deserialize(parser, context);
       }
@@ -151,7 +166,7 @@ final class StrictScalars extends BeanDeserializerModifier {
 
     @Override
     public Object getNullValue(DeserializationContext context) throws JsonMappingException {
-      return type.isPrimitive() ? context.reportInputMismatch(type, "null is no %s", type)
+      return type.isPrimitive() && !isStored(context) ? context.reportInputMismatch(type, "null is no %s", type)
           : super.getNullValue(context);
     }
 

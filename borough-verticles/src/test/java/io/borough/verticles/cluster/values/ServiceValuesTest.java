@@ -9,6 +9,7 @@ import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.annotation.JsonDeserialize;
+import io.borough.Partition;
 import io.borough.Payload;
 import io.borough.ServiceActor;
 import io.borough.codec.Codec;
@@ -18,6 +19,7 @@ import io.borough.testing.NodeTest;
 import io.borough.verticles.kit.HttpApi.Answer;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
+import io.vertx.core.json.Json;
 import io.vertx.core.json.JsonObject;
 import java.math.BigDecimal;
 import java.math.BigInteger;
@@ -164,11 +166,32 @@ class ServiceValuesTest {
       "{\"weight\":null}", "{\"paid\":2}", "{\"paid\":null}", "{\"letter\":\"\"}", "{\"letter\":\"ab\"}",
       "{\"bytes\":1234}", "{\"counts\":[1.9]}", "{\"counts\":[null]}", "{\"ids\":[1.9]}",
       "{\"byByte\":{\"200\":\"a\"}}", "{\"event\":{\"count\":1.9,\"type\":\"sale\"}}"})
-  void aValueThatItsTypeCannotHoldIsRefusedWhereverItIsRead(String json) {
+  void aValueThatItsTypeCannotHoldIsRefusedAsAnArgument(String json) {
     Answer answer = node.call(Desk.class, "show", json);
     assertThat(answer.body()).contains("UNREADABLE_ARGUMENTS", "Desk.show");
     assertThat(answer.status()).isEqualTo(400);
-    assertThatIllegalArgumentException().isThrownBy(() -> Codec.of(Fields.class).decode(Buffer.buffer(json)));
+  }
+
+  /** A refusal would lock an application out of its data, for example after it has made an int of an Integer. */
+  @ParameterizedTest
+  @ValueSource(strings = {"{\"cents\":null,\"weight\":null,\"paid\":null,\"letter\":null}", "{\"counts\":[null]}",
+      "{\"count\":\"\",\"boxed\":\"\",\"amount\":\"\"}", "{\"small\":200,\"paid\":2,\"ratio\":1e39}",
+      "{\"cents\":1.0E17}", "{\"bytes\":1234}", "{\"byByte\":{\"200\":\"a\"}}",
+      "{\"event\":{\"count\":null,\"type\":\"sale\"}}"})
+  void aStoredValueIsReadAsJacksonReadsIt(String json) {
+    assertThat(await(stored(json))).usingRecursiveComparison().isEqualTo(Json.decodeValue(json, Fields.class));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"{\"count\":1.9}", "{\"big\":1.5}", "{\"small\":1.5}", "{\"counts\":[1.9]}"})
+  void aStoredFractionIsNoInteger(String json) {
+    assertThat(failure(stored(json)).code()).isEqualTo(ErrorCode.INVALID_ARGUMENT);
+  }
+
+  private static Future<Fields> stored(String json) {
+    Partition partition = node.borough().partition("stored");
+    return partition.put(KEY, Buffer.buffer(json))
+        .compose(written -> partition.as(Codec.buffer(), Codec.of(Fields.class)).get(KEY));
   }
 
   @ParameterizedTest
