@@ -9,6 +9,7 @@ import io.vertx.core.http.HttpServerRequest;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Predicate;
+import java.util.regex.Pattern;
 
 /**
  * The headers that change what a request means. Each is heeded by the route, is harmless to ignore, or is refused.
@@ -21,6 +22,7 @@ import java.util.function.Predicate;
  */
 final class HeaderRules {
   private static final String OWN_PREFIX = "Borough-";
+  private static final Pattern DIGEST = Pattern.compile("digest|content-md5", Pattern.CASE_INSENSITIVE);
   private static final Rule OWN = new Rule(Part.HANDLER_HEADERS, false, given -> false);
   private static final Map<String, Rule> RULES = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
 
@@ -34,6 +36,7 @@ final class HeaderRules {
     RULES.put("Content-Encoding", new Rule(null, false,
         given -> !given.takesBody() || given.is("identity") || given.is(""), ErrorCode.CONTENT_TYPE_REFUSED));
     RULES.put("Content-Type", new Rule(Part.HANDLER_HEADERS, true, given -> true)); // a value is bytes of any type
+    RULES.put("Trailer", never(given -> !DIGEST.matcher(given.value()).find())); // Vert.x passes no trailers on
     RULES.put("Expect", never(given -> given.is("100-continue") || given.is("")));
     RULES.put(RequestRoute.REQUEST_ID, new Rule(Part.REQUEST_ID, true, Given::reads));
     RULES.put(RequestRoute.READ, new Rule(Part.HANDLER_HEADERS, true, given -> given.reads() || given.is("false")));

@@ -22,6 +22,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
@@ -163,7 +164,7 @@ final class JsonArrayReader {
 
   private static <T> List<T> items(Buffer text, ItemReader<T> read) {
     List<T> items = new ArrayList<>();
-    forEachItem(text, (index, json) -> items.add(read.read("item " + index, item(json))));
+    forEachItem(text, (index, json) -> items.add(read.read("item " + index, item(index, json))));
     return items;
   }
 
@@ -192,7 +193,7 @@ final class JsonArrayReader {
     }
   }
 
-  private static Object item(JsonParser json) throws IOException {
+  private static Object item(long index, JsonParser json) throws IOException {
     if (json.currentToken() != JsonToken.START_OBJECT) {
       return value(json);
     }
@@ -203,7 +204,11 @@ final class JsonArrayReader {
       if (item.size() == MAX_FIELDS) {
         throw ErrorCode.INVALID_ARGUMENT.failure("an item has more than " + MAX_FIELDS + " fields");
       }
-      item.put(name, value(json));
+      Object value = value(json);
+      if (item.containsKey(name) && !Objects.equals(item.getValue(name), value)) {
+        throw ErrorCode.INVALID_ARGUMENT.failure("item " + index + ": " + name + ": is given twice, with two values");
+      }
+      item.put(name, value);
     }
     return item;
   }

@@ -87,7 +87,7 @@ class BatchHttpTest {
       "{'type':'put','key':'k','value':'v','ttl':1}", "{'type':'put','key':'k','value':'v','ttlMs':'1'}",
       "{'type':'put','key':'k','value':'v','ttlMs':1.5}", "{'type':'del','key':'k','value':'v'}",
       "{'type':'clear','gtt':'a'}", "{'type':'clear','gt':null}", "{'type':'clear','limit':1}",
-      "{'type':'expect','key':'a'}", "5", "null", "[]",
+      "{'type':'expect','key':'a'}", "5", "null", "[]", "{'type':'del','key':'a','key':'b'}",
       "{'type':'put','key':'k','value':'\\ud800'}"})
   void oneBadItemRefusesTheWholeBatch(String item) {
     RawHttp.Answer answer = batch("[{'type':'put','key':'good','value':'v'}," + item + "]");

@@ -83,6 +83,8 @@ class HeededHeadersTest {
       header("Content-MD5: " + digest("MD5", new byte[1]), s -> 400),
       header("Content-MD5: not base64!", s -> 400),
       header("Content-Digest: unknown=:AA==:", s -> 400),
+      header("Trailer: X-Timing", s -> SERVED),
+      header("Trailer: X-Timing, Content-Digest", s -> 400),
       header("Idempotency-Key: order-1", Sample::refusedUnlessPassedOn),
       header("Idempotency-Key: order-2\r\nIdempotency-Key: order-2", Sample::refusedUnlessPassedOn),
       header("Idempotency-Key: order-3\r\nIdempotency-Key: order-4", Sample::refusedIfWrites),
