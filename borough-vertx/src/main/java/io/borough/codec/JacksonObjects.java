@@ -27,6 +27,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeSet;
+import java.util.stream.IntStream;
 
 /**
  * Objects as JSON text, by the mapper of {@link JsonMappers}. Nodes of two versions of an application read each other's
@@ -48,9 +49,19 @@ final class JacksonObjects {
     JsonSerializer<Object> serializer(SerializerProvider provider) throws IOException {
       JavaType type = !declared.hasGenericTypes() ? provider.constructType(actual)
           : declared.isArrayType() ? declared : provider.constructSpecializedType(declared, actual);
-      JsonSerializer<Object> serializer = provider.findPrimaryPropertySerializer(type, null);
       TypeSerializer marks = provider.findTypeSerializer(declared.isJavaLangObject() ? type : declared);
+      JsonSerializer<Object> serializer =
+          provider.findPrimaryPropertySerializer(marks == null && losesArguments(type) ? declared : type, null);
       return marks == null ? serializer : new TypeWrappedSerializer(marks, serializer);
+    }
+
+    /** An inner class, such as that of a map's values, takes its type arguments from an object that is not known. */
+    private boolean losesArguments(JavaType own) {
+      boolean writable = declared.isConcrete() || declared.isContainerType() || declared.hasRawClass(Iterable.class)
+          || declared.hasRawClass(Map.Entry.class);
+      JavaType[] arguments = own.findTypeParameters(declared.getRawClass());
+      return writable && IntStream.range(0, Math.min(arguments.length, declared.containedTypeCount()))
+          .anyMatch(i -> !arguments[i].isTypeOrSubTypeOf(declared.containedType(i).getRawClass()));
     }
   }
 

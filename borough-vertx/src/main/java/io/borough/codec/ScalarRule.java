@@ -27,8 +27,7 @@ enum ScalarRule {
       Map.entry(double.class, DOUBLE), Map.entry(Double.class, DOUBLE),
       Map.entry(BigDecimal.class, DECIMAL));
 
-  /** 2^53: Jackson converts a number with a fraction or an exponent by way of a double, which is exact up to here. */
-  private static final BigDecimal MAX_BY_DOUBLE = BigDecimal.valueOf(1L << 53);
+  private static final BigDecimal MAX_LONG = BigDecimal.valueOf(Long.MAX_VALUE);
   private static final int FLOAT_DIGITS = 38; // a shorter number without an exponent is within the range of a float
 
   /** Returns the rule of a type, or null if it has none. */
@@ -72,8 +71,10 @@ enum ScalarRule {
     return number.stripTrailingZeros().scale() <= 0;
   }
 
+  /** Jackson converts a number with a fraction or an exponent by way of a double, which must hold it exactly. */
   private static boolean isWholeDouble(BigDecimal number) {
-    return isWhole(number) && number.abs().compareTo(MAX_BY_DOUBLE) <= 0;
+    return isWhole(number) && number.abs().compareTo(MAX_LONG) <= 0
+        && BigDecimal.valueOf((long) number.doubleValue()).compareTo(number) == 0;
   }
 
   /** Jackson takes 128 to 255 for negative bytes. */

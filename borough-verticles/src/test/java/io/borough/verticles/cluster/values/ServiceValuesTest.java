@@ -23,8 +23,10 @@ import io.vertx.core.json.Json;
 import io.vertx.core.json.JsonObject;
 import java.math.BigDecimal;
 import java.math.BigInteger;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -69,6 +71,8 @@ class ServiceValuesTest {
 
     Future<List<Sized>> allSized(List<Sized> all);
 
+    Future<Collection<Event>> values(Iterable<Event> events);
+
     Future<Map<String, Object>> untyped(Map<String, Object> map);
 
     Future<Integer> size(Map<BigDecimal, String> byPrice);
@@ -95,6 +99,13 @@ class ServiceValuesTest {
     @Override
     public Future<List<Sized>> allSized(List<Sized> all) {
       return Future.succeededFuture(all);
+    }
+
+    @Override
+    public Future<Collection<Event>> values(Iterable<Event> events) {
+      Map<Integer, Event> byPlace = new TreeMap<>();
+      events.forEach(event -> byPlace.put(byPlace.size(), event));
+      return Future.succeededFuture(byPlace.values());
     }
 
     @Override
@@ -142,6 +153,7 @@ class ServiceValuesTest {
       {"event":{"amount":99999999999999.990,"type":"sale"}}      | amount=99999999999999.990,
       {"event":{"type":"sale","count":2,"type":"sale"}}          | count=2]
       {"big":1e30}                                               | big=1000000000000000000000000000000,
+      {"cents":1e18}                                             | cents=1000000000000000000,
       {"count":2.0,"cents":"9007199254740993"}                   | count=2, cents=9007199254740993,
       {"boxed":null,"misspelt":1.5}                              | count=0, cents=0, boxed=null,
       {"ratio":"NaN","weight":-0.0}                              | ratio=NaN, weight=-0.0,
@@ -165,7 +177,8 @@ class ServiceValuesTest {
       "{\"small\":200}", "{\"small\":\"200\"}", "{\"ratio\":1e39}", "{\"weight\":1e400}", "{\"weight\":1e-400}",
       "{\"weight\":null}", "{\"paid\":2}", "{\"paid\":null}", "{\"letter\":\"\"}", "{\"letter\":\"ab\"}",
       "{\"bytes\":1234}", "{\"counts\":[1.9]}", "{\"counts\":[null]}", "{\"ids\":[1.9]}",
-      "{\"byByte\":{\"200\":\"a\"}}", "{\"event\":{\"count\":1.9,\"type\":\"sale\"}}"})
+      "{\"byByte\":{\"200\":\"a\"}}", "{\"event\":{\"count\":1.9,\"type\":\"sale\"}}",
+      "{\"cents\":9223372036854775808.0}"})
   void aValueThatItsTypeCannotHoldIsRefusedAsAnArgument(String json) {
     Answer answer = node.call(Desk.class, "show", json);
     assertThat(answer.body()).contains("UNREADABLE_ARGUMENTS", "Desk.show");
@@ -176,7 +189,7 @@ class ServiceValuesTest {
   @ParameterizedTest
   @ValueSource(strings = {"{\"cents\":null,\"weight\":null,\"paid\":null,\"letter\":null}", "{\"counts\":[null]}",
       "{\"count\":\"\",\"boxed\":\"\",\"amount\":\"\"}", "{\"small\":200,\"paid\":2,\"ratio\":1e39}",
-      "{\"cents\":1.0E17}", "{\"bytes\":1234}", "{\"byByte\":{\"200\":\"a\"}}",
+      "{\"cents\":9007199254740993.0}", "{\"bytes\":1234}", "{\"byByte\":{\"200\":\"a\"}}",
       "{\"event\":{\"count\":null,\"type\":\"sale\"}}"})
   void aStoredValueIsReadAsJacksonReadsIt(String json) {
     assertThat(await(stored(json))).usingRecursiveComparison().isEqualTo(Json.decodeValue(json, Fields.class));
@@ -206,6 +219,14 @@ class ServiceValuesTest {
   void anObjectIsWrittenAsItsOwnClass() {
     assertThat(await(desk.sized(new Box(2, 3)))).isEqualTo(new Box(2, 3));
     assertThat(await(desk.allSized(List.of(new Box(2, 3))))).containsExactly(new Box(2, 3));
+  }
+
+  /** The class of such a view does not tell the type of its elements. */
+  @Test
+  void theValuesOfAMapKeepTheirTypeMarks() {
+    Event sale = new Sale(LONG_DECIMAL, 1);
+    assertThat(await(desk.values(List.of(sale)))).containsExactly(sale);
+    assertThat(await(desk.values(new TreeMap<>(Map.of(1, sale)).values()))).containsExactly(sale);
   }
 
   @Test
