@@ -9,6 +9,7 @@ import com.fasterxml.jackson.databind.JavaType;
 import com.fasterxml.jackson.databind.JsonSerializable;
 import com.fasterxml.jackson.databind.JsonSerializer;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.ObjectReader;
 import com.fasterxml.jackson.databind.ObjectWriter;
 import com.fasterxml.jackson.databind.SerializationFeature;
 import com.fasterxml.jackson.databind.SerializerProvider;
@@ -26,6 +27,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeSet;
+import java.util.stream.IntStream;
 
 /**
  * Objects as JSON text, by the mapper of {@link JsonMappers}. Nodes of two versions of an application read each other's
@@ -47,9 +49,19 @@ final class JacksonObjects {
     JsonSerializer<Object> serializer(SerializerProvider provider) throws IOException {
       JavaType type = !declared.hasGenericTypes() ? provider.constructType(actual)
           : declared.isArrayType() ? declared : provider.constructSpecializedType(declared, actual);
-      JsonSerializer<Object> serializer = provider.findPrimaryPropertySerializer(type, null);
       TypeSerializer marks = provider.findTypeSerializer(declared.isJavaLangObject() ? type : declared);
+      JsonSerializer<Object> serializer =
+          provider.findPrimaryPropertySerializer(marks == null && losesArguments(type) ? declared : type, null);
       return marks == null ? serializer : new TypeWrappedSerializer(marks, serializer);
+    }
+
+    /** An inner class, such as that of a map's values, takes its type arguments from an object that is not known. */
+    private boolean losesArguments(JavaType own) {
+      boolean writable = declared.isConcrete() || declared.isContainerType() || declared.hasRawClass(Iterable.class)
+          || declared.hasRawClass(Map.Entry.class);
+      JavaType[] arguments = own.findTypeParameters(declared.getRawClass());
+      return writable && IntStream.range(0, Math.min(arguments.length, declared.containedTypeCount()))
+          .anyMatch(i -> !arguments[i].isTypeOrSubTypeOf(declared.containedType(i).getRawClass()));
     }
   }
 
@@ -95,12 +107,19 @@ final class JacksonObjects {
     return text.toByteArray();
   }
 
+  /** Reads a stored value, with the few checks of {@link StrictScalars#forStored}. */
+  static <T> T fromStored(Buffer text, Type type) {
+    return decode(StrictScalars.forStored(JsonMappers.current().reader()), text, type);
+  }
+
   /** Reads the text of one JSON value. */
   static <T> T decode(Buffer text, Type type) {
-    ObjectMapper mapper = JsonMappers.current();
+    return decode(JsonMappers.current().reader(), text, type);
+  }
+
+  private static <T> T decode(ObjectReader reader, Buffer text, Type type) {
     try {
-      return mapper.readerFor(mapper.constructType(type)).with(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
-          .readValue(text.getBytes());
+      return reader.forType(type).with(DeserializationFeature.FAIL_ON_TRAILING_TOKENS).readValue(text.getBytes());
     } catch (IOException e) {
       throw refused(e);
     }

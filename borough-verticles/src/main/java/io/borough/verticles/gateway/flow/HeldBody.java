@@ -17,6 +17,7 @@ public final class HeldBody extends RequestBodyStream implements RepeatableStrea
   private final HttpServerRequest request;
   private Buffer bytes; // null when no attempt follows
   private RequestBodyStream latest = this;
+  private boolean abandoned;
 
   public HeldBody(ContextInternal context, HttpServerRequest request, Buffer bytes) {
     super(context, request, bytes);
@@ -34,6 +35,9 @@ public final class HeldBody extends RequestBodyStream implements RepeatableStrea
   public ReadStream<Buffer> again() {
     takeStart(); // the first attempt was withdrawn
     latest = new RequestBodyStream(context, request, bytes);
+    if (abandoned) { // the exchange has ended, so nothing else would release a stream that the handler does not read
+      latest.abandon();
+    }
     return latest;
   }
 
@@ -45,6 +49,7 @@ public final class HeldBody extends RequestBodyStream implements RepeatableStrea
 
   @Override
   public void abandon() {
+    abandoned = true;
     super.abandon();
     if (latest != this) {
       latest.abandon();
