@@ -69,7 +69,9 @@ final class JsonLines {
   private static final class Writer<T> implements ReadStream<Buffer> {
     private final ReadStream<T> items;
     private final Type type;
-    private volatile Handler<Throwable> exceptionHandler;
+    private Handler<Throwable> exceptionHandler; // guarded by this, as the next two
+    private boolean failed;
+    private Throwable unreported; // the failure, until there is a handler for it
 
     Writer(ReadStream<T> items, Type type) {
       this.items = items;
@@ -92,24 +94,51 @@ final class JsonLines {
     }
 
     private void fail(RuntimeException cause) {
-      Handler<Throwable> failed = exceptionHandler;
-      letGo(items);
-      if (failed != null) {
-        exceptionHandler = null;
-        failed.handle(unsendable(cause));
+      synchronized (this) {
+        unreported = failed ? unreported : unsendable(cause);
+        failed = true;
       }
+      letGo(items);
+      reportFailure();
+    }
+
+    private synchronized boolean hasFailed() {
+      return failed;
+    }
+
+    private void reportFailure() {
+      Handler<Throwable> listener;
+      Throwable failure;
+      synchronized (this) {
+        listener = exceptionHandler;
+        failure = unreported;
+        if (listener == null || failure == null) {
+          return;
+        }
+        unreported = null;
+      }
+      listener.handle(failure);
     }
 
     @Override
     public ReadStream<Buffer> exceptionHandler(Handler<Throwable> next) {
-      exceptionHandler = next;
-      items.exceptionHandler(next);
+      synchronized (this) {
+        exceptionHandler = next;
+      }
+      if (!hasFailed()) { // an abandoned source would report that it was abandoned
+        items.exceptionHandler(next);
+      }
+      reportFailure();
       return this;
     }
 
     @Override
     public ReadStream<Buffer> endHandler(Handler<Void> next) {
-      items.endHandler(next);
+      items.endHandler(next == null ? null : end -> {
+        if (!hasFailed()) { // an abandoned source may run to its end
+          next.handle(null);
+        }
+      });
       return this;
     }
 

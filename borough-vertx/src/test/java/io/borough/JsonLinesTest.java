@@ -147,6 +147,18 @@ class JsonLinesTest {
     assertThat(items.letGo).isTrue();
   }
 
+  /** A reply's stream gets its handlers some time after it was made; without the failure its reader would hang. */
+  @Test
+  void anUnsendableItemIsReportedToAHandlerThatIsSetLate() {
+    Source<String> items = new Source<>();
+    items.add("x".repeat(JsonLines.MAX_BYTES));
+    items.end(null);
+    ReadStream<Buffer> lines = JsonLines.write(items, String.class).handler(heard::add);
+    lines.endHandler(end -> heard.add("end")).exceptionHandler(heard::add).exceptionHandler(heard::add);
+    assertThat(heard).singleElement().isInstanceOfSatisfying(HandlerException.class,
+        failure -> assertThat(failure.reason()).isEqualTo("UNSENDABLE_ITEM"));
+  }
+
   @Test
   void allReadersHearOfAnItemThatCannotBePublished() {
     Subscribers<Object> subscribers = new Subscribers<>();

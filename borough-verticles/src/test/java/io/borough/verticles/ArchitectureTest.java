@@ -1,7 +1,9 @@
 package io.borough.verticles;
 
+import static com.tngtech.archunit.base.DescribedPredicate.not;
 import static com.tngtech.archunit.core.domain.JavaCall.Predicates.target;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.assignableTo;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.equivalentTo;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideOutsideOfPackage;
 import static com.tngtech.archunit.core.domain.properties.HasName.Predicates.nameMatching;
@@ -14,6 +16,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
+import io.borough.impl.stream.PullStream;
 import io.borough.testing.UnitTest;
 import java.nio.channels.FileChannel;
 import java.util.Arrays;
@@ -114,11 +117,13 @@ class ArchitectureTest {
         .check(classes);
   }
 
+  /** The API's own streams are package-private, so their base is no part of it. */
   @Test
-  void theApiImportsNoImplementationButItsFactory() {
+  void theApiImportsNoImplementationButItsFactoryAndTheBaseOfStreams() {
     noClasses().that().resideInAnyPackage("io.borough", "io.borough.options", "io.borough.error", "io.borough.codec",
         "io.borough.info").and().haveNameNotMatching("io.borough.Borough")
-        .should().dependOnClassesThat().resideInAPackage("io.borough.impl..").check(classes);
+        .should().dependOnClassesThat(resideInAPackage("io.borough.impl..").and(not(equivalentTo(PullStream.class))))
+        .check(classes);
   }
 
   @Test

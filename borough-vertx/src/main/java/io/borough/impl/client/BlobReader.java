@@ -5,14 +5,11 @@ import io.borough.Entry;
 import io.borough.EntryIterator;
 import io.borough.error.ErrorCode;
 import io.borough.error.Failures;
-import io.borough.impl.async.CallerContext;
-import io.borough.impl.stream.Demand;
-import io.borough.impl.stream.FinalEvent;
+import io.borough.impl.stream.PullStream;
 import io.vertx.core.AsyncResult;
 import io.vertx.core.Context;
 import io.vertx.core.Handler;
 import io.vertx.core.buffer.Buffer;
-import io.vertx.core.internal.ContextInternal;
 import io.vertx.core.streams.ReadStream;
 
 /**
@@ -20,19 +17,13 @@ import io.vertx.core.streams.ReadStream;
  *
  * <p>Thread: methods may be called from any thread; the fields belong to the context.
  */
-final class BlobReader implements BlobStream {
+final class BlobReader extends PullStream<Buffer, ReadStream<Buffer>> implements BlobStream {
   private final EntryIterator chunks;
-  private final Context context;
   private final long length;
   private final long revision;
   private int left;
-  private long demand = Demand.UNBOUNDED;
-  private Buffer next; // was read and not given yet
+  private Buffer next; // was read and not delivered yet
   private boolean reading;
-  private boolean ended;
-  private Handler<Buffer> handler;
-  private final FinalEvent<Void> end;
-  private final FinalEvent<Throwable> failed;
 
   /**
    * Makes a stream.
@@ -43,59 +34,49 @@ final class BlobReader implements BlobStream {
    * @param length of all chunks together
    * @param revision of the blob
    */
-  BlobReader(ContextInternal context, EntryIterator chunks, int left, long length, long revision) {
-    this.context = context;
+  BlobReader(Context context, EntryIterator chunks, int left, long length, long revision) {
+    super(context);
     this.chunks = chunks;
     this.length = length;
     this.revision = revision;
     this.left = left;
-    this.end = new FinalEvent<>(context);
-    this.failed = new FinalEvent<>(context);
   }
 
-  private BlobReader then(Runnable change) {
-    CallerContext.run(context, () -> {
-      change.run();
-      flow();
-    });
-    return this;
+  @Override
+  protected Buffer poll() {
+    Buffer ready = next;
+    next = null;
+    return ready;
   }
 
-  private void flow() {
-    while (!ended && !reading && handler != null && demand > 0) {
-      if (next != null) {
-        Buffer given = next;
-        next = null;
-        demand = Demand.minusOne(demand);
-        handler.handle(given);
-      } else if (left == 0) {
-        end();
-        end.happen(null);
-      } else {
-        reading = true;
-        chunks.next().onComplete(chunk -> then(() -> take(chunk)));
-      }
+  @Override
+  protected void advance() {
+    if (reading || next != null || !isWanted()) {
+      return;
+    }
+    if (left == 0) {
+      chunks.close();
+      emitEnd();
+    } else {
+      reading = true;
+      chunks.next().onComplete(chunk -> run(() -> take(chunk)));
     }
   }
 
   private void take(AsyncResult<Entry> chunk) {
     reading = false;
-    if (ended) {
+    if (isDone()) {
       return;
     }
     if (chunk.succeeded() && chunk.result() != null) {
       left--;
       next = chunk.result().value();
-      return;
+      deliver();
+    } else {
+      chunks.close();
+      emitFailure(chunk.failed() ? Failures.of(chunk.cause())
+          : ErrorCode.CORRUPT_DATA.failure("a blob lacks " + left + " chunks"));
     }
-    end();
-    failed.happen(chunk.failed() ? Failures.of(chunk.cause())
-        : ErrorCode.CORRUPT_DATA.failure("a blob lacks " + left + " chunks"));
-  }
-
-  private void end() {
-    ended = true;
-    chunks.close();
   }
 
   @Override
@@ -110,39 +91,17 @@ final class BlobReader implements BlobStream {
 
   @Override
   public ReadStream<Buffer> handler(Handler<Buffer> reader) {
-    return then(() -> {
-      handler = reader;
-      if (reader == null && !ended) {
-        end(); // nobody reads on: the snapshot is not needed any more
-      }
-    });
-  }
-
-  @Override
-  public ReadStream<Buffer> exceptionHandler(Handler<Throwable> atFailure) {
-    failed.setHandler(atFailure);
+    super.handler(reader);
+    if (reader == null) { // nobody reads on, even if the stream is paused: the snapshot is not needed any more
+      run(this::abandon);
+    }
     return this;
   }
 
-  @Override
-  public ReadStream<Buffer> endHandler(Handler<Void> atEnd) {
-    end.setHandler(atEnd);
-    return this;
-  }
-
-  @Override
-  public ReadStream<Buffer> pause() {
-    return then(() -> demand = 0);
-  }
-
-  @Override
-  public ReadStream<Buffer> resume() {
-    return fetch(Demand.UNBOUNDED);
-  }
-
-  @Override
-  public ReadStream<Buffer> fetch(long amount) {
-    Demand.check(amount);
-    return then(() -> demand = Demand.plus(demand, amount));
+  private void abandon() {
+    if (!isDone()) {
+      endSilently();
+      chunks.close();
+    }
   }
 }

@@ -8,42 +8,34 @@ import io.borough.impl.client.routing.RequestRouter;
 import io.borough.impl.client.routing.RetryPolicy;
 import io.borough.impl.message.StorageMessages.PartitionsPage;
 import io.borough.impl.message.StorageMessages.PartitionsRequest;
-import io.borough.impl.stream.Demand;
-import io.borough.impl.stream.FinalEvent;
+import io.borough.impl.stream.PullStream;
 import io.borough.impl.topology.Arc;
 import io.borough.impl.topology.Feature;
 import io.borough.impl.topology.PartitionHash;
 import io.borough.impl.topology.Ring;
 import io.borough.impl.topology.ShardId;
+import io.vertx.core.AsyncResult;
+import io.vertx.core.Context;
 import io.vertx.core.Future;
-import io.vertx.core.Handler;
-import io.vertx.core.internal.ContextInternal;
 import io.vertx.core.streams.ReadStream;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
+import java.util.function.Function;
 
 /**
  * The names of partitions as a stream, in the order of the names' hashes: shard after shard, and page after page.
  *
  * <p>Thread: the context on which it was made owns the state; methods may be called from any.
  */
-final class PartitionNames implements ReadStream<String> {
+final class PartitionNames extends PullStream<String, ReadStream<String>> {
   private static final int PAGE_NAMES = 1_000;
 
-  private final ClientState node;
-  private final ContextInternal context;
-  private final String prefix;
-  private final long timeoutMs;
+  private final Function<Position, Future<Page>> pages;
   private final Queue<String> names = new ArrayDeque<>(); // at most one page
   private Position next = Position.FIRST; // null when there are no more
-  private long demand = Demand.UNBOUNDED;
   private boolean asking;
-  private boolean ended;
-  private Handler<String> handler;
-  private final FinalEvent<Void> end;
-  private final FinalEvent<Throwable> failed;
 
   /**
    * Where a page begins.
@@ -67,12 +59,12 @@ final class PartitionNames implements ReadStream<String> {
   record Page(List<String> names, Position next) {}
 
   PartitionNames(ClientState node, String prefix, long timeoutMs) {
-    this.node = node;
-    this.context = CallerContext.of(node.parts().vertx());
-    this.end = new FinalEvent<>(context);
-    this.failed = new FinalEvent<>(context);
-    this.prefix = prefix;
-    this.timeoutMs = timeoutMs;
+    this(CallerContext.of(node.parts().vertx()), from -> page(node, prefix, from, PAGE_NAMES, timeoutMs));
+  }
+
+  PartitionNames(Context context, Function<Position, Future<Page>> pages) {
+    super(context);
+    this.pages = pages;
   }
 
   /**
@@ -129,79 +121,31 @@ final class PartitionNames implements ReadStream<String> {
   }
 
   @Override
-  public PartitionNames handler(Handler<String> next) {
-    return onContext(() -> {
-      handler = next;
-      give();
-    });
+  protected String poll() {
+    return names.poll();
   }
 
   @Override
-  public PartitionNames exceptionHandler(Handler<Throwable> next) {
-    failed.setHandler(next);
-    return this;
-  }
-
-  @Override
-  public PartitionNames endHandler(Handler<Void> next) {
-    end.setHandler(next);
-    return this;
-  }
-
-  @Override
-  public PartitionNames pause() {
-    return onContext(() -> demand = 0);
-  }
-
-  @Override
-  public PartitionNames resume() {
-    return fetch(Demand.UNBOUNDED);
-  }
-
-  @Override
-  public PartitionNames fetch(long amount) {
-    Demand.check(amount);
-    return onContext(() -> {
-      demand = Demand.plus(demand, amount);
-      give();
-    });
-  }
-
-  private void give() {
-    if (handler == null || asking || ended) {
+  protected void advance() {
+    if (asking || !names.isEmpty()) {
       return;
     }
-    asking = true; // a handler that fetches from within is served by this loop
-    while (demand > 0 && handler != null && !names.isEmpty()) {
-      demand = Demand.minusOne(demand);
-      context.dispatch(names.poll(), handler);
+    if (next == null) {
+      emitEnd();
+    } else if (isWanted()) {
+      asking = true;
+      pages.apply(next).onComplete(page -> run(() -> take(page)));
     }
+  }
+
+  private void take(AsyncResult<Page> page) {
     asking = false;
-    if (names.isEmpty() && next == null) {
-      ended = true;
-      end.happen(null);
-    } else if (names.isEmpty() && demand > 0) {
-      ask();
+    if (page.succeeded()) {
+      names.addAll(page.result().names());
+      next = page.result().next();
+      deliver();
+    } else {
+      emitFailure(page.cause());
     }
-  }
-
-  private void ask() {
-    asking = true;
-    page(node, prefix, next, PAGE_NAMES, timeoutMs).onComplete(page -> onContext(() -> {
-      asking = false;
-      if (page.succeeded()) {
-        names.addAll(page.result().names());
-        next = page.result().next();
-        give();
-      } else {
-        ended = true;
-        failed.happen(page.cause());
-      }
-    }));
-  }
-
-  private PartitionNames onContext(Runnable task) {
-    CallerContext.run(context, task); // a context that takes no more tasks has no handlers to call
-    return this;
   }
 }

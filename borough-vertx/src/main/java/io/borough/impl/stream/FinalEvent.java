@@ -1,5 +1,6 @@
 package io.borough.impl.stream;
 
+import io.borough.impl.async.CallerContext;
 import io.vertx.core.Handler;
 import io.vertx.core.internal.ContextInternal;
 
@@ -61,7 +62,7 @@ public final class FinalEvent<T> {
     if (context == null) {
       listener.handle(happened);
     } else {
-      context.emit(happened, listener);
+      CallerContext.run(context, () -> listener.handle(happened)); // a context that is gone calls no handler
     }
   }
 }

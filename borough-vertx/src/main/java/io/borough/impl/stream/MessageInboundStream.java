@@ -2,7 +2,6 @@ package io.borough.impl.stream;
 
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
-import io.borough.impl.async.CallerContext;
 import io.borough.impl.message.StreamMessages.StreamCredit;
 import io.borough.impl.message.StreamMessages.StreamReset;
 import io.borough.impl.topology.BusId;
@@ -14,25 +13,21 @@ import io.vertx.core.internal.ContextInternal;
 import java.util.ArrayDeque;
 import java.util.Queue;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * Delivers received buffers as far as there is demand, and grants the writer more credit as it delivers.
  *
  * <p>Thread: the context on which it was made owns the plain fields; handlers and demand may be set from any.
  */
-final class MessageInboundStream implements InboundStream, Closeable {
+final class MessageInboundStream extends PullStream<Buffer, InboundStream> implements InboundStream, Closeable {
+  private static final Handler<Buffer> DISCARD = bytes -> { }; // for a stream that is resumed without a handler
+
   private final MessageStreams streams;
   private final BusId peer;
   private final long streamId;
   private final ContextInternal context;
-  private final AtomicLong demand = new AtomicLong(Demand.UNBOUNDED);
   private final AtomicBoolean over = new AtomicBoolean(); // the other end needs no further message
-  private volatile Handler<Buffer> handler;
-  private final FinalEvent<Void> end;
-  private final FinalEvent<Throwable> failed;
-  private volatile boolean handled; // a handler has been set
-  private volatile boolean wanted; // a handler was set or demand was asked for
+  private volatile boolean fetched; // demand was asked for
   private volatile boolean abandoned;
   private volatile boolean passedOn; // piped to another stream, whose reader alone counts
   private volatile long askedNanos = System.nanoTime(); // when the reader last began or ceased to ask for something
@@ -43,16 +38,13 @@ final class MessageInboundStream implements InboundStream, Closeable {
   private long nextSeq;
   private boolean endSeen;
   private BoroughException failure;
-  private boolean finished; // the end or the failure has been handed over
-  private boolean delivering;
 
   MessageInboundStream(MessageStreams streams, BusId peer, long streamId, ContextInternal context) {
+    super(context);
     this.streams = streams;
     this.peer = peer;
     this.streamId = streamId;
     this.context = context;
-    this.end = new FinalEvent<>(context);
-    this.failed = new FinalEvent<>(context);
   }
 
   BusId peer() {
@@ -88,7 +80,7 @@ final class MessageInboundStream implements InboundStream, Closeable {
     }
   }
 
-  /** Gives the stream up and reports the failure to both ends. */
+  /** Abandons the stream and reports the failure to both ends. */
   void giveUp(BoroughException cause) {
     if (over()) {
       reset(cause);
@@ -98,7 +90,7 @@ final class MessageInboundStream implements InboundStream, Closeable {
 
   /** Returns whether the reader has not asked for anything for that long. Thread: any. */
   boolean isUnread(long nowNanos, long forNanos) {
-    boolean asks = wanted && demand.get() > 0 && (handler != null || !handled);
+    boolean asks = demand() > 0 && reader() != null;
     return !asks && !passedOn && nowNanos - askedNanos >= forNanos;
   }
 
@@ -113,59 +105,46 @@ final class MessageInboundStream implements InboundStream, Closeable {
   @Override
   public InboundStream handler(Handler<Buffer> next) {
     askedNanos = System.nanoTime();
-    handler = next;
-    if (next != null) {
-      handled = true;
-      wanted = true;
-      goOn();
-    } else if (handled) {
-      laterGiveUpUnlessHandled();
-    }
-    return this;
-  }
-
-  @Override
-  public InboundStream endHandler(Handler<Void> next) {
-    end.setHandler(next);
-    return this;
+    return super.handler(next);
   }
 
   @Override
   public InboundStream exceptionHandler(Handler<Throwable> next) {
-    failed.setHandler(next);
+    super.exceptionHandler(next);
     if (next != null) {
-      goOn();
+      scheduleDelivery();
     }
     return this;
   }
 
   @Override
   public InboundStream pause() {
-    if (demand.getAndSet(0) > 0) {
+    if (demand() > 0) {
       askedNanos = System.nanoTime();
     }
-    return this;
-  }
-
-  @Override
-  public InboundStream resume() {
-    return fetch(Demand.UNBOUNDED);
+    return super.pause();
   }
 
   @Override
   public InboundStream fetch(long amount) {
-    Demand.check(amount);
     if (amount > 0) {
       askedNanos = System.nanoTime();
-      demand.updateAndGet(now -> Demand.plus(now, amount));
-      wanted = true;
-      if (handled && handler == null) {
-        laterGiveUpUnlessHandled();
-      } else {
-        goOn();
-      }
+      fetched = true;
     }
-    return this;
+    return super.fetch(amount);
+  }
+
+  /** Returns whether a handler was set or demand was asked for. */
+  private boolean hasBegun() {
+    return fetched || hadHandler();
+  }
+
+  /** Delivers later and not at once, because a caller that sets one handler is about to set the others. */
+  @Override
+  protected void scheduleDelivery() {
+    if (!deliverLater() && over()) {
+      reset(streams.contextGone());
+    }
   }
 
   @Override
@@ -183,7 +162,7 @@ final class MessageInboundStream implements InboundStream, Closeable {
       reset(cause);
     }
     go(() -> {
-      if (!finished) { // it may have failed before, and then the reader hears of that
+      if (!isDone()) { // it may have failed before, and then the reader gets that failure
         dropUnread();
         failure = failure == null ? cause : failure;
         deliver();
@@ -198,15 +177,6 @@ final class MessageInboundStream implements InboundStream, Closeable {
     completion.succeed();
   }
 
-  /** A pipe that ends removes its handler and resumes the stream; the rest of the stream has no reader. */
-  private void laterGiveUpUnlessHandled() {
-    CallerContext.runLater(context, () -> {
-      if (handler == null && demand.get() > 0 && !finished) {
-        abandon();
-      }
-    });
-  }
-
   // The stream's own context
 
   @Override
@@ -215,7 +185,7 @@ final class MessageInboundStream implements InboundStream, Closeable {
   }
 
   private void take(long seq, Buffer bytes) {
-    if (endSeen || failure != null || finished || abandoned) {
+    if (endSeen || failure != null || isDone() || abandoned) {
       return;
     }
     if (seq != nextSeq) {
@@ -231,7 +201,7 @@ final class MessageInboundStream implements InboundStream, Closeable {
   }
 
   private void takeEnd(long frames) {
-    if (endSeen || failure != null || finished || abandoned) {
+    if (endSeen || failure != null || isDone() || abandoned) {
       return;
     }
     if (frames != nextSeq) {
@@ -251,36 +221,28 @@ final class MessageInboundStream implements InboundStream, Closeable {
     }
   }
 
-  private void deliver() {
-    if (delivering) {
-      return; // a handler asked for more: the loop below sees it
-    }
-    delivering = true;
-    try {
-      while (!abandoned && wanted && !unread.isEmpty()) {
-        Handler<Buffer> reader = handler;
-        if (reader == null && handled || !takeDemand()) {
-          break;
-        }
-        hand(unread.poll(), reader);
-      }
-      if (abandoned) {
-        drop();
-      } else if (unread.isEmpty() && !finished) {
-        finish();
-      }
-    } finally {
-      delivering = false;
-    }
+  @Override
+  protected Handler<Buffer> reader() {
+    return fetched && !hadHandler() ? DISCARD : super.reader();
   }
 
-  private void hand(Buffer bytes, Handler<Buffer> reader) {
+  @Override
+  protected Buffer poll() {
+    if (abandoned || unread.isEmpty()) {
+      return null;
+    }
+    if (demand() == 1) {
+      askedNanos = System.nanoTime();
+    }
+    Buffer bytes = unread.poll();
     if (hasher != null) {
       hasher.update(bytes);
     }
-    if (reader != null) {
-      context.dispatch(bytes, reader);
-    }
+    return bytes;
+  }
+
+  @Override
+  protected void delivered(Buffer bytes) {
     streams.consumed(bytes.length());
     long total = window.consume(bytes.length(), streams.windowBytes(peer));
     if (total >= 0 && !over.get() && !endSeen) {
@@ -288,37 +250,39 @@ final class MessageInboundStream implements InboundStream, Closeable {
     }
   }
 
+  @Override
+  protected void advance() {
+    if (abandoned) {
+      drop();
+    } else if (unread.isEmpty()) {
+      finish();
+    }
+  }
+
+  @Override
+  protected void readerLeft() {
+    abandon();
+  }
+
   private void finish() {
     if (failure != null) {
       streams.letGo(this);
-      if (wanted || failed.hasHandler()) {
-        finished = true;
-        if (!failed.happen(failure)) {
-          context.reportException(failure);
-        }
+      if (hasBegun() || hasExceptionHandler()) {
+        emitFailureOrReport(failure);
       }
-    } else if (endSeen && wanted && demand.get() > 0) {
-      finished = true;
+    } else if (endSeen && hasBegun() && demand() > 0) {
       if (over()) {
         streams.sendMessage(peer, new StreamCredit(streamId, SendCredit.ALL_TAKEN));
       }
       if (hasher != null) {
         hasher.end();
       }
-      end.happen(null);
+      emitEnd();
     }
-  }
-
-  private boolean takeDemand() {
-    long before = demand.getAndUpdate(Demand::minusOne);
-    if (before == 1) {
-      askedNanos = System.nanoTime();
-    }
-    return before > 0;
   }
 
   private void drop() {
-    finished = true;
+    endSilently();
     dropUnread();
   }
 
@@ -328,15 +292,8 @@ final class MessageInboundStream implements InboundStream, Closeable {
     streams.letGo(this);
   }
 
-  /** Delivers later and not at once, because a caller that sets one handler is about to set the others. */
-  private void goOn() {
-    if (!(context.inThread() && delivering) && !CallerContext.runLater(context, this::deliver) && over()) {
-      reset(streams.contextGone());
-    }
-  }
-
   private void go(Runnable task) {
-    if (!CallerContext.run(context, task) && over()) {
+    if (!run(task) && over()) {
       reset(streams.contextGone());
     }
   }

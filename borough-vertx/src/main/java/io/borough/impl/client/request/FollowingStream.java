@@ -9,15 +9,13 @@ import io.borough.error.HandlerException;
 import io.borough.error.UnavailableException;
 import io.borough.impl.async.Backoff;
 import io.borough.impl.async.CallerContext;
-import io.borough.impl.stream.Demand;
-import io.borough.impl.stream.FinalEvent;
+import io.borough.impl.stream.PullStream;
 import io.borough.impl.text.EscapingLog;
 import io.borough.impl.text.LogLimiter;
 import io.vertx.core.AsyncResult;
 import io.vertx.core.Closeable;
 import io.vertx.core.Completable;
 import io.vertx.core.Future;
-import io.vertx.core.Handler;
 import io.vertx.core.Promise;
 import io.vertx.core.internal.ContextInternal;
 import io.vertx.core.streams.ReadStream;
@@ -35,7 +33,8 @@ import java.util.function.Function;
  *
  * <p>Thread: the context on which it was made owns the state; methods may be called from any.
  */
-public final class FollowingStream<T, C extends Comparable<? super C>> implements Subscription<T>, Closeable {
+public final class FollowingStream<T, C extends Comparable<? super C>> extends PullStream<T, Subscription<T>>
+    implements Subscription<T>, Closeable {
   /** Each pause is random, up to this delay, because thousands of readers lose their streams together. */
   private static final Backoff BACKOFF = new Backoff(100, 10_000);
   private static final int LOGGED_LOSSES = 10; // after some 20 seconds
@@ -52,8 +51,6 @@ public final class FollowingStream<T, C extends Comparable<? super C>> implement
   private final BooleanSupplier nodeRuns;
   private final Function<C, Future<ReadStream<T>>> subscribe;
   private final Function<T, C> cursorOf;
-  private final FinalEvent<Void> end;
-  private final FinalEvent<Throwable> failed;
 
   private C last; // the cursor of the last item
   private ReadStream<T> source; // null while there is none
@@ -63,96 +60,29 @@ public final class FollowingStream<T, C extends Comparable<? super C>> implement
   private boolean gained; // the last source has given something new
   private int losses; // since the last new item
   private T held; // an item that its reader has not asked for yet
-  private boolean giving;
   private boolean ended; // by its source, or by a failure
   private BoroughException failure;
-  private boolean over; // calls no handler any more
-  private long demand = Demand.UNBOUNDED;
-  private Handler<T> handler;
-  private boolean begun; // has had a handler
+  private boolean begun; // has asked for a source
 
   public FollowingStream(ContextInternal context, Timers timers, BooleanSupplier nodeRuns, C after,
       Function<C, Future<ReadStream<T>>> subscribe, Function<T, C> cursorOf) {
+    super(context);
     this.context = context;
     this.timers = timers;
     this.nodeRuns = nodeRuns;
     this.last = after;
     this.subscribe = subscribe;
     this.cursorOf = cursorOf;
-    this.end = new FinalEvent<>(context);
-    this.failed = new FinalEvent<>(context);
-  }
-
-  @Override
-  public Subscription<T> handler(Handler<T> next) {
-    return onContext(() -> {
-      if (next != null && !begun) {
-        begun = true;
-        if (context.isDeployment()) {
-          context.addCloseHook(this);
-        }
-      }
-      handler = next;
-      letGoIfUnread();
-      goOn();
-    });
-  }
-
-  @Override
-  public Subscription<T> endHandler(Handler<Void> next) {
-    end.setHandler(next);
-    return this;
-  }
-
-  @Override
-  public Subscription<T> exceptionHandler(Handler<Throwable> next) {
-    failed.setHandler(next);
-    return this;
-  }
-
-  @Override
-  public Subscription<T> pause() {
-    return onContext(() -> demand = 0);
-  }
-
-  @Override
-  public Subscription<T> resume() {
-    return fetch(Demand.UNBOUNDED);
-  }
-
-  @Override
-  public Subscription<T> fetch(long amount) {
-    Demand.check(amount);
-    return onContext(() -> {
-      demand = Demand.plus(demand, amount);
-      letGoIfUnread();
-      goOn();
-    });
-  }
-
-  /** Ends it when its handler is removed while it flows, as a pipe does that ends, and no other one is set. */
-  private void letGoIfUnread() {
-    if (isUnread()) {
-      CallerContext.runLater(context, () -> {
-        if (isUnread()) {
-          finish();
-        }
-      });
-    }
-  }
-
-  private boolean isUnread() {
-    return begun && handler == null && demand > 0 && !over;
   }
 
   @Override
   public Future<Void> close() {
     Promise<Void> closed = CallerContext.promise(context.owner());
-    boolean begun = CallerContext.run(context, () -> {
-      finish();
+    boolean accepted = run(() -> {
+      abandon();
       closed.complete();
     });
-    return begun ? closed.future() : Future.succeededFuture();
+    return accepted ? closed.future() : Future.succeededFuture();
   }
 
   /** Called when the context's verticle is undeployed. */
@@ -161,46 +91,47 @@ public final class FollowingStream<T, C extends Comparable<? super C>> implement
     close().onComplete(completion);
   }
 
-  private Subscription<T> onContext(Runnable task) {
-    CallerContext.run(context, task); // a context that takes no more tasks has no handlers to call
-    return this;
+  @Override
+  protected T poll() {
+    T item = held;
+    held = null;
+    return item;
   }
 
-  /** Gives the item that waits, and then does what comes next. */
-  private void goOn() {
-    if (giving) {
-      return; // called by the handler, or by a source that gives its next item at once
+  @Override
+  protected void delivered(T item) {
+    if (source != null) {
+      source.fetch(1);
     }
-    giving = true;
-    try {
-      while (!over && held != null && demand > 0 && handler != null) {
-        T item = held;
-        held = null;
-        demand = Demand.minusOne(demand);
-        context.dispatch(item, handler); // may wait on a virtual thread: other tasks then find that it is giving
-        if (!over && source != null) {
-          source.fetch(1);
-        }
-      }
-    } finally {
-      giving = false;
-    }
-    if (over || held != null) {
+  }
+
+  @Override
+  protected void advance() {
+    if (held != null) {
       return;
     }
     if (ended) {
-      finish();
+      release();
       if (failure == null) {
-        end.happen(null);
-      } else if (!failed.happen(failure)) {
-        context.reportException(failure);
+        emitEnd();
+      } else {
+        emitFailureOrReport(failure);
       }
-    } else if (source == null && !busy && handler != null) {
+    } else if (source == null && !busy && (begun ? hasHandler() : hadHandler())) { // the first handler begins it
       ask();
     }
   }
 
+  @Override
+  protected void readerLeft() {
+    abandon();
+  }
+
   private void ask() {
+    if (!begun && context.isDeployment()) {
+      context.addCloseHook(this);
+    }
+    begun = true;
     busy = true;
     Future<ReadStream<T>> asked;
     try {
@@ -209,7 +140,7 @@ public final class FollowingStream<T, C extends Comparable<? super C>> implement
       asked = Future.failedFuture(e);
     }
     asked.onComplete(answer -> {
-      if (!CallerContext.run(context, () -> answered(answer))) {
+      if (!run(() -> answered(answer))) {
         letGo(answer.result());
       }
     });
@@ -218,7 +149,7 @@ public final class FollowingStream<T, C extends Comparable<? super C>> implement
   private void answered(AsyncResult<ReadStream<T>> answer) {
     busy = false;
     ReadStream<T> next = answer.result();
-    if (over) {
+    if (isDone()) {
       letGo(next);
     } else if (answer.failed()) {
       lost(answer.cause());
@@ -237,7 +168,7 @@ public final class FollowingStream<T, C extends Comparable<? super C>> implement
 
   /** Runs a task for an event of a source, unless that was let go. */
   private void of(ReadStream<T> one, Runnable task) {
-    CallerContext.run(context, () -> {
+    run(() -> {
       if (source == one) {
         task.run();
       }
@@ -262,20 +193,20 @@ public final class FollowingStream<T, C extends Comparable<? super C>> implement
     gained = true;
     losses = 0;
     held = item;
-    goOn();
+    deliver();
   }
 
   private void ended() {
     source = null;
     ended = true;
-    goOn();
+    deliver();
   }
 
   private void stop(BoroughException cause) {
     leaveSource();
     failure = cause;
     ended = true;
-    goOn();
+    deliver();
   }
 
   private void broken(Throwable cause) {
@@ -301,7 +232,7 @@ public final class FollowingStream<T, C extends Comparable<? super C>> implement
     busy = true;
     timers.set(1 + ThreadLocalRandom.current().nextLong(most), () -> {
       busy = false;
-      goOn();
+      deliver();
     });
   }
 
@@ -320,9 +251,13 @@ public final class FollowingStream<T, C extends Comparable<? super C>> implement
     };
   }
 
-  private void finish() {
-    over = true;
+  private void abandon() {
+    endSilently();
     held = null;
+    release();
+  }
+
+  private void release() {
     context.removeCloseHook(this);
     leaveSource();
   }
@@ -333,7 +268,7 @@ public final class FollowingStream<T, C extends Comparable<? super C>> implement
     letGo(gone);
   }
 
-  /** Gives up a stream, perhaps one that has had no handler yet. Ignores null. */
+  /** Abandons a stream, perhaps one that has had no handler yet. Ignores null. */
   private static void letGo(ReadStream<?> stream) {
     if (stream != null) {
       stream.pause().handler(item -> { }).endHandler(null).exceptionHandler(null).handler(null).resume();

@@ -1,0 +1,268 @@
+package io.borough.impl.stream;
+
+import io.borough.impl.async.CallerContext;
+import io.vertx.core.Context;
+import io.vertx.core.Handler;
+import io.vertx.core.internal.ContextInternal;
+import io.vertx.core.streams.ReadStream;
+import java.util.concurrent.atomic.AtomicLong;
+
+/**
+ * The base of every read stream that keeps its own demand. It holds the handlers and the demand, and delivers elements
+ * in order, as far as there is demand, and never from within the handler. The stream flows once it has a handler,
+ * unless it was paused. Its end or its failure is reported once, also to a handler that is set later.
+ *
+ * <p>A subclass holds the elements. It implements {@link #poll} and {@link #advance}, and calls {@link #deliver} when
+ * its source has answered. It also decides what a removed handler means: see {@link #readerLeft}.
+ *
+ * <p>Thread: the reader may call from any thread; its handlers and demand take effect at once, though an element that
+ * is being delivered may still arrive. Handlers and the subclass's hooks run on the context. A stream without a context
+ * is used by one thread at a time, on which they run.
+ *
+ * @param <T> the elements
+ * @param <S> the type that the fluent methods return; the subclass must be of that type
+ */
+public abstract class PullStream<T, S extends ReadStream<T>> implements ReadStream<T> {
+  private final ContextInternal context; // or null; internal because Context has no public dispatch
+  private final AtomicLong demand = new AtomicLong(Demand.UNBOUNDED);
+  private final FinalEvent<Void> end;
+  private final FinalEvent<Throwable> failure;
+  private volatile Handler<T> handler;
+  private volatile boolean hadHandler;
+  private boolean delivering; // this and the following fields belong to the context
+  private boolean changed; // during the present delivery
+  private boolean done;
+
+  /**
+   * Creates a stream with unbounded demand.
+   *
+   * @param context on which handlers run, or null for the calling thread
+   */
+  protected PullStream(Context context) {
+    this.context = (ContextInternal) context;
+    this.end = new FinalEvent<>(this.context);
+    this.failure = new FinalEvent<>(this.context);
+  }
+
+  // What a subclass implements
+
+  /** Removes and returns the next element, or returns null when none is ready. Called only when one is wanted. */
+  protected abstract T poll();
+
+  /**
+   * Asks the source for more, or ends the stream. Called whenever no further element can be delivered for now, with or
+   * without demand, until the stream is done. The source may answer within this call.
+   */
+  protected abstract void advance();
+
+  /** Called when the handler has returned from an element. */
+  protected void delivered(T element) {
+    // most streams have nothing to account for
+  }
+
+  /**
+   * Called when the handler of a flowing stream was removed, as a pipe does when it ends, and the same task has set no
+   * other one. Never called without a context. By default the stream waits for another handler.
+   */
+  protected void readerLeft() {
+    // the elements stay
+  }
+
+  /** Returns the handler that gets the next element, or null when the element must wait. */
+  protected Handler<T> reader() {
+    return handler;
+  }
+
+  /** Called on the reader's thread when it has changed its handler or its demand. Delivers as soon as possible. */
+  protected void scheduleDelivery() {
+    run(this::deliver);
+  }
+
+  // What a subclass calls, on the context
+
+  /** Delivers what is ready and wanted, and then calls {@link #advance}. */
+  protected final void deliver() {
+    if (delivering) { // called by the handler or by a source that answers at once: the loop below goes on
+      changed = true;
+      return;
+    }
+    delivering = true;
+    try {
+      do {
+        deliverReady();
+        changed = false;
+        if (!done) {
+          advance();
+        }
+      } while (changed && !done);
+    } finally {
+      delivering = false;
+    }
+  }
+
+  private void deliverReady() {
+    while (!done && demand.get() > 0) {
+      Handler<T> reader = reader();
+      T element = reader == null ? null : poll();
+      if (element == null) {
+        return;
+      }
+      if (demand.get() != Demand.UNBOUNDED) {
+        demand.updateAndGet(Demand::minusOne);
+      }
+      if (context == null) {
+        reader.handle(element);
+      } else {
+        context.dispatch(element, reader); // may wait on a virtual thread: other tasks then find it delivering
+      }
+      delivered(element);
+    }
+  }
+
+  /** Reports the end, unless the stream is done. */
+  protected final void emitEnd() {
+    if (!done) {
+      done = true;
+      end.happen(null);
+    }
+  }
+
+  /** Reports a failure, unless the stream is done. Elements that the subclass still holds are never delivered. */
+  protected final void emitFailure(Throwable cause) {
+    if (!done) {
+      done = true;
+      failure.happen(cause);
+    }
+  }
+
+  /** As {@link #emitFailure}; while there is no exception handler, the context's handler gets the failure too. */
+  protected final void emitFailureOrReport(Throwable cause) {
+    if (!done) {
+      done = true;
+      if (!failure.happen(cause)) {
+        context.reportException(cause);
+      }
+    }
+  }
+
+  /** Ends the stream without calling any handler. */
+  protected final void endSilently() {
+    done = true;
+  }
+
+  /** Returns whether the stream has ended in any way. */
+  protected final boolean isDone() {
+    return done;
+  }
+
+  // What a subclass calls on any thread
+
+  /** Returns whether there is a handler and demand. */
+  protected final boolean isWanted() {
+    return handler != null && demand.get() > 0;
+  }
+
+  protected final long demand() {
+    return demand.get();
+  }
+
+  protected final boolean hasHandler() {
+    return handler != null;
+  }
+
+  protected final boolean hadHandler() {
+    return hadHandler;
+  }
+
+  protected final boolean hasExceptionHandler() {
+    return failure.hasHandler();
+  }
+
+  /**
+   * Runs a task on the context: at once when the calling thread is on it.
+   *
+   * @return false when the context takes no more tasks; then it has no handlers to call either
+   */
+  protected final boolean run(Runnable task) {
+    if (context != null) {
+      return CallerContext.run(context, task);
+    }
+    task.run();
+    return true;
+  }
+
+  /**
+   * Delivers after the present task, for a {@link #scheduleDelivery} that lets the reader set all its handlers first.
+   *
+   * @return false when the context takes no more tasks
+   */
+  protected final boolean deliverLater() {
+    if (context.inThread() && delivering) {
+      changed = true;
+      return true;
+    }
+    return CallerContext.runLater(context, this::deliver);
+  }
+
+  // What the reader calls
+
+  @Override
+  public S handler(Handler<T> next) {
+    handler = next;
+    if (next != null) {
+      hadHandler = true;
+    }
+    return readerChanged();
+  }
+
+  @Override
+  public S pause() {
+    demand.set(0);
+    return self();
+  }
+
+  @Override
+  public final S resume() {
+    return fetch(Demand.UNBOUNDED);
+  }
+
+  @Override
+  public S fetch(long amount) {
+    Demand.check(amount);
+    demand.accumulateAndGet(amount, Demand::plus);
+    return readerChanged();
+  }
+
+  @Override
+  public final S endHandler(Handler<Void> next) {
+    end.setHandler(next);
+    return self();
+  }
+
+  @Override
+  public S exceptionHandler(Handler<Throwable> next) {
+    failure.setHandler(next);
+    return self();
+  }
+
+  private S readerChanged() {
+    if (context != null && flowsUnread()) {
+      CallerContext.runLater(context, () -> {
+        if (!done && flowsUnread()) {
+          readerLeft();
+        }
+      });
+    }
+    scheduleDelivery();
+    return self();
+  }
+
+  private boolean flowsUnread() {
+    return hadHandler && handler == null && demand.get() > 0;
+  }
+
+  @SuppressWarnings("unchecked") // see the type parameter
+  private S self() {
+    return (S) this;
+  }
+}
