@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.borough.Borough;
-import io.borough.Entry;
 import io.borough.Payload;
 import io.borough.ScanOptions;
 import io.borough.error.HandlerException;
@@ -42,6 +41,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -198,11 +198,10 @@ class ExamplesTest {
     JsonObject result = UploadExample.run(borough, new BytesStream(file)).await();
     JsonObject stored = result.getJsonObject("stored");
 
-    assertThat(stored.getInteger("chunks")).isEqualTo(81);
+    assertThat(storedKeys()).as("a head and 81 chunks").isEqualTo(82);
     assertThat(stored.getLong("bytes")).isEqualTo(file.length());
-    assertThat(stored.getString("sha256"))
-        .isEqualTo(HexFormat.of().formatHex(MessageDigest.getInstance("SHA-256").digest(file.getBytes())))
-        .isEqualTo(result.getJsonObject("received").getString("sha256"));
+    assertThat(result.getJsonObject("received").getString("sha256"))
+        .isEqualTo(HexFormat.of().formatHex(MessageDigest.getInstance("SHA-256").digest(file.getBytes())));
   }
 
   /**
@@ -231,7 +230,7 @@ class ExamplesTest {
     upload(new BytesStream(Buffer.buffer("small")));
 
     assertThat(all(files("download", null).await().stream("body")).await()).isEqualTo(Buffer.buffer("small"));
-    assertThat(storedKeys()).as("a manifest and one chunk").isEqualTo(2);
+    assertThat(storedKeys()).as("a head and one chunk").isEqualTo(2);
   }
 
   @Test
@@ -240,7 +239,8 @@ class ExamplesTest {
     upload(new BytesStream(Buffer.buffer()));
 
     Payload reply = files("download", null).await();
-    assertThat(reply.<JsonObject>body().getInteger("chunks")).isZero();
+    assertThat(reply.<JsonObject>body().getLong("bytes")).isZero();
+    assertThat(storedKeys()).as("a head and no chunk").isEqualTo(1);
     assertThat(all(reply.stream("body")).await().length()).isZero();
   }
 
@@ -269,12 +269,7 @@ class ExamplesTest {
   }
 
   private long storedKeys() {
-    return all(new EntryBuffers(borough.partition("files").scan(new ScanOptions())) {
-      @Override
-      protected Buffer bytes(Entry entry) {
-        return Buffer.buffer(".");
-      }
-    }).await().length();
+    return borough.partition("files").scan(new ScanOptions()).collect(Collectors.counting()).await();
   }
 
   private void assertRejected(String request, String named) {

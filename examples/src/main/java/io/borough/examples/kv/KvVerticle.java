@@ -82,9 +82,17 @@ public final class KvVerticle extends RequestVerticle {
         .setReverse(typedOr(asked, "reverse", Boolean.class, false))
         .setLimit(typedOr(asked, "limit", Number.class, ScanOptions.DEFAULT_LIMIT).longValue());
     String name = typedOr(asked, "stream", String.class, "entries");
-    return Payload.of(null).stream(name, new EntryLines(partition.scan(options)));
+    return Payload.of(null).stream(name, partition.scan(options).map(KvVerticle::line));
   }
   // end
+
+  private static Buffer line(Entry entry) {
+    return new JsonObject()
+        .put("key", entry.key().toString())
+        .put("value", entry.value().toString())
+        .put("revision", entry.revision())
+        .toBuffer().appendByte((byte) '\n');
+  }
 
   private static KeyRange range(JsonObject asked) {
     return KeyRange.all().gt(bound(asked, "gt")).gte(bound(asked, "gte")).lt(bound(asked, "lt"))

@@ -14,6 +14,7 @@ import io.vertx.core.json.JsonObject;
 import io.vertx.core.streams.ReadStream;
 import java.io.IOException;
 import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 
 /** Uploads a file, by default its own jar, and downloads it again; prints what came back. */
@@ -66,7 +67,7 @@ public final class UploadExample {
   /** Reads a stream to its end and keeps its length and its digest only. */
   static Future<JsonObject> summary(ReadStream<Buffer> stream) {
     Promise<JsonObject> done = Promise.promise();
-    MessageDigest sha256 = ChunkWriter.sha256();
+    MessageDigest sha256 = sha256();
     long[] bytes = {0};
     stream.exceptionHandler(done::tryFail);
     stream.endHandler(ended -> done.tryComplete(new JsonObject()
@@ -77,5 +78,13 @@ public final class UploadExample {
     });
     stream.resume();
     return done.future();
+  }
+
+  private static MessageDigest sha256() {
+    try {
+      return MessageDigest.getInstance("SHA-256");
+    } catch (NoSuchAlgorithmException e) { // every Java has it
+      throw new IllegalStateException(e);
+    }
   }
 }
