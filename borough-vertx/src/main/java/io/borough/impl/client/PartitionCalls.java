@@ -23,6 +23,7 @@ import io.borough.impl.message.StorageMessages.ReadResult;
 import io.borough.impl.topology.BusId;
 import io.borough.impl.topology.Ring;
 import io.borough.impl.topology.ShardId;
+import io.borough.impl.transport.Messenger;
 import io.borough.impl.wire.WireMessage;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
@@ -143,6 +144,12 @@ public final class PartitionCalls {
   private Future<ReadReply> read(List<Buffer> keys, boolean local, long deadlineMs) {
     RetryPolicy kind = local ? RetryPolicy.LOCAL_READ : RetryPolicy.READ;
     return call((shard, busId) -> new ReadRequest(shard, local, name, keys), kind, null, deadlineMs);
+  }
+
+  /** Reads keys from this node's replica as it is, without a read barrier. Throws while the node does not run. */
+  public Future<ReadReply> readOwnReplica(ShardId shard, List<Buffer> keys, long deadlineMs) {
+    Messenger messenger = node.parts().messenger();
+    return messenger.request(messenger.busId(), new ReadRequest(shard, true, name, keys), deadlineMs);
   }
 
   private static Entry entry(Buffer key, ReadResult found) {

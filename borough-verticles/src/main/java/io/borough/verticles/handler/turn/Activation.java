@@ -9,6 +9,7 @@ import io.borough.impl.message.MembershipMessages.LeaderHint;
 import io.borough.impl.stream.OutboundStream;
 import io.borough.verticles.logging.EscapingLogger;
 import io.vertx.core.Context;
+import io.vertx.core.ThreadingModel;
 import io.vertx.core.Vertx;
 import java.util.HashSet;
 import java.util.List;
@@ -129,11 +130,19 @@ final class Activation {
   /** Tells the actor that it has ended. */
   void deactivate() {
     Context context = Vertx.currentContext();
-    if (ActorCall.mayAwait(context)) {
+    if (mayAwait(context)) {
       CallerContext.runLater(context, this::callDeactivate);
     } else {
       callDeactivate();
     }
+  }
+
+  /**
+   * Returns whether an actor's code may await a future on a context. It then needs a task of its own, because whatever
+   * has called it would wait with it.
+   */
+  static boolean mayAwait(Context context) {
+    return context != null && context.threadingModel() == ThreadingModel.VIRTUAL_THREAD;
   }
 
   private void callDeactivate() {

@@ -5,7 +5,6 @@ import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.error.Failures;
 import io.borough.impl.async.CallerContext;
-import io.borough.impl.client.ClientRuntime;
 import io.borough.impl.memory.ByteBudget;
 import io.borough.impl.message.MembershipMessages.LeaderHint;
 import io.borough.impl.topology.NamePattern;
@@ -14,9 +13,9 @@ import io.borough.verticles.handler.turn.Activation.End;
 import io.vertx.core.AsyncResult;
 import io.vertx.core.Future;
 import io.vertx.core.Timer;
-import io.vertx.core.internal.ContextInternal;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 
 /**
  * One partition with its requests: has its actor answer them in their order, turns one after the other.
@@ -28,14 +27,13 @@ import java.util.concurrent.TimeUnit;
  *
  * <p>Thread: the runner's context.
  */
-final class ActivePartition {
+final class ActivePartition implements RequestSlots.Queue {
   /** A tenth of the node's budget: with the writes that wait for the turn, less than a calling node may take. */
   private static final int QUEUE_BUDGET_SHARE = 10;
 
-  private final TurnRunner runner;
-  private final ClientRuntime client;
-  private final ContextInternal context;
+  private final TurnContext shared;
   private final String name;
+  private final Consumer<ActivePartition> onRest;
   private final ActorTurns turns;
   private final RequestQueue queue;
   private Future<?> passing = Future.succeededFuture(); // until this write is applied, turns pass the waiting reads
@@ -49,13 +47,21 @@ final class ActivePartition {
   private int unanswered; // these, and those that wait until it is known that they are current
   private boolean resting; // there are no requests, and the runner has been told
 
-  ActivePartition(TurnRunner runner, ClientRuntime client, ContextInternal context, String name) {
-    this.runner = runner;
-    this.client = client;
-    this.context = context;
+  /**
+   * Creates a partition without requests.
+   *
+   * @param onRest called whenever the partition has answered all of its requests
+   */
+  ActivePartition(TurnContext shared, String name, Consumer<ActivePartition> onRest) {
+    this.shared = shared;
     this.name = name;
-    this.turns = new ActorTurns(runner, client, this, name);
-    this.queue = new RequestQueue(runner.numbers());
+    this.onRest = onRest;
+    this.queue = new RequestQueue(shared.metrics());
+    this.turns = new ActorTurns(shared, name, queue, this::next);
+  }
+
+  String name() {
+    return name;
   }
 
   /** Queues a request, or fails it when too many wait, or too many bytes. */
@@ -64,7 +70,7 @@ final class ActivePartition {
       failExpired();
     }
     if (isFullFor(request)) {
-      runner.fail(request, ErrorCode.OVERLOADED.failure(queue.size() + " requests of " + queue.bytes()
+      shared.requests().fail(request, ErrorCode.OVERLOADED.failure(queue.size() + " requests of " + queue.bytes()
           + " bytes to partition " + name + " wait already"));
     } else {
       queue.add(request);
@@ -73,40 +79,25 @@ final class ActivePartition {
     }
   }
 
-  /** A timer always finds room, because a partition has one batch of them at a time. */
+  /** A timer always fits, because a partition has one batch of them at a time. */
   private boolean isFullFor(TurnRequest request) {
-    return request.timer() == null && (queue.size() >= runner.options().getMaxQueued()
-        || queue.bytes() > 0 && queue.bytes() + request.bytes() > client.budget().maxBytes() / QUEUE_BUDGET_SHARE);
+    return request.timer() == null && (queue.size() >= shared.options().getMaxQueued() || queue.bytes() > 0
+        && queue.bytes() + request.bytes() > shared.budget().get().maxBytes() / QUEUE_BUDGET_SHARE);
   }
 
-  /** Returns how many requests are queued. */
-  int waiting() {
+  @Override
+  public int waiting() {
     return queue.size();
   }
 
-  /** Fails the queued requests whose callers wait no longer. */
-  void failExpired() {
-    queue.pollExpired().forEach(request -> runner.fail(request, late()));
+  @Override
+  public void failExpired() {
+    queue.pollExpired().forEach(request -> shared.requests().fail(request, TurnRequest.late()));
   }
 
-  /** Fails the last request of the queue, which is not empty. */
-  void failLast(BoroughException failure) {
-    runner.fail(queue.pollLast(), failure);
-  }
-
-  /** Queues a request before all others. */
-  void addFirst(TurnRequest request) {
-    queue.addFirst(request);
-  }
-
-  /** Queues the next timer of a batch while a turn is open. */
-  void addLast(TurnRequest timer) {
-    queue.add(timer);
-  }
-
-  /** Returns the next request that is no shared read, or null. */
-  TurnRequest following() {
-    return queue.peekExclusive();
+  @Override
+  public void failLast(BoroughException failure) {
+    shared.requests().fail(queue.pollLast(), failure);
   }
 
   boolean hasActor() {
@@ -117,7 +108,7 @@ final class ActivePartition {
   void stop() {
     queue.takeBack();
     for (TurnRequest request = queue.poll(); request != null; request = queue.poll()) {
-      runner.fail(request, TurnRunner.undeployed());
+      shared.requests().fail(request, TakenRequests.undeployed());
     }
     end(End.UNDEPLOYED);
   }
@@ -142,7 +133,7 @@ final class ActivePartition {
     next(); // it may have had nothing but readers of its streams
   }
 
-  /** Gives up the actor. */
+  /** Deactivates the actor. */
   void giveUp(End why) {
     turns.giveUp(why);
   }
@@ -164,7 +155,7 @@ final class ActivePartition {
           watch.cancel();
           watch = null;
         }
-        runner.rest(name, this);
+        onRest.accept(this);
       }
     } else if (reading == 0 && (!queue.hasAside() || !passing.isComplete())) {
       runOrFail(queue.poll()).onComplete(done -> turnEnded());
@@ -181,13 +172,13 @@ final class ActivePartition {
         return turns.run(running);
       }
     } catch (RuntimeException e) { // the node was stopped
-      runner.fail(request, Failures.of(e));
+      shared.requests().fail(request, Failures.of(e));
     }
     return Future.succeededFuture();
   }
 
   private void countRunning(int change) {
-    runner.countRunning(calls, calls + change);
+    shared.replies().countRunning(calls, calls + change);
     calls += change;
   }
 
@@ -201,11 +192,7 @@ final class ActivePartition {
     if (former != null) {
       former.turnEnded();
     }
-    CallerContext.runLater(context, this::next); // not at once: a long queue must not fill the stack
-  }
-
-  static BoroughException late() {
-    return ErrorCode.UNAVAILABLE.failure("the turn did not begin before the request's deadline");
+    CallerContext.runLater(shared.context(), this::next); // not at once: a long queue must not fill the stack
   }
 
   private boolean mayShare(TurnRequest request) {
@@ -219,7 +206,7 @@ final class ActivePartition {
       passing = turns.written();
     }
     beginning = true; // a read may end at once, and then next() is called
-    while (reading < runner.maxReads() && mayShare(queue.peek())) {
+    while (reading < shared.slots().maxReads() && mayShare(queue.peek())) {
       if (turns.isApplied()) {
         read(queue.poll());
       } else {
@@ -236,7 +223,7 @@ final class ActivePartition {
     } else if (reader.isCurrent() && queue.hasReads()) {
       queue.setAside(this::mayShare);
       // A read may end the turn, and with it the second actor.
-      while (reader == second && reader.openReads() < runner.maxReads() && mayShare(queue.peekAside())) {
+      while (reader == second && reader.openReads() < shared.slots().maxReads() && mayShare(queue.peekAside())) {
         read(queue.pollAside(), reader);
       }
     }
@@ -244,7 +231,7 @@ final class ActivePartition {
 
   private void watchReads() {
     if (watch == null && queue.hasReads()) {
-      watch = context.timer(runner.options().getReadWaitMs(), TimeUnit.MILLISECONDS);
+      watch = shared.context().timer(shared.options().getReadWaitMs(), TimeUnit.MILLISECONDS);
       watch.onSuccess(over -> readsHaveWaited());
     }
   }
@@ -257,10 +244,10 @@ final class ActivePartition {
     }
     queue.setAside(this::mayShare);
     if (!activating && mayShare(queue.peekAside()) && turns.isApplied()
-        && running.isInTurnFor(runner.options().getReadWaitMs())) {
+        && running.isInTurnFor(shared.options().getReadWaitMs())) {
       activating = true;
       second = new ReadOnlyActor(turns, running);
-      second.activate(runner).onComplete(done -> {
+      second.activate(shared).onComplete(done -> {
         activating = false;
         next();
       });
@@ -284,7 +271,7 @@ final class ActivePartition {
     }
   }
 
-  /** Passes a read to the second actor. It has no streams, because it would never hear of later turns. */
+  /** Passes a read to the second actor. It has no streams, because it would never learn of later turns. */
   private void read(TurnRequest request, ReadOnlyActor reader) {
     ActorCall call = callOrFail(request);
     if (call != null) {
@@ -310,28 +297,28 @@ final class ActivePartition {
   }
 
   private void defer(TurnRequest read) {
-    if (runner.isStopped()) {
-      runner.fail(read, TurnRunner.undeployed());
+    if (shared.requests().isStopped()) {
+      shared.requests().fail(read, TakenRequests.undeployed());
     } else {
       queue.defer(read);
     }
-    CallerContext.runLater(context, this::next);
+    CallerContext.runLater(shared.context(), this::next);
   }
 
   /** Returns the call of a request; or fails the request and returns null, when it cannot begin. */
   private ActorCall callOrFail(TurnRequest request) {
     try {
       if (request.isLate()) {
-        runner.fail(request, late());
+        shared.requests().fail(request, TurnRequest.late());
       } else if (request.timer() == null && request.inbound().hasUnreadReplies()) {
-        runner.fail(request, ByteBudget.exhausted());
-      } else if (request.timer() == null && !runner.expectsRoomForReply(calls == 0)) {
-        runner.fail(request, ReplyForecast.exhausted());
+        shared.requests().fail(request, ByteBudget.exhausted());
+      } else if (request.timer() == null && !shared.replies().expectsCapacity(calls == 0)) {
+        shared.requests().fail(request, ReplyForecast.exhausted());
       } else {
-        return new ActorCall(runner, client, context, request);
+        return new ActorCall(shared, request);
       }
     } catch (RuntimeException e) {
-      runner.fail(request, Failures.of(e));
+      shared.requests().fail(request, Failures.of(e));
     }
     return null;
   }
@@ -339,8 +326,8 @@ final class ActivePartition {
   /** Sends a read's reply when this node is found to lead, and nobody has written directly; or has it run again. */
   private void confirm(ActorCall call, AsyncResult<Payload> reply, Activation reader) {
     TurnRequest request = call.request();
-    Future<Long> confirmed = runner.isStopped() ? Future.failedFuture(TurnRunner.undeployed())
-        : runner.confirmer().confirm(request.leader(), name, request.inbound().remainingMs());
+    Future<Long> confirmed = shared.requests().isStopped() ? Future.failedFuture(TakenRequests.undeployed())
+        : shared.confirmer().confirm(request.leader(), name, request.inbound().remainingMs());
     confirmed.onComplete(current -> {
       if (current.failed()) {
         call.discard(reply);
@@ -350,10 +337,18 @@ final class ActivePartition {
       } else {
         reader.end(End.WRITTEN_DIRECTLY);
         call.discard(reply);
-        runner.again(request);
+        runAgain(request);
       }
       unanswered--; // not before, because its reply may have streams, which keep the actor
       next();
     });
+  }
+
+  /** Queues a read again, to run alone. */
+  private void runAgain(TurnRequest read) {
+    if (shared.requests().admit(read)) {
+      add(read.again());
+      shared.slots().queued(this);
+    }
   }
 }

@@ -6,7 +6,6 @@ import io.borough.error.ErrorCode;
 import io.borough.error.Failures;
 import io.borough.error.HandlerException;
 import io.borough.impl.async.CallerContext;
-import io.borough.impl.client.ClientRuntime;
 import io.borough.impl.client.request.PayloadStreams;
 import io.borough.impl.memory.ByteBudget;
 import io.borough.impl.message.HandlerMessages.HandlerRefusal;
@@ -19,10 +18,8 @@ import io.borough.impl.stream.StreamHasher;
 import io.borough.impl.wire.WireMessage;
 import io.borough.verticles.logging.EscapingLogger;
 import io.vertx.core.AsyncResult;
-import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
-import io.vertx.core.ThreadingModel;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.internal.ContextInternal;
 import io.vertx.core.streams.ReadStream;
@@ -44,8 +41,7 @@ import org.slf4j.event.Level;
 final class ActorCall {
   private static final Logger LOG = EscapingLogger.of(ActorCall.class);
 
-  private final TurnRunner runner;
-  private final ClientRuntime client;
+  private final TurnContext shared;
   private final ContextInternal context;
   private final TurnRequest request;
   private final PayloadStreams streams;
@@ -54,12 +50,11 @@ final class ActorCall {
   private long turnBegunNanos;
   private boolean inTurn;
 
-  ActorCall(TurnRunner runner, ClientRuntime client, ContextInternal context, TurnRequest request) {
-    this.runner = runner;
-    this.client = client;
-    this.context = context;
+  ActorCall(TurnContext shared, TurnRequest request) {
+    this.shared = shared;
+    this.context = shared.context();
     this.request = request;
-    this.streams = client.payloadStreams(request.inbound().from());
+    this.streams = shared.streams().apply(request.inbound().from());
   }
 
   TurnRequest request() {
@@ -94,7 +89,7 @@ final class ActorCall {
         fail(ErrorCode.CONNECTION_LOST.failure("a request with this id has taken effect, and the streams of this one"
             + " could not be compared with its own: " + Failures.messageOf(found.cause())));
       } else if (found.result()) {
-        runner.numbers().replayed();
+        shared.metrics().replayed();
         reply(known.reply());
       } else {
         fail(RequestFingerprint.reused(request.message()));
@@ -124,8 +119,8 @@ final class ActorCall {
   }
 
   private <T> Future<T> run(Supplier<Future<T>> call, boolean turn) {
-    if (runner.isStopped()) {
-      return Future.failedFuture(TurnRunner.undeployed());
+    if (shared.requests().isStopped()) {
+      return Future.failedFuture(TakenRequests.undeployed());
     }
     long untilNanos = turn ? System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(callMs()) : 0;
     Promise<T> ended = context.promise();
@@ -133,7 +128,7 @@ final class ActorCall {
     if (mayBlock) {
       setDeadline(ended);
     }
-    if (mayAwait(context)) {
+    if (Activation.mayAwait(context)) {
       CallerContext.runLater(context, () -> call(call, ended, turn, untilNanos));
     } else {
       call(call, ended, turn, untilNanos);
@@ -146,7 +141,7 @@ final class ActorCall {
   }
 
   private <T> void call(Supplier<Future<T>> call, Promise<T> ended, boolean turn, long untilNanos) {
-    if (mayAwait(context) && ended.future().isComplete()) {
+    if (Activation.mayAwait(context) && ended.future().isComplete()) {
       return; // the call has failed while its task waited
     }
     try {
@@ -168,17 +163,9 @@ final class ActorCall {
     }
   }
 
-  /**
-   * Returns whether an actor's code may await a future on a context. It then needs a task of its own, because whatever
-   * has called it would wait with it.
-   */
-  static boolean mayAwait(Context context) {
-    return context != null && context.threadingModel() == ThreadingModel.VIRTUAL_THREAD;
-  }
-
   /** Calls the actor for a turn, as {@link #run} does, and counts it. */
   <T> Future<T> runTurn(Supplier<Future<T>> call) {
-    TurnMetrics numbers = runner.numbers();
+    TurnMetrics numbers = shared.metrics();
     TurnMetrics.Open turn = numbers.begun();
     inTurn = true;
     turnBegunNanos = System.nanoTime();
@@ -200,12 +187,12 @@ final class ActorCall {
   Future<Payload> read(Activation reader, PartitionViews views) {
     ReadView view;
     try {
-      view = views.ofRead(reader.leader(), this);
+      view = views.ofRead(reader.leader(), request, receive());
     } catch (RuntimeException e) { // the payload cannot be decoded
       refuse();
       return Future.failedFuture(e);
     }
-    runner.numbers().read();
+    shared.metrics().read();
     return run(() -> reader.actor().read(view)).onComplete(ended -> view.end()).map(this::encodeAtOnce);
   }
 
@@ -213,7 +200,7 @@ final class ActorCall {
    * Encodes a reply before the actor is called again: a later turn may change a field that is the reply's body.
    *
    * @return the reply's streams without its body, which would wait in memory beside its encoding
-   * @throws BoroughException when it cannot be encoded; {@code OVERLOADED} when the budget has no room for it
+   * @throws BoroughException when it cannot be encoded; {@code OVERLOADED} when the budget has no capacity for it
    */
   private Payload encodeAtOnce(Payload reply) {
     Payload payload = reply == null ? Payload.of(null) : reply;
@@ -222,8 +209,8 @@ final class ActorCall {
     try {
       parts = streams.encode(payload);
       bytes = parts.heldBytes();
-      runner.replied(bytes);
-      if (!mayHold(bytes)) {
+      shared.replies().replied(bytes);
+      if (!shared.replies().mayHold(bytes)) {
         throw ByteBudget.exhausted();
       }
     } catch (BoroughException e) {
@@ -238,32 +225,27 @@ final class ActorCall {
     return Payload.received(null, payload.headers(), ofReply);
   }
 
-  /** Returns whether the node's budget has room for a reply that waits. */
-  boolean mayHold(int bytes) {
-    return !client.budget().isOverdrawn() || bytes < ByteBudget.COUNTED_BYTES;
-  }
-
   /** Counts a reply in the node's budget while it waits for the log or for a confirmation. */
   void hold(int bytes) {
-    if (bytes >= ByteBudget.COUNTED_BYTES) {
-      runner.holdReply(request, bytes);
+    if (bytes >= ByteBudget.COUNTED_BYTES && !shared.requests().isStopped()) {
+      shared.replies().hold(request, bytes);
     }
   }
 
   private long callMs() {
-    return Math.min(request.callMs(), runner.options().getTurnTimeoutMs());
+    return Math.min(request.callMs(), shared.options().getTurnTimeoutMs());
   }
 
   private void setDeadline(Promise<?> ended) {
-    runner.deadlines().add(client.vertx(), ended, callMs());
+    shared.deadlines().add(context.owner(), ended, callMs());
   }
 
   private BoroughException failure(Throwable cause) {
     if (Refusals.isAnswer(cause)) {
       hold(HandlerRefusal.of((HandlerException) cause).heldBytes());
       return (HandlerException) cause; // the actor's reply, not a failure
-    } else if (runner.isStopped()) {
-      return TurnRunner.undeployed();
+    } else if (shared.requests().isStopped()) {
+      return TakenRequests.undeployed();
     } else if (cause instanceof CallDeadlines.Passed) {
       return ErrorCode.TURN_FAILED.failure("the actor had not finished within its time; nothing was written");
     }
@@ -271,17 +253,6 @@ final class ActorCall {
     LOG.atLevel(isOverload ? Level.DEBUG : Level.WARN).setCause(cause)
         .log("a turn of partition {} failed; nothing was written", request.message().partition());
     return ErrorCode.TURN_FAILED.failure(Failures.messageOf(cause), cause);
-  }
-
-  /** Notes that {@link #run} has failed for an activation, and returns what the caller is told. */
-  Throwable notActivated(TurnChain chain, Throwable failure) {
-    if (failure instanceof HandlerException) {
-      return failure;
-    }
-    if (!request.read() || !request.isLate()) { // a reader that has left too little time must not lock others out
-      runner.failedActivations().add(request.message().partition(), chain, failure.getMessage());
-    }
-    return ErrorCode.ACTIVATION_FAILED.failure(failure.getMessage(), failure.getCause());
   }
 
   /**
@@ -317,19 +288,19 @@ final class ActorCall {
   void reply(WireMessage reply) {
     request.inbound().reply(reply);
     streams.abandonAfterSent();
-    runner.answered(request);
+    shared.requests().answered(request);
   }
 
   /** Ends a timer's turn whose write is applied, as {@link TimerBatch#stored} says. */
   void timersStored(int count, int outcome) {
     if (request.timer().batch().stored(request.timer().index(), count, outcome)) {
-      runner.answered(request);
+      shared.requests().answered(request);
     }
   }
 
   /** Calls the commit handlers of a turn that has taken effect, and then what replies. */
   void committed(TurnView view, long revision, Runnable reply) {
-    if (mayAwait(context)) {
+    if (Activation.mayAwait(context)) {
       CallerContext.runLater(context, () -> callCommitHandlers(view, revision));
       if (CallerContext.runLater(context, reply::run)) {
         return;
@@ -361,6 +332,6 @@ final class ActorCall {
 
   void fail(BoroughException failure) {
     streams.abandon();
-    runner.fail(request, failure);
+    shared.requests().fail(request, failure);
   }
 }

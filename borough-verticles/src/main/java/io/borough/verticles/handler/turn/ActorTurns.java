@@ -2,9 +2,9 @@ package io.borough.verticles.handler.turn;
 
 import io.borough.PartitionActor;
 import io.borough.error.BoroughException;
+import io.borough.error.ErrorCode;
 import io.borough.error.Failures;
 import io.borough.error.HandlerException;
-import io.borough.impl.client.ClientRuntime;
 import io.borough.impl.memory.ByteBudget;
 import io.borough.impl.message.HandlerMessages.HandlerReply;
 import io.borough.impl.message.HandlerMessages.PayloadParts;
@@ -16,21 +16,21 @@ import io.vertx.core.Future;
 import io.vertx.core.Handler;
 
 /**
- * The actor of one partition and its turns, which {@link ActivePartition} calls one after the other.
+ * The actor of one partition and its turns, which {@code ActivePartition} calls one after the other.
  *
  * <p>A turn that writes does not wait for the log: while other requests are queued, the next turn begins on the state
  * that the writes will leave. {@link TurnChain} says why that is sound.
  *
- * <p>An actor is given up when its node leads in another term, when one of its turns fails, and when a write of its
+ * <p>An actor is deactivated when its node leads in another term, when one of its turns fails, and when a write of its
  * turns was not applied: its fields may then differ from the store.
  *
  * <p>Thread: the runner's context.
  */
 final class ActorTurns {
-  private final TurnRunner runner;
-  private final ClientRuntime client;
-  private final ActivePartition queue;
+  private final TurnContext shared;
   private final String name;
+  private final RequestQueue queue;
+  private final Runnable proceed;
   private final PartitionViews views;
   private Activation active; // null when there is no actor
   private TurnChain chain; // null when the next turn begins another one
@@ -38,12 +38,18 @@ final class ActorTurns {
   private Future<?> written = Future.succeededFuture(); // the last of these writes
   private long writesSent;
 
-  ActorTurns(TurnRunner runner, ClientRuntime client, ActivePartition queue, String name) {
-    this.runner = runner;
-    this.client = client;
-    this.queue = queue;
+  /**
+   * Creates the turns of a partition without an actor.
+   *
+   * @param queue the partition's waiting requests
+   * @param proceed called when a write or a stream has ended, for which these requests may have waited
+   */
+  ActorTurns(TurnContext shared, String name, RequestQueue queue, Runnable proceed) {
+    this.shared = shared;
     this.name = name;
-    this.views = new PartitionViews(client, name);
+    this.queue = queue;
+    this.proceed = proceed;
+    this.views = shared.views().apply(name);
   }
 
   /** Returns the present actor, which may be over, or null. */
@@ -78,14 +84,14 @@ final class ActorTurns {
     return views;
   }
 
-  /** Ends the actor, which hears of it when it is given up. */
+  /** Ends the actor, which is notified by {@link #giveUp}. */
   void end(End why) {
     if (active != null) {
       active.end(why);
     }
   }
 
-  /** Gives up the actor. */
+  /** Ends and deactivates the actor. */
   void giveUp(End why) {
     end(why);
     Activation former = active;
@@ -122,7 +128,7 @@ final class ActorTurns {
       }
       endChain();
     }
-    return TurnChain.begin(client, request)
+    return TurnChain.begin(shared.replicas(), request)
         .compose(begun -> {
           chain = begun;
           views.begun(begun.start());
@@ -132,8 +138,8 @@ final class ActorTurns {
           } else if (active != null && active.directWrite() != begun.directWrite()) {
             giveUp(End.WRITTEN_DIRECTLY);
           }
-          return runner.isCurrent(leader) ? Future.succeededFuture() : begun.confirm(request)
-              .onSuccess(current -> runner.setCurrent(leader));
+          return shared.currentTerms().contains(leader) ? Future.succeededFuture() : begun.confirm(request)
+              .onSuccess(current -> shared.currentTerms().add(leader));
         });
   }
 
@@ -145,19 +151,19 @@ final class ActorTurns {
       return Future.succeededFuture();
     }
     giveUp(End.FAILED);
-    BoroughException recent = runner.failedActivations().of(name, chain);
+    BoroughException recent = shared.failedActivations().of(name, chain.leader(), chain.directWrite());
     if (recent != null) {
       return confirmed(call).compose(ended -> Future.failedFuture(recent));
     }
-    ReadView state = views.ofActivation(chain.leader(), call, chain.pending());
+    ReadView state = views.ofActivation(chain.leader(), call.request(), chain.pending());
     TurnChain begun = chain; // on a virtual thread the chain may end before the actor is called
     return call.run(() -> {
-      PartitionActor actor = runner.newActor();
+      PartitionActor actor = shared.actors().get();
       if (state.hasEnded()) { // the supplier has awaited past the deadline, and another actor may be active by now
         return Future.<Void>succeededFuture();
       }
-      active = new Activation(runner.numbers(), name, actor, begun.leader(), begun.directWrite(),
-          Math.max(1, client.maxStreams() / 2)); // so that one partition leaves room for the others
+      active = new Activation(shared.metrics(), name, actor, begun.leader(), begun.directWrite(),
+          shared.maxActorStreams());
       return actor.activate(state);
     }).transform(done -> {
       state.end();
@@ -165,8 +171,20 @@ final class ActorTurns {
         return Future.succeededFuture();
       }
       end(End.FAILED);
-      return confirmed(call).compose(ended -> Future.failedFuture(call.notActivated(begun, done.cause())));
+      return confirmed(call).compose(ended -> Future.failedFuture(notActivated(call, begun, done.cause())));
     });
+  }
+
+  /** Notes that an activation has failed, and returns the failure for the caller. */
+  private Throwable notActivated(ActorCall call, TurnChain begun, Throwable failure) {
+    if (failure instanceof HandlerException) {
+      return failure;
+    }
+    TurnRequest request = call.request();
+    if (!request.read() || !request.isLate()) { // a reader that has left too little time must not lock others out
+      shared.failedActivations().add(name, begun.leader(), begun.directWrite(), failure.getMessage());
+    }
+    return ErrorCode.ACTIVATION_FAILED.failure(failure.getMessage(), failure.getCause());
   }
 
   private Future<Void> replay(ActorCall call, StoredReply.Replay known) {
@@ -174,7 +192,7 @@ final class ActorTurns {
       call.refuse();
     }
     int bytes = known.reply().heldBytes();
-    if (!call.mayHold(bytes)) {
+    if (!shared.replies().mayHold(bytes)) {
       return Future.failedFuture(ByteBudget.dropped()); // not OVERLOADED: the turn has taken effect
     }
     call.hold(bytes);
@@ -185,15 +203,15 @@ final class ActorTurns {
   private Future<Void> readAlone(ActorCall call) {
     Activation reader = active;
     return call.read(reader, views).transform(reply -> confirmed(call)
-        .onSuccess(ended -> call.end(reply, reader, queue::next))
+        .onSuccess(ended -> call.end(reply, reader, proceed))
         .onFailure(cause -> call.discard(reply)));
   }
 
   private Future<Void> turn(ActorCall call) {
     if (call.request().isLate()) { // nobody waits for it any more, and nothing has happened yet
-      return Future.failedFuture(ActivePartition.late());
+      return Future.failedFuture(TurnRequest.late());
     }
-    TurnView view = views.ofTurn(chain, call);
+    TurnView view = views.ofTurn(chain.leader(), call.request(), call.receive(), chain.pending());
     return call.runTurn(() -> active.actor().turn(view)).transform(reply -> {
       view.end();
       try {
@@ -204,7 +222,7 @@ final class ActorTurns {
         } else if (reply.failed()) {
           throw view.isOverloaded() ? ByteBudget.exhausted() : Failures.of(reply.cause());
         }
-        PayloadParts parts = call.encoded(reply.result(), active, queue::next);
+        PayloadParts parts = call.encoded(reply.result(), active, proceed);
         if (view.hasWrites()) {
           write(call, view, StoredReply.dated(call.request(), parts));
           return Future.succeededFuture();
@@ -222,9 +240,9 @@ final class ActorTurns {
 
   /** Ends the chain, because the reply to a request depends on what its turn has read. */
   private Future<Void> confirmed(ActorCall call) {
-    if (runner.isStopped()) { // an undeployed context may never get the answer
+    if (shared.requests().isStopped()) { // an undeployed context may never get the answer
       endChain();
-      return Future.failedFuture(TurnRunner.undeployed());
+      return Future.failedFuture(TakenRequests.undeployed());
     }
     TurnChain ending = chain;
     chain = null;
@@ -258,7 +276,7 @@ final class ActorTurns {
 
   /** Returns how long the partition is kept for the next turn; 0 when the next write ends the chain. */
   private long nextMs() {
-    TurnRequest following = queue.following();
+    TurnRequest following = queue.peekExclusive();
     return following == null || chain.isFull() ? 0 : following.openMs();
   }
 
@@ -281,7 +299,7 @@ final class ActorTurns {
         views.applied(done.result().revision());
       }
       ended.handle(done);
-      queue.next();
+      proceed.run();
     });
   }
 
@@ -290,11 +308,11 @@ final class ActorTurns {
     if (chain != null && !chain.isStored(call.request().timer().due())) {
       endChain(); // the next one begins when the write that changes the timer is applied
     }
-    TimerTurn turn = new TimerTurn(client, call);
+    TimerTurn turn = new TimerTurn(call);
     return begun(call.request())
         .compose(ready -> turn.begin(openChain()))
         .compose(due -> !due ? Future.succeededFuture()
-            : activated(call).compose(ready -> turn.run(active.actor(), openChain(), views::dated)))
+            : activated(call).compose(ready -> turn.run(active.actor(), openChain(), views)))
         .<Void>map(done -> {
           write(call, turn);
           return null;
@@ -309,9 +327,9 @@ final class ActorTurns {
   /** Queues the next timer of the batch, and proposes the write of a timer's turn. */
   private void write(ActorCall call, TimerTurn turn) {
     TurnChain writing = openChain();
-    TurnRequest following = runner.isStopped() ? null : turn.following();
+    TurnRequest following = shared.requests().isStopped() ? null : turn.following();
     if (following != null) {
-      queue.addLast(following);
+      queue.add(following);
     }
     long nextMs = nextMs();
     sent(writing, nextMs, turn.write(writing, nextMs), applied -> {

@@ -10,7 +10,7 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * The partitions whose actors could not be activated within the last second. Their requests get the same failure, so
- * that a thousand of them do not load a partition a thousand times. A direct write may have mended the partition, and
+ * that a thousand of them do not load a partition a thousand times. A direct write may have fixed the partition, and
  * ends the wait, as another term does.
  *
  * <p>Thread: the runner's context. Bound: {@link #MAX_PARTITIONS}, the latest ones.
@@ -23,20 +23,20 @@ final class FailedActivations {
 
   private record Failed(LeaderHint leader, long directWrite, String message, long atNanos) {}
 
-  void add(String partition, TurnChain chain, String message) {
+  void add(String partition, LeaderHint leader, long directWrite, String message) {
     failed.remove(partition);
-    failed.put(partition, new Failed(chain.leader(), chain.directWrite(), message, System.nanoTime()));
+    failed.put(partition, new Failed(leader, directWrite, message, System.nanoTime()));
     forgetOld();
   }
 
   /** Returns the failure for a partition's request, or null when an actor may be made. */
-  BoroughException of(String partition, TurnChain chain) {
+  BoroughException of(String partition, LeaderHint leader, long directWrite) {
     if (failed.isEmpty()) {
       return null;
     }
     forgetOld();
     Failed last = failed.get(partition);
-    return last != null && last.leader.equals(chain.leader()) && last.directWrite == chain.directWrite()
+    return last != null && last.leader.equals(leader) && last.directWrite == directWrite
         ? ErrorCode.ACTIVATION_FAILED.failure(last.message) : null;
   }
 

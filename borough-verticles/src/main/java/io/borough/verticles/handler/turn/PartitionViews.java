@@ -1,5 +1,7 @@
 package io.borough.verticles.handler.turn;
 
+import io.borough.Payload;
+import io.borough.Timer;
 import io.borough.impl.client.ClientRuntime;
 import io.borough.impl.client.Overlay;
 import io.borough.impl.client.PartitionCalls;
@@ -34,20 +36,24 @@ final class PartitionViews {
     revision = Math.max(revision, written);
   }
 
-  ReadView ofActivation(LeaderHint leader, ActorCall call, Overlay pending) {
-    return dated(new ReadView(client, partition(), leader, null, null, call.request().message(), pending));
+  ReadView ofActivation(LeaderHint leader, TurnRequest request, Overlay pending) {
+    return dated(new ReadView(client, partition(), leader, null, null, request.message(), pending));
   }
 
-  /** Returns a view of the applied state. Throws when the request's payload cannot be decoded. */
-  ReadView ofRead(LeaderHint leader, ActorCall call) {
-    return dated(new ReadView(client, partition(), leader, call.receive(), call.request().inbound(),
-        call.request().message(), Overlay.NONE));
+  /** Returns a view of the applied state. */
+  ReadView ofRead(LeaderHint leader, TurnRequest request, Payload payload) {
+    return dated(
+        new ReadView(client, partition(), leader, payload, request.inbound(), request.message(), Overlay.NONE));
   }
 
-  /** Returns a view with the writes of a chain's former turns. Throws as {@link #ofRead} does. */
-  TurnView ofTurn(TurnChain chain, ActorCall call) {
-    return dated(new TurnView(client, partition(), chain.leader(), call.receive(), call.request().inbound(),
-        call.request().message(), chain.pending()));
+  /** Returns a view with the pending writes of former turns. */
+  TurnView ofTurn(LeaderHint leader, TurnRequest request, Payload payload, Overlay pending) {
+    return dated(new TurnView(client, partition(), leader, payload, request.inbound(), request.message(), pending));
+  }
+
+  /** Returns the view of a timer's turn, which is to be {@link #dated} when its actor is called. */
+  TurnView ofTimer(LeaderHint leader, Timer timer, Overlay pending) {
+    return new TurnView(client, partition(), leader, timer, pending);
   }
 
   <V extends ReadView> V dated(V view) {

@@ -1,7 +1,6 @@
 package io.borough.verticles.handler.turn;
 
 import io.borough.impl.async.CallerContext;
-import io.borough.impl.client.ClientRuntime;
 import io.borough.impl.message.MembershipMessages.LeaderHint;
 import io.borough.impl.message.RaftMessages.ConfirmReads;
 import io.borough.impl.message.RaftMessages.ReadsConfirmed;
@@ -20,12 +19,12 @@ import java.util.Map;
  * <p>Thread: the runner's context. Bound: the open requests of the runner.
  */
 final class ReadConfirmer {
-  private final ClientRuntime client;
+  private final LocalReplicas replicas;
   private final ContextInternal context;
   private Map<LeaderHint, Question> next = new HashMap<>(); // asked when the context has done what it has now
 
-  ReadConfirmer(ClientRuntime client, ContextInternal context) {
-    this.client = client;
+  ReadConfirmer(LocalReplicas replicas, ContextInternal context) {
+    this.replicas = replicas;
     this.context = context;
   }
 
@@ -57,9 +56,9 @@ final class ReadConfirmer {
   private void ask() {
     Map<LeaderHint, Question> asked = next;
     next = new HashMap<>();
-    asked.forEach((leader, question) -> client.messenger()
-        .<ReadsConfirmed>request(client.messenger().busId(),
-            new ConfirmReads(leader.shard(), leader.term(), question.partitions), question.timeoutMs)
+    asked.forEach((leader, question) -> replicas
+        .<ReadsConfirmed>request(new ConfirmReads(leader.shard(), leader.term(), question.partitions),
+            question.timeoutMs)
         .onSuccess(reply -> {
           for (int i = 0; i < question.answers.size(); i++) {
             question.answers.get(i).complete(reply.directWrites().get(i));

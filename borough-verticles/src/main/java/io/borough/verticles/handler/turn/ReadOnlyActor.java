@@ -28,19 +28,19 @@ final class ReadOnlyActor {
     this.first = turns.active();
     this.writesSent = turns.writesSent();
     this.turn = turn;
-    this.state = turns.views().ofActivation(first.leader(), turn, Overlay.NONE);
+    this.state = turns.views().ofActivation(first.leader(), turn.request(), Overlay.NONE);
   }
 
   /** Makes the actor within the time of the open turn. When that fails, reads wait for the first actor. */
-  Future<Void> activate(TurnRunner runner) {
+  Future<Void> activate(TurnContext shared) {
     retain();
     return turn.<Void>run(() -> {
-      PartitionActor actor = runner.newActor();
+      PartitionActor actor = shared.actors().get();
       // The supplier may return one object, whose fields the turn is using; or may have awaited past the turn's end.
       if (actor == first.actor() || state.hasEnded()) {
         return Future.succeededFuture();
       }
-      activation = new Activation(runner.numbers(), state.partition(), actor, first.leader(), first.directWrite(), 0);
+      activation = new Activation(shared.metrics(), state.partition(), actor, first.leader(), first.directWrite(), 0);
       return actor.activate(state).recover(cause -> turnEnded ? Future.succeededFuture() : Future.failedFuture(cause));
     }).andThen(done -> {
       state.end();

@@ -21,8 +21,6 @@ import io.borough.impl.client.scan.ScanList;
 import io.borough.impl.client.scan.ScanStream;
 import io.borough.impl.message.HandlerMessages.HandlerRequest;
 import io.borough.impl.message.MembershipMessages.LeaderHint;
-import io.borough.impl.message.StorageMessages.ReadReply;
-import io.borough.impl.message.StorageMessages.ReadRequest;
 import io.borough.impl.transport.Inbound;
 import io.borough.options.RequestOptions;
 import io.vertx.core.Future;
@@ -147,8 +145,7 @@ class ReadView extends ReceivedCall implements ReadTurn {
         return Future.succeededFuture(each.get(key));
       }
     }
-    ReadRequest read = new ReadRequest(leader.shard(), true, partition.name(), List.of(key.copy()));
-    return node.messenger().<ReadReply>request(node.messenger().busId(), read, READ_MS)
+    return partition.readOwnReplica(leader.shard(), List.of(key.copy()), READ_MS)
         .map(reply -> reply.found().get(0).value());
   }
 
@@ -172,9 +169,8 @@ class ReadView extends ReceivedCall implements ReadTurn {
       }
       values.add(deciding == null ? null : deciding.get(key));
     }
-    ReadRequest read = new ReadRequest(leader.shard(), true, partition.name(), asked);
     return asked.isEmpty() ? Future.succeededFuture(values)
-        : node.messenger().<ReadReply>request(node.messenger().busId(), read, READ_MS).map(reply -> {
+        : partition.readOwnReplica(leader.shard(), asked, READ_MS).map(reply -> {
           for (int i = 0; i < places.size(); i++) {
             values.set(places.get(i), reply.found().get(i).value());
           }

@@ -27,8 +27,20 @@ final class RequestSlots {
   private final AtomicInteger taken = new AtomicInteger();
   private final AtomicInteger timers = new AtomicInteger(); // the slots among these that timers have
   private final AtomicInteger contenders = new AtomicInteger(); // on their way to the context without a slot
-  private final Set<ActivePartition> crowded = new HashSet<>(); // whose queue is long, or has been
-  private final Set<ActivePartition> busy = new LinkedHashSet<>(); // that have a queue, or have had one
+  private final Set<Queue> crowded = new HashSet<>(); // whose queue is long, or has been
+  private final Set<Queue> busy = new LinkedHashSet<>(); // that have a queue, or have had one
+
+  /** The queue of one partition. */
+  interface Queue {
+    /** Returns how many requests are queued. */
+    int waiting();
+
+    /** Fails the queued requests whose deadline has passed. */
+    void failExpired();
+
+    /** Fails the last request of the queue, which is not empty. */
+    void failLast(BoroughException failure);
+  }
 
   RequestSlots(int slots) {
     this.slots = slots;
@@ -78,13 +90,13 @@ final class RequestSlots {
    *
    * @param own the request's partition; null when it has no requests
    */
-  boolean contend(TurnRequest request, ActivePartition own) {
+  boolean contend(TurnRequest request, Queue own) {
     contenders.decrementAndGet();
-    List.copyOf(crowded).forEach(ActivePartition::failExpired);
+    List.copyOf(crowded).forEach(Queue::failExpired);
     if (tryTake(request)) {
       return true;
     }
-    ActivePartition longest = exceedsTimers(request) ? null : longest();
+    Queue longest = exceedsTimers(request) ? null : longest();
     if (longest == null || own != null && own.waiting() + 1 >= longest.waiting()) {
       return false;
     }
@@ -94,13 +106,13 @@ final class RequestSlots {
   }
 
   /** Returns the partition with the longest queue, or null. Of short queues only some are compared. */
-  private ActivePartition longest() {
+  private Queue longest() {
     crowded.removeIf(each -> each.waiting() < longQueue);
-    ActivePartition longest = null;
+    Queue longest = null;
     int compared = 0;
-    for (Iterator<ActivePartition> all = (crowded.isEmpty() ? busy : crowded).iterator();
+    for (Iterator<Queue> all = (crowded.isEmpty() ? busy : crowded).iterator();
         all.hasNext() && compared <= MAX_LONG_QUEUES;) {
-      ActivePartition each = all.next();
+      Queue each = all.next();
       if (each.waiting() == 0) {
         all.remove();
       } else {
@@ -120,7 +132,7 @@ final class RequestSlots {
   }
 
   /** Notes that a request was added to a partition's queue. */
-  void queued(ActivePartition partition) {
+  void queued(Queue partition) {
     if (partition.waiting() > 0) {
       busy.add(partition);
     }
@@ -130,7 +142,7 @@ final class RequestSlots {
   }
 
   /** Forgets a partition that has no requests any more. */
-  void forget(ActivePartition partition) {
+  void forget(Queue partition) {
     busy.remove(partition);
     crowded.remove(partition);
   }

@@ -7,7 +7,6 @@ import io.borough.error.ErrorCode;
 import io.borough.error.Failures;
 import io.borough.error.HandlerException;
 import io.borough.error.RejectedException;
-import io.borough.impl.client.ClientRuntime;
 import io.borough.impl.client.request.StoredTimer;
 import io.borough.impl.command.Command.Mutation;
 import io.borough.impl.command.Command.Mutation.RemoveTimer;
@@ -17,7 +16,6 @@ import io.borough.impl.message.StorageMessages.DueTimer;
 import io.borough.verticles.handler.turn.TurnRequest.BatchedTimer;
 import io.vertx.core.Future;
 import java.util.List;
-import java.util.function.UnaryOperator;
 
 /**
  * The turn of a timer that is due. It always ends with one write, which has the turn's writes and what becomes of the
@@ -32,7 +30,6 @@ import java.util.function.UnaryOperator;
  * <p>Thread: the context of the partition's actor.
  */
 final class TimerTurn {
-  private final ClientRuntime client;
   private final ActorCall call;
   private final BatchedTimer batched;
   private final DueTimer due;
@@ -42,8 +39,7 @@ final class TimerTurn {
   private int count = 1; // the timers that the write deals with
   private int outcome; // as TimerFired has it
 
-  TimerTurn(ClientRuntime client, ActorCall call) {
-    this.client = client;
+  TimerTurn(ActorCall call) {
     this.call = call;
     this.batched = call.request().timer();
     this.due = batched.due();
@@ -71,17 +67,17 @@ final class TimerTurn {
     });
   }
 
-  /** Calls the actor with a view to which {@code dated} has given its time. */
-  Future<Void> run(PartitionActor actor, TurnChain chain, UnaryOperator<TurnView> dated) {
+  /** Calls the actor. */
+  Future<Void> run(PartitionActor actor, TurnChain chain, PartitionViews views) {
     Timer timer;
     try {
       timer = stored.toTimer(due.id(), due.atMs());
     } catch (RuntimeException e) { // of a type that this node does not know, for example
       throw ErrorCode.TURN_FAILED.failure("the timer's payload cannot be read: " + Failures.messageOf(e), e);
     }
-    view = new TurnView(client, client.callsOf(due.partition()), chain.leader(), timer, chain.pending());
+    view = views.ofTimer(chain.leader(), timer, chain.pending());
     Mutation succeeded = stored.succeeded(due.id(), due.atMs(), batched.batch().nowMs());
-    return call.runTurn(() -> actor.timer(dated.apply(view), timer))
+    return call.runTurn(() -> actor.timer(views.dated(view), timer))
         .onComplete(done -> view.end())
         .map(done -> {
           if (view.aborted() != null) {

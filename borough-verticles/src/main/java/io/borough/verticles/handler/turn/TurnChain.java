@@ -5,7 +5,6 @@ import io.borough.error.ErrorCode;
 import io.borough.error.Failures;
 import io.borough.error.UnavailableException;
 import io.borough.error.UnknownOutcomeException;
-import io.borough.impl.client.ClientRuntime;
 import io.borough.impl.client.Overlay;
 import io.borough.impl.client.request.RequestIds;
 import io.borough.impl.command.Command;
@@ -55,7 +54,7 @@ final class TurnChain {
   private static final long KEEP_MARK_MS = 10_000; // of a timer's reply: the next write is queued already
   private static final long OUTCOME_MS = 60_000; // how long commit handlers wait for a write of unknown outcome
 
-  private final ClientRuntime client;
+  private final LocalReplicas replicas;
   private final String partition;
   private final LeaderHint leader;
   private final long turn; // its number at the Raft group
@@ -71,8 +70,8 @@ final class TurnChain {
 
   private record Written(StoreReply reply, Future<WriteReply> applied) {}
 
-  private TurnChain(ClientRuntime client, String partition, LeaderHint leader, TurnBegun begun) {
-    this.client = client;
+  private TurnChain(LocalReplicas replicas, String partition, LeaderHint leader, TurnBegun begun) {
+    this.replicas = replicas;
     this.partition = partition;
     this.leader = leader;
     this.turn = begun.turn();
@@ -80,16 +79,16 @@ final class TurnChain {
   }
 
   /** Begins a chain when every former write to the partition is applied. */
-  static Future<TurnChain> begin(ClientRuntime client, TurnRequest request) {
+  static Future<TurnChain> begin(LocalReplicas replicas, TurnRequest request) {
     LeaderHint leader = request.leader();
     String partition = request.message().partition();
     BeginTurn begin = new BeginTurn(leader.shard(), partition, leader.term(), request.read(), request.openMs());
-    return TurnChain.<TurnBegun>ask(client, request, begin)
-        .map(begun -> new TurnChain(client, partition, leader, begun));
+    return TurnChain.<TurnBegun>ask(replicas, request, begin)
+        .map(begun -> new TurnChain(replicas, partition, leader, begun));
   }
 
-  private static <R extends WireMessage> Future<R> ask(ClientRuntime client, TurnRequest request, WireMessage asked) {
-    return client.messenger().request(client.messenger().busId(), asked, Math.max(1, request.inbound().remainingMs()));
+  private static <R extends WireMessage> Future<R> ask(LocalReplicas replicas, TurnRequest request, WireMessage asked) {
+    return replicas.request(asked, Math.max(1, request.inbound().remainingMs()));
   }
 
   TurnBegun start() {
@@ -118,7 +117,7 @@ final class TurnChain {
 
   /** Returns when this node leads, and has applied what was committed before. */
   Future<Void> confirm(TurnRequest request) {
-    return ask(client, request, ReadRequest.confirmLeadership(leader.shard(), partition)).mapEmpty();
+    return ask(replicas, request, ReadRequest.confirmLeadership(leader.shard(), partition)).mapEmpty();
   }
 
   /** Returns the reply that the store or a turn of the chain has for a request, or null. */
@@ -136,7 +135,7 @@ final class TurnChain {
           .recover(cause -> Future.failedFuture(failureOf(partition, cause)))
           .map(applied -> StoredReply.replay(request.message(), waiting.reply().reply(), applied.revision()));
     }
-    return TurnChain.<ReadReply>ask(client, request, new StoredReplyRequest(leader.shard(), partition, id))
+    return TurnChain.<ReadReply>ask(replicas, request, new StoredReplyRequest(leader.shard(), partition, id))
         .map(reply -> {
           ReadResult found = reply.found().get(0);
           return found.value() == null ? null
@@ -197,8 +196,8 @@ final class TurnChain {
     if (view != null) {
       view.addTo(pending);
     }
-    lastWrite = client.messenger().request(client.messenger().busId(),
-        new WriteRequest(leader.shard(), null, bytes, turn, nextMs), call.request().workMs());
+    lastWrite = replicas.request(new WriteRequest(leader.shard(), null, bytes, turn, nextMs),
+        call.request().workMs());
     if (view != null && view.hasCommitHandlers()) {
       lastWrite.onFailure(cause -> {
         if (cause instanceof UnknownOutcomeException) {
@@ -210,8 +209,7 @@ final class TurnChain {
 
   /** Completes when this node's replica applies a write whose outcome was unknown. Fails if it does not in time. */
   private Future<WriteReply> awaitOutcome(byte[] command) {
-    return client.messenger().request(client.messenger().busId(),
-        TurnOutcomeRequest.of(leader.shard(), turn, command), OUTCOME_MS);
+    return replicas.request(TurnOutcomeRequest.of(leader.shard(), turn, command), OUTCOME_MS);
   }
 
   /** Returns whether the store has a timer as it is: no write that is on its way changes it. */
@@ -226,7 +224,7 @@ final class TurnChain {
    */
   Future<List<ReadResult>> storedTimers(List<DueTimer> timers, TurnRequest request) {
     List<DueTimer> stored = timers.stream().takeWhile(this::isStored).toList();
-    return TurnChain.<ReadReply>ask(client, request, new StoredTimerRequest(leader.shard(), partition, stored))
+    return TurnChain.<ReadReply>ask(replicas, request, new StoredTimerRequest(leader.shard(), partition, stored))
         .map(ReadReply::found);
   }
 
@@ -235,7 +233,7 @@ final class TurnChain {
     return lastWrite
         .recover(cause -> Future.failedFuture(failureOf(partition, cause)))
         .compose(written -> confirm(request))
-        .compose(current -> ask(client, request, new EndTurn(leader.shard(), partition, turn)))
+        .compose(current -> ask(replicas, request, new EndTurn(leader.shard(), partition, turn)))
         .onFailure(cause -> abandon())
         .mapEmpty();
   }
@@ -243,7 +241,7 @@ final class TurnChain {
   /** Ends the chain without waiting; does nothing when it has ended. */
   void abandon() {
     try {
-      client.messenger().send(client.messenger().busId(), new EndTurn(leader.shard(), partition, turn));
+      replicas.send(new EndTurn(leader.shard(), partition, turn));
     } catch (UnavailableException e) { // the node was stopped, and its turns ended with it
       LOG.debug("partition {}: {}", partition, e.getMessage());
     }

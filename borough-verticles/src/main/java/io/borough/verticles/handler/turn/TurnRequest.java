@@ -1,6 +1,8 @@
 package io.borough.verticles.handler.turn;
 
 import io.borough.codec.BodyCodec;
+import io.borough.error.BoroughException;
+import io.borough.error.ErrorCode;
 import io.borough.impl.message.HandlerMessages.FireTimer;
 import io.borough.impl.message.HandlerMessages.HandlerRequest;
 import io.borough.impl.message.HandlerMessages.PayloadParts;
@@ -98,6 +100,11 @@ public record TurnRequest(Inbound<?> inbound, HandlerRequest message, LeaderHint
   /** Returns whether too little time is left to call the actor, or to store why a timer's turn has failed. */
   boolean isLate() {
     return inbound.expiresWithin(timer == null || timer.failure() != null ? 1 : TIMER_MS + STORING_MS);
+  }
+
+  /** Returns the failure of a request that {@link #isLate}. */
+  static BoroughException late() {
+    return ErrorCode.UNAVAILABLE.failure("the turn did not begin before the request's deadline");
   }
 
   /**

@@ -1,0 +1,81 @@
+package io.borough.verticles.handler.turn;
+
+import io.borough.error.BoroughException;
+import io.borough.error.ErrorCode;
+import io.borough.error.HandlerException;
+import io.borough.error.RejectedException;
+import io.borough.impl.message.HandlerMessages.HandlerRefusal;
+import io.borough.impl.transport.Inbound;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+
+/**
+ * Ends the requests that one runner has taken: sends their failures, and frees their slots and their replies' memory.
+ *
+ * <p>Thread: the runner's context. {@link #fail} may be called from any for a request that has not reached the context.
+ */
+final class TakenRequests {
+  private final RequestSlots slots;
+  private final ReplyMemory replies;
+  private final Set<Inbound<?>> timerBatches = ConcurrentHashMap.newKeySet(); // those without an answer
+  private boolean stopped;
+
+  TakenRequests(RequestSlots slots, ReplyMemory replies) {
+    this.slots = slots;
+    this.replies = replies;
+  }
+
+  static BoroughException undeployed() {
+    return ErrorCode.UNAVAILABLE.failure("the partition's actors have just been undeployed");
+  }
+
+  /** Notes a request that has reached the context. Fails it and returns false when the runner has stopped. */
+  boolean admit(TurnRequest request) {
+    if (stopped) {
+      fail(request, undeployed());
+      return false;
+    }
+    if (request.timer() != null) {
+      timerBatches.add(request.inbound());
+    }
+    return true;
+  }
+
+  /** Fails a request. */
+  void fail(TurnRequest request, BoroughException failure) {
+    if (request.timer() != null) {
+      if (!request.timer().batch().refused(failure)) {
+        return; // other timers of its batch are open
+      }
+    } else if (failure instanceof HandlerException refusal) {
+      Refusals.send(request.inbound(), request.message(), refusal, ErrorCode.TURN_FAILED);
+    } else if (failure instanceof RejectedException replay && replay.storedBody().isPresent()
+        && request.message().readsRefusals()) {
+      request.inbound().reply(HandlerRefusal.ofStoredBody(replay.getMessage(), replay.storedBody().orElseThrow()));
+    } else {
+      request.inbound().fail(failure);
+    }
+    answered(request);
+  }
+
+  /** Notes that a request has its reply or its failure. */
+  void answered(TurnRequest request) {
+    replies.release(request);
+    if (request.timer() != null) {
+      timerBatches.remove(request.inbound());
+    }
+    slots.release(request);
+  }
+
+  /** Returns whether the runner has stopped. */
+  boolean isStopped() {
+    return stopped;
+  }
+
+  /** Refuses further requests, and releases what an undeployed context may never get to answer. */
+  void stop() {
+    stopped = true;
+    replies.releaseAll();
+    timerBatches.forEach(batch -> batch.fail(undeployed())); // their partitions' further timers wait for the answer
+  }
+}

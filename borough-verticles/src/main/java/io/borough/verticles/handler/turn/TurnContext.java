@@ -1,0 +1,45 @@
+package io.borough.verticles.handler.turn;
+
+import io.borough.PartitionActor;
+import io.borough.impl.client.ClientRuntime;
+import io.borough.impl.client.request.PayloadStreams;
+import io.borough.impl.memory.ByteBudget;
+import io.borough.impl.topology.BusId;
+import io.borough.options.ActorOptions;
+import io.vertx.core.internal.ContextInternal;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+/**
+ * What the partitions of one runner share. A runner may be deployed before its node starts and outlive a restart, so
+ * the parts of the node are looked up at each use.
+ *
+ * @param context the Vert.x context on which the actors run, and which owns the state of the other components
+ * @param actors creates an actor
+ * @param maxActorStreams the most streams that one actor may have open
+ * @param budget returns the node's budget
+ * @param streams creates the streams of a request from a peer, and of its reply
+ * @param views creates the source of a partition's views
+ */
+record TurnContext(ContextInternal context, Supplier<? extends PartitionActor> actors, ActorOptions options,
+    int maxActorStreams, TurnMetrics metrics, Supplier<ByteBudget> budget, Function<BusId, PayloadStreams> streams,
+    Function<String, PartitionViews> views, LocalReplicas replicas, RequestSlots slots, TakenRequests requests,
+    ReplyMemory replies, ReadConfirmer confirmer, CallDeadlines deadlines, FailedActivations failedActivations,
+    CurrentTerms currentTerms) {
+
+  /**
+   * Creates the shared parts of a runner without requests.
+   *
+   * @param maxOpen the most requests that may wait or be open
+   */
+  static TurnContext of(ClientRuntime client, ContextInternal context, Supplier<? extends PartitionActor> actors,
+      ActorOptions options, TurnMetrics metrics, int maxOpen) {
+    LocalReplicas replicas = new LocalReplicas(client::messenger);
+    RequestSlots slots = new RequestSlots(maxOpen);
+    ReplyMemory replies = new ReplyMemory(client::budget);
+    int maxActorStreams = Math.max(1, client.maxStreams() / 2); // one partition leaves streams for the others
+    return new TurnContext(context, actors, options, maxActorStreams, metrics, client::budget, client::payloadStreams,
+        name -> new PartitionViews(client, name), replicas, slots, new TakenRequests(slots, replies), replies,
+        new ReadConfirmer(replicas, context), new CallDeadlines(), new FailedActivations(), new CurrentTerms());
+  }
+}
