@@ -15,16 +15,11 @@ import io.borough.impl.client.ClientRuntime;
 import io.borough.impl.node.AbstractNode;
 import io.borough.impl.node.NodeLifecycle;
 import io.borough.impl.topology.NodeId;
-import io.borough.options.ActorOptions;
 import io.borough.options.BoroughOptions;
-import io.borough.verticles.bus.SeparateEventLoops;
+import io.borough.verticles.handler.DeploymentRegistry;
 import io.borough.verticles.handler.HandlerPool;
-import io.borough.verticles.handler.HandlerVerticle;
-import io.borough.verticles.handler.turn.ActorVerticle;
-import io.borough.verticles.handler.turn.TurnHandlers;
 import io.borough.verticles.net.HostResolver;
 import io.borough.verticles.node.NodeBootstrap;
-import io.vertx.core.Deployable;
 import io.vertx.core.DeploymentOptions;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
@@ -48,7 +43,8 @@ final class DataNode extends AbstractNode {
   private final HostResolver names;
   private final ClientRuntime client;
   private final HandlerPool handlers = new HandlerPool();
-  private final TurnHandlers turns = new TurnHandlers();
+  private final DeploymentRegistry registry = new DeploymentRegistry();
+  private final ApplicationDeployer deployer;
   private final NodeLifecycle life;
   private volatile Handler<Throwable> failureHandler;
   private Handler<Void> leftHandler; // guarded by this
@@ -76,12 +72,13 @@ final class DataNode extends AbstractNode {
     this.options = options;
     this.client = client;
     this.names = names;
+    this.deployer = new ApplicationDeployer(options, given, client, handlers, registry);
     this.life = new NodeLifecycle(() -> bootstrap(Future::succeededFuture));
   }
 
   private NodeBootstrap bootstrap(Supplier<Future<?>> deployments) {
-    return new NodeBootstrap(options, given, names, client, handlers, turns, deployments, id -> nodeId = id, this::left,
-        this::stop, this::report);
+    return new NodeBootstrap(options, given, names, client, handlers, registry, deployments, id -> nodeId = id,
+        this::left, this::stop, this::report);
   }
 
   @Override
@@ -187,90 +184,26 @@ final class DataNode extends AbstractNode {
 
   @Override
   public Future<String> deploy(Supplier<? extends RequestVerticle> handler, DeploymentOptions deploymentOptions) {
-    if (handler == null || deploymentOptions == null) {
-      return refused(ErrorCode.INVALID_ARGUMENT.failure("deploy: the handler or its options are null"));
-    }
-    try {
-      return deployOfUser(() -> new HandlerVerticle(handlers, handler.get(), options.getMaxRequestsInFlight()),
-          deploymentOptions);
-    } catch (RuntimeException e) {
-      return refused(Failures.of(e));
-    }
+    return deployer.deployHandlers(handler, deploymentOptions);
   }
 
   @Override
   public Future<String> deploy(String partitions, Supplier<? extends RequestVerticle> handler,
       DeploymentOptions deploymentOptions) {
-    if (handler == null || deploymentOptions == null) {
-      return refused(ErrorCode.INVALID_ARGUMENT.failure("deploy: the handler or its options are null"));
-    }
-    return deployKind(() -> turns.addHandlers(partitions), kind -> {
-      HandlerPool pool = handlers.addKind(kind);
-      return () -> new HandlerVerticle(pool, handler.get(), options.getMaxRequestsInFlight(), () -> remove(kind));
-    }, deploymentOptions);
-  }
-
-  /** Reserves a pattern and deploys its verticles. The pattern is free again when that fails, in whichever way. */
-  private Future<String> deployKind(Supplier<TurnHandlers.Kind> reserve,
-      Function<TurnHandlers.Kind, Supplier<Deployable>> verticles, DeploymentOptions deploymentOptions) {
-    TurnHandlers.Kind kind;
-    try {
-      kind = reserve.get();
-    } catch (RuntimeException e) {
-      return refused(Failures.of(e));
-    }
-    try {
-      return deployOfUser(verticles.apply(kind), deploymentOptions).andThen(done -> {
-        if (done.failed()) {
-          remove(kind);
-        }
-      });
-    } catch (RuntimeException e) { // the node has no Vert.x yet, or Vert.x refuses the options
-      remove(kind);
-      return refused(Failures.of(e));
-    }
-  }
-
-  private static <T> Future<T> refused(BoroughException failure) {
-    return Future.failedFuture(Failures.received(failure));
-  }
-
-  private void remove(TurnHandlers.Kind kind) {
-    turns.remove(kind);
-    handlers.removeKind(kind);
-  }
-
-  /** Deploys verticles that run code of the user, on a Vert.x of the node's own with threads of their own. */
-  private Future<String> deployOfUser(Supplier<Deployable> verticle, DeploymentOptions deploymentOptions) {
-    Vertx vertx = given != null ? given : client.vertx(); // without a given one, only a running node has a Vert.x
-    Future<String> deployed = SeparateEventLoops.forHandlers(() -> vertx.deployVerticle(
-        verticle, given != null ? deploymentOptions : withOwnWorkers(deploymentOptions)));
-    return CallerContext.returning(deployed.recover(cause -> refused(Failures.of(cause))));
-  }
-
-  /** Returns the options with a worker pool for handlers unless they name one: the event bus needs the default one. */
-  private static DeploymentOptions withOwnWorkers(DeploymentOptions options) {
-    return options.getWorkerPoolName() != null ? options
-        : new DeploymentOptions(options).setWorkerPoolName("borough-handler-worker");
+    return deployer.deployHandlers(partitions, handler, deploymentOptions);
   }
 
   @Override
   public Borough turns(String partitions, Function<Turn, Future<Payload>> turn,
       Function<ReadTurn, Future<Payload>> read) {
-    turns.addFunctions(partitions, turn, read);
+    registry.addFunctions(partitions, turn, read);
     return this;
   }
 
   @Override
   public Future<String> deployActor(String partitions, Supplier<? extends PartitionActor> actor,
       DeploymentOptions deploymentOptions) {
-    if (actor == null || deploymentOptions == null) {
-      return refused(ErrorCode.INVALID_ARGUMENT.failure("deployActor: the actor or its options are null"));
-    }
-    ActorOptions bounds = new ActorOptions(deploymentOptions);
-    return deployKind(() -> turns.add(partitions, actor, deploymentOptions.getInstances()),
-        kind -> () -> new ActorVerticle(client, turns, kind, bounds, options.getMaxRequestsInFlight()),
-        deploymentOptions);
+    return deployer.deployActors(partitions, actor, deploymentOptions);
   }
 
   @Override
@@ -285,5 +218,9 @@ final class DataNode extends AbstractNode {
     if (listener != null) {
       listener.handle(failure);
     }
+  }
+
+  private static <T> Future<T> refused(BoroughException failure) {
+    return Future.failedFuture(Failures.received(failure));
   }
 }

@@ -3,23 +3,19 @@ package io.borough.verticles.handler;
 import io.borough.Payload;
 import io.borough.Request;
 import io.borough.verticles.handler.turn.ReplyForecast;
-import io.borough.verticles.handler.turn.TurnHandlers;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import java.util.List;
-import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 
-/** Handlers that share requests. A node's pool has those without a pattern, and a pool for each pattern. Any thread. */
+/** Handlers that share requests: those of one pattern, or a node's handlers without a pattern. Thread: any. */
 public final class HandlerPool {
   /** A handler's reserve is this part of its limit. */
   private static final int RESERVE_SHARE = 64;
 
   private final List<Instance> instances = new CopyOnWriteArrayList<>();
-  private final Map<TurnHandlers.Kind, HandlerPool> kinds = new ConcurrentHashMap<>();
   private final AtomicInteger next = new AtomicInteger();
   private final ReplyForecast replies;
 
@@ -43,22 +39,6 @@ public final class HandlerPool {
     return function;
   }
 
-  /** Adds an empty pool for the handlers of a pattern, and returns it. */
-  public HandlerPool addKind(TurnHandlers.Kind kind) {
-    return kinds.computeIfAbsent(kind, each -> new HandlerPool());
-  }
-
-  /** Removes the pool of a pattern. */
-  public void removeKind(TurnHandlers.Kind kind) {
-    kinds.remove(kind);
-  }
-
-  /** Returns the pool of a pattern, or null while none of its handlers runs. */
-  HandlerPool of(TurnHandlers.Kind kind) {
-    HandlerPool pool = kinds.get(kind);
-    return pool == null || pool.isEmpty() ? null : pool;
-  }
-
   void add(Instance instance) {
     instances.add(instance);
   }
@@ -71,17 +51,12 @@ public final class HandlerPool {
     return instances.isEmpty();
   }
 
-  /** Returns the number of open requests of all handlers. */
+  /** Returns the number of open requests of this pool's handlers. */
   int open() {
-    return ownOpen() + kinds.values().stream().mapToInt(HandlerPool::open).sum();
-  }
-
-  /** Returns the number of open requests of this pool's own handlers. */
-  int ownOpen() {
     return instances.stream().mapToInt(Instance::open).sum();
   }
 
-  /** Returns the forecast for the replies of this pool's own handlers. */
+  /** Returns the forecast for the replies of this pool's handlers. */
   ReplyForecast replies() {
     return replies;
   }

@@ -78,7 +78,7 @@ final class HandlerRunner {
   void take(Inbound<HandlerRequest> inbound, LeaderHint leader, HandlerPool pool) {
     int own = requests.of(inbound.message().partition());
     // Against a partition's only request each other partition counts once, so that a busy one cannot keep it out.
-    IntSupplier open = () -> own == 0 ? Math.min(requests.partitions(), pool.ownOpen()) : pool.ownOpen();
+    IntSupplier open = () -> own == 0 ? Math.min(requests.partitions(), pool.open()) : pool.open();
     if (!pool.replies().hasRoom(open, client.budget())) {
       inbound.fail(ReplyForecast.exhausted());
       return;

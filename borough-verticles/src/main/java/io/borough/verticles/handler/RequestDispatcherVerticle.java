@@ -15,7 +15,9 @@ import io.borough.impl.topology.ShardId;
 import io.borough.impl.transport.Inbound;
 import io.borough.impl.transport.MessageDispatcher;
 import io.borough.options.ActorOptions;
-import io.borough.verticles.handler.turn.TurnHandlers;
+import io.borough.verticles.handler.Deployment.Actors;
+import io.borough.verticles.handler.Deployment.Functions;
+import io.borough.verticles.handler.Deployment.Handlers;
 import io.borough.verticles.handler.turn.TurnMetrics;
 import io.borough.verticles.handler.turn.TurnRequest;
 import io.borough.verticles.handler.turn.TurnRunner;
@@ -38,14 +40,14 @@ import java.util.function.Supplier;
  */
 public final class RequestDispatcherVerticle extends VerticleBase {
   private static final long POLL_MS = 10;
-  private static final long DEPLOYING_MS = 50; // between two looks for the handlers of a node that starts
+  private static final long DEPLOYING_MS = 50; // between two polls for the handlers of a node that starts
   private static final long STARTING_NANOS = TimeUnit.SECONDS.toNanos(3);
 
   private final ClientRuntime client;
   private final NodeId nodeId;
   private final HandlerPool handlers;
-  private final TurnHandlers turns;
-  private final Map<TurnHandlers.Kind, TurnRunner> turnFunctions = new HashMap<>();
+  private final DeploymentRegistry registry;
+  private final Map<Functions, TurnRunner> functionRunners = new HashMap<>();
   private final int maxOpen;
   private final Supplier<Context> functionContext;
   private final HandlerFailureLog failureLog = new HandlerFailureLog();
@@ -61,10 +63,10 @@ public final class RequestDispatcherVerticle extends VerticleBase {
    * @param maxOpen the most requests that the handler function may have open, and that wait for handlers at the start
    * @param functionContext creates a context for the handler function, and one for each function that takes turns
    */
-  public RequestDispatcherVerticle(ClientRuntime client, NodeId nodeId, HandlerPool handlers, TurnHandlers turns,
-      int maxOpen, Supplier<Context> functionContext) {
+  public RequestDispatcherVerticle(ClientRuntime client, NodeId nodeId, HandlerPool handlers,
+      DeploymentRegistry registry, int maxOpen, Supplier<Context> functionContext) {
     this.client = client;
-    this.turns = turns;
+    this.registry = registry;
     this.nodeId = nodeId;
     this.handlers = handlers;
     this.maxOpen = maxOpen;
@@ -87,8 +89,8 @@ public final class RequestDispatcherVerticle extends VerticleBase {
   }
 
   private void leadershipChanged(ShardId shard) {
-    turns.leadershipChanged(shard);
-    CallerContext.run(context, () -> turnFunctions.values().forEach(runner -> runner.leadershipChanged(shard)));
+    registry.leadershipChanged(shard);
+    CallerContext.run(context, () -> functionRunners.values().forEach(runner -> runner.leadershipChanged(shard)));
   }
 
   /**
@@ -125,7 +127,7 @@ public final class RequestDispatcherVerticle extends VerticleBase {
 
   /** Returns what this node's actors have done. */
   public TurnMetrics turns() {
-    return turns.numbers();
+    return registry.metrics();
   }
 
   /** Returns how many requests had no reply within the deadline and the grace period. Any thread. */
@@ -134,7 +136,7 @@ public final class RequestDispatcherVerticle extends VerticleBase {
   }
 
   private void awaitIdle(Promise<Void> idle, long untilNanos) {
-    if (handlers.open() == 0 || System.nanoTime() - untilNanos >= 0) {
+    if (handlers.open() + registry.openHandlerRequests() == 0 || System.nanoTime() - untilNanos >= 0) {
       idle.complete();
     } else {
       vertx.setTimer(POLL_MS, look -> awaitIdle(idle, untilNanos));
@@ -144,7 +146,7 @@ public final class RequestDispatcherVerticle extends VerticleBase {
   @Override
   public Future<?> stop() {
     handlerRunner.stop();
-    turnFunctions.values().forEach(TurnRunner::stop);
+    functionRunners.values().forEach(TurnRunner::stop);
     return Future.succeededFuture();
   }
 
@@ -154,21 +156,21 @@ public final class RequestDispatcherVerticle extends VerticleBase {
     if (leader == null) {
       return;
     }
-    TurnHandlers.Kind kind = turns.kindOf(request.partition());
-    String lacking = lacking(request.partition(), kind);
-    if (kind != null && lacking == null && !kind.isHandler()) {
-      runTurn(kind, new TurnRequest(inbound, request.withId(), leader, false, false));
+    Deployment deployment = registry.find(request.partition());
+    String lacking = lacking(request.partition(), deployment);
+    if (deployment != null && lacking == null && !(deployment instanceof Handlers)) {
+      runTurn(deployment, new TurnRequest(inbound, request.withId(), leader, false, false));
       return;
     }
-    HandlerPool pool = kind == null ? handlers : handlers.of(kind);
-    boolean missing = lacking != null || pool == null;
-    boolean mayCome = kind == null && handlers.isEmpty() && handlers.function() == null
+    HandlerPool pool = deployment instanceof Handlers own ? own.pool() : null;
+    boolean missing = lacking != null || pool != null && pool.isEmpty();
+    boolean mayCome = deployment == null && handlers.isEmpty() && handlers.function() == null
         || missing && client.membership().turnsOf(request.partition()) == null; // the caller of a turn asks again
     if (mayCome && isStarting() && !inbound.expiresWithin(2 * DEPLOYING_MS)) {
       awaitHandlers(inbound);
     } else if (missing) {
-      refuse(inbound, lacking != null ? lacking : kind.pattern());
-    } else if (kind == null) {
+      refuse(inbound, lacking != null ? lacking : deployment.pattern());
+    } else if (deployment == null) {
       handlerRunner.take(inbound, leader);
     } else {
       handlerRunner.take(inbound, leader, pool);
@@ -207,29 +209,31 @@ public final class RequestDispatcherVerticle extends VerticleBase {
    */
   private void askActor(Inbound<?> inbound, HandlerRequest request, boolean read) {
     LeaderHint leader = admit(inbound, request);
-    TurnHandlers.Kind kind = turns.kindOf(request.partition());
+    Deployment deployment = registry.find(request.partition());
     if (leader == null) {
       return;
     }
-    String lacking = lacking(request.partition(), kind);
+    String lacking = lacking(request.partition(), deployment);
     if (lacking != null) {
       refuse(inbound, lacking);
-    } else if (kind == null || kind.isHandler()) {
+    } else if (deployment == null || deployment instanceof Handlers) {
       inbound.fail(ErrorCode.NO_HANDLER.failure("node " + nodeId + " has no actors for partition "
           + request.partition()));
     } else {
-      runTurn(kind, new TurnRequest(inbound, request, leader, read, !read));
+      runTurn(deployment, new TurnRequest(inbound, request, leader, read, !read));
     }
   }
 
   /**
-   * Returns the pattern that a partition has in the cluster if this node lacks its kind, or null. Another kind would
-   * take the partition's data for its own. Where nodes have handlers and actors for one pattern, the actors count.
+   * Returns the pattern that a partition has in the cluster if this node lacks its deployment, or null. Another
+   * deployment would take the partition's data for its own. Where nodes have handlers and actors for one pattern, the
+   * actors count.
    */
-  private String lacking(String partition, TurnHandlers.Kind kind) {
+  private String lacking(String partition, Deployment deployment) {
     String wanted = client.membership().patternOf(partition);
-    boolean yields = kind != null && kind.isHandler() && kind.pattern().equals(client.membership().turnsOf(partition));
-    return yields ? kind.pattern() : TurnHandlers.answers(kind, wanted) ? null : wanted;
+    boolean yields =
+        deployment instanceof Handlers && deployment.pattern().equals(client.membership().turnsOf(partition));
+    return yields ? deployment.pattern() : DeploymentRegistry.answers(deployment, wanted) ? null : wanted;
   }
 
   private void refuse(Inbound<?> inbound, String pattern) {
@@ -243,24 +247,27 @@ public final class RequestDispatcherVerticle extends VerticleBase {
       return;
     }
     String partition = inbound.message().partition();
-    TurnHandlers.Kind kind = turns.kindOfTimers(partition, client.membership().patternOf(partition));
-    if (kind == null) {
+    Deployment deployment = registry.findForTimers(partition, client.membership().patternOf(partition));
+    if (deployment == null) {
       inbound.fail(ErrorCode.NO_HANDLER.failure("node " + nodeId + " has no actors for the timer yet"));
     } else {
-      runTurn(kind, TurnRequest.of(inbound, leader));
+      runTurn(deployment, TurnRequest.of(inbound, leader));
     }
   }
 
-  private void runTurn(TurnHandlers.Kind kind, TurnRequest request) {
-    TurnRunner runner = kind.isFunction()
-        ? turnFunctions.computeIfAbsent(kind,
-            each -> new TurnRunner(client, functionContext.get(), turns.numbers(), each, new ActorOptions(), maxOpen))
-        : kind.runnerOf(request.message().partition());
+  private void runTurn(Deployment deployment, TurnRequest request) {
+    TurnRunner runner = deployment instanceof Actors actors ? actors.runnerOf(request.message().partition())
+        : functionRunners.computeIfAbsent((Functions) deployment, this::newRunner);
     if (runner == null) {
       request.inbound().fail(ErrorCode.NO_HANDLER.failure("the actors of node " + nodeId + " are being deployed"));
     } else {
       runner.take(request);
     }
+  }
+
+  private TurnRunner newRunner(Functions functions) {
+    return new TurnRunner(client, functionContext.get(), registry.metrics(), functions.actor(), functions.keepsIdle(),
+        new ActorOptions(), maxOpen);
   }
 
   /** Returns this node's leadership of a request's shard, or fails the request and returns null. */

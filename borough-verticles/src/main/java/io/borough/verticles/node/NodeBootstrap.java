@@ -20,10 +20,10 @@ import io.borough.verticles.access.AccessControl;
 import io.borough.verticles.access.PortGuards;
 import io.borough.verticles.bus.SeparateEventLoops;
 import io.borough.verticles.gateway.GatewayVerticle;
+import io.borough.verticles.handler.DeploymentRegistry;
 import io.borough.verticles.handler.EventBusBridgeVerticle;
 import io.borough.verticles.handler.HandlerPool;
 import io.borough.verticles.handler.RequestDispatcherVerticle;
-import io.borough.verticles.handler.turn.TurnHandlers;
 import io.borough.verticles.metrics.ApplicationRegistry;
 import io.borough.verticles.metrics.Gauge;
 import io.borough.verticles.net.DedicatedThread;
@@ -74,7 +74,7 @@ public final class NodeBootstrap implements NodeLifecycle.Run {
   private final HostResolver names;
   private final ClientRuntime client;
   private final HandlerPool handlers;
-  private final TurnHandlers turns;
+  private final DeploymentRegistry turns;
   private final Supplier<Future<?>> deployments; // the application's
   private final Consumer<NodeId> identified;
   private final Runnable left;
@@ -106,7 +106,7 @@ public final class NodeBootstrap implements NodeLifecycle.Run {
    */
   public NodeBootstrap(BoroughOptions options, Vertx given, HostResolver names, ClientRuntime client,
       HandlerPool handlers,
-      TurnHandlers turns, Supplier<Future<?>> deployments, Consumer<NodeId> identified, Runnable left,
+      DeploymentRegistry turns, Supplier<Future<?>> deployments, Consumer<NodeId> identified, Runnable left,
       Supplier<Future<Void>> stopNode, Consumer<Throwable> failures) {
     this.options = options;
     this.given = given;

@@ -20,7 +20,6 @@ import io.borough.options.BoroughOptions;
 import io.borough.options.RequestOptions;
 import io.borough.testing.UnitTest;
 import io.borough.verticles.handler.turn.ReplyForecast;
-import io.borough.verticles.handler.turn.TurnHandlers;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
@@ -142,7 +141,7 @@ class ReplyForecastTest {
     client.routes().setRing(Ring.founded("borough", "c1", self, UUID.randomUUID(), 1, UUID::randomUUID));
     client.routes().setLeader(new LeaderHint(ShardId.of(1), self.nodeId(), 7));
     HandlerPool handlers = new HandlerPool(forecast);
-    await(vertx.deployVerticle(new RequestDispatcherVerticle(client, self.nodeId(), handlers, new TurnHandlers(),
+    await(vertx.deployVerticle(new RequestDispatcherVerticle(client, self.nodeId(), handlers, new DeploymentRegistry(),
         MAX_OPEN, vertx::getOrCreateContext)));
     return handlers;
   }

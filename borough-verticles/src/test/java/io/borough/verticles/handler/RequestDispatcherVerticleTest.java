@@ -25,7 +25,6 @@ import io.borough.options.RequestOptions;
 import io.borough.testing.Futures;
 import io.borough.testing.TestSource;
 import io.borough.testing.UnitTest;
-import io.borough.verticles.handler.turn.TurnHandlers;
 import io.vertx.core.DeploymentOptions;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -79,7 +78,7 @@ class RequestDispatcherVerticleTest {
     Awaitility.await().until(() -> client.membership().byNodeId(self.nodeId()) != null); // or requests are sent again
     client.routes().setRing(Ring.founded("borough", "c1", self, UUID.randomUUID(), 1, UUID::randomUUID));
     client.routes().setLeader(new LeaderHint(ShardId.of(1), nodeId("n1"), 7));
-    front = new RequestDispatcherVerticle(client, nodeId("n1"), handlers, new TurnHandlers(), MAX_OPEN,
+    front = new RequestDispatcherVerticle(client, nodeId("n1"), handlers, new DeploymentRegistry(), MAX_OPEN,
         vertx::getOrCreateContext);
     vertx.deployVerticle(front)
         .onSuccess(id -> handlers.setFunction(this::serve))

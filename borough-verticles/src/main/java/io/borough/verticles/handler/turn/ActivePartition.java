@@ -81,8 +81,12 @@ final class ActivePartition implements RequestSlots.Queue {
 
   /** A timer always fits, because a partition has one batch of them at a time. */
   private boolean isFullFor(TurnRequest request) {
-    return request.timer() == null && (queue.size() >= shared.options().getMaxQueued() || queue.bytes() > 0
-        && queue.bytes() + request.bytes() > shared.budget().get().maxBytes() / QUEUE_BUDGET_SHARE);
+    return request.timer() == null && (queue.size() >= shared.options().getMaxQueued()
+        || queue.bytes() > 0 && queue.bytes() + request.bytes() > maxQueuedBytes());
+  }
+
+  private long maxQueuedBytes() {
+    return shared.budget().get().maxBytes() / QUEUE_BUDGET_SHARE;
   }
 
   @Override

@@ -26,7 +26,7 @@ public final class TurnMetrics {
     private final long sinceNanos = System.nanoTime();
   }
 
-  TurnMetrics() {
+  public TurnMetrics() {
     for (End why : End.values()) {
       ends.put(why, new LongAdder());
     }

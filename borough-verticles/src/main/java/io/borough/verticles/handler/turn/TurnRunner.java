@@ -1,5 +1,6 @@
 package io.borough.verticles.handler.turn;
 
+import io.borough.PartitionActor;
 import io.borough.impl.async.CallerContext;
 import io.borough.impl.client.ClientRuntime;
 import io.borough.impl.message.MembershipMessages.LeaderHint;
@@ -16,6 +17,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 
 /**
  * Keeps the actors of one context, and passes each request to its partition: {@link ActivePartition}.
@@ -42,13 +44,15 @@ public final class TurnRunner {
    * Creates a runner without actors.
    *
    * @param metrics counts what the actors do
+   * @param actors creates an actor
+   * @param keepsIdle whether an actor without requests is kept for later ones
    * @param maxOpen the most requests that may wait or be open
    */
-  public TurnRunner(ClientRuntime client, Context context, TurnMetrics metrics, TurnHandlers.Kind kind,
-      ActorOptions options, int maxOpen) {
-    this.shared = TurnContext.of(client, (ContextInternal) context, kind.actor(), options, metrics, maxOpen);
+  public TurnRunner(ClientRuntime client, Context context, TurnMetrics metrics,
+      Supplier<? extends PartitionActor> actors, boolean keepsIdle, ActorOptions options, int maxOpen) {
+    this.shared = TurnContext.of(client, (ContextInternal) context, actors, options, metrics, maxOpen);
     this.leaders = shard -> client.routes().leaderOf(shard);
-    this.keepsIdle = kind.isKept();
+    this.keepsIdle = keepsIdle;
   }
 
   /** Queues a request, or fails it with an error that says that nothing happened. Any thread. */
@@ -137,7 +141,7 @@ public final class TurnRunner {
   }
 
   /** Ends the actors of the partitions that a pattern matches. Any thread. */
-  void undeploy(String pattern) {
+  public void undeploy(String pattern) {
     CallerContext.run(shared.context(), () -> end(End.UNDEPLOYED, null, each -> each.matches(pattern)));
   }
 

@@ -35,6 +35,9 @@ import io.borough.info.NodeState;
 import io.borough.options.ActorOptions;
 import io.borough.options.BoroughOptions;
 import io.borough.options.RequestOptions;
+import io.borough.verticles.handler.ActorVerticle;
+import io.borough.verticles.handler.Deployment;
+import io.borough.verticles.handler.DeploymentRegistry;
 import io.borough.verticles.handler.HandlerPool;
 import io.borough.verticles.handler.RequestDispatcherVerticle;
 import io.vertx.core.DeploymentOptions;
@@ -61,10 +64,10 @@ final class ActorNode implements AutoCloseable {
   final Queue<Inbound<ScanOpen>> scans = new ConcurrentLinkedQueue<>();
   final AtomicInteger closedGates = new AtomicInteger(); // chains of turns that have begun, less those ended by EndTurn
   volatile long directWrite; // the number of the last one
-  final TurnHandlers turns = new TurnHandlers();
+  final DeploymentRegistry turns = new DeploymentRegistry();
   final HandlerPool handlers = new HandlerPool();
   final TurnMetrics numbers;
-  final TurnHandlers.Kind kind;
+  final Deployment.Actors kind;
   private final Vertx vertx;
   private final String deployment;
 
@@ -83,11 +86,11 @@ final class ActorNode implements AutoCloseable {
     client.membership().setSelf(new NodeAnnouncement(client.messenger().busId(), true, self, "c1", List.of(), false));
     client.routes().setRing(Ring.founded("borough", "c1", self, UUID.randomUUID(), 1, UUID::randomUUID));
     lead(7);
-    numbers = turns.numbers();
+    numbers = turns.metrics();
     turns.onChange(client.membership()::setPatterns);
     await(vertx.deployVerticle(new RequestDispatcherVerticle(
         client, nodeId("n1"), handlers, turns, 100, vertx::getOrCreateContext)));
-    kind = turns.add(PATTERN, actors, 1);
+    kind = turns.addActors(PATTERN, actors, 1);
     deployment = await(vertx.deployVerticle(
         new ActorVerticle(client, turns, kind, new ActorOptions(options), maxOpen), options));
     await(client.messenger().handle(new MessageDispatcher(Service.RAFT)

@@ -212,9 +212,9 @@ class ActorReadsTest {
   /** The turns of the longer pattern write what the actor does not know. */
   @Test
   void anActorEndsWhenOthersHaveHadItsPartition() {
-    node.turns.remove(node.turns.add("room-*", Counter::new, 1));
+    node.turns.remove(node.turns.addActors("room-*", Counter::new, 1));
     assertThat(answered(node.turn(""))).isEqualTo("turn 2");
-    node.turns.remove(node.turns.add("actor-a*", Counter::new, 1));
+    node.turns.remove(node.turns.addActors("actor-a*", Counter::new, 1));
     assertThat(answered(node.turn(""))).isEqualTo("turn 1");
     assertThat(activations).hasValue(2);
   }

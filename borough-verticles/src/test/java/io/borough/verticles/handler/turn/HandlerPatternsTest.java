@@ -13,6 +13,7 @@ import io.borough.Turn;
 import io.borough.options.BoroughOptions;
 import io.borough.options.RequestOptions;
 import io.borough.testing.UnitTest;
+import io.borough.verticles.handler.Deployment;
 import io.borough.verticles.handler.HandlerVerticle;
 import io.vertx.core.DeploymentOptions;
 import io.vertx.core.Future;
@@ -62,7 +63,7 @@ class HandlerPatternsTest {
 
   private void deploy(String pattern) {
     await(vertx.deployVerticle(
-        new HandlerVerticle(node.handlers.addKind(node.turns.addHandlers(pattern)), handler(pattern), 10)));
+        new HandlerVerticle(node.turns.addHandlers(pattern).pool(), handler(pattern), 10)));
   }
 
   private String ask(String partition) {
@@ -82,7 +83,8 @@ class HandlerPatternsTest {
     deploy("actor-b*");
     assertThat(List.of("any", "actor-a", "actor-b", "other")).map(this::ask)
         .containsExactly("a*", "actor", "actor-b*", "fallback");
-    assertThat(node.turns.kindOfTimers("actor-b", "actor-b*")).matches(kind -> kind == null || !kind.isHandler());
+    assertThat(node.turns.findForTimers("actor-b", "actor-b*"))
+        .matches(found -> !(found instanceof Deployment.Handlers));
   }
 
   @Test

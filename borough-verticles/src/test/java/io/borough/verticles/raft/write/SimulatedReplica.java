@@ -32,10 +32,10 @@ import io.borough.options.ActorOptions;
 import io.borough.options.BoroughOptions;
 import io.borough.options.RaftOptions;
 import io.borough.verticles.TestInbound;
+import io.borough.verticles.handler.ActorVerticle;
+import io.borough.verticles.handler.DeploymentRegistry;
 import io.borough.verticles.handler.HandlerPool;
 import io.borough.verticles.handler.RequestDispatcherVerticle;
-import io.borough.verticles.handler.turn.ActorVerticle;
-import io.borough.verticles.handler.turn.TurnHandlers;
 import io.borough.verticles.raft.SimulatedGroup;
 import io.borough.verticles.raft.group.HostedGroup;
 import io.borough.verticles.raft.group.LeadershipTracker;
@@ -112,10 +112,11 @@ public final class SimulatedReplica implements AutoCloseable {
     RingNode self = new RingNode(id, "i1", "127.0.0.1", 1, 2, 3, -1, "", 1, NodeState.UP)
         .withFeatureLevel(FeatureLevel.NEWEST);
     client.routes().setRing(Ring.founded(name, "c1", self, UUID.randomUUID(), 1, UUID::randomUUID));
-    TurnHandlers turns = new TurnHandlers();
+    DeploymentRegistry turns = new DeploymentRegistry();
     await(vertx.deployVerticle(new RequestDispatcherVerticle(
         client, id, new HandlerPool(), turns, 1_000, vertx::getOrCreateContext)));
-    await(vertx.deployVerticle(new ActorVerticle(client, turns, turns.add("*", actors, 1), options, 1_000)));
+    await(vertx.deployVerticle(
+        new ActorVerticle(client, turns, turns.addActors("*", actors, 1), options, 1_000)));
     await(client.messenger().handle(new MessageDispatcher(Service.RAFT)
         .on(BeginTurn.class, message -> messages.add(() -> begin(message)))
         .on(EndTurn.class, message -> messages.add(() -> end(message)))

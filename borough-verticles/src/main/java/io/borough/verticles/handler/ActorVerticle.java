@@ -1,15 +1,16 @@
-package io.borough.verticles.handler.turn;
+package io.borough.verticles.handler;
 
 import io.borough.impl.client.ClientRuntime;
 import io.borough.options.ActorOptions;
+import io.borough.verticles.handler.turn.TurnRunner;
 import io.vertx.core.Future;
 import io.vertx.core.VerticleBase;
 
-/** Gives the actors of one kind a context, which is that of the user's deployment options. */
+/** Gives the actors of one pattern a context, which is that of the user's deployment options. */
 public final class ActorVerticle extends VerticleBase {
   private final ClientRuntime client;
-  private final TurnHandlers handlers;
-  private final TurnHandlers.Kind kind;
+  private final DeploymentRegistry registry;
+  private final Deployment.Actors actors;
   private final ActorOptions options;
   private final int maxOpen;
   private TurnRunner runner;
@@ -19,25 +20,25 @@ public final class ActorVerticle extends VerticleBase {
    *
    * @param maxOpen the most requests that its actors may have waiting or open
    */
-  public ActorVerticle(ClientRuntime client, TurnHandlers handlers, TurnHandlers.Kind kind, ActorOptions options,
-      int maxOpen) {
+  public ActorVerticle(ClientRuntime client, DeploymentRegistry registry, Deployment.Actors actors,
+      ActorOptions options, int maxOpen) {
     this.client = client;
-    this.handlers = handlers;
-    this.kind = kind;
+    this.registry = registry;
+    this.actors = actors;
     this.options = options;
     this.maxOpen = maxOpen;
   }
 
   @Override
   public Future<?> start() {
-    runner = new TurnRunner(client, context, handlers.numbers(), kind, options, maxOpen);
-    kind.add(runner);
+    runner = new TurnRunner(client, context, registry.metrics(), actors.actor(), true, options, maxOpen);
+    actors.add(runner);
     return Future.succeededFuture();
   }
 
   @Override
   public Future<?> stop() {
-    handlers.remove(kind);
+    registry.remove(actors);
     runner.stop();
     // On virtual threads the actors are deactivated by the tasks before this one.
     return Future.future(stopped -> context.runOnContext(now -> stopped.complete()));

@@ -1,0 +1,119 @@
+package io.borough.verticles;
+
+import io.borough.PartitionActor;
+import io.borough.RequestVerticle;
+import io.borough.error.BoroughException;
+import io.borough.error.ErrorCode;
+import io.borough.error.Failures;
+import io.borough.impl.async.CallerContext;
+import io.borough.impl.client.ClientRuntime;
+import io.borough.options.ActorOptions;
+import io.borough.options.BoroughOptions;
+import io.borough.verticles.bus.SeparateEventLoops;
+import io.borough.verticles.handler.ActorVerticle;
+import io.borough.verticles.handler.Deployment;
+import io.borough.verticles.handler.DeploymentRegistry;
+import io.borough.verticles.handler.HandlerPool;
+import io.borough.verticles.handler.HandlerVerticle;
+import io.vertx.core.Deployable;
+import io.vertx.core.DeploymentOptions;
+import io.vertx.core.Future;
+import io.vertx.core.Vertx;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+/**
+ * Deploys the application's handlers and actors as verticles, and reserves their patterns in the node's registry.
+ *
+ * <p>Thread: any; futures complete on the caller's context.
+ */
+final class ApplicationDeployer {
+  private final BoroughOptions options;
+  private final Vertx given; // null when the node creates its own
+  private final ClientRuntime client;
+  private final HandlerPool handlers; // those without a pattern
+  private final DeploymentRegistry registry;
+
+  ApplicationDeployer(BoroughOptions options, Vertx given, ClientRuntime client, HandlerPool handlers,
+      DeploymentRegistry registry) {
+    this.options = options;
+    this.given = given;
+    this.client = client;
+    this.handlers = handlers;
+    this.registry = registry;
+  }
+
+  /** Deploys handlers for the partitions that match no pattern. */
+  Future<String> deployHandlers(Supplier<? extends RequestVerticle> handler, DeploymentOptions deploymentOptions) {
+    if (handler == null || deploymentOptions == null) {
+      return refused(ErrorCode.INVALID_ARGUMENT.failure("deploy: the handler or its options are null"));
+    }
+    try {
+      return deployVerticles(() -> new HandlerVerticle(handlers, handler.get(), options.getMaxRequestsInFlight()),
+          deploymentOptions);
+    } catch (RuntimeException e) {
+      return refused(Failures.of(e));
+    }
+  }
+
+  /** Deploys handlers for the partitions that match a pattern. */
+  Future<String> deployHandlers(String pattern, Supplier<? extends RequestVerticle> handler,
+      DeploymentOptions deploymentOptions) {
+    if (handler == null || deploymentOptions == null) {
+      return refused(ErrorCode.INVALID_ARGUMENT.failure("deploy: the handler or its options are null"));
+    }
+    return reserveAndDeploy(() -> registry.addHandlers(pattern), reserved -> new HandlerVerticle(reserved.pool(),
+        handler.get(), options.getMaxRequestsInFlight(), () -> registry.remove(reserved)), deploymentOptions);
+  }
+
+  /** Deploys actors for the partitions that match a pattern. */
+  Future<String> deployActors(String pattern, Supplier<? extends PartitionActor> actor,
+      DeploymentOptions deploymentOptions) {
+    if (actor == null || deploymentOptions == null) {
+      return refused(ErrorCode.INVALID_ARGUMENT.failure("deployActor: the actor or its options are null"));
+    }
+    ActorOptions bounds = new ActorOptions(deploymentOptions);
+    return reserveAndDeploy(() -> registry.addActors(pattern, actor, deploymentOptions.getInstances()),
+        reserved -> new ActorVerticle(client, registry, reserved, bounds, options.getMaxRequestsInFlight()),
+        deploymentOptions);
+  }
+
+  /** Reserves a pattern and deploys its verticles. The pattern is free again when that fails, in whichever way. */
+  private <D extends Deployment> Future<String> reserveAndDeploy(Supplier<D> reserve, Function<D, Deployable> verticle,
+      DeploymentOptions deploymentOptions) {
+    D reserved;
+    try {
+      reserved = reserve.get();
+    } catch (RuntimeException e) {
+      return refused(Failures.of(e));
+    }
+    try {
+      return deployVerticles(() -> verticle.apply(reserved), deploymentOptions).andThen(done -> {
+        if (done.failed()) {
+          registry.remove(reserved);
+        }
+      });
+    } catch (RuntimeException e) { // the node has no Vert.x yet, or Vert.x refuses the options
+      registry.remove(reserved);
+      return refused(Failures.of(e));
+    }
+  }
+
+  /** Deploys verticles that run code of the user, on a Vert.x of the node's own with threads of their own. */
+  private Future<String> deployVerticles(Supplier<Deployable> verticle, DeploymentOptions deploymentOptions) {
+    Vertx vertx = given != null ? given : client.vertx(); // without a given one, only a running node has a Vert.x
+    Future<String> deployed = SeparateEventLoops.forHandlers(() -> vertx.deployVerticle(
+        verticle, given != null ? deploymentOptions : withOwnWorkers(deploymentOptions)));
+    return CallerContext.returning(deployed.recover(cause -> refused(Failures.of(cause))));
+  }
+
+  /** Returns the options with a worker pool for handlers unless they name one: the event bus needs the default one. */
+  private static DeploymentOptions withOwnWorkers(DeploymentOptions options) {
+    return options.getWorkerPoolName() != null ? options
+        : new DeploymentOptions(options).setWorkerPoolName("borough-handler-worker");
+  }
+
+  private static <T> Future<T> refused(BoroughException failure) {
+    return Future.failedFuture(Failures.received(failure));
+  }
+}

@@ -1,0 +1,74 @@
+package io.borough.verticles.handler;
+
+import io.borough.PartitionActor;
+import io.borough.impl.topology.PartitionHash;
+import io.borough.verticles.handler.turn.TurnRunner;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+/** The application's code that has a pattern of partitions on this node. Thread: any. */
+public sealed interface Deployment {
+  /** Returns the pattern of the partitions' names. */
+  String pattern();
+
+  /**
+   * Request handlers, which take no turns.
+   *
+   * @param pool empty while none of them runs
+   */
+  record Handlers(String pattern, HandlerPool pool) implements Deployment {}
+
+  /**
+   * Functions that take turns, on a context that the node creates for them.
+   *
+   * @param actor creates an actor that calls the functions
+   * @param keepsIdle whether an actor without requests is kept, for reads beside turns
+   */
+  record Functions(String pattern, Supplier<? extends PartitionActor> actor, boolean keepsIdle) implements Deployment {}
+
+  /**
+   * Actors on the contexts of their verticles. They take requests when all of their runners have started: until then,
+   * and when one has stopped, a partition could get two actors.
+   */
+  final class Actors implements Deployment {
+    private final String pattern;
+    private final Supplier<? extends PartitionActor> actor;
+    private final int instances;
+    private final List<TurnRunner> runners = new CopyOnWriteArrayList<>();
+
+    Actors(String pattern, Supplier<? extends PartitionActor> actor, int instances) {
+      this.pattern = pattern;
+      this.actor = actor;
+      this.instances = instances;
+    }
+
+    @Override
+    public String pattern() {
+      return pattern;
+    }
+
+    Supplier<? extends PartitionActor> actor() {
+      return actor;
+    }
+
+    void add(TurnRunner runner) {
+      runners.add(runner);
+    }
+
+    void forEachRunner(Consumer<TurnRunner> action) {
+      runners.forEach(action);
+    }
+
+    /** Returns the runner of a partition, or null while a runner is missing. */
+    public TurnRunner runnerOf(String partition) {
+      if (runners.size() < instances) {
+        return null;
+      }
+      long hash = PartitionHash.of(partition.getBytes(StandardCharsets.UTF_8));
+      return runners.get((int) Long.remainderUnsigned(hash, instances));
+    }
+  }
+}

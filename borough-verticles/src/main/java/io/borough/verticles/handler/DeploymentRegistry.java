@@ -1,0 +1,207 @@
+package io.borough.verticles.handler;
+
+import io.borough.PartitionActor;
+import io.borough.Payload;
+import io.borough.ReadTurn;
+import io.borough.Timer;
+import io.borough.Turn;
+import io.borough.error.ErrorCode;
+import io.borough.error.Failures;
+import io.borough.impl.topology.NamePattern;
+import io.borough.impl.topology.ShardId;
+import io.borough.verticles.handler.Deployment.Actors;
+import io.borough.verticles.handler.Deployment.Functions;
+import io.borough.verticles.handler.Deployment.Handlers;
+import io.borough.verticles.handler.turn.TurnMetrics;
+import io.borough.verticles.handler.turn.TurnRunner;
+import io.vertx.core.Future;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+
+/** The handlers, actors and functions that are deployed on this node, by the patterns of partitions. Thread: any. */
+public final class DeploymentRegistry {
+  private static final long SETTLED_MS = 30_000; // an application has deployed its actors by then
+
+  private final TurnMetrics metrics = new TurnMetrics();
+  private final Map<String, Deployment> deployments = new ConcurrentSkipListMap<>();
+  private final Functions missing = new Functions("", Missing::new, false);
+  private volatile BiConsumer<List<String>, List<String>> listener = (turns, handlers) -> { };
+  private final LongSupplier clock;
+  private volatile long changedNanos;
+
+  /** Creates an empty registry. */
+  public DeploymentRegistry() {
+    this(System::nanoTime);
+  }
+
+  DeploymentRegistry(LongSupplier clock) {
+    this.clock = clock;
+    changedNanos = clock.getAsLong();
+  }
+
+  /**
+   * Reserves a pattern for actors.
+   *
+   * @param instances how many runners they will have
+   * @throws io.borough.error.RejectedException {@code INVALID_ARGUMENT} when the pattern is malformed or taken
+   */
+  public Actors addActors(String pattern, Supplier<? extends PartitionActor> actor, int instances) {
+    return add(new Actors(pattern, actor, instances));
+  }
+
+  /** Reserves a pattern for request handlers, as {@link #addActors} does for actors. */
+  public Handlers addHandlers(String pattern) {
+    return add(new Handlers(pattern, new HandlerPool()));
+  }
+
+  /**
+   * Reserves a pattern for functions, as {@link #addActors} does for actors.
+   *
+   * @param read null to refuse requests that only read
+   */
+  public void addFunctions(String pattern, Function<Turn, Future<Payload>> turn,
+      Function<ReadTurn, Future<Payload>> read) {
+    if (turn == null) {
+      throw ErrorCode.INVALID_ARGUMENT.failure("the turn is null");
+    }
+    Supplier<PartitionActor> actor = () -> new PartitionActor() {
+      @Override
+      public Future<Payload> turn(Turn next) {
+        return turn.apply(next);
+      }
+
+      @Override
+      public Future<Payload> read(ReadTurn next) {
+        return read == null ? super.read(next) : read.apply(next);
+      }
+
+      @Override
+      public Future<Void> timer(Turn next, Timer timer) {
+        return turn.apply(next).mapEmpty();
+      }
+    };
+    add(new Functions(pattern, actor, read != null));
+  }
+
+  private <D extends Deployment> D add(D deployment) {
+    String pattern = deployment.pattern();
+    if (!NamePattern.isValid(pattern)) {
+      throw Failures.received(ErrorCode.INVALID_ARGUMENT.failure("the pattern \"" + pattern
+          + "\" is neither a name nor the beginning of names with a * behind it"));
+    }
+    if (deployments.putIfAbsent(pattern, deployment) != null) {
+      throw Failures.received(
+          ErrorCode.INVALID_ARGUMENT.failure("the pattern \"" + pattern + "\" has actors or handlers already"));
+    }
+    notifyListener();
+    undeploy(pattern);
+    return deployment;
+  }
+
+  /** Frees the pattern of a deployment. Its runners are stopped by their verticles. */
+  public void remove(Deployment deployment) {
+    String pattern = deployment.pattern();
+    if (deployments.get(pattern) == deployment) {
+      undeploy(pattern); // before requests can reach the actors of a shorter pattern again
+      deployments.remove(pattern, deployment);
+      notifyListener();
+    }
+  }
+
+  /** Ends the actors whose partitions a pattern gets or gives back: the turns of others write what they do not know. */
+  private void undeploy(String pattern) {
+    forEachRunner(runner -> runner.undeploy(pattern));
+  }
+
+  /** Ends the deployed actors of a shard that this node does not lead any more, or leads in another term. */
+  void leadershipChanged(ShardId shard) {
+    forEachRunner(runner -> runner.leadershipChanged(shard));
+  }
+
+  private void forEachRunner(Consumer<TurnRunner> action) {
+    for (Deployment each : deployments.values()) {
+      if (each instanceof Actors actors) {
+        actors.forEachRunner(action);
+      }
+    }
+  }
+
+  /** Returns the number of open requests of the handlers that have a pattern. */
+  int openHandlerRequests() {
+    return deployments.values().stream().mapToInt(each -> each instanceof Handlers own ? own.pool().open() : 0).sum();
+  }
+
+  /** Returns what all actors have done. */
+  public TurnMetrics metrics() {
+    return metrics;
+  }
+
+  /** Sets the listener that receives the patterns of turns and those of handlers, at once and whenever they change. */
+  public void onChange(BiConsumer<List<String>, List<String>> next) {
+    listener = next;
+    notifyListener();
+  }
+
+  private synchronized void notifyListener() { // two threads that deploy must not report the older patterns last
+    changedNanos = clock.getAsLong();
+    listener.accept(patterns(false), patterns(true));
+  }
+
+  private List<String> patterns(boolean ofHandlers) {
+    return deployments.values().stream().filter(each -> (each instanceof Handlers) == ofHandlers)
+        .map(Deployment::pattern).toList();
+  }
+
+  /** Returns the deployment with the longest pattern that matches a partition, or null. */
+  Deployment find(String partition) {
+    String pattern = deployments.isEmpty() ? null : NamePattern.longest(deployments.keySet(), partition);
+    return pattern == null ? null : deployments.get(pattern);
+  }
+
+  /**
+   * Returns whether a deployment answers a partition's requests in the cluster: none of a longer pattern does.
+   *
+   * @param deployment null for the request handlers without a pattern
+   * @param wanted the longest pattern of the partition that any node has, or null
+   */
+  static boolean answers(Deployment deployment, String wanted) {
+    return wanted == null || deployment != null && !NamePattern.isLonger(wanted, deployment.pattern());
+  }
+
+  /**
+   * Returns the actors or functions for the timers of a partition. When this node lacks those that the partition needs,
+   * and its patterns have not changed for half a minute, returns functions whose turns fail: the timer then shows why
+   * it does not run, and is retried after growing pauses. Until then returns null.
+   *
+   * @param wanted the longest pattern of the partition that any node has, or null
+   */
+  public Deployment findForTimers(String partition, String wanted) {
+    Deployment found = find(partition);
+    if (found != null && !(found instanceof Handlers) && answers(found, wanted)) {
+      return found;
+    }
+    boolean settled = clock.getAsLong() - changedNanos > TimeUnit.MILLISECONDS.toNanos(SETTLED_MS);
+    return settled ? missing : null;
+  }
+
+  /** Stands for the actors that nobody has deployed. */
+  private static final class Missing extends PartitionActor {
+    @Override
+    public Future<Payload> turn(Turn turn) {
+      return timer(turn, null).mapEmpty();
+    }
+
+    @Override
+    public Future<Void> timer(Turn turn, Timer timer) {
+      return Future.failedFuture(ErrorCode.NO_HANDLER.failure("the node that leads partition " + turn.partition()
+          + " lacks the turns or actors for it"));
+    }
+  }
+}
