@@ -132,7 +132,12 @@ final class DataNode extends AbstractNode {
     if (leaving != null) {
       return CallerContext.returning(leaving.done());
     }
-    LeaveRequester next = new LeaveRequester(client);
+    LeaveRequester next;
+    try {
+      next = new LeaveRequester(client.vertx(), client.messenger(), client::ring);
+    } catch (BoroughException e) { // the node is still starting, or has stopped
+      return CallerContext.returning(Future.failedFuture(e));
+    }
     leaving = next;
     next.begin(nodeId).onFailure(cause -> forget(next)); // which may happen before this method returns
     return CallerContext.returning(next.done());

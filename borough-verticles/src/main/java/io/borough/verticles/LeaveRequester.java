@@ -4,14 +4,17 @@ import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.error.Failures;
 import io.borough.error.RejectedException;
-import io.borough.impl.client.ClientRuntime;
 import io.borough.impl.message.Ack;
 import io.borough.impl.message.RingMessages.LeaveRequest;
 import io.borough.impl.topology.LeaveProgress;
 import io.borough.impl.topology.NodeId;
+import io.borough.impl.transport.Messenger;
+import io.borough.info.RingInfo;
 import io.borough.verticles.logging.EscapingLogger;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
+import io.vertx.core.Vertx;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 
 /**
@@ -26,12 +29,16 @@ final class LeaveRequester {
   private static final long ASK_TIMEOUT_MS = 5_000;
   private static final long PAUSE_MS = 200;
 
-  private final ClientRuntime client;
+  private final Vertx vertx;
+  private final Messenger messenger;
+  private final Supplier<Future<RingInfo>> ring;
   private final Promise<Void> done = Promise.promise();
 
   /** Creates a requester; {@link #begin} sends the first request. */
-  LeaveRequester(ClientRuntime client) {
-    this.client = client;
+  LeaveRequester(Vertx vertx, Messenger messenger, Supplier<Future<RingInfo>> ring) {
+    this.vertx = vertx;
+    this.messenger = messenger;
+    this.ring = ring;
   }
 
   Future<Void> done() {
@@ -47,32 +54,23 @@ final class LeaveRequester {
 
   /** Logs what the leave waits for, for as long as it lasts. */
   private void logLater(NodeId nodeId) {
-    try {
-      client.vertx().timer(LOG_EVERY_MS).compose(due -> client.ring()).onSuccess(ring -> {
-        if (!done.future().isComplete()) {
-          LOG.info("Node {} is still leaving: {}", nodeId, LeaveProgress.waitsFor(ring, nodeId.text()));
-          logLater(nodeId);
-        }
-      });
-    } catch (BoroughException e) { // the node has stopped
-      done.tryFail(e);
-    }
+    vertx.timer(LOG_EVERY_MS).compose(due -> ring.get()).onSuccess(now -> {
+      if (!done.future().isComplete()) {
+        LOG.info("Node {} is still leaving: {}", nodeId, LeaveProgress.waitsFor(now, nodeId.text()));
+        logLater(nodeId);
+      }
+    });
   }
 
   private void ask(NodeId nodeId) {
-    try {
-      client.messenger().<Ack>request(client.messenger().busId(), new LeaveRequest(nodeId), ASK_TIMEOUT_MS)
-          .onFailure(cause -> {
-            BoroughException failure = Failures.of(cause);
-            if (failure instanceof RejectedException || failure.code() == ErrorCode.STOPPED) {
-              done.tryFail(failure);
-            } else {
-              client.vertx().setTimer(PAUSE_MS, now -> ask(nodeId)); // there is no leader now, or its reply was lost
-            }
-          });
-    } catch (BoroughException e) { // the node has stopped
-      done.tryFail(e);
-    }
+    messenger.<Ack>request(messenger.busId(), new LeaveRequest(nodeId), ASK_TIMEOUT_MS).onFailure(cause -> {
+      BoroughException failure = Failures.of(cause);
+      if (failure instanceof RejectedException || failure.code() == ErrorCode.STOPPED) {
+        done.tryFail(failure);
+      } else {
+        vertx.setTimer(PAUSE_MS, now -> ask(nodeId)); // there is no leader now, or its reply was lost
+      }
+    });
   }
 
   /** Completes {@link #done} when the node has stopped; fails it when the node had not left the ring. */

@@ -6,10 +6,13 @@ import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.error.Failures;
 import io.borough.error.HandlerException;
-import io.borough.impl.client.ClientRuntime;
 import io.borough.impl.client.request.RequestIds;
+import io.borough.impl.membership.Membership;
+import io.borough.impl.memory.ByteBudget;
 import io.borough.impl.message.MembershipMessages.NodeAnnouncement;
 import io.borough.impl.stream.InboundStream;
+import io.borough.impl.topology.FeatureLevel;
+import io.borough.impl.transport.RefusalLog;
 import io.borough.impl.transport.bus.BusCarrier;
 import io.borough.impl.transport.bus.PlainReplies;
 import io.borough.options.RequestOptions;
@@ -39,26 +42,41 @@ public final class EventBusBridgeVerticle extends VerticleBase {
   private static final String REQUEST_ID = "Idempotency-Key";
 
   private final String address;
-  private final ClientRuntime client;
+  private final Requester requester;
+  private final Membership membership;
+  private final FeatureLevel features;
+  private final ByteBudget budget;
+  private final RefusalLog refusals;
   private PlainReplies replies; // set by start
   private boolean registered; // at the address with the cluster's id
 
-  public EventBusBridgeVerticle(String clusterName, ClientRuntime client) {
+  /** Sends a request to the handler of a partition. */
+  @FunctionalInterface
+  public interface Requester {
+    Future<Payload> request(String partition, Payload payload, RequestOptions options);
+  }
+
+  public EventBusBridgeVerticle(String clusterName, Requester requester, Membership membership, FeatureLevel features,
+      ByteBudget budget, RefusalLog refusals) {
     this.address = "borough." + clusterName;
-    this.client = client;
+    this.requester = requester;
+    this.membership = membership;
+    this.features = features;
+    this.budget = budget;
+    this.refusals = refusals;
   }
 
   @Override
   public Future<?> start() {
-    replies = new PlainReplies(vertx, client.budget(), client.refusals());
-    client.membership().onChange(changed -> registerClusterAddress());
+    replies = new PlainReplies(vertx, budget, refusals);
+    membership.onChange(changed -> registerClusterAddress());
     return Future.all(registerClusterAddress(),
         vertx.eventBus().<Object>consumer(address, this::requestToAnyCluster).completion());
   }
 
   /** Registers the address with the cluster's id as soon as this node knows the id. */
   private Future<Void> registerClusterAddress() {
-    String clusterId = client.membership().clusterId();
+    String clusterId = membership.clusterId();
     if (registered || clusterId.isEmpty()) {
       return Future.succeededFuture();
     }
@@ -68,12 +86,12 @@ public final class EventBusBridgeVerticle extends VerticleBase {
 
   /** Refuses requests while two clusters of one name share the address, because either could receive them. */
   private void requestToAnyCluster(Message<Object> message) {
-    List<NodeAnnouncement> foreign = client.membership().foreign();
+    List<NodeAnnouncement> foreign = membership.foreign();
     if (foreign.isEmpty() || message.headers().contains(CLUSTER)) {
       request(message);
       return;
     }
-    String clusterId = client.membership().clusterId();
+    String clusterId = membership.clusterId();
     fail(message, ErrorCode.WRONG_CLUSTER.failure("two clusters of one name serve " + address + ": " + clusterId
         + " and " + foreign.get(0).clusterId() + "; name one by the address " + address + "." + clusterId
         + " or by the header " + CLUSTER));
@@ -84,9 +102,9 @@ public final class EventBusBridgeVerticle extends VerticleBase {
       return;
     }
     String wanted = message.headers().get(CLUSTER);
-    if (wanted != null && !wanted.equals(client.membership().clusterId())) {
+    if (wanted != null && !wanted.equals(membership.clusterId())) {
       fail(message, ErrorCode.WRONG_CLUSTER.failure("the request is for cluster " + wanted
-          + ", but this node belongs to " + client.membership().clusterId()));
+          + ", but this node belongs to " + membership.clusterId()));
       return;
     }
     MultiMap headers = MultiMap.caseInsensitiveMultiMap().addAll(message.headers());
@@ -100,7 +118,7 @@ public final class EventBusBridgeVerticle extends VerticleBase {
     try {
       payload = Payload.of(message.body());
       if (headers.contains(REQUEST_ID)) {
-        options.setRequestId(RequestIds.ofKey(headers.get(REQUEST_ID), client.routes().featureLevel()));
+        options.setRequestId(RequestIds.ofKey(headers.get(REQUEST_ID), features.level()));
       }
       if (headers.contains(TIMEOUT)) {
         options.setTimeoutMs(Long.parseLong(headers.get(TIMEOUT)));
@@ -111,7 +129,7 @@ public final class EventBusBridgeVerticle extends VerticleBase {
     }
     headers.remove(PARTITION).remove(TIMEOUT).remove(CLUSTER).remove(REQUEST_ID).remove(BusCarrier.CLIENT_HEADER);
     options.setHeaders(headers);
-    client.request(partition, payload, options)
+    requester.request(partition, payload, options)
         .onSuccess(reply -> reply(message, reply))
         .onFailure(cause -> fail(message, Failures.of(cause)));
   }

@@ -36,7 +36,8 @@ final class HandlerRunner {
   /** 1 ms: a handler is not called for a request with less time left. */
   static final long LEAST_MS = 1;
 
-  private final ClientRuntime client;
+  private final ClientRuntime client; // creates the partitions and streams that handlers receive
+  private final ByteBudget budget;
   private final NodeId nodeId;
   private final HandlerPool handlers;
   private final OpenRequests requests;
@@ -52,9 +53,10 @@ final class HandlerRunner {
    * @param maxOpen the most requests that the handler function may have open
    * @param functionContext creates the context of the handler function
    */
-  HandlerRunner(ClientRuntime client, NodeId nodeId, HandlerPool handlers, OpenRequests requests,
+  HandlerRunner(ClientRuntime client, ByteBudget budget, NodeId nodeId, HandlerPool handlers, OpenRequests requests,
       HandlerFailureLog failureLog, int maxOpen, Supplier<Context> functionContext) {
     this.client = client;
+    this.budget = budget;
     this.nodeId = nodeId;
     this.handlers = handlers;
     this.requests = requests;
@@ -79,7 +81,7 @@ final class HandlerRunner {
     int own = requests.of(inbound.message().partition());
     // Against a partition's only request each other partition counts once, so that a busy one cannot keep it out.
     IntSupplier open = () -> own == 0 ? Math.min(requests.partitions(), pool.open()) : pool.open();
-    if (!pool.replies().hasRoom(open, client.budget())) {
+    if (!pool.replies().hasRoom(open, budget)) {
       inbound.fail(ReplyForecast.exhausted());
       return;
     }
@@ -89,7 +91,7 @@ final class HandlerRunner {
           "every handler of node " + nodeId + " has reached maxRequestsInFlight"));
       return;
     }
-    OpenRequest opened = new OpenRequest(instance, pool.replies(), inbound, client);
+    OpenRequest opened = new OpenRequest(instance, pool.replies(), inbound, client.payloadStreams(inbound.from()));
     requests.begin(opened);
     try {
       instance.context().runOnContext(ready -> handle(opened, leader));
@@ -178,7 +180,7 @@ final class HandlerRunner {
     Payload payload = result == null ? Payload.of(null) : result;
     try {
       HandlerReply reply = new HandlerReply(streams.send(payload));
-      request.forecast().replied(reply.heldBytes(), client.budget());
+      request.forecast().replied(reply.heldBytes(), budget);
       request.inbound().reply(reply);
       streams.abandonAfterSent(); // resets unread streams of the request after the reply was sent
     } catch (RuntimeException e) { // the caller must receive a failure

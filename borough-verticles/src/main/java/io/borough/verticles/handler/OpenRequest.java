@@ -2,7 +2,6 @@ package io.borough.verticles.handler;
 
 import io.borough.Payload;
 import io.borough.error.BoroughException;
-import io.borough.impl.client.ClientRuntime;
 import io.borough.impl.client.request.PayloadStreams;
 import io.borough.impl.message.HandlerMessages.HandlerRequest;
 import io.borough.impl.transport.Inbound;
@@ -40,11 +39,11 @@ final class OpenRequest {
   }
 
   OpenRequest(HandlerPool.Instance instance, ReplyForecast forecast, Inbound<HandlerRequest> inbound,
-      ClientRuntime client) {
+      PayloadStreams streams) {
     this.instance = instance;
     this.forecast = forecast;
     this.inbound = inbound;
-    this.streams = client.payloadStreams(inbound.from());
+    this.streams = streams;
   }
 
   HandlerPool.Instance instance() {

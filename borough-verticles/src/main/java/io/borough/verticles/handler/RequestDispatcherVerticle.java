@@ -3,6 +3,8 @@ package io.borough.verticles.handler;
 import io.borough.error.ErrorCode;
 import io.borough.impl.async.CallerContext;
 import io.borough.impl.client.ClientRuntime;
+import io.borough.impl.client.routing.RoutingTable;
+import io.borough.impl.membership.Membership;
 import io.borough.impl.message.HandlerMessages.FireTimer;
 import io.borough.impl.message.HandlerMessages.HandlerRequest;
 import io.borough.impl.message.HandlerMessages.PauseRequests;
@@ -14,6 +16,7 @@ import io.borough.impl.topology.NodeId;
 import io.borough.impl.topology.ShardId;
 import io.borough.impl.transport.Inbound;
 import io.borough.impl.transport.MessageDispatcher;
+import io.borough.impl.transport.Messenger;
 import io.borough.options.ActorOptions;
 import io.borough.verticles.handler.Deployment.Actors;
 import io.borough.verticles.handler.Deployment.Functions;
@@ -43,7 +46,11 @@ public final class RequestDispatcherVerticle extends VerticleBase {
   private static final long DEPLOYING_MS = 50; // between two polls for the handlers of a node that starts
   private static final long STARTING_NANOS = TimeUnit.SECONDS.toNanos(3);
 
-  private final ClientRuntime client;
+  private final ClientRuntime client; // passed on to the runners of the application's code
+  private final Messenger messenger;
+  private final Membership membership;
+  private final RoutingTable routes;
+  private final int maxBodyBytes;
   private final NodeId nodeId;
   private final HandlerPool handlers;
   private final DeploymentRegistry registry;
@@ -58,7 +65,7 @@ public final class RequestDispatcherVerticle extends VerticleBase {
   private volatile long servedNanos; // when the node had started, or 0
 
   /**
-   * Creates the dispatcher.
+   * Creates the dispatcher for one run of the node, whose client is open.
    *
    * @param maxOpen the most requests that the handler function may have open, and that wait for handlers at the start
    * @param functionContext creates a context for the handler function, and one for each function that takes turns
@@ -66,6 +73,10 @@ public final class RequestDispatcherVerticle extends VerticleBase {
   public RequestDispatcherVerticle(ClientRuntime client, NodeId nodeId, HandlerPool handlers,
       DeploymentRegistry registry, int maxOpen, Supplier<Context> functionContext) {
     this.client = client;
+    this.messenger = client.messenger();
+    this.membership = client.membership();
+    this.routes = client.routes();
+    this.maxBodyBytes = client.maxBodyBytes();
     this.registry = registry;
     this.nodeId = nodeId;
     this.handlers = handlers;
@@ -76,11 +87,11 @@ public final class RequestDispatcherVerticle extends VerticleBase {
   @Override
   public Future<?> start() {
     gate = new RequestGate(vertx);
-    handlerRunner = new HandlerRunner(client, nodeId, handlers, new OpenRequests(vertx, gate, failureLog), failureLog,
-        maxOpen, functionContext);
-    client.routes().onLeader(leader -> leadershipChanged(leader.shard()));
-    client.routes().onLeadershipLost(this::leadershipChanged);
-    return client.messenger().handle(new MessageDispatcher(Service.HANDLER)
+    handlerRunner = new HandlerRunner(client, client.budget(), nodeId, handlers,
+        new OpenRequests(vertx, gate, failureLog), failureLog, maxOpen, functionContext);
+    routes.onLeader(leader -> leadershipChanged(leader.shard()));
+    routes.onLeadershipLost(this::leadershipChanged);
+    return messenger.handle(new MessageDispatcher(Service.HANDLER)
         .on(HandlerRequest.class, this::handleRequest)
         .on(RepeatedRequest.class, inbound -> askActor(inbound, inbound.message().request(), false))
         .on(ReadTurnRequest.class, inbound -> askActor(inbound, inbound.message().request(), true))
@@ -165,7 +176,7 @@ public final class RequestDispatcherVerticle extends VerticleBase {
     HandlerPool pool = deployment instanceof Handlers own ? own.pool() : null;
     boolean missing = lacking != null || pool != null && pool.isEmpty();
     boolean mayCome = deployment == null && handlers.isEmpty() && handlers.function() == null
-        || missing && client.membership().turnsOf(request.partition()) == null; // the caller of a turn asks again
+        || missing && membership.turnsOf(request.partition()) == null; // the caller of a turn asks again
     if (mayCome && isStarting() && !inbound.expiresWithin(2 * DEPLOYING_MS)) {
       awaitHandlers(inbound);
     } else if (missing) {
@@ -180,9 +191,9 @@ public final class RequestDispatcherVerticle extends VerticleBase {
   /** Returns the leadership in which a request is taken, or fails the request and returns null. */
   private LeaderHint admit(Inbound<?> inbound, HandlerRequest request) {
     int bytes = request.payload().body().length();
-    if (bytes > client.maxBodyBytes()) { // the caller may have other options
+    if (bytes > maxBodyBytes) { // the caller may have other options
       inbound.fail(ErrorCode.PAYLOAD_TOO_LARGE.failure("a body of " + bytes + " bytes; node " + nodeId
-          + " takes at most " + client.maxBodyBytes() + " (maxBatchBytes): send more as a stream"));
+          + " takes at most " + maxBodyBytes + " (maxBatchBytes): send more as a stream"));
       return null;
     } else if (request.shard().isSystem()) { // a turn there would write beside the ring
       inbound.fail(ErrorCode.PARTITION_MOVED.failure("the system shard has no partitions of applications"));
@@ -230,9 +241,9 @@ public final class RequestDispatcherVerticle extends VerticleBase {
    * actors count.
    */
   private String lacking(String partition, Deployment deployment) {
-    String wanted = client.membership().patternOf(partition);
+    String wanted = membership.patternOf(partition);
     boolean yields =
-        deployment instanceof Handlers && deployment.pattern().equals(client.membership().turnsOf(partition));
+        deployment instanceof Handlers && deployment.pattern().equals(membership.turnsOf(partition));
     return yields ? deployment.pattern() : DeploymentRegistry.answers(deployment, wanted) ? null : wanted;
   }
 
@@ -247,7 +258,7 @@ public final class RequestDispatcherVerticle extends VerticleBase {
       return;
     }
     String partition = inbound.message().partition();
-    Deployment deployment = registry.findForTimers(partition, client.membership().patternOf(partition));
+    Deployment deployment = registry.findForTimers(partition, membership.patternOf(partition));
     if (deployment == null) {
       inbound.fail(ErrorCode.NO_HANDLER.failure("node " + nodeId + " has no actors for the timer yet"));
     } else {
@@ -272,10 +283,10 @@ public final class RequestDispatcherVerticle extends VerticleBase {
 
   /** Returns this node's leadership of a request's shard, or fails the request and returns null. */
   private LeaderHint leadership(Inbound<?> inbound, ShardId shard) {
-    LeaderHint leader = client.routes().leaderOf(shard);
+    LeaderHint leader = routes.leaderOf(shard);
     if (leader == null || !leader.nodeId().equals(nodeId)) {
       if (leader != null) {
-        client.messenger().send(inbound.from(), leader);
+        messenger.send(inbound.from(), leader);
       }
       inbound.fail(ErrorCode.NOT_LEADER.failure("node " + nodeId + " does not lead shard " + shard));
       return null;

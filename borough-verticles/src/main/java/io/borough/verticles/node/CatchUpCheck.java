@@ -2,7 +2,8 @@ package io.borough.verticles.node;
 
 import io.borough.error.ErrorCode;
 import io.borough.error.Failures;
-import io.borough.impl.client.ClientRuntime;
+import io.borough.impl.client.routing.RoutingTable;
+import io.borough.impl.membership.Membership;
 import io.borough.impl.message.MembershipMessages.LeaderHint;
 import io.borough.impl.message.MembershipMessages.NodeAnnouncement;
 import io.borough.impl.message.RaftMessages.GroupState;
@@ -13,7 +14,9 @@ import io.borough.impl.topology.NodeId;
 import io.borough.impl.topology.Ring;
 import io.borough.impl.topology.RingShard;
 import io.borough.impl.topology.ShardId;
+import io.borough.impl.transport.Messenger;
 import io.vertx.core.Future;
+import io.vertx.core.Vertx;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
@@ -37,13 +40,19 @@ final class CatchUpCheck {
   private static final int MAX_NAMED = 5;
 
   private final NodeId self;
-  private final ClientRuntime client;
+  private final Vertx vertx;
+  private final Messenger messenger;
+  private final Membership membership;
+  private final RoutingTable routes;
   private final Set<ShardId> caughtUp = new HashSet<>();
   private Future<Void> round; // the last one; null before the first
 
-  CatchUpCheck(NodeId self, ClientRuntime client) {
+  CatchUpCheck(NodeId self, Vertx vertx, Messenger messenger, Membership membership, RoutingTable routes) {
     this.self = self;
-    this.client = client;
+    this.vertx = vertx;
+    this.messenger = messenger;
+    this.membership = membership;
+    this.routes = routes;
   }
 
   /**
@@ -53,7 +62,7 @@ final class CatchUpCheck {
    */
   Future<Void> check() {
     if (round == null || round.failed()) {
-      round = check(client.routes().ring());
+      round = check(routes.ring());
     }
     return round;
   }
@@ -78,8 +87,8 @@ final class CatchUpCheck {
   }
 
   private Future<Long> committedIndex(ShardId shard) {
-    LeaderHint hint = client.routes().leaderOf(shard);
-    NodeAnnouncement leader = hint == null ? null : client.membership().byNodeId(hint.nodeId());
+    LeaderHint hint = routes.leaderOf(shard);
+    NodeAnnouncement leader = hint == null ? null : membership.byNodeId(hint.nodeId());
     if (leader == null) {
       return unavailable("its leader is not known");
     }
@@ -88,7 +97,7 @@ final class CatchUpCheck {
   }
 
   private Future<Void> awaitApplied(ShardId shard, long index, long untilNanos) {
-    return stateAt(client.messenger().busId(), shard).compose(own -> {
+    return stateAt(messenger.busId(), shard).compose(own -> {
       if (own.role() == RaftRole.CLOSED) {
         return unavailable("this node's replica has stopped");
       } else if (own.appliedIndex() >= index) {
@@ -96,12 +105,12 @@ final class CatchUpCheck {
       } else if (System.nanoTime() - untilNanos >= 0) {
         return unavailable("entry " + own.appliedIndex() + " of " + index + " is applied");
       }
-      return client.vertx().timer(ASK_AGAIN_MS).compose(later -> awaitApplied(shard, index, untilNanos));
+      return vertx.timer(ASK_AGAIN_MS).compose(later -> awaitApplied(shard, index, untilNanos));
     });
   }
 
   private Future<GroupState> stateAt(BusId node, ShardId shard) {
-    return client.messenger().request(node, new ReplicaRequest(shard), ASK_MS);
+    return messenger.request(node, new ReplicaRequest(shard), ASK_MS);
   }
 
   private static <T> Future<T> unavailable(String why) {

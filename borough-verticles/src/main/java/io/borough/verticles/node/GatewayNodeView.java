@@ -50,7 +50,7 @@ final class GatewayNodeView implements GatewayNode {
     this.blockedLoop = blockedLoop;
     this.gauges = List.copyOf(gauges);
     this.applicationRegistry = applicationRegistry;
-    this.catchUp = new CatchUpCheck(nodeId, client);
+    this.catchUp = new CatchUpCheck(nodeId, client.vertx(), client.messenger(), client.membership(), client.routes());
   }
 
   @Override

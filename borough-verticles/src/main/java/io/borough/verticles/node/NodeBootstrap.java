@@ -238,7 +238,7 @@ public final class NodeBootstrap implements NodeLifecycle.Run {
         own ? advertised(options.getAdvertisedPort(), ports.port()) : ports.port(),
         own ? advertised(options.getAdvertisedBusPort(), ports.busPort()) : ports.busPort(),
         0, -1, options.getZone(), options.getWeight(), NodeState.UP, FeatureLevel.NEWEST, record.life());
-    PeerAddressUpdater.begin(self.nodeId(), client);
+    PeerAddressUpdater.begin(self.nodeId(), client.membership(), client.routes());
     LivePeers peers = new LivePeers(client.membership(), client.routes());
     ReadBounds reads =
         ReadBounds.of(options.getMaxBatchBytes(), options.getMaxValueBytes(), client.budget().maxBytes());
@@ -268,7 +268,8 @@ public final class NodeBootstrap implements NodeLifecycle.Run {
         () -> SeparateEventLoops.forHandlers(() -> CallerContext.ofNode(vertx)));
     turns.onChange(client.membership()::setPatterns);
     return parts.deploy(front)
-        .compose(deployed -> parts.deploy(new EventBusBridgeVerticle(options.getClusterName(), client)))
+        .compose(deployed -> parts.deploy(new EventBusBridgeVerticle(options.getClusterName(), client::request,
+            client.membership(), client.routes()::featureLevel, client.budget(), client.refusals())))
         .compose(deployed -> {
           List<Gauge> gauges =
               NodeGauges.of(raft, stores, front, client, certificates, guards, openFailures);
@@ -306,7 +307,8 @@ public final class NodeBootstrap implements NodeLifecycle.Run {
       folder.save(folder.node().withPorts(ports));
       return null;
     })
-        .onSuccess(saved -> LeadershipBroadcaster.begin(self.nodeId(), client))
+        .onSuccess(saved -> LeadershipBroadcaster.begin(self.nodeId(), client.messenger(), client.membership(),
+            client.routes()))
         .compose(saved -> parts.deploy(ring))
         .onSuccess(deployed -> ring.outdated().onSuccess(this::stopOutdated))
         .map(deployed -> ring);

@@ -1,6 +1,6 @@
 package io.borough.verticles.node;
 
-import io.borough.impl.client.ClientRuntime;
+import io.borough.impl.client.routing.RoutingTable;
 import io.borough.impl.membership.Membership;
 import io.borough.impl.message.MembershipMessages.NodeAnnouncement;
 import io.borough.impl.topology.NodeId;
@@ -26,10 +26,10 @@ final class PeerAddressUpdater {
   }
 
   /** Begins to follow the ring and the membership. Changes of the membership arrive on the current context. */
-  static void begin(NodeId self, ClientRuntime client) {
-    PeerAddressUpdater updater = new PeerAddressUpdater(self, client.membership());
-    client.routes().onRing(updater::update);
-    client.membership().onChange(changed -> updater.updateAll());
+  static void begin(NodeId self, Membership membership, RoutingTable routes) {
+    PeerAddressUpdater updater = new PeerAddressUpdater(self, membership);
+    routes.onRing(updater::update);
+    membership.onChange(changed -> updater.updateAll());
     updater.updateAll();
   }
 

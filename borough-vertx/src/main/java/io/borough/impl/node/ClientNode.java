@@ -177,7 +177,7 @@ public final class ClientNode extends AbstractNode {
     private Future<RingFollower> follow(Vertx vertx) {
       String host = options.getAdvertisedHost().isEmpty() ? options.getHost() : options.getAdvertisedHost();
       RingNode self = new RingNode(nodeId, "", host, 0, 0, 0, -1, options.getZone(), 1, NodeState.UP);
-      RingFollower next = new RingFollower(client,
+      RingFollower next = new RingFollower(client.messenger(), client.membership(), client.routes(),
           new NodeAnnouncement(client.messenger().busId(), false, self, "", options.getBase(), true));
       follower = next;
       return vertx.deployVerticle(next).map(id -> {

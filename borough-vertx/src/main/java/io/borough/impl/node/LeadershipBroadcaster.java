@@ -1,6 +1,5 @@
 package io.borough.impl.node;
 
-import io.borough.impl.client.ClientRuntime;
 import io.borough.impl.client.routing.RoutingTable;
 import io.borough.impl.membership.Membership;
 import io.borough.impl.message.MembershipMessages.LeaderHint;
@@ -28,18 +27,18 @@ public final class LeadershipBroadcaster {
   private final RoutingTable routes;
   private final Set<BusId> informed = new HashSet<>(); // bus ids of live nodes
 
-  private LeadershipBroadcaster(NodeId nodeId, ClientRuntime client) {
+  private LeadershipBroadcaster(NodeId nodeId, Messenger messenger, Membership membership, RoutingTable routes) {
     this.nodeId = nodeId;
-    this.messenger = client.messenger();
-    this.membership = client.membership();
-    this.routes = client.routes();
+    this.messenger = messenger;
+    this.membership = membership;
+    this.routes = routes;
   }
 
   /** Begins to send, for the node with this id. Changes of the membership arrive on the current context. */
-  public static void begin(NodeId nodeId, ClientRuntime client) {
-    LeadershipBroadcaster broadcaster = new LeadershipBroadcaster(nodeId, client);
-    broadcaster.routes.onLeader(broadcaster::broadcast);
-    broadcaster.membership.onChange(changed -> broadcaster.informNewNodes());
+  public static void begin(NodeId nodeId, Messenger messenger, Membership membership, RoutingTable routes) {
+    LeadershipBroadcaster broadcaster = new LeadershipBroadcaster(nodeId, messenger, membership, routes);
+    routes.onLeader(broadcaster::broadcast);
+    membership.onChange(changed -> broadcaster.informNewNodes());
     broadcaster.informNewNodes();
   }
 

@@ -2,7 +2,8 @@ package io.borough.impl.node;
 
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
-import io.borough.impl.client.ClientRuntime;
+import io.borough.impl.client.routing.RoutingTable;
+import io.borough.impl.membership.Membership;
 import io.borough.impl.message.MembershipMessages.NodeAnnouncement;
 import io.borough.impl.message.RingMessages.GetNewerRing;
 import io.borough.impl.message.RingMessages.RingChanged;
@@ -13,6 +14,7 @@ import io.borough.impl.topology.HostAndPort;
 import io.borough.impl.topology.Ring;
 import io.borough.impl.transport.Inbound;
 import io.borough.impl.transport.MessageDispatcher;
+import io.borough.impl.transport.Messenger;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.VerticleBase;
@@ -42,7 +44,9 @@ final class RingFollower extends VerticleBase {
   private static final int MAX_WARNED = 64;
   private static final EscapingLog LOG = new EscapingLog(RingFollower.class);
 
-  private final ClientRuntime node;
+  private final Messenger messenger;
+  private final Membership membership;
+  private final RoutingTable routes;
   private final NodeAnnouncement self;
   private final Promise<Void> ready = Promise.promise();
   private final Set<String> warned = new HashSet<>(); // clusters
@@ -58,8 +62,8 @@ final class RingFollower extends VerticleBase {
    *
    * @param self the announcement of the client while it has no cluster
    */
-  RingFollower(ClientRuntime node, NodeAnnouncement self) {
-    this(node, self, RingFollower::resolved);
+  RingFollower(Messenger messenger, Membership membership, RoutingTable routes, NodeAnnouncement self) {
+    this(messenger, membership, routes, self, RingFollower::resolved);
   }
 
   /**
@@ -67,8 +71,11 @@ final class RingFollower extends VerticleBase {
    *
    * @param lookUp returns the addresses in base and the addresses that its names resolve to; may block
    */
-  RingFollower(ClientRuntime node, NodeAnnouncement self, Function<List<String>, Set<String>> lookUp) {
-    this.node = node;
+  RingFollower(Messenger messenger, Membership membership, RoutingTable routes, NodeAnnouncement self,
+      Function<List<String>, Set<String>> lookUp) {
+    this.messenger = messenger;
+    this.membership = membership;
+    this.routes = routes;
     this.self = self;
     this.lookUp = lookUp;
     this.named = Set.copyOf(self.base());
@@ -81,9 +88,9 @@ final class RingFollower extends VerticleBase {
 
   @Override
   public Future<?> start() {
-    node.membership().setSelf(self);
+    membership.setSelf(self);
     lookUp();
-    return node.messenger()
+    return messenger
         .handle(new MessageDispatcher(Service.RING).on(RingChanged.class, this::ringChanged))
         .onSuccess(served -> ask(FIRST_ASK_MS));
   }
@@ -100,7 +107,7 @@ final class RingFollower extends VerticleBase {
 
   private void ask(long waitMs) {
     vertx.setTimer(waitMs, timer -> {
-      if (node.membership().clusterId().isEmpty()) {
+      if (membership.clusterId().isEmpty()) {
         choose();
       } else {
         askRing();
@@ -121,17 +128,16 @@ final class RingFollower extends VerticleBase {
   /** Chooses the cluster before any request is sent, from all nodes on the bus and not from the first to reply. */
   private void choose() {
     lookUp();
-    Future<List<String>> search = node.membership().absent().timeout(ROLL_CALL_MS, TimeUnit.MILLISECONDS);
+    Future<List<String>> search = membership.absent().timeout(ROLL_CALL_MS, TimeUnit.MILLISECONDS);
     search.onComplete(looked -> context.runOnContext(now -> {
       if (stopped) {
         return;
       }
       absent = looked.succeeded() ? looked.result() : List.of("the members of the Vert.x cluster");
       try {
-        String clusterId = clusterOf(named, node.membership().all(), absent.isEmpty() && base.isComplete());
+        String clusterId = clusterOf(named, membership.all(), absent.isEmpty() && base.isComplete());
         if (clusterId != null) {
-          node.membership()
-              .setSelf(new NodeAnnouncement(self.busId(), false, self.node(), clusterId, self.base(), true));
+          membership.setSelf(new NodeAnnouncement(self.busId(), false, self.node(), clusterId, self.base(), true));
         }
         ask(FIRST_ASK_MS);
       } catch (BoroughException e) {
@@ -172,19 +178,19 @@ final class RingFollower extends VerticleBase {
   }
 
   private void askRing() {
-    node.membership().foreign().stream().filter(peer -> warned.size() < MAX_WARNED && warned.add(peer.clusterId()))
+    membership.foreign().stream().filter(peer -> warned.size() < MAX_WARNED && warned.add(peer.clusterId()))
         .forEach(peer -> LOG.warn("Another cluster of this name is on this bus: " + peer.clusterId() + " at "
-            + peer.node().address() + "; this client belongs to " + node.membership().clusterId() + " and ignores it"));
-    List<NodeAnnouncement> dataNodes = node.membership().all().stream()
-        .filter(peer -> peer.data() && node.membership().isOurs(peer))
+            + peer.node().address() + "; this client belongs to " + membership.clusterId() + " and ignores it"));
+    List<NodeAnnouncement> dataNodes = membership.all().stream()
+        .filter(peer -> peer.data() && membership.isOurs(peer))
         .toList();
-    Ring known = node.routes().ring();
+    Ring known = routes.ring();
     if (dataNodes.isEmpty()) {
       ask(known == null ? FIRST_ASK_MS : ASK_MS);
       return;
     }
     NodeAnnouncement one = dataNodes.get(ThreadLocalRandom.current().nextInt(dataNodes.size())); // to spread the load
-    node.messenger().<RingReply>request(one.busId(), new GetNewerRing(known == null ? 0 : known.epoch()), ASK_MS)
+    messenger.<RingReply>request(one.busId(), new GetNewerRing(known == null ? 0 : known.epoch()), ASK_MS)
         .onComplete(answer -> {
           if (stopped) {
             return;
@@ -192,13 +198,13 @@ final class RingFollower extends VerticleBase {
           if (answer.succeeded() && answer.result().ring() != null) {
             take(answer.result().ring());
           }
-          ask(node.routes().ring() == null ? FIRST_ASK_MS : ASK_MS);
+          ask(routes.ring() == null ? FIRST_ASK_MS : ASK_MS);
         });
   }
 
   private void take(Ring ring) {
-    if (ring.clusterId().equals(node.membership().clusterId())) {
-      node.routes().setRing(ring);
+    if (ring.clusterId().equals(membership.clusterId())) {
+      routes.setRing(ring);
       ready.tryComplete();
     }
   }

@@ -32,7 +32,7 @@ class RingFollowerTest {
       await(client.open(member.vertx, ""));
       RingNode self = new RingNode(nodeId("c"), "", "127.0.0.1", 0, 0, 0, -1, "", 1, NodeState.UP);
       AtomicInteger lookUps = new AtomicInteger();
-      RingFollower follower = new RingFollower(client,
+      RingFollower follower = new RingFollower(client.messenger(), client.membership(), client.routes(),
           new NodeAnnouncement(client.messenger().busId(), false, self, "", List.of("later:1"), true),
           base -> Set.of(lookUps.incrementAndGet() == 1 ? "later:1" : "127.0.0.1:1"));
       await(member.vertx.deployVerticle(follower));
