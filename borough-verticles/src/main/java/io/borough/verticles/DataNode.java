@@ -20,6 +20,7 @@ import io.borough.verticles.handler.DeploymentRegistry;
 import io.borough.verticles.handler.HandlerPool;
 import io.borough.verticles.net.HostResolver;
 import io.borough.verticles.node.NodeBootstrap;
+import io.borough.verticles.node.NodeEvents;
 import io.vertx.core.DeploymentOptions;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
@@ -77,8 +78,9 @@ final class DataNode extends AbstractNode {
   }
 
   private NodeBootstrap bootstrap(Supplier<Future<?>> deployments) {
-    return new NodeBootstrap(options, given, names, client, handlers, registry, deployments, id -> nodeId = id,
-        this::left, this::stop, this::report);
+    return new NodeBootstrap(options, given, names, client,
+        new NodeBootstrap.Application(handlers, registry, deployments),
+        new NodeEvents(id -> nodeId = id, this::left, this::stop, this::report));
   }
 
   @Override

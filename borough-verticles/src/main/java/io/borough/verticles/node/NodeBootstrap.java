@@ -9,14 +9,12 @@ import io.borough.impl.node.LeadershipBroadcaster;
 import io.borough.impl.node.NodeLifecycle;
 import io.borough.impl.node.ResourceStack;
 import io.borough.impl.node.VertxCloseHook;
-import io.borough.impl.security.NodeCertificates;
 import io.borough.impl.topology.FeatureLevel;
 import io.borough.impl.topology.HostAndPort;
 import io.borough.impl.topology.NodeId;
 import io.borough.impl.topology.RingNode;
 import io.borough.info.NodeState;
 import io.borough.options.BoroughOptions;
-import io.borough.verticles.access.AccessControl;
 import io.borough.verticles.access.PortGuards;
 import io.borough.verticles.bus.SeparateEventLoops;
 import io.borough.verticles.gateway.GatewayVerticle;
@@ -28,7 +26,6 @@ import io.borough.verticles.metrics.ApplicationRegistry;
 import io.borough.verticles.metrics.Gauge;
 import io.borough.verticles.net.DedicatedThread;
 import io.borough.verticles.net.FreePorts;
-import io.borough.verticles.net.HostAddress;
 import io.borough.verticles.net.HostResolver;
 import io.borough.verticles.net.SeedAddresses;
 import io.borough.verticles.net.SeedProbe;
@@ -36,7 +33,6 @@ import io.borough.verticles.placement.OpenFailures;
 import io.borough.verticles.placement.PlacementVerticle;
 import io.borough.verticles.raft.RaftVerticle;
 import io.borough.verticles.raft.server.RaftConfig;
-import io.borough.verticles.raft.server.RatisVersion;
 import io.borough.verticles.raft.time.NodeClock;
 import io.borough.verticles.ring.BaseNames;
 import io.borough.verticles.ring.DataFolder;
@@ -45,81 +41,81 @@ import io.borough.verticles.ring.RingVerticle;
 import io.borough.verticles.storage.ReadBounds;
 import io.borough.verticles.storage.RocksStores;
 import io.borough.verticles.storage.StorageVerticle;
-import io.netty.util.internal.PlatformDependent;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import java.net.InetAddress;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
  * The parts of a running data node: starts them in the order in which they need each other and stops them in reverse.
+ * Each step of the start returns what the next one needs.
  *
  * <p>Thread: any may call {@code start} once and then {@code stop}. Each started part has its own threads.
  */
 public final class NodeBootstrap implements NodeLifecycle.Run {
   private static final long FINISH_MS = 5_000; // for open requests
   private static final long HAND_OVER_MS = 9_000; // up to 4 s of it until other voters have caught up
+  private static final int NO_GATEWAY = -1;
 
   private final BoroughOptions options;
   private final Vertx given;
   private final HostResolver names;
   private final ClientRuntime client;
-  private final HandlerPool handlers;
-  private final DeploymentRegistry turns;
-  private final Supplier<Future<?>> deployments; // the application's
-  private final Consumer<NodeId> identified;
-  private final Runnable left;
-  private final Supplier<Future<Void>> stopNode;
+  private final Application application;
+  private final NodeEvents events;
   private final VertxCloseHook closeHook; // null when the node creates its own Vert.x
-  private final Consumer<Throwable> failures;
   private final OpenFailures openFailures;
   private final PortGuards guards = new PortGuards();
   private final ResourceStack resources = new ResourceStack();
-  private volatile HostAddress host;
-  private volatile Vertx vertx;
-  private PartDeployer parts;
-  private volatile RaftVerticle raft;
-  private NodeCertificates certificates; // null without
-  private RocksStores stores;
-  private volatile RequestDispatcherVerticle front;
-  private volatile RingVerticle ring;
   private final AtomicBoolean retiring = new AtomicBoolean();
-  private DataFolder folder;
-  private NodeRecord.Ports ports;
+  private volatile RaftVerticle leading; // for the watchdog, which starts before Raft; null until then
+  private volatile Member member; // for a stop, a timeout and the gateway, which may come before it; null until then
+
+  /**
+   * The application's code on this node.
+   *
+   * @param deployments deploys what the application wants deployed before the node joins its ring
+   */
+  public record Application(HandlerPool handlers, DeploymentRegistry registry, Supplier<Future<?>> deployments) {}
+
+  /** A node whose storage and Raft are deployed. */
+  private record Data(
+      NodeHome home, NodeNetwork.Opened network, PartDeployer parts, RocksStores stores, RaftVerticle raft) {}
+
+  /** A node that takes requests. Its gateway has bound {@code httpPort}, unless that is {@link #NO_GATEWAY}. */
+  private record Front(Data data, RequestDispatcherVerticle dispatcher, int httpPort) {
+    /** Returns the ports that the node has bound. */
+    NodeRecord.Ports ports() {
+      NodeRecord.Ports transport = data.network().ports();
+      return new NodeRecord.Ports(transport.port(), transport.busPort(), data.raft().raftPort(), httpPort);
+    }
+  }
+
+  /** A node that joins its ring, or has joined it. */
+  private record Member(Front front, RingVerticle ring) {}
 
   /**
    * Creates the bootstrap of a node; {@link #start} starts the parts.
    *
+   * @param given the application's Vert.x, or null for one of the node's own
    * @param names looks up the names in {@code host} and {@code base}
-   * @param identified called with the node's id when its data folder is open
-   * @param left called, on an event loop, when the node has left its ring permanently
-   * @param stopNode called, on an event loop, when the given Vert.x is being closed, or the data folder is outdated
    */
   public NodeBootstrap(BoroughOptions options, Vertx given, HostResolver names, ClientRuntime client,
-      HandlerPool handlers,
-      DeploymentRegistry turns, Supplier<Future<?>> deployments, Consumer<NodeId> identified, Runnable left,
-      Supplier<Future<Void>> stopNode, Consumer<Throwable> failures) {
+      Application application, NodeEvents events) {
     this.options = options;
     this.given = given;
     this.names = names;
     this.client = client;
-    this.handlers = handlers;
-    this.turns = turns;
-    this.deployments = deployments;
-    this.identified = identified;
-    this.left = left;
-    this.stopNode = stopNode;
+    this.application = application;
+    this.events = events;
     this.closeHook = given == null ? null : new VertxCloseHook(given);
-    this.failures = failures;
     this.openFailures = new OpenFailures(options.getPlacement().getReplaceAfterMs(), System::nanoTime);
   }
 
@@ -127,167 +123,146 @@ public final class NodeBootstrap implements NodeLifecycle.Run {
   @Override
   public Future<Void> start() {
     return resources.open(this::openCloseHook)
-        .compose(hooked -> resources.open(() -> DedicatedThread.run("start", this::openFolder)))
-        .onSuccess(opened -> identified.accept(opened.node().nodeId()))
-        .compose(opened -> resources.open(this::openNetwork))
-        .compose(opened -> resources.open(this::deployData))
-        .compose(self -> resources.open(() -> deployFront(self)))
-        .compose(self -> CallerContext.returning(resources.whileOpen(deployments.get())).map(self))
-        .compose(self -> resources.open(() -> deployRing(self)))
-        .compose(deployed -> resources.whileOpen(deployed.admitted()))
-        .compose(admitted -> resources.open(() -> parts.deploy(new PlacementVerticle(folder.node().nodeId(),
-            options.getPlacement(), client.messenger(), client.routes(), client.membership()::byNodeId, openFailures))))
-        .compose(deployed -> resources.whileOpen(failingWithoutSeeds(ring.ready())))
-        .onSuccess(ready -> front.started())
+        .compose(hooked -> resources.open(this::openHome))
+        .onSuccess(home -> events.identified().accept(home.nodeId()))
+        .compose(home -> resources.open(() -> openNetwork(home))
+            .compose(network -> resources.open(() -> deployData(home, network))))
+        .compose(data -> resources.open(() -> deployFront(data)))
+        .compose(front -> CallerContext.returning(resources.whileOpen(application.deployments().get())).map(front))
+        .compose(front -> resources.open(() -> deployRing(front)))
+        .compose(joining -> resources.whileOpen(joining.ring().admitted()).map(joining))
+        .compose(admitted -> resources.open(() -> deployPlacement(admitted.front().data())).map(admitted))
+        .compose(placing -> resources.whileOpen(readyUnlessWithoutSeeds(placing))
+            .onSuccess(ready -> placing.front().dispatcher().started()))
         .timeout(options.getStartTimeoutMs(), TimeUnit.MILLISECONDS)
         .recover(cause -> Future.failedFuture(cause instanceof TimeoutException ? lateness() : failure(cause)));
   }
 
   private Future<Void> openCloseHook() {
-    return closeHook == null ? Future.succeededFuture() : closeHook.open(resources, stopNode);
+    return closeHook == null ? Future.succeededFuture() : closeHook.open(resources, events.stop());
   }
 
   private BoroughException failure(Throwable cause) {
     return closeHook == null ? Failures.of(cause) : closeHook.failure(cause);
   }
 
-  /** Returns {@code ready}, but fails early when no process listens at an address of {@code base}. */
-  private Future<Void> failingWithoutSeeds(Future<Void> ready) {
-    if (given != null || folder.node().hasCluster() || options.getBase().isEmpty()) {
-      return ready;
-    }
-    Promise<Void> first = Promise.promise();
-    ready.onSuccess(first::tryComplete).onFailure(first::tryFail);
-    String own = new HostAndPort(host.ip(), advertised(options.getAdvertisedPort(), ports.port())).toString();
-    SeedProbe.of(vertx, options.getBase(), own, names.ofNodesLike(host.ip()), ready).onFailure(first::tryFail);
-    return first.future();
+  private Future<NodeHome> openHome() {
+    return DedicatedThread.run("start", () -> NodeHome.open(options, given == null, names, resources));
   }
 
-  /** Checks the options before it creates the folder, so that a start with a wrong option leaves no files. */
-  private DataFolder openFolder() {
-    RatisVersion.check();
-    MachineCheck.check(options.getStorage());
-    openCertificates();
-    AccessControl.check(options.getSecurity());
-    RocksStores.prepare();
-    host = HostAddress.of(options, names);
-    NodeCertificates.requireFor(host.bound(), options.getSecurity());
-    if (options.getHttpPort() >= 0) {
-      AccessControl.requireFor(host.bound(), options.getSecurity());
-    }
-    Path path = Path.of(options.getDataDir());
-    boolean isNew = !DataFolder.isKnown(path); // opening a known folder first shows whether another process uses it
-    if (isNew) {
-      MachineCheck.checkShards(options, PlatformDependent.maxDirectMemory());
-      checkPorts(host.bound());
-    }
-    folder = DataFolder.open(path, options.getClusterName());
-    resources.add(() -> DedicatedThread.run("close", () -> {
-      folder.close();
-      return null;
-    }));
-    ports = folder.node().ports();
-    if (!isNew) {
-      checkPorts(host.bound());
-    }
-    return folder;
+  private Future<NodeNetwork.Opened> openNetwork(NodeHome home) {
+    return new NodeNetwork(options, given, names, client, home, guards, resources).open();
   }
 
-  private void openCertificates() {
-    certificates = NodeCertificates.open(options);
-    if (certificates != null) {
-      resources.add(() -> {
-        certificates.close();
-        return Future.succeededFuture();
-      });
-    }
-  }
-
-  private void checkPorts(InetAddress address) {
-    FreePorts free = new FreePorts(address); // fails before the slower parts start
-    if (given == null) {
-      free.check("port", options.getPort());
-      free.check("busPort", options.getBusPort());
-    }
-    free.check("raftPort", options.getRaftPort());
-    free.check("httpPort", options.getHttpPort());
-  }
-
-  private Future<Void> openNetwork() {
-    NodeNetwork network =
-        new NodeNetwork(options, given, names, client, folder, host, certificates, guards, resources);
-    return network.open().map(opened -> {
-      vertx = opened.vertx();
-      ports = opened.ports();
-      return null;
-    });
-  }
-
-  /** Deploys storage and Raft. Returns this node's row of the ring, still without the gateway's port. */
-  private Future<RingNode> deployData() {
-    parts = new PartDeployer(vertx, client.messengerContext(), resources,
+  /** Deploys storage and Raft. */
+  private Future<Data> deployData(NodeHome home, NodeNetwork.Opened network) {
+    PartDeployer parts = new PartDeployer(network.vertx(), client.messengerContext(), resources,
         new EventLoopWatchdog(2 * options.getRaft().getElectionTimeoutMs(), this::stepDownOnStall));
-    stores = new RocksStores(options.getStorage());
+    RocksStores stores = new RocksStores(options.getStorage());
     resources.add(() -> DedicatedThread.run("close", () -> {
       stores.close();
       return null;
     }));
-    NodeRecord record = folder.node();
-    boolean own = given == null;
-    RingNode self = new RingNode(record.nodeId(), record.incarnation(), host.advertised(),
-        own ? advertised(options.getAdvertisedPort(), ports.port()) : ports.port(),
-        own ? advertised(options.getAdvertisedBusPort(), ports.busPort()) : ports.busPort(),
-        0, -1, options.getZone(), options.getWeight(), NodeState.UP, FeatureLevel.NEWEST, record.life());
-    PeerAddressUpdater.begin(self.nodeId(), client.membership(), client.routes());
+    PeerAddressUpdater.begin(home.nodeId(), client.membership(), client.routes());
     LivePeers peers = new LivePeers(client.membership(), client.routes());
     ReadBounds reads =
         ReadBounds.of(options.getMaxBatchBytes(), options.getMaxValueBytes(), client.budget().maxBytes());
+    FreePorts free = new FreePorts(home.host().bound());
     return parts.deploy(new StorageVerticle(client.messenger(), stores, options.getStorage(), reads))
-        .compose(deployed -> new FreePorts(host.bound()).bind(options.getRaftPort(), ports.raftPort(), port -> {
-          RaftConfig setup = new RaftConfig(self.nodeId(), self.peerId(), host.boundText(), port, folder.shards(),
-              options.getRaft(), options.getStorage().getMinFreeBytes(),
-              options.getPlacement().getSnapshotBytesPerSecond(), certificates,
-              client.routes()::featureLevel, NodeClock.SYSTEM, guards.raft(), guards.messages());
-          RaftVerticle opened = new RaftVerticle(setup, client.messenger(), stores, peers, client.routes());
-          raft = opened;
-          return parts.deploy(opened)
-              .map(up -> self.withPorts(advertised(options.getAdvertisedRaftPort(), opened.raftPort()), -1));
+        .compose(deployed -> free.bind(options.getRaftPort(), network.ports().raftPort(), port -> {
+          RaftVerticle raft =
+              new RaftVerticle(raftConfig(home, port), client.messenger(), stores, peers, client.routes());
+          leading = raft;
+          return parts.deploy(raft).map(new Data(home, network, parts, stores, raft));
         }));
   }
 
+  private RaftConfig raftConfig(NodeHome home, int port) {
+    String peerId = RingNode.peerIdOf(home.nodeId(), home.folder().node().incarnation());
+    return new RaftConfig(home.nodeId(), peerId, home.host().boundText(), port, home.folder().shards(),
+        options.getRaft(), options.getStorage().getMinFreeBytes(), options.getPlacement().getSnapshotBytesPerSecond(),
+        home.certificates(), client.routes()::featureLevel, NodeClock.SYSTEM, guards.raft(), guards.messages());
+  }
+
   private void stepDownOnStall() {
-    RaftVerticle leading = raft;
-    if (leading != null) {
-      leading.stepDownOnStall();
+    RaftVerticle raft = leading;
+    if (raft != null) {
+      raft.stepDownOnStall();
     }
   }
 
-  /** Deploys the request handlers and the gateway. Returns this node's row with the gateway's port. */
-  private Future<RingNode> deployFront(RingNode self) {
-    front = new RequestDispatcherVerticle(client, self.nodeId(), handlers, turns, options.getMaxRequestsInFlight(),
-        () -> SeparateEventLoops.forHandlers(() -> CallerContext.ofNode(vertx)));
-    turns.onChange(client.membership()::setPatterns);
-    return parts.deploy(front)
-        .compose(deployed -> parts.deploy(new EventBusBridgeVerticle(options.getClusterName(), client::request,
+  /** Deploys the request handlers and the gateway. */
+  private Future<Front> deployFront(Data data) {
+    NodeId nodeId = data.home().nodeId();
+    RequestDispatcherVerticle dispatcher = new RequestDispatcherVerticle(client, nodeId, application.handlers(),
+        application.registry(), options.getMaxRequestsInFlight(),
+        () -> SeparateEventLoops.forHandlers(() -> CallerContext.ofNode(data.network().vertx())));
+    application.registry().onChange(client.membership()::setPatterns);
+    return data.parts().deploy(dispatcher)
+        .compose(deployed -> data.parts().deploy(new EventBusBridgeVerticle(options.getClusterName(), client::request,
             client.membership(), client.routes()::featureLevel, client.budget(), client.refusals())))
         .compose(deployed -> {
-          List<Gauge> gauges =
-              NodeGauges.of(raft, stores, front, client, certificates, guards, openFailures);
-          resources.add(NodeGauges.publish(gauges, given, self.nodeId()));
-          if (options.getHttpPort() < 0) {
-            return Future.succeededFuture(self);
-          }
-          return new FreePorts(host.bound()).bind(options.getHttpPort(), ports.httpPort(), port -> {
-            BoroughOptions http = new BoroughOptions(options).setHttpPort(port);
-            GatewayVerticle gateway = new GatewayVerticle(new GatewayNodeView(self.nodeId(), client, () -> ring,
-                parts::blockedLoop, gauges, ApplicationRegistry.of(given)), http, host.boundText(), certificates);
-            return parts.deploy(gateway).map(up -> {
-              guards.bind(gateway.port(), guards.gateway());
-              ports = new NodeRecord.Ports(ports.port(), ports.busPort(), ports.raftPort(), gateway.port());
-              return self.withPorts(self.raftPort(), advertised(options.getAdvertisedHttpPort(), gateway.port()));
-            });
-          });
-        });
+          List<Gauge> gauges = NodeGauges.of(
+              data.raft(), data.stores(), dispatcher, client, data.home().certificates(), guards, openFailures);
+          resources.add(NodeGauges.publish(gauges, given, nodeId));
+          return options.getHttpPort() < 0 ? Future.succeededFuture(NO_GATEWAY) : deployGateway(data, gauges);
+        })
+        .map(httpPort -> new Front(data, dispatcher, httpPort));
+  }
+
+  /** Deploys the gateway, and returns the port that it has bound. */
+  private Future<Integer> deployGateway(Data data, List<Gauge> gauges) {
+    NodeHome home = data.home();
+    return new FreePorts(home.host().bound()).bind(options.getHttpPort(), data.network().ports().httpPort(), port -> {
+      GatewayNodeView view = new GatewayNodeView(
+          home.nodeId(), client, this::ringOrNull, data.parts()::blockedLoop, gauges, ApplicationRegistry.of(given));
+      GatewayVerticle gateway = new GatewayVerticle(
+          view, new BoroughOptions(options).setHttpPort(port), home.host().boundText(), home.certificates());
+      return data.parts().deploy(gateway).map(deployed -> {
+        guards.bind(gateway.port(), guards.gateway());
+        return gateway.port();
+      });
+    });
+  }
+
+  private RingVerticle ringOrNull() {
+    Member now = member;
+    return now == null ? null : now.ring();
+  }
+
+  /** Deploys the ring verticle, which joins the ring. */
+  private Future<Member> deployRing(Front front) {
+    NodeHome home = front.data().home();
+    DataFolder folder = home.folder();
+    NodeRecord.Ports ports = front.ports();
+    HostResolver others = names.ofNodesLike(home.host().ip());
+    RingVerticle ring = new RingVerticle(options, rowOf(home, ports), folder, client.messenger(), client.membership(),
+        client.routes(), new BaseNames(options, home.host().ipText(), base -> SeedAddresses.of(base, others).all()),
+        events.failed());
+    Member joining = new Member(front, ring);
+    member = joining;
+    ring.left().onSuccess(done -> events.left().run());
+    return DedicatedThread.run("start", () -> {
+      folder.save(folder.node().withPorts(ports));
+      return null;
+    })
+        .onSuccess(saved ->
+            LeadershipBroadcaster.begin(home.nodeId(), client.messenger(), client.membership(), client.routes()))
+        .compose(saved -> front.data().parts().deploy(ring))
+        .onSuccess(deployed -> ring.outdated().onSuccess(this::stopOutdated))
+        .map(joining);
+  }
+
+  /** Returns this node's row of the ring, with the ports that others connect to. */
+  private RingNode rowOf(NodeHome home, NodeRecord.Ports bound) {
+    NodeRecord record = home.folder().node();
+    boolean ownsVertx = given == null;
+    return new RingNode(record.nodeId(), record.incarnation(), home.host().advertised(),
+        ownsVertx ? advertised(options.getAdvertisedPort(), bound.port()) : bound.port(),
+        ownsVertx ? advertised(options.getAdvertisedBusPort(), bound.busPort()) : bound.busPort(),
+        advertised(options.getAdvertisedRaftPort(), bound.raftPort()),
+        bound.httpPort() == NO_GATEWAY ? NO_GATEWAY : advertised(options.getAdvertisedHttpPort(), bound.httpPort()),
+        options.getZone(), options.getWeight(), NodeState.UP, FeatureLevel.NEWEST, record.life());
   }
 
   /** Returns the port that others connect to: the one of the option, or with 0 the one that is bound. */
@@ -295,29 +270,31 @@ public final class NodeBootstrap implements NodeLifecycle.Run {
     return option == 0 ? bound : option;
   }
 
-  /** Deploys the ring verticle, which joins the ring. */
-  private Future<RingVerticle> deployRing(RingNode self) {
-    int httpPort = options.getHttpPort() < 0 ? -1 : ports.httpPort();
-    ports = new NodeRecord.Ports(ports.port(), ports.busPort(), raft.raftPort(), httpPort);
-    HostResolver others = names.ofNodesLike(host.ip());
-    ring = new RingVerticle(options, self, folder, client.messenger(), client.membership(), client.routes(),
-        new BaseNames(options, host.ipText(), base -> SeedAddresses.of(base, others).all()), failures);
-    ring.left().onSuccess(done -> left.run());
-    return DedicatedThread.run("start", () -> {
-      folder.save(folder.node().withPorts(ports));
-      return null;
-    })
-        .onSuccess(saved -> LeadershipBroadcaster.begin(self.nodeId(), client.messenger(), client.membership(),
-            client.routes()))
-        .compose(saved -> parts.deploy(ring))
-        .onSuccess(deployed -> ring.outdated().onSuccess(this::stopOutdated))
-        .map(deployed -> ring);
+  private Future<Void> deployPlacement(Data data) {
+    return data.parts().deploy(new PlacementVerticle(data.home().nodeId(), options.getPlacement(), client.messenger(),
+        client.routes(), client.membership()::byNodeId, openFailures));
+  }
+
+  /** Completes when the node is UP, but fails early when no process listens at an address of {@code base}. */
+  private Future<Void> readyUnlessWithoutSeeds(Member joining) {
+    Future<Void> ready = joining.ring().ready();
+    Data data = joining.front().data();
+    if (given != null || data.home().folder().node().hasCluster() || options.getBase().isEmpty()) {
+      return ready;
+    }
+    Promise<Void> first = Promise.promise();
+    ready.onSuccess(first::tryComplete).onFailure(first::tryFail);
+    InetAddress ip = data.home().host().ip();
+    String own = new HostAndPort(ip, advertised(options.getAdvertisedPort(), data.network().ports().port())).toString();
+    SeedProbe.of(data.network().vertx(), options.getBase(), own, names.ofNodesLike(ip), ready)
+        .onFailure(first::tryFail);
+    return first.future();
   }
 
   private void stopOutdated(BoroughException failure) {
     retiring.set(true); // no other node takes a leadership from this one
-    failures.accept(failure);
-    stopNode.get();
+    events.failed().accept(failure);
+    events.stop().get();
   }
 
   /**
@@ -330,16 +307,16 @@ public final class NodeBootstrap implements NodeLifecycle.Run {
   }
 
   private Future<Void> retire() {
-    RingVerticle joined = ring;
-    if (joined == null || !joined.ready().succeeded() || retiring.getAndSet(true)) {
+    Member joined = member;
+    if (joined == null || !joined.ring().ready().succeeded() || retiring.getAndSet(true)) {
       return Future.succeededFuture();
     }
     Promise<Void> retired = Promise.promise();
     CompletableFuture.delayedExecutor(FINISH_MS + HAND_OVER_MS, TimeUnit.MILLISECONDS)
         .execute(retired::tryComplete); // also when the application undeployed a part, which then never replies
     try {
-      front.retire(FINISH_MS)
-          .transform(finished -> raft.retire(HAND_OVER_MS))
+      joined.front().dispatcher().retire(FINISH_MS)
+          .transform(finished -> joined.front().data().raft().retire(HAND_OVER_MS))
           .onComplete(done -> retired.tryComplete());
     } catch (RejectedExecutionException e) { // a part is closed already
       retired.tryComplete();
@@ -349,7 +326,7 @@ public final class NodeBootstrap implements NodeLifecycle.Run {
 
   /** Returns the failure of a start that exceeded its time limit, with the step that is not finished. */
   private BoroughException lateness() {
-    RingVerticle late = ring;
+    RingVerticle late = ringOrNull();
     return ErrorCode.UNAVAILABLE.failure("the node was not UP within startTimeoutMs = " + options.getStartTimeoutMs()
         + ": " + (late == null ? "its transport, data or handlers were still being opened" : late.waitingFor()));
   }

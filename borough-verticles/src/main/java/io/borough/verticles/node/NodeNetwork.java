@@ -60,21 +60,18 @@ final class NodeNetwork {
    *
    * @param given the application's Vert.x, or null for one of the node's own
    * @param client opened with the network
-   * @param folder open
-   * @param host what ports bind and what other nodes connect to
-   * @param certificates null for none
    * @param guards those of the node's ports
    * @param closers gets what is to be closed when the node stops
    */
-  NodeNetwork(BoroughOptions options, Vertx given, HostResolver names, ClientRuntime client, DataFolder folder,
-      HostAddress host, NodeCertificates certificates, PortGuards guards, ResourceStack closers) {
+  NodeNetwork(BoroughOptions options, Vertx given, HostResolver names, ClientRuntime client, NodeHome home,
+      PortGuards guards, ResourceStack closers) {
     this.options = options;
     this.given = given;
     this.names = names;
     this.client = client;
-    this.folder = folder;
-    this.host = host;
-    this.certificates = certificates;
+    this.folder = home.folder();
+    this.host = home.host();
+    this.certificates = home.certificates();
     this.guards = guards;
     this.closers = closers;
   }

@@ -47,6 +47,11 @@ public record RingNode(
 
   /** Returns the id of the node in Raft. A node that lost its disk is another peer, because its votes are lost. */
   public String peerId() {
+    return peerIdOf(nodeId, incarnation);
+  }
+
+  /** Returns the {@link #peerId} of a node that has no row yet. */
+  public static String peerIdOf(NodeId nodeId, String incarnation) {
     return nodeId + "-" + incarnation;
   }
 
@@ -58,11 +63,6 @@ public record RingNode(
   public RingNode withLife(Life next) {
     return next.equals(life) ? this : new RingNode(nodeId, incarnation, host, port, busPort, raftPort, httpPort, zone,
         weight, state, featureLevel, next);
-  }
-
-  /** Returns the row with the ports of Raft and of the gateway. */
-  public RingNode withPorts(int raft, int http) {
-    return new RingNode(nodeId, incarnation, host, port, busPort, raft, http, zone, weight, state, featureLevel, life);
   }
 
   /** Returns the row of a node that reads the feature levels up to {@code next}. */
