@@ -259,8 +259,8 @@ public final class RaftOptions extends AbstractOptions<RaftOptions> {
    * Sets the number of entries before a checkpoint that are kept in the log.
    *
    * <p>Fewer are kept when their files are larger than an eighth of the shard's store, unless a follower is catching
-   * up on them. When more entries than this are logged while a follower receives a snapshot, the follower needs a
-   * newer snapshot.
+   * up on them. For such a follower more are kept too, while their files are no larger than {@code snapshotLogBytes}
+   * or half the store. Beyond that the follower needs a newer snapshot.
    *
    * @param preserveLogEntries 0 to 10,000,000; 2,000 by default
    * @return this

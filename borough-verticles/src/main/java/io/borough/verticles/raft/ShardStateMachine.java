@@ -51,12 +51,15 @@ final class ShardStateMachine extends GroupStateMachine {
   private static final long NOBODY = Long.MAX_VALUE;
   /** The log before the snapshot takes at most this part of the snapshot's size: sending the snapshot replaces it. */
   private static final int PRESERVED_SHARE = 8;
+  /** It may take this part for a follower that catches up, which would otherwise need one snapshot after another. */
+  private static final int NEEDED_SHARE = 2;
 
   private final AppendedEntries appended = new AppendedEntries();
   private final ShardId shard;
   private final ShardStores stores;
   private final SnapshotSchedule schedule;
   private final int preserveLogEntries;
+  private final long snapshotLogBytes;
   private final ReplicaClock clock;
   private final SnapshotStore snapshots = new SnapshotStore();
   private final Object lock = new Object();
@@ -78,6 +81,7 @@ final class ShardStateMachine extends GroupStateMachine {
     this.stores = stores;
     this.schedule = new SnapshotSchedule(options.getSnapshotLogBytes(), Runtime.getRuntime().maxMemory());
     this.preserveLogEntries = options.getPreserveLogEntries();
+    this.snapshotLogBytes = options.getSnapshotLogBytes();
     this.clock = clock;
   }
 
@@ -307,7 +311,7 @@ final class ShardStateMachine extends GroupStateMachine {
 
   private long purgeIndex(LogFiles files, long snapshotIndex, long nextIndex, long snapshotBytes) {
     return files.purgeIndex(snapshotIndex, nextIndex - preserveLogEntries, snapshotBytes / PRESERVED_SHARE,
-        snapshots.followers().firstIndex());
+        snapshots.followers().firstIndex(), Math.max(snapshotLogBytes, snapshotBytes / NEEDED_SHARE));
   }
 
   /** Returns what this replica had on its disk after the last {@link #trim}. Any thread. */

@@ -11,6 +11,7 @@ import io.borough.impl.wire.WireMessage;
 import io.borough.testing.NodeTest;
 import io.borough.verticles.io.DurableFiles;
 import io.borough.verticles.kit.DiskUse;
+import io.borough.verticles.raft.log.SegmentFile;
 import io.borough.verticles.raft.snapshot.SnapshotStore;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
@@ -22,7 +23,8 @@ import java.util.Random;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
-import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** A leader reclaims space while a follower still needs its snapshot. */
 @NodeTest
@@ -45,11 +47,15 @@ class SlowFollowerTest extends ThreeNodes {
     await(a.write(Command.of(TestNode.PARTITION, mutation), PATIENCE.toMillis()));
   }
 
-  @Test
-  void theSnapshotAndTheLogAfterItStayUntilTheyAreSent() throws IOException {
-    start(GROUP, TestNode.options().setSegmentBytes(MIB).setSnapshotLogBytes(MIB).setReclaimMs(100));
+  /** The log stays within either bound: that of entries, or the bytes between two snapshots. */
+  @ParameterizedTest(name = "preserveLogEntries {0}, snapshotLogBytes {1} MiB")
+  @CsvSource({"2000, 1", "0, 64"})
+  void theSnapshotAndTheLogAfterItStayUntilTheyAreSent(int entries, int mib) throws IOException {
+    start(GROUP, TestNode.options().setSegmentBytes(MIB).setReclaimMs(100)
+        .setPreserveLogEntries(entries).setSnapshotLogBytes((long) mib * MIB));
     Path snapshots = folder.resolve("a").resolve(GROUP.toString()).resolve("sm");
     write(3);
+    await().atMost(PATIENCE).until(() -> SegmentFile.firstIndex(snapshots.resolveSibling("current")) > 0);
     AtomicInteger transfers = new AtomicInteger();
     CompletableFuture<Void> mayGoOn = new CompletableFuture<>();
     a.beforeSending(() -> {

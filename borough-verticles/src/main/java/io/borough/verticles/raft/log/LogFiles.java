@@ -41,20 +41,25 @@ public record LogFiles(List<Segment> segments) {
   }
 
   /**
-   * Returns the index up to which the log may be purged, or -1. Only files that a snapshot holds entirely are purged.
+   * Returns the index up to which the log may be purged, or -1. Only files before a snapshot's last entry are purged.
    * Of these the newest stay for followers that are away, within a bound of entries and a bound of bytes.
    *
    * @param firstPreserved the first entry within the bound of entries
    * @param preservedBytes the bound of bytes
-   * @param firstNeeded the first entry that a follower is catching up from; the bound of bytes does not apply to it
+   * @param firstNeeded the first entry that a follower is catching up from
+   * @param neededBytes the files from that entry on stay while they are within these bytes or the bound of entries
    */
-  public long purgeIndex(long snapshotIndex, long firstPreserved, long preservedBytes, long firstNeeded) {
+  public long purgeIndex(
+      long snapshotIndex, long firstPreserved, long preservedBytes, long firstNeeded, long neededBytes) {
     long bytes = 0;
     for (int i = segments.size() - 1; i >= 0; i--) {
       Segment segment = segments.get(i);
-      if (segment.last() <= snapshotIndex) {
+      if (segment.last() < snapshotIndex) { // without that entry Ratis cannot go on after it has sent the snapshot
         bytes += segment.bytes();
-        if (segment.last() < firstPreserved || bytes > preservedBytes && segment.last() < firstNeeded) {
+        boolean recent = segment.last() >= firstPreserved;
+        boolean stays =
+            recent && bytes <= preservedBytes || segment.last() >= firstNeeded && (recent || bytes <= neededBytes);
+        if (!stays) {
           return segment.last();
         }
       }

@@ -31,29 +31,32 @@ class LogFilesTest {
 
   /** The log is the only copy of what the store has not flushed. */
   @Test
-  void nothingAfterTheSnapshotIsPurged() {
+  void nothingFromTheSnapshotsLastEntryOnIsPurged() {
     for (long snapshot = -1; snapshot < 40; snapshot++) {
-      assertThat(log.purgeIndex(snapshot, ANY, 0, ANY)).isEqualTo(Math.min(29, (snapshot + 1) / 10 * 10 - 1));
+      assertThat(log.purgeIndex(snapshot, ANY, 0, ANY, 0)).isEqualTo(Math.min(29, snapshot / 10 * 10 - 1));
     }
   }
 
   @Test
   void theTighterOfTheTwoBoundsDecides() {
-    assertThat(log.purgeIndex(35, 0, 300, ANY)).isEqualTo(-1);
-    assertThat(log.purgeIndex(35, 0, 199, ANY)).isEqualTo(19);
-    assertThat(log.purgeIndex(35, 19, 300, ANY)).isEqualTo(9);
+    assertThat(log.purgeIndex(35, 0, 300, ANY, 0)).isEqualTo(-1);
+    assertThat(log.purgeIndex(35, 0, 199, ANY, 0)).isEqualTo(19);
+    assertThat(log.purgeIndex(35, 19, 300, ANY, 0)).isEqualTo(9);
   }
 
   @Test
-  void aFollowerThatCatchesUpIsLimitedByEntriesAlone() {
-    assertThat(log.purgeIndex(35, 0, 0, 19)).isEqualTo(9);
-    assertThat(log.purgeIndex(35, 20, 0, 5)).isEqualTo(19);
+  void forAFollowerThatCatchesUpTheWiderOfTwoBoundsDecides() {
+    assertThat(log.purgeIndex(35, 0, 0, 19, 0)).isEqualTo(9);
+    assertThat(log.purgeIndex(35, 20, 0, 5, 0)).isEqualTo(19);
+    assertThat(log.purgeIndex(35, ANY, 0, 5, 300)).isEqualTo(-1);
+    assertThat(log.purgeIndex(35, ANY, 0, 5, 299)).isEqualTo(9);
+    assertThat(log.purgeIndex(35, ANY, 0, 20, 300)).isEqualTo(19);
   }
 
   /** A crash can leave a log without an open file. */
   @Test
   void theNewestFileStays() throws IOException {
     Files.delete(folder.resolve("log_inprogress_30"));
-    assertThat(LogFiles.read(folder).purgeIndex(29, ANY, 0, ANY)).isEqualTo(19);
+    assertThat(LogFiles.read(folder).purgeIndex(29, ANY, 0, ANY, 0)).isEqualTo(19);
   }
 }
