@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.borough.testing.UnitTest;
 import io.borough.verticles.io.DurableFiles;
+import io.borough.verticles.raft.offline.StoppedGroup;
 import io.borough.verticles.raft.snapshot.SnapshotStore;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -56,6 +57,18 @@ class SnapshotRenewalTest {
     write(folder.resolve("sm/.renewed-1_5"), "1.sst");
     write(folder.resolve("sm/.unfinished-1_5"), "2.sst");
     assertOnly(open(), "1.sst");
+  }
+
+  /** The commands for a stopped node, which repair nothing, must see what a node would open. */
+  @Test
+  void aStoppedGroupHasTheFormerUntilTheNewOneIsInItsPlace() throws IOException {
+    write(folder.resolve("sm/.renewed-1_5"), "1.sst");
+    write(folder.resolve("sm/.unfinished-1_5"), "2.sst");
+    assertThat(new StoppedGroup(folder).snapshots())
+        .containsExactly(new StoppedGroup.Snapshot(folder.resolve("sm/.renewed-1_5"), 1, 5));
+    Files.move(folder.resolve("sm/.unfinished-1_5"), folder.resolve("sm/1_5"));
+    assertThat(new StoppedGroup(folder).snapshots())
+        .containsExactly(new StoppedGroup.Snapshot(folder.resolve("sm/1_5"), 1, 5));
   }
 
   @Test

@@ -26,7 +26,7 @@ import org.apache.ratis.proto.RaftProtos.LogEntryProto;
  * is wrong with them, and writes nothing. One thread; blocks on the disk.
  */
 public final class StoppedGroup {
-  private static final Pattern SNAPSHOT = Pattern.compile("(\\d{1,18})_(\\d{1,18})");
+  private static final Pattern SNAPSHOT = Pattern.compile("(\\.renewed-)?((\\d{1,18})_(\\d{1,18}))");
 
   private final Path folder;
 
@@ -96,13 +96,13 @@ public final class StoppedGroup {
     }
   }
 
-  /** Returns the complete snapshots, the newest first. */
+  /** Returns the complete snapshots, the newest first; also one that an interrupted renewal has only moved aside. */
   public List<Snapshot> snapshots() throws IOException {
     List<Snapshot> found = new ArrayList<>();
     for (Path path : DurableFiles.listIfPresent(folder.resolve("sm"))) {
       Matcher name = SNAPSHOT.matcher(path.getFileName().toString());
-      if (name.matches()) {
-        found.add(new Snapshot(path, Long.parseLong(name.group(1)), Long.parseLong(name.group(2))));
+      if (name.matches() && (name.group(1) == null || !Files.exists(path.resolveSibling(name.group(2))))) {
+        found.add(new Snapshot(path, Long.parseLong(name.group(3)), Long.parseLong(name.group(4))));
       }
     }
     found.sort(Comparator.comparingLong(Snapshot::index).reversed());
