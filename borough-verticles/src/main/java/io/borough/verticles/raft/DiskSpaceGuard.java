@@ -21,7 +21,7 @@ final class DiskSpaceGuard {
   private static final Logger LOG = EscapingLogger.of(DiskSpaceGuard.class);
   private static final int STEADY_POLLS = 10;
   /** A log grows in steps of 1 MiB, and a replica stops when the disk refuses one. */
-  private static final long MIN_REMOVAL_BYTES = 2 << 20;
+  static final long MIN_REMOVAL_BYTES = 2 << 20;
 
   private final long minBytes;
   private final Source source;

@@ -101,8 +101,18 @@ final class FullDisks {
     return !full.isEmpty() && !voters.isMajority(voter -> !full.contains(voter) && isLive.test(voter));
   }
 
+  /** Returns whether a group cannot even log a removal. A node of an earlier build does not say what it has left. */
+  boolean blocksRemovals(Quorum voters, Predicate<RaftPeerId> isLive) {
+    return blocks(voters, isLive, reporting(voters,
+        disk -> !disk.replicas().isEmpty() && disk.freeBytes() < DiskSpaceGuard.MIN_REMOVAL_BYTES));
+  }
+
   /** Returns the voters whose disks are full. */
   private Set<RaftPeerId> full(Quorum voters) {
+    return reporting(voters, disk -> true);
+  }
+
+  private Set<RaftPeerId> reporting(Quorum voters, Predicate<DiskFull> test) {
     if (reports.isEmpty()) {
       return Set.of();
     }
@@ -110,7 +120,7 @@ final class FullDisks {
     Set<RaftPeerId> full = voters.all();
     full.removeIf(voter -> {
       BusId busId = peers.busIdOf(voter.toString());
-      return busId == null || !reports.containsKey(busId);
+      return busId == null || !reports.containsKey(busId) || !test.test(reports.get(busId).disk());
     });
     return full;
   }

@@ -41,7 +41,7 @@ final class WriteHandler {
       return;
     }
     BoroughException refusal = refusal(group);
-    if (refusal != null && !makesRoom(refusal, message.message())) {
+    if (refusal != null && !makesRoom(group, refusal, message.message())) {
       message.fail(refusal);
       return;
     }
@@ -65,8 +65,10 @@ final class WriteHandler {
   }
 
   /** Returns whether a write passes although disks are full: only removals can empty them. */
-  private boolean makesRoom(BoroughException refusal, WriteRequest write) {
-    return refusal.code() == ErrorCode.DISK_FULL && !space.isExhausted() && RemovalCheck.isRemoval(write.command());
+  private boolean makesRoom(HostedGroup group, BoroughException refusal, WriteRequest write) {
+    return refusal.code() == ErrorCode.DISK_FULL && !space.isExhausted() && RemovalCheck.isRemoval(write.command())
+        && !fullDisks.blocksRemovals(group.quorum(),
+            voter -> group.isLive(voter, config.options().getElectionTimeoutMs()));
   }
 
   /** Returns why a shard that this node leads takes no writes now, or null. */

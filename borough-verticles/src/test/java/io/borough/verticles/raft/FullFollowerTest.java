@@ -9,6 +9,8 @@ import io.borough.error.ErrorCode;
 import io.borough.error.UnavailableException;
 import io.borough.impl.command.Command;
 import io.borough.impl.command.Command.Mutation;
+import io.borough.impl.message.RaftMessages.DiskFull;
+import io.borough.impl.message.RaftMessages.FullReplica;
 import io.borough.options.RaftOptions;
 import io.borough.testing.LongTest;
 import io.borough.testing.NodeTest;
@@ -122,6 +124,32 @@ class FullFollowerTest {
       b.wanting(0).start();
       b.open(GROUP);
       await().atMost(PATIENCE).ignoreExceptions().until(() -> await((a.leads() ? a : b).put("k", "w")) != null);
+    } finally {
+      TestNode.stopAll(List.of(a, b));
+      await(vertx.close());
+    }
+  }
+
+  /** The follower would stop when its log cannot grow, and the shard would serve no reads either. */
+  @Test
+  void aRemovalIsRefusedWhenAFollowerThatItNeedsHasNoRoomToLogIt() {
+    Vertx vertx = new WatchedVertx().get();
+    FakeBus bus = new FakeBus(vertx);
+    TestNode a = new TestNode(vertx, bus, "a", folder.resolve("a"), TestNode.options()).start();
+    TestNode b = new TestNode(vertx, bus, "b", folder.resolve("b"), TestNode.options()).start();
+    Command drop = Command.of(TestNode.PARTITION, new Mutation.Drop());
+    List<FullReplica> replicas = List.of(new FullReplica(GROUP, 0, 0));
+    try {
+      a.open(GROUP, a);
+      await().atMost(PATIENCE).until(a::leads);
+      a.grow(GROUP, b);
+      b.tell(a, new DiskFull(MIB, replicas));
+      assertThatThrownBy(() -> await(a.write(drop, PATIENCE.toMillis())))
+          .isInstanceOfSatisfying(UnavailableException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.DISK_FULL));
+      b.tell(a, new DiskFull(2 * MIB, replicas));
+      await(a.write(drop, PATIENCE.toMillis()));
+      b.tell(a, new DiskFull(0, List.of())); // an earlier build does not say what is free
+      await(a.write(drop, PATIENCE.toMillis()));
     } finally {
       TestNode.stopAll(List.of(a, b));
       await(vertx.close());

@@ -353,6 +353,11 @@ final class TestNode implements PeerDirectory {
     return messenger.request(busId, message, timeoutMs);
   }
 
+  /** Sends a message to another node, and waits for its reply. */
+  void tell(TestNode other, WireMessage message) {
+    await(messenger.request(other.busId, message, 10_000));
+  }
+
   /** Returns the setting of a timer without a payload. */
   static Mutation timer(String id, long atMs) {
     PayloadParts nothing = new PayloadParts(BodyCodec.KIND_NULL, "", Buffer.buffer(), List.of(), List.of());
