@@ -4,6 +4,7 @@ import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.error.Failures;
 import io.borough.impl.memory.ByteBudget;
+import io.borough.impl.memory.MemoryPlan;
 import io.borough.impl.security.NodeCertificates;
 import io.borough.options.BoroughOptions;
 import io.borough.options.RequestOptions;
@@ -50,21 +51,6 @@ public final class GatewayVerticle extends VerticleBase {
 
   /** Two minutes: longer than clients usually keep idle connections. */
   private static final long IDLE_MS = 120_000;
-
-  /** Half of the node's budget: requests whose bodies are read leave room for the calls that they become. */
-  private static final double BODIES_SHARE = 0.5;
-
-  /** A quarter of the node's budget: clients that do not read their responses leave room for everything else. */
-  private static final double RESPONSES_SHARE = 0.25;
-
-  /** A quarter of the node's budget: slow uploads of blobs leave room for other bodies. */
-  private static final double UPLOADS_SHARE = 0.25;
-
-  /** Three eighths of the node's budget: streamed bodies that nobody reads leave room for puts and batches. */
-  private static final double READ_AHEAD_SHARE = 0.375;
-
-  /** A quarter of the node's budget: the items of batches and reads take more memory than their text. */
-  private static final double ITEMS_SHARE = 0.25;
 
   /** 1,000 ms: at a stop, a handler's stream that has not ended by then is taken for a subscription. */
   private static final long ENDLESS_MS = 1_000;
@@ -132,8 +118,8 @@ public final class GatewayVerticle extends VerticleBase {
         new ConnectionTracker(ConnectionTracker.maxConnections(MAX_CONNECTIONS), IDLE_MS, certificates);
     exchanges = new OpenExchanges(vertx, metrics, connections, audit);
     ByteBudget budget = node.budget();
-    ByteBudget.Account bodies = budget.account(BODIES_SHARE);
-    ByteBudget.Account responses = budget.account(RESPONSES_SHARE);
+    ByteBudget.Account bodies = budget.account(MemoryPlan.HTTP_BODIES_SHARE);
+    ByteBudget.Account responses = budget.account(MemoryPlan.HTTP_RESPONSES_SHARE);
     metrics.publish("borough.http.open", "Requests without a complete response", exchanges, OpenExchanges::size);
     metrics.publish("borough.http.connections", "Connections of clients", connections, ConnectionTracker::size);
     metrics.publish("borough.http.held.bytes", "Bytes of bodies and values held in memory", bodies,
@@ -167,13 +153,14 @@ public final class GatewayVerticle extends VerticleBase {
 
   private GatewayHandler gatewayHandler(ConnectionTracker connections, ByteBudget.Account held,
       ByteBudget.Account responses, AccessControl access, AuditLog audit) {
-    BodyReader bodies = new BodyReader(vertx, held, node.budget().account(READ_AHEAD_SHARE));
+    BodyReader bodies = new BodyReader(vertx, held, node.budget().account(MemoryPlan.HTTP_READ_AHEAD_SHARE));
     LargeReads reads = new LargeReads(vertx);
     HeldResponses whole = new HeldResponses(vertx, responses);
-    JsonArrayReader json = new JsonArrayReader(vertx, options.getMaxBatchBytes(), node.budget(), ITEMS_SHARE);
+    JsonArrayReader json =
+        new JsonArrayReader(vertx, options.getMaxBatchBytes(), node.budget(), MemoryPlan.HTTP_ITEMS_SHARE);
     StreamMemory streams = new StreamMemory(vertx, responses, options.getStorage().getScanPageBytes());
     StreamMemory uploads =
-        new StreamMemory(vertx, node.budget().account(UPLOADS_SHARE), BlobRoutes.UPLOAD_BYTES);
+        new StreamMemory(vertx, node.budget().account(MemoryPlan.HTTP_UPLOADS_SHARE), BlobRoutes.UPLOAD_BYTES);
     PartitionRoutes partitions = new PartitionRoutes(bodies,
         new EntryRoutes(node, bodies, reads, whole, options.getMaxValueBytes()),
         new ScanRoute(vertx, node, streams, options.getMaxValueBytes()),

@@ -3,6 +3,7 @@ package io.borough.verticles.node;
 import com.sun.management.OperatingSystemMXBean;
 import com.sun.management.UnixOperatingSystemMXBean;
 import io.borough.error.ErrorCode;
+import io.borough.impl.memory.MemoryPlan;
 import io.borough.options.BoroughOptions;
 import io.borough.options.StorageOptions;
 import java.lang.management.ManagementFactory;
@@ -25,7 +26,7 @@ final class MachineCheck {
   static void check(StorageOptions storage) {
     if (ManagementFactory.getOperatingSystemMXBean() instanceof OperatingSystemMXBean system) {
       long files = system instanceof UnixOperatingSystemMXBean unix ? unix.getMaxFileDescriptorCount() : -1;
-      check(files, system.getTotalMemorySize(), Runtime.getRuntime().maxMemory(), storage);
+      check(files, system.getTotalMemorySize(), MemoryPlan.ofJvm().heapBytes(), storage);
     }
   }
 

@@ -1,5 +1,7 @@
 package io.borough.verticles.storage;
 
+import io.borough.impl.memory.MemoryPlan;
+
 /**
  * Bounds the values that a node's readers hold in memory.
  *
@@ -14,12 +16,9 @@ public record ReadBounds(long maxReplyBytes, int valuesAtOnce) {
   /** For reads of the node's own, whose values are small. */
   static final ReadBounds NONE = new ReadBounds(Long.MAX_VALUE, READS_A_TASK);
 
-  /** The part of the budget that one worker may read beyond what is counted. */
-  private static final int BUDGET_SHARE = 32;
-
   /** Returns the bounds of a node that may hold that many bytes for its callers, when all values are of the largest. */
   public static ReadBounds of(long maxReplyBytes, long maxValueBytes, long budgetBytes) {
     return new ReadBounds(maxReplyBytes,
-        (int) Math.max(1, Math.min(READS_A_TASK, budgetBytes / BUDGET_SHARE / maxValueBytes)));
+        (int) Math.max(1, Math.min(READS_A_TASK, MemoryPlan.uncountedReadBytes(budgetBytes) / maxValueBytes)));
   }
 }

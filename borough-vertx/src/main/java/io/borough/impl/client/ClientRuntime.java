@@ -14,6 +14,7 @@ import io.borough.impl.client.routing.RequestRouter;
 import io.borough.impl.client.routing.RoutingTable;
 import io.borough.impl.membership.Membership;
 import io.borough.impl.memory.ByteBudget;
+import io.borough.impl.memory.MemoryPlan;
 import io.borough.impl.message.HandlerMessages.HandlerReply;
 import io.borough.impl.message.MembershipMessages.LeaderHint;
 import io.borough.impl.message.StorageMessages.ScanClose;
@@ -50,7 +51,6 @@ import java.util.Objects;
  * {@code STOPPED}. Partitions made from it may be kept over restarts. The constructor does no I/O. Thread: any.
  */
 public final class ClientRuntime {
-  private static final double TURN_WRITES_SHARE = 0.25;
   private static final int NAMED_PATTERNS = 20; // in a message
 
   private final BoroughOptions options;
@@ -104,7 +104,7 @@ public final class ClientRuntime {
     state.open(new ClientState.Parts(vertx, messenger, membership, routes, streams, router,
         new RequestClient(vertx, router, streams, limits.maxBatchBytes(),
             partition -> membership.turnsOf(partition) != null, this::describePatterns), new ClientSessions(),
-        messenger.budget().account(TURN_WRITES_SHARE)));
+        messenger.budget().account(MemoryPlan.TURN_WRITES_SHARE)));
   }
 
   /** Releases what a late reply still holds on its sender: an open scan, or unread streams. */

@@ -12,8 +12,8 @@ import java.util.concurrent.atomic.AtomicLong;
  *
  * <p>Whoever keeps bytes for longer than a task has an {@link Account}: each other node, the gateway, the streams, the
  * calls of this node. It reserves the bytes before it keeps them, and releases the same number once, however the
- * keeping ends. Where {@link Account#tryReserve} returns false, the caller hears {@link #exhausted}, or the reader is
- * paused. Everything is released when nothing is open, so that a leak shows in {@link #reserved}.
+ * keeping ends. Where {@link Account#tryReserve} returns false, the call fails with {@link #exhausted}, or the reader
+ * is paused. Everything is released when nothing is open, so that a leak shows in {@link #reserved}.
  *
  * <p>Messages of less than {@value #COUNTED_BYTES} bytes are not counted: their number is bounded.
  *
@@ -22,9 +22,6 @@ import java.util.concurrent.atomic.AtomicLong;
 public final class ByteBudget {
   /** A smaller message costs less to hold than to count. */
   public static final int COUNTED_BYTES = 1_024;
-
-  /** A quarter of the heap: a counted byte exists up to twice while it is copied, and the log has its own copies. */
-  private static final int HEAP_SHARE = 4;
 
   private final long maxBytes;
   private final AtomicLong reserved = new AtomicLong();
@@ -35,7 +32,7 @@ public final class ByteBudget {
 
   /** Makes the budget of a node in this process. */
   public static ByteBudget ofHeap() {
-    return new ByteBudget(Runtime.getRuntime().maxMemory() / HEAP_SHARE);
+    return new ByteBudget(MemoryPlan.ofJvm().budgetBytes());
   }
 
   /** Returns the bytes that a message counts as: those of its keys, values or body, or 0 when it is small. */
@@ -47,7 +44,7 @@ public final class ByteBudget {
   /**
    * Opens an account, which needs no close.
    *
-   * @param share the part of the budget that the account may take: more than 0, at most 1
+   * @param share the part of the budget that the account may take, from {@link MemoryPlan}: more than 0, at most 1
    */
   public Account account(double share) {
     return new Account((long) (share * maxBytes));
@@ -69,7 +66,7 @@ public final class ByteBudget {
 
   /** Returns whether bytes that could not be refused have taken an eighth of the budget besides the budget itself. */
   public boolean isOverdrawn() {
-    return reserved.get() > maxBytes + maxBytes / 8;
+    return reserved.get() > maxBytes + MemoryPlan.overdraftBytes(maxBytes);
   }
 
   /** Returns the failure of a call whose bytes do not fit; the call had no effect. */
@@ -77,7 +74,7 @@ public final class ByteBudget {
     return ErrorCode.OVERLOADED.failure("the node holds as many bytes in memory for its callers as it may");
   }
 
-  /** Returns the failure of a call that has run, and whose reply finds no room. */
+  /** Returns the failure of a call that has run, and whose reply finds no capacity. */
   public static BoroughException dropped() {
     return ErrorCode.CONNECTION_LOST.failure("the reply was dropped: the node holds too many bytes that were not read");
   }
@@ -135,7 +132,7 @@ public final class ByteBudget {
 
     /** Returns whether others may need this account's bytes: it has its whole share, or half of the budget is taken. */
     public boolean isScarce() {
-      return held.get() >= maxAccountBytes || reserved.get() >= maxBytes / 2;
+      return held.get() >= maxAccountBytes || reserved.get() >= MemoryPlan.scarceBytes(maxBytes);
     }
 
     public long maxBytes() {

@@ -5,6 +5,7 @@ import io.borough.error.ErrorCode;
 import io.borough.error.Failures;
 import io.borough.impl.async.CallerContext;
 import io.borough.impl.memory.ByteBudget;
+import io.borough.impl.memory.MemoryPlan;
 import io.borough.impl.message.Service;
 import io.borough.impl.message.StreamMessages.StreamCredit;
 import io.borough.impl.message.StreamMessages.StreamData;
@@ -44,7 +45,6 @@ import java.util.function.Consumer;
  */
 public final class MessageStreams implements StreamTransport {
   private static final int MIN_WINDOW_BYTES = 16 * 1024;
-  private static final double BUDGET_SHARE = 0.25; // past it, every stream gets the least window
   private static final int LOOKS = 10; // checks for unread streams within their time-out
   private static final EscapingLog LOG = new EscapingLog(MessageStreams.class);
 
@@ -69,7 +69,7 @@ public final class MessageStreams implements StreamTransport {
     this.vertx = vertx;
     this.messenger = messenger;
     this.options = options;
-    this.unread = messenger.budget().account(BUDGET_SHARE);
+    this.unread = messenger.budget().account(MemoryPlan.UNREAD_STREAMS_SHARE);
   }
 
   /** Opens the transport. */

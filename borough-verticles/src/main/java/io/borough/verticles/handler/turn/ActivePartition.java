@@ -6,6 +6,7 @@ import io.borough.error.ErrorCode;
 import io.borough.error.Failures;
 import io.borough.impl.async.CallerContext;
 import io.borough.impl.memory.ByteBudget;
+import io.borough.impl.memory.MemoryPlan;
 import io.borough.impl.message.MembershipMessages.LeaderHint;
 import io.borough.impl.topology.NamePattern;
 import io.borough.impl.topology.ShardId;
@@ -28,9 +29,6 @@ import java.util.function.Consumer;
  * <p>Thread: the runner's context.
  */
 final class ActivePartition implements RequestSlots.Queue {
-  /** A tenth of the node's budget: with the writes that wait for the turn, less than a calling node may take. */
-  private static final int QUEUE_BUDGET_SHARE = 10;
-
   private final TurnContext shared;
   private final String name;
   private final Consumer<ActivePartition> onRest;
@@ -86,7 +84,7 @@ final class ActivePartition implements RequestSlots.Queue {
   }
 
   private long maxQueuedBytes() {
-    return shared.budget().get().maxBytes() / QUEUE_BUDGET_SHARE;
+    return MemoryPlan.actorQueueBytes(shared.budget().get().maxBytes());
   }
 
   @Override

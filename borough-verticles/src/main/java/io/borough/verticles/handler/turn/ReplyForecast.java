@@ -3,6 +3,7 @@ package io.borough.verticles.handler.turn;
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.impl.memory.ByteBudget;
+import io.borough.impl.memory.MemoryPlan;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.IntSupplier;
@@ -68,6 +69,6 @@ public final class ReplyForecast {
       expectedBytes.compareAndSet(expected, 0);
       return true;
     }
-    return expected == 0 || open.getAsInt() * expected < budget.maxBytes() / 2;
+    return expected == 0 || open.getAsInt() * expected < MemoryPlan.expectedReplyBytes(budget.maxBytes());
   }
 }

@@ -3,6 +3,7 @@ package io.borough.verticles.handler.turn;
 import io.borough.PartitionActor;
 import io.borough.impl.async.CallerContext;
 import io.borough.impl.client.ClientRuntime;
+import io.borough.impl.memory.MemoryPlan;
 import io.borough.impl.message.MembershipMessages.LeaderHint;
 import io.borough.impl.topology.ShardId;
 import io.borough.options.ActorOptions;
@@ -27,8 +28,8 @@ import java.util.function.Supplier;
  * <p>Thread: the context, except {@link #take} and {@link #stop}.
  */
 public final class TurnRunner {
-  /** Of all runners of a node, one for 4 KiB of heap: an idle actor takes less than 1 KiB besides its own fields. */
-  private static final long MAX_ACTORS = Runtime.getRuntime().maxMemory() / 4_096;
+  /** The most actors of all runners of a node. */
+  private static final long MAX_ACTORS = MemoryPlan.ofJvm().actors();
   /** So many idle actors a runner keeps also when other runners have used up the node's number. */
   private static final long MIN_IDLE = MAX_ACTORS / 16;
 

@@ -1,5 +1,6 @@
 package io.borough.verticles.raft.server;
 
+import io.borough.impl.memory.MemoryPlan;
 import io.borough.options.RaftOptions;
 import io.borough.verticles.raft.snapshot.ThrottledGrpc;
 import java.io.File;
@@ -22,12 +23,6 @@ import org.apache.ratis.util.TimeDuration;
 final class RatisSettings {
   /** The most that Ratis adds to the bytes of an entry: ids, term, index. */
   private static final int ENTRY_FRAME_BYTES = 64 * 1024;
-
-  /** Each group may keep so much of its log in memory twice: the open segment, and closed ones for followers. */
-  private static final int CACHED_HEAP_SHARE = 64;
-
-  /** What is on its way to one follower may take that part of the heap when all entries are of the largest size. */
-  private static final int APPENDS_HEAP_SHARE = 16;
 
   private static final int MIB = 1024 * 1024;
   /** Ratis never purges the open file of a log. Those of all replicas together take at most this, or 1 MiB each. */
@@ -67,7 +62,7 @@ final class RatisSettings {
    * counts the bytes in the files; in memory each entry takes some 300 bytes more.
    */
   static void shareLogMemory(RaftProperties properties, RaftOptions options, long replicas) {
-    long share = Runtime.getRuntime().maxMemory() / Math.max(CACHED_HEAP_SHARE, 16 * replicas);
+    long share = MemoryPlan.ofJvm().cachedLogBytes(replicas);
     long open = Math.min(share, OPEN_SEGMENTS_BYTES / Math.max(1, replicas)); // the open one is in memory
     long segment = Math.min(options.getSegmentBytes(), Math.max(MIB, open));
     Log.setSegmentSizeMax(properties, SizeInBytes.valueOf(segment)); // a larger entry ends its segment
@@ -173,7 +168,7 @@ final class RatisSettings {
     GrpcConfigKeys.Server.setPort(properties, port);
     GrpcConfigKeys.Server.setHeartbeatChannel(properties, true); // heartbeats must not wait behind a snapshot
     GrpcConfigKeys.Server.setStubPoolSize(properties, 1);
-    long appends = Runtime.getRuntime().maxMemory() / APPENDS_HEAP_SHARE / maxEntryBytes;
+    long appends = MemoryPlan.ofJvm().appendBytes() / maxEntryBytes;
     GrpcConfigKeys.Server.setLeaderOutstandingAppendsMax(properties, (int) Math.max(2, Math.min(8, appends)));
     // Ratis waits twice this for a chunk, and notices only then that a follower died during a snapshot.
     GrpcConfigKeys.Server.setInstallSnapshotRequestElementLimit(properties, 2);

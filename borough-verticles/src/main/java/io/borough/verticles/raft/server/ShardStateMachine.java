@@ -3,6 +3,7 @@ package io.borough.verticles.raft.server;
 import io.borough.error.BoroughException;
 import io.borough.error.Failures;
 import io.borough.impl.command.CommandResult;
+import io.borough.impl.memory.MemoryPlan;
 import io.borough.impl.topology.ShardId;
 import io.borough.options.RaftOptions;
 import io.borough.verticles.logging.EscapingLogger;
@@ -81,7 +82,7 @@ public final class ShardStateMachine extends GroupStateMachine {
     super(listener);
     this.shard = shard;
     this.stores = stores;
-    this.schedule = new SnapshotSchedule(options.getSnapshotLogBytes(), Runtime.getRuntime().maxMemory());
+    this.schedule = new SnapshotSchedule(options.getSnapshotLogBytes(), MemoryPlan.ofJvm().heapBytes());
     this.preserveLogEntries = options.getPreserveLogEntries();
     this.clock = clock;
   }

@@ -1,5 +1,7 @@
 package io.borough.verticles.raft.server;
 
+import io.borough.impl.memory.MemoryPlan;
+
 /**
  * Decides when a replica takes its next snapshot, after which Ratis drops the log before it. Entries count besides
  * bytes, because Ratis keeps some 170 bytes in memory for each entry of the log, however small the entry is.
@@ -7,8 +9,6 @@ package io.borough.verticles.raft.server;
  * <p>Thread: under the state machine's lock.
  */
 final class SnapshotSchedule {
-  /** So the entries since a snapshot take about a fiftieth of the heap. */
-  private static final int HEAP_BYTES_PER_ENTRY = 8_192;
   private static final long MIN_FREED_BYTES = 512 * 1024;
   /** A snapshot is taken for the sake of the disk when it frees this part of the store's size. */
   private static final int FREED_SHARE = 16;
@@ -20,7 +20,7 @@ final class SnapshotSchedule {
 
   SnapshotSchedule(long maxBytes, long heapBytes) {
     this.maxBytes = maxBytes;
-    this.maxEntries = heapBytes / HEAP_BYTES_PER_ENTRY;
+    this.maxEntries = new MemoryPlan(heapBytes).entriesBetweenSnapshots();
   }
 
   /** Counts an applied entry; returns whether a snapshot is due. */

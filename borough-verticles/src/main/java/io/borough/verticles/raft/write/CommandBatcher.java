@@ -5,6 +5,7 @@ import io.borough.error.ErrorCode;
 import io.borough.impl.command.CommandBatch;
 import io.borough.impl.command.CommandView;
 import io.borough.impl.command.WriteId;
+import io.borough.impl.memory.MemoryPlan;
 import io.borough.impl.message.RaftMessages.BeginTurn;
 import io.borough.impl.message.RaftMessages.EndTurn;
 import io.borough.impl.message.RaftMessages.TurnOutcomeRequest;
@@ -47,9 +48,6 @@ public final class CommandBatcher {
   /** The bytes of a change in the store's batch besides the partition's name, the key and the value. */
   private static final int STORED_CHANGE_BYTES = 32;
 
-  /** Writes that wait may take that part of the heap for each shard: a longer queue would also be a longer wait. */
-  private static final int QUEUE_HEAP_SHARE = 32;
-
   private final int maxEntryBytes;
   private final int maxEntryCommands;
   private final int maxQueuedCommands;
@@ -80,7 +78,7 @@ public final class CommandBatcher {
     maxEntryCommands = options.getMaxEntryCommands();
     maxQueuedCommands = options.getMaxQueuedCommands();
     maxQueuedBytes = Math.min(options.getMaxQueuedBytes(),
-        Math.max(options.getMaxEntryBytes(), Runtime.getRuntime().maxMemory() / QUEUE_HEAP_SHARE));
+        Math.max(options.getMaxEntryBytes(), MemoryPlan.ofJvm().queuedWriteBytes()));
     maxEntriesInFlight = options.getMaxEntriesInFlight();
     shares = new WriteShares(maxQueuedCommands, maxQueuedBytes);
     gates = new PartitionGates(shares);

@@ -4,6 +4,7 @@ import io.borough.codec.BodyCodec;
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.impl.memory.ByteBudget;
+import io.borough.impl.memory.MemoryPlan;
 import io.borough.impl.transport.RefusalLog;
 import io.borough.impl.transport.frame.Frame;
 import io.vertx.core.Future;
@@ -29,7 +30,6 @@ import java.util.Map;
  * <p>Thread: one context.
  */
 public final class PlainReplies {
-  private static final double SHARE = 0.25;
   private static final int LEAST_FREE_BYTES = 64 << 10;
   private static final int MAX_NAME_LENGTH = 512; // of a reply's address and process; those of Vert.x have some 50
   private static final int REFUSES_AT = 1; // these two: what waits for a process, in multiples of what is free
@@ -49,7 +49,7 @@ public final class PlainReplies {
    */
   public PlainReplies(Vertx vertx, ByteBudget budget, RefusalLog refusals) {
     this.vertx = vertx;
-    this.account = budget.account(SHARE);
+    this.account = budget.account(MemoryPlan.PLAIN_REPLIES_SHARE);
     this.refusals = refusals;
   }
 

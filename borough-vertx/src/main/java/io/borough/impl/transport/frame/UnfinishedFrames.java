@@ -1,6 +1,7 @@
 package io.borough.impl.transport.frame;
 
 import io.borough.impl.memory.ByteBudget;
+import io.borough.impl.memory.MemoryPlan;
 
 /**
  * Bounds the bytes of frames that clients have begun to send and not finished. They are apart from the node's budget,
@@ -16,10 +17,8 @@ public final class UnfinishedFrames {
   /** Not counted for each connection, so that large frames keep no small ones out. */
   public static final int FREE_BYTES = 128 * 1_024;
 
-  private static final int HEAP_SHARE = 8; // a growing buffer is up to twice as large as its bytes
-
   private final ByteBudget.Account account =
-      new ByteBudget(Math.max(Frame.MAX_BYTES, Runtime.getRuntime().maxMemory() / HEAP_SHARE)).account(1);
+      new ByteBudget(Math.max(Frame.MAX_BYTES, MemoryPlan.ofJvm().unfinishedFrameBytes())).account(1);
 
   /** Returns the count of a new connection. */
   public Connection connection() {

@@ -1,6 +1,7 @@
 package io.borough.impl.transport.peer;
 
 import io.borough.impl.memory.ByteBudget;
+import io.borough.impl.memory.MemoryPlan;
 import io.borough.impl.topology.BusId;
 import io.borough.impl.transport.frame.Carrier;
 import io.borough.impl.transport.socket.ClientQuota;
@@ -35,7 +36,7 @@ final class ClientBacklog {
 
   ClientBacklog(Carrier carrier, ByteBudget budget) {
     applies = carrier.sharesConnections();
-    maxBytes = budget.maxBytes() / 4 * 3;
+    maxBytes = MemoryPlan.clientBacklogBytes(budget.maxBytes());
   }
 
   /** Notes that a peer has announced itself as a data node, to which none of these bounds applies. */

@@ -2,6 +2,7 @@ package io.borough.impl.transport.peer;
 
 import io.borough.error.ErrorCode;
 import io.borough.impl.async.ContextListeners;
+import io.borough.impl.memory.MemoryPlan;
 import io.borough.impl.topology.BusId;
 import io.borough.impl.transport.frame.Carrier;
 import io.borough.impl.transport.frame.FrameSequence;
@@ -250,7 +251,8 @@ final class ConnectionTable {
     while (!links.isEmpty()) {
       PeerConnection worst = Collections.max(links.values(), Comparator.comparingLong(PeerConnection::answerBytes));
       long allBytes = links.values().stream().mapToLong(PeerConnection::answerBytes).sum();
-      if (allBytes <= 3 * worst.account().maxBytes() || !disconnect(worst, "it has the most unread replies")) {
+      if (allBytes <= MemoryPlan.unreadAnswerBytes(worst.account().maxBytes())
+          || !disconnect(worst, "it has the most unread replies")) {
         return;
       }
     }

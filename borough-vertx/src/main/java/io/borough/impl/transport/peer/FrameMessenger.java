@@ -3,6 +3,7 @@ package io.borough.impl.transport.peer;
 import io.borough.error.ErrorCode;
 import io.borough.impl.async.CallerContext;
 import io.borough.impl.memory.ByteBudget;
+import io.borough.impl.memory.MemoryPlan;
 import io.borough.impl.message.MessageType;
 import io.borough.impl.message.Service;
 import io.borough.impl.topology.BusId;
@@ -43,7 +44,6 @@ import java.util.function.Predicate;
  */
 public final class FrameMessenger implements Messenger {
   private static final long MAX_TIMEOUT_MS = 86_400_000;
-  private static final double OWN_SHARE = 0.5; // the calls of this node leave room for those of others
   private static final SecureRandom RANDOM = new SecureRandom();
 
   private final VertxInternal vertx;
@@ -66,7 +66,7 @@ public final class FrameMessenger implements Messenger {
     byte[] random = new byte[8];
     RANDOM.nextBytes(random);
     busId = new BusId(carrier.instance() + "." + HexFormat.of().formatHex(random));
-    pending = new PendingCalls(options.getMaxPendingCalls(), budget.account(OWN_SHARE));
+    pending = new PendingCalls(options.getMaxPendingCalls(), budget.account(MemoryPlan.OWN_CALLS_SHARE));
     connections = new PeerConnections(vertx, carrier, busId, cluster, pending, options, budget, this::deliverAll);
     for (Service service : Service.values()) {
       String name = service.name().toLowerCase(Locale.ROOT);

@@ -4,6 +4,7 @@ import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.error.Failures;
 import io.borough.impl.memory.ByteBudget;
+import io.borough.impl.memory.MemoryPlan;
 import io.borough.impl.message.HandlerMessages.HandlerReply;
 import io.borough.impl.message.MessageType;
 import io.borough.impl.topology.BusId;
@@ -157,7 +158,7 @@ final class FrameSender {
 
   /** Returns whether a lane holds more than its options explain, or than the node's heap has room for. */
   private boolean isOverfull(PeerLane lane) {
-    return lane.outboxBytes() > Math.min(maxOneWayBytes, lane.link().account().budgetBytes() / 2 * 3);
+    return lane.outboxBytes() > Math.min(maxOneWayBytes, MemoryPlan.laneBytes(lane.link().account().budgetBytes()));
   }
 
   /** Returns whether a reply would cost a client all its open calls and streams, instead of one call. */

@@ -3,6 +3,7 @@ package io.borough.impl.transport.peer;
 import io.borough.error.ErrorCode;
 import io.borough.impl.async.EventLoopMailbox;
 import io.borough.impl.memory.ByteBudget;
+import io.borough.impl.memory.MemoryPlan;
 import io.borough.impl.topology.BusId;
 import io.borough.impl.transport.ClusterIdentity;
 import io.borough.impl.transport.Inbound;
@@ -35,7 +36,6 @@ final class PeerConnections {
   private static final int MIN_ONE_WAY = 65_536;
   private static final long SWEEP_MS = 50;
   private static final long GOODBYE_MS = 1_000;
-  private static final double PEER_SHARE = 0.25; // a node that does not read leaves room for three others
 
   private final VertxInternal vertx;
   private final ContextInternal context;
@@ -79,7 +79,7 @@ final class PeerConnections {
 
   private PeerConnection newLink(BusId peer) {
     return new PeerConnection(peer, busId, cluster, carrier.outputs(peer), () -> ++lastLinkId,
-        budget.account(PEER_SHARE), System.nanoTime());
+        budget.account(MemoryPlan.PEER_SHARE), System.nanoTime());
   }
 
   Context context() {

@@ -3,6 +3,7 @@ package io.borough.impl.transport.peer;
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.impl.memory.ByteBudget;
+import io.borough.impl.memory.MemoryPlan;
 import io.borough.impl.transport.Inbound;
 import io.vertx.core.Closeable;
 import io.vertx.core.Completable;
@@ -34,8 +35,8 @@ import java.util.concurrent.atomic.AtomicReference;
  * streams, and {@link #MAX_FROM_PEERS}.
  */
 final class ServiceInbox {
-  /** The waiting messages at which peers' requests are refused: they take an eighth of the heap at 1 KiB each. */
-  static final int MAX_FROM_PEERS = (int) Math.min(65_536, Runtime.getRuntime().maxMemory() / 8_192);
+  /** The waiting messages at which peers' requests are refused. */
+  static final int MAX_FROM_PEERS = (int) Math.min(65_536, MemoryPlan.ofJvm().waitingMessages());
 
   private static final int MAX_BATCH = 1_024; // then other tasks of the thread run
 

@@ -1,5 +1,6 @@
 package io.borough.impl.transport.socket;
 
+import io.borough.impl.memory.MemoryPlan;
 import io.borough.impl.transport.frame.Lane;
 import io.borough.impl.transport.frame.PeerIdentity;
 import io.borough.impl.transport.frame.UnfinishedFrames;
@@ -26,14 +27,12 @@ public final class ClientQuota {
 
   private static final int LANES = Lane.values().length;
 
-  /** The unfinished frames that no budget counts take a quarter of the heap at most. */
-  private static final int HEAP_BYTES_PER_CONNECTION = 4 * UnfinishedFrames.FREE_BYTES;
-
   private final long maxConnections;
   private final long maxHolderConnections;
 
   ClientQuota(long heapBytes) {
-    maxConnections = Math.min(MAX_CLIENTS * LANES, heapBytes / HEAP_BYTES_PER_CONNECTION);
+    maxConnections =
+        Math.min(MAX_CLIENTS * LANES, new MemoryPlan(heapBytes).clientConnections(UnfinishedFrames.FREE_BYTES));
     maxHolderConnections = maxConnections * 3 / 4; // all processes of an application may share one certificate
   }
 

@@ -2,6 +2,7 @@ package io.borough.impl.transport.socket;
 
 import io.borough.error.ErrorCode;
 import io.borough.error.Failures;
+import io.borough.impl.memory.MemoryPlan;
 import io.borough.impl.security.CertificateIdentity;
 import io.borough.impl.topology.BusId;
 import io.borough.impl.transport.frame.Announcements;
@@ -54,7 +55,7 @@ public final class SocketCarrier implements Carrier {
 
   /** Makes a carrier; {@link #open} opens its port. */
   public SocketCarrier(VertxInternal vertx, SocketConfig config) {
-    this(vertx, config, Runtime.getRuntime().maxMemory());
+    this(vertx, config, MemoryPlan.ofJvm().heapBytes());
   }
 
   /** Makes a carrier that admits as many clients as a heap of that size has room for. */

@@ -1,0 +1,147 @@
+package io.borough.impl.memory;
+
+/**
+ * Divides a node's heap, and the {@link ByteBudget} within it: each fraction stands here with its reason. The instance
+ * methods are fractions of the heap; the static members are fractions of the budget.
+ *
+ * <p>The fractions are upper limits, not reservations, so they add up to more than the whole. The owner of a limit adds
+ * the bounds that do not depend on memory, such as an option or the largest frame. RocksDB's cache and write buffers
+ * are outside the heap, and {@code StorageOptions} has their defaults.
+ *
+ * @param heapBytes the most bytes that the heap may have
+ */
+public record MemoryPlan(long heapBytes) {
+  /** The open calls of this node, which leave capacity for the calls of other nodes. */
+  public static final double OWN_CALLS_SHARE = 0.5;
+
+  /** The calls, replies and frames of one peer: a peer that does not read leaves capacity for three others. */
+  public static final double PEER_SHARE = 0.25;
+
+  /** The unwritten replies to plain event-bus requests, which Vert.x would queue without a bound. */
+  public static final double PLAIN_REPLIES_SHARE = 0.25;
+
+  /** The unread bytes of streams. Past this share every stream gets the least window, so that calls find capacity. */
+  public static final double UNREAD_STREAMS_SHARE = 0.25;
+
+  /** The writes of open turns, which leave capacity for the calls that commit them. */
+  public static final double TURN_WRITES_SHARE = 0.25;
+
+  /** The HTTP bodies that are read into memory, which leave capacity for the calls that they become. */
+  public static final double HTTP_BODIES_SHARE = 0.5;
+
+  /** The unread HTTP responses: clients that do not read leave capacity for everything else. */
+  public static final double HTTP_RESPONSES_SHARE = 0.25;
+
+  /** The uploads of blobs: slow uploads leave capacity for other bodies. */
+  public static final double HTTP_UPLOADS_SHARE = 0.25;
+
+  /** What Vert.x reads ahead of streamed bodies: bodies that nobody reads leave capacity for puts and batches. */
+  public static final double HTTP_READ_AHEAD_SHARE = 0.375;
+
+  /** The items of HTTP batches and reads, which take more memory than their text. */
+  public static final double HTTP_ITEMS_SHARE = 0.25;
+
+  /** Returns the plan for the heap of this JVM. */
+  public static MemoryPlan ofJvm() {
+    return new MemoryPlan(Runtime.getRuntime().maxMemory());
+  }
+
+  /** Returns the budget, a quarter: a counted byte exists up to twice while it is copied, and the log has copies. */
+  public long budgetBytes() {
+    return heapBytes / 4;
+  }
+
+  /** Returns the bytes of clients' unfinished frames, an eighth: a growing buffer is up to twice as large as these. */
+  public long unfinishedFrameBytes() {
+    return heapBytes / 8;
+  }
+
+  /**
+   * Returns the number of clients' connections whose uncounted bytes take a quarter of the heap.
+   *
+   * @param uncountedBytes of an unfinished frame, which each connection may hold outside every budget
+   */
+  public long clientConnections(int uncountedBytes) {
+    return heapBytes / 4 / uncountedBytes;
+  }
+
+  /** Returns how many messages may wait for one service: the budget does not count them, and they take an eighth. */
+  public long waitingMessages() {
+    return heapBytes / 8 / ByteBudget.COUNTED_BYTES;
+  }
+
+  /** Returns the number of actors, one for 4 KiB: an idle actor takes less than 1 KiB besides its own fields. */
+  public long actors() {
+    return heapBytes / 4_096;
+  }
+
+  /** Returns the bytes of writes that wait for one shard, a thirty-second: a longer queue is also a longer wait. */
+  public long queuedWriteBytes() {
+    return heapBytes / 32;
+  }
+
+  /**
+   * Returns the bytes of its log that a replica may keep in memory twice: as the open segment, and as closed segments
+   * for followers. That is a sixty-fourth, or less so that all replicas together keep an eighth of the heap.
+   */
+  public long cachedLogBytes(long replicas) {
+    return heapBytes / Math.max(64, 16 * replicas);
+  }
+
+  /** Returns the bytes on their way to one follower, a sixteenth: each append may have an entry of the largest size. */
+  public long appendBytes() {
+    return heapBytes / 16;
+  }
+
+  /** Returns the log entries between snapshots: Ratis keeps some 170 bytes for each, a fiftieth of the heap in all. */
+  public long entriesBetweenSnapshots() {
+    return heapBytes / 8_192;
+  }
+
+  /** Returns how far bytes that cannot be refused may exceed the budget before replies are dropped: by an eighth. */
+  static long overdraftBytes(long budgetBytes) {
+    return budgetBytes / 8;
+  }
+
+  /** Returns the reserved bytes from which a stalled peer is disconnected, because others may need its bytes: half. */
+  static long scarceBytes(long budgetBytes) {
+    return budgetBytes / 2;
+  }
+
+  /** Returns the unwritten bytes of all clients on the event bus: three quarters, so that data nodes keep a quarter. */
+  public static long clientBacklogBytes(long budgetBytes) {
+    return budgetBytes / 4 * 3;
+  }
+
+  /**
+   * Returns the unread answers of all peers together: three shares of a peer, because one client may have many bus ids.
+   *
+   * @param peerBytes the bytes of {@link #PEER_SHARE}
+   */
+  public static long unreadAnswerBytes(long peerBytes) {
+    return 3 * peerBytes;
+  }
+
+  /** Returns the unwritten bytes of one lane, one and a half budgets: the heap has no capacity for more. */
+  public static long laneBytes(long budgetBytes) {
+    return budgetBytes / 2 * 3;
+  }
+
+  /**
+   * Returns the bytes of requests that wait for one partition's actor, a tenth: with the writes that wait for the turn,
+   * that is less than a calling node may take.
+   */
+  public static long actorQueueBytes(long budgetBytes) {
+    return budgetBytes / 10;
+  }
+
+  /** Returns the bytes of the expected replies to open requests: half, so that they find capacity when they come. */
+  public static long expectedReplyBytes(long budgetBytes) {
+    return budgetBytes / 2;
+  }
+
+  /** Returns the bytes that one storage worker reads before they are counted: a thirty-second, as several read. */
+  public static long uncountedReadBytes(long budgetBytes) {
+    return budgetBytes / 32;
+  }
+}
