@@ -33,8 +33,8 @@ final class NodeGauges {
    */
   static List<Gauge> of(RaftVerticle raft, RocksStores stores, RequestDispatcherVerticle handlers,
       ClientRuntime client, NodeCertificates certificates, PortGuards guards, OpenFailures lost) {
-    List<Gauge> gauges = new ArrayList<>(ofParts(raft.numbers(), stores, handlers, client.routes()::featureLevel));
-    gauges.addAll(ofWork(raft.numbers(), stores, client.streams()));
+    List<Gauge> gauges = new ArrayList<>(ofParts(raft.metrics(), stores, handlers, client.routes()::featureLevel));
+    gauges.addAll(ofWork(raft.metrics(), stores, client.streams()));
     gauges.add(new Gauge("borough.held.bytes", "Bytes that the node holds in memory for callers and other nodes",
         client.budget()::reserved));
     gauges.add(new Gauge("borough.held.bytes.max",

@@ -99,7 +99,7 @@ public final class RaftVerticle extends VerticleBase {
   private final FullDisks fullDisks;
   private final ClockLagProposer lags;
   private final TimerDriver timers;
-  private final RaftMetrics numbers;
+  private final RaftMetrics metrics;
 
   private volatile RatisServer server; // null until it has started
   private volatile Running running; // null until the server has started
@@ -137,7 +137,7 @@ public final class RaftVerticle extends VerticleBase {
     this.lags = new ClockLagProposer(setup.features());
     this.timers = new TimerDriver((ms, task) -> vertx.setTimer(ms, timer -> runUnlessStopped(task)),
         new TimerDriver.OwnServices(messenger), watchMs());
-    this.numbers = new RaftMetrics(space, rate, resumer, audit, timers);
+    this.metrics = new RaftMetrics(space, rate, resumer, audit, timers);
   }
 
   @Override
@@ -190,8 +190,8 @@ public final class RaftVerticle extends VerticleBase {
   }
 
   /** Returns what this node's Raft part counts. Any thread. */
-  public RaftMetrics numbers() {
-    return numbers;
+  public RaftMetrics metrics() {
+    return metrics;
   }
 
   /**
@@ -247,8 +247,8 @@ public final class RaftVerticle extends VerticleBase {
     private final LeadershipTransfer transfers =
         new LeadershipTransfer(vertx, messenger, server.elections(), transferring, eventLoop, this::changed);
     private final MembershipChanges changes = new MembershipChanges(server, groups, transfers, eventLoop);
-    private final WriteHandler writes = new WriteHandler(setup, groups, space, fullDisks, numbers);
-    private final ReadHandler reads = new ReadHandler(messenger, peers, groups, setup.clock(), numbers,
+    private final WriteHandler writes = new WriteHandler(setup, groups, space, fullDisks, metrics);
+    private final ReadHandler reads = new ReadHandler(messenger, peers, groups, setup.clock(), metrics,
         options.getMaxQueuedCommands(), Math.max(200, options.getElectionTimeoutMs()));
     private final ExpiryDriver expiries =
         new ExpiryDriver((ms, task) -> vertx.setTimer(ms, timer -> task.run()), setup.features(), watchMs());
@@ -301,7 +301,7 @@ public final class RaftVerticle extends VerticleBase {
     private List<GroupMonitor> monitors(long electionTimeoutMs) {
       return List.of(
           open -> groups.poll(),
-          numbers::poll,
+          metrics::poll,
           clocks::poll,
           GroupMonitor.ofEachGroup(List.of(
               this::changed, // Ratis reports most changes but not all
@@ -371,7 +371,7 @@ public final class RaftVerticle extends VerticleBase {
 
     @Override
     public void failed(HostedGroup group) {
-      numbers.replicaFailed();
+      metrics.replicaFailed();
       reads.barrier().closed(group);
       group.executor().execute(() -> group.division().close());
     }

@@ -32,7 +32,7 @@ final class ReadHandler {
   private final Messenger messenger;
   private final HostedGroups groups;
   private final NodeClock clock;
-  private final RaftMetrics numbers;
+  private final RaftMetrics metrics;
   private final ReadIndexBarrier barrier;
 
   /**
@@ -43,11 +43,11 @@ final class ReadHandler {
    * @param callTimeoutMs how long a voter's reply is awaited
    */
   ReadHandler(Messenger messenger, PeerDirectory peers, HostedGroups groups, NodeClock clock,
-      RaftMetrics numbers, int maxReads, long callTimeoutMs) {
+      RaftMetrics metrics, int maxReads, long callTimeoutMs) {
     this.messenger = messenger;
     this.groups = groups;
     this.clock = clock;
-    this.numbers = numbers;
+    this.metrics = metrics;
     this.barrier = new ReadIndexBarrier(messenger, peers::busIdOf, maxReads, callTimeoutMs, this::serve);
   }
 
@@ -95,7 +95,7 @@ final class ReadHandler {
 
   /** Takes the reads that have passed the barrier. */
   private void serve(List<Inbound<?>> reads) {
-    numbers.readAfterRound(reads.size());
+    metrics.readAfterRound(reads.size());
     reads.removeIf(this::isConfirmation);
     if (!reads.isEmpty()) {
       messenger.forward(Service.STORAGE, reads);

@@ -28,16 +28,16 @@ final class WriteHandler {
   private final HostedGroups groups;
   private final DiskSpaceGuard space;
   private final FullDisks fullDisks;
-  private final RaftMetrics numbers;
+  private final RaftMetrics metrics;
   private List<HostedGroup> written = new ArrayList<>(); // groups with writes in the current batch of messages
 
   WriteHandler(RaftConfig config, HostedGroups groups, DiskSpaceGuard space, FullDisks fullDisks,
-      RaftMetrics numbers) {
+      RaftMetrics metrics) {
     this.config = config;
     this.groups = groups;
     this.space = space;
     this.fullDisks = fullDisks;
-    this.numbers = numbers;
+    this.metrics = metrics;
   }
 
   void write(Inbound<WriteRequest> message) {
@@ -55,7 +55,7 @@ final class WriteHandler {
       message.fail(ErrorCode.NOT_LEADER.failure("shard " + shard + " is being handed over"));
       return;
     }
-    numbers.wrote();
+    metrics.wrote();
     group.batcher().add(message);
     noteWritten(group);
   }

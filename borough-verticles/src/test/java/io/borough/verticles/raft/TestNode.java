@@ -249,7 +249,7 @@ public final class TestNode implements PeerDirectory {
   }
 
   long differing() {
-    return raft.numbers().differing();
+    return raft.metrics().differing();
   }
 
   long damagedTables() {
@@ -257,15 +257,15 @@ public final class TestNode implements PeerDirectory {
   }
 
   public long failedReplicas() {
-    return raft.numbers().failedReplicas();
+    return raft.metrics().failedReplicas();
   }
 
   long snapshotBytesSent() {
-    return raft.numbers().snapshotBytesSent();
+    return raft.metrics().snapshotBytesSent();
   }
 
   long snapshotBytesSpared() {
-    return raft.numbers().snapshotBytesSpared();
+    return raft.metrics().snapshotBytesSpared();
   }
 
   public NodeId nodeId() {

@@ -27,7 +27,7 @@ import org.slf4j.Logger;
 final class Activation {
   private static final Logger LOG = EscapingLogger.of(Activation.class);
 
-  private final TurnMetrics numbers;
+  private final TurnMetrics metrics;
   private final String partition;
   private final PartitionActor actor;
   private final LeaderHint leader;
@@ -61,15 +61,15 @@ final class Activation {
    * @param directWrite the number of the last direct write that it can know
    * @param maxStreams the most streams that it may have open
    */
-  Activation(TurnMetrics numbers, String partition, PartitionActor actor, LeaderHint leader, long directWrite,
+  Activation(TurnMetrics metrics, String partition, PartitionActor actor, LeaderHint leader, long directWrite,
       int maxStreams) {
     this.maxStreams = maxStreams;
-    this.numbers = numbers;
+    this.metrics = metrics;
     this.partition = partition;
     this.actor = actor;
     this.leader = leader;
     this.directWrite = directWrite;
-    numbers.activated();
+    metrics.activated();
   }
 
   PartitionActor actor() {
@@ -117,7 +117,7 @@ final class Activation {
       return;
     }
     end = why;
-    numbers.ended(why);
+    metrics.ended(why);
     List<OutboundStream> open = List.copyOf(streams);
     streams.clear();
     open.forEach(stream -> stream.giveUp(gone()));

@@ -165,15 +165,15 @@ final class ActorCall {
 
   /** Calls the actor for a turn, as {@link #run} does, and counts it. */
   <T> Future<T> runTurn(Supplier<Future<T>> call) {
-    TurnMetrics numbers = shared.metrics();
-    TurnMetrics.Open turn = numbers.begun();
+    TurnMetrics metrics = shared.metrics();
+    TurnMetrics.Open turn = metrics.begun();
     inTurn = true;
     turnBegunNanos = System.nanoTime();
     return run(call, true).onComplete(done -> {
       inTurn = false;
-      numbers.ended(turn);
+      metrics.ended(turn);
       if (done.failed() && !(done.cause() instanceof HandlerException)) {
-        numbers.failed();
+        metrics.failed();
       }
     });
   }

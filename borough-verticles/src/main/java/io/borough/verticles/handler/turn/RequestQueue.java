@@ -12,7 +12,7 @@ import java.util.function.Predicate;
  * <p>Thread: the runner's context.
  */
 final class RequestQueue {
-  private final TurnMetrics numbers;
+  private final TurnMetrics metrics;
   private final ArrayDeque<TurnRequest> ordered = new ArrayDeque<>(2);
   private final ArrayDeque<TurnRequest> aside = new ArrayDeque<>(0);
   private final ArrayDeque<TurnRequest> deferred = new ArrayDeque<>(0); // aside too, but not for a second actor
@@ -20,8 +20,8 @@ final class RequestQueue {
   private long bytes; // of the requests in all queues
   private long earliestNanos; // no request in the queues has an earlier deadline
 
-  RequestQueue(TurnMetrics numbers) {
-    this.numbers = numbers;
+  RequestQueue(TurnMetrics metrics) {
+    this.metrics = metrics;
   }
 
   int size() {
@@ -138,7 +138,7 @@ final class RequestQueue {
       } else if (change > 0) {
         noteDeadline(request);
       }
-      numbers.queued(change);
+      metrics.queued(change);
       bytes += (long) change * request.bytes();
       reads += request.mayShare() ? change : 0;
     }

@@ -66,7 +66,7 @@ final class ActorNode implements AutoCloseable {
   volatile long directWrite; // the number of the last one
   final DeploymentRegistry turns = new DeploymentRegistry();
   final HandlerPool handlers = new HandlerPool();
-  final TurnMetrics numbers;
+  final TurnMetrics metrics;
   final Deployment.Actors kind;
   private final Vertx vertx;
   private final String deployment;
@@ -86,7 +86,7 @@ final class ActorNode implements AutoCloseable {
     client.membership().setSelf(new NodeAnnouncement(client.messenger().busId(), true, self, "c1", List.of(), false));
     client.routes().setRing(Ring.founded("borough", "c1", self, UUID.randomUUID(), 1, UUID::randomUUID));
     lead(7);
-    numbers = turns.metrics();
+    metrics = turns.metrics();
     turns.onChange(client.membership()::setPatterns);
     await(vertx.deployVerticle(new RequestDispatcherVerticle(
         client, nodeId("n1"), handlers, turns, 100, vertx::getOrCreateContext)));

@@ -167,8 +167,8 @@ class ActorStreamsTest {
       default -> node.turn("fail");
     }
     assertThat(member.failure()).isEqualTo(ErrorCode.STREAM_RESET);
-    assertThat(List.of(node.numbers.spoilt(), node.numbers.moved(), node.numbers.undeployed(),
-        node.numbers.overwritten())).as("why").containsExactlyElementsOf(switch (why) {
+    assertThat(List.of(node.metrics.spoilt(), node.metrics.moved(), node.metrics.undeployed(),
+        node.metrics.overwritten())).as("why").containsExactlyElementsOf(switch (why) {
           case "fail", "lost write" -> List.of(1L, 0L, 0L, 0L);
           case "leadership", "next term" -> List.of(0L, 1L, 0L, 0L);
           case "undeployed" -> List.of(0L, 0L, 1L, 0L);
@@ -230,7 +230,7 @@ class ActorStreamsTest {
   /** One room could otherwise take all the streams of its node. */
   @Test
   void whoComesToAFullRoomIsToldToWait() {
-    Activation room = new Activation(node.numbers, "p", new Room(), null, 0, 1);
+    Activation room = new Activation(node.metrics, "p", new Room(), null, 0, 1);
     Subscribers<Buffer> members = new Subscribers<>();
     List<Future<Void>> ended = new ArrayList<>();
     for (int i = 0; i < 2; i++) {

@@ -118,14 +118,14 @@ class ReadOnlyActorTest {
     reading.complete();
     take(held).complete();
     assertThat(answered(read)).isEqualTo("6");
-    assertThat(node.numbers.actors()).isOne();
+    assertThat(node.metrics.actors()).isOne();
   }
 
   @Test
   void aSubscriberIsAnsweredByTheActorThatHasTheTurns(Vertx vertx) {
     openTurn(vertx, Counter::new);
     Future<Payload> read = node.read("stream");
-    Awaitility.await().until(() -> node.numbers.reads() == 1);
+    Awaitility.await().until(() -> node.metrics.reads() == 1);
     turn.complete();
     assertThat(answered(read)).isEqualTo("6");
   }

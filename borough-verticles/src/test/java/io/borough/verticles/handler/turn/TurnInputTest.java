@@ -114,7 +114,7 @@ class TurnInputTest {
     upload(false);
     ActorNode.take(received);
     IntStream.range(0, 8).forEach(each -> node.turn("large"));
-    Awaitility.await().until(() -> node.numbers.waiting() == 8);
+    Awaitility.await().until(() -> node.metrics.waiting() == 8);
     caller.runOnContext(now -> file.end());
     Awaitility.await().until(() -> node.writes.size() == 9);
     assertThat(node.writes.stream().skip(1).limit(6).map(write -> write.message().nextMs())).contains(0L);
@@ -197,6 +197,6 @@ class TurnInputTest {
     FireTimer due = new FireTimer(ShardId.of(1), "actor-a", List.of(new DueTimer("actor-a", KEY, 1)), 1);
     Throwable refusal = catchThrowable(() -> await(messenger.request(messenger.busId(), due, 60_000)));
     assertThat(Failures.of(refusal).code()).as("%s", refusal).isEqualTo(ErrorCode.OVERLOADED);
-    Awaitility.await().until(() -> node.numbers.actors() == 0);
+    Awaitility.await().until(() -> node.metrics.actors() == 0);
   }
 }

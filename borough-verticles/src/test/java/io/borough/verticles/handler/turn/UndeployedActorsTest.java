@@ -93,7 +93,7 @@ class UndeployedActorsTest {
       node.undeploy();
       assertThat(told).containsExactly(Deactivation.UNDEPLOYED);
       assertThat(ActorNode.failureOf(request)).isEqualTo(ErrorCode.UNAVAILABLE);
-      assertThat(node.numbers.oldestSeconds(System.nanoTime() + TimeUnit.HOURS.toNanos(1))).isZero();
+      assertThat(node.metrics.oldestSeconds(System.nanoTime() + TimeUnit.HOURS.toNanos(1))).isZero();
       Awaitility.await().until(() -> node.closedGates.get() == 0);
     }
   }
