@@ -3,6 +3,7 @@ package io.borough.verticles.gateway.exchange;
 import io.borough.error.ErrorCode;
 import io.borough.impl.async.ForcedClose;
 import io.borough.impl.memory.ByteBudget;
+import io.borough.impl.memory.Lease;
 import io.borough.verticles.access.Grant;
 import io.borough.verticles.access.Permission;
 import io.borough.verticles.gateway.syntax.BodyDigests;
@@ -49,7 +50,7 @@ public final class HttpExchange {
   private long unwrittenBytes;
   private boolean ended;
   private Runnable onEnd;
-  private Runnable readAhead; // releases what reserveReadAhead has reserved; null for nothing
+  private Lease readAhead; // null unless reserveReadAhead has reserved something
 
   HttpExchange(OpenExchanges exchanges, HttpServerRequest request, long timeoutMs) {
     this.exchanges = exchanges;
@@ -154,17 +155,17 @@ public final class HttpExchange {
     long bytes = declared < 0 ? READ_AHEAD_BYTES : Math.min(declared, READ_AHEAD_BYTES);
     if (ended || bytes < ByteBudget.COUNTED_BYTES || !UnreadBodyDrain.isUnread(request)) {
       return;
-    } else if (!budget.tryReserve(bytes)) {
+    }
+    readAhead = budget.tryLease(bytes);
+    if (readAhead == null) {
       throw ByteBudget.exhausted();
     }
-    readAhead = () -> budget.release(bytes);
   }
 
   /** Releases what {@link #reserveReadAhead} has reserved. */
   public void releaseReadAhead() {
     if (readAhead != null) {
-      readAhead.run();
-      readAhead = null;
+      readAhead.release();
     }
   }
 

@@ -5,6 +5,7 @@ import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.error.Failures;
 import io.borough.impl.memory.ByteBudget;
+import io.borough.impl.memory.Lease;
 import io.borough.verticles.gateway.exchange.HttpExchange;
 import io.borough.verticles.gateway.exchange.UnreadBodyDrain;
 import io.borough.verticles.gateway.syntax.RequestHeaders;
@@ -143,8 +144,8 @@ public final class BodyReader {
       return Future.failedFuture(ErrorCode.PAYLOAD_TOO_LARGE.failure("this JSON would take about " + bytes
           + " bytes as objects, more than the node's heap has for requests: send it as application/octet-stream"));
     }
-    return !budget.tryReserve(bytes) ? Future.failedFuture(ByteBudget.exhausted())
-        : Future.succeededFuture().compose(reserved -> use.get()).andThen(used -> budget.release(bytes));
+    Lease lease = budget.tryLease(bytes);
+    return lease == null ? Future.failedFuture(ByteBudget.exhausted()) : lease.releaseAfter(use);
   }
 
   /**

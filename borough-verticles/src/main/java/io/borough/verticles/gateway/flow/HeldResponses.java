@@ -4,6 +4,7 @@ import io.borough.error.BoroughException;
 import io.borough.error.Failures;
 import io.borough.impl.async.ForcedClose;
 import io.borough.impl.memory.ByteBudget;
+import io.borough.impl.memory.Lease;
 import io.borough.verticles.gateway.exchange.HttpErrors;
 import io.borough.verticles.gateway.exchange.HttpExchange;
 import io.borough.verticles.gateway.exchange.HttpResponses;
@@ -44,17 +45,20 @@ public final class HeldResponses {
       BodyChunks body = new BodyChunks();
       pieces.forEachRemaining(body::add);
       send(exchange, contentType, body.take());
-    } else if (budget.tryReserve(sourceBytes + PIECE_BYTES)) {
-      sinceNanos.put(exchange, System.nanoTime());
-      exchange.onEnd(() -> {
-        sinceNanos.remove(exchange);
-        budget.release(sourceBytes + PIECE_BYTES);
-      });
-      exchange.response().putHeader(HttpHeaders.CONTENT_TYPE, contentType).setChunked(true);
-      writeNext(exchange, pieces);
-    } else {
-      refuse(exchange, ByteBudget.exhausted());
+      return;
     }
+    Lease lease = budget.tryLease(sourceBytes + PIECE_BYTES);
+    if (lease == null) {
+      refuse(exchange, ByteBudget.exhausted());
+      return;
+    }
+    sinceNanos.put(exchange, System.nanoTime());
+    exchange.onEnd(() -> {
+      sinceNanos.remove(exchange);
+      lease.release();
+    });
+    exchange.response().putHeader(HttpHeaders.CONTENT_TYPE, contentType).setChunked(true);
+    writeNext(exchange, pieces);
   }
 
   private void writeNext(HttpExchange exchange, Iterator<Buffer> pieces) {

@@ -2,6 +2,7 @@ package io.borough.verticles.gateway.flow;
 
 import io.borough.error.ErrorCode;
 import io.borough.impl.memory.ByteBudget;
+import io.borough.impl.memory.Lease;
 import io.borough.verticles.gateway.exchange.HttpExchange;
 import io.netty.channel.ChannelConfig;
 import io.vertx.core.Future;
@@ -61,7 +62,8 @@ final class LargeRequests {
     if (unread.isEmpty() && isNext(exchange) || mayPass(exchange)) {
       return Future.succeededFuture();
     }
-    if (!budget.tryReserve(ONE_READ_BYTES)) {
+    Lease firstRead = budget.tryLease(ONE_READ_BYTES);
+    if (firstRead == null) {
       return Future.failedFuture(ByteBudget.exhausted());
     }
     exchange.pauseBody();
@@ -71,7 +73,7 @@ final class LargeRequests {
     count(exchange, 1);
     return await(unread, exchange, bytes).andThen(waited -> {
       count(exchange, -1);
-      budget.release(ONE_READ_BYTES);
+      firstRead.release();
       if (wasReading) {
         socket.setAutoRead(true);
       }

@@ -8,6 +8,7 @@ import com.fasterxml.jackson.core.json.JsonReadFeature;
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.impl.memory.ByteBudget;
+import io.borough.impl.memory.Lease;
 import io.netty.buffer.ByteBufInputStream;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
@@ -135,10 +136,9 @@ public final class JsonArrayReader {
       if (bytes + text.length() > budgetBytes) {
         throw ErrorCode.BATCH_TOO_LARGE.failure(count + " items would take about " + bytes
             + " bytes, more than the node's heap has for requests: send fewer at once");
-      } else if (!budget.tryReserve(bytes)) {
-        throw ByteBudget.exhausted();
       }
-      return parsed.get().andThen(used -> budget.release(bytes));
+      Lease lease = budget.tryLease(bytes);
+      return lease == null ? Future.failedFuture(ByteBudget.exhausted()) : lease.releaseAfter(parsed);
     });
   }
 
