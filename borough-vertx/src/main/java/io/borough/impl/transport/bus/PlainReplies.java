@@ -4,6 +4,7 @@ import io.borough.codec.BodyCodec;
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.impl.memory.ByteBudget;
+import io.borough.impl.memory.FairShare;
 import io.borough.impl.memory.MemoryPlan;
 import io.borough.impl.transport.RefusalLog;
 import io.borough.impl.transport.frame.Frame;
@@ -16,8 +17,6 @@ import io.vertx.core.eventbus.ReplyException;
 import io.vertx.core.eventbus.ReplyFailure;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
-import java.util.HashMap;
-import java.util.Map;
 
 /**
  * Replies to plain event-bus requests, and counts each reply in the node's budget until it is written. Vert.x would
@@ -38,9 +37,8 @@ public final class PlainReplies {
   private final Vertx vertx;
   private final ByteBudget.Account account;
   private final RefusalLog refusals;
-  private final Map<String, Long> waiting = new HashMap<>(); // by the process; none is 0
-  private final Map<String, Long> failures = new HashMap<>(); // the part of those bytes that failures have
-  private long allFailureBytes;
+  private final FairShare waiting; // the account's bytes, by the process
+  private final FairShare failures; // the part of those bytes that failures have
 
   /**
    * Creates the replies of a node.
@@ -51,6 +49,8 @@ public final class PlainReplies {
     this.vertx = vertx;
     this.account = budget.account(MemoryPlan.PLAIN_REPLIES_SHARE);
     this.refusals = refusals;
+    this.waiting = new FairShare(account.maxBytes());
+    this.failures = new FairShare(account.maxBytes());
   }
 
   /** Returns whether a request may run. Otherwise it has failed with {@code OVERLOADED}, or counted as refused. */
@@ -64,7 +64,7 @@ public final class PlainReplies {
   }
 
   /**
-   * Replies to a request that has run. When the reply finds no room, the request fails with {@code CONNECTION_LOST}.
+   * Replies to a request that has run. When the reply does not fit, the request fails with {@code CONNECTION_LOST}.
    *
    * @param body null, a {@link Buffer}, a string, a {@link JsonObject} or a {@link JsonArray}
    */
@@ -91,8 +91,8 @@ public final class PlainReplies {
       request.fail(code.number(), text);
     } else if (hasLongNames(remote)) {
       refusals.forbidden("a caller", "the address or the process for its reply has too long a name");
-    } else if (failures.getOrDefault(remote.process(), 0L) > account.maxBytes() / 4
-        || allFailureBytes > account.maxBytes()) {
+    } else if (failures.bytesOf(remote.process()) > account.maxBytes() / 4
+        || failures.totalBytes() > account.maxBytes()) {
       refusals.forbidden(remote.process(), "it does not read the replies to its requests, and gets no more answers");
     } else {
       send(remote, new ReplyException(ReplyFailure.RECIPIENT_FAILURE, code.number(), text), new DeliveryOptions(),
@@ -106,8 +106,9 @@ public final class PlainReplies {
 
   /** Large replies may take more than the share. Other processes are still served then, until twice the share. */
   private boolean isBehind(RemoteRequest request, int multiple) {
-    long free = Math.max(LEAST_FREE_BYTES, account.maxBytes() - account.reserved());
-    return waiting.getOrDefault(request.process(), 0L) > multiple * free || account.reserved() > 2 * account.maxBytes();
+    String process = request.process();
+    return waiting.exceedsFree(process, multiple, 0) && waiting.bytesOf(process) > multiple * LEAST_FREE_BYTES
+        || waiting.totalBytes() > 2 * account.maxBytes();
   }
 
   private void send(RemoteRequest request, Object body, DeliveryOptions options, long length) {
@@ -121,15 +122,10 @@ public final class PlainReplies {
 
   private void count(String process, long bytes, boolean isFailure) {
     account.reserve(bytes);
-    add(waiting, process, bytes);
+    waiting.add(process, bytes);
     if (isFailure) {
-      add(failures, process, bytes);
-      allFailureBytes += bytes;
+      failures.add(process, bytes);
     }
-  }
-
-  private static void add(Map<String, Long> counts, String process, long bytes) {
-    counts.merge(process, bytes, (before, more) -> before + more == 0 ? null : Long.valueOf(before + more));
   }
 
   private static long lengthOf(DeliveryOptions options) {

@@ -1,42 +1,38 @@
 package io.borough.impl.transport.peer;
 
 import io.borough.impl.memory.ByteBudget;
+import io.borough.impl.memory.FairShare;
 import io.borough.impl.memory.MemoryPlan;
 import io.borough.impl.topology.BusId;
 import io.borough.impl.transport.frame.Carrier;
 import io.borough.impl.transport.socket.ClientQuota;
 import java.util.Collection;
-import java.util.HashMap;
 import java.util.LinkedHashSet;
-import java.util.Map;
 import java.util.Set;
 
 /**
  * Bounds the unwritten frames and the bus ids of clients, on a carrier that cannot close a client's connection. A
- * client chooses its bus ids and can be given up at will, so the bytes are counted for its process until they are
+ * client chooses its bus ids and can abandon them at will, so the bytes are counted for its process until they are
  * written. Every peer that has not announced itself as a data node is a client here.
  *
  * <p>All clients share three quarters of the node's budget. A process may have twice as much waiting as is still free
- * of that room: the first one that does not read gets half of the budget, the second a sixth, and so on. So a process
- * that reads finds room beside several that do not.
+ * of that {@link FairShare}: the first one that does not read gets half of the budget, the second a sixth, and so on.
  *
  * <p>Thread: the messenger's.
  */
 final class ClientBacklog {
   private static final int MAX_DATA_NODES = 4_096;
-  private static final int SPARE_BYTES = 8 << 10; // a process that is not behind has room for a few small frames
+  private static final int SPARE_BYTES = 8 << 10; // a process that is not behind can take a few small frames
   private static final int REPLY_SPARE_BYTES = 64 << 10;
   private static final String UNLISTED = ""; // any process can listen for bus ids with invented processes
 
   private final boolean applies;
-  private final long maxBytes;
-  private final Set<BusId> dataNodes = new LinkedHashSet<>(); // by their last announcements; also those given up
-  private final Map<String, Long> waiting = new HashMap<>(); // by the process; none is 0
-  private long allBytes;
+  private final FairShare waiting;
+  private final Set<BusId> dataNodes = new LinkedHashSet<>(); // by their last announcements; also abandoned ones
 
   ClientBacklog(Carrier carrier, ByteBudget budget) {
     applies = carrier.sharesConnections();
-    maxBytes = MemoryPlan.clientBacklogBytes(budget.maxBytes());
+    waiting = new FairShare(MemoryPlan.clientBacklogBytes(budget.maxBytes()));
   }
 
   /** Notes that a peer has announced itself as a data node, to which none of these bounds applies. */
@@ -79,33 +75,28 @@ final class ClientBacklog {
 
   /** Returns whether a process has as much waiting as is free. Its calls are refused then, before frames are lost. */
   boolean isBehind(String process) {
-    return waiting.getOrDefault(process, 0L) + SPARE_BYTES > maxBytes - allBytes;
+    return waiting.exceedsFree(process, 1, SPARE_BYTES);
   }
 
-  /** Counts a frame, or returns false. A frame that is alone always fits, so that none is too large for ever. */
+  /** Counts a frame, or returns false. A frame that is alone always fits, so that none is always too large. */
   boolean tryReserve(String process, long bytes) {
     if (!fits(process, bytes)) {
       return false;
     }
-    add(process, bytes);
+    waiting.add(process, bytes);
     return true;
   }
 
-  /** Returns whether a frame with a large reply fits, and leaves room for the failures of further calls. */
+  /** Returns whether a frame with a large reply fits, and leaves capacity for the failures of further calls. */
   boolean takesReply(String process, long bytes) {
     return fits(process, 2 * bytes + REPLY_SPARE_BYTES);
   }
 
   private boolean fits(String process, long bytes) {
-    return allBytes == 0 || waiting.getOrDefault(process, 0L) <= 2 * (maxBytes - allBytes - bytes);
+    return waiting.totalBytes() == 0 || !waiting.exceedsFree(process, 2, bytes);
   }
 
   void release(String process, long bytes) {
-    add(process, -bytes);
-  }
-
-  private void add(String process, long bytes) {
-    allBytes += bytes;
-    waiting.merge(process, bytes, (before, more) -> before + more == 0 ? null : Long.valueOf(before + more));
+    waiting.add(process, -bytes);
   }
 }
