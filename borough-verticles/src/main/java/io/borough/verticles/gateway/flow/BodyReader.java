@@ -49,7 +49,7 @@ public final class BodyReader {
   }
 
   /**
-   * Reads the whole body of a request and passes it to a function.
+   * Reads the complete body of a request and passes it to a function.
    *
    * <p>Fails without calling the function as {@link #start} does, and with {@code tooLarge} as soon as the body is
    * known to be larger than {@code maxBytes}.
@@ -129,7 +129,7 @@ public final class BodyReader {
     return code == ErrorCode.OVERLOADED || code == ErrorCode.INVALID_ARGUMENT || code == ErrorCode.BATCH_TOO_LARGE;
   }
 
-  /** Does what {@link #read} does for a write, which waits for room if it is large: see {@link LargeRequests}. */
+  /** Does what {@link #read} does for a write, which waits for capacity if it is large: see {@link LargeRequests}. */
   public <T> Future<T> write(HttpExchange exchange, long maxBytes, ErrorCode tooLarge,
       Function<Buffer, Future<T>> use) {
     return read(exchange, maxBytes, tooLarge, body -> large.run(exchange, body.length(), () -> use.apply(body)));
@@ -152,7 +152,7 @@ public final class BodyReader {
    * Returns the rest of a body as a stream, whose unread bytes count against the budget.
    *
    * @param start the bytes that were read before
-   * @throws io.borough.error.UnavailableException {@code OVERLOADED} when there is no room
+   * @throws io.borough.error.UnavailableException {@code OVERLOADED} when the budget has no capacity
    */
   public RequestBodyStream stream(ContextInternal context, HttpExchange exchange, Buffer start) {
     exchange.reserveReadAhead(readAhead);

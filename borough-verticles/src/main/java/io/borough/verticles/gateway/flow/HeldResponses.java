@@ -18,7 +18,7 @@ import java.util.Map;
 import java.util.function.Supplier;
 
 /**
- * Counts the responses that clients have not read yet. When there is no room for another one, clients that have not
+ * Counts the responses that clients have not read yet. When another one does not fit, clients that have not
  * taken theirs for long are disconnected. Belongs to the event loop.
  */
 public final class HeldResponses {
@@ -35,7 +35,7 @@ public final class HeldResponses {
   }
 
   /**
-   * Sends a response whose body is made piece by piece, or {@code OVERLOADED} when there is no room. A large one is
+   * Sends a response whose body is made piece by piece, or {@code OVERLOADED} when it does not fit. A large one is
    * chunked, and made as fast as the client reads.
    *
    * @param sourceBytes the size of what the pieces are made of, which stays in memory until the last one
@@ -100,7 +100,7 @@ public final class HeldResponses {
         () -> HttpErrors.send(exchange.request(), cause), ByteBudget::dropped);
   }
 
-  private void hold(HttpExchange exchange, int bytes, Supplier<Future<Void>> write, Supplier<BoroughException> noRoom) {
+  private void hold(HttpExchange exchange, int bytes, Supplier<Future<Void>> write, Supplier<BoroughException> full) {
     if (bytes < ByteBudget.COUNTED_BYTES) {
       write.get();
     } else if (budget.tryReserve(bytes)) {
@@ -110,7 +110,7 @@ public final class HeldResponses {
         budget.release(bytes);
       });
     } else {
-      refuse(exchange, noRoom.get());
+      refuse(exchange, full.get());
     }
   }
 

@@ -19,7 +19,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /**
- * Makes large requests wait for room in a {@link CongestionWindow}, so that small requests and the nodes' signs of life
+ * Makes large requests wait until they fit a {@link CongestionWindow}, so that small requests and the nodes' heartbeats
  * do not wait behind them. A request that has waited for half of its time fails with {@code OVERLOADED}.
  *
  * <p>The writes of one partition can fill the window while they wait for a turn. So while the large requests are those
@@ -32,8 +32,8 @@ final class LargeRequests {
   static final int LARGE_BYTES = 64 * 1_024;
 
   private static final int FEW_PARTITIONS = 8;
-  private static final long LOOK_MS = 10;
-  private static final long READ_BYTES = 1 << 20; // of the bodies that are let in at each look, and at each end
+  private static final long POLL_MS = 10;
+  private static final long READ_BYTES = 1 << 20; // of the bodies that are admitted at each poll, and at each end
   private static final long ONE_READ_BYTES = 64 * 1_024; // of a body, which may have come with its head
   private static final long HELD_MS = 1_000; // a request to a shard without a leader must not keep others out
   private static final long WASTED_NANOS_PER_BYTE = 125; // bodies that are refused are read at 8 MB a second
@@ -46,7 +46,7 @@ final class LargeRequests {
   private long openBytes;
   private long pausedUntilNanos = System.nanoTime();
   private long readFromNanos = pausedUntilNanos;
-  private boolean looking;
+  private boolean polling;
 
   private record Waiting(HttpExchange exchange, long bytes, long untilNanos, Promise<Void> admitted) {}
 
@@ -55,8 +55,8 @@ final class LargeRequests {
   }
 
   /**
-   * Completes when a large body may be read: when no earlier request waits. A body takes no room while it arrives,
-   * so that a slow client holds up nobody. For HTTP/1.1, where the connection has no other request.
+   * Completes when a large body may be read: when no earlier request waits. A body is outside the window while it
+   * arrives, so that a slow client holds up nobody. For HTTP/1.1, where the connection has no other request.
    */
   Future<Void> mayRead(HttpExchange exchange, long bytes, ByteBudget.Account budget) {
     if (unread.isEmpty() && isNext(exchange) || mayPass(exchange)) {
@@ -100,7 +100,7 @@ final class LargeRequests {
         Math.max(0, readFromNanos - now) + bytes * WASTED_NANOS_PER_BYTE);
   }
 
-  /** Begins the work of a request when there is room for its bytes; that of a small request at once. */
+  /** Begins the work of a request when its bytes fit the window; that of a small request at once. */
   <T> Future<T> run(HttpExchange exchange, long bytes, Supplier<Future<T>> work) {
     if (bytes < LARGE_BYTES) {
       return work.get();
@@ -140,10 +140,10 @@ final class LargeRequests {
   }
 
   private void checkLater() {
-    if (!looking && !(ready.isEmpty() && unread.isEmpty())) {
-      looking = true;
-      vertx.setTimer(LOOK_MS, timer -> {
-        looking = false;
+    if (!polling && !(ready.isEmpty() && unread.isEmpty())) {
+      polling = true;
+      vertx.setTimer(POLL_MS, timer -> {
+        polling = false;
         admit();
         expire(ready);
         expire(unread);

@@ -19,7 +19,7 @@ import java.util.function.LongUnaryOperator;
  * nothing for long, or sent nothing of an upload, lose their rooms. Belongs to the event loop.
  */
 public final class StreamMemory {
-  private static final long LOOK_MS = 20; // others share the budget, and do not tell when they release bytes
+  private static final long POLL_MS = 20; // others share the budget, and do not tell when they release bytes
   private static final int COPIES = 3;
 
   private final Vertx vertx;
@@ -27,7 +27,7 @@ public final class StreamMemory {
   private final long pageBytes;
   private final Set<Room> taken = new HashSet<>();
   private final Deque<Waiting> waiting = new ArrayDeque<>(); // at most as many as there are open requests
-  private boolean looking;
+  private boolean polling;
   private Room beyond; // the one room that has grown without regard to the budget, or null
 
   /**
@@ -68,10 +68,10 @@ public final class StreamMemory {
 
   private void later(Waiting next) {
     waiting.add(next);
-    if (!looking) {
-      looking = true;
-      vertx.setTimer(LOOK_MS, timer -> {
-        looking = false;
+    if (!polling) {
+      polling = true;
+      vertx.setTimer(POLL_MS, timer -> {
+        polling = false;
         admitWaiting();
       });
     }
@@ -94,7 +94,7 @@ public final class StreamMemory {
       }
       if (next.room.take(next.entryBytes)) {
         next.run();
-      } else if (next.room.isNew() && next.exchange.remainingMs() <= LOOK_MS) {
+      } else if (next.room.isNew() && next.exchange.remainingMs() <= POLL_MS) {
         next.exchange.fail(ByteBudget.exhausted());
       } else {
         later(next);
