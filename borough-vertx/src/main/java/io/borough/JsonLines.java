@@ -16,7 +16,7 @@ import java.lang.reflect.Type;
  * end. So HTTP clients can read it, and a service whose interface had a stream of bytes with such lines before.
  */
 final class JsonLines {
-  /** 1 MiB: what the reader keeps of a line whose end has not arrived. Nodes of all versions send no longer ones. */
+  /** 1 MiB: what the reader keeps of a line whose end has not arrived. No version of a node sends a longer line. */
   static final int MAX_BYTES = 1_048_576;
 
   static final String CONTENT_TYPE = "application/x-ndjson";
@@ -62,7 +62,7 @@ final class JsonLines {
 
   private static void letGo(ReadStream<?> stream) {
     stream.endHandler(null).exceptionHandler(null);
-    stream.handler(null).resume(); // gives up one that another node sends
+    stream.handler(null).resume(); // abandons one that another node sends
   }
 
   /** Runs on the thread of its items, and passes the demand on to them. */

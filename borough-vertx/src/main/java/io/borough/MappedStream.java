@@ -15,7 +15,7 @@ final class MappedStream<T> implements ReadStream<T> {
   private final EntryStream entries;
   private final Function<Entry, T> mapping;
   private Handler<Throwable> exceptionHandler; // guarded by this, as the next
-  private RuntimeException unheard; // the function's failure until somebody hears of it
+  private RuntimeException unheard; // the function's failure until a handler receives it
 
   MappedStream(EntryStream entries, Function<Entry, T> mapping) {
     this.entries = entries;

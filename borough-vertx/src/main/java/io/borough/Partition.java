@@ -150,8 +150,8 @@ public interface Partition {
   Future<Long> put(Buffer key, Buffer value);
 
   /**
-   * Writes a value that is removed when its time to live has passed. Any later write of the key decides anew: {@link
-   * #put(Buffer, Buffer)} takes the time to live away.
+   * Writes a value that is removed when its time to live has passed. Any later write of the key replaces the expiry:
+   * {@link #put(Buffer, Buffer)} removes the time to live.
    *
    * <p>The removal is a write of the shard like any other, so that every reader sees the value until then and none
    * afterwards. It happens within a quarter of a second in normal service, later when many entries expire at once,

@@ -8,10 +8,10 @@ import io.vertx.core.Future;
  * An object that answers the requests of one partition, one after the other: the base class of stateful services.
  *
  * <p>{@link Borough#deployActor} deploys a class of actors for the partitions whose names match a pattern. The node
- * that leads a partition's shard makes an actor for the partition when a request comes, and gives it up when the node
- * loses the leadership, when a turn fails, or when no request has come for a minute. So fields may hold what {@link
- * #activate} has read and what turns have written since: they are as current as the store. What has to last is written
- * by the turn.
+ * that leads a partition's shard makes an actor for the partition when a request comes, and evicts it when the node
+ * loses the leadership, when a turn fails, or when no request has come for a minute. So fields may hold what
+ * {@link #activate} has read and what turns have written since: they are as current as the store. What has to last is
+ * written by the turn.
  *
  * <p>Thread: one context for all calls to an actor, in any threading model. Reads may overlap, other calls do not.
  */
@@ -38,7 +38,7 @@ public abstract class PartitionActor {
    * deadline. Then the turn's writes and its reply go into one entry of the log, and the caller gets the reply when
    * that is applied. When the future fails, this method throws, or the deadline passes, nothing of the turn is written.
    * The caller gets a {@link HandlerException} as it is, and {@code TURN_FAILED} with the message of any other failure.
-   * The actor is given up then, unless it has answered with a HandlerException and written nothing.
+   * The actor is then evicted, unless it has answered with a HandlerException and written nothing.
    *
    * <p>A turn may run twice, also on two nodes, when the first one's leadership was lost: its writes take effect once.
    * What it does outside of the turn, such as a call to another partition, may then happen twice.
@@ -49,7 +49,7 @@ public abstract class PartitionActor {
    * @param turn the request and the partition
    * @return the reply, whose body has at most 256 KiB when the turn has written something; a future of null is a reply
    *     without a body. Its streams flow when the turn has taken effect, and fail with {@code STREAM_RESET} when the
-   *     actor is given up
+   *     actor is evicted
    */
   public abstract Future<Payload> turn(Turn turn);
 
@@ -81,11 +81,11 @@ public abstract class PartitionActor {
    * than once.
    *
    * <p>When the future fails, this method throws, or 30 seconds have passed, nothing of the turn is written. The timer
-   * is tried again after a second, then after pauses that grow to ten minutes, and never given up. Meanwhile other
-   * turns of the partition run. A timer whose time has come while the partition had no leader runs late: {@link
-   * Timer#due} says when it was to run. By default it fails.
+   * is tried again after a second, then after pauses that grow to ten minutes, and never abandoned. Meanwhile other
+   * turns of the partition run. A timer whose time has come while the partition had no leader runs late:
+   * {@link Timer#due} says when it was to run. By default it fails.
    *
-   * @param turn the partition, with the timer's payload. It may set the timer anew
+   * @param turn the partition, with the timer's payload. It may set the timer again
    * @param timer the timer
    * @return completes when the turn has ended
    */

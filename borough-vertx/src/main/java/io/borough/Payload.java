@@ -104,7 +104,7 @@ public interface Payload {
   /**
    * Returns the stream with this name. A received stream is paused until a handler is set or it is piped. It fails with
    * {@code STREAM_RESET} when the sender's stream failed, and with {@code STREAM_BROKEN} when the connection to the
-   * sender's node was lost. A received stream must be read, or given up: {@code stream.handler(null).resume()} does
+   * sender's node was lost. A received stream must be read, or abandoned: {@code stream.handler(null).resume()} does
    * that once it has had a handler. A request's streams are reset when the request is answered or outlives its
    * deadline. Any stream is reset when its reader has asked for nothing for {@code stream.unreadTimeoutMs}; a reader
    * that paused for that long gets {@code STREAM_RESET}.

@@ -26,7 +26,7 @@ import java.util.Set;
  *   ...
  * }</pre>
  *
- * <p>When the actor is given up, Borough fails the streams of its replies with {@code STREAM_RESET}, and their readers
+ * <p>When the actor is evicted, Borough fails the streams of its replies with {@code STREAM_RESET}, and their readers
  * ask again, as {@link Borough#follow} does. A reader that has not read what was published, and for whom more than
  * {@code maxWaitingBytes} wait, is dropped with a failure, so that it holds up nobody.
  *

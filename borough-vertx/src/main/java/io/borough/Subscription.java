@@ -13,8 +13,8 @@ import io.vertx.core.streams.ReadStream;
  * <p>The stream is asked for again after random pauses, which grow to ten seconds while nothing new comes:
  *
  * <ul>
- *   <li>when its actor was given up, its node is gone or has no room, and after every other {@link
- *       io.borough.error.UnavailableException};
+ *   <li>when its actor was evicted, its node is gone or is overloaded, and after every other
+ *       {@link io.borough.error.UnavailableException};
  *   <li>when the outcome of the request is unknown: it should do no harm to ask twice;
  *   <li>when the actor or the handler fails or is missing, after it has answered once: nodes may be being replaced.
  * </ul>

@@ -21,7 +21,7 @@ public record Timer(String id, Instant due, Duration every, Payload payload, int
   public static final int STUCK_FAILURES = 10;
 
   /**
-   * Tells whether somebody should look at the timer.
+   * Tells whether the timer needs an operator's attention.
    *
    * @return whether its turns have failed {@value #STUCK_FAILURES} times in a row, or more often
    */

@@ -125,7 +125,7 @@ public interface Turn extends ReadTurn {
 
   /**
    * Refuses the request from code that cannot throw, such as a stream's handler. When the turn's future has completed,
-   * with whatever result, the turn fails: nothing is written, and the actor is given up.
+   * with whatever result, the turn fails: nothing is written, and the actor is evicted.
    *
    * @param why what the caller gets; of several calls the first counts
    * @throws io.borough.error.RejectedException {@code TURN_OVER} after the turn

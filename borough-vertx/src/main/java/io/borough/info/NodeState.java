@@ -1,6 +1,6 @@
 package io.borough.info;
 
-/** Where a node is in its life, as the ring has it. */
+/** Where a node is in its lifecycle, as the ring records it. */
 public enum NodeState {
   /** Known to the ring, not ready to be given replicas. */
   JOINING,

@@ -59,7 +59,7 @@ public final class ActorOptions extends DeploymentOptions {
   }
 
   /**
-   * Sets for how long an actor without requests is kept. It is given up within twice that time.
+   * Sets for how long an actor without requests is kept. It is evicted within twice that time.
    *
    * @param ms 1 to a day
    * @return this

@@ -289,7 +289,7 @@ public final class RaftOptions extends AbstractOptions<RaftOptions> {
   }
 
   /**
-   * {@return the time without progress after which the move of a new replica is given up and planned again;
+   * {@return the time without progress after which the move of a new replica is abandoned and planned again;
    * milliseconds, 1,000 to 3,600,000}
    */
   public long getCatchUpTimeoutMs() {
@@ -297,7 +297,7 @@ public final class RaftOptions extends AbstractOptions<RaftOptions> {
   }
 
   /**
-   * Sets the time without progress after which the move of a new replica is given up and planned again.
+   * Sets the time without progress after which the move of a new replica is abandoned and planned again.
    *
    * @param catchUpTimeoutMs milliseconds, 1,000 to 3,600,000; 60,000 by default
    * @return this

@@ -18,7 +18,7 @@ public final class StreamOptions extends AbstractOptions<StreamOptions> {
   /** 10,000: a kilobyte or two each; more open streams are a leak. */
   public static final int DEFAULT_MAX_STREAMS = 10_000;
 
-  /** 2,000 ms: a silent peer has missed five pings before it is given up. */
+  /** 2,000 ms: a silent peer has missed five pings before it is dropped. */
   public static final long DEFAULT_PING_MS = 2_000;
 
   /** 10,000 ms: longer than a long pause of a garbage collector, shorter than a person waits. */

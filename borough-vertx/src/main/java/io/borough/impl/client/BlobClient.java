@@ -193,7 +193,9 @@ final class BlobClient {
           + "could not write for too long; nothing has changed");
     }
 
-    /** Removes the chunks, unless the blob was published after all: its writer may not have heard so. */
+    /**
+     * Removes the chunks, unless the blob was published after all: its writer may have missed the confirmation.
+     */
     private Future<Void> abandon(Transaction transaction) {
       return transaction.get(key).map(head -> {
         if (head == null || head.length() != HEAD_BYTES || !idOf(head).equals(id)) {

@@ -24,7 +24,7 @@ import java.util.List;
  */
 final class NumberedWrite {
   private static final long REGISTRATION_MS = 5_000; // the next write registers again
-  private static final int MAX_SESSIONS = 3; // a write gives up after three sessions were evicted in a row
+  private static final int MAX_SESSIONS = 3; // a write fails after three sessions were evicted in a row
   private static final long NEWER_RING_MS = 50; // by then this node has the ring of the node that refused a partition
 
   private final ClientState node;

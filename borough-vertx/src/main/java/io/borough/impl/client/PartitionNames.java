@@ -68,7 +68,7 @@ final class PartitionNames extends PullStream<String, ReadStream<String>> {
   }
 
   /**
-   * Reads a page from one shard. It may have no names although there are more, because a shard looks at a bounded
+   * Reads a page from one shard. It may have no names although there are more, because a shard examines a bounded
    * number of names for each page.
    */
   static Future<Page> page(ClientState node, String prefix, Position from, int limit, long timeoutMs) {

@@ -16,7 +16,7 @@ final class EntryChecksum {
 
   private EntryChecksum() {}
 
-  /** Writes the checksum into an entry that has room for it. */
+  /** Writes the checksum into an entry that has space for it. */
   static void write(byte[] entry) {
     ByteBuffer.wrap(entry).putInt(AT, of(entry));
   }

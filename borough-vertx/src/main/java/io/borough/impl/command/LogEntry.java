@@ -26,7 +26,7 @@ import java.util.function.Consumer;
  *   <caption>Kinds of entries</caption>
  *   <tr><th>number</th><th>kind</th><th>content</th></tr>
  *   <tr><td>0</td><td>commands</td><td>{@link CommandBatch}</td></tr>
- *   <tr><td>1</td><td>expire</td><td>how many entries to look at (4): removes those that have expired by the log's
+ *   <tr><td>1</td><td>expire</td><td>how many entries to examine (4): removes those that have expired by the log's
  *       clock, oldest first</td></tr>
  *   <tr><td>2</td><td>split</td><td>reserved: gives a part of the shard's arc to a new group</td></tr>
  *   <tr><td>3</td><td>set arc</td><td>an {@link Arc}: the partitions that the shard holds, unless it knows a newer
@@ -43,7 +43,7 @@ import java.util.function.Consumer;
  *     {@link #MALFORMED}
  * @param timeMs the log's clock when the entry was proposed
  * @param commands in order; none for other kinds
- * @param limit of an entry that expires others: how many it looks at
+ * @param limit of an entry that expires others: how many it examines
  * @param arc of an entry that sets the arc; otherwise null
  * @param clockLagMs of an entry that sets it; otherwise 0
  */
@@ -97,7 +97,7 @@ public record LogEntry(int level, int kind, long timeMs, List<CommandView> comma
   /**
    * Returns an encoded entry that removes what has expired.
    *
-   * @param limit how many expired entries it looks at, 1 or more
+   * @param limit how many expired entries it examines, 1 or more
    */
   public static byte[] expire(int level, long timeMs, int limit) {
     return encode(EXPIRE, level, timeMs, Integer.BYTES, wire -> wire.int32(limit));

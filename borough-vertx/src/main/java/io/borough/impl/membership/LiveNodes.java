@@ -29,7 +29,7 @@ public interface LiveNodes {
 
   /**
    * Returns what a node announced last that has this node's node id and another bus id, or null. It is this node's
-   * former life, or runs from a copy of this node's data folder.
+   * previous process, or runs from a copy of this node's data folder.
    */
   NodeAnnouncement twin();
 

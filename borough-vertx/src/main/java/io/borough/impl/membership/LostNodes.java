@@ -11,7 +11,7 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /**
- * Asks data nodes that were given up for their announcements, once a second and for as long as their processes are
+ * Asks data nodes that were dropped for their announcements, once a second and for as long as their processes are
  * listed. Two nodes that have given each other up during a cut have no other reason to send when the cut has healed.
  *
  * <p>Thread: the messenger's event loop. Bound: one timer for each node that was known.

@@ -277,7 +277,7 @@ public final class Membership implements LiveNodes {
     change(next);
   }
 
-  /** Records a node that has this node's node id, and announces this one again: the twin must hear of it. */
+  /** Records a node that has this node's node id, and announces this one again: the twin must learn of the conflict. */
   private void acceptTwin(NodeAnnouncement announcement) {
     NodeAnnouncement before = twin;
     twin = announcement;

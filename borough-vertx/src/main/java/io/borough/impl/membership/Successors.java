@@ -10,7 +10,7 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /**
- * Processes that announce the node id of a live node at another Raft address. Such a process is the node's next life,
+ * Processes that announce the node id of a live node at another Raft address. Such a process is a restart of the node,
  * or a clone that runs from a copy of the node's data folder. A clone must not get the node's Raft messages: it would
  * confirm entries that the node never has. So a successor waits until the known process has left, or has not answered
  * for {@link #ANSWER_MS}.

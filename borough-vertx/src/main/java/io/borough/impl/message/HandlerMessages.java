@@ -30,7 +30,8 @@ public sealed interface HandlerMessages extends RecordMessage {
    * @param chain the partitions whose turns wait for this request, the first one first
    * @param term the Raft term of the leader that the sender knew; 0 when it knew none, and from an earlier build. A
    *     request that arrives in another term may come late, after another attempt was answered
-   * @param digests of the streams whose bytes the sender of a named request has whole; empty from an earlier build
+   * @param digests of the streams whose bytes the sender of a named request holds completely in memory; empty from an
+   *     earlier build
    */
   record HandlerRequest(ShardId shard, String partition, PayloadParts payload, Buffer requestId, boolean named,
       boolean readsRefusals, List<String> chain, long term, List<StreamDigest> digests) implements HandlerMessages {

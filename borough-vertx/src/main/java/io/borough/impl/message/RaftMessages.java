@@ -310,7 +310,7 @@ public sealed interface RaftMessages extends RecordMessage {
   /** A file of a snapshot: its name and its length in bytes. */
   record SnapshotFile(String name, long bytes) {}
 
-  /** The files that a follower has whole, in the place where the attempt would put them. */
+  /** The files that a follower has received completely, in the place where the attempt would put them. */
   record SnapshotPartsReply(List<SnapshotPart> parts) implements RaftMessages {
     public SnapshotPartsReply {
       parts = List.copyOf(parts);

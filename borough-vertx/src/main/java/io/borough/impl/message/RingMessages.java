@@ -58,7 +58,7 @@ public sealed interface RingMessages extends RecordMessage {
    *
    * @param epoch of the shard's row, which must not have changed since
    * @param replicas node ids in the committed configuration
-   * @param targetFailed whether the node to add is reachable and was tried in vain for too long
+   * @param targetFailed whether the node to add is reachable and has been failing for too long
    */
   record MoveCompleted(ShardId shard, long epoch, List<NodeId> replicas, @Added boolean targetFailed)
       implements RingMessages {

@@ -60,7 +60,7 @@ public sealed interface StreamMessages extends RecordMessage {
   /**
    * Gives the stream up; either end may.
    *
-   * @param fromWriter which end gives up: writer and reader number their streams apart
+   * @param fromWriter which end abandons the stream: writer and reader number their streams apart
    * @param code an {@code ErrorCode}'s number
    */
   record StreamReset(long streamId, boolean fromWriter, int code, String reason) implements StreamMessages {}

@@ -58,7 +58,7 @@ public record CertificateFiles(PemFile cert, PemFile key, PemFile trust) {
     X509ExtendedTrustManager signers = MemoryKeyStore.ofTrusted(trust).trustManager();
     X509ExtendedKeyManager keys = MemoryKeyStore.ofKey("g" + generation, cert, key).keyManager();
     try {
-      chain[0].checkValidity(); // the trust manager does not look when the certificate itself is trusted
+      chain[0].checkValidity(); // the trust manager does not check when the certificate itself is trusted
       signers.checkServerTrusted(chain, "UNKNOWN");
       signers.checkClientTrusted(chain, "UNKNOWN");
     } catch (CertificateException e) {

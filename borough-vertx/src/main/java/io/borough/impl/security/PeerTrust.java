@@ -60,7 +60,7 @@ final class PeerTrust extends X509ExtendedTrustManager {
       if (chain == null || chain.length == 0) {
         throw new CertificateException("it is missing");
       }
-      chain[0].checkValidity(); // the other trust manager does not look when the certificate itself is trusted
+      chain[0].checkValidity(); // the other trust manager skips this when the certificate itself is trusted
       signature.run(signers.get());
       CertificateIdentity identity = CertificateIdentity.of(chain[0], clusterName, security.getNodeNames());
       if (nodesOnly && !identity.isNode()) {

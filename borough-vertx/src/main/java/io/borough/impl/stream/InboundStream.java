@@ -11,10 +11,11 @@ import io.vertx.core.streams.ReadStream;
  * <p>The stream flows when a handler is set, unless it was paused. {@link #resume} without a handler reads the stream
  * and drops it. Handlers run on the context on which the stream was made. They get buffers as far as there is demand,
  * and after the last buffer either the end, when there is demand, or the failure. A failure is {@code STREAM_RESET}
- * when the writer gave up or its source failed, a {@code HandlerException} when the source failed with one, {@code
- * STREAM_BROKEN} when a frame or the writer's node was lost, {@code OVERLOADED} when either node had too many streams;
- * without an exception handler the failure goes to the context's exception handler. A stream of which nothing was asked
- * for {@code stream.unreadTimeoutMs} is given up with {@code STREAM_RESET}, as by {@link #abandon(BoroughException)}.
+ * when the writer abandoned the stream or its source failed, a {@code HandlerException} when the source failed with
+ * one, {@code STREAM_BROKEN} when a frame or the writer's node was lost, {@code OVERLOADED} when either node had too
+ * many streams; without an exception handler the failure goes to the context's exception handler. A stream of which
+ * nothing was asked for {@code stream.unreadTimeoutMs} is abandoned with {@code STREAM_RESET}, as by
+ * {@link #abandon(BoroughException)}.
  *
  * <p>Removing the handler of a flowing stream gives the stream up, as {@link #abandon} does. A paused stream waits for
  * another handler. Any thread may call any method; after a call from another thread, a buffer that is being delivered

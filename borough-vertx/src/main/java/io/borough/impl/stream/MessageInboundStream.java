@@ -73,7 +73,7 @@ final class MessageInboundStream extends PullStream<Buffer, InboundStream> imple
     go(() -> takeEnd(frames));
   }
 
-  /** Handles that the other end gave up or was lost. */
+  /** Handles that the other end abandoned the stream or was lost. */
   void broken(BoroughException cause) {
     if (over()) {
       go(() -> fail(cause));

@@ -230,7 +230,7 @@ final class MessageOutboundStream implements OutboundStream, Closeable {
     return first;
   }
 
-  /** Handles that the other side gave up or was lost. Thread: any. */
+  /** Handles that the other side abandoned the stream or was lost. Thread: any. */
   void broken(BoroughException failure) {
     if (over()) {
       end(failure);

@@ -144,10 +144,10 @@ public final class MessageStreams implements StreamTransport {
     }
   }
 
-  /** Notes that there was no room for a stream. Its reader begins later, and is to hear that it must wait. */
+  /** Notes that there was no capacity for a stream. Its reader begins later, and is to be told that it must wait. */
   void refuse(MessageOutboundStream stream) {
     if (refused.size() >= options.getMaxStreams()) {
-      refused.clear(); // their readers seem not to begin; those that do hear that the stream has ended
+      refused.clear(); // their readers seem not to begin; those that do find the stream ended
     }
     refused.add(new Key(stream.peer(), stream.streamId()));
   }
@@ -230,7 +230,7 @@ public final class MessageStreams implements StreamTransport {
     MessageInboundStream reader = receiving.get(new Key(from, streamId));
     if (reader != null) {
       action.accept(reader);
-    } else { // given up here, and the writer may not know it
+    } else { // abandoned here, and the writer may not know it
       sendMessage(from, unknown(streamId, false));
     }
   }

@@ -9,10 +9,11 @@ public interface OutboundStream {
   long streamId();
 
   /**
-   * Completes when the reader has consumed everything, including the end. Fails with the source's failure as {@code
-   * STREAM_RESET}, or as it is when it is a {@code HandlerException} of the source's own, with {@code STREAM_RESET}
-   * when the reader gave up or the stream was withdrawn, {@code STREAM_BROKEN} when a frame or the reader's node was
-   * lost, {@code OVERLOADED} when there were too many streams, {@code STOPPED} when this node stops.
+   * Completes when the reader has consumed everything, including the end. Fails with the source's failure as
+   * {@code STREAM_RESET}, or as it is when it is a {@code HandlerException} of the source's own, with
+   * {@code STREAM_RESET} when the reader abandoned the stream or the stream was withdrawn, {@code STREAM_BROKEN} when a
+   * frame or the reader's node was lost, {@code OVERLOADED} when there were too many streams, {@code STOPPED} when this
+   * node stops.
    *
    * <p>Completes on the context on which the stream was made.
    */

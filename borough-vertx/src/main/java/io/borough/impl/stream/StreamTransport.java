@@ -15,8 +15,8 @@ public interface StreamTransport {
    * Begins to send a stream. The source is paused and not read before the reader has granted credit. Its methods are
    * called on the current context; it may call its handlers on another. It must not change a buffer that it has given.
    *
-   * <p>When either end gives up, the source is paused and its handlers are removed; an {@link InboundStream} is
-   * abandoned.
+   * <p>When either end abandons the stream, the source is paused and its handlers are removed; an {@link InboundStream}
+   * is abandoned.
    *
    * @param peerBusId the node that reads the stream; this node's own for a reader in the same node
    */

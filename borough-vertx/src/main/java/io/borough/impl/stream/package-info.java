@@ -3,8 +3,8 @@
  *
  * <p>A writer sends at most the bytes that the reader has granted since the stream began; the reader grants more as its
  * consumer takes the data. So each stream holds a bounded number of bytes at either end, however slow its reader is. A
- * missing frame, a lost peer or an end that gives up ends the stream at both ends with an error. A stream never hangs
- * and is never resumed after an error.
+ * missing frame, a lost peer or an end that abandons the stream ends it at both ends with an error. A stream never
+ * hangs and is never resumed after an error.
  *
  * <p>{@link io.borough.impl.stream.PullStream} is the base of every read stream that keeps its own demand, here and in
  * other packages.

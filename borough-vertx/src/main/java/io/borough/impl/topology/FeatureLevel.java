@@ -29,13 +29,15 @@ public interface FeatureLevel {
   /** Conditions on ranges of keys, for transactions that have scanned. */
   int RANGES = 4;
 
-  /** The life of each node in the ring. */
+  /** The start count of each node in the ring. */
   int LIVES = 5;
 
   /** Stored replies are removed at their time without being read, so that an entry may remove more large ones. */
   int UNREAD_REPLIES = 6;
 
-  /** Tombstones for the targets of moves that were given up: a node first makes sure that it has not become a voter. */
+  /**
+   * Tombstones for the targets of abandoned moves: a node first makes sure that it has not become a voter.
+   */
   int TARGET_TOMBSTONES = 7;
 
   /** Log entries with their leader's checksum: every replica refuses what it cannot read in an undamaged entry. */

@@ -203,7 +203,7 @@ public final class Ring implements WireMessage {
     return featureLevel == FeatureLevel.BASE ? kept.withFeatureLevel(FeatureLevel.BASE) : kept;
   }
 
-  /** Returns whether the node that announces this row runs from a data folder that lacks the node's last life. */
+  /** Returns whether the node that announces this row runs from a data folder that lacks the node's last start. */
   public boolean isOutdated(RingNode announced) {
     RingNode row = node(announced.nodeId());
     return row != null && row.life().outdates(announced.life());

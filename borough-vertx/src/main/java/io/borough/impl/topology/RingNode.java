@@ -33,7 +33,7 @@ public record RingNode(
     Life life)
     implements WireMessage {
 
-  /** Makes a row without a life. */
+  /** Makes a row without a start count. */
   public RingNode(NodeId nodeId, String incarnation, String host, int port, int busPort, int raftPort, int httpPort,
       String zone, int weight, NodeState state, int featureLevel) {
     this(nodeId, incarnation, host, port, busPort, raftPort, httpPort, zone, weight, state, featureLevel, Life.NONE);

@@ -31,7 +31,7 @@ public record RingShard(
     replicas = List.copyOf(replicas);
   }
 
-  /** The row with a change begun (or, with null, given up), one epoch on. */
+  /** The row with a change begun (or, with null, abandoned), one epoch on. */
   public RingShard withMove(ShardMove next) {
     return new RingShard(shard, arcStart, groupId, epoch + 1, founder, replicas, next);
   }

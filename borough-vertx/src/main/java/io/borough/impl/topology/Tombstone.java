@@ -6,7 +6,7 @@ import io.borough.impl.wire.WireWriter;
 import java.util.UUID;
 
 /**
- * The record of a replica that was removed from its group for good, or whose move was given up. Its folder may be
+ * The record of a replica that was removed from its group for good, or whose move was abandoned. Its folder may be
  * deleted while it is no voter; until the node has reported the deletion, it gets no other replica of that group.
  *
  * @param nodeId the node that had the replica

@@ -43,8 +43,8 @@ public interface Inbound<M extends WireMessage> {
   }
 
   /**
-   * Returns whether there is room for a large reply. A service asks before it reads values for the reply, and fails the
-   * call with {@link ByteBudget#exhausted} when there is none.
+   * Returns whether there is capacity for a large reply. A service asks before it reads values for the reply, and fails
+   * the call with {@link ByteBudget#exhausted} when there is none.
    */
   default boolean mayTakeLargeReply() {
     return true;

@@ -27,7 +27,7 @@ public final class WireWriter {
     this.bytes = bytes;
   }
 
-  /** Makes a writer with room for {@code capacity} bytes before it grows. */
+  /** Makes a writer that holds {@code capacity} bytes before it grows. */
   public WireWriter(int capacity) {
     bytes = new byte[Math.max(16, capacity)];
   }

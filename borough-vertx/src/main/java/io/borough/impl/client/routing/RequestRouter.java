@@ -152,7 +152,7 @@ public final class RequestRouter {
     }
   }
 
-  /** Returns whether one more call may wait for the actors of its partition: such calls leave half of the room. */
+  /** Returns whether one more call may wait for the actors of its partition: such calls leave half of the capacity. */
   boolean mayWaitForActors() {
     return waiting.forActors() < Math.max(1, maxWaiting / 2);
   }

@@ -61,7 +61,7 @@ public enum RetryPolicy {
   }
 
   /**
-   * Returns the time limit of one attempt. A write is not given up before its deadline, because it would wait in the
+   * Returns the time limit of one attempt. A write is not abandoned before its deadline, because it would wait in the
    * node's queue beside its own copy; {@link RequestRouter} sends it to another node when that helps.
    */
   long attemptMs(long remainingMs) {
@@ -90,7 +90,7 @@ public enum RetryPolicy {
     return wait - wait / 4 + random.nextLong(wait / 2 + 1);
   }
 
-  /** Returns whether the receiver refused because it has no room. Then another call's success says nothing. */
+  /** Returns whether the receiver refused because it is overloaded. Then another call's success says nothing. */
   static boolean isFull(ErrorCode code) {
     return code == ErrorCode.OVERLOADED || code == ErrorCode.DISK_FULL;
   }

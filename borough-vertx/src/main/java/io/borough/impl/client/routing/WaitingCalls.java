@@ -14,7 +14,7 @@ import java.util.function.Consumer;
  * RetryPolicy#waitMs}.
  *
  * <p>Calls that wait for the actors of their partition say nothing of the shard. They are counted by themselves, so
- * that they neither lengthen the waits of other calls nor take all their room.
+ * that they neither lengthen the waits of other calls nor take all their capacity.
  *
  * <p>Calls that wait for a newer ring are those of the system shard, which holds it. Thread: any.
  */

@@ -10,8 +10,8 @@ import java.util.Set;
 /**
  * Carries frames from one node to another, and knows which processes can be reached now.
  *
- * <p>A frame arrives whole, at most once, and after the frames that were written to the same output before it. It may
- * be lost. Thread: the messenger's, where nothing else is said.
+ * <p>A frame arrives complete, at most once, and after the frames that were written to the same output before it. It
+ * may be lost. Thread: the messenger's, where nothing else is said.
  */
 public interface Carrier {
   /** Returns the id of this process, which is new at every start and begins its node's bus id. Thread: any. */

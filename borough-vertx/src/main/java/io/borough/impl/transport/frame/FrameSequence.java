@@ -36,7 +36,7 @@ public final class FrameSequence {
   }
 
   /**
-   * Forgets which frames were read, because the connection to the peer was given up. Frames that were sent before the
+   * Forgets which frames were read, because the connection to the peer was abandoned. Frames that were sent before the
    * last one read stay unread: the peer may know that they are lost, and have sent their messages again.
    */
   public void forget() {

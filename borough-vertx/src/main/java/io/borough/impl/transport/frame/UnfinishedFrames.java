@@ -5,7 +5,7 @@ import io.borough.impl.memory.MemoryPlan;
 
 /**
  * Bounds the bytes of frames that clients have begun to send and not finished. They are apart from the node's budget,
- * because a frame cannot be refused with {@code OVERLOADED} before it is whole: past the bound its connection is
+ * because a frame cannot be refused with {@code OVERLOADED} before it is complete: past the bound its connection is
  * closed.
  *
  * <p>Thread: any; each {@link Connection} belongs to one.

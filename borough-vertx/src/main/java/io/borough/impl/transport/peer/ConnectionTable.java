@@ -24,8 +24,8 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 
 /**
- * The connections to other nodes. A node is given up when its process cannot be reached any more or when it is
- * silent for too long, and disconnected when it takes no frames for as long while their memory is needed.
+ * The connections to other nodes. A node is dropped when its process cannot be reached any more or when it is silent
+ * for too long, and disconnected when it takes no frames for as long while their memory is needed.
  *
  * <p>Thread: the messenger's, except for {@link #nodes}.
  */
@@ -53,7 +53,7 @@ final class ConnectionTable {
     }
   };
   private final Set<BusId> blocked = new HashSet<>(); // nodes of other clusters, until their process leaves
-  private final List<PeerConnection> abandoned = new ArrayList<>(); // given up since the last sweep, frames unwritten
+  private final List<PeerConnection> abandoned = new ArrayList<>(); // dropped since the last sweep, frames unwritten
   private volatile Set<String> nodes = Set.of();
   private volatile Predicate<BusId> isMember = peer -> false;
   private long pollNanos;
@@ -114,7 +114,7 @@ final class ConnectionTable {
     return nodes.contains(node) && hasPlace(peer) ? meet(peer) : null;
   }
 
-  /** Returns whether one more client leaves room for nodes. */
+  /** Returns whether one more client leaves capacity for nodes. */
   boolean hasRoomForClient() {
     return links.size() < ClientQuota.MAX_PEERS_WITH_CLIENTS;
   }
@@ -147,7 +147,7 @@ final class ConnectionTable {
 
   /**
    * Sends nothing more to a node of another cluster. A node keeps its cluster as long as its bus id, so a node known to
-   * be of this cluster is not given up: another process has used its bus id.
+   * be of this cluster is not dropped: another process has used its bus id.
    */
   void block(BusId peer) {
     PeerConnection link = find(peer);
@@ -167,7 +167,7 @@ final class ConnectionTable {
     blocked.remove(peer);
   }
 
-  /** Gives up the nodes of other clusters, after this node has joined a cluster. */
+  /** Drops the nodes of other clusters, after this node has joined a cluster. */
   void blockForeign() {
     all().stream().filter(PeerConnection::isForeign).forEach(link -> block(link.busId()));
   }
@@ -218,7 +218,7 @@ final class ConnectionTable {
   }
 
   /**
-   * Gives up the nodes that have left, are silent, or do not read.
+   * Drops the nodes that have left, are silent, or do not read.
    *
    * @param lateNanos how long this process was paused before this check, or 0
    * @param ping sends a ping to a node that has been silent
@@ -258,7 +258,7 @@ final class ConnectionTable {
     }
   }
 
-  /** Frees the frames of nodes that were given up: such a node's next frame begins with an empty account. */
+  /** Frees the frames of nodes that were dropped: such a node's next frame begins with an empty account. */
   private void disconnectAbandoned() {
     while (!abandoned.isEmpty()) {
       PeerConnection link = abandoned.remove(abandoned.size() - 1);

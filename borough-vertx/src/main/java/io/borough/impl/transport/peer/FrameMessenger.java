@@ -80,7 +80,7 @@ public final class FrameMessenger implements Messenger {
    * @param vertx clustered; one that is not clustered reaches only nodes on the same Vert.x
    * @param clusterName only nodes with the same name exchange messages
    * @param clusterId the id of the cluster that this node belongs to, or empty until {@link #belongTo} sets it
-   * @param options the bounds of waiting calls and bytes, and the time after which a silent node is given up
+   * @param options the bounds of waiting calls and bytes, and the time after which a silent node is dropped
    * @return completes when other nodes can reach this one; fails as the cluster manager does
    */
   public static Future<FrameMessenger> open(Vertx vertx, String clusterName, String clusterId, StreamOptions options) {
@@ -92,7 +92,7 @@ public final class FrameMessenger implements Messenger {
    *
    * @param carrier not open; the messenger opens and closes it
    * @param clusterId the id of the cluster that this node belongs to, or empty until {@link #belongTo} sets it
-   * @param options the bounds of waiting calls and bytes, and the time after which a silent node is given up
+   * @param options the bounds of waiting calls and bytes, and the time after which a silent node is dropped
    * @return completes when other nodes can reach this one; fails as the carrier does
    */
   public static Future<FrameMessenger> open(Vertx vertx, Carrier carrier, String clusterId, StreamOptions options) {
@@ -271,7 +271,7 @@ public final class FrameMessenger implements Messenger {
 
   /**
    * Calls back on the current context with the bus id of a node from which the first frame arrives, also after the node
-   * was given up.
+   * was dropped.
    */
   public void onPeerConnected(Handler<BusId> handler) {
     connections.events().peerConnected.add(handler);

@@ -30,9 +30,9 @@ import java.util.function.Consumer;
  * Fills one frame per tick for each lane of each node and sends it.
  *
  * <p>Thread: the messenger's. A sent frame waits in the carrier until the socket accepts it. The waiting bytes are
- * bounded here, because the carriers have no bound: messages for each lane, and answers for each node. On the
- * event bus a lane to a client is cut off when {@link ClientBacklog} has no room for a frame: all its frames are
- * dropped until {@link #resume} tells the client so.
+ * bounded here, because the carriers have no bound: messages for each lane, and answers for each node. On the event bus
+ * a lane to a client is cut off when {@link ClientBacklog} has no capacity for a frame: all its frames are dropped
+ * until {@link #resume} tells the client so.
  */
 final class FrameSender {
   private static final long LEAST_WINDOW = 16 << 10; // in flight for each of many streams
@@ -105,8 +105,8 @@ final class FrameSender {
   }
 
   /**
-   * Sends a reply. A reply to a node that was given up is dropped; when that node sends again, it is informed that
-   * frames were lost.
+   * Sends a reply. A reply to a dropped node is discarded; when that node sends again, it is informed that frames were
+   * lost.
    *
    * @return false when a failure was sent in place of a large reply
    */
@@ -146,7 +146,7 @@ final class FrameSender {
     }
   }
 
-  /** Writes an envelope without a message, unless the node was given up. */
+  /** Writes an envelope without a message, unless the node was dropped. */
   void write(PeerLane lane, Consumer<FrameWriter> envelope) {
     if (table.isCurrent(lane.link()) && hasRoom(lane)) {
       int before = frame(lane).length();
@@ -156,7 +156,7 @@ final class FrameSender {
     }
   }
 
-  /** Returns whether a lane holds more than its options explain, or than the node's heap has room for. */
+  /** Returns whether a lane holds more than its options explain, or than the node's heap can hold. */
   private boolean isOverfull(PeerLane lane) {
     return lane.outboxBytes() > Math.min(maxOneWayBytes, MemoryPlan.laneBytes(lane.link().account().budgetBytes()));
   }
@@ -174,7 +174,7 @@ final class FrameSender {
 
   /**
    * Returns whether a lane takes one more of the small answers, which are never refused. A node that makes this one
-   * answer, and does not read, is given up; on the event bus its answers are lost, which it hears when it reads again.
+   * answer, and does not read, is dropped; on the event bus its answers are lost, which it learns when it reads again.
    * Calls and streams to the node do not count against its share here: a healthy node under load has many of those.
    */
   private boolean hasRoom(PeerLane lane) {
@@ -196,13 +196,15 @@ final class FrameSender {
     }
   }
 
-  /** Returns whether the calls that come on a lane are to be refused, because their answers may find no room. */
+  /** Returns whether the calls that come on a lane are to be refused, because their answers may find no capacity. */
   boolean isBehind(PeerLane lane) {
     String process = processOf(lane);
     return process != null && (cutOff.contains(lane) || backlog.isBehind(process));
   }
 
-  /** Tells the clients that were cut off, and have room again, that frames were lost. To be called at every sweep. */
+  /**
+   * Tells the clients that were cut off, and have capacity again, that frames were lost. To be called at every sweep.
+   */
   void resume() {
     cutOff.removeIf(lane -> !table.isCurrent(lane.link()));
     for (PeerLane lane : List.copyOf(cutOff)) {

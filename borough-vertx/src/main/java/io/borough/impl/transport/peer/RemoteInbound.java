@@ -115,7 +115,7 @@ final class RemoteInbound<M extends WireMessage> implements Inbound<M> {
     }
   }
 
-  /** Gives up the streams of a reply that is dropped, as their reader would. */
+  /** Abandons the streams of a reply that is dropped, as their reader would. */
   private void resetStreams(WireMessage reply) {
     if (reply instanceof HandlerReply dropped) {
       to.inboxes.accept(dropped.payload().streams().stream().<Inbound<?>>map(stream -> new Inbound.OneWay<>(from(),

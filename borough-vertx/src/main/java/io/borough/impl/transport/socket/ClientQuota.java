@@ -7,10 +7,10 @@ import io.borough.impl.transport.frame.UnfinishedFrames;
 import java.util.Collection;
 
 /**
- * Decides whether a {@link SocketCarrier} has room for one more connection. A client chooses its bus id, so one
- * certificate can be any number of clients: they share a bound, and take no room from nodes.
+ * Decides whether a {@link SocketCarrier} has capacity for one more connection. A client chooses its bus id, so one
+ * certificate can be any number of clients: they share a bound, and take no capacity from nodes.
  *
- * <p>A client counts with one connection for each {@link Lane} from its first hello until it is given up, so that a
+ * <p>A client counts with one connection for each {@link Lane} from its first hello until it is dropped, so that a
  * client that was admitted gets all its lanes. Immutable.
  */
 public final class ClientQuota {
@@ -37,9 +37,9 @@ public final class ClientQuota {
   }
 
   /**
-   * Returns why there is no room for a connection, or null when there is room.
+   * Returns why there is no capacity for a connection, or null when there is capacity.
    *
-   * @param peers all that have been admitted and were not given up
+   * @param peers all that have been admitted and were not dropped
    */
   String refusal(Collection<SocketPeer> peers, PeerIdentity next, int lane) {
     SocketPeer known = peers.stream().filter(peer -> peer.identity().equals(next)).findAny().orElse(null);

@@ -10,7 +10,7 @@ import java.util.function.Consumer;
 /**
  * Splits the bytes of a connection into packets: a length of 32 bits, then as many bytes.
  *
- * <p>Room is made for bytes that have arrived, never for those that are only announced. Not thread-safe.
+ * <p>Memory is allocated for bytes that have arrived, never for those that are only announced. Not thread-safe.
  */
 final class PacketReader {
   private static final byte[] EMPTY = new byte[0];
@@ -38,7 +38,7 @@ final class PacketReader {
   }
 
   /**
-   * Takes bytes, and passes on the packets that are whole now.
+   * Takes bytes, and passes on the packets that are complete now.
    *
    * @throws WireFormatException when a packet is empty or too long; nothing can be read after that
    */
@@ -64,12 +64,12 @@ final class PacketReader {
     }
   }
 
-  /** Returns the number of bytes of the packet that is not whole yet. */
+  /** Returns the number of bytes of the packet that is not complete yet. */
   int heldBytes() {
     return end;
   }
 
-  /** Drops the packet that is not whole yet; nothing can be read after that. */
+  /** Drops the packet that is not complete yet; nothing can be read after that. */
   void clear() {
     bytes = EMPTY;
     end = 0;
@@ -81,7 +81,7 @@ final class PacketReader {
       bytes = buffer.getBytes();
     } else {
       if (end + count > bytes.length) {
-        int free = UnfinishedFrames.FREE_BYTES; // past these, the room grows with the bytes that are counted
+        int free = UnfinishedFrames.FREE_BYTES; // past these, the buffer grows with the bytes that are counted
         int doubled = end <= free ? Math.min(2 * end, free) : 2 * end - free;
         bytes = Arrays.copyOf(bytes, Math.max(end + count, Math.min(doubled, PREFIX + maxBytes)));
       }

@@ -58,7 +58,7 @@ public final class SocketCarrier implements Carrier {
     this(vertx, config, MemoryPlan.ofJvm().heapBytes());
   }
 
-  /** Makes a carrier that admits as many clients as a heap of that size has room for. */
+  /** Makes a carrier that admits as many clients as a heap of that size can hold. */
   public SocketCarrier(VertxInternal vertx, SocketConfig config, long heapBytes) {
     this.vertx = vertx;
     this.config = config;

@@ -50,7 +50,7 @@ final class SocketConnection {
    * Begins to read.
    *
    * @param dialed the address that this node has connected to; empty when the other one has connected
-   * @param packets receives the packets; when it throws, the connection is given up by {@code failed}
+   * @param packets receives the packets; when it throws, the connection is abandoned by {@code failed}
    * @param ended called once when the connection is closed
    */
   SocketConnection(NetSocket socket, String dialed, int lane, UnfinishedFrames.Connection unfinished,

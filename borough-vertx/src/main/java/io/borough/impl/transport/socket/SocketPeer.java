@@ -129,7 +129,7 @@ final class SocketPeer {
     return ways.stream().flatMap(way -> way.open.stream()).toList();
   }
 
-  /** Closes the connections that are silent, and sends a sign of life on those on which nothing else was sent. */
+  /** Closes the connections that are silent, and sends a heartbeat on those on which nothing else was sent. */
   void checkConnections(long nowNanos, boolean wasPaused) {
     for (SocketConnection connection : connections()) {
       if (wasPaused) {
@@ -153,7 +153,7 @@ final class SocketPeer {
     brokenNanos = nowNanos;
   }
 
-  /** Returns whether the node counts as reachable: once every lane had a connection, until it is given up. */
+  /** Returns whether the node counts as reachable: once every lane had a connection, until it is dropped. */
   boolean isThere() {
     return there;
   }

@@ -24,8 +24,8 @@ import java.util.stream.Stream;
 import javax.net.ssl.SSLException;
 
 /**
- * The nodes that a {@link SocketCarrier} has connections with: connects to them, sends signs of life, and decides who
- * can be reached.
+ * The nodes that a {@link SocketCarrier} has connections with: connects to them, sends heartbeats, and decides who can
+ * be reached.
  *
  * <p>Thread: the messenger's, except for {@link #instances}.
  */
@@ -98,7 +98,7 @@ final class SocketPeers {
     return instances;
   }
 
-  /** Returns all that were admitted and not given up. */
+  /** Returns all that were admitted and not dropped. */
   Collection<SocketPeer> all() {
     return peers.values();
   }
@@ -181,7 +181,7 @@ final class SocketPeers {
     }
   }
 
-  /** Gives up the node that had the address before: a process has started in its place. */
+  /** Drops the node that had the address before: a process has started in its place. */
   private void replaceFormer(SocketPeer next) {
     for (SocketPeer other : List.copyOf(peers.values())) {
       if (other != next && other.hasNone() && !Collections.disjoint(other.addresses(), next.addresses())) {
