@@ -121,7 +121,7 @@ final class DataNode extends AbstractNode {
     } catch (RuntimeException e) { // malformed, or null
       return refused(ErrorCode.INVALID_ARGUMENT.failure("join: " + Failures.messageOf(e), e));
     }
-    return life.stop() // a start that failed makes room for this one
+    return life.stop() // a start that failed makes way for this one
         .compose(stopped -> life.start())
         .onFailure(cause -> options.setBase(before));
   }

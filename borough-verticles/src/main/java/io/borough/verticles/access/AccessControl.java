@@ -18,7 +18,7 @@ import java.util.List;
  * #reload} block on the disk.
  */
 public final class AccessControl {
-  /** 1,000 ms: a changed file counts after two looks at it. */
+  /** 1,000 ms: a changed file counts after two polls. */
   public static final long RELOAD_MS = 1_000;
 
   private static final String BEARER = "Bearer ";

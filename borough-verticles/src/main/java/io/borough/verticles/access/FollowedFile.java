@@ -22,7 +22,7 @@ final class FollowedFile {
   private final String path;
   private final Consumer<byte[]> use;
   private byte[] used; // the content that was used or refused last
-  private byte[] seen; // the content at the last look
+  private byte[] seen; // the content at the last poll
 
   /**
    * Uses a file for the first time.
@@ -55,7 +55,7 @@ final class FollowedFile {
   }
 
   /**
-   * Looks at the file, and uses it when it has changed and is the same as at the last look: it may be half written the
+   * Polls the file, and uses it when it has changed and is the same as at the last poll: it may be half written the
    * first time. While it cannot be used, the content from before stays in use, and the log says so.
    */
   void reload() {

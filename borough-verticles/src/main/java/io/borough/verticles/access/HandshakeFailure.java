@@ -23,7 +23,7 @@ public enum HandshakeFailure {
   TOO_MANY,
   /** Anything else, such as versions of TLS that do not fit, or a certificate of this node that it refuses. */
   OTHER,
-  /** The other end closed the connection, as who only looks whether somebody listens does. It is not counted. */
+  /** The other end closed the connection, as a port probe does. It is not counted. */
   CLOSED;
 
   /** Returns the reason for which a handshake failed, by the exception of the TLS of Java or of OpenSSL. */

@@ -22,9 +22,9 @@ import java.util.function.LongSupplier;
  * Bounds the connections to one port of which the other end has not shown yet who it is: those in a TLS handshake, and
  * without TLS those that have sent nothing. Each costs a file descriptor, and anybody can open them.
  *
- * <p>Past the bound the address with the most such connections loses its oldest one, so that a stranger who opens
- * thousands keeps no node and no other client out. Refused connections are counted, and audited once a minute for each
- * reason.
+ * <p>Past the bound the address with the most such connections loses its oldest one, so that an unauthenticated peer
+ * who opens thousands keeps no node and no other client out. Refused connections are counted, and audited once a minute
+ * for each reason.
  *
  * <p>Thread: any.
  */

@@ -123,7 +123,7 @@ final class WebTokens {
         + encoder.encodeToString(claims.toBuffer().getBytes());
   }
 
-  /** Looks at the file, if a file has the keys. */
+  /** Polls the file, if a file has the keys. */
   void reload() {
     if (file != null) {
       file.reload();
@@ -187,7 +187,7 @@ final class WebTokens {
       return Future.failedFuture(ErrorCode.OVERLOADED.failure(checks.size() + " JSON web tokens are being checked"));
     }
     Future<Grant> check = vertx.executeBlocking(() -> check(now, token), false).map(checked -> {
-      if (checked != null) { // a stranger's inventions must not push out the tokens in use
+      if (checked != null) { // invented tokens must not push out the tokens in use
         known.put(token, checked);
       }
       return checked == null ? null : checked.grant();

@@ -12,7 +12,7 @@ import java.util.function.Supplier;
 /**
  * Tells Vert.x that an address has lost its last consumer only when no look-up of that address is open.
  *
- * <p>Messages wait in Vert.x's {@code DefaultNodeSelector} while it looks their address up. When the selector hears of
+ * <p>Messages wait in Vert.x's {@code DefaultNodeSelector} while it looks their address up. When the selector learns of
  * the removal meanwhile and the look-up then finds nothing, those messages are neither sent nor failed, and their bytes
  * would be counted for ever. A late removal does no harm: it only makes the selector look the address up again.
  *

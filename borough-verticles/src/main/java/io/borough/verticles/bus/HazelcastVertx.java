@@ -158,7 +158,7 @@ final class HazelcastVertx {
     }
   }
 
-  /** Tells Hazelcast which address to bind and which one to tell others, instead of having it look at interfaces. */
+  /** Tells Hazelcast which address to bind and which one to tell others, instead of having it search the interfaces. */
   private record Addresses(BusEndpoint endpoint) implements MemberAddressProvider {
     @Override
     public InetSocketAddress getBindAddress() {

@@ -15,7 +15,7 @@ import java.util.function.Consumer;
  */
 final class LostCalls {
   /**
-   * Hazelcast gives up a lost call after twice this time. With its default of a minute, one lost call would keep
+   * Hazelcast abandons a lost call after twice this time. With its default of a minute, one lost call would keep
    * vertx-hazelcast from looking up any address for two minutes, because the call holds a lock of all addresses.
    */
   static final int TIMEOUT_MS = 5_000;

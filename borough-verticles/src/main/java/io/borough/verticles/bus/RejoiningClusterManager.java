@@ -74,7 +74,7 @@ final class RejoiningClusterManager implements ClusterManager {
       left = true;
     }
     HazelcastClusterManager last = now;
-    synchronized (last) { // in the manager's order of locks: it hears of the end under its own and Hazelcast's
+    synchronized (last) { // in the manager's order of locks: it learns of the end under its own and Hazelcast's
       HazelcastInstance instance = last.getHazelcastInstance();
       if (instance != null && instance.getLifecycleService().isRunning()) {
         instance.getLifecycleService().terminate();

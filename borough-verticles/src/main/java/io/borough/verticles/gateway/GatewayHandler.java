@@ -87,7 +87,7 @@ final class GatewayHandler implements Handler<HttpServerRequest> {
       }
       if (path.is(0, "health")) {
         operators.serve(exchange, path);
-      } else { // credentials come before the path, so that strangers do not learn which paths there are
+      } else { // credentials come before the path, so that unauthenticated peers learn no paths
         authenticate(exchange, () -> route(exchange, path, openBefore));
       }
     });

@@ -140,7 +140,7 @@ public final class GatewayVerticle extends VerticleBase {
         });
   }
 
-  /** Looks at the tokens file, unless the disk has not yet answered the look before. */
+  /** Polls the tokens file, unless the disk has not yet answered the previous poll. */
   private void reload(AccessControl access) {
     if (!reloading) {
       reloading = true;

@@ -6,7 +6,7 @@ import io.vertx.core.http.Http2Settings;
 import io.vertx.core.http.HttpServerOptions;
 import java.util.concurrent.TimeUnit;
 
-/** What the server of the gateway speaks, and the bounds by which it reads what strangers send. */
+/** What the server of the gateway speaks, and the bounds by which it reads what unauthenticated peers send. */
 final class ServerSettings {
   /** 16 KiB for the target, as documented, plus the method and the version. */
   private static final int MAX_REQUEST_LINE_BYTES = 16 * 1_024 + 64;

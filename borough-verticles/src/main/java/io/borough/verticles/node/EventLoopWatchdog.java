@@ -16,8 +16,8 @@ import org.slf4j.Logger;
  * Notices, on a thread of its own, when an event loop of the node's parts does not run its tasks. Raft's threads go on
  * then, so that the other voters keep this node as the leader of shards that it cannot serve.
  *
- * <p>A loop is blocked when it has run no task for {@value #LOOKS} looks in a row. Looks are counted, not time, so
- * that a pause of the whole process counts as one.
+ * <p>A loop is blocked when it has run no task for {@value #LOOKS} polls in a row. Polls are counted, not time, so that
+ * a pause of the whole process counts as one.
  *
  * <p>Thread: any may call.
  */
@@ -71,7 +71,7 @@ final class EventLoopWatchdog implements AutoCloseable {
     if (isDue) {
       try {
         whenBlocked.run();
-      } catch (RuntimeException e) { // otherwise the executor would look no more
+      } catch (RuntimeException e) { // otherwise the executor would stop polling
         LOG.warn("The leaderships of a node with a blocked event loop are not transferred", e);
       }
     }

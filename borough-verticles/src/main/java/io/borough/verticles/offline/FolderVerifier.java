@@ -126,7 +126,7 @@ public final class FolderVerifier {
     }
   }
 
-  /** Returns whether the snapshot is whole. */
+  /** Returns whether the snapshot is intact. */
   private boolean verify(StoppedGroup.Snapshot snapshot, StoreVerifier stores) {
     int problemsBefore = problems.size();
     StoreVerifier.Content content = stores.verify(snapshot.folder());

@@ -57,7 +57,7 @@ public final class Recovery {
   /**
    * Reads every byte of the folders and plans. Writes nothing.
    *
-   * @param wanted the shards to recover; none for all that have no majority of whole copies in the folders
+   * @param wanted the shards to recover; none for all that have no majority of intact copies in the folders
    * @throws io.borough.error.RejectedException {@code INVALID_ARGUMENT}; the message says why
    */
   public static RecoveryPlan plan(List<StoppedFolder> folders, Collection<ShardId> wanted) throws IOException {

@@ -69,8 +69,8 @@ public record RecoveryPlan(Ring ring, List<Copy> copies, List<Copy> chosen, Set<
   /**
    * Plans.
    *
-   * @param lives of the folders that were given
-   * @param wanted the shards to recover; none for all that have no majority of whole copies in the folders
+   * @param lives the start counts of the folders that were given
+   * @param wanted the shards to recover; none for all that have no majority of intact copies in the folders
    * @throws io.borough.error.RejectedException {@code INVALID_ARGUMENT} when a shard cannot or need not be recovered
    */
   static RecoveryPlan of(Ring ring, List<Copy> all, Map<NodeId, Life> lives, Collection<ShardId> wanted) {

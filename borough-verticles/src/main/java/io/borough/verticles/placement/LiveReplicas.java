@@ -97,7 +97,7 @@ record LiveReplicas(NodeId nodeId, Messenger messenger, RoutingTable routes,
 
   /**
    * Returns the state of a shard's leader, whose committed configuration is without this node. Fails otherwise: the
-   * target of a move that was given up may have become a voter all the same.
+   * target of a move that was abandoned may have become a voter all the same.
    */
   Future<GroupState> confirmRemoval(RingShard row) {
     return findLeader(row).compose(leader -> leader.committed() && !leader.peers().contains(nodeId)

@@ -12,7 +12,7 @@ import java.util.function.LongSupplier;
 
 /**
  * Decides when the node that a move adds counts as unable to take the replica, for example because its disk is full.
- * The move is then given up, so that another node gets the replica. Thread: the caller's, one at a time.
+ * The move is then abandoned, so that another node gets the replica. Thread: the caller's, one at a time.
  */
 final class MoveFailures {
   private static final long MAX_PATIENCE_MS = 60_000;
@@ -60,7 +60,7 @@ final class MoveFailures {
     byShard.remove(row.shard());
   }
 
-  /** Returns whether the node of a row's move was tried in vain for too long. */
+  /** Returns whether the node of a row's move has been failing for too long. */
   boolean isGivenUp(RingShard row) {
     Failing failing = byShard.get(row.shard());
     return failing != null && failing.epoch() == row.epoch()

@@ -16,7 +16,7 @@ import java.util.function.LongSupplier;
  * Decides when a replica that does not open counts as lost, so that it is built again from others.
  *
  * <p>A damaged replica is lost after five attempts: right after a restart its files may be in use for a while. After
- * any other failure of the storage its files may be whole: a full disk, too many open files, a disk that is mounted
+ * any other failure of the storage its files may be intact: a full disk, too many open files, a disk that is mounted
  * late. Such a replica has as long as a node that stays away. Thread: the caller's, one at a time.
  */
 public final class OpenFailures {
@@ -35,7 +35,7 @@ public final class OpenFailures {
   /**
    * Creates a record without failures.
    *
-   * @param patienceMs how long a replica may fail to open while its files may be whole
+   * @param patienceMs how long a replica may fail to open while its files may be intact
    * @param clock nanoseconds with any origin, as {@link System#nanoTime}
    */
   public OpenFailures(long patienceMs, LongSupplier clock) {

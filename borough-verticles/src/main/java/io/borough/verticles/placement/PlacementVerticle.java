@@ -226,8 +226,8 @@ public final class PlacementVerticle extends VerticleBase {
   }
 
   /**
-   * Ends a move whose new node was tried in vain for too long. If the group has the new node already, it is removed
-   * again, so that no whole replica is given up for it. Then the ring hears that the node cannot take a replica.
+   * Ends a move whose new node has been failing for too long. If the group has the new node already, it is removed
+   * again, so that no intact replica is removed for it. Then the ring is told that the node cannot take a replica.
    */
   private void giveUp(RingShard row, ReconcileAction step) {
     if (step instanceof ReconcileAction.Add add) {

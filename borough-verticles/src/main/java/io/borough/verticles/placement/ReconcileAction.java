@@ -46,7 +46,7 @@ sealed interface ReconcileAction {
   /** Deletes this node's replica, which was removed from its group, and then its tombstone. */
   record Delete(Tombstone tombstone) implements ReconcileAction {}
 
-  /** Closes a group without a configuration: this node was to get a replica, and the move was given up. */
+  /** Closes a group without a configuration: this node was to get a replica, and the move was abandoned. */
   record Discard(UUID groupId) implements ReconcileAction {}
 
   /** The step of a shard that needs none. */
@@ -124,7 +124,7 @@ sealed interface ReconcileAction {
         return remove(move, between, after);
       }
       if (real.containsAll(row.replicas()) && !between.containsAll(real)) {
-        return new Report(state.peers()); // the target of a move that was given up has become a voter after all
+        return new Report(state.peers()); // the target of an abandoned move has become a voter after all
       }
       List<NodeId> rest = row.replicasWithoutRemoved();
       if (real.equals(Set.copyOf(row.replicas()))) {

@@ -83,7 +83,7 @@ final class WriteHandler {
     if (group.isCutOff()) {
       return ErrorCode.NO_QUORUM.failure("shard " + shard + "'s leader does not hear a majority");
     } else if (shard.isSystem()) {
-      return null; // the ring must stay writable to make room
+      return null; // the ring must stay writable to free space
     } else if (space.isFull()) {
       return ErrorCode.DISK_FULL.failure("the disk of node " + config.nodeId() + " has " + space.bytes()
           + " bytes free, less than storage.minFreeBytes = " + config.minFreeBytes());

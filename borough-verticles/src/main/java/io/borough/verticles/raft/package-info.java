@@ -8,11 +8,11 @@
  * ShardStateMachine}: its methods run on Ratis's threads, one updater per group, and write to the {@code ShardStore}
  * there.
  *
- * <p>Start with {@code RaftVerticle}, whose table of messages names the handlers. A write goes from {@code
- * WriteHandler} to {@code CommandBatcher} and {@code ShardStateMachine}. A read goes from {@code ReadHandler} to {@code
- * read.ReadIndexBarrier}. A change of leader is reported by {@code GroupStateMachine} through {@code HostedGroups} to
- * {@code LeadershipTracker}. {@code DeadLeaders} replaces leaders whose process has ended, and {@code StuckReplicas}
- * mends replicas in which Ratis has stopped. {@code RatisServer} opens groups, {@code snapshot.SnapshotStore} keeps
- * their snapshots.
+ * <p>Start with {@code RaftVerticle}, whose table of messages names the handlers. A write goes from
+ * {@code WriteHandler} to {@code CommandBatcher} and {@code ShardStateMachine}. A read goes from {@code ReadHandler} to
+ * {@code read.ReadIndexBarrier}. A change of leader is reported by {@code GroupStateMachine} through
+ * {@code HostedGroups} to {@code LeadershipTracker}. {@code DeadLeaders} replaces leaders whose process has ended, and
+ * {@code StuckReplicas} repairs replicas in which Ratis has stopped. {@code RatisServer} opens groups,
+ * {@code snapshot.SnapshotStore} keeps their snapshots.
  */
 package io.borough.verticles.raft;

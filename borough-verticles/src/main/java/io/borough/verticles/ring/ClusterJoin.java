@@ -29,8 +29,8 @@ import org.slf4j.Logger;
 /**
  * Brings this node UP in a ring: founds or joins a cluster, and then keeps the addresses in its row up to date.
  *
- * <p>All lasting state is in the data folder and in the ring. Each step looks at both, so that a restart continues
- * after a crash between any two steps. Thread: the ring verticle's event loop.
+ * <p>All lasting state is in the data folder and in the ring. Each step checks both, so that a restart continues after
+ * a crash between any two steps. Thread: the ring verticle's event loop.
  */
 final class ClusterJoin {
   private static final Logger LOG = EscapingLogger.of(ClusterJoin.class);

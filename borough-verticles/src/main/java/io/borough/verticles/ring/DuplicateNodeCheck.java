@@ -40,7 +40,7 @@ final class DuplicateNodeCheck {
 
   /**
    * Returns whether this node may start: no twin has announced itself, or the one that did does not answer, because it
-   * was this node's former life.
+   * was this node's previous process.
    */
   boolean mayStart() {
     NodeAnnouncement twin = node.liveNodes().twin();
@@ -71,7 +71,7 @@ final class DuplicateNodeCheck {
     return failure;
   }
 
-  /** Returns whether the twin that has answered is in the life from which this node's folder was copied. */
+  /** Returns whether the answering twin has not restarted since this node's folder was copied. */
   boolean isOriginal() {
     RingNode row = node.row();
     return row != null && row.life().number() > 0 && row.life().equals(node.liveNodes().twin().node().life());

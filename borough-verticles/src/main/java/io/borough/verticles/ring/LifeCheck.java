@@ -37,7 +37,7 @@ final class LifeCheck {
     this.changed = changed;
   }
 
-  /** Returns the refusal of a node whose life is outdated by its row in the ring. */
+  /** Returns the refusal of a node whose start count is outdated by its row in the ring. */
   static BoroughException outdated(RingNode row, RingNode announced) {
     return ErrorCode.DATA_DIR_OUTDATED.failure("dataDir: node " + row.nodeId() + " has started its life "
         + row.life().number() + " from another data folder, or from a later state of this one, whose life is "
@@ -51,7 +51,7 @@ final class LifeCheck {
     return ring != null && ring.isOutdated(node.own()) ? outdated(ring.node(node.nodeId()), node.own()) : refusal;
   }
 
-  /** Notes that the coordinator knows a later life. */
+  /** Notes that the coordinator knows a later start. */
   void refused(BoroughException failure) {
     refusal = failure;
   }

@@ -116,7 +116,7 @@ final class RingRequests {
     }
   }
 
-  /** Records a new life only when it is the node's live process: a clone must not outdate the node that runs. */
+  /** Records a new start count only when it is the node's live process: a clone must not outdate the node that runs. */
   private void requireLive(RingNode known, RingNode next) {
     NodeAnnouncement live = node.liveNodes().byNodeId(next.nodeId());
     if (known != null && !known.life().equals(next.life()) && live != null && !live.node().life().equals(next.life())) {

@@ -121,7 +121,7 @@ final class RingTransitions {
    * other                                                           STALE_EPOCH
    * </pre>
    *
-   * <p>A row takes nodes over because the group's configuration counts: a change that was given up may still have been
+   * <p>A row takes nodes over because the group's configuration counts: a change that was abandoned may still have been
    * committed. Such a node loses its tombstone. The planner removes replicas that are too many.
    *
    * @throws io.borough.error.BoroughException {@code STALE_EPOCH} also when the row has changed since the report;
@@ -179,7 +179,7 @@ final class RingTransitions {
   }
 
   /**
-   * Returns the ring with the row of a move that was given up. The target deletes what it has copied: that may be
+   * Returns the ring with the row of a move that was abandoned. The target deletes what it has copied: that may be
    * damaged, so that every later move to the target would fail, too.
    *
    * @param target null for a move that adds no node

@@ -128,7 +128,7 @@ public final class RingVerticle extends VerticleBase {
   }
 
   /**
-   * Returns a future of this node being allowed to open its replicas: no live node knows a later life of it. Completes
+   * Returns a future of this node being allowed to open its replicas: no live node knows a later start of it. Completes
    * before {@link #ready}, or fails with it. To be called when the verticle is deployed.
    */
   public Future<Void> admitted() {
@@ -136,8 +136,8 @@ public final class RingVerticle extends VerticleBase {
   }
 
   /**
-   * Returns a future of {@code DATA_DIR_OUTDATED}, for a node that learns of its later life after it was ready, and
-   * must stop. To be called when the verticle is deployed.
+   * Returns a future of {@code DATA_DIR_OUTDATED}, for a node that learns that its start count is outdated after it was
+   * ready, and must stop. To be called when the verticle is deployed.
    */
   public Future<BoroughException> outdated() {
     return clusterJoin.outdated();

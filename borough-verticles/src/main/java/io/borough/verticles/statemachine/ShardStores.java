@@ -19,7 +19,7 @@ public interface ShardStores {
   ShardStore open(ShardId shard, Path root, Path snapshot);
 
   /**
-   * Gives up a group's store, which is not open: the next {@link #open} makes an empty one. For a damaged store whose
+   * Discards a group's store, which is not open: the next {@link #open} makes an empty one. For a damaged store whose
    * log can be applied from its first entry. Blocks on the disk.
    *
    * @param root the group's folder
@@ -28,7 +28,7 @@ public interface ShardStores {
   void giveUp(Path root);
 
   /**
-   * Verifies that the files of a checkpoint are whole. Blocks on the disk; files that were verified within the last
+   * Verifies that the files of a checkpoint are intact. Blocks on the disk; files that were verified within the last
    * hour are not read again.
    *
    * @throws io.borough.error.StorageException {@code CORRUPT_DATA} when a file is damaged; {@code STORAGE_FAILED} when

@@ -77,7 +77,7 @@ final class EntryApplier {
       return decoded;
     } catch (WireFormatException e) {
       throw ErrorCode.CORRUPT_DATA.failure("entry " + index + " of shard " + shard + ": " + e.getMessage(), e);
-    } catch (RejectedException e) { // a later version reads it, and the store is whole until then
+    } catch (RejectedException e) { // a later version reads it, and the store is intact until then
       throw ErrorCode.STORAGE_FAILED.failure("entry " + index + " of shard " + shard + ": " + e.getMessage(), e);
     }
   }
@@ -150,7 +150,7 @@ final class EntryApplier {
     changes.put(KeyLayout.APPLIED_KEY, next.toBytes());
     if (decoded.arc() != null && (arc == null || decoded.arc().epoch() > arc.epoch())) {
       changes.put(KeyLayout.ARC_KEY, WireWriter.bytesOf(decoded.arc()));
-      arc = decoded.arc(); // before the write: a read looks at the arc after it has read, and must not miss a change
+      arc = decoded.arc(); // before the write: a read checks the arc after it has read, and must not miss a change
     }
     if (decoded.kind() == LogEntry.SET_CLOCK_LAG) {
       changes.put(KeyLayout.CLOCK_LAG_KEY, KeyLayout.int64(decoded.clockLagMs()));

@@ -12,19 +12,19 @@ import org.rocksdb.RocksIterator;
  * The records of one kind that expire, in the order of their times: pointers in the store, and in memory the time of
  * the next one. What follows calls the records entries, whichever kind they are.
  *
- * <p>A pointer is stale when its entry was deleted or written anew. So an entry is removed only when its own expiry is
+ * <p>A pointer is stale when its entry was deleted or overwritten. So an entry is removed only when its own expiry is
  * the pointer's. Most pointers go with their entry; those that stay are removed when their time comes.
  *
- * <p>RocksDB reads a whole value to tell its expiry. So one entry of the log looks at no further value after {@link
- * #MAX_READ_BYTES}: it would stop the shard for as long as the disk needs. What is left then is the same on every
- * replica, because the keys and values are. One thread; {@link #nextMs} may be asked from any.
+ * <p>RocksDB reads a whole value to tell its expiry. So one entry of the log examines no further value after
+ * {@link #MAX_READ_BYTES}: it would stop the shard for as long as the disk needs. What is left then is the same on
+ * every replica, because the keys and values are. One thread; {@link #nextMs} may be asked from any.
  */
 final class ExpiryIndex {
   /** The next time of an index without pointers. */
   static final long NEVER = ShardStore.NEVER;
 
   /**
-   * After this many bytes of keys and values, an entry of the log looks at no further expiry. It decides what entries
+   * After this many bytes of keys and values, an entry of the log examines no further expiry. It decides what entries
    * do: another number needs a feature level of its own.
    */
   static final long MAX_READ_BYTES = 4 << 20;
@@ -122,7 +122,7 @@ final class ExpiryIndex {
    *
    * @param upToMs the log's clock
    * @param limit how many pointers it follows at most; fewer when their values are large
-   * @param mayBeStale false when no entry is written anew before its expiry, so that none has to be read
+   * @param mayBeStale false when no entry is overwritten before its expiry, so that none has to be read
    * @return how many entries it removes
    */
   int remove(RocksDB db, RawWriteBatch changes, long upToMs, int limit, boolean mayBeStale) throws RocksDBException {
@@ -181,7 +181,7 @@ final class ExpiryIndex {
 
   /**
    * Adds the removal of an entry's pointer to a batch, if the entry has one. The entry itself is about to be deleted or
-   * written anew.
+   * overwritten.
    */
   void removePointer(RocksDB db, RawWriteBatch changes, byte[] key) throws RocksDBException {
     long expiresMs = readBytes < MAX_READ_BYTES ? expiryOf(db, key) : 0;

@@ -25,7 +25,7 @@ final class RawWriteBatch {
   private int count;
   private int rangeDeletions;
 
-  /** Creates an empty batch with room for this many bytes at first. */
+  /** Creates an empty batch with this initial capacity in bytes. */
   RawWriteBatch(int expected) {
     bytes = new byte[HEADER_BYTES + expected];
   }

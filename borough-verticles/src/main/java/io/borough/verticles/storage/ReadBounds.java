@@ -7,7 +7,7 @@ import io.borough.impl.memory.MemoryPlan;
  *
  * @param maxReplyBytes of the values that one read of several keys finds; a larger reply fails with {@code
  *     BATCH_TOO_LARGE}
- * @param valuesAtOnce how many values a worker reads before it looks at their bytes or gives them away; 1 or more
+ * @param valuesAtOnce how many values a worker reads before it checks their bytes or gives them away; 1 or more
  */
 public record ReadBounds(long maxReplyBytes, int valuesAtOnce) {
   /** Reads of one shard that a worker takes together: more would not be cheaper, and two workers share a batch. */

@@ -240,7 +240,7 @@ final class RocksStore implements ShardStore {
   }
 
   /**
-   * Compacts the key range of a table. A database that has met a full disk refuses every compaction without room for
+   * Compacts the key range of a table. A database that has met a full disk refuses every compaction without space for
    * twice its input, however little of that is live, until it is opened again.
    */
   private void rewrite(CompactionPlan.Table table) {
@@ -414,7 +414,7 @@ final class RocksStore implements ShardStore {
     }
   }
 
-  /** Returns what the caller of a read hears that the disk failed. */
+  /** Returns the exception for the caller of a read that failed in the storage. */
   private BoroughException failed(GuardedRocksDb current, StorageException e) {
     if (current != database || !RocksFailures.isOfDisk(e) || !stopsReplica.test(e)) {
       return e;

@@ -169,7 +169,7 @@ final class StoreQueries {
         throw e;
       }
       if (inbound.expiresWithin(0)) {
-        stores.scans().close(page.scanId()); // the caller gave up and will request no next page
+        stores.scans().close(page.scanId()); // the caller timed out and will request no next page
         throw late();
       }
       return page;

@@ -22,7 +22,7 @@ final class StoreRecovery {
   /**
    * Opens the database in use. Opens a copy of the snapshot instead when that is newer, or the database in use is
    * missing or damaged. Without either, opens an empty database. Deletes a damaged snapshot when the database in use is
-   * whole.
+   * intact.
    *
    * @param snapshot a checkpoint's folder, or null
    */

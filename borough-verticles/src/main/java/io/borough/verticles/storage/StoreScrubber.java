@@ -9,8 +9,8 @@ import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 
 /**
- * Verifies all tables of this node's stores again and again, one table a call, so that a block that was spoilt on the
- * disk is found while other replicas are whole. Damage stops the replica, as a failed read does.
+ * Verifies all tables of this node's stores again and again, one table a call, so that a block that was corrupted on
+ * the disk is found while other replicas are intact. Damage stops the replica, as a failed read does.
  *
  * <p>Thread: a worker's, one call at a time.
  */

@@ -26,7 +26,7 @@ import org.rocksdb.SstFileReader;
 
 /**
  * Verifies the checksum of each block of tables, which are RocksDB's data files. A table never changes once it is
- * written, so a table that was verified within the last hour is taken as whole where {@link #ensureWhole} is asked.
+ * written, so a table that was verified within the last hour is taken as intact where {@link #ensureWhole} is asked.
  *
  * <p>Any thread; blocks on the disk. Remembers at most {@value #MAX_REMEMBERED} tables.
  */

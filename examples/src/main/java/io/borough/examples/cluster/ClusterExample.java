@@ -6,7 +6,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
- * Starts three nodes, writes through them, streams through them, kills one with SIGKILL, starts it again, and looks
+ * Starts three nodes, writes through them, streams through them, kills one with SIGKILL, starts it again, and checks
  * whether every acknowledged write is in every node's copy.
  *
  * <p>Thread: the one that calls {@link #run()}.

@@ -7,7 +7,7 @@ import io.vertx.core.Future;
 // snippet: limiter
 /** Lets one call a second pass, and twenty after a pause. Writes nothing: another node begins with a full bucket. */
 public final class TokenBucket extends ServiceActor implements Limiter {
-  private static final double SIZE = 20; // full again before an actor without calls is given up
+  private static final double SIZE = 20; // full again before an actor without calls is evicted
   private static final double TOKENS_PER_SECOND = 1;
 
   private double tokens = SIZE;

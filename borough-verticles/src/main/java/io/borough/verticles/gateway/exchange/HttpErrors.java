@@ -17,7 +17,10 @@ import org.slf4j.Logger;
 
 /** Turns failures into error responses, and defines the HTTP status of each error code. */
 public final class HttpErrors {
-  /** Why a token is refused. It does not say which, so that a stranger learns nothing of the tokens and keys. */
+  /**
+   * Why a token is refused. It does not say which, so that an unauthenticated peer learns nothing of the tokens and
+   * keys.
+   */
   public static final String INVALID_TOKEN = "the token is unknown, expired, or not meant for this gateway";
 
   private static final String BEARER = "Bearer";

@@ -148,7 +148,7 @@ public final class HttpExchange {
   /**
    * Counts what Vert.x reads of a streamed body while nobody takes it, until the exchange ends at the latest.
    *
-   * @throws io.borough.error.UnavailableException {@code OVERLOADED} when there is no room
+   * @throws io.borough.error.UnavailableException {@code OVERLOADED} when there is no capacity
    */
   public void reserveReadAhead(ByteBudget.Account budget) {
     long declared = RequestHeaders.declaredLength(request);

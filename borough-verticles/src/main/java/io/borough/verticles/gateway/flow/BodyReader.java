@@ -77,7 +77,7 @@ public final class BodyReader {
     return start(exchange, new Reading(exchange, maxBytes), use);
   }
 
-  /** Does what {@link #start} does for a body of unknown length, but reads it no longer than for a time. */
+  /** Does what {@link #start} does for a body of unknown length, but reads it only for a limited time. */
   public <T> Future<T> startWithin(HttpExchange exchange, long maxBytes, long waitMs, Function<Start, Future<T>> use) {
     Reading reading = new Reading(exchange, maxBytes);
     long timer = vertx.setTimer(waitMs, late -> reading.breakOff());

@@ -8,7 +8,7 @@ import io.vertx.core.internal.ContextInternal;
 import io.vertx.core.streams.ReadStream;
 
 /**
- * A body that was read whole, as a stream that every attempt of its request reads from the beginning.
+ * A body that was read completely, as a stream that every attempt of its request reads from the beginning.
  *
  * <p>Thread: the gateway's context, on which the attempts are made.
  */

@@ -30,7 +30,7 @@ public final class LargeReads {
   }
 
   /**
-   * Begins a read when there is room for it.
+   * Begins a read when there is capacity for it.
    *
    * @param size returns the bytes of the read's result
    */

@@ -93,7 +93,7 @@ final class LargeRequests {
         && (ready.isEmpty() || ready.peek().exchange.elapsedNanos() < exchange.elapsedNanos());
   }
 
-  /** Puts off the next large body after one that was read in vain. */
+  /** Puts off the next large body after one whose request failed, so that reading it was wasted. */
   void wasted(long bytes) {
     long now = System.nanoTime();
     readFromNanos = now + Math.min(TimeUnit.MILLISECONDS.toNanos(HELD_MS),

@@ -20,7 +20,7 @@ import java.util.Queue;
  * methods.
  */
 public sealed class RequestBodyStream extends PullStream<Buffer, RequestBodyStream> permits HeldBody {
-  /** 64 KiB: what a client has to send for {@link #waitedNanos} to begin anew; single bytes would be too cheap. */
+  /** 64 KiB: what a client has to send for {@link #waitedNanos} to be reset; single bytes would be too cheap. */
   static final int PART_BYTES = 64 * 1_024;
 
   private final HttpServerRequest request;
@@ -36,7 +36,7 @@ public sealed class RequestBodyStream extends PullStream<Buffer, RequestBodyStre
   private boolean requestEnded;
   private Runnable progress = () -> { };
 
-  /** Creates the stream of a body that was read whole. */
+  /** Creates the stream of a body that was read completely. */
   public RequestBodyStream(Context context, HttpServerRequest request, Buffer bytes) {
     this(context, request, bytes, true);
   }

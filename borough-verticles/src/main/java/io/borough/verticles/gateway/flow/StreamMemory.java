@@ -14,9 +14,9 @@ import java.util.function.LongUnaryOperator;
  * Bounds the bytes that scans and blobs hold for slow clients: a page, and twice the largest entry of it for that
  * entry's text.
  *
- * <p>How large the entries will be is not known before they are read. So a scan begins with room for the largest, and
- * gives back what its entries do not need. A stream without room waits for its turn. Meanwhile clients that have read
- * nothing for long, or sent nothing of an upload, lose their rooms. Belongs to the event loop.
+ * <p>How large the entries will be is not known before they are read. So a scan begins with capacity for the largest,
+ * and gives back what its entries do not need. A stream without capacity waits for its turn. Meanwhile clients that
+ * have read nothing for long, or sent nothing of an upload, lose their rooms. Belongs to the event loop.
  */
 public final class StreamMemory {
   private static final long POLL_MS = 20; // others share the budget, and do not tell when they release bytes
@@ -58,7 +58,7 @@ public final class StreamMemory {
   }
 
   /**
-   * Returns the room of a stream, which holds nothing yet.
+   * Returns the memory reservation of a stream, which holds nothing yet.
    *
    * @param entryBytes the most bytes of an entry
    */
@@ -127,7 +127,7 @@ public final class StreamMemory {
     private Room(HttpExchange exchange, long firstEntryBytes) {
       this.exchange = exchange;
       this.firstEntryBytes = firstEntryBytes;
-      this.waited = now -> exchange.isWriteQueueFull() ? now - readNanos : 0; // not for an entry or for room
+      this.waited = now -> exchange.isWriteQueueFull() ? now - readNanos : 0; // not for an entry or memory
     }
 
     private boolean isNew() {
@@ -135,8 +135,8 @@ public final class StreamMemory {
     }
 
     /**
-     * Runs a task as soon as there is room for the first page, which may be at once. The exchange fails with {@code
-     * OVERLOADED} when there is none by its deadline.
+     * Runs a task as soon as there is capacity for the first page, which may be at once. The exchange fails with
+     * {@code OVERLOADED} when there is none by its deadline.
      */
     public void begin(Runnable task) {
       if (waiting.isEmpty() && take(firstEntryBytes)) {
@@ -156,12 +156,12 @@ public final class StreamMemory {
       readNanos = System.nanoTime();
     }
 
-    /** Returns whether there is room for an entry of that many bytes. */
+    /** Returns whether there is capacity for an entry of that many bytes. */
     public boolean fits(long entryBytes) {
       return entryBytes <= largest || take(entryBytes);
     }
 
-    /** Runs a task as soon as there is room for an entry that does not fit. */
+    /** Runs a task as soon as there is capacity for an entry that does not fit. */
     public void grow(long entryBytes, Runnable task) {
       later(new Waiting(exchange, this, entryBytes, task));
     }

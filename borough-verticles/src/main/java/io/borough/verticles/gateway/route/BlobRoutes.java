@@ -22,8 +22,7 @@ import io.vertx.core.internal.VertxInternal;
 /**
  * The routes of blobs: bodies of any length under a key, of which neither direction has more than a part in memory.
  *
- * <p>The deadline of an upload begins anew with each part of its body, since the whole takes as long as its client
- * does.
+ * <p>The deadline of an upload restarts with each part of its body, since the upload takes as long as its client does.
  */
 public final class BlobRoutes {
   /** What a partition gathers of a stream before it writes it, one more chunk, and what Vert.x reads meanwhile. */
@@ -41,7 +40,7 @@ public final class BlobRoutes {
   /**
    * Creates the routes.
    *
-   * @param uploads have room for {@link #UPLOAD_BYTES} each
+   * @param uploads have capacity for {@link #UPLOAD_BYTES} each
    */
   public BlobRoutes(Vertx vertx, GatewayNode node, BodyReader bodies, StreamMemory uploads, StreamMemory responses) {
     this.vertx = vertx;
@@ -88,7 +87,7 @@ public final class BlobRoutes {
     StreamMemory.Room room = uploads.of(exchange, 0);
     room.receives(body);
     room.begin(() -> {
-      exchange.releaseReadAhead(); // the room counts from now on
+      exchange.releaseReadAhead(); // the reservation counts from now on
       exchange.renewDeadline();
       body.onProgress(() -> {
         exchange.renewDeadline();

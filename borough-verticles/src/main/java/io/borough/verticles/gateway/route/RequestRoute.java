@@ -28,9 +28,9 @@ import java.util.function.Supplier;
  * Passes requests to the handlers of partitions, with the HTTP body as a stream.
  *
  * <p>JSON and text of up to 1 MiB, or {@code maxBatchBytes} if that is less, are read first, because they become the
- * payload's body as well. So are other bodies of that size, if a turn answers them or they have a digest.
- * A request whose body was read whole can be sent again after a failover. Other bodies are streamed and are never in
- * memory as a whole. The deadline ends with the head of the reply; streams may continue after it.
+ * payload's body as well. So are other bodies of that size, if a turn answers them or they have a digest. A request
+ * whose body was read completely can be sent again after a failover. Other bodies are streamed and are never in memory
+ * as a whole. The deadline ends with the head of the reply; streams may continue after it.
  */
 public final class RequestRoute {
   static final String STREAM = "body";

@@ -60,7 +60,7 @@ public final class ScanRoute {
     private final StreamMemory.Room room;
     private Buffer chunk = Buffer.buffer();
     private boolean flushing;
-    private boolean growing; // an entry waits for room, and the scan is paused
+    private boolean growing; // an entry waits for memory, and the scan is paused
     private boolean complete; // there are no more entries
 
     ScanResponse(Context context, HttpExchange exchange, EntryStream entries, EntryJson lines,
@@ -103,7 +103,10 @@ public final class ScanRoute {
       }
     }
 
-    /** Returns the size by which a room counts an entry. A room has twice this size for the entry's text. */
+    /**
+     * Returns the size by which a memory reservation counts an entry. A reservation has twice this size for the entry's
+     * text.
+     */
     private long sizeOf(Entry entry) {
       int bytes = entry.value() == null ? 0 : entry.value().length();
       return bytes < CHUNK_BYTES ? bytes : Math.max(bytes, lines.encoding().jsonBytes(entry.value()) / 2);

@@ -8,7 +8,7 @@ import java.util.NoSuchElementException;
 
 /**
  * The JSON array of a multi-get, made piece by piece. The whole text may be six times as large as the values, and a
- * heap that has room for its bytes need not have room for them in one array. Not thread-safe.
+ * heap that has space for its bytes need not have space for them in one array. Not thread-safe.
  */
 public final class EntryArrayText implements Iterator<Buffer> {
   /** 32 KiB: a piece ends with the entry, or the slice of a value, that reaches this size. */

@@ -124,7 +124,7 @@ public final class JsonArrayReader {
    *
    * @param use the function; the items count against the budget until its future completes
    * @return fails with {@code INVALID_ARGUMENT} when the text is not a JSON array, with {@code BATCH_TOO_LARGE} when it
-   *     has too many items, and with {@code OVERLOADED} when there is no room for them now
+   *     has too many items, and with {@code OVERLOADED} when there is no capacity for them now
    */
   public <T, R> Future<R> parse(Buffer text, Items<T> items, Function<List<T>, Future<R>> use) {
     Supplier<Future<R>> parsed = () -> run(text, () -> items(text, items.reader())).compose(use);

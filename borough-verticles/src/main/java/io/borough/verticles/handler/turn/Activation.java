@@ -19,8 +19,8 @@ import org.slf4j.Logger;
 /**
  * An actor of one partition, from its activation to its end, with the streams by which it answers callers.
  *
- * <p>Its end fails these streams, because the partition's next actor does not know their readers: who reads a room's
- * messages would wait for ever.
+ * <p>Its end fails these streams, because the partition's next actor does not know their readers: a reader of a chat
+ * room's messages would wait for ever.
  *
  * <p>Thread: the runner's context.
  */
@@ -111,7 +111,7 @@ final class Activation {
     }
   }
 
-  /** Ends the activation, and fails its streams. The actor hears of it by {@link #deactivate}. */
+  /** Ends the activation, and fails its streams. The actor is notified by {@link #deactivate}. */
   void end(End why) {
     if (end != null) {
       return;

@@ -13,7 +13,7 @@ import java.util.function.Predicate;
 
 /**
  * The partitions of a runner that have an actor and no requests, in the order in which they became idle. Those of one
- * shard are found without a look at the others, because every election asks for them.
+ * shard are found without visiting the others, because every election asks for them.
  *
  * <p>Thread: the runner's context. Bound: the runner's.
  */

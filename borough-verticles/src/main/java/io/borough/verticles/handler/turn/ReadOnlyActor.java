@@ -77,7 +77,7 @@ final class ReadOnlyActor {
     users++;
   }
 
-  /** Gives up the actor when the turn and all calls have ended. */
+  /** Evicts the actor when the turn and all calls have ended. */
   void release() {
     if (--users == 0 && activation != null) {
       activation.end(End.IDLE);

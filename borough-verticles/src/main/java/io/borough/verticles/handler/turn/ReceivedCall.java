@@ -72,7 +72,9 @@ public class ReceivedCall implements Call {
     return cancelled.future();
   }
 
-  /** Looks whether the caller has gone. A node that was never known is not lost: its announcement may be on its way. */
+  /**
+   * Checks whether the caller has gone. A node that was never known is not lost: its announcement may be on its way.
+   */
   private void checkCaller() {
     if (isLate() || caller() == null && wasKnown || !node.isOpen()) {
       cancelled.tryComplete();

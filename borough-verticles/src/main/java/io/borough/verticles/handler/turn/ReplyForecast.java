@@ -12,17 +12,18 @@ import java.util.function.LongSupplier;
 /**
  * Limits the open requests of handlers or actors whose replies have found the node's budget full.
  *
- * <p>A handler that answers later is called for a whole burst before its first reply takes any room. Replies without
- * room are dropped, which wastes the work, and leaves an unknown outcome or ends an actor. So the size of those replies
- * is remembered, and further requests are refused while the replies to the open ones would take half of the budget.
- * The remembered size follows smaller replies quickly, and shrinks slowly with every reply that finds room.
- * It is forgotten when no such reply has come for two seconds: the open requests may be long polls with small replies.
+ * <p>A handler that answers later is called for a whole burst before its first reply takes any capacity. Replies
+ * without capacity are dropped, which wastes the work, and leaves an unknown outcome or ends an actor. So the size of
+ * those replies is remembered, and further requests are refused while the replies to the open ones would take half of
+ * the budget. The remembered size follows smaller replies quickly, and shrinks slowly with every reply that finds
+ * capacity. It is forgotten when no such reply has come for two seconds: the open requests may be long polls with small
+ * replies.
  *
  * <p>Thread: any.
  */
 public final class ReplyForecast {
   private static final int AVERAGED_REPLIES = 8;
-  private static final int SLOW_SHRINK = 128; // with the average: 1/1024 for each reply that finds room
+  private static final int SLOW_SHRINK = 128; // with the average: 1/1024 for each reply that fits
   private static final long REMEMBERED_NANOS = TimeUnit.SECONDS.toNanos(2);
 
   private final LongSupplier clock;

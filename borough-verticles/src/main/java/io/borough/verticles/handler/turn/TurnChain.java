@@ -99,7 +99,7 @@ final class TurnChain {
     return leader;
   }
 
-  /** Returns the number of the last direct write to the partition: what an actor has read before is no longer all. */
+  /** Returns the number of the last direct write to the partition: what an actor has read before is out of date. */
   long directWrite() {
     return start.directWrite();
   }

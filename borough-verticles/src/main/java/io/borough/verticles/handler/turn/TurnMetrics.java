@@ -115,22 +115,22 @@ public final class TurnMetrics {
     return activations.sum();
   }
 
-  /** Returns how many actors were given up because they had no requests. */
+  /** Returns how many actors were evicted because they had no requests. */
   public long idle() {
     return ends.get(End.IDLE).sum();
   }
 
-  /** Returns how many actors were given up because another node leads, or this one in another term. */
+  /** Returns how many actors were evicted because another node leads, or this one in another term. */
   public long moved() {
     return ends.get(End.LEADERSHIP_LOST).sum();
   }
 
-  /** Returns how many actors were given up because a turn has failed or was not applied. */
+  /** Returns how many actors were evicted because a turn has failed or was not applied. */
   public long spoilt() {
     return ends.get(End.FAILED).sum();
   }
 
-  /** Returns how many actors were given up because somebody wrote to their partition directly. */
+  /** Returns how many actors were evicted because somebody wrote to their partition directly. */
   public long overwritten() {
     return ends.get(End.WRITTEN_DIRECTLY).sum();
   }

@@ -6,9 +6,9 @@ import java.io.IOException;
 import org.slf4j.Logger;
 
 /**
- * Decides whether the disk has room for writes. The disk counts as full when fewer bytes than a bound are free, and has
- * room again when a quarter more than the bound is free, or the bound has been free for some polls in a row. So the
- * decision does not change with every file that a compaction removes.
+ * Decides whether the disk has space for writes. The disk counts as full when fewer bytes than a bound are free, and
+ * has space again when a quarter more than the bound is free, or the bound has been free for some polls in a row. So
+ * the decision does not change with every file that a compaction removes.
  *
  * <p>Thread: {@link #poll()} on a worker, one at a time; the other methods on any.
  */
@@ -31,7 +31,7 @@ public final class DiskSpaceGuard {
   private boolean looking; // whether the free space is being read; belongs to the context that asks
 
   /**
-   * Creates a guard whose disk has room until {@link #poll()} is called.
+   * Creates a guard whose disk has space until {@link #poll()} is called.
    *
    * @param minBytes the bytes that must be free; 0 when the disk never counts as full
    */

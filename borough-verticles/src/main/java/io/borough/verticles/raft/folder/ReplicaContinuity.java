@@ -26,8 +26,8 @@ public final class ReplicaContinuity {
   private ReplicaContinuity() {}
 
   /**
-   * Opens a replica's store. A damaged store without a snapshot is made anew, if its log still has the first entry:
-   * Ratis then applies the log again. A power cut can damage a young store, of which the log is the only other copy.
+   * Opens a replica's store. A damaged store without a snapshot is rebuilt, if its log still has the first entry: Ratis
+   * then applies the log again. A power cut can damage a young store, of which the log is the only other copy.
    *
    * @param root the group's folder
    * @param snapshot the newest snapshot's folder, or null

@@ -25,14 +25,14 @@ import org.apache.ratis.protocol.RaftPeerId;
 
 /**
  * Knows which nodes' disks are full, so that a leader takes no write that a majority could not log. Such a write would
- * wait until its deadline, and its entry would take the last room of the disks. Where a live majority has room, the
- * leader takes writes, and sends no entries to the followers without room: their logs would grow until the disk
+ * wait until its deadline, and its entry would take the last space of the disks. Where a live majority has space, the
+ * leader takes writes, and sends no entries to the followers without space: their logs would grow until the disk
  * refuses. Such a follower gets entries again when the shard has become smaller than its replica, since it needs the
- * removals to make room.
+ * removals to free space.
  *
  * <p>A node whose disk is full tells the leaders of its groups about once a second. One that is silent for three
- * seconds has room again, or is dead, which the leader notices otherwise. Thread: the event loop, but for {@link
- * #isHeldBack}. Bound: one entry for each node of the cluster, and one for each group.
+ * seconds has space again, or is dead, which the leader notices otherwise. Thread: the event loop, but for
+ * {@link #isHeldBack}. Bound: one entry for each node of the cluster, and one for each group.
  */
 public final class FullDisks {
   static final long VALID_NANOS = TimeUnit.SECONDS.toNanos(3);
@@ -91,7 +91,7 @@ public final class FullDisks {
   }
 
   /**
-   * Returns whether a group cannot log a write, although its leader may have room: some of its voters have full disks,
+   * Returns whether a group cannot log a write, although its leader may have space: some of its voters have full disks,
    * and the others that have replied to the leader are no majority.
    *
    * @param isLive whether a voter is the leader, or has replied to it lately
@@ -129,9 +129,9 @@ public final class FullDisks {
   }
 
   /**
-   * Decides which followers of a group get no entries for now. None is held back when the others that have room and can
-   * log entries now are no majority. Writes in flight must then still come to an end. A new leader's first entry and
-   * changes of the configuration must be committed, or the shard would have no leader and no way out.
+   * Decides which followers of a group get no entries for now. None is held back when the others that have space and
+   * can log entries now are no majority. Writes in flight must then still come to an end. A new leader's first entry
+   * and changes of the configuration must be committed, or the shard would have no leader and no way out.
    *
    * @param keepsUp whether a voter is the leader, or follows it closely
    * @param own of this node's replica

@@ -111,7 +111,7 @@ public final class HostedGroups {
   /**
    * Opens a group and replies when it is open; replies at once when it was open already. A replica that was removed
    * from its group and has closed itself is opened again from its folder. So is one that has failed while its files may
-   * be whole, as after a full disk, with growing pauses: it votes on, so that a majority that met the same failure is
+   * be intact, as after a full disk, with growing pauses: it votes on, so that a majority that met the same failure is
    * there again. A damaged replica stays closed: it must be built again from another.
    */
   public void open(Inbound<OpenGroup> message) {
@@ -147,7 +147,7 @@ public final class HostedGroups {
       }
       case WAIT -> message.fail(ErrorCode.UNAVAILABLE.failure(what + " has failed and will be opened again"));
       default -> {
-        if (space.isFull()) { // its files are whole, however long the disk is full
+        if (space.isFull()) { // its files are intact, however long the disk is full
           reopening.forget(failed.groupId());
           message.fail(ErrorCode.UNAVAILABLE.failure(what + " has failed and waits for room on the disk"));
         } else {

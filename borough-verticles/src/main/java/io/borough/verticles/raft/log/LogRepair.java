@@ -31,7 +31,7 @@ public final class LogRepair {
    * log, removes the record at the end of the log that a power cut has torn, if there is one, closes a log that ends
    * before the snapshot, and syncs the log.
    *
-   * <p>The sync matters without a torn record, too: a process that was killed may have left whole records that it had
+   * <p>The sync matters without a torn record, too: a process that was killed may have left intact records that it had
    * not synced. Ratis counts all that it reads as synced, and the replica would acknowledge them.
    *
    * @param current the folder of the log, which may be missing

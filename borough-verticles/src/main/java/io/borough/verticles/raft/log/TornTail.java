@@ -109,7 +109,7 @@ final class TornTail {
   }
 
   /**
-   * Returns whether a record is whole but for one byte outside its sectors of zeros. Within them a changed byte means
+   * Returns whether a record is intact but for one byte outside its sectors of zeros. Within them a changed byte means
    * nothing: a missing sector may have held a single byte.
    *
    * <p>A CRC is linear: the difference of the two checksums is the checksum of the change alone. Running the CRC
@@ -166,7 +166,7 @@ final class TornTail {
     return entry == tail.length || tail[entry] == TERM_TAG || tail[entry] == 0;
   }
 
-  /** Returns whether the record is whole but for one byte of its length, so that it seems to lack its end. */
+  /** Returns whether the record is intact but for one byte of its length, so that it seems to lack its end. */
   private static boolean hasWrongLength(byte[] tail) {
     byte[] other = tail.clone();
     for (int at = 0; at < Math.min(MAX_VARINT_BYTES, tail.length) && (at == 0 || tail[at - 1] < 0); at++) {

@@ -97,7 +97,7 @@ public final class VoteFiles {
     }
   }
 
-  /** Returns a failure after which the replica may be opened again: its copies are whole. */
+  /** Returns a failure after which the replica may be opened again: its copies are intact. */
   private static IOException unfinished(GuardedFile file) {
     return new FileSystemException(file.path().toString(), null, "not written to its end; the disk may be full");
   }

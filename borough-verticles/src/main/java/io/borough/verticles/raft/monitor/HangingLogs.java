@@ -14,8 +14,8 @@ import org.apache.ratis.server.RaftServer;
 import org.slf4j.Logger;
 
 /**
- * Gives up the leadership of the shards that this node leads while the disk of their logs hangs. Such a leader goes
- * on with its heartbeats, so that nobody else stands for election, and commits nothing, because Ratis commits only what
+ * Resigns the leadership of the shards that this node leads while the disk of their logs hangs. Such a leader goes on
+ * with its heartbeats, so that nobody else stands for election, and commits nothing, because Ratis commits only what
  * the leader's own log has written.
  *
  * <p>A log hangs when it has written nothing for two election timeouts, although another voter has written later

@@ -24,9 +24,12 @@ record ReplicaSymptom(Kind kind, long term, long committed) {
     COMMITS_NOTHING,
     /** A leader has entries that no majority has written, or reads that wait. Both are normal for a while. */
     NO_MAJORITY,
-    /** A leader sends nothing to one of the voters: Ratis has given it up together with a new replica. */
+    /** A leader sends nothing to one of the voters: Ratis has abandoned it together with a new replica. */
     FORGETS_VOTER,
-    /** A follower does not hear its leader, and waits for the end of a request, so that it does not stand. */
+    /**
+     * A follower receives nothing from its leader, and waits for the end of a request, so that it does not stand for
+     * election.
+     */
     DOES_NOT_STAND
   }
 

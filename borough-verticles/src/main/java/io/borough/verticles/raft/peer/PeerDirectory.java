@@ -13,7 +13,7 @@ public interface PeerDirectory {
    */
   BusId busIdOf(String peerId);
 
-  /** Returns whether a peer runs from a data folder that lacks its last life. Any thread may call. */
+  /** Returns whether a peer runs from a data folder that lacks its last start. Any thread may call. */
   default boolean isOutdated(String peerId) {
     return false;
   }

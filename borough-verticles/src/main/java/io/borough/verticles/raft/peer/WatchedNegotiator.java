@@ -23,7 +23,7 @@ import org.apache.ratis.thirdparty.io.netty.util.AsciiString;
 
 /**
  * Begins the connections to Raft's port as gRPC does, watched by a {@link HandshakeGuard}. gRPC has no public interface
- * that sees a connection before its handshake has ended, neither to bound their number nor to hear of failures.
+ * that sees a connection before its handshake has ended, neither to bound their number nor to observe failures.
  *
  * <p>Thread: any; the handlers belong to gRPC's event loops.
  */

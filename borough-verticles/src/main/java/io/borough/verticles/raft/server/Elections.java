@@ -71,7 +71,7 @@ public record Elections(RaftServer server) {
    * term counts for Ratis only if the replica has voted for no other.
    *
    * @param term a later term than the replica's if it leads, so that it steps down; its own if it follows, so that a
-   *     leader that lives after all is not disturbed. Nothing happens when the replica is in a later term by now
+   *     leader that is alive after all is not disturbed. Nothing happens when the replica is in a later term by now
    */
   public void followAnew(RaftServer.Division division, long term) throws IOException {
     Lock requests = SerializedRequests.lockOf(division);

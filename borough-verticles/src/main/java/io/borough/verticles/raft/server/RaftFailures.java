@@ -47,7 +47,7 @@ public final class RaftFailures {
    * message is that of the first cause.
    *
    * @return {@code CORRUPT_DATA} when files are damaged, otherwise {@code STORAGE_FAILED}: the disk, a limit of the
-   *     process or a missing mount may be the reason, and the files may be whole
+   *     process or a missing mount may be the reason, and the files may be intact
    */
   static BoroughException ofOpening(UUID groupId, Throwable failure) {
     boolean damaged = false;

@@ -85,7 +85,7 @@ final class RatisSettings {
     // direct memory, allocated once per group
     Log.setWriteBufferSize(properties, SizeInBytes.valueOf(maxEntryBytes + 8));
     Log.setQueueElementLimit(properties, 4_096);
-    // Room for all entries in flight: an append that waits for a disk that hangs holds Ratis's lock on the group.
+    // Capacity for all entries in flight: an append that waits for a disk that hangs holds Ratis's lock on the group.
     Log.setQueueByteLimit(properties, SizeInBytes.valueOf(
         Math.max(16L * MIB, (2L + options.getMaxEntriesInFlight()) * maxEntryBytes)));
     shareLogMemory(properties, options, 1);

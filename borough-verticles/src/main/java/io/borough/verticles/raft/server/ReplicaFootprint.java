@@ -17,8 +17,9 @@ public record ReplicaFootprint(long tableBytes, long snapshotBytes, LogFiles log
   private static final long MIN_GAIN_BYTES = 1 << 20;
 
   /**
-   * Returns whether a follower with a full disk gains room by catching up with this leader, and has the room to do so.
-   * Entries take room twice, in the log and in the store, and a snapshot arrives beside the store that it replaces.
+   * Returns whether a follower with a full disk gains space by catching up with this leader, and has the space to do
+   * so. Entries take space twice, in the log and in the store, and a snapshot arrives beside the store that it
+   * replaces.
    */
   public boolean makesRoomFor(FullReplica follower, long freeBytes) {
     if (this == UNKNOWN || follower.tableBytes() < tableBytes + MIN_GAIN_BYTES) {

@@ -273,7 +273,7 @@ public final class ShardStateMachine extends GroupStateMachine {
    * @param minAgeNanos no snapshot is taken when the last one is younger
    */
   public void trim(boolean urgent, long minAgeNanos) throws IOException {
-    purge(); // first, because that needs no room
+    purge(); // first, because that needs no space
     Map<String, Long> tables = store.tableBytes();
     long storeBytes = sum(tables.values());
     LogFiles files = LogFiles.read(logFolder);

@@ -40,7 +40,7 @@ final class SnapshotSchedule {
     return freedBytes >= Math.max(MIN_FREED_BYTES, urgent ? 0 : storeBytes / FREED_SHARE);
   }
 
-  /** Begins to count anew. */
+  /** Restarts the count. */
   void reset() {
     bytes = 0;
     entries = 0;

@@ -68,7 +68,7 @@ public final class VoterElection {
 
   private void poll() {
     if (elected.isDone()) {
-      return; // given up, and this node takes writes again
+      return; // abandoned, and this node takes writes again
     }
     RaftPeerId leader = division.getInfo().getLeaderId(); // null while the voters elect one
     if (voter.equals(leader)) {

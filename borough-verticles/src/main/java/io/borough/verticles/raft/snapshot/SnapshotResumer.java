@@ -44,7 +44,7 @@ public final class SnapshotResumer {
   private static final Logger LOG = EscapingLogger.of(SnapshotResumer.class);
   /**
    * 4: when a node returns after a long time, all its shards need snapshots at once. Each part of a snapshot must
-   * arrive within an election timeout, or its leader hears nobody when the third node is dead, and steps down.
+   * arrive within an election timeout, or its leader receives no replies when the third node is dead, and steps down.
    */
   private static final int MAX_TRANSFERS = 4;
   private static final long FAILED_NANOS = TimeUnit.SECONDS.toNanos(1);
@@ -61,7 +61,7 @@ public final class SnapshotResumer {
   /** Verifies a snapshot before it is sent. */
   public interface Verification {
     /**
-     * Returns when the snapshot's files are whole. Blocks on the disk.
+     * Returns when the snapshot's files are complete. Blocks on the disk.
      *
      * @throws io.borough.error.StorageException when they are not; the replica has been told
      */

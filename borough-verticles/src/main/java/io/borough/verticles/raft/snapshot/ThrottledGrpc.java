@@ -42,7 +42,7 @@ public final class ThrottledGrpc implements RpcType {
     RaftConfigKeys.Rpc.setType(properties, new ThrottledGrpc());
   }
 
-  /** Knows the followers that have no room for entries. */
+  /** Knows the followers that have no disk space for entries. */
   public interface HeldBack {
     /** Returns whether a follower gets no entries and no snapshot for now. Called often, on any thread. */
     boolean test(UUID group, String peerId);
@@ -79,7 +79,7 @@ public final class ThrottledGrpc implements RpcType {
    * yet, it gets heartbeats only; so it does while it is held back.
    *
    * <p>A new replica becomes a voter when it has nearly all entries. Ratis alone also makes one a voter whose sending
-   * has failed, though it may be empty, and never looks at one again that has ended while the group is busy.
+   * has failed, though it may be empty, and never rechecks one that has ended while the group is busy.
    */
   private static final class Appender extends GrpcLogAppender {
     private static final Logger LOG = EscapingLogger.of(ThrottledGrpc.class); // hides the logger of Ratis
@@ -127,7 +127,7 @@ public final class ThrottledGrpc implements RpcType {
       checkProgressIn(getServer().properties().maxRpcTimeoutMs()); // so long Ratis waits too when the group is idle
     }
 
-    /** Makes Ratis look again whether the new replica has what it needs, and give it up when it has been silent. */
+    /** Makes Ratis check again whether the new replica has what it needs, and abandon it when it has been silent. */
     private void checkProgressIn(long delayMs) {
       if (isRunning() && !isVoter()) {
         CompletableFuture.delayedExecutor(delayMs, TimeUnit.MILLISECONDS).execute(() -> {
@@ -142,7 +142,7 @@ public final class ThrottledGrpc implements RpcType {
     }
 
     /**
-     * Sends until it is stopped, also after errors in sending. Ratis would begin anew after one, and take a voter for
+     * Sends until it is stopped, also after errors in sending. Ratis would start over after one, and take a voter for
      * an empty new replica from then on: send it a snapshot, ignore its term, and not know which entries it has.
      */
     @Override

@@ -96,7 +96,7 @@ final class DueTimerQueue {
     return new DueTimersRequest(shard, front, nowMs, PAGE_TIMERS, true);
   }
 
-  /** Returns whether the front has more timers before it, and room for the partitions of a whole page. */
+  /** Returns whether the front has more timers before it, and capacity for the partitions of a whole page. */
   boolean mayCatchUp() {
     return front.atMs() <= readUpToMs && backlogs.size() <= MAX_PARTITIONS - PAGE_TIMERS;
   }
@@ -145,7 +145,7 @@ final class DueTimerQueue {
     front = next;
   }
 
-  /** Returns false when there is no room for another partition. */
+  /** Returns false when there is no capacity for another partition. */
   private boolean addUnread(TimerRange range) {
     String partition = range.first().partition();
     Backlog backlog = backlogs.size() < MAX_PARTITIONS ? backlogs.computeIfAbsent(partition, Backlog::new)

@@ -15,9 +15,9 @@ import java.util.Set;
  * shorter: a shard removes as much as is written to it. A new leader for which callers wait ({@link InitialExpiry})
  * removes at the fastest pace.
  *
- * <p>While anything expires, the log gets an entry at least once a minute. A replica that has come back hears the log's
- * clock by it, and can go on from there as the next leader. Thread: the event loop. Bound: one timer or one entry in
- * flight for each group.
+ * <p>While anything expires, the log gets an entry at least once a minute. A replica that has come back learns the
+ * log's clock from it, and can go on from there as the next leader. Thread: the event loop. Bound: one timer or one
+ * entry in flight for each group.
  */
 public final class ExpiryDriver {
   static final int FIRST_LIMIT = 256;

@@ -1,7 +1,7 @@
 package io.borough.verticles.raft.time;
 
 /**
- * The log's clock as one replica has heard it: the time of the last entry, and when the replica applied that entry.
+ * The log's clock as one replica has observed it: the time of the last entry, and when the replica applied that entry.
  *
  * <p>An entry that came late counts as if it were new. Then the replica is behind, and never ahead of the log's clock.
  *
@@ -61,7 +61,7 @@ public final class ReplicaClock {
     return reading;
   }
 
-  /** Returns whether this replica has heard an entry since it was opened, and so knows how much time has passed. */
+  /** Returns whether this replica has received an entry since it was opened, and so knows how much time has passed. */
   boolean isCurrent() {
     return current;
   }

@@ -15,15 +15,15 @@ import java.util.function.LongSupplier;
  * <ol>
  *   <li>Between any two entries the clock goes on by the time that has passed, and at most one percent more. It follows
  *       the median of the voters' clocks only within that percent. So nothing expires early, however wrong they are.
- *   <li>A new leader goes on from the last entry that it has heard, as if it had led before. The time since then it has
- *       from its machine's even clock. So an election changes nothing. If that entry came late, because the replica had
- *       been down, the clock is behind by as much: what expires lives longer.
- *   <li>Only a replica that has heard no entry since it was opened asks for the time of day, as after a night without a
- *       cluster: it adds what has passed by the median of the voters' clocks. The log says how far its clock was behind
- *       that median ({@link io.borough.impl.command.LogEntry#SET_CLOCK_LAG}), so that this error is not taken for time
- *       that has passed. The lag is exact to a second, and so is the clock after such a start.
+ *   <li>A new leader goes on from the last entry that it has received, as if it had led before. The time since then it
+ *       has from its machine's even clock. So an election changes nothing. If that entry came late, because the replica
+ *       had been down, the clock is behind by as much: what expires lives longer.
+ *   <li>Only a replica that has received no entry since it was opened asks for the time of day, as after a night
+ *       without a cluster: it adds what has passed by the median of the voters' clocks. The log says how far its clock
+ *       was behind that median ({@link io.borough.impl.command.LogEntry#SET_CLOCK_LAG}), so that this error is not
+ *       taken for time that has passed. The lag is exact to a second, and so is the clock after such a start.
  *   <li>When no majority agrees on the time of day, the clock goes on without it after a while. Then what expires lives
- *       longer by the time for which all replicas were down. A leader that has not heard the time of day in its term
+ *       longer by the time for which all replicas were down. A leader that has not obtained the time of day in its term
  *       says in the log that the lag is unknown.
  * </ol>
  *
@@ -52,7 +52,7 @@ public final class TermClock {
   /**
    * Creates a clock.
    *
-   * @param replica what this node's replica has heard of the log's clock
+   * @param replica what this node's replica has observed of the log's clock
    * @param lagMs how far the log's clock was behind the voters' median, as the log last said
    */
   public TermClock(NodeClock node, ReplicaClock replica, LongSupplier lagMs, Voters voters) {

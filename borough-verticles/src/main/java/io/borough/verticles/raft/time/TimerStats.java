@@ -38,7 +38,7 @@ public final class TimerStats {
     return TimeUnit.MILLISECONDS.toSeconds(lateMs);
   }
 
-  /** Returns how many timers have failed so often in a row that somebody should look at them. */
+  /** Returns how many timers have failed so often in a row that they need an operator's attention. */
   public long stuck() {
     return stuck;
   }

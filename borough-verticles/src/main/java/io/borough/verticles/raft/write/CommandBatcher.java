@@ -35,8 +35,8 @@ import java.util.function.LongSupplier;
  * so that only what replicas can apply is proposed. Thread: the event loop. Bounds: waiting commands and bytes,
  * commands and bytes of an entry, entries in flight.
  *
- * <p>One partition may take all the room for waiting writes while no other needs any. When there is none, a write takes
- * the place of the last write of a partition that has more: see {@link WriteShares}.
+ * <p>One partition may take all the capacity for waiting writes while no other needs any. When there is none, a write
+ * takes the place of the last write of a partition that has more: see {@link WriteShares}.
  *
  * @see "docs/decisions/0003-group-commit.md"
  */
@@ -199,8 +199,8 @@ public final class CommandBatcher {
   }
 
   /**
-   * Returns whether a write finds room, if need be in place of the writes of partitions that have more. What waits for
-   * a turn takes no room from the write of a turn.
+   * Returns whether a write finds capacity, if need be in place of the writes of partitions that have more. What waits
+   * for a turn takes no capacity from the write of a turn.
    */
   private boolean makeRoom(String partition, int bytes, boolean direct) {
     while (queue.size() + (direct ? gates.held() : 0) >= maxQueuedCommands

@@ -12,7 +12,7 @@ import io.vertx.core.buffer.Buffer;
  */
 record DirectWriteCheck(byte[] bytes, int maxTimerBytes) implements CommandView.Visitor<RuntimeException> {
   private static final int MAX_TIMER_BYTES = 1 << 20; // more than the largest body and headers, with their lengths
-  private static final int FAILURE_BYTES = 8 * 1024; // room in an entry for writing the timer again with its failure
+  private static final int FAILURE_BYTES = 8 * 1024; // space in an entry for writing the timer again with its failure
 
   /**
    * Checks a write that no turn has made.

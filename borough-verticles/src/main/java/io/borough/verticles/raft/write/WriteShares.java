@@ -8,8 +8,9 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Counts what each partition takes of the room for a shard's waiting writes, so that a full shard refuses the writes of
- * the partition that takes most. A partition's share is the larger of its parts of the commands and of the bytes.
+ * Counts what each partition takes of the capacity for a shard's waiting writes, so that a full shard refuses the
+ * writes of the partition that takes most. A partition's share is the larger of its parts of the commands and of the
+ * bytes.
  *
  * <p>Partitions with several writes are kept in classes by the power of two of their share, so that finding a large one
  * needs no search. Thread: the event loop. Bound: the waiting writes.
