@@ -217,10 +217,10 @@ public interface Borough {
   /**
    * Deploys verticles that answer requests on this node. {@link Vertx#undeploy(String)} undeploys them.
    *
-   * <p>These handlers answer for the partitions that no pattern matches. Each such request goes to the freest of all
-   * instances on the node that leads its partition's shard, whichever call deployed the instance: classes that serve
-   * different partitions need {@link #deploy(String, Supplier, DeploymentOptions)}. Every node that may lead needs the
-   * same handlers: where none is deployed a request fails with {@code NO_HANDLER}.
+   * <p>These handlers answer for the partitions that no pattern matches. Each such request goes to the least busy of
+   * all instances on the node that leads its partition's shard, whichever call deployed the instance: classes that
+   * serve different partitions need {@link #deploy(String, Supplier, DeploymentOptions)}. Every node that may lead
+   * needs the same handlers: where none is deployed a request fails with {@code NO_HANDLER}.
    *
    * <p>An instance that blocks its thread delays its own requests. On a Vert.x that the node makes itself it delays
    * nothing else; on a Vert.x of the application, whatever shares its event loop.
@@ -237,9 +237,9 @@ public interface Borough {
   /**
    * Deploys verticles as {@link #deploy(Supplier, DeploymentOptions)} does, for the partitions of a pattern only.
    *
-   * <p>Among the patterns of all handlers, actors and turns the longest one that matches counts. A leader that lacks
-   * a pattern which another node has refuses its requests with {@code NO_HANDLER}. The requests are no turns: they run
-   * side by side, and are sent again after an unknown outcome only when they are marked as idempotent.
+   * <p>Among the patterns of all handlers, actors and turns the longest one that matches counts. A leader that lacks a
+   * pattern which another node has refuses its requests with {@code NO_HANDLER}. The requests are not turns: they run
+   * concurrently, and are sent again after an unknown outcome only when they are marked as idempotent.
    *
    * @param partitions the partitions' names, as in {@link #turns}
    * @param handler makes an instance, as many times as {@code options} have instances

@@ -4,8 +4,8 @@ import io.vertx.core.Future;
 import java.time.Instant;
 
 /**
- * Who has sent a request, and for how long that caller waits: what a {@link Request} and a {@link ReadTurn} both tell.
- * A timer's turn and {@link PartitionActor#activate} have no caller.
+ * The caller and the deadline of a request, common to {@link Request} and {@link ReadTurn}. A timer's turn and
+ * {@link PartitionActor#activate} have no caller.
  *
  * <p>Thread: the context of the handler or the actor.
  */

@@ -8,7 +8,7 @@ public enum Deactivation {
   LEADERSHIP_LOST,
   /** The activation or a turn has failed, or a turn's writes may not have been applied. */
   FAILED,
-  /** Somebody has written to the partition outside of a turn, so that the actor's fields may be old. */
+  /** The partition was written outside of a turn, so the actor's fields may be stale. */
   WRITTEN_DIRECTLY,
   /** The actors were undeployed, or those of another pattern have got the partition. */
   UNDEPLOYED

@@ -153,10 +153,10 @@ public interface Partition {
    * Writes a value that is removed when its time to live has passed. Any later write of the key replaces the expiry:
    * {@link #put(Buffer, Buffer)} removes the time to live.
    *
-   * <p>The removal is a write of the shard like any other, so that every reader sees the value until then and none
-   * afterwards. It happens within a quarter of a second in normal service, later when many entries expire at once,
-   * and never early. A single wrong clock of a node changes nothing. A new leader, also after a restart, removes what
-   * has expired before it serves; after two seconds it serves in any case.
+   * <p>The removal is a write of the shard like any other, so every reader sees the value until then and none
+   * afterwards. It happens within a quarter of a second in normal service, later when many entries expire at once, and
+   * never early. A single wrong clock of a node changes nothing. A new leader, also after a restart, removes what has
+   * expired before it serves; after two seconds it serves in any case.
    *
    * <p>Fails also with {@link io.borough.error.RejectedException} {@code UNSUPPORTED} while a node of an earlier
    * version is in the cluster.
@@ -244,7 +244,7 @@ public interface Partition {
    * partition.transact(transaction -> transaction.get(from).compose(balance -> ...));
    * }</pre>
    *
-   * <p>For rivals on the same keys a {@link Turn} is much faster, because it runs once, where the data is.
+   * <p>Under contention on the same keys a {@link Turn} is much faster, because it runs once, where the data is.
    *
    * <p>Fails with {@link io.borough.error.UnavailableException} {@code UNAVAILABLE} when the partition has changed
    * during each run until the deadline, or the function has not ended by then; with {@link

@@ -39,7 +39,7 @@ public interface ReadTurn extends Call {
 
   /**
    * Returns a revision of the partition's shard, up to which this call sees every write. The turn's own writes get a
-   * greater one, as do those of former turns that are still on their way to the disks.
+   * greater one, as do those of earlier turns that are not committed yet.
    *
    * @return the same number throughout the call; 0 before the shard's first write
    */
@@ -117,8 +117,8 @@ public interface ReadTurn extends Call {
   Future<Payload> request(String otherPartition, Payload request, RequestOptions options);
 
   /**
-   * Returns another partition's typed service, whose calls are sent by {@link #request}: a circle of calls fails at
-   * once with {@code WOULD_DEADLOCK}.
+   * Returns another partition's typed service, whose calls are sent by {@link #request}: a cycle of calls fails at once
+   * with {@code WOULD_DEADLOCK}.
    *
    * @param service the interface that {@link Borough#deployService} has deployed for the other partition
    * @param otherPartition the partition's name

@@ -11,8 +11,8 @@ import java.util.Objects;
 import java.util.Set;
 
 /**
- * Readers who get the same news, each by a stream of its own: what an actor keeps in a field to tell callers of later
- * turns.
+ * Publishes the same items to many readers, each with its own stream. An actor keeps it in a field to notify callers of
+ * later turns.
  *
  * <pre>{@code
  * private final Subscribers<Message> readers = new Subscribers<>();
@@ -100,7 +100,7 @@ public final class Subscribers<T> {
       }
       source.put(new Published<>(item, declared));
     }
-    // also after a large last item: with news behind it, the reader would be dropped before it has read that item
+    // also after a large last item: with new items behind it, the reader would be dropped before it has read that item
     boolean more = missed.size() >= limit || source.waitingBytes > maxWaitingBytes / 2;
     if (more) {
       source.end(new HandlerException(503, MORE, "there is more: ask again from the last item"));

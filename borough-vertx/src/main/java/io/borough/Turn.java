@@ -86,8 +86,9 @@ public interface Turn extends ReadTurn {
   Turn setTimer(String id, Duration delay, Payload payload);
 
   /**
-   * Sets a timer that runs again and again until it is cancelled; otherwise as {@link #setTimer(String, Instant,
-   * Payload)}. Times that have passed while the partition had no leader are made up for by one run.
+   * Sets a timer that runs again and again until it is cancelled; otherwise as
+   * {@link #setTimer(String, Instant, Payload)}. Runs that were missed while the partition had no leader are coalesced
+   * into one.
    *
    * @param id 1 to 64 bytes of UTF-8
    * @param every the time until the first run and between two runs, 100 ms or more

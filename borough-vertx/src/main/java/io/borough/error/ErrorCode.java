@@ -106,7 +106,7 @@ public enum ErrorCode {
   WOULD_DEADLOCK(134),
   /** The partition's actor could not be activated, now or within the last second: nothing was written. */
   ACTIVATION_FAILED(135),
-  /** The node has started since the data folder was in this state, as when a disk snapshot was put back. */
+  /** The node has started since the data folder was in this state, as when a disk snapshot was restored. */
   DATA_DIR_OUTDATED(136),
 
   // 2xx unavailable: nothing was written; send it again

@@ -75,8 +75,8 @@ public final class ActorOptions extends DeploymentOptions {
   }
 
   /**
-   * Sets how many actors without requests each instance keeps; the one that has been idle for longest goes first. When
-   * a node has one actor for each 4 KiB of its heap, no instance grows beyond a sixteenth of that number.
+   * Sets how many actors without requests each instance keeps; the one that has been idle for longest is evicted first.
+   * When a node has one actor for each 4 KiB of its heap, no instance grows beyond a sixteenth of that number.
    *
    * @param count 1 or more
    * @return this

@@ -54,7 +54,7 @@ final class Checks {
     return value;
   }
 
-  /** Refuses a text in which somebody has expected a variable to be replaced. */
+  /** Refuses a text with an unexpanded variable. */
   static String noVariable(String name, String value) {
     Matcher variable = VARIABLE.matcher(value);
     if (variable.find()) {

@@ -112,8 +112,8 @@ public final class RequestOptions extends AbstractOptions<RequestOptions> {
 
   /**
    * Sets whether the request only reads. Then {@link io.borough.PartitionActor#read} answers it, beside other reads,
-   * and nothing goes to the log. The reply tells of all that was acknowledged before the request was sent. Fails with
-   * {@code NO_HANDLER} for a partition without actors, because a request handler could write.
+   * and nothing goes to the log. The reply reflects every write that was acknowledged before the request was sent.
+   * Fails with {@code NO_HANDLER} for a partition without actors, because a request handler could write.
    *
    * @param read whether to read
    * @return this

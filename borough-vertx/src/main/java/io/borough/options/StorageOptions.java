@@ -228,7 +228,7 @@ public final class StorageOptions extends AbstractOptions<StorageOptions> {
 
   /**
    * Sets the rate at which files are verified in the background, so that a block that was corrupted on the disk is
-   * found while other replicas are intact. A replica with a damaged file stops and is built again from the others.
+   * found while other replicas are intact. A replica with a damaged file stops and is rebuilt from the others.
    *
    * @param scrubBytesPerSecond bytes a second, 0 to 16 GiB; 4 MiB by default; 0: never
    * @return this

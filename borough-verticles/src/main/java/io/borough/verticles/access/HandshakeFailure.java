@@ -13,7 +13,10 @@ public enum HandshakeFailure {
   NO_CERTIFICATE,
   /** Its certificate has expired. */
   EXPIRED,
-  /** Its certificate is signed by somebody else, of another cluster, or a client's where only nodes may connect. */
+  /**
+   * Its certificate is signed by an untrusted authority, of another cluster, or a client's where only nodes may
+   * connect.
+   */
   CERTIFICATE,
   /** What it sent is not TLS. */
   NOT_TLS,

@@ -32,7 +32,7 @@ import java.util.concurrent.TimeUnit;
  * number of open requests, and passes it to the routes.
  */
 final class GatewayHandler implements Handler<HttpServerRequest> {
-  /** The failures that the audit log has: somebody may be trying doors. */
+  /** The failures that the audit log has: they may come from an attacker who is probing. */
   private static final Set<ErrorCode> REFUSALS = EnumSet.of(
       ErrorCode.UNAUTHORIZED, ErrorCode.FORBIDDEN, ErrorCode.HOST_REFUSED, ErrorCode.ORIGIN_REFUSED);
 

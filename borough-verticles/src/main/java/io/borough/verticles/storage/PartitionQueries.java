@@ -23,7 +23,7 @@ final class PartitionQueries {
     return list(store, request, System.nanoTime() + MAX_NANOS);
   }
 
-  /** Returns the next names, at least one that was looked at, and as many as can be found by a time. */
+  /** Returns the next names, at least one that was examined, and as many as can be found by a time. */
   static PartitionsPage list(RocksStore store, PartitionsRequest request, long untilNanos) {
     Arc arc = store.arc();
     if (arc != null && (Long.compareUnsigned(request.point(), arc.first()) < 0

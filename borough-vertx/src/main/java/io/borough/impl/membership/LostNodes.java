@@ -12,7 +12,8 @@ import java.util.function.Predicate;
 
 /**
  * Asks data nodes that were dropped for their announcements, once a second and for as long as their processes are
- * listed. Two nodes that have given each other up during a cut have no other reason to send when the cut has healed.
+ * listed. Two nodes that have dropped each other during a network partition have no other reason to send when it has
+ * healed.
  *
  * <p>Thread: the messenger's event loop. Bound: one timer for each node that was known.
  */

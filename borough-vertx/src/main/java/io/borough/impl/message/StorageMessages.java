@@ -350,7 +350,7 @@ public sealed interface StorageMessages extends RecordMessage {
   /**
    * Names of partitions.
    *
-   * @param last the name that was looked at last, behind which there may be more; null when the shard has no more
+   * @param last the name that was examined last, behind which there may be more; null when the shard has no more
    * @param end the last hash that the shard holds, behind which the next one begins; null while it does not know that
    */
   record PartitionsPage(ShardId shard, List<String> names, @Nullable String last, @Nullable Long end)

@@ -40,10 +40,10 @@ public interface InboundStream extends ReadStream<Buffer> {
   @Override
   InboundStream endHandler(Handler<Void> endHandler);
 
-  /** Gives the stream up: the sender is informed, received buffers are dropped, and no handler is called any more. */
+  /** Abandons the stream: the sender is informed, received buffers are dropped, and no handler is called any more. */
   void abandon();
 
-  /** Gives the stream up with a failure, which the sender gets, and the exception handler at once. */
+  /** Abandons the stream with a failure, which the sender gets, and the exception handler at once. */
   void abandon(BoroughException cause);
 
   /** Passes all that the reader gets to a hasher too. Called on the stream's context, before the stream is read. */

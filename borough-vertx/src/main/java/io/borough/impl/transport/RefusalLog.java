@@ -88,7 +88,7 @@ public final class RefusalLog {
     }
   }
 
-  /** Counts what a carrier has refused of somebody who is connected. */
+  /** Counts what a carrier has refused from a connected peer. */
   public void forbidden(String sender, String why) {
     listener.accept(sender, why);
     connection(sender, why);

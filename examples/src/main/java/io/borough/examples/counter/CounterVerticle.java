@@ -14,7 +14,7 @@ import io.vertx.core.json.JsonObject;
 public final class CounterVerticle extends RequestVerticle {
   private static final String COUNT = "count";
 
-  /** 1,000: at each try somebody else has counted, so this many rivals at once are needed to use them up. */
+  /** 1,000: at each try somebody else has counted, so this many concurrent writers are needed to use them up. */
   private static final int MAX_TRIES = 1_000;
 
   // snippet: counter

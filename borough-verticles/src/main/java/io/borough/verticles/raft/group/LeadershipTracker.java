@@ -67,7 +67,7 @@ public final class LeadershipTracker {
 
   /**
    * Returns whether a leadership has ended. A replica may have lost it and lead again, in a later term, before the
-   * event loop has looked: what was open in the former term has ended all the same.
+   * event loop has checked: what was open in the former term has ended all the same.
    *
    * @param ledTerm the term that was noted, or {@link HostedGroup#NO_TERM}
    * @param leads whether the replica leads, though it may not be ready

@@ -166,7 +166,7 @@ public final class FollowingStream<T, C extends Comparable<? super C>> extends P
     }
   }
 
-  /** Runs a task for an event of a source, unless that was let go. */
+  /** Runs a task for an event of a source, unless the source was released. */
   private void of(ReadStream<T> one, Runnable task) {
     run(() -> {
       if (source == one) {
@@ -264,7 +264,7 @@ public final class FollowingStream<T, C extends Comparable<? super C>> extends P
 
   private void leaveSource() {
     ReadStream<T> gone = source;
-    source = null; // first: it may give something while it is let go
+    source = null; // first: it may give something while it is released
     letGo(gone);
   }
 

@@ -81,7 +81,7 @@ public interface Carrier {
     /** Called when a connection was refused because of who or what is at its other end. */
     void refused(String address, String why);
 
-    /** Called instead of {@link #refused} when somebody who is connected has sent what it must not. */
+    /** Called instead of {@link #refused} when a connected peer has sent what it must not. */
     default void forbidden(String sender, String why) {
       refused(sender, why);
     }

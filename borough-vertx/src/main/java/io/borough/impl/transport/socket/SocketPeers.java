@@ -132,7 +132,7 @@ final class SocketPeers {
   }
 
   /**
-   * Returns whether somebody may connect in the name of its process: nobody else has done so, or only a client, which
+   * Returns whether a peer may connect in the name of its process: no other peer has done so, or only a client, which
    * then gives way to a node.
    */
   boolean admit(PeerIdentity next) {
