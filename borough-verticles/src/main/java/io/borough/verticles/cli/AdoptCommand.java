@@ -28,7 +28,7 @@ final class AdoptCommand implements Callable<Integer> {
   private Path data;
 
   @Option(names = "--always", description = {
-    "No later start looks whether the folder is a copy: for file systems that change inode numbers by themselves."
+    "No later start checks whether the folder is a copy: for file systems that change inode numbers by themselves."
   })
   private boolean always;
 
@@ -51,7 +51,7 @@ final class AdoptCommand implements Callable<Integer> {
         ? new JsonObject().put("nodeId", record.nodeId().text()).put("clusterName", record.clusterName())
             .put("always", always).encode()
         : "node " + record.nodeId() + " of cluster " + record.clusterName() + " may start from this folder"
-            + (always ? ", which is never again looked at for being a copy" : "");
+            + (always ? ", which is never again checked for being a copy" : "");
     console.print(text + "\n");
     return ExitCodes.DONE;
   }

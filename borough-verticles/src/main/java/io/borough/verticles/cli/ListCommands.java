@@ -62,7 +62,7 @@ final class ListCommands {
   /** Lists the timers of a partition. */
   @Command(name = "timers", description = {
     "Shows the timers of a partition by their ids: when each is due and, after failures, when it runs next.",
-    "A timer that has failed ten times in a row is stuck: it is still tried, and somebody should look at it."
+    "A timer that has failed ten times in a row is stuck: it is still tried, and needs an operator's attention."
   })
   static final class Timers extends PartitionCommand {
     @Option(names = "--after", paramLabel = "ID", description = "Begins behind the timer with this id.")

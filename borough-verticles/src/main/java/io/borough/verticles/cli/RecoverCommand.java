@@ -38,7 +38,7 @@ final class RecoverCommand implements Callable<Integer> {
 
   @Option(names = "--shard", paramLabel = "SHARD", description = {
     "A shard to recover; may be repeated. By default all shards that have a copy in the folders, but no majority of",
-    "whole copies. The system shard, 0, is always recovered with them, because it holds the ring."
+    "intact copies. The system shard, 0, is always recovered with them, because it holds the ring."
   })
   private List<Integer> shards = List.of();
 

@@ -40,9 +40,9 @@ final class NodeGauges {
     gauges.add(new Gauge("borough.held.bytes.max",
         "Bytes that the node may hold in memory for callers and other nodes", client.budget()::maxBytes));
     gauges.add(new Gauge("borough.replicas.lost.damaged.total",
-        "Replicas that are made anew from the others, because they were damaged", lost::damaged));
+        "Replicas that are rebuilt from the others, because they were damaged", lost::damaged));
     gauges.add(new Gauge("borough.replicas.lost.unopenable.total",
-        "Replicas that are made anew from the others, because their storage failed for too long", lost::unopenable));
+        "Replicas that are rebuilt from the others, because their storage failed for too long", lost::unopenable));
     gauges.addAll(ofActors(handlers.turns()));
     gauges.addAll(ofPorts(guards));
     if (certificates != null) {
@@ -124,11 +124,11 @@ final class NodeGauges {
         new Gauge("borough.actors.reads.total", "Times that actors were called for a read", turns::reads),
         new Gauge("borough.actors", "Actors in memory", turns::actors),
         new Gauge("borough.actors.activated.total", "Actors that were made", turns::activations),
-        new Gauge("borough.actors.idle.total", "Actors given up because they had no requests", turns::idle),
-        new Gauge("borough.actors.moved.total", "Actors given up because of another leader or term", turns::moved),
-        new Gauge("borough.actors.spoilt.total", "Actors given up because a turn failed or was not applied",
+        new Gauge("borough.actors.idle.total", "Actors evicted because they had no requests", turns::idle),
+        new Gauge("borough.actors.moved.total", "Actors evicted because of another leader or term", turns::moved),
+        new Gauge("borough.actors.spoilt.total", "Actors evicted because a turn failed or was not applied",
             turns::spoilt),
-        new Gauge("borough.actors.overwritten.total", "Actors given up because of a direct write to their partition",
+        new Gauge("borough.actors.overwritten.total", "Actors evicted because of a direct write to their partition",
             turns::overwritten),
         new Gauge("borough.actors.undeployed.total", "Actors that were undeployed", turns::undeployed));
   }

@@ -231,7 +231,7 @@ public final class PlacementVerticle extends VerticleBase {
    */
   private void giveUp(RingShard row, ReconcileAction step) {
     if (step instanceof ReconcileAction.Add add) {
-      LOG.warn("Shard {}: node {} cannot take a replica, and the move is given up", row.shard(), row.move().add());
+      LOG.warn("Shard {}: node {} cannot take a replica, and the move is abandoned", row.shard(), row.move().add());
       begin(row, "giving the move up", report(row, add.expected(), true));
     } else {
       begin(row, "removing " + row.move().add() + " again", messenger.request(messenger.busId(), new ChangeGroup(

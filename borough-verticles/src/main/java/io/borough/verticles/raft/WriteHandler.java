@@ -81,7 +81,7 @@ final class WriteHandler {
   private BoroughException refusal(HostedGroup group) {
     ShardId shard = group.shard();
     if (group.isCutOff()) {
-      return ErrorCode.NO_QUORUM.failure("shard " + shard + "'s leader does not hear a majority");
+      return ErrorCode.NO_QUORUM.failure("shard " + shard + "'s leader cannot reach a majority");
     } else if (shard.isSystem()) {
       return null; // the ring must stay writable to free space
     } else if (space.isFull()) {
@@ -90,7 +90,7 @@ final class WriteHandler {
     } else if (fullDisks.blocks(group.quorum(),
         voter -> group.isLive(voter, config.options().getElectionTimeoutMs()))) {
       return ErrorCode.DISK_FULL.failure("disks are full, and the replicas of shard " + shard
-          + " that have room and can be reached are no majority");
+          + " that have space and can be reached are no majority");
     }
     return null;
   }

@@ -83,7 +83,7 @@ final class DuplicateNodeCheck {
     if (twin != null && !twin.busId().equals(silent) && !twin.busId().equals(reported)) {
       reported = twin.busId();
       LOG.error("Node {}: another node of this id has started at {} from a copy of this node's data folder; it is"
-          + " refused when it hears of this node", node.nodeId(), twin.node().address());
+          + " refused when it learns of this node", node.nodeId(), twin.node().address());
     }
   }
 }

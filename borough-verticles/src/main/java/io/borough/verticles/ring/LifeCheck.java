@@ -39,8 +39,8 @@ final class LifeCheck {
 
   /** Returns the refusal of a node whose start count is outdated by its row in the ring. */
   static BoroughException outdated(RingNode row, RingNode announced) {
-    return ErrorCode.DATA_DIR_OUTDATED.failure("dataDir: node " + row.nodeId() + " has started its life "
-        + row.life().number() + " from another data folder, or from a later state of this one, whose life is "
+    return ErrorCode.DATA_DIR_OUTDATED.failure("dataDir: node " + row.nodeId() + " has reached start count "
+        + row.life().number() + " from another data folder, or from a later state of this one, whose start count is "
         + announced.life().number() + ". What the node has acknowledged since is missing here. Start it from its newest"
         + " folder, or give it an empty dataDir, so that it joins as a new node");
   }

@@ -69,7 +69,7 @@ final class StoreRecovery {
       if (e.code() != ErrorCode.CORRUPT_DATA || active == null || active.applied().index() < indexOf(snapshot)) {
         throw e;
       }
-      LOG.warn("The newest snapshot is damaged and is deleted; the store is whole: {}", e.getMessage());
+      LOG.warn("The newest snapshot is damaged and is deleted; the store is intact: {}", e.getMessage());
       StoreFolder.deleteSnapshot(snapshot);
       return null;
     }

@@ -60,7 +60,7 @@ final class StoreScrubber {
     try {
       return table.store().onCurrent(current -> current.verify(table.file(), stores.tables()));
     } catch (BoroughException e) {
-      LOG.error("{} is not whole: {}", table.file(), e.getMessage());
+      LOG.error("{} is damaged: {}", table.file(), e.getMessage());
       return 0;
     }
   }

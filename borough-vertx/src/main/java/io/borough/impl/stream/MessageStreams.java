@@ -324,7 +324,7 @@ public final class MessageStreams implements StreamTransport {
       }
     }
     if (ended > 0) {
-      LOG.warn("Streams were given up because they were not read for stream.unreadTimeoutMs = " + forMs + ": " + ended
+      LOG.warn("Streams were reset because they were not read for stream.unreadTimeoutMs = " + forMs + ": " + ended
           + ", one of them from or to node " + peer);
     }
   }

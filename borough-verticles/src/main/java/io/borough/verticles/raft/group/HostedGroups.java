@@ -149,7 +149,7 @@ public final class HostedGroups {
       default -> {
         if (space.isFull()) { // its files are intact, however long the disk is full
           reopening.forget(failed.groupId());
-          message.fail(ErrorCode.UNAVAILABLE.failure(what + " has failed and waits for room on the disk"));
+          message.fail(ErrorCode.UNAVAILABLE.failure(what + " has failed and waits for disk space"));
         } else {
           message.fail(ErrorCode.CORRUPT_DATA.failure(what + " failed each time that it was opened again"));
         }

@@ -117,7 +117,7 @@ public final class ConsistencyChecker {
     }
     differing++;
     if (verdict.majority() == null) {
-      LOG.error("shard {}: the replicas differ at index {} without a majority that agrees: an operator must look",
+      LOG.error("shard {}: the replicas differ at index {} without a majority that agrees: an operator must check",
           group.shard(), verdict.index());
       return Future.succeededFuture();
     }

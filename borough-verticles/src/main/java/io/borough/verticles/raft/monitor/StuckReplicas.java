@@ -84,7 +84,7 @@ public final class StuckReplicas implements GroupMonitor {
       case FORGETS_VOTER -> stepDown(group, symptom, "it sends nothing to one of the voters");
       case NO_MAJORITY -> askForLaterTerm(group, symptom);
       default -> {
-        LOG.warn("Shard {}: a request of the last leader has not ended, and this replica begins anew as a follower",
+        LOG.warn("Shard {}: a request of the last leader has not ended, and this replica restarts as a follower",
             group.shard());
         begin(group, symptom.term());
       }
@@ -118,7 +118,7 @@ public final class StuckReplicas implements GroupMonitor {
     workers.call(vertx, () -> {
       elections.followAnew(group.division(), term);
       return null;
-    }).onFailure(failure -> LOG.warn("Shard {}: the replica does not begin anew: {}", group.shard(),
+    }).onFailure(failure -> LOG.warn("Shard {}: the replica does not restart as a follower: {}", group.shard(),
         failure.toString())).onComplete(ended -> stalls.setRepairing(group, false));
   }
 }

@@ -200,7 +200,7 @@ public final class ReplicaHealth {
     }
     if (contradiction != null && !hasFailed()) {
       fail("the other replicas have lost acknowledged writes that this one has", ErrorCode.STORAGE_FAILED.failure(
-          contradiction + ". It is tried again for some minutes, and then built again from the others: copy its folder"
+          contradiction + ". It is tried again for some minutes, and then rebuilt from the others: copy its folder"
               + " if these writes matter"));
     }
   }

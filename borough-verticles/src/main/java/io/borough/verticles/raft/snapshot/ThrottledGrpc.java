@@ -162,7 +162,7 @@ public final class ThrottledGrpc implements RpcType {
 
     private void pauseAfter(Throwable error) {
       if (isRunning() && !isVoter()) {
-        LOG.warn("{}: nothing more is sent to the new replica, which is given up when it has been silent", this, error);
+        LOG.warn("{}: nothing more is sent to the new replica, which is abandoned once it is silent", this, error);
       } else if (isRunning() && hasReplied()) { // otherwise its node is down, and errors are expected
         LOG.warn("{}: sending has failed, and goes on: {}", this, error.toString());
       }

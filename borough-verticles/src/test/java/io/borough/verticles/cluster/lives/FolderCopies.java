@@ -44,7 +44,7 @@ final class FolderCopies {
     DataFiles.copy(machine.disk().copy(), data);
     adopt(data);
     machine.launch(others);
-    assertRefused(machine.node(), ErrorCode.DATA_DIR_OUTDATED, "has started its life");
+    assertRefused(machine.node(), ErrorCode.DATA_DIR_OUTDATED, "has reached start count");
     DataFiles.delete(data);
     DataFiles.move(aside, data);
   }

@@ -225,7 +225,7 @@ public final class FollowingStream<T, C extends Comparable<? super C>> extends P
       return;
     }
     if (losses == LOGGED_LOSSES && LIMITER.allows()) {
-      LOG.warn("A stream that is followed was asked for " + LOGGED_LOSSES + " times in vain, and is asked for again: "
+      LOG.warn("A followed stream has failed " + LOGGED_LOSSES + " times in a row, and is requested again: "
           + loss);
     }
     long most = hasMore(loss) && gained ? 1 : BACKOFF.delayMs(losses++);

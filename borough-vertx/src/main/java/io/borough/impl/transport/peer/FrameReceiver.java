@@ -109,7 +109,7 @@ final class FrameReceiver {
     if (link == null && !tasks.isClosed()) {
       BusId peer = new BusId(sender);
       if (identity != null && !identity.isNode() && !table.hasRoomForClient() || !table.hasPlace(peer)) {
-        refusals.forbidden(sender, "the node has no room for one more client");
+        refusals.forbidden(sender, "the node has no capacity for one more client");
         return null;
       }
       link = table.meet(peer);

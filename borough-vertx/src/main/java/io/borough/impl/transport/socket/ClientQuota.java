@@ -58,9 +58,9 @@ public final class ClientQuota {
       ofHolder += peer.identity().holder().equals(next.holder()) ? count : 0;
     }
     if (all > maxConnections) {
-      return "the node has room for " + maxConnections + " connections of clients, " + LANES + " for each";
+      return "the node has capacity for " + maxConnections + " connections of clients, " + LANES + " for each";
     }
     return next.holder().isEmpty() || ofHolder <= maxHolderConnections ? null
-        : "the node has room for " + maxHolderConnections + " connections of " + next.holder();
+        : "the node has capacity for " + maxHolderConnections + " connections of " + next.holder();
   }
 }

@@ -117,7 +117,7 @@ public final class SocketCarrier implements Carrier {
       cause = cause.getCause();
     }
     if (!(cause instanceof ClosedChannelException)) {
-      receiver.refused("a stranger", Failures.messageOf(cause));
+      receiver.refused("an unauthenticated peer", Failures.messageOf(cause));
     }
   }
 
