@@ -114,7 +114,7 @@ final class RingTransitions {
    * none    the replicas                          -                 unchanged: the report was repeated
    * none    the replicas and more nodes           -                 the row takes the reported nodes over
    * a move  replicas + added - removed            any               the move is done; tombstone for the removed node
-   * a move  the replicas                          not UP or failed  the move is given up; tombstone for the added node
+   * a move  the replicas                          not UP or failed  the move is abandoned; tombstone for the added node
    * a move  replicas - removed, not yet + added   not UP or failed  tombstones for both nodes; none is added
    * a move  replicas + added, not yet - removed   not UP            the row takes the reported nodes over
    * a move  the replicas and another node         any               as without a move, which ends

@@ -28,7 +28,7 @@ public final class StreamMemory {
   private final Set<Room> taken = new HashSet<>();
   private final Deque<Waiting> waiting = new ArrayDeque<>(); // at most as many as there are open requests
   private boolean polling;
-  private Room beyond; // the one room that has grown without regard to the budget, or null
+  private Room beyond; // the one reservation that has grown without regard to the budget, or null
 
   /**
    * Creates the rooms of a gateway.
