@@ -6,8 +6,8 @@ import io.borough.error.ErrorCode;
 import io.borough.error.Failures;
 import io.borough.error.HandlerException;
 import io.vertx.core.Handler;
+import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
-import io.vertx.core.internal.ContextInternal;
 import io.vertx.core.streams.ReadStream;
 import java.lang.reflect.Type;
 
@@ -170,7 +170,7 @@ final class JsonLines {
     private boolean asked;
 
     Reader(ReadStream<Buffer> source, Type type, String name) {
-      super(ContextInternal.current()); // that of the reply, on which the source calls its handlers too
+      super(Vertx.currentContext()); // that of the reply, on which the source calls its handlers too
       this.source = source;
       this.type = type;
       this.name = name;

@@ -1,9 +1,6 @@
 package io.borough;
 
 import io.vertx.core.Future;
-import io.vertx.core.internal.ContextInternal;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Supplier;
 
 /**
  * An actor whose requests are calls of an interface's methods: the base class of typed services.
@@ -74,7 +71,7 @@ public abstract class ServiceActor extends PartitionActor {
    *     continues on another thread or context keeps what this has returned before
    */
   protected final Turn turn() {
-    if (called() instanceof Turn turn) {
+    if (ServiceCallContext.turnOf(this) instanceof Turn turn) {
       return turn;
     }
     throw new IllegalStateException("there is no turn here: the method that is being called is marked @Shared, or this"
@@ -89,31 +86,11 @@ public abstract class ServiceActor extends PartitionActor {
    *     one uses what the method got before
    */
   protected final ReadTurn state() {
-    ReadTurn called = called();
+    ReadTurn called = ServiceCallContext.turnOf(this);
     if (called == null) {
       throw new IllegalStateException("no method of the service is being called on this context: take state() along");
     }
     return called;
-  }
-
-  private ReadTurn called() {
-    ContextInternal context = ContextInternal.current();
-    return context == null ? null : (ReadTurn) ContextInternal.LOCAL_MAP.get(context, ConcurrentHashMap::new).get(this);
-  }
-
-  /**
-   * Calls a method on a context of its own, on which its futures complete: so {@link #called} finds the call that it
-   * belongs to, also beside other reads, and when a former method has left something behind.
-   */
-  private <T> Future<T> call(ReadTurn turn, Supplier<Future<T>> method) {
-    ContextInternal context = ContextInternal.current().duplicate(); // Vert.x's public interfaces cannot make one
-    ContextInternal.LOCAL_MAP.get(context, ConcurrentHashMap::new).put(this, turn);
-    ContextInternal before = context.beginDispatch();
-    try {
-      return method.get();
-    } finally {
-      context.endDispatch(before);
-    }
   }
 
   /**
@@ -136,18 +113,18 @@ public abstract class ServiceActor extends PartitionActor {
   /** Calls the method that the request names. */
   @Override
   public final Future<Payload> turn(Turn turn) {
-    return call(turn, () -> served().call(this, turn.payload(), false));
+    return ServiceCallContext.call(this, turn, () -> served().call(this, turn.payload(), false));
   }
 
   /** Calls {@link #timer(Timer)}. */
   @Override
   public final Future<Void> timer(Turn turn, Timer timer) {
-    return call(turn, () -> timer(timer));
+    return ServiceCallContext.call(this, turn, () -> timer(timer));
   }
 
   /** Calls the {@link Shared} method that the request names. */
   @Override
   public final Future<Payload> read(ReadTurn read) {
-    return call(read, () -> served().call(this, read.payload(), true));
+    return ServiceCallContext.call(this, read, () -> served().call(this, read.payload(), true));
   }
 }

@@ -6,13 +6,13 @@ import com.hazelcast.core.HazelcastInstance;
 import com.hazelcast.core.LifecycleEvent.LifecycleState;
 import io.borough.error.Failures;
 import io.borough.impl.async.Backoff;
+import io.borough.impl.async.CallerContext;
 import io.borough.verticles.logging.EscapingLogger;
 import io.vertx.core.Completable;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
-import io.vertx.core.internal.VertxInternal;
 import io.vertx.core.shareddata.AsyncMap;
 import io.vertx.core.shareddata.Counter;
 import io.vertx.core.shareddata.Lock;
@@ -85,7 +85,7 @@ final class RejoiningClusterManager implements ClusterManager {
   @Override
   public void init(Vertx vertx) {
     this.vertx = vertx;
-    connecting = ((VertxInternal) vertx).createEventLoopContext();
+    connecting = CallerContext.ofNode(vertx);
     now.init(vertx);
   }
 

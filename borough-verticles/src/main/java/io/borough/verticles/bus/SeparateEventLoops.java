@@ -1,10 +1,12 @@
 package io.borough.verticles.bus;
 
+import io.borough.impl.async.Contexts;
 import io.netty.channel.IoEventLoop;
 import io.netty.channel.IoHandlerFactory;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.util.concurrent.EventExecutor;
-import io.vertx.core.internal.ContextInternal;
+import io.vertx.core.Context;
+import io.vertx.core.Vertx;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ThreadFactory;
@@ -51,9 +53,9 @@ public final class SeparateEventLoops extends MultiThreadIoEventLoopGroup {
 
   @Override
   public IoEventLoop next() {
-    ContextInternal creator = ContextInternal.current();
+    Context creator = Vertx.currentContext();
     boolean forHandlers = FOR_HANDLERS.get() != null
-        || creator != null && ofHandlers.contains(creator.nettyEventLoop());
+        || creator != null && ofHandlers.contains(Contexts.eventLoop(creator));
     return forHandlers ? next(ofHandlers, nextOfHandlers) : next(ofNode, next);
   }
 

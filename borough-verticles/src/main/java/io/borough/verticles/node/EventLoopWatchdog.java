@@ -1,9 +1,9 @@
 package io.borough.verticles.node;
 
+import io.borough.impl.async.Contexts;
 import io.borough.verticles.logging.EscapingLogger;
 import io.netty.channel.EventLoop;
 import io.vertx.core.Context;
-import io.vertx.core.internal.ContextInternal;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executors;
@@ -49,7 +49,7 @@ final class EventLoopWatchdog implements AutoCloseable {
 
   /** Watches the event loop of a context. */
   void watch(Context context) {
-    loops.computeIfAbsent(((ContextInternal) context).nettyEventLoop(), Watched::new);
+    loops.computeIfAbsent(Contexts.eventLoop(context), Watched::new);
   }
 
   /** Returns the name of the thread of a blocked event loop, or null when all respond. */

@@ -23,7 +23,6 @@ import io.borough.verticles.ring.DataFolder;
 import io.borough.verticles.ring.NodeRecord;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
-import io.vertx.core.internal.VertxInternal;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -120,7 +119,7 @@ final class NodeNetwork {
     return (given == null ? own.open() : Future.succeededFuture(given)).compose(vertx -> {
       closers.add(own::close); // closes nothing when a Vert.x was given
       return new FreePorts(host.bound()).bind(options.getPort(), before.port(), port -> {
-        SocketCarrier carrier = new SocketCarrier((VertxInternal) vertx,
+        SocketCarrier carrier = new SocketCarrier(vertx,
             new SocketConfig(options.getClusterName(), true, host.boundText(), port,
                 new HostAndPort(host.ip(), options.getAdvertisedPort()), this::resolvedPeers, certificates));
         return client.open(vertx, carrier, folder.node().clusterId()).map(opened -> {

@@ -4,8 +4,6 @@ import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
-import io.vertx.core.internal.ContextInternal;
-import io.vertx.core.internal.VertxInternal;
 import java.util.concurrent.RejectedExecutionException;
 
 /**
@@ -22,24 +20,24 @@ public final class CallerContext {
    *
    * @param vertx the node's Vert.x, which makes a context for a thread that has none
    */
-  public static ContextInternal of(Vertx vertx) {
-    ContextInternal current = ContextInternal.current(); // Vert.x itself ignores a context of another Vert.x
-    return current != null ? current : ((VertxInternal) vertx).getOrCreateContext();
+  public static Context of(Vertx vertx) {
+    Context current = Vertx.currentContext(); // Vert.x itself ignores a context of another Vert.x
+    return current != null ? current : vertx.getOrCreateContext();
   }
 
   /** Returns a promise whose future completes on the caller's context. */
   public static <T> Promise<T> promise(Vertx vertx) {
-    return of(vertx).promise();
+    return Contexts.promise(of(vertx));
   }
 
   /** Returns a future that has succeeded and calls its listeners on the caller's context. */
   public static <T> Future<T> succeeded(Vertx vertx, T result) {
-    return of(vertx).succeededFuture(result);
+    return Contexts.succeeded(of(vertx), result);
   }
 
   /** Returns a future that has failed and calls its listeners on the caller's context. */
   public static <T> Future<T> failed(Vertx vertx, Throwable cause) {
-    return of(vertx).failedFuture(cause);
+    return Contexts.failed(of(vertx), cause);
   }
 
   /**
@@ -61,8 +59,8 @@ public final class CallerContext {
   }
 
   /** Returns a new context on an event loop. Undeploying a verticle does not end its timers and consumers. */
-  public static ContextInternal ofNode(Vertx vertx) {
-    return ((VertxInternal) vertx).createEventLoopContext();
+  public static Context ofNode(Vertx vertx) {
+    return Contexts.create(vertx);
   }
 
   /**
@@ -72,7 +70,7 @@ public final class CallerContext {
    */
   public static boolean run(Context context, Runnable task) {
     try {
-      ((ContextInternal) context).emit(task, Runnable::run);
+      Contexts.emit(context, task, Runnable::run);
       return true;
     } catch (RejectedExecutionException e) {
       return false;

@@ -1,8 +1,8 @@
 package io.borough.impl.async;
 
+import io.vertx.core.Context;
 import io.vertx.core.Handler;
-import io.vertx.core.internal.ContextInternal;
-import io.vertx.core.internal.VertxInternal;
+import io.vertx.core.Vertx;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 
@@ -11,21 +11,22 @@ import java.util.concurrent.CopyOnWriteArrayList;
  * handlers are removed when the verticle is undeployed.
  */
 public final class ContextListeners<T> {
-  private final VertxInternal vertx;
+  private final Vertx vertx;
   private final List<Registration<T>> entries = new CopyOnWriteArrayList<>();
 
-  private record Registration<T>(ContextInternal context, Handler<T> handler) {}
+  private record Registration<T>(Context context, Handler<T> handler) {}
 
-  public ContextListeners(VertxInternal vertx) {
+  public ContextListeners(Vertx vertx) {
     this.vertx = vertx;
   }
 
   public void add(Handler<T> handler) {
-    ContextInternal context = vertx.getOrCreateContext();
+    Context context = vertx.getOrCreateContext();
     Registration<T> entry = new Registration<>(context, handler);
     entries.add(entry);
-    if (context.isDeployment()) { // the hooks of other contexts run when the Vert.x begins to close, before any stop
-      context.addCloseHook(completion -> {
+    // The hooks of other contexts run when the Vert.x begins to close, before any stop.
+    if (Contexts.isDeployment(context)) {
+      Contexts.addCloseHook(context, completion -> {
         entries.remove(entry);
         completion.succeed();
       });
@@ -34,7 +35,7 @@ public final class ContextListeners<T> {
 
   public void fire(T event) {
     for (Registration<T> entry : entries) {
-      entry.context.emit(event, entry.handler);
+      Contexts.emit(entry.context, event, entry.handler);
     }
   }
 }

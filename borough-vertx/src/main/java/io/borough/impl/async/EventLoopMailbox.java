@@ -1,6 +1,6 @@
 package io.borough.impl.async;
 
-import io.vertx.core.internal.ContextInternal;
+import io.vertx.core.Context;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -13,7 +13,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 public final class EventLoopMailbox {
   private static final int MAX_A_TICK = 8_192; // then other tasks of the loop run
 
-  private final ContextInternal context;
+  private final Context context;
   private final Runnable afterTick;
   private final Queue<Runnable> tasks = new ConcurrentLinkedQueue<>();
   private final AtomicBoolean scheduled = new AtomicBoolean();
@@ -24,7 +24,7 @@ public final class EventLoopMailbox {
    *
    * @param afterTick runs on the loop after the tasks of a tick
    */
-  public EventLoopMailbox(ContextInternal context, Runnable afterTick) {
+  public EventLoopMailbox(Context context, Runnable afterTick) {
     this.context = context;
     this.afterTick = afterTick;
   }
@@ -73,7 +73,7 @@ public final class EventLoopMailbox {
     try {
       task.run();
     } catch (RuntimeException e) { // the other tasks and what follows a tick have callers that wait
-      context.reportException(e);
+      Contexts.reportException(context, e);
     }
   }
 }

@@ -12,10 +12,10 @@ import io.borough.error.ErrorCode;
 import io.borough.error.Failures;
 import io.borough.error.UnknownOutcomeException;
 import io.borough.impl.client.request.SizeLimits;
+import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.buffer.Buffer;
-import io.vertx.core.internal.ContextInternal;
 import io.vertx.core.streams.ReadStream;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -45,11 +45,11 @@ final class BlobClient {
 
   private final Partition partition;
   private final Function<Buffer, UploadLease> leases; // by the prefix of the chunks
-  private final ContextInternal context; // the caller's
+  private final Context context; // the caller's
   private final SizeLimits limits;
   private final Buffer key;
 
-  BlobClient(Partition partition, Function<Buffer, UploadLease> leases, ContextInternal context, SizeLimits limits,
+  BlobClient(Partition partition, Function<Buffer, UploadLease> leases, Context context, SizeLimits limits,
       Buffer key) {
     this.partition = partition;
     this.leases = leases;

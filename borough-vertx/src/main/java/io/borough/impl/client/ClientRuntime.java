@@ -38,7 +38,6 @@ import io.borough.options.RequestOptions;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
-import io.vertx.core.internal.VertxInternal;
 import io.vertx.core.streams.ReadStream;
 import java.util.List;
 import java.util.Objects;
@@ -68,7 +67,7 @@ public final class ClientRuntime {
    * @param clusterId the id of the cluster that the node belongs to, or empty while it has none
    */
   public Future<Void> open(Vertx vertx, String clusterId) {
-    return open(vertx, new BusCarrier((VertxInternal) vertx, options.getClusterName()), clusterId);
+    return open(vertx, new BusCarrier(vertx, options.getClusterName()), clusterId);
   }
 
   /**

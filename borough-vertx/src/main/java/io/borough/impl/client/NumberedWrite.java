@@ -4,6 +4,7 @@ import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.error.Failures;
 import io.borough.impl.async.CallerContext;
+import io.borough.impl.async.Contexts;
 import io.borough.impl.async.Deadline;
 import io.borough.impl.client.routing.ClientSessions;
 import io.borough.impl.client.routing.RequestRouter;
@@ -80,8 +81,8 @@ final class NumberedWrite {
   }
 
   private Future<Void> newerRing() {
-    Promise<Void> waited = CallerContext.of(node.parts().vertx()).promise();
-    CallerContext.ofNode(node.parts().vertx()).setTimer(NEWER_RING_MS, timer -> waited.complete());
+    Promise<Void> waited = CallerContext.promise(node.parts().vertx());
+    Contexts.setTimer(CallerContext.ofNode(node.parts().vertx()), NEWER_RING_MS, timer -> waited.complete());
     return waited.future();
   }
 

@@ -6,11 +6,12 @@ import io.borough.error.ErrorCode;
 import io.borough.error.Failures;
 import io.borough.impl.async.Backoff;
 import io.borough.impl.async.CallerContext;
+import io.borough.impl.async.Contexts;
 import io.borough.impl.async.Deadline;
 import io.vertx.core.AsyncResult;
+import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
-import io.vertx.core.internal.ContextInternal;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Function;
 
@@ -26,7 +27,7 @@ final class TransactionRun<T> {
 
   private final PartitionCalls partition;
   private final Function<Transaction, Future<T>> work;
-  private final ContextInternal context;
+  private final Context context;
   private final Promise<T> promise;
   private final Deadline deadline;
   private TransactionClient running; // while the application's function has not ended
@@ -38,12 +39,12 @@ final class TransactionRun<T> {
    *
    * @param partition whose operations end by the deadline
    */
-  TransactionRun(PartitionCalls partition, ContextInternal context, Deadline deadline,
+  TransactionRun(PartitionCalls partition, Context context, Deadline deadline,
       Function<Transaction, Future<T>> work) {
     this.partition = partition;
     this.work = work;
     this.context = context;
-    this.promise = context.promise();
+    this.promise = Contexts.promise(context);
     this.deadline = deadline;
   }
 
@@ -56,7 +57,7 @@ final class TransactionRun<T> {
     runs++;
     remainingAtRunMs = deadline.remainingMs();
     running = new TransactionClient(partition);
-    long timer = context.setTimer(remainingAtRunMs + GRACE_MS, late -> abandon());
+    long timer = Contexts.setTimer(context, remainingAtRunMs + GRACE_MS, late -> abandon());
     Future<T> result;
     try {
       result = work.apply(running);
@@ -120,7 +121,7 @@ final class TransactionRun<T> {
       promise.fail(ErrorCode.UNAVAILABLE.failure("partition " + partition.name() + " has changed during each of the "
           + runs + " runs of the transaction; nothing was written"));
     } else {
-      context.setTimer(waitMs, timer -> run());
+      Contexts.setTimer(context, waitMs, timer -> run());
     }
   }
 }

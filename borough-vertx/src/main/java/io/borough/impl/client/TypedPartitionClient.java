@@ -14,8 +14,8 @@ import io.borough.error.Failures;
 import io.borough.impl.stream.FinalEvent;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
+import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
-import io.vertx.core.internal.ContextInternal;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -138,7 +138,7 @@ final class TypedPartitionClient<K, V> implements TypedPartition<K, V> {
   private static final class TypedScanStream<K, V> implements TypedEntryStream<K, V> {
     private final EntryStream entries;
     private final Function<Entry, TypedEntry<K, V>> decode;
-    private final FinalEvent<Throwable> undecoded = new FinalEvent<>(ContextInternal.current());
+    private final FinalEvent<Throwable> undecoded = new FinalEvent<>(Vertx.currentContext());
     private boolean refused; // belongs to the stream's context
 
     TypedScanStream(EntryStream entries, Function<Entry, TypedEntry<K, V>> decode) {

@@ -4,11 +4,12 @@ import io.borough.Partition;
 import io.borough.WriteBatch;
 import io.borough.error.ErrorCode;
 import io.borough.error.Failures;
+import io.borough.impl.async.Contexts;
 import io.borough.impl.async.Deadline;
 import io.borough.impl.topology.Feature;
+import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
-import io.vertx.core.internal.ContextInternal;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 
@@ -27,7 +28,7 @@ final class UploadLease {
   private static final long MAX_SILENCE_MS = TimeUnit.DAYS.toMillis(1); // a stream may never end
 
   private final PartitionCalls partition;
-  private final ContextInternal context;
+  private final Context context;
   private final Buffer prefix;
   private final long slackMs;
   private final long ttlMs;
@@ -41,7 +42,7 @@ final class UploadLease {
    * @param context the writer's: the renewals end when its verticle is undeployed
    * @param timeoutMs how long a write may take, and therefore a renewal
    */
-  UploadLease(PartitionCalls partition, ContextInternal context, Buffer prefix, long timeoutMs) {
+  UploadLease(PartitionCalls partition, Context context, Buffer prefix, long timeoutMs) {
     this.partition = partition;
     this.context = context;
     this.prefix = prefix;
@@ -81,14 +82,14 @@ final class UploadLease {
 
   private void renewLater() {
     try {
-      context.setTimer(slackMs / RENEWALS_PER_SLACK, due -> renew());
+      Contexts.setTimer(context, slackMs / RENEWALS_PER_SLACK, due -> renew());
     } catch (RejectedExecutionException e) { // the writer's Vert.x was closed
       stop();
     }
   }
 
   private void renew() {
-    if (stopped || silence.hasPassed() || context.closeFuture().isClosed()) { // a context's timer outlives its verticle
+    if (stopped || silence.hasPassed() || Contexts.isClosed(context)) { // a context's timer outlives its verticle
       return;
     }
     new BatchClient(partition).expect(prefix, Partition.PRESENT).putLease(prefix, ttlMs).write().onComplete(renewed -> {

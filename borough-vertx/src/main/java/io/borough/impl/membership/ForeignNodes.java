@@ -1,10 +1,11 @@
 package io.borough.impl.membership;
 
+import io.borough.impl.async.Contexts;
 import io.borough.impl.message.MembershipMessages.NodeAnnouncement;
 import io.borough.impl.topology.BusId;
 import io.borough.impl.transport.frame.Announcements;
+import io.vertx.core.Context;
 import io.vertx.core.Future;
-import io.vertx.core.internal.ContextInternal;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
@@ -21,14 +22,14 @@ import java.util.function.Predicate;
 final class ForeignNodes {
   private static final long CLIENT_ANSWER_NANOS = 1_000_000_000;
 
-  private final ContextInternal context;
+  private final Context context;
   private final Announcements announcements;
   private final Set<BusId> missed = new HashSet<>(); // bus ids that were not there at the last check
   private volatile MembershipView known = MembershipView.EMPTY;
   private boolean checking;
   private long answeredNanos = System.nanoTime() - CLIENT_ANSWER_NANOS; // when a client was last answered
 
-  ForeignNodes(ContextInternal context, Announcements announcements) {
+  ForeignNodes(Context context, Announcements announcements) {
     this.context = context;
     this.announcements = announcements;
   }
@@ -67,7 +68,7 @@ final class ForeignNodes {
    */
   Future<Boolean> check() {
     if (checking || known.all().isEmpty()) {
-      return context.succeededFuture(false);
+      return Contexts.succeeded(context, false);
     }
     checking = true;
     List<BusId> left = new ArrayList<>();

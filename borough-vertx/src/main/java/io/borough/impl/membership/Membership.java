@@ -3,6 +3,7 @@ package io.borough.impl.membership;
 import io.borough.impl.async.Backoff;
 import io.borough.impl.async.CallerContext;
 import io.borough.impl.async.ContextListeners;
+import io.borough.impl.async.Contexts;
 import io.borough.impl.message.MembershipMessages.NodeAnnouncement;
 import io.borough.impl.message.Service;
 import io.borough.impl.topology.BusId;
@@ -12,12 +13,11 @@ import io.borough.impl.transport.Inbound;
 import io.borough.impl.transport.MessageDispatcher;
 import io.borough.impl.transport.frame.Announcements;
 import io.borough.impl.transport.peer.FrameMessenger;
+import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
-import io.vertx.core.internal.ContextInternal;
-import io.vertx.core.internal.VertxInternal;
 import java.util.Collection;
 import java.util.List;
 import java.util.function.Predicate;
@@ -36,9 +36,9 @@ public final class Membership implements LiveNodes {
   private static final Backoff BACKOFF = new Backoff(250, 30_000);
   private static final long CHECK_MS = 2_000; // of the nodes of other clusters
 
-  private final VertxInternal vertx;
+  private final Vertx vertx;
   private final FrameMessenger messenger;
-  private final ContextInternal context;
+  private final Context context;
   private final Announcements announcements;
   private final ForeignNodes foreign;
   private final Successors successors;
@@ -56,10 +56,10 @@ public final class Membership implements LiveNodes {
   private boolean introduced;
   private boolean closed;
 
-  private Membership(VertxInternal vertx, FrameMessenger messenger) {
+  private Membership(Vertx vertx, FrameMessenger messenger) {
     this.vertx = vertx;
     this.messenger = messenger;
-    this.context = (ContextInternal) messenger.context();
+    this.context = messenger.context();
     this.announcements = messenger.carrier().announcements();
     this.foreign = new ForeignNodes(context, announcements);
     this.successors = new Successors(vertx, this::replace);
@@ -68,7 +68,7 @@ public final class Membership implements LiveNodes {
 
   /** Opens the membership. It receives announcements at once and sends none before {@link #setSelf}. */
   public static Future<Membership> open(Vertx vertx, FrameMessenger messenger) {
-    Membership membership = new Membership((VertxInternal) vertx, messenger);
+    Membership membership = new Membership(vertx, messenger);
     Promise<Void> opened = CallerContext.promise(vertx);
     membership.context.runOnContext(start -> membership.start().onComplete(opened));
     return opened.future().map(membership);
@@ -197,7 +197,7 @@ public final class Membership implements LiveNodes {
 
   /** Stops sending and receiving announcements. */
   public Future<Void> close() {
-    Promise<Void> done = vertx.getOrCreateContext().promise();
+    Promise<Void> done = Contexts.promise(vertx.getOrCreateContext());
     context.runOnContext(stop -> {
       closed = true;
       vertx.cancelTimer(timer);

@@ -10,8 +10,8 @@ import io.borough.impl.client.ClientRuntime;
 import io.borough.impl.client.request.FollowingStream;
 import io.borough.info.RingInfo;
 import io.borough.options.RequestOptions;
+import io.vertx.core.Context;
 import io.vertx.core.Future;
-import io.vertx.core.internal.ContextInternal;
 import io.vertx.core.streams.ReadStream;
 import java.util.Objects;
 import java.util.function.Function;
@@ -57,7 +57,7 @@ public abstract class AbstractNode implements Borough {
   @Override
   public final <T, C extends Comparable<? super C>> Subscription<T> follow(C after,
       Function<C, Future<ReadStream<T>>> subscribe, Function<T, C> cursor) {
-    ContextInternal context = CallerContext.of(client.vertx());
+    Context context = CallerContext.of(client.vertx());
     return new FollowingStream<>(context, (delayMs, task) -> context.owner().setTimer(delayMs, now -> task.run()),
         client::isOpen, after, Objects.requireNonNull(subscribe, "subscribe"),
         Objects.requireNonNull(cursor, "cursor"));

@@ -26,7 +26,6 @@ import io.vertx.core.Future;
 import io.vertx.core.Handler;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
-import io.vertx.core.internal.VertxInternal;
 import java.util.List;
 import java.util.Set;
 import java.util.UUID;
@@ -152,7 +151,7 @@ public final class ClientNode extends AbstractNode {
 
     private Future<Carrier> openCarrier(Vertx vertx) {
       if (!SocketConfig.isWanted(options, source.isOwn())) {
-        return Future.succeededFuture(new BusCarrier((VertxInternal) vertx, options.getClusterName()));
+        return Future.succeededFuture(new BusCarrier(vertx, options.getClusterName()));
       }
       return vertx.executeBlocking(() -> {
         NodeCertificates certificates = NodeCertificates.open(options);
@@ -162,7 +161,7 @@ public final class ClientNode extends AbstractNode {
             return Future.succeededFuture();
           });
         }
-        return new SocketCarrier((VertxInternal) vertx, new SocketConfig(options.getClusterName(), false,
+        return new SocketCarrier(vertx, new SocketConfig(options.getClusterName(), false,
             options.getHost(), SocketConfig.NO_PORT, this::peers, certificates));
       });
     }

@@ -1,8 +1,8 @@
 package io.borough.impl.stream;
 
 import io.borough.impl.async.CallerContext;
+import io.vertx.core.Context;
 import io.vertx.core.Handler;
-import io.vertx.core.internal.ContextInternal;
 
 /**
  * The end of a stream, or its failure, for a handler that is set before it or after it. Vert.x's own {@code
@@ -14,7 +14,7 @@ import io.vertx.core.internal.ContextInternal;
  * @param <T> what the handler gets
  */
 public final class FinalEvent<T> {
-  private final ContextInternal context;
+  private final Context context;
   private Handler<T> handler;
   private T event;
   private boolean unheard; // it has happened, and no handler was called
@@ -24,7 +24,7 @@ public final class FinalEvent<T> {
    *
    * @param context on which the handler is called; null for the thread that sets the handler or reports the event
    */
-  public FinalEvent(ContextInternal context) {
+  public FinalEvent(Context context) {
     this.context = context;
   }
 

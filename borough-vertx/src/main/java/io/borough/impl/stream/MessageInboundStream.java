@@ -2,14 +2,15 @@ package io.borough.impl.stream;
 
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
+import io.borough.impl.async.Contexts;
 import io.borough.impl.message.StreamMessages.StreamCredit;
 import io.borough.impl.message.StreamMessages.StreamReset;
 import io.borough.impl.topology.BusId;
 import io.vertx.core.Closeable;
 import io.vertx.core.Completable;
+import io.vertx.core.Context;
 import io.vertx.core.Handler;
 import io.vertx.core.buffer.Buffer;
-import io.vertx.core.internal.ContextInternal;
 import java.util.ArrayDeque;
 import java.util.Queue;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -25,7 +26,7 @@ final class MessageInboundStream extends PullStream<Buffer, InboundStream> imple
   private final MessageStreams streams;
   private final BusId peer;
   private final long streamId;
-  private final ContextInternal context;
+  private final Context context;
   private final AtomicBoolean over = new AtomicBoolean(); // the other end needs no further message
   private volatile boolean fetched; // demand was asked for
   private volatile boolean abandoned;
@@ -39,7 +40,7 @@ final class MessageInboundStream extends PullStream<Buffer, InboundStream> imple
   private boolean endSeen;
   private BoroughException failure;
 
-  MessageInboundStream(MessageStreams streams, BusId peer, long streamId, ContextInternal context) {
+  MessageInboundStream(MessageStreams streams, BusId peer, long streamId, Context context) {
     super(context);
     this.streams = streams;
     this.peer = peer;
@@ -57,8 +58,8 @@ final class MessageInboundStream extends PullStream<Buffer, InboundStream> imple
 
   /** Grants the first credit. Called on the stream's context. */
   void begin() {
-    if (context.isDeployment()) {
-      context.addCloseHook(this);
+    if (Contexts.isDeployment(context)) {
+      Contexts.addCloseHook(context, this);
     }
     streams.sendMessage(peer, new StreamCredit(streamId, window.open(streams.windowBytes(peer))));
   }
@@ -308,7 +309,7 @@ final class MessageInboundStream extends PullStream<Buffer, InboundStream> imple
       return false;
     }
     streams.remove(this);
-    context.removeCloseHook(this);
+    Contexts.removeCloseHook(context, this);
     return true;
   }
 }

@@ -5,16 +5,17 @@ import io.borough.error.ErrorCode;
 import io.borough.error.Failures;
 import io.borough.error.HandlerException;
 import io.borough.impl.async.CallerContext;
+import io.borough.impl.async.Contexts;
 import io.borough.impl.message.StreamMessages.StreamData;
 import io.borough.impl.message.StreamMessages.StreamEnd;
 import io.borough.impl.message.StreamMessages.StreamReset;
 import io.borough.impl.topology.BusId;
 import io.vertx.core.Closeable;
 import io.vertx.core.Completable;
+import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.buffer.Buffer;
-import io.vertx.core.internal.ContextInternal;
 import io.vertx.core.streams.ReadStream;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -32,7 +33,7 @@ final class MessageOutboundStream implements OutboundStream, Closeable {
   private final BusId peer;
   private final long streamId;
   private final ReadStream<Buffer> source;
-  private final ContextInternal context;
+  private final Context context;
   private final Promise<Void> ended;
   private final long begunNanos = System.nanoTime();
   private final AtomicReference<State> state = new AtomicReference<>(State.WAITING);
@@ -55,19 +56,19 @@ final class MessageOutboundStream implements OutboundStream, Closeable {
   }
 
   MessageOutboundStream(MessageStreams streams, BusId peer, long streamId, ReadStream<Buffer> source,
-      ContextInternal context) {
+      Context context) {
     this.streams = streams;
     this.peer = peer;
     this.streamId = streamId;
     this.source = source;
     this.context = context;
-    this.ended = context.promise();
+    this.ended = Contexts.promise(context);
   }
 
   /** Takes over the paused source. Called on the stream's context. */
   void begin() {
-    if (context.isDeployment()) {
-      context.addCloseHook(this);
+    if (Contexts.isDeployment(context)) {
+      Contexts.addCloseHook(context, this);
     }
     if (source instanceof MessageInboundStream inbound) {
       inbound.passOn(true);
@@ -119,7 +120,7 @@ final class MessageOutboundStream implements OutboundStream, Closeable {
       return;
     }
     long waitingCost = unsentCost.addAndGet(SendCredit.cost(buffer.length()));
-    if (context.inThread()) {
+    if (Contexts.inThread(context)) {
       add(buffer);
       return;
     }
@@ -291,7 +292,7 @@ final class MessageOutboundStream implements OutboundStream, Closeable {
 
   private void leave() {
     streams.remove(this);
-    context.removeCloseHook(this);
+    Contexts.removeCloseHook(context, this);
   }
 
   private void release() {
@@ -307,7 +308,7 @@ final class MessageOutboundStream implements OutboundStream, Closeable {
     try {
       source.handler(null);
     } catch (RuntimeException e) {
-      context.reportException(Failures.of(e)); // as below
+      Contexts.reportException(context, Failures.of(e)); // as below
     }
     letGo();
   }
@@ -321,7 +322,7 @@ final class MessageOutboundStream implements OutboundStream, Closeable {
       source.endHandler(null);
       source.exceptionHandler(null);
     } catch (RuntimeException e) {
-      context.reportException(Failures.of(e)); // a source that fails here has a bug, which its owner must see
+      Contexts.reportException(context, Failures.of(e)); // a source that fails here has a bug, which its owner must see
     }
   }
 }

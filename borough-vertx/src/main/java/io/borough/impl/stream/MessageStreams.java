@@ -18,13 +18,13 @@ import io.borough.impl.transport.MessageDispatcher;
 import io.borough.impl.transport.peer.FrameMessenger;
 import io.borough.impl.wire.WireMessage;
 import io.borough.options.StreamOptions;
+import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.eventbus.ReplyException;
 import io.vertx.core.eventbus.ReplyFailure;
-import io.vertx.core.internal.ContextInternal;
 import io.vertx.core.streams.ReadStream;
 import java.util.Map;
 import java.util.Set;
@@ -88,7 +88,7 @@ public final class MessageStreams implements StreamTransport {
 
   @Override
   public OutboundStream send(BusId peerBusId, ReadStream<Buffer> source) {
-    ContextInternal context = CallerContext.of(vertx);
+    Context context = CallerContext.of(vertx);
     long id = lastId.incrementAndGet();
     MessageOutboundStream stream = new MessageOutboundStream(this, peerBusId, id, source, context);
     BoroughException refusal = admit();
@@ -103,7 +103,7 @@ public final class MessageStreams implements StreamTransport {
 
   @Override
   public InboundStream receive(BusId peerBusId, long streamId) {
-    ContextInternal context = CallerContext.of(vertx);
+    Context context = CallerContext.of(vertx);
     MessageInboundStream stream = new MessageInboundStream(this, peerBusId, streamId, context);
     BoroughException refusal = admit();
     if (receiving.size() >= messenger.budget().maxBytes() / Math.min(MIN_WINDOW_BYTES, options.getWindowBytes())) {

@@ -1,9 +1,9 @@
 package io.borough.impl.stream;
 
 import io.borough.impl.async.CallerContext;
+import io.borough.impl.async.Contexts;
 import io.vertx.core.Context;
 import io.vertx.core.Handler;
-import io.vertx.core.internal.ContextInternal;
 import io.vertx.core.streams.ReadStream;
 import java.util.concurrent.atomic.AtomicLong;
 
@@ -23,7 +23,7 @@ import java.util.concurrent.atomic.AtomicLong;
  * @param <S> the type that the fluent methods return; the subclass must be of that type
  */
 public abstract class PullStream<T, S extends ReadStream<T>> implements ReadStream<T> {
-  private final ContextInternal context; // or null; internal because Context has no public dispatch
+  private final Context context; // or null
   private final AtomicLong demand = new AtomicLong(Demand.UNBOUNDED);
   private final FinalEvent<Void> end;
   private final FinalEvent<Throwable> failure;
@@ -39,7 +39,7 @@ public abstract class PullStream<T, S extends ReadStream<T>> implements ReadStre
    * @param context on which handlers run, or null for the calling thread
    */
   protected PullStream(Context context) {
-    this.context = (ContextInternal) context;
+    this.context = context;
     this.end = new FinalEvent<>(this.context);
     this.failure = new FinalEvent<>(this.context);
   }
@@ -113,7 +113,8 @@ public abstract class PullStream<T, S extends ReadStream<T>> implements ReadStre
       if (context == null) {
         reader.handle(element);
       } else {
-        context.dispatch(element, reader); // may wait on a virtual thread: other tasks then find it delivering
+        // May wait on a virtual thread: other tasks then find it delivering.
+        Contexts.dispatch(context, element, reader);
       }
       delivered(element);
     }
@@ -140,7 +141,7 @@ public abstract class PullStream<T, S extends ReadStream<T>> implements ReadStre
     if (!done) {
       done = true;
       if (!failure.happen(cause)) {
-        context.reportException(cause);
+        Contexts.reportException(context, cause);
       }
     }
   }
@@ -197,7 +198,7 @@ public abstract class PullStream<T, S extends ReadStream<T>> implements ReadStre
    * @return false when the context takes no more tasks
    */
   protected final boolean deliverLater() {
-    if (context.inThread() && delivering) {
+    if (Contexts.inThread(context) && delivering) {
       changed = true;
       return true;
     }

@@ -2,12 +2,13 @@ package io.borough.impl.transport;
 
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
+import io.borough.impl.async.Contexts;
 import io.borough.impl.message.MessageType;
 import io.borough.impl.message.Service;
 import io.borough.impl.wire.WireMessage;
+import io.vertx.core.Context;
 import io.vertx.core.Handler;
 import io.vertx.core.Vertx;
-import io.vertx.core.internal.ContextInternal;
 import java.util.List;
 import java.util.function.Supplier;
 
@@ -121,8 +122,9 @@ public final class MessageDispatcher {
 
   /** Outside of a context, as in tests, the caller gets the exception. */
   private static void report(RuntimeException thrown) {
-    if (Vertx.currentContext() instanceof ContextInternal context) {
-      context.reportException(thrown);
+    Context context = Vertx.currentContext();
+    if (context != null) {
+      Contexts.reportException(context, thrown);
     } else {
       throw thrown;
     }

@@ -3,9 +3,9 @@ package io.borough.impl.transport;
 import io.borough.impl.topology.BusId;
 import io.borough.impl.transport.frame.Announcements;
 import io.borough.impl.transport.frame.Carrier;
+import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
-import io.vertx.core.internal.ContextInternal;
 import java.util.List;
 import java.util.Set;
 
@@ -45,7 +45,7 @@ public final class LossyCarrier implements Carrier {
   }
 
   @Override
-  public Future<Void> open(ContextInternal context, BusId own, Receiver receiver) {
+  public Future<Void> open(Context context, BusId own, Receiver receiver) {
     return carrier.open(context, own, receiver);
   }
 

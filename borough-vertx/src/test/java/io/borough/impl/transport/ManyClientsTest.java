@@ -20,9 +20,9 @@ import io.borough.impl.transport.socket.SocketConfig;
 import io.borough.impl.wire.WireReader;
 import io.borough.options.StreamOptions;
 import io.borough.testing.UnitTest;
+import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
-import io.vertx.core.internal.ContextInternal;
 import io.vertx.core.internal.VertxInternal;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -127,7 +127,7 @@ class ManyClientsTest {
   /** A carrier that tells the test who receives its frames. */
   private record Tapped(Carrier real, List<Receiver> receivers) implements Carrier {
     @Override
-    public Future<Void> open(ContextInternal context, BusId own, Receiver receiver) {
+    public Future<Void> open(Context context, BusId own, Receiver receiver) {
       receivers.add(receiver);
       return real.open(context, own, receiver);
     }

@@ -9,6 +9,7 @@ import io.borough.impl.memory.Lease;
 import io.borough.verticles.gateway.exchange.HttpExchange;
 import io.borough.verticles.gateway.exchange.UnreadBodyDrain;
 import io.borough.verticles.gateway.syntax.RequestHeaders;
+import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
@@ -17,7 +18,6 @@ import io.vertx.core.http.HttpClosedException;
 import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.http.HttpVersion;
-import io.vertx.core.internal.ContextInternal;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -154,7 +154,7 @@ public final class BodyReader {
    * @param start the bytes that were read before
    * @throws io.borough.error.UnavailableException {@code OVERLOADED} when the budget has no capacity
    */
-  public RequestBodyStream stream(ContextInternal context, HttpExchange exchange, Buffer start) {
+  public RequestBodyStream stream(Context context, HttpExchange exchange, Buffer start) {
     exchange.reserveReadAhead(readAhead);
     RequestBodyStream body = new RequestBodyStream(context, exchange.request(), start, exchange.digests());
     body.onProgress(() -> {

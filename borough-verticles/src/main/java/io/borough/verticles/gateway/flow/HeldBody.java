@@ -1,10 +1,10 @@
 package io.borough.verticles.gateway.flow;
 
 import io.borough.impl.stream.RepeatableStream;
+import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpServerRequest;
-import io.vertx.core.internal.ContextInternal;
 import io.vertx.core.streams.ReadStream;
 
 /**
@@ -13,13 +13,13 @@ import io.vertx.core.streams.ReadStream;
  * <p>Thread: the gateway's context, on which the attempts are made.
  */
 public final class HeldBody extends RequestBodyStream implements RepeatableStream {
-  private final ContextInternal context;
+  private final Context context;
   private final HttpServerRequest request;
   private Buffer bytes; // null when no attempt follows
   private RequestBodyStream latest = this;
   private boolean abandoned;
 
-  public HeldBody(ContextInternal context, HttpServerRequest request, Buffer bytes) {
+  public HeldBody(Context context, HttpServerRequest request, Buffer bytes) {
     super(context, request, bytes);
     this.context = context;
     this.request = request;

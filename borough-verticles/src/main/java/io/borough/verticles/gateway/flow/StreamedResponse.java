@@ -1,11 +1,12 @@
 package io.borough.verticles.gateway.flow;
 
+import io.borough.impl.async.Contexts;
 import io.borough.verticles.gateway.exchange.HttpExchange;
 import io.borough.verticles.gateway.exchange.HttpResponses;
+import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpServerResponse;
-import io.vertx.core.internal.ContextInternal;
 import io.vertx.core.streams.ReadStream;
 
 /**
@@ -15,12 +16,12 @@ import io.vertx.core.streams.ReadStream;
  * <p>Belongs to the event loop; the stream may deliver on any context.
  */
 public final class StreamedResponse {
-  private final ContextInternal context;
+  private final Context context;
   private final HttpExchange exchange;
   private final HttpServerResponse response;
   private final ReadStream<Buffer> body;
 
-  public StreamedResponse(ContextInternal context, HttpExchange exchange, ReadStream<Buffer> body) {
+  public StreamedResponse(Context context, HttpExchange exchange, ReadStream<Buffer> body) {
     this.context = context;
     this.exchange = exchange;
     this.response = exchange.response();
@@ -68,7 +69,7 @@ public final class StreamedResponse {
   }
 
   private void onContext(Runnable task) {
-    if (context.inThread()) {
+    if (Contexts.inThread(context)) {
       task.run();
     } else {
       context.runOnContext(ready -> task.run());

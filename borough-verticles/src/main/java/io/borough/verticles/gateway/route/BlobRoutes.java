@@ -10,14 +10,13 @@ import io.borough.verticles.gateway.flow.BodyReader;
 import io.borough.verticles.gateway.flow.RequestBodyStream;
 import io.borough.verticles.gateway.flow.StreamMemory;
 import io.borough.verticles.gateway.flow.StreamedResponse;
+import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.HttpServerRequest;
-import io.vertx.core.internal.ContextInternal;
-import io.vertx.core.internal.VertxInternal;
 
 /**
  * The routes of blobs: bodies of any length under a key, of which neither direction has more than a part in memory.
@@ -127,7 +126,7 @@ public final class BlobRoutes {
     return node.partition(target.partition(), exchange.remainingMs());
   }
 
-  private ContextInternal context() {
-    return ((VertxInternal) vertx).getOrCreateContext();
+  private Context context() {
+    return vertx.getOrCreateContext();
   }
 }

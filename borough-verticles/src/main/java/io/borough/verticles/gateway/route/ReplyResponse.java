@@ -9,11 +9,11 @@ import io.borough.verticles.gateway.exchange.HttpExchange;
 import io.borough.verticles.gateway.flow.HeldResponses;
 import io.borough.verticles.gateway.flow.RequestBodyStream;
 import io.borough.verticles.gateway.flow.StreamedResponse;
+import io.vertx.core.Context;
 import io.vertx.core.MultiMap;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpServerResponse;
-import io.vertx.core.internal.ContextInternal;
 import io.vertx.core.streams.ReadStream;
 
 /**
@@ -24,13 +24,13 @@ import io.vertx.core.streams.ReadStream;
 final class ReplyResponse {
   private static final String OCTET_STREAM = "application/octet-stream";
 
-  private final ContextInternal context;
+  private final Context context;
   private final HttpExchange exchange;
   private final HttpServerResponse response;
   private final RequestBodyStream requestBody;
   private final HeldResponses responses;
 
-  ReplyResponse(ContextInternal context, HttpExchange exchange, RequestBodyStream requestBody,
+  ReplyResponse(Context context, HttpExchange exchange, RequestBodyStream requestBody,
       HeldResponses responses) {
     this.context = context;
     this.exchange = exchange;

@@ -12,14 +12,13 @@ import io.borough.verticles.gateway.flow.RequestBodyStream;
 import io.borough.verticles.gateway.syntax.BodyDigests;
 import io.borough.verticles.gateway.syntax.ContentKind;
 import io.borough.verticles.gateway.syntax.RequestHeaders;
+import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.MultiMap;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpServerRequest;
-import io.vertx.core.internal.ContextInternal;
-import io.vertx.core.internal.VertxInternal;
 import java.util.Map;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -133,7 +132,7 @@ public final class RequestRoute {
     copyHeaders(exchange.request().headers(), payload.headers());
     exchange.mayWrite();
     exchange.onEnd(body::abandon);
-    ContextInternal context = context();
+    Context context = context();
     RequestOptions options = new RequestOptions().setTimeoutMs(exchange.remainingMs())
         .setRequestId(requestId(exchange.request()))
         .setRead(read);
@@ -156,8 +155,8 @@ public final class RequestRoute {
     return "true".equals(header);
   }
 
-  private ContextInternal context() {
-    return ((VertxInternal) vertx).getOrCreateContext();
+  private Context context() {
+    return vertx.getOrCreateContext();
   }
 
   /**

@@ -5,6 +5,7 @@ import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.error.Failures;
 import io.borough.impl.async.CallerContext;
+import io.borough.impl.async.Contexts;
 import io.borough.impl.memory.ByteBudget;
 import io.borough.impl.memory.MemoryPlan;
 import io.borough.impl.message.MembershipMessages.LeaderHint;
@@ -15,7 +16,6 @@ import io.vertx.core.AsyncResult;
 import io.vertx.core.Future;
 import io.vertx.core.Timer;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
@@ -233,7 +233,7 @@ final class ActivePartition implements RequestSlots.Queue {
 
   private void watchReads() {
     if (watch == null && queue.hasReads()) {
-      watch = shared.context().timer(shared.options().getReadWaitMs(), TimeUnit.MILLISECONDS);
+      watch = Contexts.timer(shared.context(), shared.options().getReadWaitMs());
       watch.onSuccess(over -> readsHaveWaited());
     }
   }

@@ -6,6 +6,7 @@ import io.borough.error.ErrorCode;
 import io.borough.error.Failures;
 import io.borough.error.HandlerException;
 import io.borough.impl.async.CallerContext;
+import io.borough.impl.async.Contexts;
 import io.borough.impl.client.request.PayloadStreams;
 import io.borough.impl.memory.ByteBudget;
 import io.borough.impl.message.HandlerMessages.HandlerRefusal;
@@ -18,10 +19,10 @@ import io.borough.impl.stream.StreamHasher;
 import io.borough.impl.wire.WireMessage;
 import io.borough.verticles.logging.EscapingLogger;
 import io.vertx.core.AsyncResult;
+import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.buffer.Buffer;
-import io.vertx.core.internal.ContextInternal;
 import io.vertx.core.streams.ReadStream;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -42,7 +43,7 @@ final class ActorCall {
   private static final Logger LOG = EscapingLogger.of(ActorCall.class);
 
   private final TurnContext shared;
-  private final ContextInternal context;
+  private final Context context;
   private final TurnRequest request;
   private final PayloadStreams streams;
   private final List<StreamHasher> hashers = new ArrayList<>(0); // at most one for each stream of the request
@@ -100,7 +101,7 @@ final class ActorCall {
   private Future<Boolean> compareStreams(List<StreamDigest> digests) {
     Payload payload = streams.receive(request.message().payload());
     List<Future<Boolean>> each = digests.stream()
-        .map(digest -> StreamComparison.run(payload.stream(digest.name()), digest, context.promise())).toList();
+        .map(digest -> StreamComparison.run(payload.stream(digest.name()), digest, Contexts.promise(context))).toList();
     return Future.all(each).map(all -> each.stream().allMatch(Future::result))
         .timeout(Math.max(1, request.inbound().remainingMs()), TimeUnit.MILLISECONDS);
   }
@@ -123,7 +124,7 @@ final class ActorCall {
       return Future.failedFuture(TakenRequests.undeployed());
     }
     long untilNanos = turn ? System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(callMs()) : 0;
-    Promise<T> ended = context.promise();
+    Promise<T> ended = Contexts.promise(context);
     boolean mayBlock = !context.isEventLoopContext(); // then the time within the call counts too
     if (mayBlock) {
       setDeadline(ended);

@@ -1,12 +1,13 @@
 package io.borough.verticles.handler.turn;
 
 import io.borough.impl.async.CallerContext;
+import io.borough.impl.async.Contexts;
 import io.borough.impl.message.MembershipMessages.LeaderHint;
 import io.borough.impl.message.RaftMessages.ConfirmReads;
 import io.borough.impl.message.RaftMessages.ReadsConfirmed;
+import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
-import io.vertx.core.internal.ContextInternal;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -20,10 +21,10 @@ import java.util.Map;
  */
 final class ReadConfirmer {
   private final LocalReplicas replicas;
-  private final ContextInternal context;
+  private final Context context;
   private Map<LeaderHint, Question> next = new HashMap<>(); // asked when the context has done what it has now
 
-  ReadConfirmer(LocalReplicas replicas, ContextInternal context) {
+  ReadConfirmer(LocalReplicas replicas, Context context) {
     this.replicas = replicas;
     this.context = context;
   }
@@ -46,7 +47,7 @@ final class ReadConfirmer {
       CallerContext.runLater(context, this::ask);
     }
     Question question = next.computeIfAbsent(leader, each -> new Question());
-    Promise<Long> answer = context.promise();
+    Promise<Long> answer = Contexts.promise(context);
     question.partitions.add(partition);
     question.answers.add(answer);
     question.timeoutMs = Math.max(question.timeoutMs, timeoutMs);

@@ -6,7 +6,7 @@ import io.borough.impl.client.request.PayloadStreams;
 import io.borough.impl.memory.ByteBudget;
 import io.borough.impl.topology.BusId;
 import io.borough.options.ActorOptions;
-import io.vertx.core.internal.ContextInternal;
+import io.vertx.core.Context;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
@@ -21,7 +21,7 @@ import java.util.function.Supplier;
  * @param streams creates the streams of a request from a peer, and of its reply
  * @param views creates the source of a partition's views
  */
-record TurnContext(ContextInternal context, Supplier<? extends PartitionActor> actors, ActorOptions options,
+record TurnContext(Context context, Supplier<? extends PartitionActor> actors, ActorOptions options,
     int maxActorStreams, TurnMetrics metrics, Supplier<ByteBudget> budget, Function<BusId, PayloadStreams> streams,
     Function<String, PartitionViews> views, LocalReplicas replicas, RequestSlots slots, TakenRequests requests,
     ReplyMemory replies, ReadConfirmer confirmer, CallDeadlines deadlines, FailedActivations failedActivations,
@@ -32,7 +32,7 @@ record TurnContext(ContextInternal context, Supplier<? extends PartitionActor> a
    *
    * @param maxOpen the most requests that may wait or be open
    */
-  static TurnContext of(ClientRuntime client, ContextInternal context, Supplier<? extends PartitionActor> actors,
+  static TurnContext of(ClientRuntime client, Context context, Supplier<? extends PartitionActor> actors,
       ActorOptions options, TurnMetrics metrics, int maxOpen) {
     LocalReplicas replicas = new LocalReplicas(client::messenger);
     RequestSlots slots = new RequestSlots(maxOpen);

@@ -9,7 +9,6 @@ import io.borough.impl.topology.ShardId;
 import io.borough.options.ActorOptions;
 import io.borough.verticles.handler.turn.Activation.End;
 import io.vertx.core.Context;
-import io.vertx.core.internal.ContextInternal;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -51,7 +50,7 @@ public final class TurnRunner {
    */
   public TurnRunner(ClientRuntime client, Context context, TurnMetrics metrics,
       Supplier<? extends PartitionActor> actors, boolean keepsIdle, ActorOptions options, int maxOpen) {
-    this.shared = TurnContext.of(client, (ContextInternal) context, actors, options, metrics, maxOpen);
+    this.shared = TurnContext.of(client, context, actors, options, metrics, maxOpen);
     this.leaders = shard -> client.routes().leaderOf(shard);
     this.keepsIdle = keepsIdle;
   }

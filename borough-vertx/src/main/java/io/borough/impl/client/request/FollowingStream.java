@@ -9,15 +9,16 @@ import io.borough.error.HandlerException;
 import io.borough.error.UnavailableException;
 import io.borough.impl.async.Backoff;
 import io.borough.impl.async.CallerContext;
+import io.borough.impl.async.Contexts;
 import io.borough.impl.stream.PullStream;
 import io.borough.impl.text.EscapingLog;
 import io.borough.impl.text.LogLimiter;
 import io.vertx.core.AsyncResult;
 import io.vertx.core.Closeable;
 import io.vertx.core.Completable;
+import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
-import io.vertx.core.internal.ContextInternal;
 import io.vertx.core.streams.ReadStream;
 import java.time.Duration;
 import java.util.Objects;
@@ -46,7 +47,7 @@ public final class FollowingStream<T, C extends Comparable<? super C>> extends P
     void set(long delayMs, Runnable task);
   }
 
-  private final ContextInternal context;
+  private final Context context;
   private final Timers timers;
   private final BooleanSupplier nodeRuns;
   private final Function<C, Future<ReadStream<T>>> subscribe;
@@ -64,7 +65,7 @@ public final class FollowingStream<T, C extends Comparable<? super C>> extends P
   private BoroughException failure;
   private boolean begun; // has asked for a source
 
-  public FollowingStream(ContextInternal context, Timers timers, BooleanSupplier nodeRuns, C after,
+  public FollowingStream(Context context, Timers timers, BooleanSupplier nodeRuns, C after,
       Function<C, Future<ReadStream<T>>> subscribe, Function<T, C> cursorOf) {
     super(context);
     this.context = context;
@@ -128,8 +129,8 @@ public final class FollowingStream<T, C extends Comparable<? super C>> extends P
   }
 
   private void ask() {
-    if (!begun && context.isDeployment()) {
-      context.addCloseHook(this);
+    if (!begun && Contexts.isDeployment(context)) {
+      Contexts.addCloseHook(context, this);
     }
     begun = true;
     busy = true;
@@ -258,7 +259,7 @@ public final class FollowingStream<T, C extends Comparable<? super C>> extends P
   }
 
   private void release() {
-    context.removeCloseHook(this);
+    Contexts.removeCloseHook(context, this);
     leaveSource();
   }
 

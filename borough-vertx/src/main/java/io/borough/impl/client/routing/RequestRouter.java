@@ -3,6 +3,7 @@ package io.borough.impl.client.routing;
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.impl.async.CallerContext;
+import io.borough.impl.async.Contexts;
 import io.borough.impl.membership.Membership;
 import io.borough.impl.message.MembershipMessages.LeaderHint;
 import io.borough.impl.message.MembershipMessages.NodeAnnouncement;
@@ -11,10 +12,10 @@ import io.borough.impl.topology.PartitionHash;
 import io.borough.impl.topology.ShardId;
 import io.borough.impl.transport.Messenger;
 import io.borough.impl.wire.WireMessage;
+import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
-import io.vertx.core.internal.ContextInternal;
 import java.lang.ref.WeakReference;
 import java.util.Optional;
 import java.util.Set;
@@ -41,7 +42,7 @@ public final class RequestRouter {
   final Set<RoutedCall<?>> asking = ConcurrentHashMap.newKeySet(); // calls that may be sent to another node
   private final Vertx vertx;
   private final int maxWaiting;
-  private final ContextInternal clock; // the node's context: a verticle's timers end with the verticle
+  private final Context clock; // the node's context: a verticle's timers end with the verticle
   private final AtomicBoolean checking = new AtomicBoolean(); // true while the timer of checkOpen is set
   private volatile boolean closed;
 
@@ -83,9 +84,10 @@ public final class RequestRouter {
 
   private <R extends WireMessage> Future<Answer<R>> send(String partition, long point,
       BiFunction<ShardId, BusId, WireMessage> request, RetryPolicy kind, LeaderHint fence, long timeoutMs) {
-    ContextInternal context = CallerContext.of(vertx);
+    Context context = CallerContext.of(vertx);
     if (waiting.size() >= maxWaiting) {
-      return context.failedFuture(ErrorCode.OVERLOADED.failure(maxWaiting + " calls of this node wait for a leader"));
+      return Contexts.failed(context,
+          ErrorCode.OVERLOADED.failure(maxWaiting + " calls of this node wait for a leader"));
     }
     RoutedCall<R> call = new RoutedCall<>(this, context, partition, point, request, kind, fence, timeoutMs);
     if (fence == null && kind.mayRedirect()) {
@@ -133,7 +135,7 @@ public final class RequestRouter {
   private void checkLater() {
     if (checking.compareAndSet(false, true)) {
       try {
-        clock.setTimer(CHECK_MS, timer -> checkOpen());
+        Contexts.setTimer(clock, CHECK_MS, timer -> checkOpen());
       } catch (RejectedExecutionException e) { // the Vert.x was closed, and open calls end with it
         checking.set(false);
       }
@@ -163,7 +165,7 @@ public final class RequestRouter {
     // Only the waiting calls keep the call: once it is woken early, its request and its reply must not stay in memory.
     WeakReference<WaitingCalls.Waiter> waiter = new WeakReference<>(call);
     try {
-      clock.setTimer(waitMs, timer -> Optional.ofNullable(waiter.get()).ifPresent(WaitingCalls.Waiter::wake));
+      Contexts.setTimer(clock, waitMs, timer -> Optional.ofNullable(waiter.get()).ifPresent(WaitingCalls.Waiter::wake));
     } catch (RejectedExecutionException e) { // the Vert.x was closed without stopping the node
       closed = true;
     }

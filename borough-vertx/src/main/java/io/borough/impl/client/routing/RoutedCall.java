@@ -3,6 +3,7 @@ package io.borough.impl.client.routing;
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.error.Failures;
+import io.borough.impl.async.Contexts;
 import io.borough.impl.message.HandlerMessages.HandlerRefusal;
 import io.borough.impl.message.HandlerMessages.HandlerReply;
 import io.borough.impl.message.HandlerMessages.HandlerRequest;
@@ -13,9 +14,9 @@ import io.borough.impl.topology.Ring;
 import io.borough.impl.topology.RingShard;
 import io.borough.impl.topology.ShardId;
 import io.borough.impl.wire.WireMessage;
+import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
-import io.vertx.core.internal.ContextInternal;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.BiFunction;
 
@@ -26,7 +27,7 @@ import java.util.function.BiFunction;
  */
 final class RoutedCall<R extends WireMessage> implements WaitingCalls.Waiter {
   private final RequestRouter router;
-  private final ContextInternal context;
+  private final Context context;
   private final String partition;
   private final long point; // the hash of its name
   private final BiFunction<ShardId, BusId, WireMessage> request;
@@ -44,7 +45,7 @@ final class RoutedCall<R extends WireMessage> implements WaitingCalls.Waiter {
   /** An attempt: its number, from 1, its receiver, and its time by {@link System#nanoTime}. */
   private record Asked(int number, ShardId shard, BusId busId, long nanos) {}
 
-  RoutedCall(RequestRouter router, ContextInternal context, String partition, long point,
+  RoutedCall(RequestRouter router, Context context, String partition, long point,
       BiFunction<ShardId, BusId, WireMessage> request, RetryPolicy kind, LeaderHint fence, long timeoutMs) {
     this.router = router;
     this.context = context;
@@ -54,7 +55,7 @@ final class RoutedCall<R extends WireMessage> implements WaitingCalls.Waiter {
     this.kind = kind;
     this.fence = fence;
     this.deadlineNanos = System.nanoTime() + timeoutMs * 1_000_000;
-    this.promise = context.promise();
+    this.promise = Contexts.promise(context);
   }
 
   Future<RequestRouter.Answer<R>> future() {

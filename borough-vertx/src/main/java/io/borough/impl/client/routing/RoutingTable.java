@@ -1,5 +1,6 @@
 package io.borough.impl.client.routing;
 
+import io.borough.impl.async.Contexts;
 import io.borough.impl.membership.Membership;
 import io.borough.impl.message.MembershipMessages.LeaderHint;
 import io.borough.impl.message.MembershipMessages.NodeAnnouncement;
@@ -21,7 +22,6 @@ import io.vertx.core.Future;
 import io.vertx.core.Handler;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
-import io.vertx.core.internal.VertxInternal;
 import io.vertx.core.json.JsonObject;
 import java.util.ArrayList;
 import java.util.List;
@@ -55,7 +55,7 @@ public final class RoutingTable {
   /** Creates an empty table that stores the {@link LeaderHint} messages sent to this node. */
   public static Future<RoutingTable> open(Vertx vertx, FrameMessenger messenger) {
     RoutingTable routes = new RoutingTable(messenger.busId());
-    Promise<Void> served = ((VertxInternal) vertx).getOrCreateContext().promise();
+    Promise<Void> served = Contexts.promise(vertx.getOrCreateContext());
     messenger.context().runOnContext(
         start -> messenger.handle(routes.dispatcher()).onComplete(served));
     return served.future().map(routes);

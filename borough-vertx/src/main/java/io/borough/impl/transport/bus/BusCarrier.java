@@ -9,14 +9,14 @@ import io.borough.impl.transport.frame.Frame;
 import io.borough.impl.transport.frame.FrameReader;
 import io.borough.impl.transport.frame.PeerIdentity;
 import io.borough.impl.wire.WireReader;
+import io.vertx.core.Context;
 import io.vertx.core.Future;
+import io.vertx.core.Vertx;
 import io.vertx.core.eventbus.DeliveryOptions;
 import io.vertx.core.eventbus.Message;
 import io.vertx.core.eventbus.MessageConsumer;
 import io.vertx.core.eventbus.MessageConsumerOptions;
 import io.vertx.core.eventbus.MessageProducer;
-import io.vertx.core.internal.ContextInternal;
-import io.vertx.core.internal.VertxInternal;
 import io.vertx.core.tracing.TracingPolicy;
 import java.util.ArrayList;
 import java.util.List;
@@ -40,19 +40,19 @@ public final class BusCarrier implements Carrier {
   private static final EscapingLog LOG = new EscapingLog(BusCarrier.class);
   private static final WireReader NOTHING = new WireReader(new byte[0]); // read where unreadable frames are counted
 
-  private final VertxInternal vertx;
+  private final Vertx vertx;
   private final String prefix;
   private final ClusterManagerView membership;
   private final BusSenders speakers;
   private Receiver receiver; // this and all below are set by open
-  private ContextInternal context;
+  private Context context;
   private BusId own;
   private MessageConsumer<Object> consumer;
   private RegistrationRepair registrations;
   private long timer = -1; // no timer: the ids of Vert.x begin at 0
 
   /** Makes a carrier between nodes with the same cluster name. */
-  public BusCarrier(VertxInternal vertx, String clusterName) {
+  public BusCarrier(Vertx vertx, String clusterName) {
     this.vertx = vertx;
     this.prefix = "borough." + clusterName + ".";
     this.membership = new ClusterManagerView(vertx);
@@ -75,7 +75,7 @@ public final class BusCarrier implements Carrier {
   }
 
   @Override
-  public Future<Void> open(ContextInternal messengerContext, BusId busId, Receiver frames) {
+  public Future<Void> open(Context messengerContext, BusId busId, Receiver frames) {
     context = messengerContext;
     own = busId;
     receiver = frames;

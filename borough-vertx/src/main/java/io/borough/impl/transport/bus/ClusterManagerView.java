@@ -1,10 +1,11 @@
 package io.borough.impl.transport.bus;
 
+import io.borough.impl.async.Contexts;
 import io.borough.impl.topology.BusId;
+import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
-import io.vertx.core.internal.ContextInternal;
 import io.vertx.core.internal.VertxInternal;
 import io.vertx.core.shareddata.LocalMap;
 import io.vertx.core.spi.cluster.ClusterManager;
@@ -56,11 +57,12 @@ public final class ClusterManagerView {
    * Returns the ids of the instances with a consumer of an address that other instances can reach, once for each
    * consumer. A dead instance may still be among them.
    */
-  public Future<List<String>> consumers(ContextInternal context, String address) {
+  public Future<List<String>> consumers(Context context, String address) {
     if (isAlone()) {
-      return context.succeededFuture(alone().values().stream().filter(address::equals).map(each -> ownNodeId).toList());
+      return Contexts.succeeded(context,
+          alone().values().stream().filter(address::equals).map(each -> ownNodeId).toList());
     }
-    Promise<List<RegistrationInfo>> found = context.promise();
+    Promise<List<RegistrationInfo>> found = Contexts.promise(context);
     clusterManager.getRegistrations(address, found);
     return found.future()
         .map(all -> all.stream().filter(each -> !each.localOnly()).map(RegistrationInfo::nodeId).toList());
@@ -87,35 +89,35 @@ public final class ClusterManagerView {
   }
 
   /** Returns the address that the cluster manager has for an instance; fails when it has none. */
-  public Future<NodeInfo> info(ContextInternal context, String nodeId) {
-    Promise<NodeInfo> found = context.promise();
+  public Future<NodeInfo> info(Context context, String nodeId) {
+    Promise<NodeInfo> found = Contexts.promise(context);
     clusterManager.getNodeInfo(nodeId, found);
     return found.future();
   }
 
   /** Returns the address that the cluster manager has for this instance; fails when it has none. */
-  public Future<NodeInfo> ownInfo(ContextInternal context) {
+  public Future<NodeInfo> ownInfo(Context context) {
     return info(context, ownNodeId);
   }
 
   /** Publishes the address of this instance in the cluster again. */
-  public Future<Void> publishOwnInfo(ContextInternal context) {
-    Promise<Void> done = context.promise();
+  public Future<Void> publishOwnInfo(Context context) {
+    Promise<Void> done = Contexts.promise(context);
     clusterManager.setNodeInfo(clusterManager.getNodeInfo(), done);
     return done.future();
   }
 
   /** Returns the consumers of an address that the cluster manager has for this instance. */
-  public Future<List<RegistrationInfo>> ownRegistrations(ContextInternal context, String address) {
-    Promise<List<RegistrationInfo>> found = context.promise();
+  public Future<List<RegistrationInfo>> ownRegistrations(Context context, String address) {
+    Promise<List<RegistrationInfo>> found = Contexts.promise(context);
     clusterManager.getRegistrations(address, found);
     return found.future()
         .map(all -> all.stream().filter(each -> each.nodeId().equals(ownNodeId)).toList());
   }
 
   /** Publishes a consumer in the cluster again. */
-  public Future<Void> publish(ContextInternal context, String address, RegistrationInfo registration) {
-    Promise<Void> done = context.promise();
+  public Future<Void> publish(Context context, String address, RegistrationInfo registration) {
+    Promise<Void> done = Contexts.promise(context);
     clusterManager.addRegistration(address, registration, done);
     return done.future();
   }

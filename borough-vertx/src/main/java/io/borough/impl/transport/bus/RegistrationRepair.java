@@ -1,8 +1,8 @@
 package io.borough.impl.transport.bus;
 
 import io.borough.impl.text.EscapingLog;
+import io.vertx.core.Context;
 import io.vertx.core.Future;
-import io.vertx.core.internal.ContextInternal;
 import io.vertx.core.spi.cluster.RegistrationInfo;
 import java.util.List;
 
@@ -21,14 +21,14 @@ public final class RegistrationRepair {
 
   private static final EscapingLog LOG = new EscapingLog(RegistrationRepair.class);
 
-  private final ContextInternal context;
+  private final Context context;
   private final ClusterManagerView membership;
   private final String address;
   private List<RegistrationInfo> registrations = List.of(); // the entries found last
   private boolean checking;
   private boolean closed;
 
-  public RegistrationRepair(ContextInternal context, ClusterManagerView membership, String address) {
+  public RegistrationRepair(Context context, ClusterManagerView membership, String address) {
     this.context = context;
     this.membership = membership;
     this.address = address;

@@ -1,7 +1,7 @@
 package io.borough.impl.transport.bus;
 
+import io.vertx.core.Context;
 import io.vertx.core.Future;
-import io.vertx.core.internal.ContextInternal;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -17,7 +17,7 @@ import java.util.function.Function;
  * <p>Thread: the messenger's.
  */
 final class UnannouncedNodes {
-  private final ContextInternal context;
+  private final Context context;
   private final ClusterManagerView membership;
   private final String address;
   private final String formerAddress;
@@ -28,7 +28,7 @@ final class UnannouncedNodes {
    * @param address the address of which each node has one consumer
    * @param formerAddress the address of which each node of this version and of older versions has one consumer
    */
-  UnannouncedNodes(ContextInternal context, ClusterManagerView membership, String address, String formerAddress) {
+  UnannouncedNodes(Context context, ClusterManagerView membership, String address, String formerAddress) {
     this.context = context;
     this.membership = membership;
     this.address = address;

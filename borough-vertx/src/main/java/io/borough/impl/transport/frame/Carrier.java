@@ -2,8 +2,8 @@ package io.borough.impl.transport.frame;
 
 import io.borough.impl.topology.BusId;
 import io.borough.impl.wire.WireReader;
+import io.vertx.core.Context;
 import io.vertx.core.Future;
-import io.vertx.core.internal.ContextInternal;
 import java.util.List;
 import java.util.Set;
 
@@ -26,7 +26,7 @@ public interface Carrier {
    * @param context the messenger's, on which {@code receiver} is called
    * @param own this node's bus id, which begins with {@link #instance}
    */
-  Future<Void> open(ContextInternal context, BusId own, Receiver receiver);
+  Future<Void> open(Context context, BusId own, Receiver receiver);
 
   /** Returns the outputs to a node: one for each {@link Lane}, or one for all of them. */
   List<Output> outputs(BusId peer);

@@ -2,14 +2,15 @@ package io.borough.impl.transport.peer;
 
 import io.borough.error.ErrorCode;
 import io.borough.impl.async.ContextListeners;
+import io.borough.impl.async.Contexts;
 import io.borough.impl.memory.MemoryPlan;
 import io.borough.impl.topology.BusId;
 import io.borough.impl.transport.frame.Carrier;
 import io.borough.impl.transport.frame.FrameSequence;
 import io.borough.impl.transport.socket.ClientQuota;
 import io.borough.options.StreamOptions;
-import io.vertx.core.internal.ContextInternal;
-import io.vertx.core.internal.VertxInternal;
+import io.vertx.core.Context;
+import io.vertx.core.Vertx;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -36,7 +37,7 @@ final class ConnectionTable {
   private static final long STALL_MS = 500;
   private static final long GRACE_MS = 5_000;
 
-  private final ContextInternal context;
+  private final Context context;
   private final Carrier carrier;
   private final ClientBacklog backlog;
   private final PendingCalls pending;
@@ -58,7 +59,7 @@ final class ConnectionTable {
   private volatile Predicate<BusId> isMember = peer -> false;
   private long pollNanos;
 
-  ConnectionTable(ContextInternal context, Carrier carrier, ClientBacklog backlog, PendingCalls pending,
+  ConnectionTable(Context context, Carrier carrier, ClientBacklog backlog, PendingCalls pending,
       Listeners events, StreamOptions options, Function<BusId, PeerConnection> newLink) {
     this.context = context;
     this.carrier = carrier;
@@ -127,7 +128,7 @@ final class ConnectionTable {
   /** Makes a connection to a node; returns null when there are too many. */
   PeerConnection meet(BusId peer) {
     if (links.size() >= MAX_PEERS) {
-      context.reportException(ErrorCode.OVERLOADED.failure("more than " + MAX_PEERS + " nodes"));
+      Contexts.reportException(context, ErrorCode.OVERLOADED.failure("more than " + MAX_PEERS + " nodes"));
       return null;
     }
     blocked.remove(peer);
@@ -276,7 +277,7 @@ final class ConnectionTable {
     try {
       now = carrier.instances();
     } catch (RuntimeException e) { // the cluster manager has stopped: only silence shows which nodes have failed
-      context.reportException(e);
+      Contexts.reportException(context, e);
       return;
     }
     nodes = now;
@@ -299,7 +300,7 @@ final class ConnectionTable {
     final ContextListeners<String> nodeJoined;
     final ContextListeners<String> nodeLeft;
 
-    Listeners(VertxInternal vertx) {
+    Listeners(Vertx vertx) {
       peerLost = new ContextListeners<>(vertx);
       peerConnected = new ContextListeners<>(vertx);
       linkBroken = new ContextListeners<>(vertx);

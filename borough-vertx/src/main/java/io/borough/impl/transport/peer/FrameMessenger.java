@@ -2,6 +2,7 @@ package io.borough.impl.transport.peer;
 
 import io.borough.error.ErrorCode;
 import io.borough.impl.async.CallerContext;
+import io.borough.impl.async.Contexts;
 import io.borough.impl.memory.ByteBudget;
 import io.borough.impl.memory.MemoryPlan;
 import io.borough.impl.message.MessageType;
@@ -21,8 +22,6 @@ import io.vertx.core.Future;
 import io.vertx.core.Handler;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
-import io.vertx.core.internal.ContextInternal;
-import io.vertx.core.internal.VertxInternal;
 import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.EnumMap;
@@ -46,7 +45,7 @@ public final class FrameMessenger implements Messenger {
   private static final long MAX_TIMEOUT_MS = 86_400_000;
   private static final SecureRandom RANDOM = new SecureRandom();
 
-  private final VertxInternal vertx;
+  private final Vertx vertx;
   private final BusId busId;
   private final ClusterIdentity cluster = new ClusterIdentity();
   private final Carrier carrier;
@@ -57,7 +56,7 @@ public final class FrameMessenger implements Messenger {
   private volatile boolean stopped;
   private Future<Void> closing; // guarded by this
 
-  private FrameMessenger(VertxInternal vertx, Carrier carrier, String clusterId, StreamOptions options,
+  private FrameMessenger(Vertx vertx, Carrier carrier, String clusterId, StreamOptions options,
       ByteBudget budget) {
     this.vertx = vertx;
     this.budget = budget;
@@ -84,7 +83,7 @@ public final class FrameMessenger implements Messenger {
    * @return completes when other nodes can reach this one; fails as the cluster manager does
    */
   public static Future<FrameMessenger> open(Vertx vertx, String clusterName, String clusterId, StreamOptions options) {
-    return open(vertx, new BusCarrier((VertxInternal) vertx, clusterName), clusterId, options);
+    return open(vertx, new BusCarrier(vertx, clusterName), clusterId, options);
   }
 
   /**
@@ -102,7 +101,7 @@ public final class FrameMessenger implements Messenger {
   /** Opens a messenger with another budget than that of this process's heap. */
   public static Future<FrameMessenger> open(Vertx vertx, Carrier carrier, String clusterId, StreamOptions options,
       ByteBudget budget) {
-    FrameMessenger messenger = new FrameMessenger((VertxInternal) vertx, carrier, clusterId, options, budget);
+    FrameMessenger messenger = new FrameMessenger(vertx, carrier, clusterId, options, budget);
     return messenger.connections.open().map(messenger);
   }
 
@@ -173,18 +172,18 @@ public final class FrameMessenger implements Messenger {
   @Override
   @SuppressWarnings("unchecked") // the caller knows the reply class of its message
   public <R extends WireMessage> Future<R> request(BusId to, WireMessage message, long timeoutMs) {
-    ContextInternal context = CallerContext.of(vertx);
+    Context context = CallerContext.of(vertx);
     if (stopped) {
-      return context.failedFuture(ErrorCode.STOPPED.failure("this node has stopped"));
+      return Contexts.failed(context, ErrorCode.STOPPED.failure("this node has stopped"));
     }
-    Promise<WireMessage> promise = context.promise();
+    Promise<WireMessage> promise = Contexts.promise(context);
     long deadlineNanos = System.nanoTime() + Math.max(1, Math.min(timeoutMs, MAX_TIMEOUT_MS)) * 1_000_000;
     PendingCalls.Call call = pending.add(to, deadlineNanos, promise, message);
     if (call == null && ByteBudget.costOf(message) > budget.maxBytes()) {
-      return context.failedFuture(ErrorCode.PAYLOAD_TOO_LARGE.failure("the call takes " + ByteBudget.costOf(message)
+      return Contexts.failed(context, ErrorCode.PAYLOAD_TOO_LARGE.failure("the call takes " + ByteBudget.costOf(message)
           + " bytes in memory, and this node's heap has " + budget.maxBytes() + " for all calls"));
     } else if (call == null) {
-      return context.failedFuture(
+      return Contexts.failed(context,
           ErrorCode.OVERLOADED.failure("too many calls, or too many bytes in them, wait for a reply"));
     }
     if (to.equals(busId)) {

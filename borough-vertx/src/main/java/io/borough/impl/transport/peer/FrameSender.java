@@ -3,6 +3,7 @@ package io.borough.impl.transport.peer;
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.error.Failures;
+import io.borough.impl.async.Contexts;
 import io.borough.impl.memory.ByteBudget;
 import io.borough.impl.memory.MemoryPlan;
 import io.borough.impl.message.HandlerMessages.HandlerReply;
@@ -13,10 +14,10 @@ import io.borough.impl.transport.frame.FrameSequence;
 import io.borough.impl.transport.frame.FrameWriter;
 import io.borough.impl.wire.WireMessage;
 import io.borough.options.StreamOptions;
+import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.eventbus.ReplyException;
 import io.vertx.core.eventbus.ReplyFailure;
-import io.vertx.core.internal.ContextInternal;
 import java.net.ConnectException;
 import java.net.NoRouteToHostException;
 import java.net.UnknownHostException;
@@ -37,7 +38,7 @@ import java.util.function.Consumer;
 final class FrameSender {
   private static final long LEAST_WINDOW = 16 << 10; // in flight for each of many streams
 
-  private final ContextInternal context;
+  private final Context context;
   private final ConnectionTable table;
   private final ClientBacklog backlog;
   private final PendingCalls pending;
@@ -47,7 +48,7 @@ final class FrameSender {
   private final Set<PeerLane> filling = new LinkedHashSet<>(); // those with a frame that is not sent yet
   private final Set<PeerLane> cutOff = new HashSet<>();
 
-  FrameSender(ContextInternal context, ConnectionTable table, ClientBacklog backlog, PendingCalls pending,
+  FrameSender(Context context, ConnectionTable table, ClientBacklog backlog, PendingCalls pending,
       ConnectionTable.Listeners events, StreamOptions options) {
     this.context = context;
     this.table = table;
@@ -99,7 +100,7 @@ final class FrameSender {
       refuseOwn(message);
       frame(lane).oneWay(message);
     } catch (RuntimeException e) {
-      context.reportException(e);
+      Contexts.reportException(context, e);
     }
     flushIfFull(lane);
   }

@@ -1,6 +1,8 @@
 package io.borough.impl.transport.peer;
 
 import io.borough.error.ErrorCode;
+import io.borough.impl.async.CallerContext;
+import io.borough.impl.async.Contexts;
 import io.borough.impl.async.EventLoopMailbox;
 import io.borough.impl.memory.ByteBudget;
 import io.borough.impl.memory.MemoryPlan;
@@ -17,8 +19,7 @@ import io.borough.options.StreamOptions;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
-import io.vertx.core.internal.ContextInternal;
-import io.vertx.core.internal.VertxInternal;
+import io.vertx.core.Vertx;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -37,8 +38,8 @@ final class PeerConnections {
   private static final long SWEEP_MS = 50;
   private static final long GOODBYE_MS = 1_000;
 
-  private final VertxInternal vertx;
-  private final ContextInternal context;
+  private final Vertx vertx;
+  private final Context context;
   private final BusId busId;
   private final PendingCalls pending;
   private final ByteBudget budget;
@@ -59,10 +60,10 @@ final class PeerConnections {
   private long sweepNanos;
   private long timer = -1; // no timer: the ids of Vert.x begin at 0
 
-  PeerConnections(VertxInternal vertx, Carrier carrier, BusId busId, ClusterIdentity cluster, PendingCalls pending,
+  PeerConnections(Vertx vertx, Carrier carrier, BusId busId, ClusterIdentity cluster, PendingCalls pending,
       StreamOptions options, ByteBudget budget, Consumer<List<Inbound<?>>> inboxes) {
     this.vertx = vertx;
-    this.context = vertx.createEventLoopContext();
+    this.context = CallerContext.ofNode(vertx);
     this.carrier = carrier;
     this.busId = busId;
     this.cluster = cluster;
@@ -120,7 +121,7 @@ final class PeerConnections {
   }
 
   Future<Void> open() {
-    Promise<Void> opened = vertx.getOrCreateContext().promise();
+    Promise<Void> opened = Contexts.promise(vertx.getOrCreateContext());
     context.runOnContext(start -> {
       table.open();
       sweepNanos = System.nanoTime();
@@ -134,7 +135,7 @@ final class PeerConnections {
 
   /** Sends a BYE to every peer and removes all connections. */
   Future<Void> close() {
-    Promise<Void> done = vertx.getOrCreateContext().promise();
+    Promise<Void> done = Contexts.promise(vertx.getOrCreateContext());
     context.runOnContext(stop -> {
       tasks.close();
       vertx.cancelTimer(timer);

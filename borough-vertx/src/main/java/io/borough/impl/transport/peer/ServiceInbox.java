@@ -2,19 +2,19 @@ package io.borough.impl.transport.peer;
 
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
+import io.borough.impl.async.Contexts;
 import io.borough.impl.memory.ByteBudget;
 import io.borough.impl.memory.MemoryPlan;
 import io.borough.impl.transport.Inbound;
 import io.vertx.core.Closeable;
 import io.vertx.core.Completable;
+import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
 import io.vertx.core.Vertx;
 import io.vertx.core.eventbus.DeliveryOptions;
 import io.vertx.core.eventbus.MessageConsumer;
 import io.vertx.core.eventbus.MessageProducer;
-import io.vertx.core.internal.ContextInternal;
-import io.vertx.core.internal.VertxInternal;
 import io.vertx.core.tracing.TracingPolicy;
 import java.util.ArrayList;
 import java.util.List;
@@ -58,13 +58,14 @@ final class ServiceInbox {
 
   /** Delivers on the current context, until the context is undeployed or {@link #close} is called. */
   Future<Void> open(Handler<List<Inbound<?>>> handler) {
-    ContextInternal context = ((VertxInternal) vertx).getOrCreateContext();
+    Context context = vertx.getOrCreateContext();
     Serving next = new Serving(context, handler, vertx.eventBus().localConsumer(address));
     if (!serving.compareAndSet(null, next)) {
-      return context.failedFuture(ErrorCode.INVALID_ARGUMENT.failure(address + " is served already"));
+      return Contexts.failed(context, ErrorCode.INVALID_ARGUMENT.failure(address + " is served already"));
     }
-    if (context.isDeployment()) { // the hooks of other contexts run when the Vert.x begins to close, which is too early
-      context.addCloseHook(next);
+    // The hooks of other contexts run when the Vert.x begins to close, which is too early.
+    if (Contexts.isDeployment(context)) {
+      Contexts.addCloseHook(context, next);
     }
     next.consumer.handler(announcement -> deliver());
     return next.consumer.completion();
@@ -136,18 +137,18 @@ final class ServiceInbox {
 
   /** One registration of a service, which ends with its context. */
   private final class Serving implements Closeable {
-    private final ContextInternal context;
+    private final Context context;
     private final Handler<List<Inbound<?>>> handler;
     private final MessageConsumer<Object> consumer;
 
-    Serving(ContextInternal context, Handler<List<Inbound<?>>> handler, MessageConsumer<Object> consumer) {
+    Serving(Context context, Handler<List<Inbound<?>>> handler, MessageConsumer<Object> consumer) {
       this.context = context;
       this.handler = handler;
       this.consumer = consumer;
     }
 
     Future<Void> end() {
-      context.removeCloseHook(this);
+      Contexts.removeCloseHook(context, this);
       if (!serving.compareAndSet(this, null)) {
         return Future.succeededFuture();
       }

@@ -12,9 +12,9 @@ import io.borough.impl.transport.frame.PeerIdentity;
 import io.borough.impl.transport.frame.UnfinishedFrames;
 import io.borough.impl.wire.WireFormatException;
 import io.borough.impl.wire.WireReader;
+import io.vertx.core.Context;
 import io.vertx.core.Future;
-import io.vertx.core.internal.ContextInternal;
-import io.vertx.core.internal.VertxInternal;
+import io.vertx.core.Vertx;
 import io.vertx.core.net.NetServer;
 import io.vertx.core.net.NetSocket;
 import java.net.BindException;
@@ -40,7 +40,7 @@ import javax.net.ssl.SSLPeerUnverifiedException;
 public final class SocketCarrier implements Carrier {
   private static final long FLUSH_MS = 1_000;
 
-  private final VertxInternal vertx;
+  private final Vertx vertx;
   private final SocketConfig config;
   private final ClientQuota quota;
   private final String instance = UUID.randomUUID().toString();
@@ -54,12 +54,12 @@ public final class SocketCarrier implements Carrier {
   private Announcements.Listener announced = (bytes, sender) -> { }; // nobody listens yet
 
   /** Makes a carrier; {@link #open} opens its port. */
-  public SocketCarrier(VertxInternal vertx, SocketConfig config) {
+  public SocketCarrier(Vertx vertx, SocketConfig config) {
     this(vertx, config, MemoryPlan.ofJvm().heapBytes());
   }
 
   /** Makes a carrier that admits as many clients as a heap of that size can hold. */
-  public SocketCarrier(VertxInternal vertx, SocketConfig config, long heapBytes) {
+  public SocketCarrier(Vertx vertx, SocketConfig config, long heapBytes) {
     this.vertx = vertx;
     this.config = config;
     quota = new ClientQuota(heapBytes);
@@ -86,7 +86,7 @@ public final class SocketCarrier implements Carrier {
    * {@code ADDRESS_IN_USE}.
    */
   @Override
-  public Future<Void> open(ContextInternal context, BusId busId, Receiver frames) {
+  public Future<Void> open(Context context, BusId busId, Receiver frames) {
     own = busId;
     receiver = frames;
     peers = new SocketPeers(vertx, config, instance, this::connected, frames);

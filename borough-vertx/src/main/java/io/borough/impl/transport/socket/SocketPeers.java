@@ -8,7 +8,7 @@ import io.borough.impl.transport.frame.Lane;
 import io.borough.impl.transport.frame.PeerIdentity;
 import io.netty.channel.ConnectTimeoutException;
 import io.vertx.core.Future;
-import io.vertx.core.internal.VertxInternal;
+import io.vertx.core.Vertx;
 import io.vertx.core.net.NetSocket;
 import java.net.ConnectException;
 import java.util.Collection;
@@ -37,7 +37,7 @@ final class SocketPeers {
   private static final long SILENCE_MS = SocketPeer.SILENCE_MS;
   private static final long SETTLE_MS = 500; // for the other node, which has connected first, to make all connections
 
-  private final VertxInternal vertx;
+  private final Vertx vertx;
   private final SocketConfig config;
   private final String instance;
   private final Carrier.Receiver receiver;
@@ -58,7 +58,7 @@ final class SocketPeers {
     void connected(String address, int lane, NetSocket socket);
   }
 
-  SocketPeers(VertxInternal vertx, SocketConfig config, String instance, Connected connected,
+  SocketPeers(Vertx vertx, SocketConfig config, String instance, Connected connected,
       Carrier.Receiver receiver) {
     this.vertx = vertx;
     this.config = config;

@@ -1,0 +1,35 @@
+package io.borough;
+
+import io.vertx.core.Future;
+import io.vertx.core.internal.ContextInternal;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
+
+/**
+ * Gives each call of a service's method a context of its own, on which the method's futures complete. So the method
+ * finds its turn, also beside other reads, and when an earlier method has left something behind.
+ *
+ * <p>Vert.x's public interfaces can neither duplicate a context nor make it the current one.
+ */
+final class ServiceCallContext {
+  private ServiceCallContext() {}
+
+  /** Calls a method at once on a duplicate of the current context, which holds the turn. */
+  static <T> Future<T> call(ServiceActor actor, ReadTurn turn, Supplier<Future<T>> method) {
+    ContextInternal context = ContextInternal.current().duplicate();
+    ContextInternal.LOCAL_MAP.get(context, ConcurrentHashMap::new).put(actor, turn);
+    ContextInternal before = context.beginDispatch();
+    try {
+      return method.get();
+    } finally {
+      context.endDispatch(before);
+    }
+  }
+
+  /** Returns the turn of the actor's call that the current context belongs to, or null when there is none. */
+  static ReadTurn turnOf(ServiceActor actor) {
+    ContextInternal context = ContextInternal.current();
+    return context == null ? null
+        : (ReadTurn) ContextInternal.LOCAL_MAP.get(context, ConcurrentHashMap::new).get(actor);
+  }
+}

@@ -1,0 +1,100 @@
+package io.borough.impl.async;
+
+import io.netty.channel.EventLoop;
+import io.vertx.core.Closeable;
+import io.vertx.core.Context;
+import io.vertx.core.Future;
+import io.vertx.core.Handler;
+import io.vertx.core.Promise;
+import io.vertx.core.Timer;
+import io.vertx.core.Vertx;
+import io.vertx.core.internal.ContextInternal;
+import io.vertx.core.internal.VertxInternal;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * The operations on a context that only Vert.x's internal interfaces offer, so that other classes hold a plain
+ * {@link Context}.
+ *
+ * <p>The public API binds futures and timers only to the context that is current, and reaches another context only with
+ * {@code runOnContext}, which always queues a task. It has no close hooks, and no way to create a context without a
+ * verticle. Thread: any, unless a method says otherwise.
+ */
+public final class Contexts {
+  private Contexts() {}
+
+  /** Returns a new context on an event loop. It belongs to no verticle. */
+  static Context create(Vertx vertx) {
+    return ((VertxInternal) vertx).createEventLoopContext();
+  }
+
+  /** Returns a promise whose future calls its listeners on the context. */
+  public static <T> Promise<T> promise(Context context) {
+    return ((ContextInternal) context).promise();
+  }
+
+  /** Returns a future that has succeeded and calls its listeners on the context. */
+  public static <T> Future<T> succeeded(Context context, T result) {
+    return ((ContextInternal) context).succeededFuture(result);
+  }
+
+  /** Returns a future that has failed and calls its listeners on the context. */
+  public static <T> Future<T> failed(Context context, Throwable cause) {
+    return ((ContextInternal) context).failedFuture(cause);
+  }
+
+  /** Sets a timer that fires on the context, whichever context is current, and returns the timer's id. */
+  public static long setTimer(Context context, long delayMs, Handler<Long> handler) {
+    return ((ContextInternal) context).setTimer(delayMs, handler);
+  }
+
+  /** Returns a timer that is a future of the context, whichever context is current. */
+  public static Timer timer(Context context, long delayMs) {
+    return ((ContextInternal) context).timer(delayMs, TimeUnit.MILLISECONDS);
+  }
+
+  /** Returns whether the calling thread is the one that runs the context's tasks now. */
+  public static boolean inThread(Context context) {
+    return ((ContextInternal) context).inThread();
+  }
+
+  /** Calls a handler on the context: at once when the calling thread is on it, otherwise later. */
+  static <T> void emit(Context context, T event, Handler<T> handler) {
+    ((ContextInternal) context).emit(event, handler);
+  }
+
+  /** Calls a handler at once with the context as the current one, and reports what it throws. Thread: the context's. */
+  public static <T> void dispatch(Context context, T event, Handler<T> handler) {
+    ((ContextInternal) context).dispatch(event, handler);
+  }
+
+  /** Passes a failure to the exception handler of the context or of its Vert.x, or logs it when there is none. */
+  public static void reportException(Context context, Throwable cause) {
+    ((ContextInternal) context).reportException(cause);
+  }
+
+  /** Returns whether the context belongs to a verticle. */
+  public static boolean isDeployment(Context context) {
+    return ((ContextInternal) context).isDeployment();
+  }
+
+  /** Runs a hook when the context's verticle is undeployed or, without a verticle, when its Vert.x begins to close. */
+  public static void addCloseHook(Context context, Closeable hook) {
+    ((ContextInternal) context).addCloseHook(hook);
+  }
+
+  /** Removes a hook, if the context has it. */
+  public static void removeCloseHook(Context context, Closeable hook) {
+    ((ContextInternal) context).removeCloseHook(hook);
+  }
+
+  /** Returns whether the context has begun to run its close hooks. */
+  public static boolean isClosed(Context context) {
+    return ((ContextInternal) context).closeFuture().isClosed();
+  }
+
+  /** Returns the context's event loop, which it may share with other contexts. */
+  public static EventLoop eventLoop(Context context) {
+    return ((ContextInternal) context).nettyEventLoop();
+  }
+}
