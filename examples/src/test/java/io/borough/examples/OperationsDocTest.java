@@ -11,6 +11,8 @@ import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
@@ -19,6 +21,7 @@ import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** The tables of options, error codes and metrics in docs/ say what the code says. */
@@ -27,9 +30,8 @@ class OperationsDocTest {
   private static final Path OPTIONS = Path.of("..", "docs", "options.md");
   private static final Path ERRORS = Path.of("..", "docs", "errors.md");
   private static final Path MONITORING = Path.of("..", "docs", "monitoring.md");
-  private static final Path GAUGES = Path.of(
-      "..", "borough-verticles", "src", "main", "java", "io", "borough", "verticles", "node", "NodeGauges.java");
-  private static final Pattern GAUGE = Pattern.compile("new Gauge\\(\\s*\"([a-z.]+)\"");
+  private static final Path SOURCES = Path.of("..", "borough-verticles", "src", "main", "java");
+  private static final Pattern METRIC = Pattern.compile("\\.(?:register|publish)\\(\\s*\"(borough\\.[a-z.]+)\"");
   private static final Pattern OPTION = Pattern.compile("(?m)^\\| `([a-z][A-Za-z.]*)` \\| `([^`]*)` \\|");
   private static final Pattern OPTION_RANGE =
       Pattern.compile("(?m)^\\| `([a-z][A-Za-z.]*)` \\| `-?\\d+` \\| ([^|]*) \\|");
@@ -67,8 +69,13 @@ class OperationsDocTest {
   @Test
   void everyNumberThatANodePublishesIsExplained() throws IOException {
     String page = Files.readString(MONITORING);
-    assertThat(GAUGE.matcher(Files.readString(GAUGES)).results().map(found -> found.group(1).replace('.', '_')))
-        .hasSizeGreaterThan(20)
+    List<String> names = new ArrayList<>();
+    try (Stream<Path> files = Files.walk(SOURCES)) {
+      for (Path file : files.filter(each -> each.toString().endsWith(".java")).toList()) {
+        METRIC.matcher(Files.readString(file)).results().forEach(found -> names.add(found.group(1).replace('.', '_')));
+      }
+    }
+    assertThat(names).hasSizeGreaterThan(50).doesNotHaveDuplicates()
         .allSatisfy(name -> assertThat(page).contains("`" + name + "`"));
   }
 

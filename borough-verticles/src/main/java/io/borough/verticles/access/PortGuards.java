@@ -1,5 +1,7 @@
 package io.borough.verticles.access;
 
+import io.borough.verticles.metrics.MetricRegistrar;
+import io.borough.verticles.metrics.MetricSource;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
@@ -8,7 +10,7 @@ import java.util.concurrent.ConcurrentHashMap;
  *
  * <p>Thread: any.
  */
-public final class PortGuards {
+public final class PortGuards implements MetricSource {
   private final HandshakeGuard sockets = new HandshakeGuard("port");
   private final HandshakeGuard bus = new HandshakeGuard("busPort");
   private final HandshakeGuard raft = new HandshakeGuard("raftPort");
@@ -49,5 +51,19 @@ public final class PortGuards {
   /** Returns the guard of a port that was bound; null for a port that is not the node's. */
   public HandshakeGuard at(int port) {
     return bound.get(port);
+  }
+
+  @Override
+  public void registerMetrics(MetricRegistrar metrics) {
+    metrics.register("borough.port.refusals.total", "Connections to port that were refused before anything was read",
+        sockets::refusals);
+    metrics.register("borough.bus.port.refusals.total",
+        "Connections to busPort that were refused before anything was read", bus::refusals);
+    metrics.register("borough.raft.port.refusals.total",
+        "Connections to raftPort that were refused before anything was read", raft::refusals);
+    metrics.register("borough.http.port.refusals.total",
+        "Connections to httpPort that were refused before anything was read", gateway::refusals);
+    metrics.register("borough.message.refusals.total", "Messages of other nodes and of clients that were refused",
+        messages::count);
   }
 }

@@ -107,7 +107,7 @@ public final class GatewayVerticle extends VerticleBase {
     return vertx.executeBlocking(() -> {
       AccessControl access = new AccessControl(vertx, options.getSecurity(), certificates != null);
       metrics = new GatewayMetrics(node.applicationRegistry(), node.nodeId()); // loads hundreds of classes
-      node.gauges().forEach(metrics::show);
+      metrics.show(node.metrics());
       return access;
     }).compose(this::listen);
   }

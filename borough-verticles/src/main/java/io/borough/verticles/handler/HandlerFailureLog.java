@@ -4,6 +4,8 @@ import io.borough.error.BoroughException;
 import io.borough.impl.text.LogLimiter;
 import io.borough.verticles.handler.turn.Refusals;
 import io.borough.verticles.logging.EscapingLogger;
+import io.borough.verticles.metrics.MetricRegistrar;
+import io.borough.verticles.metrics.MetricSource;
 import java.time.Duration;
 import java.util.concurrent.atomic.LongAdder;
 import org.slf4j.Logger;
@@ -12,7 +14,7 @@ import org.slf4j.Logger;
  * Counts and logs failures of handlers. At most ten lines are written in a second, so that a handler that always fails
  * does not fill the disk; the next line says how many were omitted. Any thread.
  */
-final class HandlerFailureLog {
+final class HandlerFailureLog implements MetricSource {
   static final int LINES = 10;
 
   private static final Logger LOG = EscapingLogger.of(HandlerFailureLog.class);
@@ -56,11 +58,11 @@ final class HandlerFailureLog {
     return omitted == 0 ? "" : " (and " + omitted + " more since the last such line)";
   }
 
-  long failures() {
-    return failures.sum();
-  }
-
-  long overdue() {
-    return overdue.sum();
+  @Override
+  public void registerMetrics(MetricRegistrar metrics) {
+    metrics.register("borough.handler.failures.total", "Requests that handlers failed, but for those they refused",
+        failures::sum);
+    metrics.register("borough.handler.outlived.total",
+        "Requests that handlers had not answered by their deadline and a second more", overdue::sum);
   }
 }

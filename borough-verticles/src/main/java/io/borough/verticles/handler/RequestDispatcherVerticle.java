@@ -21,9 +21,10 @@ import io.borough.options.ActorOptions;
 import io.borough.verticles.handler.Deployment.Actors;
 import io.borough.verticles.handler.Deployment.Functions;
 import io.borough.verticles.handler.Deployment.Handlers;
-import io.borough.verticles.handler.turn.TurnMetrics;
 import io.borough.verticles.handler.turn.TurnRequest;
 import io.borough.verticles.handler.turn.TurnRunner;
+import io.borough.verticles.metrics.MetricRegistrar;
+import io.borough.verticles.metrics.MetricSource;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -41,7 +42,7 @@ import java.util.function.Supplier;
  *
  * <p>Thread: one event loop. Each handler runs on its own context.
  */
-public final class RequestDispatcherVerticle extends VerticleBase {
+public final class RequestDispatcherVerticle extends VerticleBase implements MetricSource {
   private static final long POLL_MS = 10;
   private static final long DEPLOYING_MS = 50; // between two polls for the handlers of a node that starts
   private static final long STARTING_NANOS = TimeUnit.SECONDS.toNanos(3);
@@ -131,19 +132,10 @@ public final class RequestDispatcherVerticle extends VerticleBase {
     return servedNanos == 0 || System.nanoTime() - servedNanos < STARTING_NANOS;
   }
 
-  /** Returns how many requests handlers have failed, without those that they rejected. Any thread. */
-  public long failures() {
-    return failureLog.failures();
-  }
-
-  /** Returns what this node's actors have done. */
-  public TurnMetrics turns() {
-    return registry.metrics();
-  }
-
-  /** Returns how many requests had no reply within the deadline and the grace period. Any thread. */
-  public long outlived() {
-    return failureLog.overdue();
+  @Override
+  public void registerMetrics(MetricRegistrar metrics) {
+    failureLog.registerMetrics(metrics);
+    registry.metrics().registerMetrics(metrics);
   }
 
   private void awaitIdle(Promise<Void> idle, long untilNanos) {

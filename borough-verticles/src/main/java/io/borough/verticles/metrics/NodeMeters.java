@@ -9,6 +9,7 @@ import io.micrometer.core.instrument.Timer;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.function.LongSupplier;
 import java.util.function.ToDoubleFunction;
 
 /**
@@ -16,7 +17,7 @@ import java.util.function.ToDoubleFunction;
  *
  * <p>Thread: any, but one at a time. The values are read by whoever reads the registry.
  */
-public final class NodeMeters {
+public final class NodeMeters implements MetricRegistrar {
   private static final Duration[] BUCKETS = {
     Duration.ofMillis(1), Duration.ofMillis(5), Duration.ofMillis(10), Duration.ofMillis(50), Duration.ofMillis(100),
     Duration.ofMillis(500), Duration.ofSeconds(1), Duration.ofSeconds(5)
@@ -42,6 +43,11 @@ public final class NodeMeters {
    */
   public static NodeMeters inShared(MeterRegistry registry, String nodeId) {
     return new NodeMeters(registry, Tags.of("node", nodeId));
+  }
+
+  @Override
+  public void register(String name, String description, LongSupplier value) {
+    publish(name, description, value, LongSupplier::getAsLong);
   }
 
   /**

@@ -14,7 +14,7 @@ import io.borough.info.RingInfo;
 import io.borough.options.RequestOptions;
 import io.borough.verticles.bus.BusAddresses;
 import io.borough.verticles.gateway.route.GatewayNode;
-import io.borough.verticles.metrics.Gauge;
+import io.borough.verticles.metrics.MetricSource;
 import io.borough.verticles.ring.RingVerticle;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.vertx.core.Future;
@@ -30,7 +30,7 @@ final class GatewayNodeView implements GatewayNode {
   private final ClientRuntime client;
   private final Supplier<RingVerticle> ring;
   private final Supplier<String> blockedLoop;
-  private final List<Gauge> gauges;
+  private final MetricSource metrics;
   private final MeterRegistry applicationRegistry;
   private final CatchUpCheck catchUp;
 
@@ -39,16 +39,16 @@ final class GatewayNodeView implements GatewayNode {
    *
    * @param ring returns null until the node begins to join its ring
    * @param blockedLoop returns the name of a blocked event loop, or null
-   * @param gauges the metrics of the node
+   * @param metrics the metrics of the node
    * @param applicationRegistry may be null
    */
   GatewayNodeView(NodeId nodeId, ClientRuntime client, Supplier<RingVerticle> ring, Supplier<String> blockedLoop,
-      List<Gauge> gauges, MeterRegistry applicationRegistry) {
+      MetricSource metrics, MeterRegistry applicationRegistry) {
     this.nodeId = nodeId;
     this.client = client;
     this.ring = ring;
     this.blockedLoop = blockedLoop;
-    this.gauges = List.copyOf(gauges);
+    this.metrics = metrics;
     this.applicationRegistry = applicationRegistry;
     this.catchUp = new CatchUpCheck(nodeId, client.vertx(), client.messenger(), client.membership(), client.routes());
   }
@@ -94,8 +94,8 @@ final class GatewayNodeView implements GatewayNode {
   }
 
   @Override
-  public List<Gauge> gauges() {
-    return gauges;
+  public MetricSource metrics() {
+    return metrics;
   }
 
   @Override

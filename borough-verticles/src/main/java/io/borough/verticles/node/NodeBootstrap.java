@@ -23,7 +23,6 @@ import io.borough.verticles.handler.EventBusBridgeVerticle;
 import io.borough.verticles.handler.HandlerPool;
 import io.borough.verticles.handler.RequestDispatcherVerticle;
 import io.borough.verticles.metrics.ApplicationRegistry;
-import io.borough.verticles.metrics.Gauge;
 import io.borough.verticles.net.DedicatedThread;
 import io.borough.verticles.net.FreePorts;
 import io.borough.verticles.net.HostResolver;
@@ -202,16 +201,17 @@ public final class NodeBootstrap implements NodeLifecycle.Run {
         .compose(deployed -> data.parts().deploy(new EventBusBridgeVerticle(options.getClusterName(), client::request,
             client.membership(), client.routes()::featureLevel, client.budget(), client.refusals())))
         .compose(deployed -> {
-          List<Gauge> gauges = NodeGauges.of(
-              data.raft(), data.stores(), dispatcher, client, data.home().certificates(), guards, openFailures);
-          resources.add(NodeGauges.publish(gauges, given, nodeId));
+          NodeGauges gauges = new NodeGauges(
+              List.of(data.raft(), data.stores(), dispatcher, guards, openFailures),
+              client.routes()::featureLevel, client.budget(), client.streams(), data.home().certificates());
+          resources.add(gauges.publish(given, nodeId));
           return options.getHttpPort() < 0 ? Future.succeededFuture(NO_GATEWAY) : deployGateway(data, gauges);
         })
         .map(httpPort -> new Front(data, dispatcher, httpPort));
   }
 
   /** Deploys the gateway, and returns the port that it has bound. */
-  private Future<Integer> deployGateway(Data data, List<Gauge> gauges) {
+  private Future<Integer> deployGateway(Data data, NodeGauges gauges) {
     NodeHome home = data.home();
     return new FreePorts(home.host().bound()).bind(options.getHttpPort(), data.network().ports().httpPort(), port -> {
       GatewayNodeView view = new GatewayNodeView(

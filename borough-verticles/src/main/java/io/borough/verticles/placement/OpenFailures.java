@@ -4,6 +4,8 @@ import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.error.StorageException;
 import io.borough.impl.topology.ShardId;
+import io.borough.verticles.metrics.MetricRegistrar;
+import io.borough.verticles.metrics.MetricSource;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
@@ -19,7 +21,7 @@ import java.util.function.LongSupplier;
  * any other failure of the storage its files may be intact: a full disk, too many open files, a disk that is mounted
  * late. Such a replica has as long as a node that stays away. Thread: the caller's, one at a time.
  */
-public final class OpenFailures {
+public final class OpenFailures implements MetricSource {
   private static final int ATTEMPTS_A_REPORT = 5;
 
   private final Map<ShardId, Failing> byShard = new HashMap<>(); // at most one for each shard of the ring
@@ -67,13 +69,11 @@ public final class OpenFailures {
     return isLost;
   }
 
-  /** Returns how many replicas were lost because they were damaged. Any thread. */
-  public long damaged() {
-    return damaged.get();
-  }
-
-  /** Returns how many replicas were lost because their storage failed for too long. Any thread. */
-  public long unopenable() {
-    return unopenable.get();
+  @Override
+  public void registerMetrics(MetricRegistrar metrics) {
+    metrics.register("borough.replicas.lost.damaged.total",
+        "Replicas that are rebuilt from the others, because they were damaged", damaged::get);
+    metrics.register("borough.replicas.lost.unopenable.total",
+        "Replicas that are rebuilt from the others, because their storage failed for too long", unopenable::get);
   }
 }

@@ -29,6 +29,8 @@ import io.borough.impl.message.StorageMessages.TimersRequest;
 import io.borough.impl.transport.MessageDispatcher;
 import io.borough.impl.transport.Messenger;
 import io.borough.options.RaftOptions;
+import io.borough.verticles.metrics.MetricRegistrar;
+import io.borough.verticles.metrics.MetricSource;
 import io.borough.verticles.raft.folder.DiskSpaceGuard;
 import io.borough.verticles.raft.group.ArcProposer;
 import io.borough.verticles.raft.group.FullDisks;
@@ -75,7 +77,7 @@ import org.apache.ratis.protocol.RaftPeerId;
  * <p>Thread: one event loop, which alone accesses the fields of this class, of the handlers and of the groups. It never
  * blocks; {@code package-info} says how calls that may wait are made.
  */
-public final class RaftVerticle extends VerticleBase {
+public final class RaftVerticle extends VerticleBase implements MetricSource {
   private static final long SPACE_MS = 1_000;
   private static final long SNAPSHOT_TIMEOUT_MS = 60_000;
   private static final long STOP_TIMEOUT_MS = 30_000; // committed entries are applied before the server closes
@@ -99,7 +101,7 @@ public final class RaftVerticle extends VerticleBase {
   private final FullDisks fullDisks;
   private final ClockLagProposer lags;
   private final TimerDriver timers;
-  private final RaftMetrics metrics;
+  private final RaftMetrics metrics = new RaftMetrics();
 
   private volatile RatisServer server; // null until it has started
   private volatile Running running; // null until the server has started
@@ -137,7 +139,6 @@ public final class RaftVerticle extends VerticleBase {
     this.lags = new ClockLagProposer(setup.features());
     this.timers = new TimerDriver((ms, task) -> vertx.setTimer(ms, timer -> runUnlessStopped(task)),
         new TimerDriver.OwnServices(messenger), watchMs());
-    this.metrics = new RaftMetrics(space, rate, resumer, audit, timers);
   }
 
   @Override
@@ -189,9 +190,9 @@ public final class RaftVerticle extends VerticleBase {
     return server.port();
   }
 
-  /** Returns what this node's Raft part counts. Any thread. */
-  public RaftMetrics metrics() {
-    return metrics;
+  @Override
+  public void registerMetrics(MetricRegistrar registrar) {
+    List.of(metrics, space, rate, resumer, audit, timers.stats()).forEach(owner -> owner.registerMetrics(registrar));
   }
 
   /**

@@ -4,6 +4,8 @@ import io.borough.error.ErrorCode;
 import io.borough.error.Failures;
 import io.borough.impl.topology.ShardId;
 import io.borough.options.StorageOptions;
+import io.borough.verticles.metrics.MetricRegistrar;
+import io.borough.verticles.metrics.MetricSource;
 import io.borough.verticles.statemachine.ShardStore;
 import io.borough.verticles.statemachine.ShardStores;
 import java.nio.file.Path;
@@ -21,7 +23,7 @@ import org.rocksdb.RocksDB;
  * <p>The node creates it before its verticles and closes it after them. Any thread; opening and closing block on the
  * disk.
  */
-public final class RocksStores implements ShardStores, AutoCloseable {
+public final class RocksStores implements ShardStores, AutoCloseable, MetricSource {
   private static final Throwable LIBRARY_FAILURE = loadLibrary(); // one attempt: a second one may block for ever
 
   private final Map<ShardId, RocksStore> stores = new ConcurrentHashMap<>();
@@ -126,14 +128,15 @@ public final class RocksStores implements ShardStores, AutoCloseable {
     settings.tables().ensureWhole(checkpoint);
   }
 
-  /** Returns the bytes of tables that were verified since the node started. */
-  public long verifiedBytes() {
-    return settings.tables().bytes();
-  }
-
-  /** Returns how many times a table was found to be damaged or unreadable since the node started. */
-  public long damagedTables() {
-    return settings.tables().damaged();
+  @Override
+  public void registerMetrics(MetricRegistrar metrics) {
+    metrics.register("borough.storage.memory.bytes", "Bytes of the stores' caches and write buffers",
+        this::memoryBytes);
+    metrics.register("borough.storage.scans.open", "Scans that callers have not ended", scans::count);
+    metrics.register("borough.storage.verified.bytes.total", "Bytes of the stores' files that were read and verified",
+        tables()::bytes);
+    metrics.register("borough.storage.damaged.total", "Times that a file of a store was found damaged or unreadable",
+        tables()::damaged);
   }
 
   /** Returns the open scans of all stores. */
@@ -146,13 +149,8 @@ public final class RocksStores implements ShardStores, AutoCloseable {
     stores.values().forEach(RocksStore::cancelCompactions);
   }
 
-  /** Returns how many scans of callers are open. */
-  public long openScans() {
-    return scans.count();
-  }
-
   /** Returns the bytes of memory that caches and write buffers use now. */
-  public long memoryBytes() {
+  private long memoryBytes() {
     lock.readLock().lock();
     try {
       return closed ? 0 : settings.memoryBytes();

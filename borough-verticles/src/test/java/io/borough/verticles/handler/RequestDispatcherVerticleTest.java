@@ -3,6 +3,7 @@ package io.borough.verticles.handler;
 import static io.borough.testing.Futures.await;
 import static io.borough.testing.Futures.failureCode;
 import static io.borough.testing.Ids.nodeId;
+import static io.borough.verticles.metrics.MetricValues.valueOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.borough.Payload;
@@ -129,7 +130,7 @@ class RequestDispatcherVerticleTest {
     hung.forEach(each -> assertThat(failureCode(each)).isEqualTo(ErrorCode.TIMEOUT));
     Awaitility.await().until(() -> handlers.open() == 0);
     assertThat(await(ask(Payload.of("hello"), 60_000)).<String>body()).isEqualTo("hello");
-    assertThat(front.outlived()).isEqualTo(MAX_OPEN);
+    assertThat(valueOf(front, "borough.handler.outlived.total")).isEqualTo(MAX_OPEN);
     held.forEach(each -> each.complete(Payload.of("late"))); // an answer must not give a slot back twice
     assertThat(handlers.open()).isZero();
   }
@@ -186,7 +187,7 @@ class RequestDispatcherVerticleTest {
     Awaitility.await().until(() -> held.size() == 1);
     await(client.messenger().<Ack>request(client.messenger().busId(), new PauseRequests(ShardId.of(1), 60_000),
         60_000));
-    assertThat(front.outlived()).isEqualTo(1);
+    assertThat(valueOf(front, "borough.handler.outlived.total")).isEqualTo(1);
   }
 
   @Test
@@ -200,7 +201,7 @@ class RequestDispatcherVerticleTest {
     TestSource asked = TestSource.endless(vertx);
     assertThat(failureCode(ask(Payload.of("x").stream("in", asked)))).isEqualTo(ErrorCode.TIMEOUT);
     assertThat(failureCode(told.future())).isEqualTo(ErrorCode.STREAM_RESET);
-    Awaitility.await().until(() -> front.outlived() == 1);
+    Awaitility.await().until(() -> valueOf(front, "borough.handler.outlived.total") == 1);
     TestSource answered = TestSource.endless(vertx);
     late.complete(Payload.of("late").stream("out", answered));
     Awaitility.await().until(() -> asked.isLetGo() && answered.isLetGo());
@@ -294,7 +295,7 @@ class RequestDispatcherVerticleTest {
     assertThat(log).contains("ERROR", "for partition or\\nders", "requestHandler " + getClass().getName(),
         "IllegalStateException: thrown on purpose", "IllegalArgumentException: failed on purpose",
         "at " + getClass().getName() + ".serve").doesNotContain("refused on purpose");
-    assertThat(front.failures()).isEqualTo(2);
+    assertThat(valueOf(front, "borough.handler.failures.total")).isEqualTo(2);
   }
 
   /** Its codes mean nothing to a caller who has asked this one. */
@@ -311,7 +312,7 @@ class RequestDispatcherVerticleTest {
       List<Future<Payload>> failed = IntStream.range(0, many).mapToObj(i -> ask("throw")).toList();
       Awaitility.await().until(() -> failed.stream().allMatch(Future::isComplete));
     });
-    assertThat(front.failures()).isEqualTo(many);
+    assertThat(valueOf(front, "borough.handler.failures.total")).isEqualTo(many);
     assertThat(log.split("ERROR")).hasSizeLessThan(many);
   }
 

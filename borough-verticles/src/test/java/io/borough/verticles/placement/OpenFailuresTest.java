@@ -1,5 +1,6 @@
 package io.borough.verticles.placement;
 
+import static io.borough.verticles.metrics.MetricValues.valueOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.borough.error.BoroughException;
@@ -30,8 +31,8 @@ class OpenFailuresTest {
     assertThat(reports(4, ErrorCode.CORRUPT_DATA)).isZero();
     assertThat(reports(1, ErrorCode.CORRUPT_DATA)).isOne();
     assertThat(reports(10, ErrorCode.CORRUPT_DATA)).isEqualTo(2);
-    assertThat(failures.damaged()).as("counted once").isOne();
-    assertThat(failures.unopenable()).isZero();
+    assertThat(valueOf(failures, "borough.replicas.lost.damaged.total")).as("counted once").isOne();
+    assertThat(valueOf(failures, "borough.replicas.lost.unopenable.total")).isZero();
   }
 
   /** Deleting a healthy copy because too many files were open, or its disk was mounted late, loses a replica. */

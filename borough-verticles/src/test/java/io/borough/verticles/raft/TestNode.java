@@ -2,6 +2,7 @@ package io.borough.verticles.raft;
 
 import static io.borough.testing.Futures.await;
 import static io.borough.testing.Ids.busId;
+import static io.borough.verticles.metrics.MetricValues.valueOf;
 
 import io.borough.codec.BodyCodec;
 import io.borough.error.BoroughException;
@@ -249,23 +250,23 @@ public final class TestNode implements PeerDirectory {
   }
 
   long differing() {
-    return raft.metrics().differing();
+    return valueOf(raft, "borough.replicas.differing");
   }
 
   long damagedTables() {
-    return stores.damagedTables();
+    return valueOf(stores, "borough.storage.damaged.total");
   }
 
   public long failedReplicas() {
-    return raft.metrics().failedReplicas();
+    return valueOf(raft, "borough.replicas.failed.total");
   }
 
   long snapshotBytesSent() {
-    return raft.metrics().snapshotBytesSent();
+    return valueOf(raft, "borough.snapshots.sent.bytes");
   }
 
   long snapshotBytesSpared() {
-    return raft.metrics().snapshotBytesSpared();
+    return valueOf(raft, "borough.snapshots.spared.bytes");
   }
 
   public NodeId nodeId() {

@@ -2,6 +2,7 @@ package io.borough.verticles.storage;
 
 import static io.borough.testing.Futures.await;
 import static io.borough.testing.Ids.busId;
+import static io.borough.verticles.metrics.MetricValues.valueOf;
 import static io.borough.verticles.storage.StoreFixture.bytes;
 import static io.borough.verticles.storage.StoreFixture.entry;
 import static io.borough.verticles.storage.StoreFixture.put;
@@ -173,11 +174,12 @@ class StorageVerticleTest {
         tableBytes += file.toString().endsWith(".sst") ? Files.size(file) : 0;
       }
     }
-    assertThat(stores.verifiedBytes()).isZero().isLessThan(tableBytes);
+    assertThat(valueOf(stores, "borough.storage.verified.bytes.total")).isZero().isLessThan(tableBytes);
     await(vertx.undeploy(deployment));
     await(vertx.deployVerticle(
         new StorageVerticle(new DirectMessenger(), stores, options, new ReadBounds(MAX_REPLY_BYTES, 24), 1)));
-    Awaitility.await().until(stores::verifiedBytes, Long.valueOf(tableBytes)::equals);
+    Awaitility.await().until(() -> valueOf(stores, "borough.storage.verified.bytes.total"),
+        Long.valueOf(tableBytes)::equals);
   }
 
   /** A few bytes of keys may ask for gigabytes of values: the answer must fit into memory and into a frame. */

@@ -1,5 +1,6 @@
 package io.borough.verticles.storage;
 
+import static io.borough.verticles.metrics.MetricValues.valueOf;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -80,12 +81,12 @@ class StoreScrubberTest {
     StoreScrubber scrubber = new StoreScrubber(stores, 1 << 20);
     assertThat(pass(scrubber)).isEqualTo(2);
     assertThat(failures).isEmpty();
-    assertThat(stores.verifiedBytes()).isGreaterThan(2 * 30 * 5_000);
+    assertThat(valueOf(stores, "borough.storage.verified.bytes.total")).isGreaterThan(2 * 30 * 5_000);
 
     spoil(root.resolve("shard-1/c")); // the same file, by another name
     pass(scrubber);
     assertThat(failures).containsExactly("1: CORRUPT_DATA");
-    assertThat(stores.damagedTables()).isOne();
+    assertThat(valueOf(stores, "borough.storage.damaged.total")).isOne();
     assertCode(ErrorCode.NOT_LEADER, () -> one.property("rocksdb.stats"));
     assertThat(stores.find(ShardId.of(2)).property("rocksdb.stats")).isNotNull();
     assertThat(pass(scrubber)).isEqualTo(1);
@@ -106,7 +107,7 @@ class StoreScrubberTest {
     filled(ShardId.of(2));
     long bytesPerSecond = 1_000;
     long pauseMs = new StoreScrubber(stores, bytesPerSecond).next();
-    assertThat(pauseMs).isEqualTo(stores.verifiedBytes());
+    assertThat(pauseMs).isEqualTo(valueOf(stores, "borough.storage.verified.bytes.total"));
   }
 
   @Test
@@ -135,10 +136,10 @@ class StoreScrubberTest {
     filled(ShardId.of(1));
     Path checkpoint = root.resolve("shard-1/c");
     stores.verify(checkpoint);
-    long once = stores.verifiedBytes();
+    long once = valueOf(stores, "borough.storage.verified.bytes.total");
     stores.verify(checkpoint);
     assertThat(once).isPositive();
-    assertThat(stores.verifiedBytes()).isEqualTo(once);
+    assertThat(valueOf(stores, "borough.storage.verified.bytes.total")).isEqualTo(once);
   }
 
   private static void assertCode(ErrorCode code, org.assertj.core.api.ThrowableAssert.ThrowingCallable call) {

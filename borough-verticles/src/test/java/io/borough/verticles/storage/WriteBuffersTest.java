@@ -1,5 +1,6 @@
 package io.borough.verticles.storage;
 
+import static io.borough.verticles.metrics.MetricValues.valueOf;
 import static io.borough.verticles.storage.StoreFixture.entry;
 import static io.borough.verticles.storage.StoreFixture.put;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -66,7 +67,8 @@ class WriteBuffersTest {
     long before = version(all.get(0));
     write(all.get(0), 500);
     assertThat(version(all.get(0))).isEqualTo(before);
-    Awaitility.await().untilAsserted(() -> assertThat(stores.memoryBytes()).isLessThan(8 * MIB));
+    Awaitility.await().untilAsserted(() ->
+        assertThat(valueOf(stores, "borough.storage.memory.bytes")).isLessThan(8 * MIB));
   }
 
   /** Nodes of different versions send each other tables. */

@@ -1,6 +1,6 @@
 package io.borough.verticles.gateway.exchange;
 
-import io.borough.verticles.metrics.Gauge;
+import io.borough.verticles.metrics.MetricSource;
 import io.borough.verticles.metrics.NodeMeters;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Tags;
@@ -66,9 +66,9 @@ public final class GatewayMetrics {
     all.forEach(meters -> meters.publish(name, description, owner, value));
   }
 
-  /** Shows a number of the node, which has published it in the application's registry itself. */
-  public void show(Gauge gauge) {
-    own.publish(gauge.name(), gauge.description(), gauge, shown -> shown.value().getAsLong());
+  /** Shows the metrics of the node, which has registered them in the application's registry itself. */
+  public void show(MetricSource node) {
+    node.registerMetrics(own);
   }
 
   void record(String route, HttpMethod method, HttpServerResponse response, long nanos) {

@@ -8,7 +8,7 @@ import io.borough.impl.memory.ByteBudget;
 import io.borough.impl.topology.FeatureLevel;
 import io.borough.info.RingInfo;
 import io.borough.options.RequestOptions;
-import io.borough.verticles.metrics.Gauge;
+import io.borough.verticles.metrics.MetricSource;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
@@ -100,8 +100,8 @@ public interface GatewayNode {
    *
    * @return the metrics
    */
-  default List<Gauge> gauges() {
-    return List.of();
+  default MetricSource metrics() {
+    return none -> { };
   }
 
   /**

@@ -1,6 +1,8 @@
 package io.borough.verticles.handler.turn;
 
 import io.borough.verticles.handler.turn.Activation.End;
+import io.borough.verticles.metrics.MetricRegistrar;
+import io.borough.verticles.metrics.MetricSource;
 import java.util.EnumMap;
 import java.util.Map;
 import java.util.Set;
@@ -10,7 +12,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 
 /** What a node's actors have done, for its metrics. Any thread. */
-public final class TurnMetrics {
+public final class TurnMetrics implements MetricSource {
   private final LongAdder turns = new LongAdder();
   private final LongAdder failures = new LongAdder();
   private final LongAdder reads = new LongAdder();
@@ -70,73 +72,38 @@ public final class TurnMetrics {
     actors.decrementAndGet();
   }
 
-  /** Returns how often actors were called for a turn. */
-  public long turns() {
-    return turns.sum();
-  }
-
-  /** Returns how many turns have failed, without those that their actors refused. */
-  public long failures() {
-    return failures.sum();
-  }
-
-  /** Returns how many requests actors have answered by reading. */
-  public long reads() {
-    return reads.sum();
-  }
-
-  /** Returns how many requests got the stored reply of an earlier one. */
-  public long replays() {
-    return replays.sum();
-  }
-
-  /** Returns how many requests wait for their turn now. */
-  public long waiting() {
-    return waiting.sum();
+  @Override
+  public void registerMetrics(MetricRegistrar metrics) {
+    metrics.register("borough.turns.total", "Times that actors were called for a turn", turns::sum);
+    metrics.register("borough.turns.failed.total", "Turns that failed, but for those that actors refused",
+        failures::sum);
+    metrics.register("borough.turns.replayed.total", "Requests that got the stored reply of an earlier one",
+        replays::sum);
+    metrics.register("borough.turns.waiting", "Requests that wait for their turn", waiting::sum);
+    metrics.register("borough.turns.oldest.seconds", "How long the oldest open turn has run",
+        () -> oldestSeconds(System.nanoTime()));
+    metrics.register("borough.actors.reads.total", "Times that actors were called for a read", reads::sum);
+    metrics.register("borough.actors", "Actors in memory", actors::get);
+    metrics.register("borough.actors.activated.total", "Actors that were made", activations::sum);
+    metrics.register("borough.actors.idle.total", "Actors evicted because they had no requests",
+        ends.get(End.IDLE)::sum);
+    metrics.register("borough.actors.moved.total", "Actors evicted because of another leader or term",
+        ends.get(End.LEADERSHIP_LOST)::sum);
+    metrics.register("borough.actors.spoilt.total", "Actors evicted because a turn failed or was not applied",
+        ends.get(End.FAILED)::sum);
+    metrics.register("borough.actors.overwritten.total", "Actors evicted because of a direct write to their partition",
+        ends.get(End.WRITTEN_DIRECTLY)::sum);
+    metrics.register("borough.actors.undeployed.total", "Actors that were undeployed", ends.get(End.UNDEPLOYED)::sum);
   }
 
   /** Returns for how many whole seconds the oldest open turn has run; 0 when there is none. */
-  public long oldestSeconds() {
-    return oldestSeconds(System.nanoTime());
-  }
-
   long oldestSeconds(long nowNanos) {
     return TimeUnit.NANOSECONDS.toSeconds(
         open.stream().mapToLong(turn -> nowNanos - turn.sinceNanos).max().orElse(0));
   }
 
   /** Returns how many actors there are now. */
-  public long actors() {
+  long actors() {
     return actors.get();
-  }
-
-  /** Returns how many actors were made. */
-  public long activations() {
-    return activations.sum();
-  }
-
-  /** Returns how many actors were evicted because they had no requests. */
-  public long idle() {
-    return ends.get(End.IDLE).sum();
-  }
-
-  /** Returns how many actors were evicted because another node leads, or this one in another term. */
-  public long moved() {
-    return ends.get(End.LEADERSHIP_LOST).sum();
-  }
-
-  /** Returns how many actors were evicted because a turn has failed or was not applied. */
-  public long spoilt() {
-    return ends.get(End.FAILED).sum();
-  }
-
-  /** Returns how many actors were evicted because somebody wrote to their partition directly. */
-  public long overwritten() {
-    return ends.get(End.WRITTEN_DIRECTLY).sum();
-  }
-
-  /** Returns how many actors were undeployed. */
-  public long undeployed() {
-    return ends.get(End.UNDEPLOYED).sum();
   }
 }

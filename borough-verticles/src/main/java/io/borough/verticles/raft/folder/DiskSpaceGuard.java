@@ -1,6 +1,8 @@
 package io.borough.verticles.raft.folder;
 
 import io.borough.verticles.logging.EscapingLogger;
+import io.borough.verticles.metrics.MetricRegistrar;
+import io.borough.verticles.metrics.MetricSource;
 import io.vertx.core.Context;
 import java.io.IOException;
 import org.slf4j.Logger;
@@ -12,7 +14,7 @@ import org.slf4j.Logger;
  *
  * <p>Thread: {@link #poll()} on a worker, one at a time; the other methods on any.
  */
-public final class DiskSpaceGuard {
+public final class DiskSpaceGuard implements MetricSource {
   /** Reads the disk's free space. Blocks. */
   public interface Source {
     long usableBytes() throws IOException;
@@ -94,5 +96,10 @@ public final class DiskSpaceGuard {
   /** Returns the free bytes that {@link #poll()} read last. */
   public long bytes() {
     return bytes;
+  }
+
+  @Override
+  public void registerMetrics(MetricRegistrar metrics) {
+    metrics.register("borough.disk.free.bytes", "Bytes free on the disk of the data folder", this::bytes);
   }
 }

@@ -9,6 +9,8 @@ import io.borough.impl.message.RaftMessages.ReplicaDiverged;
 import io.borough.impl.topology.BusId;
 import io.borough.impl.transport.Messenger;
 import io.borough.verticles.logging.EscapingLogger;
+import io.borough.verticles.metrics.MetricRegistrar;
+import io.borough.verticles.metrics.MetricSource;
 import io.borough.verticles.raft.group.HostedGroup;
 import io.borough.verticles.raft.peer.PeerDirectory;
 import io.vertx.core.Future;
@@ -28,7 +30,7 @@ import org.slf4j.Logger;
  * <p>All replicas apply the same log, so that no digest should ever differ. A replica whose digest does, by a fault of
  * the memory, the disk or this program, must neither answer reads nor lead. Thread: the event loop.
  */
-public final class ConsistencyChecker {
+public final class ConsistencyChecker implements MetricSource {
   private static final Logger LOG = EscapingLogger.of(ConsistencyChecker.class);
   private static final long WAIT_MS = 3_000;
 
@@ -137,8 +139,9 @@ public final class ConsistencyChecker {
         digest.index() == majority.index() && digest.value() != majority.value());
   }
 
-  /** Returns how often replicas were found to differ. Any thread. */
-  public long differing() {
-    return differing;
+  @Override
+  public void registerMetrics(MetricRegistrar metrics) {
+    metrics.register("borough.replicas.differing", "Replicas found to have applied something else than the others",
+        () -> differing);
   }
 }

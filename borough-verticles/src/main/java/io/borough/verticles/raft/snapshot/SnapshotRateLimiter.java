@@ -1,5 +1,7 @@
 package io.borough.verticles.raft.snapshot;
 
+import io.borough.verticles.metrics.MetricRegistrar;
+import io.borough.verticles.metrics.MetricSource;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
@@ -12,7 +14,7 @@ import java.util.function.LongSupplier;
  *
  * <p>Thread: any, but {@link #acquire} waits, so that only Ratis's sending threads may call it.
  */
-public final class SnapshotRateLimiter {
+public final class SnapshotRateLimiter implements MetricSource {
   /** 8 s: as long as Ratis waits for the reply to a chunk. */
   private static final long REPLY_NANOS = TimeUnit.SECONDS.toNanos(8);
 
@@ -75,8 +77,8 @@ public final class SnapshotRateLimiter {
     return at != null;
   }
 
-  /** Returns the bytes that were sent. */
-  public long bytesSent() {
-    return acquired.sum();
+  @Override
+  public void registerMetrics(MetricRegistrar metrics) {
+    metrics.register("borough.snapshots.sent.bytes", "Bytes of snapshots sent to other nodes", acquired::sum);
   }
 }

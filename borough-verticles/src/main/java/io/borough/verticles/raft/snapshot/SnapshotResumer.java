@@ -9,6 +9,8 @@ import io.borough.impl.message.RaftMessages.SnapshotPartsRequest;
 import io.borough.impl.topology.BusId;
 import io.borough.impl.transport.Messenger;
 import io.borough.verticles.logging.EscapingLogger;
+import io.borough.verticles.metrics.MetricRegistrar;
+import io.borough.verticles.metrics.MetricSource;
 import io.borough.verticles.raft.snapshot.SnapshotTransfer.Prepared;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -40,7 +42,7 @@ import org.slf4j.Logger;
  * <p>Thread: each transfer prepares its snapshot on a thread of its own, since verifying and comparing a large one
  * takes minutes. Bounds: one transfer for each follower of each group, of which {@value #MAX_TRANSFERS} are under way.
  */
-public final class SnapshotResumer {
+public final class SnapshotResumer implements MetricSource {
   private static final Logger LOG = EscapingLogger.of(SnapshotResumer.class);
   /**
    * 4: when a node returns after a long time, all its shards need snapshots at once. Each part of a snapshot must
@@ -170,8 +172,9 @@ public final class SnapshotResumer {
     return file.getPath().getFileName().toString();
   }
 
-  /** Returns the bytes that were not sent again. Any thread. */
-  public long spared() {
-    return spared.sum();
+  @Override
+  public void registerMetrics(MetricRegistrar metrics) {
+    metrics.register("borough.snapshots.spared.bytes",
+        "Bytes of snapshots not sent, since they had arrived before the sending broke off", spared::sum);
   }
 }

@@ -2,6 +2,8 @@ package io.borough.verticles.raft.time;
 
 import io.borough.impl.message.StorageMessages.DueTimer;
 import io.borough.impl.topology.ShardId;
+import io.borough.verticles.metrics.MetricRegistrar;
+import io.borough.verticles.metrics.MetricSource;
 import io.vertx.core.buffer.Buffer;
 import java.util.HashMap;
 import java.util.Map;
@@ -11,15 +13,15 @@ import java.util.concurrent.TimeUnit;
  * What is known of the timers of the shards that a node leads.
  *
  * <p>Stuck timers are those whose failures this node has seen: after a change of leaders they are counted again when
- * they fail again, within ten minutes. Thread: the event loop writes; any may read the numbers. Bound: {@link
+ * they fail again, within ten minutes. Thread: the event loop writes; any may read the metrics. Bound: {@link
  * #MAX_STUCK}.
  */
-public final class TimerStats {
+public final class TimerStats implements MetricSource {
   private static final int MAX_STUCK = 10_000;
   private static final long SEEN_NANOS = TimeUnit.MINUTES.toNanos(12); // longer than the longest pause of a timer
 
   private final Map<Id, Long> failing = new HashMap<>(); // when the last failure of a stuck timer was seen
-  private volatile long due;
+  private volatile long due; // those in memory; a long backlog has more in the store
   private volatile long lateMs;
   private volatile long stuck;
   private volatile long ended;
@@ -28,24 +30,14 @@ public final class TimerStats {
 
   TimerStats() {}
 
-  /** Returns how many due timers wait in memory or run. A long backlog has more in the store. */
-  public long due() {
-    return due;
-  }
-
-  /** Returns for how many seconds the oldest timer has been due that has not run, or has not ended. */
-  public long lateSeconds() {
-    return TimeUnit.MILLISECONDS.toSeconds(lateMs);
-  }
-
-  /** Returns how many timers have failed so often in a row that they need an operator's attention. */
-  public long stuck() {
-    return stuck;
-  }
-
-  /** Returns how many turns of timers have ended, also by failures, since the node has started. */
-  public long ended() {
-    return ended;
+  @Override
+  public void registerMetrics(MetricRegistrar metrics) {
+    metrics.register("borough.timers.due", "Timers whose time has come and whose turns wait or run", () -> due);
+    metrics.register("borough.timers.late.seconds", "For how long the oldest timer has been due",
+        () -> TimeUnit.MILLISECONDS.toSeconds(lateMs));
+    metrics.register("borough.timers.stuck", "Timers whose turns have failed ten times in a row, or more often",
+        () -> stuck);
+    metrics.register("borough.timers.ended.total", "Turns of timers that have ended, also by failures", () -> ended);
   }
 
   void set(long nowDue, long nowLateMs) {

@@ -2,6 +2,7 @@ package io.borough.verticles.handler.turn;
 
 import static io.borough.testing.Futures.await;
 import static io.borough.testing.Ids.nodeId;
+import static io.borough.verticles.metrics.MetricValues.valueOf;
 
 import io.borough.PartitionActor;
 import io.borough.Payload;
@@ -178,5 +179,10 @@ final class ActorNode implements AutoCloseable {
   @Override
   public void close() {
     await(client.close());
+  }
+
+  /** Returns the value of a metric of the actors, whose name is given without "borough.". */
+  long metric(String name) {
+    return valueOf(metrics, "borough." + name);
   }
 }

@@ -104,7 +104,7 @@ class ActorReadsTest {
     Future<Payload> first = node.turn("hold");
     Promise<Void> turning = take(held);
     Future<Payload> second = node.turn("");
-    Awaitility.await().until(() -> node.metrics.waiting() == 1);
+    Awaitility.await().until(() -> node.metric("turns.waiting") == 1);
     turning.complete();
     List<Inbound<WriteRequest>> writes = List.of(take(node.writes), take(node.writes));
     List<CommandView> commands = writes.stream().map(write -> CommandView.checked(write.message().command())).toList();
@@ -135,8 +135,8 @@ class ActorReadsTest {
     first.reply(new WriteReply(2));
     Awaitility.await().until(() -> commits.get() == 2);
     Future<Payload> later = node.turn("");
-    Awaitility.await().until(() -> node.metrics.waiting() == 2);
-    assertThat(node.metrics.reads()).isZero();
+    Awaitility.await().until(() -> node.metric("turns.waiting") == 2);
+    assertThat(node.metric("actors.reads.total")).isZero();
     second.reply(new WriteReply(3));
     assertThat(List.of(answered(passed), answered(read), answered(later)))
         .containsExactly("turn 3", "after 3", "turn 4");
@@ -189,7 +189,7 @@ class ActorReadsTest {
   @Test
   void anActorWithoutRequestsEndsWithItsLeadership() {
     node.lead(8);
-    Awaitility.await().until(() -> node.metrics.moved() == 1);
+    Awaitility.await().until(() -> node.metric("actors.moved.total") == 1);
     assertThat(answered(node.read(""))).isEqualTo("after 0");
   }
 
@@ -199,14 +199,14 @@ class ActorReadsTest {
     Future<Payload> turn = node.turn("hold");
     Promise<Void> turning = take(held);
     Future<Payload> later = node.read("");
-    Awaitility.await().until(() -> node.metrics.waiting() == 1);
+    Awaitility.await().until(() -> node.metric("turns.waiting") == 1);
     assertThat(node.metrics.oldestSeconds(System.nanoTime() + TimeUnit.MINUTES.toNanos(1))).isBetween(60L, 120L);
     turning.complete();
     answered(turn);
     answered(later);
     assertThat(node.metrics.oldestSeconds(System.nanoTime() + TimeUnit.MINUTES.toNanos(1))).isZero();
-    assertThat(List.of(node.metrics.waiting(), node.metrics.turns(), node.metrics.reads(), node.metrics.actors()))
-        .containsExactly(0L, 2L, 1L, 1L);
+    assertThat(List.of(node.metric("turns.waiting"), node.metric("turns.total"), node.metric("actors.reads.total"),
+        node.metrics.actors())).containsExactly(0L, 2L, 1L, 1L);
   }
 
   /** The turns of the longer pattern write what the actor does not know. */

@@ -167,8 +167,9 @@ class ActorStreamsTest {
       default -> node.turn("fail");
     }
     assertThat(member.failure()).isEqualTo(ErrorCode.STREAM_RESET);
-    assertThat(List.of(node.metrics.spoilt(), node.metrics.moved(), node.metrics.undeployed(),
-        node.metrics.overwritten())).as("why").containsExactlyElementsOf(switch (why) {
+    assertThat(List.of(node.metric("actors.spoilt.total"), node.metric("actors.moved.total"),
+        node.metric("actors.undeployed.total"), node.metric("actors.overwritten.total")))
+        .as("why").containsExactlyElementsOf(switch (why) {
           case "fail", "lost write" -> List.of(1L, 0L, 0L, 0L);
           case "leadership", "next term" -> List.of(0L, 1L, 0L, 0L);
           case "undeployed" -> List.of(0L, 0L, 1L, 0L);

@@ -125,7 +125,7 @@ class ReadOnlyActorTest {
   void aSubscriberIsAnsweredByTheActorThatHasTheTurns(Vertx vertx) {
     openTurn(vertx, Counter::new);
     Future<Payload> read = node.read("stream");
-    Awaitility.await().until(() -> node.metrics.reads() == 1);
+    Awaitility.await().until(() -> node.metric("actors.reads.total") == 1);
     turn.complete();
     assertThat(answered(read)).isEqualTo("6");
   }

@@ -55,7 +55,7 @@ class RequestSlotsTest {
   }
 
   private void awaitWaiting(int count) {
-    Awaitility.await().until(() -> node.metrics.waiting() == count);
+    Awaitility.await().until(() -> node.metric("turns.waiting") == count);
   }
 
   @Test
@@ -98,7 +98,7 @@ class RequestSlotsTest {
     node = new ActorNode(vertx, Actor::new, new ActorOptions(), 100);
     node.answered(node.turn(""));
     List<Future<Payload>> reads = Stream.generate(() -> node.read("hold")).limit(100).toList();
-    Awaitility.await().until(() -> node.metrics.reads() + node.metrics.waiting() == 100);
+    Awaitility.await().until(() -> node.metric("actors.reads.total") + node.metric("turns.waiting") == 100);
     await(send(1, "actor-b").get(0));
     slow.complete();
     node.answered(Future.join(reads).otherwiseEmpty().mapEmpty());
@@ -110,7 +110,7 @@ class RequestSlotsTest {
     node = new ActorNode(vertx, Actor::new, new ActorOptions().setMaxQueued(2), 100);
     send(2, "actor-slow");
     awaitWaiting(1);
-    while (node.metrics.waiting() < 2) { // on a busy machine a request may expire before it is queued
+    while (node.metric("turns.waiting") < 2) { // on a busy machine a request may expire before it is queued
       ActorNode.failureOf(node.sendOnce("actor-slow", false, 100));
     }
     long expiredNanos = System.nanoTime() + 100_000_000; // the runner's deadline may be later than the caller's

@@ -114,7 +114,7 @@ class TurnInputTest {
     upload(false);
     ActorNode.take(received);
     IntStream.range(0, 8).forEach(each -> node.turn("large"));
-    Awaitility.await().until(() -> node.metrics.waiting() == 8);
+    Awaitility.await().until(() -> node.metric("turns.waiting") == 8);
     caller.runOnContext(now -> file.end());
     Awaitility.await().until(() -> node.writes.size() == 9);
     assertThat(node.writes.stream().skip(1).limit(6).map(write -> write.message().nextMs())).contains(0L);

@@ -123,14 +123,14 @@ class TurnRulesTest {
   void anActorIsGivenUpAfterItsIdleTime(Vertx vertx) {
     node = new ActorNode(vertx, Actor::new, new ActorOptions().setIdleMs(10));
     node.answered(node.turn(""));
-    Awaitility.await().until(() -> node.metrics.idle() == 1);
+    Awaitility.await().until(() -> node.metric("actors.idle.total") == 1);
   }
 
   @Test
   void actorsBeyondTheirNumberAreGivenUp(Vertx vertx) {
     node = new ActorNode(vertx, Actor::new, new ActorOptions().setMaxActive(1));
     node.answered(node.turn("pass on"));
-    Awaitility.await().until(() -> node.metrics.idle() == 1 && node.metrics.actors() == 1);
+    Awaitility.await().until(() -> node.metric("actors.idle.total") == 1 && node.metrics.actors() == 1);
   }
 
   @Test
@@ -170,7 +170,7 @@ class TurnRulesTest {
     node.turn("hold");
     Promise<Payload> open = take(held);
     Future<Payload> next = node.turn("");
-    Awaitility.await().until(() -> node.metrics.waiting() == 1);
+    Awaitility.await().until(() -> node.metric("turns.waiting") == 1);
     write.fail(ErrorCode.BATCH_TOO_LARGE.failure("lost on purpose"));
     assertThat(failure(lost)).isEqualTo(ErrorCode.BATCH_TOO_LARGE);
     open.complete();
@@ -235,7 +235,7 @@ class TurnRulesTest {
     Future<Payload> again = node.client.request("actor-a", Payload.of("key"),
         new RequestOptions().setRequestId("key").setTimeoutMs(60_000));
     Awaitility.await().until(() -> reads.get() > 1);
-    assertThat(node.metrics.replays()).isZero();
+    assertThat(node.metric("turns.replayed.total")).isZero();
     others.release(2 * others.maxBytes());
     assertThat(node.answered(again).<Buffer>body().length()).isEqualTo(2_000);
   }

@@ -1,5 +1,6 @@
 package io.borough.verticles.raft.snapshot;
 
+import static io.borough.verticles.metrics.MetricValues.valueOf;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
@@ -37,7 +38,7 @@ class SnapshotRateLimiterTest {
     SnapshotRateLimiter limiter = new SnapshotRateLimiter(0, now::get);
     limiter.acquire("f", 1L << 40);
     limiter.acquire("f", 1L << 40);
-    assertThat(limiter.bytesSent()).isEqualTo(2L << 40);
+    assertThat(valueOf(limiter, "borough.snapshots.sent.bytes")).isEqualTo(2L << 40);
   }
 
   @Test
@@ -47,7 +48,7 @@ class SnapshotRateLimiterTest {
     Thread.currentThread().interrupt();
     assertThatIllegalStateException().isThrownBy(() -> limiter.acquire("f", 1));
     assertThat(Thread.interrupted()).isTrue();
-    assertThat(limiter.bytesSent()).isEqualTo(1_000);
+    assertThat(valueOf(limiter, "borough.snapshots.sent.bytes")).isEqualTo(1_000);
   }
 
   /** Its connections would be replaced, and the snapshot with them, while it writes a large part to its disk. */

@@ -1,5 +1,6 @@
 package io.borough.verticles.raft.time;
 
+import static io.borough.verticles.metrics.MetricValues.valueOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.borough.error.ErrorCode;
@@ -28,6 +29,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** When a leader has timers run their turns, and how many at once. */
@@ -126,18 +128,21 @@ class TimerDriverTest {
     driver.poll(shard);
     pass(3_000);
     driver.measure(List.of(shard));
-    assertThat(driver.stats()).extracting(TimerStats::due, TimerStats::lateSeconds, TimerStats::stuck)
-        .containsExactly(2L, 3L, 0L);
+    assertThat(timerMetrics("due", "late.seconds", "stuck")).containsExactly(2L, 3L, 0L);
     FireTimer first = fired.keySet().iterator().next();
     fired.get(first).complete(new TimerFired(List.of(10)));
     driver.measure(List.of(shard));
-    assertThat(driver.stats()).extracting(TimerStats::due, TimerStats::stuck).containsExactly(1L, 1L);
+    assertThat(timerMetrics("due", "stuck")).containsExactly(1L, 1L);
     set(first.partition(), "t", shard.nowMs);
     stored.remove(first.timers().get(0));
     pass(TimerDriver.ROUND_MS);
     open().forEach(this::succeed);
     driver.measure(List.of(shard));
-    assertThat(driver.stats().stuck()).isZero();
+    assertThat(timerMetrics("stuck")).containsExactly(0L);
+  }
+
+  private List<Long> timerMetrics(String... names) {
+    return Stream.of(names).map(name -> valueOf(driver.stats(), "borough.timers." + name)).toList();
   }
 
   private void pass(long ms) {

@@ -1,0 +1,16 @@
+package io.borough.verticles.metrics;
+
+import java.util.function.LongSupplier;
+
+/** Accepts the metrics of a {@link MetricSource}, which thus does not depend on Micrometer. */
+@FunctionalInterface
+public interface MetricRegistrar {
+  /**
+   * Registers a metric. Its name must be explained in docs/monitoring.md.
+   *
+   * @param name a Micrometer name such as {@code borough.disk.free.bytes}; a name that ends in {@code .total} is a
+   *     counter
+   * @param value returns the current value, possibly stale; called on any thread
+   */
+  void register(String name, String description, LongSupplier value);
+}
