@@ -1,7 +1,7 @@
 package io.borough.impl.stream;
 
+import io.borough.impl.wire.NettyBuffers;
 import io.vertx.core.buffer.Buffer;
-import io.vertx.core.internal.buffer.BufferInternal;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
@@ -26,7 +26,7 @@ public final class Digests {
 
   /** Adds the bytes of a buffer to a digest. */
   public static void update(MessageDigest digest, Buffer bytes) {
-    for (ByteBuffer part : ((BufferInternal) bytes).getByteBuf().nioBuffers()) {
+    for (ByteBuffer part : NettyBuffers.view(bytes).nioBuffers()) {
       digest.update(part);
     }
   }

@@ -1,9 +1,9 @@
 package io.borough.verticles.gateway.flow;
 
+import io.borough.impl.wire.NettyBuffers;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.vertx.core.buffer.Buffer;
-import io.vertx.core.internal.buffer.BufferInternal;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -49,8 +49,7 @@ final class BodyChunks {
   }
 
   private Buffer joined() {
-    return BufferInternal.buffer(Unpooled.wrappedBuffer(
-        pieces.stream().map(piece -> ((BufferInternal) piece).getByteBuf()).toArray(ByteBuf[]::new)));
+    return NettyBuffers.wrap(Unpooled.wrappedBuffer(pieces.stream().map(NettyBuffers::view).toArray(ByteBuf[]::new)));
   }
 
   /** Forgets the chunks. */

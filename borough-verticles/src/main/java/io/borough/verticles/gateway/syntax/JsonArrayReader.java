@@ -9,13 +9,13 @@ import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.impl.memory.ByteBudget;
 import io.borough.impl.memory.Lease;
+import io.borough.impl.wire.NettyBuffers;
 import io.netty.buffer.ByteBufInputStream;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpServerRequest;
-import io.vertx.core.internal.buffer.BufferInternal;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.io.EOFException;
@@ -175,7 +175,7 @@ public final class JsonArrayReader {
 
   /** Returns the number of items. */
   private static long forEachItem(Buffer text, ItemVisitor visitor) {
-    InputStream bytes = new ByteBufInputStream(((BufferInternal) text).getByteBuf()); // copies nothing
+    InputStream bytes = new ByteBufInputStream(NettyBuffers.view(text)); // copies nothing
     try (JsonParser json = JSON.createParser(bytes)) {
       if (json.nextToken() != JsonToken.START_ARRAY) {
         throw ErrorCode.INVALID_ARGUMENT.failure("the body is not a JSON array");

@@ -1,12 +1,12 @@
 package io.borough.impl.transport.frame;
 
+import io.borough.impl.wire.NettyBuffers;
 import io.borough.impl.wire.WireFormatException;
 import io.borough.impl.wire.WireReader;
 import io.borough.impl.wire.WireWriter;
 import io.netty.buffer.ByteBuf;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.eventbus.MessageCodec;
-import io.vertx.core.internal.buffer.BufferInternal;
 
 /** A frame as the event bus carries it. It is sent once, and its sender does not use it afterwards. */
 public final class Frame {
@@ -39,7 +39,7 @@ public final class Frame {
 
     @Override
     public void encodeToWire(Buffer buffer, Frame frame) {
-      ByteBuf bytes = ((BufferInternal) buffer).unwrap();
+      ByteBuf bytes = NettyBuffers.unwrap(buffer);
       int needed = buffer.length() + Integer.BYTES + frame.length();
       if (needed > bytes.capacity()) { // Netty would round up to a power of two, and the budget counts the length
         bytes.capacity(needed);
