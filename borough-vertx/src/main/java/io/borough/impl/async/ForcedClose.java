@@ -4,7 +4,6 @@ import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelHandlerContext;
 import io.vertx.core.http.HttpConnection;
 import io.vertx.core.net.NetSocket;
-import io.vertx.core.net.impl.ConnectionBase;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 
@@ -22,17 +21,17 @@ public final class ForcedClose {
 
   /** Sends what the operating system takes at once, drops the rest, and closes the socket. */
   public static void now(NetSocket socket) {
-    now(((ConnectionBase) socket).channelHandlerContext());
+    now(NettyChannels.handlerContext(socket));
   }
 
   /** Sends what the operating system takes at once, drops the rest, and closes a server's connection. */
   public static void now(HttpConnection connection) {
-    now(((ConnectionBase) connection).channelHandlerContext());
+    now(NettyChannels.handlerContext(connection));
   }
 
   /** Closes a server's connection unless the operating system takes in time what was written to it so far. */
   public static void unlessFlushed(HttpConnection connection, long timeoutNanos) {
-    ChannelHandlerContext context = ((ConnectionBase) connection).channelHandlerContext();
+    ChannelHandlerContext context = NettyChannels.handlerContext(connection);
     context.executor().execute(() -> {
       Future<?> timer = context.executor().schedule(() -> now(context), timeoutNanos, TimeUnit.NANOSECONDS);
       context.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(flushed -> timer.cancel(false));

@@ -1,6 +1,7 @@
 package io.borough.verticles.gateway.flow;
 
 import io.borough.error.ErrorCode;
+import io.borough.impl.async.NettyChannels;
 import io.borough.impl.memory.ByteBudget;
 import io.borough.impl.memory.Lease;
 import io.borough.verticles.gateway.exchange.HttpExchange;
@@ -8,7 +9,6 @@ import io.netty.channel.ChannelConfig;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
-import io.vertx.core.net.impl.ConnectionBase;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -67,7 +67,7 @@ final class LargeRequests {
       return Future.failedFuture(ByteBudget.exhausted());
     }
     exchange.pauseBody();
-    ChannelConfig socket = ((ConnectionBase) exchange.request().connection()).channel().config();
+    ChannelConfig socket = NettyChannels.of(exchange.request().connection()).config();
     boolean wasReading = socket.isAutoRead();
     socket.setAutoRead(false); // Vert.x would read most of a megabyte of a paused body, which no budget counts
     count(exchange, 1);
