@@ -75,6 +75,18 @@ class ArchitectureTest {
         .should().dependOnClassesThat().haveSimpleName("LoggerFactory").check(classes);
   }
 
+  /** Vert.x may change its internal classes with any version. Each class named here says why it needs them. */
+  @Test
+  void onlyTheListedClassesUseTheInternalsOfVertx() {
+    String allowed = String.join("|",
+        "Contexts", "ServiceCallContext", "VertxCloseHook", // contexts and close hooks
+        "NettyBuffers", "NettyChannels", "NodeTransport", // Netty
+        "BusAddresses", "ClusterManagerView", "RemoteRequest", // the clustered event bus
+        "ApplicationRegistry", "EscapingLog", "PemFile"); // metrics, the log and private keys
+    noClasses().that().haveNameNotMatching(".*\\.(" + allowed + ")(\\$.*)?")
+        .should().dependOnClassesThat().resideInAnyPackage("io.vertx..internal..", "io.vertx..impl..").check(classes);
+  }
+
   @Test
   void onlyStorageImportsRocksDb() {
     noClasses().that().resideOutsideOfPackage("io.borough.verticles.storage..")

@@ -7,7 +7,8 @@ import io.vertx.core.spi.cluster.ClusterManager;
 import io.vertx.spi.cluster.hazelcast.HazelcastClusterManager;
 
 /**
- * The ports of a clustered Vert.x, as far as they are known.
+ * The ports of a clustered Vert.x, as far as they are known. Only an internal interface of Vert.x returns the cluster
+ * manager, which knows them.
  *
  * @param port Hazelcast's port, or 0 with another cluster manager
  * @param busPort the event bus's port, or 0 when Vert.x is not clustered

@@ -14,7 +14,7 @@ import java.util.function.Supplier;
  *
  * <p>{@code Vertx.close()} first runs all close hooks and waits for them, then undeploys all top-level verticles at
  * once, then closes the event bus and leaves the cluster. So only in a hook does everything still run that a node needs
- * to transfer its leaderships. Thread: any.
+ * to transfer its leaderships. Vert.x's public API has no close hooks. Thread: any.
  */
 public final class VertxCloseHook {
   private final VertxInternal vertx;

@@ -30,6 +30,8 @@ import java.util.regex.Pattern;
  * <p>Every failure is a {@link io.borough.error.RejectedException} with {@code INVALID_OPTION}, whose message begins
  * with the option and shows nothing of a key.
  *
+ * <p>Keys in PKCS#1 and SEC 1 are read with Vert.x's internal parser, because Java has no public one.
+ *
  * @see <a href="https://www.rfc-editor.org/rfc/rfc7468">RFC 7468</a>
  */
 public final class PemFile {

@@ -15,7 +15,8 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * The members of the event bus as the cluster manager sees them. Only this class uses these internals of Vert.x.
+ * The members of the event bus as the cluster manager sees them. Vert.x's public API does not return the
+ * cluster manager, so this class uses an internal interface.
  *
  * <p>Thread: any; futures complete on the given context. Reading the members never blocks: Hazelcast's manager
  * copies a list that it keeps in memory.
