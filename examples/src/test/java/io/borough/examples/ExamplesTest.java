@@ -23,6 +23,7 @@ import io.borough.examples.upload.UploadExample;
 import io.borough.examples.upload.UploadVerticle;
 import io.borough.options.BoroughOptions;
 import io.borough.options.RequestOptions;
+import io.borough.options.Transport;
 import io.borough.testing.NodeTest;
 import io.vertx.core.DeploymentOptions;
 import io.vertx.core.Future;
@@ -41,30 +42,61 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The examples' own programs, and what their handlers promise, on a real node. */
+/**
+ * The examples' own programs, and what their handlers promise, on a real node.
+ *
+ * <p>The tests share one node. After each test its handlers are undeployed and its partitions are dropped.
+ */
 @NodeTest
 class ExamplesTest {
-  @TempDir
-  private Path folder;
+  private static Vertx sharedVertx;
+  private static Borough sharedNode;
+  private static Set<String> nodeDeployments;
 
-  private Borough borough;
+  private Borough borough = sharedNode;
 
-  @BeforeEach
-  void start() {
-    borough = Borough.create(new BoroughOptions().setDataDir(folder.toString()));
-    borough.start().await();
+  @BeforeAll
+  static void start(@TempDir Path folder) {
+    sharedVertx = Vertx.vertx();
+    sharedNode = Borough.create(sharedVertx,
+        new BoroughOptions().setDataDir(folder.toString()).setTransport(Transport.SOCKETS));
+    sharedNode.start().await();
+    nodeDeployments = Set.copyOf(sharedVertx.deploymentIDs());
   }
 
   @AfterEach
-  void stop() {
-    borough.stop().await();
+  void cleanUp() {
+    if (borough != sharedNode) {
+      borough.stop().await();
+    }
+    for (String id : List.copyOf(sharedVertx.deploymentIDs())) {
+      if (!nodeDeployments.contains(id)) {
+        sharedVertx.undeploy(id).await();
+      }
+    }
+    sharedNode.partitions("").collect(Collectors.toList()).await()
+        .forEach(name -> sharedNode.partition(name).drop().await());
+  }
+
+  @AfterAll
+  static void stop() {
+    sharedNode.stop().await();
+    sharedVertx.close().await();
+  }
+
+  /** For a test in which the start of a node is part of the case. */
+  private void startOwnNode(Path folder) {
+    borough = Borough.create(new BoroughOptions().setDataDir(folder.toString()));
+    borough.start().await();
   }
 
   /** Two increments that read the same number would end below the number of requests. */
@@ -79,14 +111,14 @@ class ExamplesTest {
   }
 
   @Test
-  void aCartHasItsItemsAndOrdersAfterItsNodeHasStartedAgain() {
+  void aCartHasItsItemsAndOrdersAfterItsNodeHasStartedAgain(@TempDir Path folder) {
+    startOwnNode(folder);
     Order order = CartExample.run(borough).await();
     assertThat(order).isEqualTo(new Order("order-17", Map.of("milk", 1, "tea", 2)));
     Cart cart = borough.service(Cart.class, "cart/ada");
     cart.add(new Item("rice", 1)).await();
     borough.stop().await();
-    borough = Borough.create(new BoroughOptions().setDataDir(folder.toString()));
-    borough.start().await();
+    startOwnNode(folder);
     borough.deployService("cart/*", Cart.class, CartActor::new, new DeploymentOptions()).await();
     Cart again = borough.service(Cart.class, "cart/ada");
     assertThat(again.checkOut("order-17").await()).isEqualTo(order);
@@ -209,8 +241,9 @@ class ExamplesTest {
    * is sent once more, loses what it had read.
    */
   @Test
-  void aFileOfTheDiskIsStoredWhole(@TempDir Path other) throws Exception {
-    Path path = Files.write(other.resolve("file"), bytes(1_000_000).getBytes());
+  void aFileOfTheDiskIsStoredWhole(@TempDir Path folder) throws Exception {
+    startOwnNode(folder.resolve("node"));
+    Path path = Files.write(folder.resolve("file"), bytes(1_000_000).getBytes());
     Vertx vertx = Vertx.vertx();
     try {
       AsyncFile file = vertx.fileSystem().open(path.toString(), new OpenOptions().setWrite(false)).await();
