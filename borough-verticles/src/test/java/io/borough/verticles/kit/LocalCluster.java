@@ -6,6 +6,7 @@ import io.borough.Borough;
 import io.borough.info.NodeState;
 import io.borough.info.RingInfo;
 import io.borough.options.BoroughOptions;
+import io.borough.options.Transport;
 import io.borough.verticles.raft.LogWorkers;
 import io.vertx.core.Future;
 import java.io.IOException;
@@ -27,6 +28,7 @@ import org.junit.jupiter.api.extension.ExtensionContext;
 public final class LocalCluster implements BeforeAllCallback, AfterAllCallback, AutoCloseable {
   private final Path folder;
   private final List<Borough> nodes = new ArrayList<>();
+  private Transport transport = BoroughOptions.DEFAULT_TRANSPORT;
 
   static {
     LogWorkers.pollEvery(100);
@@ -49,6 +51,12 @@ public final class LocalCluster implements BeforeAllCallback, AfterAllCallback, 
     }
   }
 
+  /** Connects the nodes by sockets, which start faster than Hazelcast: for tests that are not about the event bus. */
+  public LocalCluster onSockets() {
+    transport = Transport.SOCKETS;
+    return this;
+  }
+
   @Override
   public void beforeAll(ExtensionContext context) {
     start(3);
@@ -62,7 +70,7 @@ public final class LocalCluster implements BeforeAllCallback, AfterAllCallback, 
   /** Options of a node that joins the first, or founds when it is the first. */
   public BoroughOptions options(int index) {
     BoroughOptions options = new BoroughOptions().setDataDir(folder.resolve("node-" + index).toString());
-    options.getPlacement().setTickMs(100);
+    options.setTransport(transport).getPlacement().setTickMs(100);
     if (!nodes.isEmpty()) {
       RingInfo ring = await(nodes.get(0).ring());
       options.setBase(ring.nodes().stream().map(node -> node.host() + ":" + node.port()).toList());
@@ -70,11 +78,18 @@ public final class LocalCluster implements BeforeAllCallback, AfterAllCallback, 
     return options;
   }
 
-  /** Starts so many nodes, one after the other, and waits until every shard has its replicas and its leader. */
+  /** Starts so many nodes, the first before the others, and waits until the cluster is settled. */
   public LocalCluster start(int count) {
-    while (nodes.size() < count) {
-      add(options(nodes.size()));
+    if (nodes.isEmpty()) {
+      add(options(0));
     }
+    List<Future<?>> joins = new ArrayList<>();
+    while (nodes.size() < count) {
+      Borough node = Borough.create(options(nodes.size()));
+      nodes.add(node);
+      joins.add(node.start());
+    }
+    await(Future.join(joins));
     awaitSettled();
     return this;
   }
