@@ -29,6 +29,7 @@ import io.borough.impl.message.StorageMessages.TimersRequest;
 import io.borough.impl.transport.MessageDispatcher;
 import io.borough.impl.transport.Messenger;
 import io.borough.options.RaftOptions;
+import io.borough.verticles.logging.EscapingLogger;
 import io.borough.verticles.metrics.MetricRegistrar;
 import io.borough.verticles.metrics.MetricSource;
 import io.borough.verticles.raft.folder.DiskSpaceGuard;
@@ -69,6 +70,7 @@ import java.util.UUID;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import org.apache.ratis.protocol.RaftPeerId;
+import org.slf4j.Logger;
 
 /**
  * Runs Raft on this node: starts and stops the Ratis server, and connects its groups with the handlers of their
@@ -78,6 +80,7 @@ import org.apache.ratis.protocol.RaftPeerId;
  * blocks; {@code package-info} says how calls that may wait are made.
  */
 public final class RaftVerticle extends VerticleBase implements MetricSource {
+  private static final Logger LOG = EscapingLogger.of(RaftVerticle.class);
   private static final long SPACE_MS = 1_000;
   private static final long SNAPSHOT_TIMEOUT_MS = 60_000;
   private static final long STOP_TIMEOUT_MS = 30_000; // committed entries are applied before the server closes
@@ -328,7 +331,7 @@ public final class RaftVerticle extends VerticleBase implements MetricSource {
       workers.call(vertx, () -> {
         server.reconnect(peer);
         return null;
-      });
+      }).onFailure(cause -> LOG.warn("The connection to peer {} was not opened again: {}", peer, cause.toString()));
     }
 
     void pollGroups() {

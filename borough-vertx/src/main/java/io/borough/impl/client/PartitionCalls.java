@@ -175,9 +175,8 @@ public final class PartitionCalls {
     if (options == null) {
       throw Failures.received(ErrorCode.INVALID_ARGUMENT.failure("the options are null"));
     }
-    ClientState.Parts parts = node.parts();
-    return new ScanPages(parts.vertx(), parts.messenger(), parts.router(), limits, name, new ScanOptions(options), hold,
-        timeoutMs);
+    return new ScanPages(node.parts().vertx(), () -> node.parts().messenger(), () -> node.parts().router(), limits,
+        name, new ScanOptions(options), hold, timeoutMs);
   }
 
   /** Sends one atomic write. Completes with its revision. */

@@ -25,6 +25,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 
 /**
  * Fetches a scan page by page: opens it on the shard's leader and continues on the same node, which has the snapshot.
@@ -37,8 +38,8 @@ public final class ScanPages implements PageSource {
   static final ScanPage NOTHING = new ScanPage(0, List.of(), true);
 
   private final Vertx vertx;
-  private final Messenger messenger;
-  private final RequestRouter router;
+  private final Supplier<Messenger> messenger;
+  private final Supplier<RequestRouter> router;
   private final SizeLimits limits;
   private final String partition;
   private final ScanOptions options;
@@ -52,11 +53,12 @@ public final class ScanPages implements PageSource {
   /**
    * Makes a scan that is not open yet.
    *
+   * @param messenger returns that of the node's present run, as {@code router} does; throws while the node is stopped
    * @param hold whether the snapshot is kept after the last page, until {@link #close}
    * @param timeoutMs returns the time that a page may take which is asked for now
    */
-  public ScanPages(Vertx vertx, Messenger messenger, RequestRouter router, SizeLimits limits, String partition,
-      ScanOptions options, boolean hold, LongSupplier timeoutMs) {
+  public ScanPages(Vertx vertx, Supplier<Messenger> messenger, Supplier<RequestRouter> router, SizeLimits limits,
+      String partition, ScanOptions options, boolean hold, LongSupplier timeoutMs) {
     this.vertx = vertx;
     this.messenger = messenger;
     this.router = router;
@@ -75,7 +77,11 @@ public final class ScanPages implements PageSource {
 
   @Override
   public Future<ScanPage> next(Buffer seek) {
-    return page(seek, Deadline.after(timeoutMs.getAsLong()));
+    try {
+      return page(seek, Deadline.after(timeoutMs.getAsLong()));
+    } catch (BoroughException e) { // the node was stopped meanwhile
+      return Future.failedFuture(Failures.received(e));
+    }
   }
 
   private Future<ScanPage> page(Buffer seek, Deadline deadline) {
@@ -95,7 +101,7 @@ public final class ScanPages implements PageSource {
   /** Asks an overloaded node again: it refuses before it reads, so that the scan stays where it is. */
   private Future<ScanPage> nextOf(Buffer seek, Deadline deadline, int attempt) {
     long remainingMs = Math.max(1, deadline.remainingMs());
-    return messenger.<ScanPage>request(busId, new ScanNext(scanId, seek), remainingMs)
+    return messenger.get().<ScanPage>request(busId, new ScanNext(scanId, seek), remainingMs)
         .recover(cause -> {
           BoroughException failure = Failures.of(cause);
           long waitMs = RetryPolicy.waitMs(attempt, failure.code(), 1);
@@ -118,12 +124,13 @@ public final class ScanPages implements PageSource {
     }
     long remainingMs = Math.max(1, deadline.remainingMs());
     if (localShard != null) {
-      BusId self = messenger.busId();
-      return messenger.<ScanPage>request(self, opening(localShard), remainingMs)
+      BusId self = messenger.get().busId();
+      return messenger.get().<ScanPage>request(self, opening(localShard), remainingMs)
           .recover(cause -> Future.failedFuture(asRead(Failures.of(cause))))
           .map(page -> opened(self, page));
     }
-    return router.<ScanPage>call(partition, (shard, target) -> opening(shard), RetryPolicy.READ, null, remainingMs)
+    return router.get()
+        .<ScanPage>call(partition, (shard, target) -> opening(shard), RetryPolicy.READ, null, remainingMs)
         .map(answer -> opened(answer.busId(), answer.reply()));
   }
 
@@ -177,8 +184,11 @@ public final class ScanPages implements PageSource {
   }
 
   private void release() {
-    // A stopped node sends nothing: the other node frees the snapshot after scanIdleMs.
-    messenger.send(busId, new ScanClose(scanId));
+    try {
+      messenger.get().send(busId, new ScanClose(scanId));
+    } catch (BoroughException e) {
+      return; // a stopped node sends nothing: the other node frees the snapshot after scanIdleMs
+    }
   }
 
   static Entry entry(ScanEntry entry) {
