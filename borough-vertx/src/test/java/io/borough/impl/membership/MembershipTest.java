@@ -174,6 +174,9 @@ class MembershipTest {
     await().until(() -> knows(a, "n2", again));
     assertThat(a.directory.byBusId(b.messenger.busId())).isNull();
     await().until(() -> gone.contains(b.messenger.busId()));
+    await().until(() -> knows(again, "n1", a)); // a node says goodbye to those that it has a connection with
+    again.directory.setPatterns(List.of("last"), List.of()); // and no announcement may still be on its way
+    await().until(() -> a.directory.hasTurns(again.messenger.busId(), "last"));
     close(again);
     nodes.remove(again);
     await().until(() -> a.directory.byNodeId(nodeId("n2")) == null);
