@@ -13,7 +13,8 @@ public enum Feature {
   PARTITION_LISTS(FeatureLevel.TIMERS, "a list of partitions"),
   RANGE_CONDITIONS(FeatureLevel.RANGES, "a transaction that has scanned"),
   TRANSACTION_LISTS(FeatureLevel.RANGES, "a transaction that lists entries"),
-  LEASES(FeatureLevel.LEASES, "a lease");
+  LEASES(FeatureLevel.LEASES, "a lease"),
+  MESSAGES(FeatureLevel.MESSAGES, "a message or a task");
 
   private final int firstLevel;
   private final String description;

@@ -46,8 +46,11 @@ public interface FeatureLevel {
   /** Leases: entries whose expiry also removes the keys that begin with theirs, such as the parts of an upload. */
   int LEASES = 9;
 
+  /** Messages between partitions, durable tasks, timers that call methods, and probes for deadlocks. */
+  int MESSAGES = 10;
+
   /** The highest level that this version reads. */
-  int NEWEST = LEASES;
+  int NEWEST = MESSAGES;
 
   /** Returns the highest level that every node of the cluster can read. */
   int level();
