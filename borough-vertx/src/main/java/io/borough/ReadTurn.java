@@ -94,7 +94,8 @@ public interface ReadTurn extends Call {
 
   /**
    * Returns another partition, which may be on another node. What is written to it is no part of this turn, and stays
-   * when this turn fails.
+   * when this turn fails. Its writes are checked before they leave, and watched for deadlocks, as a {@link #request}
+   * is.
    *
    * @param name 1 to 512 bytes of UTF-8
    * @return a partition as {@link Borough#partition(String)} makes it
@@ -106,8 +107,14 @@ public interface ReadTurn extends Call {
    * Sends a request to another partition, as {@link Borough#request(String, Payload, RequestOptions)} does. This
    * partition waits until the actor's future has completed.
    *
-   * <p>Fails at once with {@code WOULD_DEADLOCK} when the other partition's own turn waits for this one, or is this
-   * one. A request by {@link Borough} itself would wait until its deadline.
+   * <p>A request that is no read leaves only when this node is confirmed to lead still, and the writes of former turns
+   * are applied; otherwise it fails with {@code UNAVAILABLE}. Once it has left, it may take effect although this turn
+   * does not, and is sent again when this turn runs again.
+   *
+   * <p>Fails at once with {@code WOULD_DEADLOCK} when this turn was called from the other partition's turn, or is that
+   * turn. When turns that began apart wait for one another, the request of one of them fails so within a second, and
+   * never takes effect. A request counts as awaited until it is answered or this turn ends. A request by
+   * {@link Borough} itself is neither checked nor watched, and would wait until its deadline.
    *
    * @param otherPartition the partition's name
    * @param request what to send
@@ -117,7 +124,7 @@ public interface ReadTurn extends Call {
   Future<Payload> request(String otherPartition, Payload request, RequestOptions options);
 
   /**
-   * Returns another partition's typed service, whose calls are sent by {@link #request}: a cycle of calls fails at once
+   * Returns another partition's typed service, whose calls are sent by {@link #request}: in a circle of calls one fails
    * with {@code WOULD_DEADLOCK}.
    *
    * @param service the interface that {@link Borough#deployService} has deployed for the other partition

@@ -102,7 +102,10 @@ public enum ErrorCode {
   CONTENT_TYPE_REFUSED(132),
   /** The request took effect before, and the streams of its reply are not kept: ask for them by another request. */
   REPLY_HAD_STREAMS(133),
-  /** A turn asked a partition whose own turn waits for it. */
+  /**
+   * Turns wait for one another in a circle, which the message names. The call that has failed never takes effect, and
+   * a turn that fails with it has written nothing.
+   */
   WOULD_DEADLOCK(134),
   /** The partition's actor could not be activated, now or within the last second: nothing was written. */
   ACTIVATION_FAILED(135),

@@ -5,6 +5,10 @@ import io.borough.impl.async.CallerContext;
 import io.borough.impl.client.ClientRuntime;
 import io.borough.impl.client.routing.RoutingTable;
 import io.borough.impl.membership.Membership;
+import io.borough.impl.message.Ack;
+import io.borough.impl.message.DeadlockMessages.WaitProbe;
+import io.borough.impl.message.DeadlockMessages.WaitReport;
+import io.borough.impl.message.DeadlockMessages.WithdrawCalls;
 import io.borough.impl.message.HandlerMessages.FireTimer;
 import io.borough.impl.message.HandlerMessages.HandlerRequest;
 import io.borough.impl.message.HandlerMessages.PauseRequests;
@@ -97,6 +101,8 @@ public final class RequestDispatcherVerticle extends VerticleBase implements Met
         .on(RepeatedRequest.class, inbound -> askActor(inbound, inbound.message().request(), false))
         .on(ReadTurnRequest.class, inbound -> askActor(inbound, inbound.message().request(), true))
         .on(FireTimer.class, this::fireTimer)
+        .on(WaitProbe.class, this::probe)
+        .on(WithdrawCalls.class, this::withdraw)
         .on(PauseRequests.class, gate::pause));
   }
 
@@ -266,6 +272,34 @@ public final class RequestDispatcherVerticle extends VerticleBase implements Met
     } else {
       runner.take(request);
     }
+  }
+
+  private void probe(Inbound<WaitProbe> inbound) {
+    if (leadership(inbound, inbound.message().shard()) == null) {
+      return;
+    }
+    TurnRunner runner = runnerOrNull(inbound.message().call().partition());
+    if (runner == null) {
+      inbound.reply(WaitReport.NONE);
+    } else {
+      runner.report(inbound);
+    }
+  }
+
+  private void withdraw(Inbound<WithdrawCalls> inbound) {
+    TurnRunner runner = runnerOrNull(inbound.message().partition());
+    if (runner == null) {
+      inbound.reply(new Ack());
+    } else {
+      runner.withdraw(inbound);
+    }
+  }
+
+  /** Returns the runner of a partition's turns; null when it has none, as a request handler's partition does. */
+  private TurnRunner runnerOrNull(String partition) {
+    Deployment deployment = registry.find(partition);
+    return deployment instanceof Actors actors ? actors.runnerOf(partition)
+        : deployment instanceof Functions functions ? functionRunners.get(functions) : null;
   }
 
   private TurnRunner newRunner(Functions functions) {

@@ -3,6 +3,7 @@ package io.borough.verticles.raft;
 import io.borough.error.ErrorCode;
 import io.borough.error.StorageException;
 import io.borough.impl.client.routing.RoutingTable;
+import io.borough.impl.message.DeadlockMessages.HeldWriteRequest;
 import io.borough.impl.message.RaftMessages.BeginTurn;
 import io.borough.impl.message.RaftMessages.ChangeGroup;
 import io.borough.impl.message.RaftMessages.CloseGroup;
@@ -270,6 +271,7 @@ public final class RaftVerticle extends VerticleBase implements MetricSource {
           .on(BeginTurn.class, writes::begin)
           .on(EndTurn.class, writes::end)
           .on(TurnOutcomeRequest.class, writes::outcome)
+          .on(HeldWriteRequest.class, writes::findHeld)
           .on(ReadRequest.class, reads::read)
           .on(ScanOpen.class, reads::openScan)
           .on(ConfirmReads.class, reads::confirm)

@@ -3,6 +3,7 @@ package io.borough.verticles.raft;
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.impl.command.LogEntry;
+import io.borough.impl.message.DeadlockMessages.HeldWriteRequest;
 import io.borough.impl.message.RaftMessages.BeginTurn;
 import io.borough.impl.message.RaftMessages.EndTurn;
 import io.borough.impl.message.RaftMessages.TurnOutcomeRequest;
@@ -134,6 +135,14 @@ final class WriteHandler {
     if (group != null) {
       group.batcher().end(message, group.role().term());
       noteWritten(group);
+    }
+  }
+
+  /** Tells whether a direct write waits for a turn, and fails it when the request withdraws it. */
+  void findHeld(Inbound<HeldWriteRequest> message) {
+    HostedGroup group = groups.led(message, message.message().shard());
+    if (group != null) {
+      group.batcher().findHeld(message);
     }
   }
 

@@ -6,6 +6,7 @@ import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.error.Failures;
 import io.borough.impl.async.CallerContext;
+import io.borough.impl.client.request.CallOrigin;
 import io.borough.impl.client.request.PayloadStreams;
 import io.borough.impl.client.request.RequestClient;
 import io.borough.impl.client.request.SizeLimits;
@@ -143,6 +144,11 @@ public final class ClientRuntime {
     return new PartitionClient(new PartitionCalls(state, limits, name, null, timeoutMs));
   }
 
+  /** Returns a partition whose writes are the calls of a turn. */
+  public Partition partition(String name, CallOrigin origin) {
+    return new PartitionClient(callsOf(name).from(origin));
+  }
+
   /** Returns a partition whose writes are valid only while this node leads the shard in the term of {@code fence}. */
   public Partition localPartition(String name, LeaderHint fence) {
     return new PartitionClient(new PartitionCalls(state, limits, name, fence, options.getRequestTimeoutMs()));
@@ -184,15 +190,17 @@ public final class ClientRuntime {
 
   /** Sends a request to a partition's handler. */
   public Future<Payload> request(String partition, Payload payload, RequestOptions requestOptions) {
-    return request(partition, payload, requestOptions, List.of());
+    return request(partition, payload, requestOptions, List.of(), null);
   }
 
   /**
    * Sends a request of a turn.
    *
    * @param chain the partitions whose turns wait for the reply
+   * @param origin the turn, or null
    */
-  public Future<Payload> request(String partition, Payload payload, RequestOptions requestOptions, List<String> chain) {
+  public Future<Payload> request(String partition, Payload payload, RequestOptions requestOptions, List<String> chain,
+      CallOrigin origin) {
     if (requestOptions == null) {
       return state.failed(ErrorCode.INVALID_ARGUMENT.failure("the options are null"));
     }
@@ -202,7 +210,7 @@ public final class ClientRuntime {
       return state.failed(ErrorCode.NAME_INVALID.failure(e.getMessage()));
     }
     try {
-      return state.parts().requests().request(partition, payload, requestOptions, chain);
+      return state.parts().requests().request(partition, payload, requestOptions, chain, origin);
     } catch (RuntimeException e) {
       return state.failed(Failures.of(e));
     }

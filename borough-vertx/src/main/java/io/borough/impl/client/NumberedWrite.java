@@ -6,6 +6,7 @@ import io.borough.error.Failures;
 import io.borough.impl.async.CallerContext;
 import io.borough.impl.async.Contexts;
 import io.borough.impl.async.Deadline;
+import io.borough.impl.client.request.CallOrigin;
 import io.borough.impl.client.routing.ClientSessions;
 import io.borough.impl.client.routing.RequestRouter;
 import io.borough.impl.client.routing.RetryPolicy;
@@ -32,6 +33,7 @@ final class NumberedWrite {
   private final String partition;
   private final byte[] command;
   private final Deadline deadline;
+  private volatile WriteId lastId; // null before the first attempt
 
   /**
    * A write that was not sent yet.
@@ -50,6 +52,13 @@ final class NumberedWrite {
     return send(1);
   }
 
+  /** Sends the write when its turn has cleared it. */
+  Future<Long> sendFrom(CallOrigin origin) {
+    Future<Long> revision = origin.awaitClearance(Math.max(1, deadline.remainingMs())).compose(cleared -> send());
+    origin.wrote(partition, () -> lastId, revision);
+    return revision;
+  }
+
   /**
    * Registers a new session when the shard evicted this node's. A shard that does not hold the partition never applies
    * the write, so that it is a new one for the right shard.
@@ -64,7 +73,7 @@ final class NumberedWrite {
       return node.failed(e);
     }
     long remainingMs = Math.max(1, deadline.remainingMs());
-    return router.<WriteReply>call(partition, (shard, busId) -> write.attempt(shard), RetryPolicy.WRITE, null,
+    return router.<WriteReply>call(partition, (shard, busId) -> attempt(write, shard), RetryPolicy.WRITE, null,
         remainingMs)
         .map(answer -> answer.reply().revision())
         .onComplete(done -> write.end())
@@ -78,6 +87,12 @@ final class NumberedWrite {
           write.forgetSession();
           return send(session + 1);
         });
+  }
+
+  private WriteRequest attempt(ClientSessions.Write write, ShardId shard) {
+    WriteRequest attempt = write.attempt(shard);
+    lastId = attempt.id();
+    return attempt;
   }
 
   private Future<Void> newerRing() {

@@ -7,6 +7,7 @@ import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.error.Failures;
 import io.borough.impl.async.Deadline;
+import io.borough.impl.client.request.CallOrigin;
 import io.borough.impl.client.request.SizeLimits;
 import io.borough.impl.client.routing.RequestRouter;
 import io.borough.impl.client.routing.RetryPolicy;
@@ -45,6 +46,7 @@ public final class PartitionCalls {
   private final String name;
   private final LeaderHint fence;
   private final LongSupplier timeoutMs; // of an operation that begins now
+  private final CallOrigin origin; // the turn that writes, or null
 
   /**
    * Creates the sender. Throws {@link IllegalArgumentException} when the name is invalid.
@@ -53,20 +55,27 @@ public final class PartitionCalls {
    * @param timeoutMs the time limit of each operation
    */
   PartitionCalls(ClientState node, SizeLimits limits, String name, LeaderHint fence, long timeoutMs) {
-    this(node, limits, SizeLimits.name(name), fence, () -> timeoutMs);
+    this(node, limits, SizeLimits.name(name), fence, () -> timeoutMs, null);
   }
 
-  private PartitionCalls(ClientState node, SizeLimits limits, String name, LeaderHint fence, LongSupplier timeoutMs) {
+  private PartitionCalls(ClientState node, SizeLimits limits, String name, LeaderHint fence, LongSupplier timeoutMs,
+      CallOrigin origin) {
     this.node = node;
     this.limits = limits;
     this.name = name;
     this.fence = fence;
     this.timeoutMs = timeoutMs;
+    this.origin = origin;
+  }
+
+  /** Returns a sender whose writes are the calls of a turn. */
+  PartitionCalls from(CallOrigin turn) {
+    return new PartitionCalls(node, limits, name, fence, timeoutMs, turn);
   }
 
   /** Returns a sender for the steps of one call: each of its operations gets the time that is left. */
   PartitionCalls until(Deadline deadline) {
-    return new PartitionCalls(node, limits, name, fence, deadline::remainingMs);
+    return new PartitionCalls(node, limits, name, fence, deadline::remainingMs, origin);
   }
 
   public String name() {
@@ -183,7 +192,8 @@ public final class PartitionCalls {
   Future<Long> write(Command command) {
     byte[] bytes = (fence == null ? command : command.withTerm(fence.term())).toBytes();
     if (fence == null) {
-      return new NumberedWrite(node, name, bytes, timeoutMs()).send();
+      NumberedWrite write = new NumberedWrite(node, name, bytes, timeoutMs());
+      return origin == null ? write.send() : write.sendFrom(origin);
     }
     return this.<WriteReply>call((shard, busId) -> new WriteRequest(shard, null, bytes), RetryPolicy.ONCE, fence,
         timeoutMs())

@@ -27,6 +27,11 @@ public record WriteId(UUID session, long sequence, long firstOpen) {
     return sequence == REGISTRATION;
   }
 
+  /** Returns whether another id, which may be null, belongs to an attempt of the same write. */
+  public boolean isSameWrite(WriteId other) {
+    return other != null && sequence == other.sequence && session.equals(other.session);
+  }
+
   public void writeTo(WireWriter wire) {
     wire.int64(session.getMostSignificantBits()).int64(session.getLeastSignificantBits());
     wire.int64(sequence).int64(firstOpen);

@@ -2,6 +2,11 @@ package io.borough.impl.message;
 
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
+import io.borough.impl.message.DeadlockMessages.HeldWriteReply;
+import io.borough.impl.message.DeadlockMessages.HeldWriteRequest;
+import io.borough.impl.message.DeadlockMessages.WaitProbe;
+import io.borough.impl.message.DeadlockMessages.WaitReport;
+import io.borough.impl.message.DeadlockMessages.WithdrawCalls;
 import io.borough.impl.message.HandlerMessages.FireTimer;
 import io.borough.impl.message.HandlerMessages.HandlerRefusal;
 import io.borough.impl.message.HandlerMessages.HandlerReply;
@@ -159,7 +164,12 @@ public enum MessageType {
   STORED_TIMER_REQUEST(89, StoredTimerRequest.class, Service.STORAGE, Sender.SELF),
   TIMERS_REQUEST(90, TimersRequest.class, Service.RAFT, Sender.CLUSTER),
   PARTITIONS_REQUEST(91, PartitionsRequest.class, Service.RAFT, Sender.CLUSTER),
-  PARTITIONS_PAGE(92, PartitionsPage.class, null, Sender.NODE);
+  PARTITIONS_PAGE(92, PartitionsPage.class, null, Sender.NODE),
+  WAIT_PROBE(100, WaitProbe.class, Service.HANDLER, Sender.NODE),
+  WAIT_REPORT(101, WaitReport.class, null, Sender.NODE),
+  WITHDRAW_CALLS(102, WithdrawCalls.class, Service.HANDLER, Sender.NODE),
+  HELD_WRITE_REQUEST(103, HeldWriteRequest.class, Service.RAFT, Sender.SELF),
+  HELD_WRITE_REPLY(104, HeldWriteReply.class, null, Sender.SELF);
 
   /**
    * The senders that a node accepts a message from, be it a request or a reply. Whether a sender is a client is known

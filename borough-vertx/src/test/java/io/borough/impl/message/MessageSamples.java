@@ -18,8 +18,9 @@ import java.util.stream.Stream;
 
 /** One message of each type, with another value in every field. */
 public final class MessageSamples {
-  private static final List<Class<?>> FILES = List.of(HandlerMessages.class, MembershipMessages.class,
-      PlacementMessages.class, RaftMessages.class, RingMessages.class, StorageMessages.class, StreamMessages.class);
+  private static final List<Class<?>> FILES = List.of(DeadlockMessages.class, HandlerMessages.class,
+      MembershipMessages.class, PlacementMessages.class, RaftMessages.class, RingMessages.class, StorageMessages.class,
+      StreamMessages.class);
 
   private int counter;
 

@@ -8,15 +8,18 @@ import io.borough.impl.async.CallerContext;
 import io.borough.impl.async.Contexts;
 import io.borough.impl.memory.ByteBudget;
 import io.borough.impl.memory.MemoryPlan;
+import io.borough.impl.message.HandlerMessages.HandlerRequest;
 import io.borough.impl.message.MembershipMessages.LeaderHint;
 import io.borough.impl.topology.NamePattern;
 import io.borough.impl.topology.ShardId;
+import io.borough.verticles.handler.deadlock.BlockedRequests;
 import io.borough.verticles.handler.turn.Activation.End;
 import io.vertx.core.AsyncResult;
 import io.vertx.core.Future;
 import io.vertx.core.Timer;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /**
  * One partition with its requests: has its actor answer them in their order, turns one after the other.
@@ -28,7 +31,7 @@ import java.util.function.Consumer;
  *
  * <p>Thread: the runner's context.
  */
-final class ActivePartition implements RequestSlots.Queue {
+final class ActivePartition implements RequestSlots.Queue, BlockedRequests {
   private final TurnContext shared;
   private final String name;
   private final Consumer<ActivePartition> onRest;
@@ -100,6 +103,39 @@ final class ActivePartition implements RequestSlots.Queue {
   @Override
   public void failLast(BoroughException failure) {
     shared.requests().fail(queue.pollLast(), failure);
+  }
+
+  @Override
+  public boolean isBlocked(Predicate<HandlerRequest> which) {
+    return findBlocked(which) != null;
+  }
+
+  @Override
+  public boolean withdraw(Predicate<HandlerRequest> which, BoroughException failure) {
+    TurnRequest request = findBlocked(which);
+    if (request != null) {
+      queue.remove(request);
+      shared.requests().fail(request, failure);
+      next();
+    }
+    return request != null;
+  }
+
+  private TurnRequest findBlocked(Predicate<HandlerRequest> which) {
+    return queue.find(request -> which.test(request.message()) && !mayPass(request));
+  }
+
+  /** Returns whether a queued request may begin although an open turn or read of the actor does not end. */
+  private boolean mayPass(TurnRequest request) {
+    if (!mayShare(request) || queue.isDeferred(request)) {
+      return false;
+    } else if (running == null) {
+      return reading >= shared.slots().maxReads(); // it waits for any one read; otherwise for a turn before it
+    } else if (second != null) {
+      return activating || second.isCurrent();
+    }
+    long turnMs = Math.min(shared.options().getTurnTimeoutMs(), running.request().callMs());
+    return running.isInTurnFor(0) && shared.options().getReadWaitMs() < turnMs; // a second actor is to come
   }
 
   boolean hasActor() {
@@ -279,6 +315,7 @@ final class ActivePartition implements RequestSlots.Queue {
     if (call != null) {
       unanswered++;
       reader.retain();
+      call.runBesideTurn();
       callRead(call, reader.activation()).onComplete(reply -> {
         if (reader.isCurrent() && !call.hasStreams(reply)) {
           confirm(call, reply, reader.activation());

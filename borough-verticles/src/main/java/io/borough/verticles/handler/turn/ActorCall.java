@@ -17,6 +17,7 @@ import io.borough.impl.message.HandlerMessages.StreamDigest;
 import io.borough.impl.stream.InboundStream;
 import io.borough.impl.stream.StreamHasher;
 import io.borough.impl.wire.WireMessage;
+import io.borough.verticles.handler.deadlock.DeadlockDetector;
 import io.borough.verticles.logging.EscapingLogger;
 import io.vertx.core.AsyncResult;
 import io.vertx.core.Context;
@@ -50,6 +51,7 @@ final class ActorCall {
   private PayloadParts replyParts; // without streams; null until the actor has replied
   private long turnBegunNanos;
   private boolean inTurn;
+  private boolean besideTurn; // a second actor answers the request
 
   ActorCall(TurnContext shared, TurnRequest request) {
     this.shared = shared;
@@ -184,6 +186,11 @@ final class ActorCall {
     return inTurn && System.nanoTime() - turnBegunNanos >= TimeUnit.MILLISECONDS.toNanos(ms);
   }
 
+  /** Notes that a second actor answers the request, before {@link #read}. */
+  void runBesideTurn() {
+    besideTurn = true;
+  }
+
   /** Calls an actor for a read of the applied state, as {@link #run} does, and counts it. */
   Future<Payload> read(Activation reader, PartitionViews views) {
     ReadView view;
@@ -192,6 +199,9 @@ final class ActorCall {
     } catch (RuntimeException e) { // the payload cannot be decoded
       refuse();
       return Future.failedFuture(e);
+    }
+    if (besideTurn) {
+      view.runBesideTurn(request.message());
     }
     shared.metrics().read();
     return run(() -> reader.actor().read(view)).onComplete(ended -> view.end()).map(this::encodeAtOnce);
@@ -249,6 +259,10 @@ final class ActorCall {
       return TakenRequests.undeployed();
     } else if (cause instanceof CallDeadlines.Passed) {
       return ErrorCode.TURN_FAILED.failure("the actor had not finished within its time; nothing was written");
+    }
+    if (DeadlockDetector.isWithdrawal(cause)) { // no bug of the actor's: its caller may send the request again
+      LOG.debug("a turn of partition {} failed: {}", request.message().partition(), cause.getMessage());
+      return (BoroughException) cause;
     }
     boolean isOverload = cause instanceof BoroughException known && known.code() == ErrorCode.OVERLOADED;
     LOG.atLevel(isOverload ? Level.DEBUG : Level.WARN).setCause(cause)

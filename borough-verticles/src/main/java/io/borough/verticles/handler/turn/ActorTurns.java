@@ -10,6 +10,7 @@ import io.borough.impl.message.HandlerMessages.HandlerReply;
 import io.borough.impl.message.HandlerMessages.PayloadParts;
 import io.borough.impl.message.MembershipMessages.LeaderHint;
 import io.borough.impl.message.RaftMessages.WriteReply;
+import io.borough.verticles.handler.deadlock.DeadlockDetector;
 import io.borough.verticles.handler.turn.Activation.End;
 import io.vertx.core.AsyncResult;
 import io.vertx.core.Future;
@@ -177,7 +178,7 @@ final class ActorTurns {
 
   /** Notes that an activation has failed, and returns the failure for the caller. */
   private Throwable notActivated(ActorCall call, TurnChain begun, Throwable failure) {
-    if (failure instanceof HandlerException) {
+    if (failure instanceof HandlerException || DeadlockDetector.isWithdrawal(failure)) {
       return failure;
     }
     TurnRequest request = call.request();
@@ -289,6 +290,7 @@ final class ActorTurns {
     unapplied++;
     writesSent++;
     written = applied;
+    views.proposed(applied);
     applied.onComplete(done -> {
       if (--unapplied == 0) {
         written = Future.succeededFuture();

@@ -1,5 +1,7 @@
 package io.borough.verticles.handler.turn;
 
+import io.borough.impl.message.DeadlockMessages.HeldWriteReply;
+import io.borough.impl.message.DeadlockMessages.HeldWriteRequest;
 import io.borough.impl.transport.Messenger;
 import io.borough.impl.wire.WireMessage;
 import io.vertx.core.Future;
@@ -7,6 +9,8 @@ import java.util.function.Supplier;
 
 /** Sends messages to the Raft groups and stores of this node. Throws while the node does not run. Thread: any. */
 final class LocalReplicas {
+  private static final long GATE_MS = 1_000;
+
   private final Supplier<Messenger> messenger; // of the node's current run
 
   LocalReplicas(Supplier<Messenger> messenger) {
@@ -16,6 +20,11 @@ final class LocalReplicas {
   <R extends WireMessage> Future<R> request(WireMessage message, long timeoutMs) {
     Messenger current = messenger.get();
     return current.request(current.busId(), message, timeoutMs);
+  }
+
+  /** Asks about a direct write that may wait for a turn. */
+  Future<HeldWriteReply> findHeld(HeldWriteRequest request) {
+    return request(request, GATE_MS);
   }
 
   void send(WireMessage message) {

@@ -7,6 +7,7 @@ import io.borough.impl.client.Overlay;
 import io.borough.impl.client.PartitionCalls;
 import io.borough.impl.message.MembershipMessages.LeaderHint;
 import io.borough.impl.message.RaftMessages.TurnBegun;
+import io.vertx.core.Future;
 
 /**
  * Makes the views by which actors read and write one partition, with the shard's time and revision.
@@ -16,19 +17,28 @@ import io.borough.impl.message.RaftMessages.TurnBegun;
 final class PartitionViews {
   private final ClientRuntime client;
   private final String name;
+  private final TurnCalls.Outlet outlet;
+  private Future<?> chainWrites = Future.succeededFuture(); // the last write of the current chain of turns
   private PartitionCalls partition; // null before its first use, which may refuse the name
   private long clockOffsetMs; // of the shard's time from the monotonic clock, as the last chain found it
   private long revision; // of the shard; every write to the partition up to it is applied
 
-  PartitionViews(ClientRuntime client, String name) {
+  PartitionViews(ClientRuntime client, String name, TurnCalls.Outlet outlet) {
     this.client = client;
     this.name = name;
+    this.outlet = outlet;
   }
 
   /** Takes the time and the revision at which a chain of turns has begun. */
   void begun(TurnBegun start) {
     clockOffsetMs = start.nowMs() - System.nanoTime() / 1_000_000;
     revision = start.revision();
+    chainWrites = Future.succeededFuture();
+  }
+
+  /** Takes a turn's write, which the next turns of the chain see before it is applied. */
+  void proposed(Future<?> write) {
+    chainWrites = write;
   }
 
   /** Takes the revision of a turn's write. */
@@ -42,8 +52,10 @@ final class PartitionViews {
 
   /** Returns a view of the applied state. */
   ReadView ofRead(LeaderHint leader, TurnRequest request, Payload payload) {
-    return dated(
+    ReadView view = dated(
         new ReadView(client, partition(), leader, payload, request.inbound(), request.message(), Overlay.NONE));
+    view.connect(outlet, Future.succeededFuture());
+    return view;
   }
 
   /** Returns a view with the pending writes of former turns. */
@@ -58,6 +70,7 @@ final class PartitionViews {
 
   <V extends ReadView> V dated(V view) {
     view.begin(clockOffsetMs + System.nanoTime() / 1_000_000, revision);
+    view.connect(outlet, chainWrites);
     return view;
   }
 

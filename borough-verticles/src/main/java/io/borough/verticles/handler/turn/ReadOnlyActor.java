@@ -29,6 +29,7 @@ final class ReadOnlyActor {
     this.writesSent = turns.writesSent();
     this.turn = turn;
     this.state = turns.views().ofActivation(first.leader(), turn.request(), Overlay.NONE);
+    state.runBesideTurn(null);
   }
 
   /** Makes the actor within the time of the open turn. When that fails, reads wait for the first actor. */

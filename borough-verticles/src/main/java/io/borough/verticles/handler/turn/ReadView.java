@@ -50,6 +50,10 @@ class ReadView extends ReceivedCall implements ReadTurn {
   private final Payload payload;
   private final List<Overlay> writes;
   private final List<String> chain;
+  private HandlerRequest awaitedBy; // null when no caller waits for this view
+  private boolean holdsPartition = true;
+  private TurnCalls.Outlet outlet;
+  private Future<?> formerWrites;
   private Set<TurnPages> scans; // the open ones; null before the first
   private long nowMs;
   private long revision;
@@ -74,6 +78,7 @@ class ReadView extends ReceivedCall implements ReadTurn {
       HandlerRequest request, List<Overlay> writes) {
     super(node, inbound, request);
     this.chain = request == null ? List.of() : request.chain();
+    this.awaitedBy = request;
     this.node = node;
     this.leader = leader;
     this.partition = partition;
@@ -85,6 +90,43 @@ class ReadView extends ReceivedCall implements ReadTurn {
   final void begin(long shardMs, long shardRevision) {
     nowMs = shardMs;
     revision = shardRevision;
+  }
+
+  /**
+   * Sets the way of the calls to other partitions, before the actor is called.
+   *
+   * @param writes completes when the writes of former turns that this view shows are applied
+   */
+  final void connect(TurnCalls.Outlet calls, Future<?> writes) {
+    outlet = calls;
+    formerWrites = writes;
+  }
+
+  /**
+   * Notes that the view is a second actor's, which the partition's queue does not wait for.
+   *
+   * @param caller the request that waits for the view; null for an activation
+   */
+  final void runBesideTurn(HandlerRequest caller) {
+    holdsPartition = false;
+    awaitedBy = caller;
+  }
+
+  final boolean holdsPartition() {
+    return holdsPartition;
+  }
+
+  final HandlerRequest awaitedBy() {
+    return awaitedBy;
+  }
+
+  final Future<?> formerWrites() {
+    return formerWrites;
+  }
+
+  /** Returns whether calls leave unchecked, as those of other code do: here when the read or activation has ended. */
+  boolean isSettled() {
+    return hasEnded();
   }
 
   @Override
@@ -117,7 +159,7 @@ class ReadView extends ReceivedCall implements ReadTurn {
 
   @Override
   public Partition otherPartition(String name) {
-    return node.partition(name);
+    return node.partition(name, new TurnCalls(this, outlet));
   }
 
   @Override
@@ -131,7 +173,7 @@ class ReadView extends ReceivedCall implements ReadTurn {
       return Future.failedFuture(ErrorCode.WOULD_DEADLOCK.failure("partition " + otherPartition
           + " is asked by turns that wait for one another: " + String.join(" -> ", waiting)));
     }
-    return node.request(otherPartition, request, options, waiting);
+    return node.request(otherPartition, request, options, waiting, new TurnCalls(this, outlet));
   }
 
   @Override

@@ -4,6 +4,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * The requests that wait for one partition's actor, in their order. Reads can be set aside, so that turns pass them
@@ -95,6 +96,21 @@ final class RequestQueue {
     while (hasAside()) {
       ordered.addFirst((aside.isEmpty() ? deferred : aside).pollLast());
     }
+  }
+
+  /** Returns a request that matches, or null. */
+  TurnRequest find(Predicate<TurnRequest> which) {
+    return Stream.of(aside, deferred, ordered).flatMap(ArrayDeque::stream).filter(which).findFirst().orElse(null);
+  }
+
+  boolean isDeferred(TurnRequest request) {
+    return deferred.stream().anyMatch(each -> each == request);
+  }
+
+  /** Removes a request that {@link #find} has returned. */
+  void remove(TurnRequest request) {
+    List.of(aside, deferred, ordered).forEach(queue -> queue.removeIf(each -> each == request));
+    counted(request, -1);
   }
 
   /** Removes the request that would be answered last, or returns null. */

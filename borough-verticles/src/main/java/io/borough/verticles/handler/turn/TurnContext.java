@@ -6,6 +6,7 @@ import io.borough.impl.client.request.PayloadStreams;
 import io.borough.impl.memory.ByteBudget;
 import io.borough.impl.topology.BusId;
 import io.borough.options.ActorOptions;
+import io.borough.verticles.handler.deadlock.DeadlockDetector;
 import io.vertx.core.Context;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -25,7 +26,7 @@ record TurnContext(Context context, Supplier<? extends PartitionActor> actors, A
     int maxActorStreams, TurnMetrics metrics, Supplier<ByteBudget> budget, Function<BusId, PayloadStreams> streams,
     Function<String, PartitionViews> views, LocalReplicas replicas, RequestSlots slots, TakenRequests requests,
     ReplyMemory replies, ReadConfirmer confirmer, CallDeadlines deadlines, FailedActivations failedActivations,
-    CurrentTerms currentTerms) {
+    CurrentTerms currentTerms, DeadlockDetector deadlocks) {
 
   /**
    * Creates the shared parts of a runner without requests.
@@ -38,8 +39,12 @@ record TurnContext(Context context, Supplier<? extends PartitionActor> actors, A
     RequestSlots slots = new RequestSlots(maxOpen);
     ReplyMemory replies = new ReplyMemory(client::budget);
     int maxActorStreams = Math.max(1, client.maxStreams() / 2); // one partition leaves streams for the others
+    DeadlockDetector deadlocks =
+        new DeadlockDetector(context, client::router, replicas::findHeld, metrics.deadlocks());
+    TurnCalls.Outlet outlet = new TurnCalls.Outlet(replicas, deadlocks);
     return new TurnContext(context, actors, options, maxActorStreams, metrics, client::budget, client::payloadStreams,
-        name -> new PartitionViews(client, name), replicas, slots, new TakenRequests(slots, replies), replies,
-        new ReadConfirmer(replicas, context), new CallDeadlines(), new FailedActivations(), new CurrentTerms());
+        name -> new PartitionViews(client, name, outlet), replicas, slots, new TakenRequests(slots, replies), replies,
+        new ReadConfirmer(replicas, context), new CallDeadlines(), new FailedActivations(), new CurrentTerms(),
+        deadlocks);
   }
 }

@@ -1,5 +1,6 @@
 package io.borough.verticles.handler.turn;
 
+import io.borough.verticles.handler.deadlock.DeadlockMetrics;
 import io.borough.verticles.handler.turn.Activation.End;
 import io.borough.verticles.metrics.MetricRegistrar;
 import io.borough.verticles.metrics.MetricSource;
@@ -19,6 +20,7 @@ public final class TurnMetrics implements MetricSource {
   private final LongAdder replays = new LongAdder();
   private final LongAdder waiting = new LongAdder();
   private final LongAdder activations = new LongAdder();
+  private final DeadlockMetrics deadlocks = new DeadlockMetrics();
   private final AtomicLong actors = new AtomicLong();
   private final Map<End, LongAdder> ends = new EnumMap<>(End.class);
   private final Set<Open> open = ConcurrentHashMap.newKeySet(); // at most one for each active partition
@@ -44,6 +46,10 @@ public final class TurnMetrics implements MetricSource {
 
   void ended(Open turn) {
     open.remove(turn);
+  }
+
+  DeadlockMetrics deadlocks() {
+    return deadlocks;
   }
 
   void failed() {
@@ -74,6 +80,7 @@ public final class TurnMetrics implements MetricSource {
 
   @Override
   public void registerMetrics(MetricRegistrar metrics) {
+    deadlocks.registerMetrics(metrics);
     metrics.register("borough.turns.total", "Times that actors were called for a turn", turns::sum);
     metrics.register("borough.turns.failed.total", "Turns that failed, but for those that actors refused",
         failures::sum);

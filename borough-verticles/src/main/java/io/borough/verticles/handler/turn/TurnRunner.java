@@ -4,9 +4,15 @@ import io.borough.PartitionActor;
 import io.borough.impl.async.CallerContext;
 import io.borough.impl.client.ClientRuntime;
 import io.borough.impl.memory.MemoryPlan;
+import io.borough.impl.message.Ack;
+import io.borough.impl.message.DeadlockMessages.WaitProbe;
+import io.borough.impl.message.DeadlockMessages.WaitReport;
+import io.borough.impl.message.DeadlockMessages.WithdrawCalls;
 import io.borough.impl.message.MembershipMessages.LeaderHint;
 import io.borough.impl.topology.ShardId;
+import io.borough.impl.transport.Inbound;
 import io.borough.options.ActorOptions;
+import io.borough.verticles.handler.deadlock.BlockedRequests;
 import io.borough.verticles.handler.turn.Activation.End;
 import io.vertx.core.Context;
 import java.util.HashMap;
@@ -91,6 +97,32 @@ public final class TurnRunner {
     }
     partition.add(request);
     shared.slots().queued(partition);
+  }
+
+  /** Tells which turns a call to a partition waits for. Any thread. */
+  public void report(Inbound<WaitProbe> probe) {
+    withQueue(probe.message().call().partition(), queue -> shared.deadlocks().report(probe, queue),
+        () -> probe.reply(WaitReport.NONE));
+  }
+
+  /** Fails the queued calls of a deadlock's victim. Any thread. */
+  public void withdraw(Inbound<WithdrawCalls> calls) {
+    withQueue(calls.message().partition(), queue -> shared.deadlocks().withdraw(calls, queue),
+        () -> calls.reply(new Ack()));
+  }
+
+  private void withQueue(String partition, Consumer<BlockedRequests> action, Runnable withoutRequests) {
+    boolean taken = CallerContext.runLater(shared.context(), () -> {
+      ActivePartition queue = active.get(partition);
+      if (queue == null) {
+        withoutRequests.run();
+      } else {
+        action.accept(queue);
+      }
+    });
+    if (!taken) {
+      withoutRequests.run();
+    }
   }
 
   /** Called by a partition that has no requests any more. */

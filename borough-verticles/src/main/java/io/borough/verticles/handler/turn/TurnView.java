@@ -41,6 +41,7 @@ final class TurnView extends ReadView implements Turn {
   private final long formerBytes; // the writes of former turns, which stay in memory while this turn is open
   private long reservedBytes; // guarded by this, because an actor may write on another thread
   private boolean released;
+  private volatile boolean tookEffect;
   private HandlerException aborted; // null unless the actor has called abort
 
   /**
@@ -172,6 +173,7 @@ final class TurnView extends ReadView implements Turn {
    * @param failure takes what a handler throws
    */
   void committed(long revision, Handler<Throwable> failure) {
+    tookEffect = true;
     for (Handler<Long> handler : commitHandlers) {
       try {
         handler.handle(revision);
@@ -179,6 +181,12 @@ final class TurnView extends ReadView implements Turn {
         failure.handle(thrown);
       }
     }
+  }
+
+  /** Returns whether the turn has taken effect. One that has failed or timed out may go on, with outdated state. */
+  @Override
+  boolean isSettled() {
+    return tookEffect;
   }
 
   private static Buffer copy(Buffer bytes) {

@@ -6,6 +6,7 @@ import io.borough.impl.command.CommandBatch;
 import io.borough.impl.command.CommandView;
 import io.borough.impl.command.WriteId;
 import io.borough.impl.memory.MemoryPlan;
+import io.borough.impl.message.DeadlockMessages.HeldWriteRequest;
 import io.borough.impl.message.RaftMessages.BeginTurn;
 import io.borough.impl.message.RaftMessages.EndTurn;
 import io.borough.impl.message.RaftMessages.TurnOutcomeRequest;
@@ -149,6 +150,11 @@ public final class CommandBatcher {
    */
   public void end(Inbound<EndTurn> turn, long term) {
     gates.end(turn, term).forEach(this::add);
+  }
+
+  /** Tells whether a direct write waits for a turn, and fails it when the request withdraws it. */
+  public void findHeld(Inbound<HeldWriteRequest> request) {
+    gates.find(request);
   }
 
   /** Answers when this replica has applied a turn's write that had failed with an unknown outcome. */

@@ -3,6 +3,8 @@ package io.borough.verticles.raft.write;
 import io.borough.error.ErrorCode;
 import io.borough.impl.command.CommandView;
 import io.borough.impl.message.Ack;
+import io.borough.impl.message.DeadlockMessages.HeldWriteReply;
+import io.borough.impl.message.DeadlockMessages.HeldWriteRequest;
 import io.borough.impl.message.RaftMessages.BeginTurn;
 import io.borough.impl.message.RaftMessages.EndTurn;
 import io.borough.impl.message.RaftMessages.TurnBegun;
@@ -141,6 +143,22 @@ final class PartitionGates {
       count(gate, write, -1);
     }
     return write;
+  }
+
+  /** Tells whether a write is held back, and fails it when the request withdraws it. */
+  void find(Inbound<HeldWriteRequest> inbound) {
+    HeldWriteRequest request = inbound.message();
+    Gate gate = gates.get(request.partition());
+    List<Inbound<WriteRequest>> copies = gate == null ? List.of()
+        : gate.writes.stream().filter(write -> request.id().isSameWrite(write.message().id())).toList();
+    if (request.withdrawal() != null) {
+      for (Inbound<WriteRequest> write : copies) {
+        gate.writes.remove(write);
+        count(gate, write, -1);
+        write.fail(ErrorCode.WOULD_DEADLOCK.failure(request.withdrawal()));
+      }
+    }
+    inbound.reply(new HeldWriteReply(!copies.isEmpty()));
   }
 
   private void count(Gate gate, Inbound<WriteRequest> write, int change) {

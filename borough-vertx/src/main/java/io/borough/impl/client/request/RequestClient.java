@@ -5,6 +5,7 @@ import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.error.Failures;
 import io.borough.impl.async.CallerContext;
+import io.borough.impl.async.Deadline;
 import io.borough.impl.client.routing.RequestRouter;
 import io.borough.impl.client.routing.RetryPolicy;
 import io.borough.impl.message.HandlerMessages.HandlerRefusal;
@@ -62,8 +63,14 @@ public final class RequestClient {
     this.maxBodyBytes = maxBodyBytes;
   }
 
-  /** Does what {@link io.borough.Borough#request(String, Payload, RequestOptions)} says. */
-  public Future<Payload> request(String partition, Payload payload, RequestOptions options, List<String> chain) {
+  /**
+   * Does what {@link io.borough.Borough#request(String, Payload, RequestOptions)} says.
+   *
+   * @param chain the partitions whose turns wait for the reply
+   * @param origin the turn that sends the request, or null
+   */
+  public Future<Payload> request(String partition, Payload payload, RequestOptions options, List<String> chain,
+      CallOrigin origin) {
     String named = options.getRequestId();
     Buffer requestId = named.isEmpty() ? nextId() : Buffer.buffer(named);
     if (!named.isEmpty() && !RequestIds.isValid(named)) {
@@ -76,8 +83,25 @@ public final class RequestClient {
     }
     Payload sent = headed(payload == null ? Payload.of(null) : payload, options);
     Sending sending = new Sending(partition, sent, requestId, !named.isEmpty(), options.isRead(), chain);
-    return router
-        .<WireMessage>call(partition, sending::attempt, policy(partition, options), null, options.getTimeoutMs())
+    RetryPolicy policy = policy(partition, options);
+    if (origin == null) {
+      return send(sending, policy, options.getTimeoutMs());
+    }
+    Future<Payload> reply = options.isRead() ? send(sending, policy, options.getTimeoutMs())
+        : sendWhenCleared(sending, policy, options.getTimeoutMs(), origin);
+    origin.requested(partition, requestId, reply);
+    return reply;
+  }
+
+  private Future<Payload> sendWhenCleared(Sending sending, RetryPolicy policy, long timeoutMs, CallOrigin origin) {
+    Deadline deadline = Deadline.after(timeoutMs);
+    sending.encodeNow();
+    return origin.awaitClearance(timeoutMs)
+        .compose(cleared -> send(sending, policy, Math.max(1, deadline.remainingMs())));
+  }
+
+  private Future<Payload> send(Sending sending, RetryPolicy policy, long timeoutMs) {
+    return router.<WireMessage>call(sending.partition, sending::attempt, policy, null, timeoutMs)
         .map(answer -> sending.received(answer.busId(), answer.reply()))
         .recover(failure -> {
           sending.end();
@@ -125,6 +149,7 @@ public final class RequestClient {
     private final boolean read;
     private final List<String> chain;
     private final List<StreamDigest> digests;
+    private PayloadParts encoded; // null when each attempt encodes the payload
     private PayloadStreams streams;
     private BusId receiver; // of the last attempt
 
@@ -149,6 +174,13 @@ public final class RequestClient {
       return known;
     }
 
+    /** Encodes the body and the headers, which the caller may change before the first attempt. */
+    void encodeNow() {
+      PayloadParts parts = new PayloadStreams(transport, null, maxBodyBytes).encode(payload);
+      encoded = payload.rawBody() instanceof Buffer body // the only body that is its own encoding
+          ? new PayloadParts(parts.kind(), parts.typeName(), body.copy(), parts.headers(), List.of()) : parts;
+    }
+
     /** Withdraws the streams of the last attempt, and returns the payload of the next one. */
     private Payload withdrawn() {
       boolean untouched = streams.withdraw();
@@ -170,7 +202,7 @@ public final class RequestClient {
       Payload next = streams == null ? payload : withdrawn();
       streams = new PayloadStreams(transport, busId, maxBodyBytes);
       receiver = busId;
-      PayloadParts parts = streams.send(next);
+      PayloadParts parts = encoded == null ? streams.send(next) : streams.send(next, encoded);
       LeaderHint leader = router.routes.leaderOf(shard);
       HandlerRequest request = new HandlerRequest(
           shard, partition, parts, requestId, named, true, chain, leader == null ? 0 : leader.term(), digests);

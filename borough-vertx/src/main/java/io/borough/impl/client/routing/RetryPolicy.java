@@ -114,7 +114,8 @@ public enum RetryPolicy {
     return this == WRITE && (code == ErrorCode.REVISION_MISMATCH || code == ErrorCode.PARTITION_MOVED)
         || this == TURN && failure instanceof RejectedException && code != ErrorCode.UNSUPPORTED
             && code != ErrorCode.FORMAT_TOO_NEW
-            && code != ErrorCode.NO_HANDLER;
+            && code != ErrorCode.NO_HANDLER
+            && code != ErrorCode.WOULD_DEADLOCK; // withdrawn from a queue, before the stored reply was looked up
   }
 
   /** Returns whether a failure leaves the outcome of a write unknown. */
