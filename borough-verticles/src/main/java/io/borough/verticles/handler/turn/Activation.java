@@ -1,6 +1,5 @@
 package io.borough.verticles.handler.turn;
 
-import io.borough.Deactivation;
 import io.borough.PartitionActor;
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
@@ -34,29 +33,12 @@ final class Activation {
   private final long directWrite;
   private final int maxStreams;
   private final Set<OutboundStream> streams = new HashSet<>(0); // open ones
-  private End end; // null while the actor may be called
-
-  /** Why an actor is not called any more. */
-  enum End {
-    IDLE(Deactivation.IDLE, "had no requests for a while"),
-    LEADERSHIP_LOST(Deactivation.LEADERSHIP_LOST, "belongs to a former leader"),
-    FAILED(Deactivation.FAILED, "has failed a turn, or a turn's writes were not applied"),
-    WRITTEN_DIRECTLY(Deactivation.WRITTEN_DIRECTLY, "does not know what was written to the partition directly"),
-    UNDEPLOYED(Deactivation.UNDEPLOYED, "was undeployed");
-
-    private final Deactivation told;
-    private final String why;
-
-    End(Deactivation told, String why) {
-      this.told = told;
-      this.why = why;
-    }
-  }
+  private ActorEnd end; // null while the actor may be called
 
   /**
    * Makes the activation of a new actor.
    *
-   * @param numbers counts it
+   * @param metrics counts it
    * @param leader the leadership in whose term alone the actor counts
    * @param directWrite the number of the last direct write that it can know
    * @param maxStreams the most streams that it may have open
@@ -112,7 +94,7 @@ final class Activation {
   }
 
   /** Ends the activation, and fails its streams. The actor is notified by {@link #deactivate}. */
-  void end(End why) {
+  void end(ActorEnd why) {
     if (end != null) {
       return;
     }
@@ -124,7 +106,7 @@ final class Activation {
   }
 
   private BoroughException gone() {
-    return ErrorCode.STREAM_RESET.failure("the actor of partition " + partition + " " + end.why + ": ask again");
+    return ErrorCode.STREAM_RESET.failure("the actor of partition " + partition + " " + end.reason() + ": ask again");
   }
 
   /** Tells the actor that it has ended. */
@@ -147,7 +129,7 @@ final class Activation {
 
   private void callDeactivate() {
     try {
-      actor.deactivate(end.told);
+      actor.deactivate(end.deactivation());
     } catch (Throwable thrown) { // user code; the other actors must go on
       LOG.warn("the actor of partition {} failed when it was deactivated", partition, thrown);
     }

@@ -11,7 +11,6 @@ import io.borough.impl.memory.MemoryPlan;
 import io.borough.impl.message.MembershipMessages.LeaderHint;
 import io.borough.impl.topology.NamePattern;
 import io.borough.impl.topology.ShardId;
-import io.borough.verticles.handler.turn.Activation.End;
 import io.vertx.core.AsyncResult;
 import io.vertx.core.Future;
 import io.vertx.core.Timer;
@@ -112,7 +111,7 @@ final class ActivePartition implements RequestSlots.Queue {
     for (TurnRequest request = queue.poll(); request != null; request = queue.poll()) {
       shared.requests().fail(request, TakenRequests.undeployed());
     }
-    end(End.UNDEPLOYED);
+    end(ActorEnd.UNDEPLOYED);
   }
 
   /** Returns the shard of the partition, which has an actor. */
@@ -130,13 +129,13 @@ final class ActivePartition implements RequestSlots.Queue {
   }
 
   /** Ends the actor. */
-  void end(End why) {
+  void end(ActorEnd why) {
     turns.end(why);
     next(); // it may have had nothing but readers of its streams
   }
 
   /** Deactivates the actor. */
-  void giveUp(End why) {
+  void giveUp(ActorEnd why) {
     turns.giveUp(why);
   }
 
@@ -337,7 +336,7 @@ final class ActivePartition implements RequestSlots.Queue {
       } else if (current.result() == reader.directWrite() && !(reader.isOver() && call.hasStreams(reply))) {
         call.end(reply, reader, this::next);
       } else {
-        reader.end(End.WRITTEN_DIRECTLY);
+        reader.end(ActorEnd.WRITTEN_DIRECTLY);
         call.discard(reply);
         runAgain(request);
       }

@@ -10,7 +10,6 @@ import io.borough.impl.message.HandlerMessages.HandlerReply;
 import io.borough.impl.message.HandlerMessages.PayloadParts;
 import io.borough.impl.message.MembershipMessages.LeaderHint;
 import io.borough.impl.message.RaftMessages.WriteReply;
-import io.borough.verticles.handler.turn.Activation.End;
 import io.vertx.core.AsyncResult;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
@@ -85,14 +84,14 @@ final class ActorTurns {
   }
 
   /** Ends the actor, which is notified by {@link #giveUp}. */
-  void end(End why) {
+  void end(ActorEnd why) {
     if (active != null) {
       active.end(why);
     }
   }
 
   /** Ends and deactivates the actor. */
-  void giveUp(End why) {
+  void giveUp(ActorEnd why) {
     end(why);
     Activation former = active;
     active = null;
@@ -134,9 +133,9 @@ final class ActorTurns {
           views.begun(begun.start());
           // Only now: the last write of a former turn has ended, and may have failed.
           if (active != null && (active.isOver() || !active.leader().equals(leader))) {
-            giveUp(End.LEADERSHIP_LOST);
+            giveUp(ActorEnd.LEADERSHIP_LOST);
           } else if (active != null && active.directWrite() != begun.directWrite()) {
-            giveUp(End.WRITTEN_DIRECTLY);
+            giveUp(ActorEnd.WRITTEN_DIRECTLY);
           }
           return shared.currentTerms().contains(leader) ? Future.succeededFuture() : begun.confirm(request)
               .onSuccess(current -> shared.currentTerms().add(leader));
@@ -150,7 +149,7 @@ final class ActorTurns {
     } else if (hasActor()) {
       return Future.succeededFuture();
     }
-    giveUp(End.FAILED);
+    giveUp(ActorEnd.FAILED);
     BoroughException recent = shared.failedActivations().of(name, chain.leader(), chain.directWrite());
     if (recent != null) {
       return confirmed(call).compose(ended -> Future.failedFuture(recent));
@@ -170,7 +169,7 @@ final class ActorTurns {
       if (done.succeeded()) {
         return Future.succeededFuture();
       }
-      end(End.FAILED);
+      end(ActorEnd.FAILED);
       return confirmed(call).compose(ended -> Future.failedFuture(notActivated(call, begun, done.cause())));
     });
   }
@@ -217,7 +216,7 @@ final class ActorTurns {
       try {
         if (view.aborted() != null) {
           call.discard(reply);
-          end(End.FAILED); // it has gone on, and may have changed its fields
+          end(ActorEnd.FAILED); // it has gone on, and may have changed its fields
           throw view.aborted();
         } else if (reply.failed()) {
           throw view.isOverloaded() ? ByteBudget.exhausted() : Failures.of(reply.cause());
@@ -231,7 +230,7 @@ final class ActorTurns {
         return confirmed(call).onSuccess(ended -> call.committed(view, 0, () -> call.reply(unwritten)));
       } catch (BoroughException refusal) { // it tells what the turn has read, so that it has to be current too
         if (!(refusal instanceof HandlerException) || view.hasWrites()) {
-          end(End.FAILED); // its fields may have changed before it failed
+          end(ActorEnd.FAILED); // its fields may have changed before it failed
         }
         return confirmed(call).compose(ended -> Future.failedFuture(refusal));
       }
@@ -344,7 +343,7 @@ final class ActorTurns {
   private void failed(TimerTurn turn, ActorCall call, Throwable cause) {
     TurnRequest storing = turn.afterFailure(Failures.of(cause));
     if (storing != null || turn.hasCalledActor()) {
-      end(End.FAILED); // the actor's fields may have changed before it failed
+      end(ActorEnd.FAILED); // the actor's fields may have changed before it failed
     }
     if (storing != null) {
       queue.addFirst(storing);
@@ -363,7 +362,7 @@ final class ActorTurns {
 
   /** A write may not be in the log: what builds on it must be run again. */
   private void broken(TurnChain failed) {
-    end(End.FAILED);
+    end(ActorEnd.FAILED);
     if (chain == failed) {
       chain = null;
     }

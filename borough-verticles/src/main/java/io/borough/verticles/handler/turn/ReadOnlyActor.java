@@ -2,7 +2,6 @@ package io.borough.verticles.handler.turn;
 
 import io.borough.PartitionActor;
 import io.borough.impl.client.Overlay;
-import io.borough.verticles.handler.turn.Activation.End;
 import io.vertx.core.Future;
 
 /**
@@ -46,7 +45,7 @@ final class ReadOnlyActor {
       state.end();
       ready = done.succeeded() && activation != null && !turnEnded;
       if (done.failed() && activation != null) {
-        activation.end(End.FAILED);
+        activation.end(ActorEnd.FAILED);
       }
       release();
     });
@@ -80,7 +79,7 @@ final class ReadOnlyActor {
   /** Evicts the actor when the turn and all calls have ended. */
   void release() {
     if (--users == 0 && activation != null) {
-      activation.end(End.IDLE);
+      activation.end(ActorEnd.IDLE);
       activation.deactivate();
     }
   }

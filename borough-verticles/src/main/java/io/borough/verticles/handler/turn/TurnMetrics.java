@@ -1,6 +1,5 @@
 package io.borough.verticles.handler.turn;
 
-import io.borough.verticles.handler.turn.Activation.End;
 import io.borough.verticles.metrics.MetricRegistrar;
 import io.borough.verticles.metrics.MetricSource;
 import java.util.EnumMap;
@@ -20,7 +19,7 @@ public final class TurnMetrics implements MetricSource {
   private final LongAdder waiting = new LongAdder();
   private final LongAdder activations = new LongAdder();
   private final AtomicLong actors = new AtomicLong();
-  private final Map<End, LongAdder> ends = new EnumMap<>(End.class);
+  private final Map<ActorEnd, LongAdder> ends = new EnumMap<>(ActorEnd.class);
   private final Set<Open> open = ConcurrentHashMap.newKeySet(); // at most one for each active partition
 
   /** A turn whose future has not completed. Equal to itself alone. */
@@ -29,7 +28,7 @@ public final class TurnMetrics implements MetricSource {
   }
 
   public TurnMetrics() {
-    for (End why : End.values()) {
+    for (ActorEnd why : ActorEnd.values()) {
       ends.put(why, new LongAdder());
     }
   }
@@ -67,7 +66,7 @@ public final class TurnMetrics implements MetricSource {
     actors.incrementAndGet();
   }
 
-  void ended(End why) {
+  void ended(ActorEnd why) {
     ends.get(why).increment();
     actors.decrementAndGet();
   }
@@ -86,14 +85,15 @@ public final class TurnMetrics implements MetricSource {
     metrics.register("borough.actors", "Actors in memory", actors::get);
     metrics.register("borough.actors.activated.total", "Actors that were made", activations::sum);
     metrics.register("borough.actors.idle.total", "Actors evicted because they had no requests",
-        ends.get(End.IDLE)::sum);
+        ends.get(ActorEnd.IDLE)::sum);
     metrics.register("borough.actors.moved.total", "Actors evicted because of another leader or term",
-        ends.get(End.LEADERSHIP_LOST)::sum);
+        ends.get(ActorEnd.LEADERSHIP_LOST)::sum);
     metrics.register("borough.actors.spoilt.total", "Actors evicted because a turn failed or was not applied",
-        ends.get(End.FAILED)::sum);
+        ends.get(ActorEnd.FAILED)::sum);
     metrics.register("borough.actors.overwritten.total", "Actors evicted because of a direct write to their partition",
-        ends.get(End.WRITTEN_DIRECTLY)::sum);
-    metrics.register("borough.actors.undeployed.total", "Actors that were undeployed", ends.get(End.UNDEPLOYED)::sum);
+        ends.get(ActorEnd.WRITTEN_DIRECTLY)::sum);
+    metrics.register("borough.actors.undeployed.total", "Actors that were undeployed",
+        ends.get(ActorEnd.UNDEPLOYED)::sum);
   }
 
   /** Returns for how many whole seconds the oldest open turn has run; 0 when there is none. */

@@ -7,7 +7,6 @@ import io.borough.impl.memory.MemoryPlan;
 import io.borough.impl.message.MembershipMessages.LeaderHint;
 import io.borough.impl.topology.ShardId;
 import io.borough.options.ActorOptions;
-import io.borough.verticles.handler.turn.Activation.End;
 import io.vertx.core.Context;
 import java.util.HashMap;
 import java.util.List;
@@ -100,13 +99,13 @@ public final class TurnRunner {
     active.remove(name, partition);
     shared.slots().forget(partition);
     if (!keepsIdle || stopped || !partition.hasActor()) {
-      partition.giveUp(stopped ? End.UNDEPLOYED : End.IDLE);
+      partition.giveUp(stopped ? ActorEnd.UNDEPLOYED : ActorEnd.IDLE);
       return;
     }
     idle.add(name, partition);
     if (idle.size() > shared.options().getMaxActive()
         || idle.size() > MIN_IDLE && shared.metrics().actors() > MAX_ACTORS) {
-      idle.removeOldest(System.nanoTime()).giveUp(End.IDLE);
+      idle.removeOldest(System.nanoTime()).giveUp(ActorEnd.IDLE);
     }
     sweepLater();
   }
@@ -127,7 +126,7 @@ public final class TurnRunner {
     CallerContext.run(shared.context(), () -> {
       long since = System.nanoTime() - TimeUnit.MILLISECONDS.toNanos(forMs);
       for (ActivePartition next = idle.removeOldest(since); next != null; next = idle.removeOldest(since)) {
-        next.giveUp(End.IDLE);
+        next.giveUp(ActorEnd.IDLE);
       }
     });
   }
@@ -136,16 +135,16 @@ public final class TurnRunner {
   public void leadershipChanged(ShardId shard) {
     CallerContext.run(shared.context(), () -> {
       LeaderHint now = leaders.apply(shard);
-      end(End.LEADERSHIP_LOST, shard, each -> each.isLedOtherwise(shard, now));
+      end(ActorEnd.LEADERSHIP_LOST, shard, each -> each.isLedOtherwise(shard, now));
     });
   }
 
   /** Ends the actors of the partitions that a pattern matches. Any thread. */
   public void undeploy(String pattern) {
-    CallerContext.run(shared.context(), () -> end(End.UNDEPLOYED, null, each -> each.matches(pattern)));
+    CallerContext.run(shared.context(), () -> end(ActorEnd.UNDEPLOYED, null, each -> each.matches(pattern)));
   }
 
-  private void end(End why, ShardId shard, Predicate<ActivePartition> which) {
+  private void end(ActorEnd why, ShardId shard, Predicate<ActivePartition> which) {
     idle.removeIf(shard, which).forEach(each -> each.giveUp(why));
     List.copyOf(active.values()).stream().filter(which).forEach(each -> each.end(why));
   }
@@ -160,7 +159,7 @@ public final class TurnRunner {
 
   private void stopActors() {
     shared.requests().stop();
-    idle.removeIf(null, each -> true).forEach(each -> each.giveUp(End.UNDEPLOYED));
+    idle.removeIf(null, each -> true).forEach(each -> each.giveUp(ActorEnd.UNDEPLOYED));
     List.copyOf(active.values()).forEach(ActivePartition::stop);
     shared.deadlines().failAll(TakenRequests.undeployed());
     List.copyOf(active.values()).forEach(ActivePartition::next); // now: the context may take no later task
