@@ -50,7 +50,7 @@ final class HandlerFailureLog implements MetricSource {
     if (omitted != LogLimiter.NO_LINE) {
       LOG.warn("{} did not reply to a request for partition {} within its deadline and {} ms: the request no longer"
           + " counts as open, and a later reply will be dropped{}", request.instance().name(), request.partition(),
-          OpenRequests.GRACE_MS, more(omitted));
+          OpenRequest.GRACE_MS, more(omitted));
     }
   }
 

@@ -15,6 +15,9 @@ import java.util.concurrent.atomic.AtomicReference;
  * request owns them.
  */
 final class OpenRequest {
+  /** 1,000 ms: enough for the reply of a handler that applies the deadline itself, even after a pause of the JVM. */
+  static final long GRACE_MS = 1_000;
+
   private final HandlerPool.Instance instance;
   private final ReplyForecast forecast;
   private final Inbound<HandlerRequest> inbound;

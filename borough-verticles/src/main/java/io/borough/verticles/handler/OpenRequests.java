@@ -14,9 +14,6 @@ import java.util.concurrent.ConcurrentHashMap;
  * <p>Thread: the dispatcher's event loop, except {@link #end}.
  */
 final class OpenRequests {
-  /** 1,000 ms: enough for the reply of a handler that applies the deadline itself, even after a pause of the JVM. */
-  static final long GRACE_MS = 1_000;
-
   private static final long POLL_MS = 250;
 
   private final Vertx vertx;
@@ -74,7 +71,7 @@ final class OpenRequests {
     polling = false;
     long now = System.nanoTime();
     open.forEach(request -> {
-      if (now - request.inbound().deadlineNanos() >= GRACE_MS * 1_000_000) {
+      if (now - request.inbound().deadlineNanos() >= OpenRequest.GRACE_MS * 1_000_000) {
         expire(request);
       }
     });
