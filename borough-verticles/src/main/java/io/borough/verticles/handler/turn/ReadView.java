@@ -97,10 +97,6 @@ class ReadView extends ReceivedCall implements ReadTurn {
     return revision;
   }
 
-  final PartitionCalls calls() {
-    return partition;
-  }
-
   final LeaderHint leader() {
     return leader;
   }
@@ -209,16 +205,13 @@ class ReadView extends ReceivedCall implements ReadTurn {
     for (int i = writes.size() - 1; i >= 0; i--) {
       written.add(writes.get(i));
     }
-    TurnPages pages = new TurnPages(this, new ScanOptions(options), hold, written);
     if (scans == null) {
       scans = new HashSet<>();
     }
+    TurnPages pages = new TurnPages(partition, leader.shard(), new ScanOptions(options), hold, written,
+        () -> hasEnded() ? isOver() : null, scans::remove);
     scans.add(pages);
     return pages;
-  }
-
-  void closed(TurnPages scan) {
-    scans.remove(scan);
   }
 
   /** Ends the read or the turn with its scans: whatever the actor still does with this view fails from now on. */

@@ -1,10 +1,13 @@
 package io.borough.verticles.handler.turn;
 
 import io.borough.ScanOptions;
+import io.borough.error.BoroughException;
 import io.borough.impl.client.Overlay;
+import io.borough.impl.client.PartitionCalls;
 import io.borough.impl.client.scan.PageSource;
 import io.borough.impl.message.StorageMessages.ScanEntry;
 import io.borough.impl.message.StorageMessages.ScanPage;
+import io.borough.impl.topology.ShardId;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import java.util.ArrayList;
@@ -13,6 +16,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /**
  * The pages of a scan in a turn: those of the store, each with the writes that belong among its keys and are not in the
@@ -21,7 +26,8 @@ import java.util.TreeMap;
  * <p>Thread: the actor's context.
  */
 final class TurnPages implements PageSource {
-  private final ReadView view;
+  private final Supplier<BoroughException> refusal;
+  private final Consumer<TurnPages> onClose;
   private final ScanOptions options;
   private final boolean hold;
   private final Overlay writes;
@@ -34,11 +40,16 @@ final class TurnPages implements PageSource {
   /**
    * Makes a scan that is not open yet.
    *
+   * @param shard the partition's shard, whose replica on this node is read
    * @param hold whether the scan is an iterator's, which may jump after the last page, and counts its entries itself
    * @param writes nobody changes them any more
+   * @param refusal returns the failure of every page once the turn has ended, and null until then
+   * @param onClose called when the scan holds no snapshot any more, possibly twice
    */
-  TurnPages(ReadView view, ScanOptions options, boolean hold, Overlay writes) {
-    this.view = view;
+  TurnPages(PartitionCalls partition, ShardId shard, ScanOptions options, boolean hold, Overlay writes,
+      Supplier<BoroughException> refusal, Consumer<TurnPages> onClose) {
+    this.refusal = refusal;
+    this.onClose = onClose;
     this.options = options;
     this.hold = hold;
     this.writes = writes;
@@ -54,8 +65,7 @@ final class TurnPages implements PageSource {
     // Each write may hide one stored entry, and a clear any number.
     long needed = writes.hasCleared() || remaining > Integer.MAX_VALUE ? ScanOptions.DEFAULT_LIMIT
         : remaining + writes.written().size();
-    stored = view.calls().pages(new ScanOptions(options).setKeys(true).setLimit(needed), hold)
-        .onOwnReplica(view.leader().shard());
+    stored = partition.pages(new ScanOptions(options).setKeys(true).setLimit(needed), hold).onOwnReplica(shard);
   }
 
   @Override
@@ -63,8 +73,11 @@ final class TurnPages implements PageSource {
     if (seek != null) {
       ahead = puts.tailMap(seek, true);
     }
-    return stored.next(seek).transform(page -> view.hasEnded() ? Future.failedFuture(view.isOver())
-        : page.failed() ? Future.failedFuture(page.cause()) : Future.succeededFuture(merged(page.result())));
+    return stored.next(seek).transform(page -> {
+      BoroughException ended = refusal.get();
+      Throwable failure = ended != null ? ended : page.cause();
+      return failure != null ? Future.failedFuture(failure) : Future.succeededFuture(merged(page.result()));
+    });
   }
 
   private ScanPage merged(ScanPage page) {
@@ -79,7 +92,7 @@ final class TurnPages implements PageSource {
     }
     remaining -= given.size();
     if (page.last() && !hold) {
-      view.closed(this); // the store has freed the snapshot
+      onClose.accept(this); // the store has freed the snapshot
     } else if (remaining == 0) {
       close();
     }
@@ -110,6 +123,6 @@ final class TurnPages implements PageSource {
   @Override
   public void close() {
     stored.close();
-    view.closed(this);
+    onClose.accept(this);
   }
 }
