@@ -6,7 +6,7 @@ import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.error.Failures;
 import io.borough.impl.async.CallerContext;
-import io.borough.impl.client.ClientRuntime;
+import io.borough.impl.client.HandlerHost;
 import io.borough.options.ActorOptions;
 import io.borough.options.BoroughOptions;
 import io.borough.verticles.bus.SeparateEventLoops;
@@ -30,15 +30,17 @@ import java.util.function.Supplier;
 final class ApplicationDeployer {
   private final BoroughOptions options;
   private final Vertx given; // null when the node creates its own
-  private final ClientRuntime client;
+  private final Supplier<Vertx> ownVertx; // throws while the node does not run
+  private final HandlerHost host;
   private final HandlerPool handlers; // those without a pattern
   private final DeploymentRegistry registry;
 
-  ApplicationDeployer(BoroughOptions options, Vertx given, ClientRuntime client, HandlerPool handlers,
-      DeploymentRegistry registry) {
+  ApplicationDeployer(BoroughOptions options, Vertx given, Supplier<Vertx> ownVertx, HandlerHost host,
+      HandlerPool handlers, DeploymentRegistry registry) {
     this.options = options;
     this.given = given;
-    this.client = client;
+    this.ownVertx = ownVertx;
+    this.host = host;
     this.handlers = handlers;
     this.registry = registry;
   }
@@ -74,7 +76,7 @@ final class ApplicationDeployer {
     }
     ActorOptions bounds = new ActorOptions(deploymentOptions);
     return reserveAndDeploy(() -> registry.addActors(pattern, actor, deploymentOptions.getInstances()),
-        reserved -> new ActorVerticle(client, registry, reserved, bounds, options.getMaxRequestsInFlight()),
+        reserved -> new ActorVerticle(host, registry, reserved, bounds, options.getMaxRequestsInFlight()),
         deploymentOptions);
   }
 
@@ -101,7 +103,7 @@ final class ApplicationDeployer {
 
   /** Deploys verticles that run code of the user, on a Vert.x of the node's own with threads of their own. */
   private Future<String> deployVerticles(Supplier<Deployable> verticle, DeploymentOptions deploymentOptions) {
-    Vertx vertx = given != null ? given : client.vertx(); // without a given one, only a running node has a Vert.x
+    Vertx vertx = given != null ? given : ownVertx.get();
     Future<String> deployed = SeparateEventLoops.forHandlers(() -> vertx.deployVerticle(
         verticle, given != null ? deploymentOptions : withOwnWorkers(deploymentOptions)));
     return CallerContext.returning(deployed.recover(cause -> refused(Failures.of(cause))));

@@ -73,7 +73,7 @@ final class DataNode extends AbstractNode {
     this.options = options;
     this.client = client;
     this.names = names;
-    this.deployer = new ApplicationDeployer(options, given, client, handlers, registry);
+    this.deployer = new ApplicationDeployer(options, given, client::vertx, client.handlerHost(), handlers, registry);
     this.life = new NodeLifecycle(() -> bootstrap(Future::succeededFuture));
   }
 
@@ -136,7 +136,7 @@ final class DataNode extends AbstractNode {
     }
     LeaveRequester next;
     try {
-      next = new LeaveRequester(client.vertx(), client.messenger(), client::ring);
+      next = new LeaveRequester(client.vertx(), client.messenger(), client.cluster()::ring);
     } catch (BoroughException e) { // the node is still starting, or has stopped
       return CallerContext.returning(Future.failedFuture(e));
     }

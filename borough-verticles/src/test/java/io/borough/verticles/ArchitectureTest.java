@@ -16,6 +16,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
+import io.borough.impl.client.ClientRuntime;
 import io.borough.impl.stream.PullStream;
 import io.borough.testing.UnitTest;
 import java.nio.channels.FileChannel;
@@ -85,6 +86,14 @@ class ArchitectureTest {
         "ApplicationRegistry", "EscapingLog", "PemFile"); // metrics, the log and private keys
     noClasses().that().haveNameNotMatching(".*\\.(" + allowed + ")(\\$.*)?")
         .should().dependOnClassesThat().resideInAnyPackage("io.vertx..internal..", "io.vertx..impl..").check(classes);
+  }
+
+  /** A class that held it could reach every part of the node, and its constructor would not say which it uses. */
+  @Test
+  void onlyTheClassesThatAssembleANodeKnowItsClientRuntime() {
+    noClasses().that().haveNameNotMatching(".*\\.(AbstractNode|ClientNode|DataNode|NodeBootstrap)(\\$.*)?")
+        .and().doNotBelongToAnyOf(ClientRuntime.class)
+        .should().dependOnClassesThat().belongToAnyOf(ClientRuntime.class).check(classes);
   }
 
   @Test

@@ -1,6 +1,6 @@
 package io.borough.verticles.handler;
 
-import io.borough.impl.client.ClientRuntime;
+import io.borough.impl.client.HandlerHost;
 import io.borough.options.ActorOptions;
 import io.borough.verticles.handler.turn.TurnRunner;
 import io.vertx.core.Future;
@@ -8,7 +8,7 @@ import io.vertx.core.VerticleBase;
 
 /** Gives the actors of one pattern a context, which is that of the user's deployment options. */
 public final class ActorVerticle extends VerticleBase {
-  private final ClientRuntime client;
+  private final HandlerHost host;
   private final DeploymentRegistry registry;
   private final Deployment.Actors actors;
   private final ActorOptions options;
@@ -20,9 +20,9 @@ public final class ActorVerticle extends VerticleBase {
    *
    * @param maxOpen the most requests that its actors may have waiting or open
    */
-  public ActorVerticle(ClientRuntime client, DeploymentRegistry registry, Deployment.Actors actors,
+  public ActorVerticle(HandlerHost host, DeploymentRegistry registry, Deployment.Actors actors,
       ActorOptions options, int maxOpen) {
-    this.client = client;
+    this.host = host;
     this.registry = registry;
     this.actors = actors;
     this.options = options;
@@ -31,7 +31,7 @@ public final class ActorVerticle extends VerticleBase {
 
   @Override
   public Future<?> start() {
-    runner = new TurnRunner(client, context, registry.metrics(), actors.actor(), true, options, maxOpen);
+    runner = new TurnRunner(host, context, registry.metrics(), actors.actor(), true, options, maxOpen);
     actors.add(runner);
     return Future.succeededFuture();
   }

@@ -8,8 +8,10 @@ import io.borough.error.ErrorCode;
 import io.borough.error.Failures;
 import io.borough.error.HandlerException;
 import io.borough.error.RejectedException;
-import io.borough.impl.client.ClientRuntime;
+import io.borough.impl.client.Callers;
+import io.borough.impl.client.ClusterClient;
 import io.borough.impl.client.request.PayloadStreams;
+import io.borough.impl.membership.Membership;
 import io.borough.impl.memory.ByteBudget;
 import io.borough.impl.message.HandlerMessages.HandlerReply;
 import io.borough.impl.message.HandlerMessages.HandlerRequest;
@@ -36,7 +38,9 @@ final class HandlerRunner {
   /** 1 ms: a handler is not called for a request with less time left. */
   static final long LEAST_MS = 1;
 
-  private final ClientRuntime client; // creates the partitions and streams that handlers receive
+  private final ClusterClient cluster;
+  private final Callers callers;
+  private final Membership membership;
   private final ByteBudget budget;
   private final NodeId nodeId;
   private final HandlerPool handlers;
@@ -53,9 +57,12 @@ final class HandlerRunner {
    * @param maxOpen the most requests that the handler function may have open
    * @param functionContext creates the context of the handler function
    */
-  HandlerRunner(ClientRuntime client, ByteBudget budget, NodeId nodeId, HandlerPool handlers, OpenRequests requests,
-      HandlerFailureLog failureLog, int maxOpen, Supplier<Context> functionContext) {
-    this.client = client;
+  HandlerRunner(ClusterClient cluster, Callers callers, Membership membership, ByteBudget budget, NodeId nodeId,
+      HandlerPool handlers, OpenRequests requests, HandlerFailureLog failureLog, int maxOpen,
+      Supplier<Context> functionContext) {
+    this.cluster = cluster;
+    this.callers = callers;
+    this.membership = membership;
     this.budget = budget;
     this.nodeId = nodeId;
     this.handlers = handlers;
@@ -70,7 +77,7 @@ final class HandlerRunner {
     setFunctionInstance(handlers.function());
     if (handlers.isEmpty()) {
       inbound.fail(ErrorCode.NO_HANDLER.failure("node " + nodeId + " has no handler for partition \""
-          + inbound.message().partition() + "\"; " + client.describePatterns()));
+          + inbound.message().partition() + "\"; " + membership.describePatterns()));
       return;
     }
     take(inbound, leader, handlers);
@@ -91,7 +98,7 @@ final class HandlerRunner {
           "every handler of node " + nodeId + " has reached maxRequestsInFlight"));
       return;
     }
-    OpenRequest opened = new OpenRequest(instance, pool.replies(), inbound, client.payloadStreams(inbound.from()));
+    OpenRequest opened = new OpenRequest(instance, pool.replies(), inbound, callers.payloadStreams(inbound.from()));
     requests.begin(opened);
     try {
       instance.context().runOnContext(ready -> handle(opened, leader));
@@ -144,7 +151,7 @@ final class HandlerRunner {
       return;
     }
     if (payload != null) {
-      LocalRequest local = new LocalRequest(client, request.inbound(), leader, payload);
+      LocalRequest local = new LocalRequest(cluster, callers, request.inbound(), leader, payload);
       request.instance().call(local).onComplete(reply -> {
         local.end();
         completed(request, reply);
@@ -207,14 +214,15 @@ final class HandlerRunner {
 
   /** The request that a handler receives. Belongs to the handler's context. */
   private static final class LocalRequest extends ReceivedCall implements Request {
-    private final ClientRuntime client;
+    private final ClusterClient cluster;
     private final Partition partition;
     private final Payload payload;
 
-    LocalRequest(ClientRuntime client, Inbound<HandlerRequest> inbound, LeaderHint leader, Payload payload) {
-      super(client, inbound, inbound.message());
-      this.client = client;
-      this.partition = client.localPartition(inbound.message().partition(), leader);
+    LocalRequest(ClusterClient cluster, Callers callers, Inbound<HandlerRequest> inbound, LeaderHint leader,
+        Payload payload) {
+      super(callers, inbound, inbound.message());
+      this.cluster = cluster;
+      this.partition = cluster.localPartition(inbound.message().partition(), leader);
       this.payload = payload;
     }
 
@@ -225,7 +233,7 @@ final class HandlerRunner {
 
     @Override
     public Partition otherPartition(String name) {
-      return client.partition(name);
+      return cluster.partition(name);
     }
 
     @Override

@@ -2,7 +2,7 @@ package io.borough.verticles.handler;
 
 import io.borough.error.ErrorCode;
 import io.borough.impl.async.CallerContext;
-import io.borough.impl.client.ClientRuntime;
+import io.borough.impl.client.HandlerHost;
 import io.borough.impl.client.routing.RoutingTable;
 import io.borough.impl.membership.Membership;
 import io.borough.impl.message.HandlerMessages.FireTimer;
@@ -47,7 +47,7 @@ public final class RequestDispatcherVerticle extends VerticleBase implements Met
   private static final long DEPLOYING_MS = 50; // between two polls for the handlers of a node that starts
   private static final long STARTING_NANOS = TimeUnit.SECONDS.toNanos(3);
 
-  private final ClientRuntime client; // passed on to the runners of the application's code
+  private final HandlerHost host; // passed on to the runners of the application's code
   private final Messenger messenger;
   private final Membership membership;
   private final RoutingTable routes;
@@ -66,18 +66,18 @@ public final class RequestDispatcherVerticle extends VerticleBase implements Met
   private volatile long servedNanos; // when the node had started, or 0
 
   /**
-   * Creates the dispatcher for one run of the node, whose client is open.
+   * Creates the dispatcher for one run of the node, whose messenger is open.
    *
    * @param maxOpen the most requests that the handler function may have open, and that wait for handlers at the start
    * @param functionContext creates a context for the handler function, and one for each function that takes turns
    */
-  public RequestDispatcherVerticle(ClientRuntime client, NodeId nodeId, HandlerPool handlers,
-      DeploymentRegistry registry, int maxOpen, Supplier<Context> functionContext) {
-    this.client = client;
-    this.messenger = client.messenger();
-    this.membership = client.membership();
-    this.routes = client.routes();
-    this.maxBodyBytes = client.maxBodyBytes();
+  public RequestDispatcherVerticle(HandlerHost host, Membership membership, RoutingTable routes, NodeId nodeId,
+      HandlerPool handlers, DeploymentRegistry registry, int maxOpen, Supplier<Context> functionContext) {
+    this.host = host;
+    this.messenger = host.messenger().get();
+    this.membership = membership;
+    this.routes = routes;
+    this.maxBodyBytes = host.callers().maxBodyBytes();
     this.registry = registry;
     this.nodeId = nodeId;
     this.handlers = handlers;
@@ -88,8 +88,8 @@ public final class RequestDispatcherVerticle extends VerticleBase implements Met
   @Override
   public Future<?> start() {
     gate = new RequestGate(vertx);
-    handlerRunner = new HandlerRunner(client, client.budget(), nodeId, handlers,
-        new OpenRequests(vertx, gate, failureLog), failureLog, maxOpen, functionContext);
+    handlerRunner = new HandlerRunner(host.cluster(), host.callers(), membership, host.budget().get(), nodeId,
+        handlers, new OpenRequests(vertx, gate, failureLog), failureLog, maxOpen, functionContext);
     routes.onLeader(leader -> leadershipChanged(leader.shard()));
     routes.onLeadershipLost(this::leadershipChanged);
     return messenger.handle(new MessageDispatcher(Service.HANDLER)
@@ -269,7 +269,7 @@ public final class RequestDispatcherVerticle extends VerticleBase implements Met
   }
 
   private TurnRunner newRunner(Functions functions) {
-    return new TurnRunner(client, functionContext.get(), registry.metrics(), functions.actor(), functions.keepsIdle(),
+    return new TurnRunner(host, functionContext.get(), registry.metrics(), functions.actor(), functions.keepsIdle(),
         new ActorOptions(), maxOpen);
   }
 

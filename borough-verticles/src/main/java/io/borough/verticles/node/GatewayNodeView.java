@@ -4,11 +4,14 @@ import io.borough.Entry;
 import io.borough.Partition;
 import io.borough.Payload;
 import io.borough.error.ErrorCode;
-import io.borough.impl.client.ClientRuntime;
+import io.borough.impl.client.ClusterClient;
+import io.borough.impl.client.routing.RoutingTable;
+import io.borough.impl.membership.Membership;
 import io.borough.impl.memory.ByteBudget;
 import io.borough.impl.message.RingMessages.LeaveRequest;
 import io.borough.impl.topology.BusId;
 import io.borough.impl.topology.NodeId;
+import io.borough.impl.transport.Messenger;
 import io.borough.info.NodeState;
 import io.borough.info.RingInfo;
 import io.borough.options.RequestOptions;
@@ -18,6 +21,7 @@ import io.borough.verticles.metrics.MetricSource;
 import io.borough.verticles.ring.RingVerticle;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.vertx.core.Future;
+import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import java.util.List;
 import java.util.function.Supplier;
@@ -27,12 +31,16 @@ final class GatewayNodeView implements GatewayNode {
   private static final long LEAVE_TIMEOUT_MS = 5_000;
 
   private final NodeId nodeId;
-  private final ClientRuntime client;
+  private final ClusterClient cluster;
+  private final Network network;
   private final Supplier<RingVerticle> ring;
   private final Supplier<String> blockedLoop;
   private final MetricSource metrics;
   private final MeterRegistry applicationRegistry;
   private final CatchUpCheck catchUp;
+
+  /** The parts of the node's network, which is open for as long as the gateway is. */
+  record Network(Vertx vertx, Messenger messenger, Membership membership, RoutingTable routes, ByteBudget budget) {}
 
   /**
    * Creates the view of one node.
@@ -42,50 +50,52 @@ final class GatewayNodeView implements GatewayNode {
    * @param metrics the metrics of the node
    * @param applicationRegistry may be null
    */
-  GatewayNodeView(NodeId nodeId, ClientRuntime client, Supplier<RingVerticle> ring, Supplier<String> blockedLoop,
-      MetricSource metrics, MeterRegistry applicationRegistry) {
+  GatewayNodeView(NodeId nodeId, ClusterClient cluster, Network network, Supplier<RingVerticle> ring,
+      Supplier<String> blockedLoop, MetricSource metrics, MeterRegistry applicationRegistry) {
     this.nodeId = nodeId;
-    this.client = client;
+    this.cluster = cluster;
+    this.network = network;
     this.ring = ring;
     this.blockedLoop = blockedLoop;
     this.metrics = metrics;
     this.applicationRegistry = applicationRegistry;
-    this.catchUp = new CatchUpCheck(nodeId, client.vertx(), client.messenger(), client.membership(), client.routes());
+    this.catchUp =
+        new CatchUpCheck(nodeId, network.vertx(), network.messenger(), network.membership(), network.routes());
   }
 
   @Override
   public Partition partition(String name, long timeoutMs) {
-    return client.partition(name, timeoutMs);
+    return cluster.partition(name, timeoutMs);
   }
 
   @Override
   public Future<List<String>> partitions(String prefix, String after, int limit, long timeoutMs) {
-    return client.partitions(prefix, after, limit, timeoutMs);
+    return cluster.partitions(prefix, after, limit, timeoutMs);
   }
 
   @Override
   public Future<List<Entry>> entries(String partition, List<Buffer> keys, long timeoutMs) {
-    return client.partition(partition, timeoutMs).getEntries(keys);
+    return cluster.partition(partition, timeoutMs).getEntries(keys);
   }
 
   @Override
   public Future<Payload> request(String partition, Payload request, RequestOptions options) {
-    return client.request(partition, request, options);
+    return cluster.request(partition, request, options);
   }
 
   @Override
   public boolean hasTurns(String partition) {
-    return client.membership().turnsOf(partition) != null;
+    return network.membership().turnsOf(partition) != null;
   }
 
   @Override
   public int featureLevel() {
-    return client.routes().featureLevel();
+    return network.routes().featureLevel();
   }
 
   @Override
   public Future<RingInfo> ring() {
-    return client.ring();
+    return cluster.ring();
   }
 
   @Override
@@ -105,7 +115,7 @@ final class GatewayNodeView implements GatewayNode {
 
   @Override
   public ByteBudget budget() {
-    return client.budget();
+    return network.budget();
   }
 
   @Override
@@ -116,7 +126,7 @@ final class GatewayNodeView implements GatewayNode {
 
   @Override
   public boolean onBus() {
-    return BusAddresses.isMember(client.vertx());
+    return BusAddresses.isMember(network.vertx());
   }
 
   @Override
@@ -132,8 +142,8 @@ final class GatewayNodeView implements GatewayNode {
 
   @Override
   public Future<Void> leave(String leaver) {
-    BusId self = client.messenger().busId();
-    return client.messenger().request(self, new LeaveRequest(new NodeId(leaver)), LEAVE_TIMEOUT_MS).mapEmpty();
+    BusId self = network.messenger().busId();
+    return network.messenger().request(self, new LeaveRequest(new NodeId(leaver)), LEAVE_TIMEOUT_MS).mapEmpty();
   }
 
   @Override

@@ -150,7 +150,14 @@ public final class NodeBootstrap implements NodeLifecycle.Run {
   }
 
   private Future<NodeNetwork.Opened> openNetwork(NodeHome home) {
-    return new NodeNetwork(options, given, names, client, home, guards, resources).open();
+    NodeNetwork network = new NodeNetwork(options, given, names, home, guards, resources,
+        (vertx, carrier) -> client.open(vertx, carrier, home.folder().node().clusterId()), client::ringAddresses);
+    return network.open().map(opened -> {
+      resources.add(client::close);
+      String port = opened.ports().busPort() > 0 ? "busPort" : "port";
+      client.refusals().onRefusal((sender, why) -> guards.messages().record(port, sender, why));
+      return opened;
+    });
   }
 
   /** Deploys storage and Raft. */
@@ -193,8 +200,8 @@ public final class NodeBootstrap implements NodeLifecycle.Run {
   /** Deploys the request handlers and the gateway. */
   private Future<Front> deployFront(Data data) {
     NodeId nodeId = data.home().nodeId();
-    RequestDispatcherVerticle dispatcher = new RequestDispatcherVerticle(client, nodeId, application.handlers(),
-        application.registry(), options.getMaxRequestsInFlight(),
+    RequestDispatcherVerticle dispatcher = new RequestDispatcherVerticle(client.handlerHost(), client.membership(),
+        client.routes(), nodeId, application.handlers(), application.registry(), options.getMaxRequestsInFlight(),
         () -> SeparateEventLoops.forHandlers(() -> CallerContext.ofNode(data.network().vertx())));
     application.registry().onChange(client.membership()::setPatterns);
     return data.parts().deploy(dispatcher)
@@ -214,8 +221,10 @@ public final class NodeBootstrap implements NodeLifecycle.Run {
   private Future<Integer> deployGateway(Data data, NodeGauges gauges) {
     NodeHome home = data.home();
     return new FreePorts(home.host().bound()).bind(options.getHttpPort(), data.network().ports().httpPort(), port -> {
-      GatewayNodeView view = new GatewayNodeView(
-          home.nodeId(), client, this::ringOrNull, data.parts()::blockedLoop, gauges, ApplicationRegistry.of(given));
+      GatewayNodeView.Network network = new GatewayNodeView.Network(
+          client.vertx(), client.messenger(), client.membership(), client.routes(), client.budget());
+      GatewayNodeView view = new GatewayNodeView(home.nodeId(), client.cluster(), network,
+          this::ringOrNull, data.parts()::blockedLoop, gauges, ApplicationRegistry.of(given));
       GatewayVerticle gateway = new GatewayVerticle(
           view, new BoroughOptions(options).setHttpPort(port), home.host().boundText(), home.certificates());
       return data.parts().deploy(gateway).map(deployed -> {

@@ -1,10 +1,11 @@
 package io.borough.verticles.node;
 
-import io.borough.impl.client.ClientRuntime;
 import io.borough.impl.node.OwnPlainVertx;
 import io.borough.impl.node.ResourceStack;
 import io.borough.impl.security.NodeCertificates;
 import io.borough.impl.topology.HostAndPort;
+import io.borough.impl.transport.bus.BusCarrier;
+import io.borough.impl.transport.frame.Carrier;
 import io.borough.impl.transport.socket.SocketCarrier;
 import io.borough.impl.transport.socket.SocketConfig;
 import io.borough.info.NodeState;
@@ -27,6 +28,8 @@ import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.BiFunction;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 
 /**
@@ -40,7 +43,8 @@ final class NodeNetwork {
   private final BoroughOptions options;
   private final Vertx given;
   private final HostResolver names;
-  private final ClientRuntime client;
+  private final BiFunction<Vertx, Carrier, Future<Void>> openMessenger;
+  private final Supplier<List<String>> ringAddresses;
   private final DataFolder folder;
   private final HostAddress host;
   private final NodeCertificates certificates;
@@ -58,16 +62,19 @@ final class NodeNetwork {
    * Makes a network that is not open.
    *
    * @param given the application's Vert.x, or null for one of the node's own
-   * @param client opened with the network
    * @param guards those of the node's ports
    * @param closers gets what is to be closed when the node stops
+   * @param openMessenger opens a carrier and the node's messenger over it; the caller closes them
+   * @param ringAddresses returns the addresses of the nodes in the known ring
    */
-  NodeNetwork(BoroughOptions options, Vertx given, HostResolver names, ClientRuntime client, NodeHome home,
-      PortGuards guards, ResourceStack closers) {
+  NodeNetwork(BoroughOptions options, Vertx given, HostResolver names, NodeHome home, PortGuards guards,
+      ResourceStack closers, BiFunction<Vertx, Carrier, Future<Void>> openMessenger,
+      Supplier<List<String>> ringAddresses) {
     this.options = options;
     this.given = given;
     this.names = names;
-    this.client = client;
+    this.openMessenger = openMessenger;
+    this.ringAddresses = ringAddresses;
     this.folder = home.folder();
     this.host = home.host();
     this.certificates = home.certificates();
@@ -97,7 +104,7 @@ final class NodeNetwork {
     NodeRecord.Ports before = folder.node().ports();
     if (given != null) {
       BusAddresses addresses = BusAddresses.of(given);
-      return openClient(client.open(given, folder.node().clusterId()), given,
+      return openOnBus(given,
           new NodeRecord.Ports(addresses.port(), addresses.busPort(), before.raftPort(), before.httpPort()));
     }
     BoroughOptions resolved = new BoroughOptions(options) // so that no name is looked up twice with two answers
@@ -108,9 +115,12 @@ final class NodeNetwork {
     OwnVertx own = new OwnVertx(resolved, names, guards);
     return own.open(before.port(), before.busPort(), peers()).compose(vertx -> {
       closers.add(own::close);
-      return openClient(client.open(vertx, folder.node().clusterId()), vertx,
-          new NodeRecord.Ports(own.port(), own.busPort(), before.raftPort(), before.httpPort()));
+      return openOnBus(vertx, new NodeRecord.Ports(own.port(), own.busPort(), before.raftPort(), before.httpPort()));
     });
+  }
+
+  private Future<Opened> openOnBus(Vertx vertx, NodeRecord.Ports ports) {
+    return openMessenger.apply(vertx, new BusCarrier(vertx, options.getClusterName())).map(new Opened(vertx, ports));
   }
 
   private Future<Opened> openSockets() {
@@ -122,21 +132,12 @@ final class NodeNetwork {
         SocketCarrier carrier = new SocketCarrier(vertx,
             new SocketConfig(options.getClusterName(), true, host.boundText(), port,
                 new HostAndPort(host.ip(), options.getAdvertisedPort()), this::resolvedPeers, certificates));
-        return client.open(vertx, carrier, folder.node().clusterId()).map(opened -> {
+        return openMessenger.apply(vertx, carrier).map(opened -> {
           guards.bind(carrier.port(), guards.sockets());
           return carrier;
         });
-      }).compose(carrier -> openClient(Future.succeededFuture(), vertx,
+      }).map(carrier -> new Opened(vertx,
           new NodeRecord.Ports(carrier.port(), 0, before.raftPort(), before.httpPort())));
-    });
-  }
-
-  private Future<Opened> openClient(Future<Void> opening, Vertx vertx, NodeRecord.Ports ports) {
-    return opening.map(opened -> {
-      closers.add(client::close);
-      String port = ports.busPort() > 0 ? "busPort" : "port";
-      client.refusals().onRefusal((sender, why) -> guards.messages().record(port, sender, why));
-      return new Opened(vertx, ports);
     });
   }
 
@@ -154,7 +155,7 @@ final class NodeNetwork {
   /** Returns what {@link #peers} does, with the addresses of the known ring, names being resolved. Blocks on DNS. */
   private List<String> resolvedPeers() {
     Set<String> peers = new LinkedHashSet<>(peers());
-    peers.addAll(client.ringAddresses());
+    peers.addAll(ringAddresses.get());
     return SeedAddresses.of(List.copyOf(peers), names.ofNodesLike(host.ip())).found();
   }
 }

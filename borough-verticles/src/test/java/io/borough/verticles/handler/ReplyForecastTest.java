@@ -141,8 +141,8 @@ class ReplyForecastTest {
     client.routes().setRing(Ring.founded("borough", "c1", self, UUID.randomUUID(), 1, UUID::randomUUID));
     client.routes().setLeader(new LeaderHint(ShardId.of(1), self.nodeId(), 7));
     HandlerPool handlers = new HandlerPool(forecast);
-    await(vertx.deployVerticle(new RequestDispatcherVerticle(client, self.nodeId(), handlers, new DeploymentRegistry(),
-        MAX_OPEN, vertx::getOrCreateContext)));
+    await(vertx.deployVerticle(new RequestDispatcherVerticle(client.handlerHost(), client.membership(),
+        client.routes(), self.nodeId(), handlers, new DeploymentRegistry(), MAX_OPEN, vertx::getOrCreateContext)));
     return handlers;
   }
 }

@@ -26,6 +26,7 @@ import io.borough.impl.message.StorageMessages.DueTimer;
 import io.borough.impl.message.StorageMessages.ReadReply;
 import io.borough.impl.message.StorageMessages.ReadRequest;
 import io.borough.impl.message.StorageMessages.ReadResult;
+import io.borough.impl.topology.BusId;
 import io.borough.impl.wire.WireMessage;
 import io.borough.verticles.raft.write.SimulatedReplica;
 import io.vertx.core.AsyncResult;
@@ -232,8 +233,8 @@ final class TurnsCaller {
       default -> "count";
     };
     HandlerRequest request = new HandlerRequest(SHARD, ledger.partition,
-        to.client.payloadStreams(to.client.messenger().busId()).send(Payload.of(asks)), key, named, true, List.of(),
-        to.client.routes().leaderOf(SHARD).term());
+        to.client.callers().payloadStreams(to.client.messenger().busId()).send(Payload.of(asks)), key, named, true,
+        List.of(), to.client.routes().leaderOf(SHARD).term());
     return kind == Kind.READ ? new ReadTurnRequest(request) : unknown ? new RepeatedRequest(request) : request;
   }
 
@@ -258,7 +259,8 @@ final class TurnsCaller {
     } else if (answer.result() instanceof HandlerReply reply) {
       boolean wrote = reply.payload().headers().stream().anyMatch(each -> each.name().equals(HandlerReply.REVISION));
       if (last || wrote) { // otherwise the last attempt may write, and decides
-        replied(asked.client.payloadStreams(asked.client.messenger().busId()).receive(reply.payload()).body());
+        BusId own = asked.client.messenger().busId();
+        replied(asked.client.callers().payloadStreams(own).receive(reply.payload()).body());
       }
     } else if (answer.result() instanceof HandlerRefusal) {
       assertThat(kind).isEqualTo(Kind.REFUSE);

@@ -2,11 +2,7 @@ package io.borough.impl.client;
 
 import io.borough.Partition;
 import io.borough.Payload;
-import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
-import io.borough.error.Failures;
-import io.borough.impl.async.CallerContext;
-import io.borough.impl.client.request.PayloadStreams;
 import io.borough.impl.client.request.RequestClient;
 import io.borough.impl.client.request.SizeLimits;
 import io.borough.impl.client.routing.ClientSessions;
@@ -16,7 +12,6 @@ import io.borough.impl.membership.Membership;
 import io.borough.impl.memory.ByteBudget;
 import io.borough.impl.memory.MemoryPlan;
 import io.borough.impl.message.HandlerMessages.HandlerReply;
-import io.borough.impl.message.MembershipMessages.LeaderHint;
 import io.borough.impl.message.StorageMessages.ScanClose;
 import io.borough.impl.message.StorageMessages.ScanPage;
 import io.borough.impl.message.StreamMessages.StreamReset;
@@ -32,33 +27,34 @@ import io.borough.impl.transport.frame.Carrier;
 import io.borough.impl.transport.peer.FrameMessenger;
 import io.borough.impl.wire.WireMessage;
 import io.borough.info.NodeState;
-import io.borough.info.RingInfo;
 import io.borough.options.BoroughOptions;
 import io.borough.options.RequestOptions;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
-import io.vertx.core.streams.ReadStream;
 import java.util.List;
-import java.util.Objects;
 
 /**
- * Sends the calls of a node to the nodes of its cluster: opens the messenger, the directory, the streams and the
- * router, and makes partitions that use them. Nodes of both roles have one.
+ * Opens and closes what a node sends its calls by: the messenger, the membership, the routes, the streams and the
+ * router. Nodes of both roles have one. Only the classes that assemble a node know it; they pass each other class the
+ * parts that it uses.
  *
  * <p>Calls are sent between {@link #open} and {@link #close}; before and after they fail with {@code NOT_STARTED} or
- * {@code STOPPED}. Partitions made from it may be kept over restarts. The constructor does no I/O. Thread: any.
+ * {@code STOPPED}. {@link #cluster} and {@link #handlerHost} may be kept over restarts. The constructor does no I/O.
+ * Thread: any.
  */
 public final class ClientRuntime {
-  private static final int NAMED_PATTERNS = 20; // in a message
-
   private final BoroughOptions options;
   private final SizeLimits limits;
   private final ClientState state = new ClientState();
+  private final ClusterClient cluster;
+  private final Callers callers;
 
   public ClientRuntime(BoroughOptions options) {
     this.options = options;
     this.limits = SizeLimits.of(options);
+    this.cluster = new ClusterClient(state, limits, options.getRequestTimeoutMs());
+    this.callers = new Callers(state, limits.maxBatchBytes());
   }
 
   /**
@@ -102,7 +98,7 @@ public final class ClientRuntime {
         options.getStream().getMaxPendingCalls());
     state.open(new ClientState.Parts(vertx, messenger, membership, routes, streams, router,
         new RequestClient(vertx, router, streams, limits.maxBatchBytes(),
-            partition -> membership.turnsOf(partition) != null, this::describePatterns), new ClientSessions(),
+            partition -> membership.turnsOf(partition) != null, membership::describePatterns), new ClientSessions(),
         messenger.budget().account(MemoryPlan.TURN_WRITES_SHARE)));
   }
 
@@ -133,103 +129,30 @@ public final class ClientRuntime {
     return state.partsOrNull() != null;
   }
 
-  /** Returns a partition whose operations have the node's default deadline. */
+  /** Returns the way to partitions and their handlers. */
+  public ClusterClient cluster() {
+    return cluster;
+  }
+
+  /** Returns a partition of {@link #cluster} with the node's default deadline. */
   public Partition partition(String name) {
-    return partition(name, options.getRequestTimeoutMs());
+    return cluster.partition(name);
   }
 
-  /** Returns a partition whose operations have this deadline. */
-  public Partition partition(String name, long timeoutMs) {
-    return new PartitionClient(new PartitionCalls(state, limits, name, null, timeoutMs));
-  }
-
-  /** Returns a partition whose writes are valid only while this node leads the shard in the term of {@code fence}. */
-  public Partition localPartition(String name, LeaderHint fence) {
-    return new PartitionClient(new PartitionCalls(state, limits, name, fence, options.getRequestTimeoutMs()));
-  }
-
-  /** Returns the sender of a partition's reads and writes, with the node's default deadline. */
-  public PartitionCalls callsOf(String name) {
-    return new PartitionCalls(state, limits, name, null, options.getRequestTimeoutMs());
-  }
-
-  /** Returns the streams of a request that a peer has sent to this node, and of its reply. */
-  public PayloadStreams payloadStreams(BusId peerBusId) {
-    return new PayloadStreams(streams(), peerBusId, limits.maxBatchBytes());
-  }
-
-  /** Returns the most bytes of a payload's body. */
-  public int maxBodyBytes() {
-    return limits.maxBatchBytes();
-  }
-
-  /** Returns how many streams this node may have open. */
-  public int maxStreams() {
-    return options.getStream().getMaxStreams();
-  }
-
-  /** Returns the names of partitions as a stream: see {@link io.borough.Borough#partitions}. */
-  public ReadStream<String> partitions(String prefix) {
-    return new PartitionNames(state, Objects.requireNonNull(prefix, "prefix"), options.getRequestTimeoutMs());
-  }
-
-  /**
-   * Returns the next names of partitions, fewer than the limit only when there are no more.
-   *
-   * @param after the last name of the list before, or null
-   */
-  public Future<List<String>> partitions(String prefix, String after, int limit, long timeoutMs) {
-    return PartitionNames.list(state, prefix, after, limit, timeoutMs);
-  }
-
-  /** Sends a request to a partition's handler. */
+  /** Sends a request to a partition's handler through {@link #cluster}. */
   public Future<Payload> request(String partition, Payload payload, RequestOptions requestOptions) {
-    return request(partition, payload, requestOptions, List.of());
+    return cluster.request(partition, payload, requestOptions);
   }
 
-  /**
-   * Sends a request of a turn.
-   *
-   * @param chain the partitions whose turns wait for the reply
-   */
-  public Future<Payload> request(String partition, Payload payload, RequestOptions requestOptions, List<String> chain) {
-    if (requestOptions == null) {
-      return state.failed(ErrorCode.INVALID_ARGUMENT.failure("the options are null"));
-    }
-    try {
-      SizeLimits.name(partition);
-    } catch (IllegalArgumentException e) {
-      return state.failed(ErrorCode.NAME_INVALID.failure(e.getMessage()));
-    }
-    try {
-      return state.parts().requests().request(partition, payload, requestOptions, chain);
-    } catch (RuntimeException e) {
-      return state.failed(Failures.of(e));
-    }
+  /** Returns the senders of the requests that this node answers. */
+  public Callers callers() {
+    return callers;
   }
 
-  /** Returns the ring as operators see it. */
-  public Future<RingInfo> ring() {
-    try {
-      Ring ring = routes().ring();
-      return ring == null ? state.failed(ErrorCode.NO_RING.failure("this node does not know the ring yet"))
-          : CallerContext.succeeded(vertx(), routes().info(ring, membership()));
-    } catch (BoroughException e) {
-      return state.failed(e);
-    }
-  }
-
-  /** Returns the cluster's patterns in words, for a caller whose partition matches none. */
-  public String describePatterns() {
-    List<String> patterns = membership().patterns();
-    return patterns.isEmpty() ? "the cluster has no patterns"
-        : "the cluster's patterns are " + patterns.subList(0, Math.min(NAMED_PATTERNS, patterns.size()))
-            + (patterns.size() > NAMED_PATTERNS ? " and " + (patterns.size() - NAMED_PATTERNS) + " more" : "");
-  }
-
-  /** Returns the account of the writes that open turns have collected. */
-  public ByteBudget.Account turnWrites() {
-    return state.parts().turnWrites();
+  /** Returns what handlers and actors need from this node. */
+  public HandlerHost handlerHost() {
+    return new HandlerHost(cluster, callers, this::messenger, this::budget, () -> state.parts().turnWrites(),
+        shard -> routes().leaderOf(shard), options.getStream().getMaxStreams());
   }
 
   public Vertx vertx() {

@@ -2,9 +2,9 @@
  * Turns calls of the API into messages: finds the shard of a partition and the shard's leader, and retries what is safe
  * to retry.
  *
- * <p>Three types are called a node. {@link io.borough.impl.client.ClientRuntime} sends the calls of a node, whatever
- * the node's role; start reading there. {@link io.borough.impl.node.ClientNode} is a node with the role CLIENT.
- * {@code DataNode}, in borough-verticles, is a node with the role DATA.
+ * <p>{@link io.borough.impl.client.ClientRuntime} opens the parts that send a node's calls,
+ * whatever the node's role. Other classes call through {@link io.borough.impl.client.ClusterClient}; start reading
+ * there.
  *
  * <p>A put goes from {@code PartitionClient} through {@link io.borough.impl.client.BatchClient} and {@link
  * io.borough.impl.client.PartitionCalls} to {@link io.borough.impl.client.routing.RequestRouter}, which finds the

@@ -33,6 +33,7 @@ import java.util.stream.Stream;
  * <p>Thread: any may read; changes are made on the messenger's event loop.
  */
 public final class Membership implements LiveNodes {
+  private static final int NAMED_PATTERNS = 20; // in a message
   private static final Backoff BACKOFF = new Backoff(250, 30_000);
   private static final long CHECK_MS = 2_000; // of the nodes of other clusters
 
@@ -136,9 +137,12 @@ public final class Membership implements LiveNodes {
     return known.patternOf(partition);
   }
 
-  /** Returns the patterns for which a live node has turns or handlers, sorted. */
-  public List<String> patterns() {
-    return known.patterns();
+  /** Describes the patterns for which a live node has turns or handlers, for a caller whose partition matches none. */
+  public String describePatterns() {
+    List<String> patterns = known.patterns();
+    return patterns.isEmpty() ? "the cluster has no patterns"
+        : "the cluster's patterns are " + patterns.subList(0, Math.min(NAMED_PATTERNS, patterns.size()))
+            + (patterns.size() > NAMED_PATTERNS ? " and " + (patterns.size() - NAMED_PATTERNS) + " more" : "");
   }
 
   /** Returns this node's announcement, or null before {@link #setSelf}. */

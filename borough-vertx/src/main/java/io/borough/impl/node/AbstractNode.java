@@ -36,7 +36,7 @@ public abstract class AbstractNode implements Borough {
 
   @Override
   public final ReadStream<String> partitions(String prefix) {
-    return client.partitions(prefix);
+    return client.cluster().partitions(prefix);
   }
 
   @Override
@@ -65,6 +65,6 @@ public abstract class AbstractNode implements Borough {
 
   @Override
   public final Future<RingInfo> ring() {
-    return client.ring();
+    return client.cluster().ring();
   }
 }

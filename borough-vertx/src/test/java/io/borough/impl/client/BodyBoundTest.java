@@ -36,7 +36,7 @@ class BodyBoundTest {
     Buffer larger = Buffer.buffer(new byte[maxBatchBytes + 1]);
     try (AloneNode node = new AloneNode(new BoroughOptions().setMaxBatchBytes(maxBatchBytes))) {
       node.serve(Service.HANDLER, inbound -> {
-        PayloadStreams streams = node.client.payloadStreams(inbound.from());
+        PayloadStreams streams = node.client.callers().payloadStreams(inbound.from());
         Object asked = streams.receive(((HandlerRequest) inbound.message()).payload()).body();
         try {
           inbound.reply(new HandlerReply(streams.send(Payload.of(TOO_LARGE.equals(asked) ? larger : asked))));

@@ -60,7 +60,7 @@ class CallerContextsTest {
     return List.of(() -> partition.put(KEY, KEY),
         () -> partition.put(Buffer.buffer(new byte[100_000]), KEY), // refused at the caller
         () -> node.client.request("orders", Payload.of("x"), new RequestOptions()),
-        () -> node.client.ring());
+        () -> node.client.cluster().ring());
   }
 
   private static Future<Context> contextOfCompletion(Context caller, Supplier<Future<?>> call) {

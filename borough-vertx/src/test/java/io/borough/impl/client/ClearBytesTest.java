@@ -20,7 +20,7 @@ class ClearBytesTest {
   void aBatchOfClearsWithLongBoundsIsRefused() {
     BoroughOptions options = new BoroughOptions();
     try (AloneNode node = new AloneNode(options)) {
-      BatchClient batch = new BatchClient(node.client.callsOf("orders"));
+      BatchClient batch = new BatchClient(node.client.cluster().callsOf("orders"));
       for (int i = 0; i <= options.getMaxBatchBytes() / (2 * BOUND_BYTES); i++) {
         batch.clear(RANGE);
       }

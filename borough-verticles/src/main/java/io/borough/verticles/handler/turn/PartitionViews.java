@@ -2,11 +2,13 @@ package io.borough.verticles.handler.turn;
 
 import io.borough.Payload;
 import io.borough.Timer;
-import io.borough.impl.client.ClientRuntime;
+import io.borough.impl.client.Callers;
+import io.borough.impl.client.ClusterClient;
 import io.borough.impl.client.Overlay;
-import io.borough.impl.client.PartitionCalls;
+import io.borough.impl.memory.ByteBudget;
 import io.borough.impl.message.MembershipMessages.LeaderHint;
 import io.borough.impl.message.RaftMessages.TurnBegun;
+import java.util.function.Supplier;
 
 /**
  * Makes the views by which actors read and write one partition, with the shard's time and revision.
@@ -14,14 +16,18 @@ import io.borough.impl.message.RaftMessages.TurnBegun;
  * <p>Thread: the runner's context.
  */
 final class PartitionViews {
-  private final ClientRuntime client;
+  private final ClusterClient cluster;
+  private final Callers callers;
+  private final Supplier<ByteBudget.Account> turnWrites;
   private final String name;
-  private PartitionCalls partition; // null before its first use, which may refuse the name
+  private ViewedPartition partition; // null before its first use, which may refuse the name
   private long clockOffsetMs; // of the shard's time from the monotonic clock, as the last chain found it
   private long revision; // of the shard; every write to the partition up to it is applied
 
-  PartitionViews(ClientRuntime client, String name) {
-    this.client = client;
+  PartitionViews(ClusterClient cluster, Callers callers, Supplier<ByteBudget.Account> turnWrites, String name) {
+    this.cluster = cluster;
+    this.callers = callers;
+    this.turnWrites = turnWrites;
     this.name = name;
   }
 
@@ -37,23 +43,22 @@ final class PartitionViews {
   }
 
   ReadView ofActivation(LeaderHint leader, TurnRequest request, Overlay pending) {
-    return dated(new ReadView(client, partition(), leader, null, null, request.message(), pending));
+    return dated(new ReadView(partition(), leader, null, null, request.message(), pending));
   }
 
   /** Returns a view of the applied state. */
   ReadView ofRead(LeaderHint leader, TurnRequest request, Payload payload) {
-    return dated(
-        new ReadView(client, partition(), leader, payload, request.inbound(), request.message(), Overlay.NONE));
+    return dated(new ReadView(partition(), leader, payload, request.inbound(), request.message(), Overlay.NONE));
   }
 
   /** Returns a view with the pending writes of former turns. */
   TurnView ofTurn(LeaderHint leader, TurnRequest request, Payload payload, Overlay pending) {
-    return dated(new TurnView(client, partition(), leader, payload, request.inbound(), request.message(), pending));
+    return dated(new TurnView(partition(), leader, payload, request.inbound(), request.message(), pending));
   }
 
   /** Returns the view of a timer's turn, which is to be {@link #dated} when its actor is called. */
   TurnView ofTimer(LeaderHint leader, Timer timer, Overlay pending) {
-    return new TurnView(client, partition(), leader, timer, pending);
+    return new TurnView(partition(), leader, timer, pending);
   }
 
   <V extends ReadView> V dated(V view) {
@@ -61,9 +66,9 @@ final class PartitionViews {
     return view;
   }
 
-  private PartitionCalls partition() {
+  private ViewedPartition partition() {
     if (partition == null) {
-      partition = client.callsOf(name);
+      partition = new ViewedPartition(cluster.callsOf(name), cluster, callers, turnWrites);
     }
     return partition;
   }

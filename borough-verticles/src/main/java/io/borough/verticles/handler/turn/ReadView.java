@@ -12,7 +12,7 @@ import io.borough.codec.Codec;
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.impl.async.CallerContext;
-import io.borough.impl.client.ClientRuntime;
+import io.borough.impl.client.ClusterClient;
 import io.borough.impl.client.Overlay;
 import io.borough.impl.client.PartitionCalls;
 import io.borough.impl.client.scan.FailedScan;
@@ -44,7 +44,7 @@ class ReadView extends ReceivedCall implements ReadTurn {
 
   private static final long READ_MS = 10_000; // of one read of this node's own disk
 
-  private final ClientRuntime node;
+  private final ClusterClient cluster;
   private final LeaderHint leader;
   private final PartitionCalls partition;
   private final Payload payload;
@@ -57,26 +57,25 @@ class ReadView extends ReceivedCall implements ReadTurn {
   /**
    * Makes a view.
    *
-   * @param partition made by {@code node}
    * @param leader this node's leadership of the partition's shard
    * @param payload the request, or null while an actor is activated
    * @param inbound by which the request has come; null without a caller
    * @param request names the partitions whose turns wait for this one
    * @param before the writes of former turns that may not be applied yet; not changed
    */
-  ReadView(ClientRuntime node, PartitionCalls partition, LeaderHint leader, Payload payload, Inbound<?> inbound,
+  ReadView(ViewedPartition partition, LeaderHint leader, Payload payload, Inbound<?> inbound,
       HandlerRequest request, Overlay before) {
-    this(node, partition, leader, payload, inbound, request, List.of(before));
+    this(partition, leader, payload, inbound, request, List.of(before));
   }
 
   /** Makes a view with several writes, the last ones first. */
-  ReadView(ClientRuntime node, PartitionCalls partition, LeaderHint leader, Payload payload, Inbound<?> inbound,
+  ReadView(ViewedPartition partition, LeaderHint leader, Payload payload, Inbound<?> inbound,
       HandlerRequest request, List<Overlay> writes) {
-    super(node, inbound, request);
+    super(partition.callers(), inbound, request);
     this.chain = request == null ? List.of() : request.chain();
-    this.node = node;
+    this.cluster = partition.cluster();
     this.leader = leader;
-    this.partition = partition;
+    this.partition = partition.calls();
     this.payload = payload;
     this.writes = writes;
   }
@@ -113,7 +112,7 @@ class ReadView extends ReceivedCall implements ReadTurn {
 
   @Override
   public Partition otherPartition(String name) {
-    return node.partition(name);
+    return cluster.partition(name);
   }
 
   @Override
@@ -127,7 +126,7 @@ class ReadView extends ReceivedCall implements ReadTurn {
       return Future.failedFuture(ErrorCode.WOULD_DEADLOCK.failure("partition " + otherPartition
           + " is asked by turns that wait for one another: " + String.join(" -> ", waiting)));
     }
-    return node.request(otherPartition, request, options, waiting);
+    return cluster.request(otherPartition, request, options, waiting);
   }
 
   @Override

@@ -2,12 +2,13 @@ package io.borough.verticles.handler.turn;
 
 import io.borough.Call;
 import io.borough.impl.async.CallerContext;
-import io.borough.impl.client.ClientRuntime;
+import io.borough.impl.client.Callers;
 import io.borough.impl.message.HandlerMessages.HandlerRequest;
-import io.borough.impl.message.MembershipMessages.NodeAnnouncement;
+import io.borough.impl.topology.NodeId;
 import io.borough.impl.transport.Inbound;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
+import io.vertx.core.Vertx;
 import java.time.Instant;
 import java.util.HexFormat;
 
@@ -17,9 +18,9 @@ import java.util.HexFormat;
  * <p>Thread: the context of the handler or the actor, except {@link #end}.
  */
 public class ReceivedCall implements Call {
-  private static final long LOOK_MS = 250; // between two looks for the caller's node
+  private static final long POLL_MS = 250; // between two polls for the caller's node
 
-  private final ClientRuntime node;
+  private final Callers callers;
   private final Inbound<?> inbound;
   private final HandlerRequest request;
   private volatile Promise<Void> cancelled; // null until it is asked for
@@ -32,8 +33,8 @@ public class ReceivedCall implements Call {
    *
    * @param inbound by which the request has come; null without a caller
    */
-  protected ReceivedCall(ClientRuntime node, Inbound<?> inbound, HandlerRequest request) {
-    this.node = node;
+  protected ReceivedCall(Callers callers, Inbound<?> inbound, HandlerRequest request) {
+    this.callers = callers;
     this.inbound = inbound;
     this.request = request;
   }
@@ -48,12 +49,12 @@ public class ReceivedCall implements Call {
 
   @Override
   public final String caller() {
-    NodeAnnouncement sender = inbound == null || !node.isOpen() ? null : node.membership().byBusId(inbound.from());
+    NodeId sender = inbound == null ? null : callers.nodeIdOf(inbound.from());
     if (sender == null) {
       return null;
     }
     wasKnown = true;
-    return sender.node().nodeId().text();
+    return sender.text();
   }
 
   @Override
@@ -64,7 +65,8 @@ public class ReceivedCall implements Call {
   @Override
   public final Future<Void> cancelled() {
     if (cancelled == null) {
-      cancelled = node.isOpen() ? CallerContext.promise(node.vertx()) : Promise.promise();
+      Vertx vertx = callers.vertxOrNull();
+      cancelled = vertx != null ? CallerContext.promise(vertx) : Promise.promise();
       if (inbound != null && !(over && answeredInTime)) {
         checkCaller();
       }
@@ -76,11 +78,12 @@ public class ReceivedCall implements Call {
    * Checks whether the caller has gone. A node that was never known is not lost: its announcement may be on its way.
    */
   private void checkCaller() {
-    if (isLate() || caller() == null && wasKnown || !node.isOpen()) {
+    Vertx vertx = callers.vertxOrNull();
+    if (isLate() || caller() == null && wasKnown || vertx == null) {
       cancelled.tryComplete();
       return;
     }
-    node.vertx().setTimer(Math.min(LOOK_MS, inbound.remainingMs() + 1), timer -> {
+    vertx.setTimer(Math.min(POLL_MS, inbound.remainingMs() + 1), timer -> {
       if (!over) {
         checkCaller();
       }

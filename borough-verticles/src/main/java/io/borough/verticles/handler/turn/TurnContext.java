@@ -1,7 +1,7 @@
 package io.borough.verticles.handler.turn;
 
 import io.borough.PartitionActor;
-import io.borough.impl.client.ClientRuntime;
+import io.borough.impl.client.HandlerHost;
 import io.borough.impl.client.request.PayloadStreams;
 import io.borough.impl.memory.ByteBudget;
 import io.borough.impl.topology.BusId;
@@ -32,14 +32,16 @@ record TurnContext(Context context, Supplier<? extends PartitionActor> actors, A
    *
    * @param maxOpen the most requests that may wait or be open
    */
-  static TurnContext of(ClientRuntime client, Context context, Supplier<? extends PartitionActor> actors,
+  static TurnContext of(HandlerHost host, Context context, Supplier<? extends PartitionActor> actors,
       ActorOptions options, TurnMetrics metrics, int maxOpen) {
-    LocalReplicas replicas = new LocalReplicas(client::messenger);
+    LocalReplicas replicas = new LocalReplicas(host.messenger());
     RequestSlots slots = new RequestSlots(maxOpen);
-    ReplyMemory replies = new ReplyMemory(client::budget);
-    int maxActorStreams = Math.max(1, client.maxStreams() / 2); // one partition leaves streams for the others
-    return new TurnContext(context, actors, options, maxActorStreams, metrics, client::budget, client::payloadStreams,
-        name -> new PartitionViews(client, name), replicas, slots, new TakenRequests(slots, replies), replies,
-        new ReadConfirmer(replicas, context), new CallDeadlines(), new FailedActivations(), new CurrentTerms());
+    ReplyMemory replies = new ReplyMemory(host.budget());
+    int maxActorStreams = Math.max(1, host.maxStreams() / 2); // one partition leaves streams for the others
+    return new TurnContext(context, actors, options, maxActorStreams, metrics, host.budget(),
+        host.callers()::payloadStreams,
+        name -> new PartitionViews(host.cluster(), host.callers(), host.turnWrites(), name), replicas, slots,
+        new TakenRequests(slots, replies), replies, new ReadConfirmer(replicas, context), new CallDeadlines(),
+        new FailedActivations(), new CurrentTerms());
   }
 }

@@ -2,7 +2,7 @@ package io.borough.verticles.handler.turn;
 
 import io.borough.PartitionActor;
 import io.borough.impl.async.CallerContext;
-import io.borough.impl.client.ClientRuntime;
+import io.borough.impl.client.HandlerHost;
 import io.borough.impl.memory.MemoryPlan;
 import io.borough.impl.message.MembershipMessages.LeaderHint;
 import io.borough.impl.topology.ShardId;
@@ -47,10 +47,10 @@ public final class TurnRunner {
    * @param keepsIdle whether an actor without requests is kept for later ones
    * @param maxOpen the most requests that may wait or be open
    */
-  public TurnRunner(ClientRuntime client, Context context, TurnMetrics metrics,
+  public TurnRunner(HandlerHost host, Context context, TurnMetrics metrics,
       Supplier<? extends PartitionActor> actors, boolean keepsIdle, ActorOptions options, int maxOpen) {
-    this.shared = TurnContext.of(client, context, actors, options, metrics, maxOpen);
-    this.leaders = shard -> client.routes().leaderOf(shard);
+    this.shared = TurnContext.of(host, context, actors, options, metrics, maxOpen);
+    this.leaders = host.leaders();
     this.keepsIdle = keepsIdle;
   }
 

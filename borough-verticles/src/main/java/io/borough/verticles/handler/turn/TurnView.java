@@ -9,9 +9,7 @@ import io.borough.codec.Codec;
 import io.borough.error.ErrorCode;
 import io.borough.error.HandlerException;
 import io.borough.impl.client.BatchClient;
-import io.borough.impl.client.ClientRuntime;
 import io.borough.impl.client.Overlay;
-import io.borough.impl.client.PartitionCalls;
 import io.borough.impl.client.request.StoredTimer;
 import io.borough.impl.command.Command;
 import io.borough.impl.memory.ByteBudget;
@@ -46,30 +44,29 @@ final class TurnView extends ReadView implements Turn {
   /**
    * Makes the view of a turn.
    *
-   * @param partition made by {@code node}
    * @param leader this node's leadership in whose term the turn has begun
    * @param payload the request
    * @param inbound by which the request has come
    * @param request names the partitions whose turns wait for this one
    * @param before the writes of former turns that may not be applied yet; not changed
    */
-  TurnView(ClientRuntime node, PartitionCalls partition, LeaderHint leader, Payload payload, Inbound<?> inbound,
+  TurnView(ViewedPartition partition, LeaderHint leader, Payload payload, Inbound<?> inbound,
       HandlerRequest request, Overlay before) {
-    this(node, partition, leader, payload, null, inbound, request, before, new Overlay());
+    this(partition, leader, payload, null, inbound, request, before, new Overlay());
   }
 
   /** Makes the view of a timer's turn. */
-  TurnView(ClientRuntime node, PartitionCalls partition, LeaderHint leader, Timer timer, Overlay before) {
-    this(node, partition, leader, timer.payload(), timer, null, null, before, new Overlay());
+  TurnView(ViewedPartition partition, LeaderHint leader, Timer timer, Overlay before) {
+    this(partition, leader, timer.payload(), timer, null, null, before, new Overlay());
   }
 
-  private TurnView(ClientRuntime node, PartitionCalls partition, LeaderHint leader, Payload payload, Timer timer,
+  private TurnView(ViewedPartition partition, LeaderHint leader, Payload payload, Timer timer,
       Inbound<?> inbound, HandlerRequest request, Overlay before, Overlay own) {
-    super(node, partition, leader, payload, inbound, request, List.of(own, before));
+    super(partition, leader, payload, inbound, request, List.of(own, before));
     this.own = own;
     this.timer = timer;
-    this.batch = new BatchClient(partition);
-    this.account = node.turnWrites();
+    this.batch = new BatchClient(partition.calls());
+    this.account = partition.turnWrites().get();
     this.formerBytes = before.bytes();
     if (formerBytes >= ByteBudget.COUNTED_BYTES) {
       reservedBytes = formerBytes;

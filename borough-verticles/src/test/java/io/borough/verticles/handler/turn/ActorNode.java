@@ -89,11 +89,11 @@ final class ActorNode implements AutoCloseable {
     lead(7);
     metrics = turns.metrics();
     turns.onChange(client.membership()::setPatterns);
-    await(vertx.deployVerticle(new RequestDispatcherVerticle(
-        client, nodeId("n1"), handlers, turns, 100, vertx::getOrCreateContext)));
+    await(vertx.deployVerticle(new RequestDispatcherVerticle(client.handlerHost(), client.membership(),
+        client.routes(), nodeId("n1"), handlers, turns, 100, vertx::getOrCreateContext)));
     kind = turns.addActors(PATTERN, actors, 1);
     deployment = await(vertx.deployVerticle(
-        new ActorVerticle(client, turns, kind, new ActorOptions(options), maxOpen), options));
+        new ActorVerticle(client.handlerHost(), turns, kind, new ActorOptions(options), maxOpen), options));
     await(client.messenger().handle(new MessageDispatcher(Service.RAFT)
         .on(BeginTurn.class, begin -> {
           closedGates.incrementAndGet();

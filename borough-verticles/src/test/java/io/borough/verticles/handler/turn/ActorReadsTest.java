@@ -10,6 +10,7 @@ import io.borough.ReadTurn;
 import io.borough.Timer;
 import io.borough.Turn;
 import io.borough.error.ErrorCode;
+import io.borough.impl.client.HandlerHost;
 import io.borough.impl.client.Overlay;
 import io.borough.impl.command.Command.Condition;
 import io.borough.impl.command.Command.Mutation.RemoveTimer;
@@ -120,7 +121,9 @@ class ActorReadsTest {
   void aTimersWriteCountsInItsTermAlone() {
     Timer timer = new Timer("t", Instant.EPOCH, null, Payload.of(null), 0, null, Instant.EPOCH);
     LeaderHint leader = node.client.routes().leaderOf(ShardId.of(1));
-    TurnView turn = new TurnView(node.client, node.client.callsOf("actor-a"), leader, timer, Overlay.NONE);
+    HandlerHost host = node.client.handlerHost();
+    TurnView turn = new PartitionViews(host.cluster(), host.callers(), host.turnWrites(), "actor-a")
+        .ofTimer(leader, timer, Overlay.NONE);
     assertThat(turn.command(new RemoveTimer(KEY, 1)).term()).isEqualTo(7);
   }
 

@@ -235,7 +235,7 @@ class ActorStreamsTest {
     Subscribers<Buffer> members = new Subscribers<>();
     List<Future<Void>> ended = new ArrayList<>();
     for (int i = 0; i < 2; i++) {
-      PayloadStreams reply = node.client.payloadStreams(node.client.messenger().busId());
+      PayloadStreams reply = node.client.callers().payloadStreams(node.client.messenger().busId());
       reply.send(Payload.of(null).stream("news", members.add()));
       room.add(reply.sent(), () -> { });
       ended.add(reply.sent().get(0).ended());

@@ -126,7 +126,7 @@ class TurnInputTest {
     node.client.routes().setLeader(new LeaderHint(ShardId.SYSTEM, new NodeId("n1"), 7));
     BusId own = node.client.messenger().busId();
     HandlerRequest request = new HandlerRequest(ShardId.SYSTEM, "actor-a",
-        node.client.payloadStreams(own).send(Payload.of("")), KEY, false, true, List.of(), 7);
+        node.client.callers().payloadStreams(own).send(Payload.of("")), KEY, false, true, List.of(), 7);
     node.client.messenger().request(own, request, 5_000).onComplete(test.failing(cause -> test.verify(() -> {
       assertThat(Failures.of(cause).code()).isEqualTo(ErrorCode.PARTITION_MOVED);
       test.completeNow();
@@ -190,7 +190,7 @@ class TurnInputTest {
     });
     Messenger messenger = node.client.messenger();
     Buffer timer = new StoredTimer(0, 0, 0, null,
-        node.client.payloadStreams(messenger.busId()).send(Payload.of(null))).toBuffer();
+        node.client.callers().payloadStreams(messenger.busId()).send(Payload.of(null))).toBuffer();
     await(messenger.handle(new MessageDispatcher(Service.STORAGE)
         .on(StoredTimerRequest.class, read -> read.reply(new ReadReply(List.of(new ReadResult(timer, 1, 1)))))));
     node.client.budget().account(1).reserve(node.client.budget().maxBytes() - 100_000);

@@ -182,7 +182,8 @@ class TurnRulesTest {
   void aNodeRefusesABodyBeyondItsOwnBoundWhateverTheCallersIs(Vertx vertx) {
     node = new ActorNode(vertx, Actor::new);
     PayloadParts large = new PayloadParts(
-        BodyCodec.KIND_STRING, "", Buffer.buffer(new byte[node.client.maxBodyBytes() + 1]), List.of(), List.of());
+        BodyCodec.KIND_STRING, "", Buffer.buffer(new byte[node.client.callers().maxBodyBytes() + 1]), List.of(),
+        List.of());
     assertThat(failure(node.client.messenger().request(node.client.messenger().busId(),
         new HandlerRequest(ShardId.of(1), "actor-a", large, KEY, false, true, List.of(), 7), 10_000).mapEmpty()))
         .isEqualTo(ErrorCode.PAYLOAD_TOO_LARGE);

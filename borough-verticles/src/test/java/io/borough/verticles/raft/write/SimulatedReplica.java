@@ -113,10 +113,10 @@ public final class SimulatedReplica implements AutoCloseable {
         .withFeatureLevel(FeatureLevel.NEWEST);
     client.routes().setRing(Ring.founded(name, "c1", self, UUID.randomUUID(), 1, UUID::randomUUID));
     DeploymentRegistry turns = new DeploymentRegistry();
-    await(vertx.deployVerticle(new RequestDispatcherVerticle(
-        client, id, new HandlerPool(), turns, 1_000, vertx::getOrCreateContext)));
+    await(vertx.deployVerticle(new RequestDispatcherVerticle(client.handlerHost(), client.membership(),
+        client.routes(), id, new HandlerPool(), turns, 1_000, vertx::getOrCreateContext)));
     await(vertx.deployVerticle(
-        new ActorVerticle(client, turns, turns.addActors("*", actors, 1), options, 1_000)));
+        new ActorVerticle(client.handlerHost(), turns, turns.addActors("*", actors, 1), options, 1_000)));
     await(client.messenger().handle(new MessageDispatcher(Service.RAFT)
         .on(BeginTurn.class, message -> messages.add(() -> begin(message)))
         .on(EndTurn.class, message -> messages.add(() -> end(message)))

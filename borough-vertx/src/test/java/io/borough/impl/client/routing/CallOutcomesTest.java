@@ -127,7 +127,7 @@ class CallOutcomesTest {
     });
     await(node.client.partition("orders").put(KEY, KEY)); // the short deadline is not for the session's registration
     moved.set(true);
-    Partition partition = node.client.partition("orders", DEADLINE_MS);
+    Partition partition = node.client.cluster().partition("orders", DEADLINE_MS);
     assertThat(failure(partition.put(KEY, KEY)).code()).isEqualTo(ErrorCode.PARTITION_MOVED);
     assertThat(failure(partition.get(KEY)).code()).isEqualTo(ErrorCode.PARTITION_MOVED);
   }
@@ -209,7 +209,7 @@ class CallOutcomesTest {
   void aSilentLeaderIsLeftForTheNextAlsoWhenThatIsFoundLate() {
     Queue<Inbound<?>> silent = new ConcurrentLinkedQueue<>();
     node.serve(Service.RAFT, silent::add);
-    Future<Long> write = node.client.partition("orders", 10_000).put(KEY, KEY);
+    Future<Long> write = node.client.cluster().partition("orders", 10_000).put(KEY, KEY);
     Awaitility.await().until(() -> silent.size() == 1);
     // nobody has heard of the leader: there is nobody to turn to
     node.client.routes().setLeader(new LeaderHint(ShardId.of(1), nodeId("n2"), 8));
@@ -227,7 +227,7 @@ class CallOutcomesTest {
     node.serve(Service.RAFT, first::add);
     try (AloneNode next = other()) {
       next.serve(Service.RAFT, second::add);
-      Future<Long> write = node.client.partition("orders", 60_000).put(KEY, KEY);
+      Future<Long> write = node.client.cluster().partition("orders", 60_000).put(KEY, KEY);
       Awaitility.await().until(() -> first.size() == 1);
       node.client.routes().setLeader(new LeaderHint(ShardId.of(1), nodeId("n2"), 8));
       Awaitility.await().until(() -> second.size() == 1);
@@ -247,7 +247,7 @@ class CallOutcomesTest {
         second.incrementAndGet();
         inbound.fail(ErrorCode.OVERLOADED.failure("full"));
       });
-      Future<Long> write = node.client.partition("orders", 60_000).put(KEY, KEY);
+      Future<Long> write = node.client.cluster().partition("orders", 60_000).put(KEY, KEY);
       Awaitility.await().until(() -> first.size() == 1);
       node.client.routes().setLeader(new LeaderHint(ShardId.of(1), nodeId("n2"), 8));
       Awaitility.await().until(() -> second.get() >= 8); // the next waits for nearly a second
@@ -269,7 +269,7 @@ class CallOutcomesTest {
         ? ErrorCode.CONNECTION_LOST.failure("?") : ErrorCode.OVERLOADED.failure("full")));
     try (AloneNode next = other()) {
       next.serve(Service.RAFT, inbound -> inbound.reply(new WriteReply(12)));
-      Future<Long> write = node.client.partition("orders", 60_000).put(KEY, KEY);
+      Future<Long> write = node.client.cluster().partition("orders", 60_000).put(KEY, KEY);
       Awaitility.await().until(() -> asked.get() >= 6); // the next waits for a third of a second
       Awaitility.await().until(() -> node.client.router().waiting() == 1);
       node.client.routes().setLeader(new LeaderHint(ShardId.of(1), nodeId("n2"), 8));
@@ -383,7 +383,7 @@ class CallOutcomesTest {
       for (int i = 0; i < 200; i++) {
         scripts.put("p" + i, new Script(random, kinds));
       }
-      scripts.forEach((name, script) -> script.begin(node.client.partition(name, DEADLINE_MS)));
+      scripts.forEach((name, script) -> script.begin(node.client.cluster().partition(name, DEADLINE_MS)));
       Awaitility.await().until(() -> scripts.values().stream().allMatch(script -> script.end.isComplete()));
       Awaitility.await().until(() -> scripts.values().stream().allMatch(script -> script.tookMs >= 0));
     }

@@ -262,7 +262,7 @@ class OpenCallsTest {
     node.serve(Service.RAFT, opened::add);
     node.serve(Service.STORAGE, inbound -> closed.add(((ScanClose) inbound.message()).scanId()));
     Awaitility.await().until(() -> { // a call whose deadline passes before it is sent, on a busy machine, shows nothing
-      EntryIterator iterator = node.client.partition("orders", 200).iterator(new ScanOptions());
+      EntryIterator iterator = node.client.cluster().partition("orders", 200).iterator(new ScanOptions());
       assertThat(failureCode(iterator.next())).isEqualTo(ErrorCode.READ_TIMEOUT);
       return !opened.isEmpty();
     });
@@ -280,7 +280,7 @@ class OpenCallsTest {
         .isEqualTo(ErrorCode.TIMEOUT);
     Inbound<?> request = asked.poll();
     assertThat(request.message()).isInstanceOf(HandlerRequest.class);
-    PayloadStreams streams = node.client.payloadStreams(request.from());
+    PayloadStreams streams = node.client.callers().payloadStreams(request.from());
     SilentSource source = new SilentSource();
     request.reply(new HandlerReply(streams.send(Payload.of("late").stream("rows", source))));
     Awaitility.await().until(() -> node.client.streams().stats().sending() == 0);
@@ -320,7 +320,8 @@ class OpenCallsTest {
       asked.incrementAndGet();
       inbound.fail(ErrorCode.NOT_LEADER.failure("no longer"));
     });
-    Partition local = node.client.localPartition("orders", new LeaderHint(ShardId.of(1), AloneNode.NODE_ID, 7));
+    Partition local =
+        node.client.cluster().localPartition("orders", new LeaderHint(ShardId.of(1), AloneNode.NODE_ID, 7));
     assertThat(failureCode(local.put(KEY, KEY))).isEqualTo(ErrorCode.NOT_LEADER);
     assertThat(asked).hasValue(1);
   }
@@ -369,7 +370,8 @@ class OpenCallsTest {
   @Test
   void aWriteOfASessionThatNobodyTakesHasNotHappened() {
     node.serveAll(Service.RAFT, inbound -> inbound.fail(ErrorCode.LEADERSHIP_LOST.failure("?")));
-    assertThat(failureCode(node.client.partition("orders", 600).put(KEY, KEY))).isEqualTo(ErrorCode.NO_QUORUM);
+    assertThat(failureCode(node.client.cluster().partition("orders", 600).put(KEY, KEY)))
+        .isEqualTo(ErrorCode.NO_QUORUM);
     try (AloneNode full = new AloneNode(new BoroughOptions())) {
       full.serveAll(Service.RAFT, inbound -> inbound.fail(ErrorCode.DISK_FULL.failure("no room")));
       Partition refused = full.client.partition("orders");
@@ -384,7 +386,8 @@ class OpenCallsTest {
     AtomicInteger asked = new AtomicInteger();
     node.serve(Service.RAFT, inbound -> inbound.fail(asked.incrementAndGet() == 1
         ? ErrorCode.LEADERSHIP_LOST.failure("?") : ErrorCode.NO_QUORUM.failure("nobody")));
-    assertThat(failureCode(node.client.partition("orders", 600).put(KEY, KEY))).isEqualTo(ErrorCode.LEADERSHIP_LOST);
+    assertThat(failureCode(node.client.cluster().partition("orders", 600).put(KEY, KEY)))
+        .isEqualTo(ErrorCode.LEADERSHIP_LOST);
     assertThat(asked.get()).isGreaterThan(1);
   }
 

@@ -51,7 +51,7 @@ class WaitingCallsTest {
       });
       Buffer key = Buffer.buffer("key");
       List<Future<Long>> writes = IntStream.range(0, 500)
-          .mapToObj(i -> node.client.partition("orders", 60_000).put(key, key)).toList();
+          .mapToObj(i -> node.client.cluster().partition("orders", 60_000).put(key, key)).toList();
       Awaitility.await().until(() -> node.client.router().waiting() == writes.size());
       serves.set(true);
       await(Future.any(writes));

@@ -1,0 +1,17 @@
+package io.borough.verticles.handler.turn;
+
+import io.borough.impl.client.Callers;
+import io.borough.impl.client.ClusterClient;
+import io.borough.impl.client.PartitionCalls;
+import io.borough.impl.memory.ByteBudget;
+import java.util.function.Supplier;
+
+/**
+ * A partition with what all its views use.
+ *
+ * @param calls reads the partition, and checks its writes
+ * @param cluster the way to other partitions
+ * @param turnWrites returns the account of the writes that open turns have collected
+ */
+record ViewedPartition(
+    PartitionCalls calls, ClusterClient cluster, Callers callers, Supplier<ByteBudget.Account> turnWrites) {}

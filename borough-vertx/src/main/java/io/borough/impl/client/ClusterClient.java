@@ -1,0 +1,108 @@
+package io.borough.impl.client;
+
+import io.borough.Partition;
+import io.borough.Payload;
+import io.borough.error.BoroughException;
+import io.borough.error.ErrorCode;
+import io.borough.error.Failures;
+import io.borough.impl.async.CallerContext;
+import io.borough.impl.client.request.SizeLimits;
+import io.borough.impl.message.MembershipMessages.LeaderHint;
+import io.borough.impl.topology.Ring;
+import io.borough.info.RingInfo;
+import io.borough.options.RequestOptions;
+import io.vertx.core.Future;
+import io.vertx.core.streams.ReadStream;
+import java.util.List;
+import java.util.Objects;
+
+/**
+ * Makes partitions, and sends the calls that need none: requests, and the questions for partitions' names and the ring.
+ * Applications, handlers, actors and the gateway reach the cluster through it.
+ *
+ * <p>It may be kept over restarts; while the node does not run, calls fail with {@code NOT_STARTED} or {@code STOPPED}.
+ * Thread: any; futures complete on the caller's context.
+ */
+public final class ClusterClient {
+  private final ClientState state;
+  private final SizeLimits limits;
+  private final long defaultTimeoutMs;
+
+  ClusterClient(ClientState state, SizeLimits limits, long defaultTimeoutMs) {
+    this.state = state;
+    this.limits = limits;
+    this.defaultTimeoutMs = defaultTimeoutMs;
+  }
+
+  /** Returns a partition whose operations have the node's default deadline. */
+  public Partition partition(String name) {
+    return partition(name, defaultTimeoutMs);
+  }
+
+  /** Returns a partition whose operations have this deadline. */
+  public Partition partition(String name, long timeoutMs) {
+    return new PartitionClient(new PartitionCalls(state, limits, name, null, timeoutMs));
+  }
+
+  /** Returns a partition whose writes are valid only while this node leads the shard in the term of {@code fence}. */
+  public Partition localPartition(String name, LeaderHint fence) {
+    return new PartitionClient(new PartitionCalls(state, limits, name, fence, defaultTimeoutMs));
+  }
+
+  /** Returns the sender of a partition's reads and writes, with the node's default deadline. */
+  public PartitionCalls callsOf(String name) {
+    return new PartitionCalls(state, limits, name, null, defaultTimeoutMs);
+  }
+
+  /** Returns the names of partitions as a stream: see {@link io.borough.Borough#partitions}. */
+  public ReadStream<String> partitions(String prefix) {
+    return new PartitionNames(state, Objects.requireNonNull(prefix, "prefix"), defaultTimeoutMs);
+  }
+
+  /**
+   * Returns the next names of partitions, fewer than the limit only when there are no more.
+   *
+   * @param after the last name of the list before, or null
+   */
+  public Future<List<String>> partitions(String prefix, String after, int limit, long timeoutMs) {
+    return PartitionNames.list(state, prefix, after, limit, timeoutMs);
+  }
+
+  /** Sends a request to a partition's handler. */
+  public Future<Payload> request(String partition, Payload payload, RequestOptions requestOptions) {
+    return request(partition, payload, requestOptions, List.of());
+  }
+
+  /**
+   * Sends a request of a turn.
+   *
+   * @param chain the partitions whose turns wait for the reply
+   */
+  public Future<Payload> request(String partition, Payload payload, RequestOptions requestOptions, List<String> chain) {
+    if (requestOptions == null) {
+      return state.failed(ErrorCode.INVALID_ARGUMENT.failure("the options are null"));
+    }
+    try {
+      SizeLimits.name(partition);
+    } catch (IllegalArgumentException e) {
+      return state.failed(ErrorCode.NAME_INVALID.failure(e.getMessage()));
+    }
+    try {
+      return state.parts().requests().request(partition, payload, requestOptions, chain);
+    } catch (RuntimeException e) {
+      return state.failed(Failures.of(e));
+    }
+  }
+
+  /** Returns the ring as operators see it. */
+  public Future<RingInfo> ring() {
+    try {
+      ClientState.Parts parts = state.parts();
+      Ring ring = parts.routes().ring();
+      return ring == null ? state.failed(ErrorCode.NO_RING.failure("this node does not know the ring yet"))
+          : CallerContext.succeeded(parts.vertx(), parts.routes().info(ring, parts.membership()));
+    } catch (BoroughException e) {
+      return state.failed(e);
+    }
+  }
+}
