@@ -11,7 +11,7 @@ import io.borough.verticles.net.HostAddress;
 import io.borough.verticles.net.HostResolver;
 import io.borough.verticles.raft.server.RatisVersion;
 import io.borough.verticles.ring.DataFolder;
-import io.borough.verticles.storage.RocksStores;
+import io.borough.verticles.storage.RocksLibrary;
 import io.netty.util.internal.PlatformDependent;
 import io.vertx.core.Future;
 import java.nio.file.Path;
@@ -34,7 +34,7 @@ record NodeHome(DataFolder folder, HostAddress host, NodeCertificates certificat
     MachineCheck.check(options.getStorage());
     NodeCertificates certificates = openCertificates(options, resources);
     AccessControl.check(options.getSecurity());
-    RocksStores.prepare();
+    RocksLibrary.prepare();
     HostAddress host = HostAddress.of(options, names);
     NodeCertificates.requireFor(host.bound(), options.getSecurity());
     if (options.getHttpPort() >= 0) {

@@ -46,7 +46,7 @@ final class AddedTimers {
   private synchronized void noteStaged() {
     for (byte[] pointer : staged) {
       if (Expiring.TIMERS.pointerMs(pointer) <= watchedMs) {
-        DueTimer timer = TimerQueries.timerOf(pointer);
+        DueTimer timer = KeyLayout.timerOf(pointer);
         if (ranges.size() < MAX_PARTITIONS || ranges.containsKey(timer.partition())) {
           ranges.merge(timer.partition(), new TimerRange(timer, timer), TimerRange::span);
         } else {

@@ -1,6 +1,7 @@
 package io.borough.verticles.storage;
 
 import io.borough.error.ErrorCode;
+import io.borough.impl.message.StorageMessages.DueTimer;
 import io.borough.impl.message.StorageMessages.ReadResult;
 import io.borough.impl.topology.Arc;
 import io.borough.impl.topology.PartitionHash;
@@ -284,6 +285,12 @@ final class KeyLayout {
   static Buffer userValue(byte[] stored) {
     int header = headerBytes(stored);
     return Buffer.buffer(stored.length - header).appendBytes(stored, header, stored.length - header);
+  }
+
+  /** Returns the timer that a pointer names. */
+  static DueTimer timerOf(byte[] pointer) {
+    byte[] timer = Expiring.TIMERS.pointedTo(pointer);
+    return new DueTimer(partition(timer), userKey(timer), Expiring.TIMERS.pointerMs(pointer));
   }
 
   /** The records that expire, each kind with pointers of its own. */

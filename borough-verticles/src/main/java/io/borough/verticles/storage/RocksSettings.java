@@ -57,12 +57,10 @@ final class RocksSettings implements AutoCloseable {
   private final WriteOptions writes;
   private final ReadOptions uncached;
   private final TableVerifier tables;
-  private final SessionTable.Bounds sessionBounds;
   private final long emptyBufferBytes;
 
-  RocksSettings(StorageOptions options, SessionTable.Bounds sessionBounds) {
-    this.sessionBounds = sessionBounds;
-    RocksStores.prepare();
+  RocksSettings(StorageOptions options) {
+    RocksLibrary.prepare();
     // One cache and one bound for both: memory that write buffers do not need caches reads.
     cache = new LRUCache(options.getBlockCacheBytes() + options.getWriteBufferBytes(), CACHE_SHARD_BITS);
     writeBuffers = new WriteBufferManager(0, cache); // only charges the cache: WriteBuffers keeps the bound
@@ -163,11 +161,6 @@ final class RocksSettings implements AutoCloseable {
   /** Returns the bytes that cache and write buffers use now. */
   long memoryBytes() {
     return cache.getUsage();
-  }
-
-  /** Returns how much of sessions a store keeps. It must be the same on every replica, or they would differ. */
-  SessionTable.Bounds sessionBounds() {
-    return sessionBounds;
   }
 
   @Override

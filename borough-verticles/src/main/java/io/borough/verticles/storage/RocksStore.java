@@ -40,6 +40,7 @@ final class RocksStore implements ShardStore {
   private final ShardId shard;
   private final StoreFolder folder;
   private final RocksSettings settings;
+  private final SessionTable.Bounds sessionBounds;
   private final ScanRegistry scans;
   private final WriteBuffers buffers;
   private final Runnable onClose;
@@ -50,11 +51,12 @@ final class RocksStore implements ShardStore {
   private volatile Predicate<StorageException> stopsReplica = failed -> false;
   private boolean closed;
 
-  private RocksStore(ShardId shard, StoreFolder folder, RocksSettings settings, ScanRegistry scans,
-      WriteBuffers buffers, Runnable onClose, GuardedRocksDb database) {
+  private RocksStore(ShardId shard, StoreFolder folder, RocksSettings settings, SessionTable.Bounds sessionBounds,
+      ScanRegistry scans, WriteBuffers buffers, Runnable onClose, GuardedRocksDb database) {
     this.shard = shard;
     this.folder = folder;
     this.settings = settings;
+    this.sessionBounds = sessionBounds;
     this.scans = scans;
     this.buffers = buffers;
     this.onClose = onClose;
@@ -64,7 +66,7 @@ final class RocksStore implements ShardStore {
   }
 
   private EntryApplier load(GuardedRocksDb from) {
-    return EntryApplier.of(from, settings, settings.sessionBounds());
+    return EntryApplier.of(from, settings, sessionBounds);
   }
 
   /** Returns the sessions. May be read only while nothing is applied. */
@@ -75,15 +77,16 @@ final class RocksStore implements ShardStore {
   /**
    * Opens a shard's store as {@link io.borough.verticles.statemachine.ShardStores#open} says.
    *
+   * @param sessionBounds must be the same on every replica, or the replicas would differ
    * @param scans the node's scans; those of this store end when it closes
    * @param onClose called once when the store has closed
    */
-  static RocksStore open(ShardId shard, Path root, Path snapshot, RocksSettings settings, ScanRegistry scans,
-      WriteBuffers buffers, Runnable onClose) {
+  static RocksStore open(ShardId shard, Path root, Path snapshot, RocksSettings settings,
+      SessionTable.Bounds sessionBounds, ScanRegistry scans, WriteBuffers buffers, Runnable onClose) {
     StoreFolder folder = StoreFolder.open(root);
     GuardedRocksDb database = new StoreRecovery(folder, settings).open(snapshot);
     try {
-      return new RocksStore(shard, folder, settings, scans, buffers, onClose, database);
+      return new RocksStore(shard, folder, settings, sessionBounds, scans, buffers, onClose, database);
     } catch (BoroughException e) {
       database.close();
       throw e;

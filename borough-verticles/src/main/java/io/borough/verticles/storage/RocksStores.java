@@ -1,7 +1,6 @@
 package io.borough.verticles.storage;
 
 import io.borough.error.ErrorCode;
-import io.borough.error.Failures;
 import io.borough.impl.topology.ShardId;
 import io.borough.options.StorageOptions;
 import io.borough.verticles.metrics.MetricRegistrar;
@@ -24,38 +23,14 @@ import org.rocksdb.RocksDB;
  * disk.
  */
 public final class RocksStores implements ShardStores, AutoCloseable, MetricSource {
-  private static final Throwable LIBRARY_FAILURE = loadLibrary(); // one attempt: a second one may block for ever
-
   private final Map<ShardId, RocksStore> stores = new ConcurrentHashMap<>();
   private final Set<ShardId> taken = ConcurrentHashMap.newKeySet(); // open, or being opened or closed
   private final ReentrantReadWriteLock lock = new ReentrantReadWriteLock(); // open() reads, close() writes
   private final RocksSettings settings;
+  private final SessionTable.Bounds sessionBounds;
   private final ScanRegistry scans;
   private final WriteBuffers buffers;
   private boolean closed;
-
-  /**
-   * Loads RocksDB's native library, so that a failure is known before anything is opened. Blocks on the disk.
-   *
-   * @throws io.borough.error.RejectedException {@code UNSUPPORTED}; the message says what to set
-   */
-  public static void prepare() {
-    if (LIBRARY_FAILURE != null) {
-      Throwable root = LIBRARY_FAILURE.getCause() == null ? LIBRARY_FAILURE : LIBRARY_FAILURE.getCause();
-      throw ErrorCode.UNSUPPORTED.failure("RocksDB's native library cannot be loaded: " + Failures.messageOf(root)
-          + ". It is unpacked into java.io.tmpdir, which is " + System.getProperty("java.io.tmpdir")
-          + ": set that to a folder which can be written and may hold programs", LIBRARY_FAILURE);
-    }
-  }
-
-  private static Throwable loadLibrary() {
-    try {
-      RocksDB.loadLibrary();
-      return null;
-    } catch (RuntimeException | LinkageError e) {
-      return e;
-    }
-  }
 
   /** Creates the objects that the stores share. */
   public RocksStores(StorageOptions options) {
@@ -63,7 +38,8 @@ public final class RocksStores implements ShardStores, AutoCloseable, MetricSour
   }
 
   RocksStores(StorageOptions options, LongSupplier clock, SessionTable.Bounds sessionBounds) {
-    settings = new RocksSettings(options, sessionBounds);
+    this.sessionBounds = sessionBounds;
+    settings = new RocksSettings(options);
     scans = new ScanRegistry(options, clock);
     buffers = new WriteBuffers(stores.values(), options.getWriteBufferBytes());
   }
@@ -85,7 +61,7 @@ public final class RocksStores implements ShardStores, AutoCloseable, MetricSour
       }
       RocksStore store = null;
       try {
-        store = RocksStore.open(shard, root, snapshot, settings, scans, buffers, () -> forget(shard));
+        store = RocksStore.open(shard, root, snapshot, settings, sessionBounds, scans, buffers, () -> forget(shard));
         stores.put(shard, store);
         return store;
       } finally {

@@ -78,7 +78,7 @@ public final class StoreVerifier {
 
   /** Verifies a database; returns null when it cannot be opened, which is reported as a problem. */
   public Content verify(Path folder) {
-    RocksStores.prepare();
+    RocksLibrary.prepare();
     try (Options options = new Options().setCreateIfMissing(false).setParanoidChecks(true);
         RocksDB db = RocksDB.openReadOnly(options, folder.toString())) {
       List<Path> files = verifyFiles(db, folder);

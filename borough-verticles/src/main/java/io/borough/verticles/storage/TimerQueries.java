@@ -44,18 +44,12 @@ final class TimerQueries {
       try (RangeIterator range = new RangeIterator(db, first, end, null)) {
         RocksIterator pointers = range.first();
         for (; due.size() < limit && pointers.isValid(); pointers.next()) {
-          due.add(timerOf(pointers.key()));
+          due.add(KeyLayout.timerOf(pointers.key()));
         }
         pointers.status(); // throws after a failure, which looks like the end
       }
     }
     return due;
-  }
-
-  /** Returns the timer that a pointer names. */
-  static DueTimer timerOf(byte[] pointer) {
-    byte[] timer = Expiring.TIMERS.pointedTo(pointer);
-    return new DueTimer(KeyLayout.partition(timer), KeyLayout.userKey(timer), Expiring.TIMERS.pointerMs(pointer));
   }
 
   private static byte[] pointerOf(DueTimer position) {

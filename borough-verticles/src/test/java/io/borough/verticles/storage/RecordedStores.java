@@ -23,7 +23,7 @@ import org.rocksdb.RocksDBException;
  * recorded folder, on the thread that has just done it.
  */
 public final class RecordedStores implements ShardStores, AutoCloseable {
-  private final RocksSettings settings = new RocksSettings(StoreFixture.options(), SessionTable.Bounds.USUAL);
+  private final RocksSettings settings = new RocksSettings(StoreFixture.options());
   private final ScanRegistry scans = new ScanRegistry(StoreFixture.options(), System::nanoTime);
   private final Reports reports;
   private RocksStore store;
@@ -42,7 +42,8 @@ public final class RecordedStores implements ShardStores, AutoCloseable {
 
   @Override
   public ShardStore open(ShardId shard, Path root, Path snapshot) {
-    store = RocksStore.open(shard, root, snapshot, settings, scans, new WriteBuffers(List.of(), 0), () -> { });
+    store = RocksStore.open(shard, root, snapshot, settings, SessionTable.Bounds.USUAL, scans,
+        new WriteBuffers(List.of(), 0), () -> { });
     return store;
   }
 

@@ -30,7 +30,7 @@ class TableVerifierTest {
   /** A table's filter is small, and the checksums that RocksDB verifies leave out its partitions. */
   @Test
   void aFlippedByteInAnyPlaceOfATableIsFound() throws IOException, RocksDBException {
-    try (RocksSettings settings = new RocksSettings(new StorageOptions(), SessionTable.Bounds.USUAL)) {
+    try (RocksSettings settings = new RocksSettings(new StorageOptions())) {
       Path table = write(settings);
       settings.tables().verify(table);
       byte[] whole = Files.readAllBytes(table);
