@@ -53,7 +53,7 @@ final class ActivePartition implements RequestSlots.Queue {
     this.shared = shared;
     this.name = name;
     this.onRest = onRest;
-    this.queue = new RequestQueue(shared.metrics());
+    this.queue = new RequestQueue(shared.metrics()::queued);
     this.turns = new ActorTurns(shared, name, queue, this::next);
   }
 

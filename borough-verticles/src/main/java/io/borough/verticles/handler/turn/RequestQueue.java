@@ -3,6 +3,7 @@ package io.borough.verticles.handler.turn;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.IntConsumer;
 import java.util.function.Predicate;
 
 /**
@@ -12,7 +13,7 @@ import java.util.function.Predicate;
  * <p>Thread: the runner's context.
  */
 final class RequestQueue {
-  private final TurnMetrics metrics;
+  private final IntConsumer onChange; // is given by how many requests the queue has grown or shrunk
   private final ArrayDeque<TurnRequest> ordered = new ArrayDeque<>(2);
   private final ArrayDeque<TurnRequest> aside = new ArrayDeque<>(0);
   private final ArrayDeque<TurnRequest> deferred = new ArrayDeque<>(0); // aside too, but not for a second actor
@@ -20,8 +21,8 @@ final class RequestQueue {
   private long bytes; // of the requests in all queues
   private long earliestNanos; // no request in the queues has an earlier deadline
 
-  RequestQueue(TurnMetrics metrics) {
-    this.metrics = metrics;
+  RequestQueue(IntConsumer onChange) {
+    this.onChange = onChange;
   }
 
   int size() {
@@ -138,7 +139,7 @@ final class RequestQueue {
       } else if (change > 0) {
         noteDeadline(request);
       }
-      metrics.queued(change);
+      onChange.accept(change);
       bytes += (long) change * request.bytes();
       reads += request.mayShare() ? change : 0;
     }
