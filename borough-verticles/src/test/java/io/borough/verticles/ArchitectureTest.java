@@ -13,9 +13,12 @@ import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
+import com.tngtech.archunit.library.dependencies.SliceAssignment;
+import com.tngtech.archunit.library.dependencies.SliceIdentifier;
 import io.borough.impl.client.ClientRuntime;
 import io.borough.impl.stream.PullStream;
 import io.borough.testing.UnitTest;
@@ -200,5 +203,22 @@ class ArchitectureTest {
     slices().matching("io.borough.impl.(**)").should().beFreeOfCycles().check(classes);
     slices().matching("io.borough.verticles.(*)..").should().beFreeOfCycles().check(classes);
     slices().matching("io.borough.verticles.(**)").should().beFreeOfCycles().check(classes);
+  }
+
+  /** Each of these classes can be read without those that call it. A nested class counts as its outer one. */
+  @Test
+  void theClassesOfTheClientAndOfTheHandlersFormNoCycles() {
+    slices().assignedFrom(new SliceAssignment() {
+      @Override
+      public SliceIdentifier getIdentifierOf(JavaClass type) {
+        return type.getName().matches("io\\.borough\\.(impl\\.client|verticles\\.handler)\\..*")
+            ? SliceIdentifier.of(type.getName().split("\\$")[0]) : SliceIdentifier.ignore();
+      }
+
+      @Override
+      public String getDescription() {
+        return "the classes of the client and of the handlers";
+      }
+    }).should().beFreeOfCycles().check(classes);
   }
 }

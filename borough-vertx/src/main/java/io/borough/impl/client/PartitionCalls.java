@@ -8,8 +8,8 @@ import io.borough.error.ErrorCode;
 import io.borough.error.Failures;
 import io.borough.impl.async.Deadline;
 import io.borough.impl.client.request.SizeLimits;
-import io.borough.impl.client.routing.RequestRouter;
 import io.borough.impl.client.routing.RetryPolicy;
+import io.borough.impl.client.routing.RoutedReply;
 import io.borough.impl.client.scan.FailedScan;
 import io.borough.impl.client.scan.ScanPages;
 import io.borough.impl.client.scan.ScanStream;
@@ -198,7 +198,7 @@ public final class PartitionCalls {
   private <R extends WireMessage> Future<R> call(BiFunction<ShardId, BusId, WireMessage> request, RetryPolicy kind,
       LeaderHint only, long deadlineMs) {
     try {
-      return node.parts().router().<R>call(name, request, kind, only, deadlineMs).map(RequestRouter.Answer::reply);
+      return node.parts().router().<R>call(name, request, kind, only, deadlineMs).map(RoutedReply::reply);
     } catch (BoroughException e) { // not started, or stopped
       return failed(e);
     }

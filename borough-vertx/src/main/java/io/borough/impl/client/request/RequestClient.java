@@ -171,7 +171,7 @@ public final class RequestClient {
       streams = new PayloadStreams(transport, busId, maxBodyBytes);
       receiver = busId;
       PayloadParts parts = streams.send(next);
-      LeaderHint leader = router.routes.leaderOf(shard);
+      LeaderHint leader = router.routes().leaderOf(shard);
       HandlerRequest request = new HandlerRequest(
           shard, partition, parts, requestId, named, true, chain, leader == null ? 0 : leader.term(), digests);
       return read ? new ReadTurnRequest(request) : request;

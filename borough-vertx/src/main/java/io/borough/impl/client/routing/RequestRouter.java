@@ -1,6 +1,5 @@
 package io.borough.impl.client.routing;
 
-import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.impl.async.CallerContext;
 import io.borough.impl.async.Contexts;
@@ -16,8 +15,6 @@ import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
-import java.lang.ref.WeakReference;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.RejectedExecutionException;
@@ -34,20 +31,16 @@ import java.util.function.BiFunction;
 public final class RequestRouter {
   private static final long CHECK_MS = 500;
 
-  final Messenger messenger;
-  final Membership membership;
-  public final RoutingTable routes;
-  final RingRefresher rings;
   final WaitingCalls waiting = new WaitingCalls(); // for their next attempt
-  final Set<RoutedCall<?>> asking = ConcurrentHashMap.newKeySet(); // calls that may be sent to another node
+  final RetryScheduler retries;
+  private final Membership membership;
+  private final RoutingTable routes;
+  private final Set<RoutedCall<?>> asking = ConcurrentHashMap.newKeySet(); // calls that may be sent to another node
+  private final RoutedCall.Shared shared;
   private final Vertx vertx;
   private final int maxWaiting;
   private final Context clock; // the node's context: a verticle's timers end with the verticle
   private final AtomicBoolean checking = new AtomicBoolean(); // true while the timer of checkOpen is set
-  private volatile boolean closed;
-
-  /** A reply and the node that sent it. */
-  public record Answer<R>(BusId busId, R reply) {}
 
   /**
    * Makes a router.
@@ -57,12 +50,13 @@ public final class RequestRouter {
    */
   public RequestRouter(Vertx vertx, Messenger messenger, Membership membership, RoutingTable routes, int maxWaiting) {
     this.vertx = vertx;
-    this.messenger = messenger;
     this.membership = membership;
     this.routes = routes;
-    this.rings = new RingRefresher(messenger, routes);
     this.maxWaiting = maxWaiting;
     this.clock = CallerContext.ofNode(vertx);
+    this.retries = new RetryScheduler(clock, waiting, maxWaiting);
+    this.shared = new RoutedCall.Shared(
+        messenger, membership, routes, new RingRefresher(messenger, routes), waiting, retries, asking::remove);
     routes.onLeader(this::redirectTo);
     routes.onRing(newer -> waiting.wake(ShardId.SYSTEM));
   }
@@ -77,19 +71,19 @@ public final class RequestRouter {
    * @param fence the only leader and term that may reply, or null for any leader
    * @param timeoutMs 1 or more
    */
-  public <R extends WireMessage> Future<Answer<R>> call(String partition,
+  public <R extends WireMessage> Future<RoutedReply<R>> call(String partition,
       BiFunction<ShardId, BusId, WireMessage> request, RetryPolicy kind, LeaderHint fence, long timeoutMs) {
     return send(partition, PartitionHash.of(partition), request, kind, fence, timeoutMs);
   }
 
-  private <R extends WireMessage> Future<Answer<R>> send(String partition, long point,
+  private <R extends WireMessage> Future<RoutedReply<R>> send(String partition, long point,
       BiFunction<ShardId, BusId, WireMessage> request, RetryPolicy kind, LeaderHint fence, long timeoutMs) {
     Context context = CallerContext.of(vertx);
     if (waiting.size() >= maxWaiting) {
       return Contexts.failed(context,
           ErrorCode.OVERLOADED.failure(maxWaiting + " calls of this node wait for a leader"));
     }
-    RoutedCall<R> call = new RoutedCall<>(this, context, partition, point, request, kind, fence, timeoutMs);
+    RoutedCall<R> call = new RoutedCall<>(shared, context, partition, point, request, kind, fence, timeoutMs);
     if (fence == null && kind.mayRedirect()) {
       asking.add(call); // until it completes
       checkLater();
@@ -103,7 +97,7 @@ public final class RequestRouter {
    *
    * @param point a hash, as partitions' names have
    */
-  public <R extends WireMessage> Future<Answer<R>> callAt(
+  public <R extends WireMessage> Future<RoutedReply<R>> callAt(
       long point, BiFunction<ShardId, BusId, WireMessage> request, RetryPolicy kind, long timeoutMs) {
     return send("", point, request, kind, null, timeoutMs);
   }
@@ -112,9 +106,9 @@ public final class RequestRouter {
    * Sends a call as {@link #call} does, for the node itself: it ends also when the verticle that needed it is
    * undeployed.
    */
-  public <R extends WireMessage> Future<Answer<R>> callForNode(
+  public <R extends WireMessage> Future<RoutedReply<R>> callForNode(
       String partition, BiFunction<ShardId, BusId, WireMessage> request, RetryPolicy kind, long timeoutMs) {
-    Promise<Answer<R>> ended = Promise.promise();
+    Promise<RoutedReply<R>> ended = Promise.promise();
     clock.runOnContext(now -> this.<R>call(partition, request, kind, null, timeoutMs).onComplete(ended));
     return ended.future();
   }
@@ -125,7 +119,7 @@ public final class RequestRouter {
    */
   private void redirectTo(LeaderHint leader) {
     NodeAnnouncement node = membership.byNodeId(leader.nodeId());
-    if (node != null && !closed) {
+    if (node != null && !retries.isClosed()) {
       waiting.wake(leader.shard());
       asking.forEach(call -> call.redirectTo(leader.shard(), node.busId()));
     }
@@ -144,7 +138,7 @@ public final class RequestRouter {
 
   private void checkOpen() {
     checking.set(false);
-    if (closed) {
+    if (retries.isClosed()) {
       return;
     }
     long now = System.nanoTime();
@@ -154,42 +148,17 @@ public final class RequestRouter {
     }
   }
 
-  /** Returns whether one more call may wait for the actors of its partition: such calls leave half of the capacity. */
-  boolean mayWaitForActors() {
-    return waiting.forActors() < Math.max(1, maxWaiting / 2);
-  }
-
-  /** Makes a call wait for its next attempt, which begins after this time at the latest. */
-  void retryLater(ShardId shard, WaitingCalls.Waiter call, long waitMs) {
-    waiting.add(shard, call);
-    // Only the waiting calls keep the call: once it is woken early, its request and its reply must not stay in memory.
-    WeakReference<WaitingCalls.Waiter> waiter = new WeakReference<>(call);
-    try {
-      Contexts.setTimer(clock, waitMs, timer -> Optional.ofNullable(waiter.get()).ifPresent(WaitingCalls.Waiter::wake));
-    } catch (RejectedExecutionException e) { // the Vert.x was closed without stopping the node
-      closed = true;
-    }
-    if (closed) { // close() may have run before the call was added
-      call.wake();
-    }
-  }
-
   /** Ends all retries: calls that wait for another attempt, and later ones, fail with {@code STOPPED}. */
   public void close() {
-    closed = true;
-    waiting.forEach(WaitingCalls.Waiter::wake); // which fails them
+    retries.close();
   }
 
-  boolean isClosed() {
-    return closed;
+  public RoutingTable routes() {
+    return routes;
   }
 
   /** Returns how many calls wait for their next attempt. */
   int waiting() {
     return waiting.size();
-  }
-
-  static BoroughException stopped() {
-    return ErrorCode.STOPPED.failure("the node has stopped");
   }
 }

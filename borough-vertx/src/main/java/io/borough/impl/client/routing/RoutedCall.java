@@ -4,6 +4,7 @@ import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.error.Failures;
 import io.borough.impl.async.Contexts;
+import io.borough.impl.membership.Membership;
 import io.borough.impl.message.HandlerMessages.HandlerRefusal;
 import io.borough.impl.message.HandlerMessages.HandlerReply;
 import io.borough.impl.message.HandlerMessages.HandlerRequest;
@@ -13,20 +14,22 @@ import io.borough.impl.topology.BusId;
 import io.borough.impl.topology.Ring;
 import io.borough.impl.topology.RingShard;
 import io.borough.impl.topology.ShardId;
+import io.borough.impl.transport.Messenger;
 import io.borough.impl.wire.WireMessage;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.BiFunction;
+import java.util.function.Consumer;
 
 /**
- * One call of a {@link RequestRouter}, with its attempts.
+ * One call of a {@code RequestRouter}, with its attempts.
  *
  * <p>Thread: the caller's context, except where a method says otherwise.
  */
 final class RoutedCall<R extends WireMessage> implements WaitingCalls.Waiter {
-  private final RequestRouter router;
+  private final Shared shared;
   private final Context context;
   private final String partition;
   private final long point; // the hash of its name
@@ -34,7 +37,7 @@ final class RoutedCall<R extends WireMessage> implements WaitingCalls.Waiter {
   private final RetryPolicy kind;
   private final LeaderHint fence;
   private final long deadlineNanos;
-  private final Promise<RequestRouter.Answer<R>> promise;
+  private final Promise<RoutedReply<R>> promise;
   private volatile Asked asked; // the last attempt
   private volatile ShardId awaited; // the shard that the call waits for, or has waited for; null before
   private int attempts;
@@ -42,12 +45,20 @@ final class RoutedCall<R extends WireMessage> implements WaitingCalls.Waiter {
   private volatile BoroughException last;
   private BoroughException unknown; // the failure of the first attempt with an unknown outcome
 
+  /**
+   * What the calls of one router share.
+   *
+   * @param forget takes a call that is not to be sent to another node any more
+   */
+  record Shared(Messenger messenger, Membership membership, RoutingTable routes, RingRefresher rings,
+      WaitingCalls waiting, RetryScheduler retries, Consumer<RoutedCall<?>> forget) {}
+
   /** An attempt: its number, from 1, its receiver, and its time by {@link System#nanoTime}. */
   private record Asked(int number, ShardId shard, BusId busId, long nanos) {}
 
-  RoutedCall(RequestRouter router, Context context, String partition, long point,
+  RoutedCall(Shared shared, Context context, String partition, long point,
       BiFunction<ShardId, BusId, WireMessage> request, RetryPolicy kind, LeaderHint fence, long timeoutMs) {
-    this.router = router;
+    this.shared = shared;
     this.context = context;
     this.partition = partition;
     this.point = point;
@@ -58,7 +69,7 @@ final class RoutedCall<R extends WireMessage> implements WaitingCalls.Waiter {
     this.promise = Contexts.promise(context);
   }
 
-  Future<RequestRouter.Answer<R>> future() {
+  Future<RoutedReply<R>> future() {
     return promise.future();
   }
 
@@ -73,7 +84,7 @@ final class RoutedCall<R extends WireMessage> implements WaitingCalls.Waiter {
       return;
     }
     attempts++;
-    Ring ring = router.routes.ring();
+    Ring ring = shared.routes().ring();
     if (ring == null) {
       retry(ShardId.SYSTEM, ErrorCode.NO_RING.failure("this node does not know the ring yet"));
       return;
@@ -85,7 +96,7 @@ final class RoutedCall<R extends WireMessage> implements WaitingCalls.Waiter {
           ErrorCode.NO_QUORUM.failure("no node with a replica of shard " + shard.shard() + " is reachable"));
       return;
     }
-    if (kind == RetryPolicy.READ_TURN && !router.membership.hasTurns(busId, partition)) {
+    if (kind == RetryPolicy.READ_TURN && !shared.membership().hasTurns(busId, partition)) {
       retry(shard.shard(), ErrorCode.NO_HANDLER.failure("node " + busId + " has no actors for " + partition));
       return;
     }
@@ -95,7 +106,7 @@ final class RoutedCall<R extends WireMessage> implements WaitingCalls.Waiter {
       if (kind == RetryPolicy.TURN && unknown != null) {
         message = new RepeatedRequest((HandlerRequest) message);
       }
-      onlyTurns &= kind == RetryPolicy.TURN && router.membership.hasTurns(busId, partition);
+      onlyTurns &= kind == RetryPolicy.TURN && shared.membership().hasTurns(busId, partition);
     } catch (ClientSessions.PendingException e) {
       retry(shard.shard(), e.why());
       return;
@@ -105,7 +116,7 @@ final class RoutedCall<R extends WireMessage> implements WaitingCalls.Waiter {
     }
     int number = attempts;
     asked = new Asked(number, shard.shard(), busId, System.nanoTime());
-    router.messenger.<R>request(busId, message, kind.attemptMs(remainingMs))
+    shared.messenger().<R>request(busId, message, kind.attemptMs(remainingMs))
         .onComplete(answer -> {
           if (answer.succeeded() && number != attempts && mayBeRepeated(answer.result())) {
             return; // the last attempt's turn may write, and decides
@@ -114,15 +125,15 @@ final class RoutedCall<R extends WireMessage> implements WaitingCalls.Waiter {
             end(unknown); // the handler may refuse because an earlier attempt has written
           } else if (answer.succeeded()) {
             stopWaiting();
-            router.asking.remove(this);
-            promise.tryComplete(new RequestRouter.Answer<>(busId, answer.result())); // whichever attempt it answers
+            shared.forget().accept(this);
+            promise.tryComplete(new RoutedReply<>(busId, answer.result())); // whichever attempt it answers
             if (kind != RetryPolicy.LOCAL_READ) { // which says nothing of the leader
-              router.waiting.succeeded(shard.shard());
+              shared.waiting().succeeded(shard.shard());
             }
           } else {
             BoroughException failure = Failures.of(answer.cause());
             if (failure.code() == ErrorCode.PARTITION_MOVED) {
-              router.rings.ask(busId);
+              shared.rings().ask(busId);
             }
             failed(number, shard.shard(), failure);
           }
@@ -131,7 +142,7 @@ final class RoutedCall<R extends WireMessage> implements WaitingCalls.Waiter {
 
   /** Forgets that the call waits for another attempt; returns false when it does not wait. */
   private boolean stopWaiting() {
-    return awaited != null && router.waiting.remove(awaited, this);
+    return awaited != null && shared.waiting().remove(awaited, this);
   }
 
   /** Returns whether a turn has written nothing, so that another attempt runs it again. */
@@ -156,11 +167,11 @@ final class RoutedCall<R extends WireMessage> implements WaitingCalls.Waiter {
    */
   void checkOpen(long now) {
     if (now - deadlineNanos >= 0) { // its caller's context may take no more tasks, and then nothing else ends it
-      router.asking.remove(this);
+      shared.forget().accept(this);
       return;
     }
     Asked last = asked;
-    Ring ring = router.routes.ring();
+    Ring ring = shared.routes().ring();
     if (last == null || ring == null || now - last.nanos < RetryPolicy.FIRST_ATTEMPT_MS * 1_000_000) {
       return;
     }
@@ -179,7 +190,7 @@ final class RoutedCall<R extends WireMessage> implements WaitingCalls.Waiter {
     }
     try {
       context.runOnContext(now -> {
-        boolean waits = awaited != null && router.waiting.contains(awaited, this);
+        boolean waits = awaited != null && shared.waiting().contains(awaited, this);
         if (last.number == attempts && !waits && !promise.future().isComplete()) {
           if (kind.changes() && unknown == null) {
             unknown = ErrorCode.LEADERSHIP_LOST.failure("another node was asked before the first had answered");
@@ -206,19 +217,19 @@ final class RoutedCall<R extends WireMessage> implements WaitingCalls.Waiter {
       end(failure); // a handler of another kind may have written
       return;
     }
-    if (router.isClosed()) {
-      end(RequestRouter.stopped());
+    if (shared.retries().isClosed()) {
+      end(RetryScheduler.stopped());
       return;
     }
     last = last != null && failure.code() == ErrorCode.TIMEOUT ? last : failure; // a time-out keeps the earlier cause
-    int others = waitsForActors() ? router.waiting.forActors() : router.waiting.size(shard);
+    int others = waitsForActors() ? shared.waiting().forActors() : shared.waiting().size(shard);
     long waitMs = Math.min(RetryPolicy.waitMs(attempts, failure.code(), others), remainingMs());
-    if (waitMs <= 0 || waitsForActors() && !router.mayWaitForActors()) {
+    if (waitMs <= 0 || waitsForActors() && !shared.retries().mayWaitForActors()) {
       end(kind.atDeadline(last));
       return;
     }
     awaited = shard;
-    router.retryLater(shard, this, waitMs);
+    shared.retries().retryLater(shard, this, waitMs);
   }
 
   @Override
@@ -226,8 +237,8 @@ final class RoutedCall<R extends WireMessage> implements WaitingCalls.Waiter {
     if (!stopWaiting()) {
       return;
     }
-    if (router.isClosed()) {
-      end(RequestRouter.stopped());
+    if (shared.retries().isClosed()) {
+      end(RetryScheduler.stopped());
       return;
     }
     try {
@@ -249,8 +260,8 @@ final class RoutedCall<R extends WireMessage> implements WaitingCalls.Waiter {
 
   /** Returns the node that an attempt goes to, or null when none is reachable. */
   private BusId target(RingShard shard, int attempt) {
-    return fence != null ? router.messenger.busId()
-        : router.routes.replicaFor(shard, attempt, kind == RetryPolicy.LOCAL_READ, router.membership);
+    return fence != null ? shared.messenger().busId()
+        : shared.routes().replicaFor(shard, attempt, kind == RetryPolicy.LOCAL_READ, shared.membership());
   }
 
   private long remainingMs() {
@@ -262,7 +273,7 @@ final class RoutedCall<R extends WireMessage> implements WaitingCalls.Waiter {
    * settles all attempts.
    */
   private void end(BoroughException failure) {
-    router.asking.remove(this);
+    shared.forget().accept(this);
     boolean open = unknown != null && kind.changes() && !kind.settles(failure);
     try {
       promise.tryFail(open ? unknown : Failures.received(failure));

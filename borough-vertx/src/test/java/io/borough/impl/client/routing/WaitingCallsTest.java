@@ -101,7 +101,7 @@ class WaitingCallsTest {
         return false;
       }
     };
-    router.retryLater(ShardId.SYSTEM, call, 600_000);
+    router.retries.retryLater(ShardId.SYSTEM, call, 600_000);
     assertThat(router.waiting.remove(ShardId.SYSTEM, call)).isTrue();
     return new WeakReference<>(call);
   }
