@@ -223,7 +223,8 @@ final class ActorTurns {
         }
         PayloadParts parts = call.encoded(reply.result(), active, proceed);
         if (view.hasWrites()) {
-          write(call, view, StoredReply.dated(call.request(), parts));
+          TurnRequest request = call.request();
+          write(call, view, StoredReply.dated(request.message(), request.inbound().remainingMs(), parts));
           return Future.succeededFuture();
         }
         HandlerReply unwritten = new HandlerReply(parts);

@@ -87,11 +87,11 @@ final class StoredReply {
   }
 
   /** Returns a reply that says until when it is kept, if its caller has named the request and so can ask again. */
-  static PayloadParts dated(TurnRequest request, PayloadParts reply) {
-    if (!request.message().named()) {
+  static PayloadParts dated(HandlerRequest request, long remainingMs, PayloadParts reply) {
+    if (!request.named()) {
       return reply;
     }
-    long keepMs = keepMs(request.message(), request.inbound().remainingMs());
+    long keepMs = keepMs(request, remainingMs);
     long untilMs = System.currentTimeMillis() + keepMs - keepMs / 100; // the log's clock may run one percent fast
     List<PayloadHeader> headers = new ArrayList<>(reply.headers());
     headers.add(new PayloadHeader(KEPT_UNTIL, Instant.ofEpochMilli(untilMs).toString()));
