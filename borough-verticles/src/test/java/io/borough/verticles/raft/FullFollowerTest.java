@@ -27,7 +27,7 @@ import java.util.UUID;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A leader with room on its disk, and a follower without. */
+/** A leader with free space on its disk, and a follower whose disk is full. */
 @NodeTest
 class FullFollowerTest {
   private static final UUID GROUP = UUID.fromString("6a1f1c1e-93f5-4c0e-8b1d-0c8f6b7a0010");
@@ -37,9 +37,9 @@ class FullFollowerTest {
   @TempDir
   Path folder;
 
-  /** Its log would grow until the disk refuses, while the others go on. */
+  /** Otherwise the follower's log would grow until its disk refuses a write, while the other replicas continue. */
   @Test
-  void aFollowerWithoutRoomGetsNoEntriesUntilItHasRoom() {
+  void aFollowerWithAFullDiskGetsNoEntriesUntilItHasFreeSpace() {
     Vertx vertx = new WatchedVertx().get();
     FakeBus bus = new FakeBus(vertx);
     TestNode a = new TestNode(vertx, bus, "a", folder.resolve("a"), TestNode.options()).start();
@@ -49,7 +49,7 @@ class FullFollowerTest {
       a.open(GROUP, a);
       await().atMost(PATIENCE).until(a::leads);
       a.grow(GROUP, b, c);
-      await().atMost(PATIENCE).until(() -> { // the leader hears of the full disk within a second or two
+      await().atMost(PATIENCE).until(() -> { // the leader learns of the full disk within a second or two
         long before = c.state().appliedIndex();
         await(a.put("k", "v"));
         await().until(() -> b.state().appliedIndex() >= a.state().commitIndex());
@@ -70,7 +70,7 @@ class FullFollowerTest {
     }
   }
 
-  /** The majority needs the follower without room then: the shard has a leader and serves reads. */
+  /** The majority then needs the follower with the full disk: the shard keeps a leader and serves reads. */
   @Test
   @LongTest
   void aFullFollowerAndADeadOneLeaveAShardThatIsLed() {
@@ -83,7 +83,7 @@ class FullFollowerTest {
       a.open(GROUP, a);
       await().atMost(PATIENCE).until(a::leads);
       a.grow(GROUP, c, b);
-      await().atMost(PATIENCE).until(() -> { // the full one is held back
+      await().atMost(PATIENCE).until(() -> { // the leader sends no entries to the full follower
         long before = b.state().appliedIndex();
         await(a.put("k", "v"));
         await().until(() -> c.state().appliedIndex() >= a.state().commitIndex());
@@ -104,7 +104,7 @@ class FullFollowerTest {
     }
   }
 
-  /** Entries that no majority can log would fill the last room of the disks. */
+  /** Entries that no majority can log would fill the last free space of the disks. */
   @Test
   void aLeaderRefusesWritesThatNoMajorityCanLogAndTakesThemAgain() {
     Vertx vertx = new WatchedVertx().get();
@@ -119,7 +119,7 @@ class FullFollowerTest {
       await().atMost(PATIENCE).untilAsserted(() -> assertThatThrownBy(() -> await(a.put("k", "v")))
           .isInstanceOfSatisfying(UnavailableException.class,
               e -> assertThat(e.code()).isEqualTo(ErrorCode.DISK_FULL)));
-      await(a.write(Command.of(TestNode.PARTITION, new Mutation.Drop()), PATIENCE.toMillis())); // a removal passes
+      await(a.write(Command.of(TestNode.PARTITION, new Mutation.Drop()), PATIENCE.toMillis())); // a removal is accepted
       b.stop();
       b.wanting(0).start();
       b.open(GROUP);
@@ -132,7 +132,7 @@ class FullFollowerTest {
 
   /** The follower would stop when its log cannot grow, and the shard would serve no reads either. */
   @Test
-  void aRemovalIsRefusedWhenAFollowerThatItNeedsHasNoRoomToLogIt() {
+  void aRemovalIsRefusedWhenAFollowerThatItNeedsHasNoSpaceToLogIt() {
     Vertx vertx = new WatchedVertx().get();
     FakeBus bus = new FakeBus(vertx);
     TestNode a = new TestNode(vertx, bus, "a", folder.resolve("a"), TestNode.options()).start();
@@ -148,7 +148,7 @@ class FullFollowerTest {
           .isInstanceOfSatisfying(UnavailableException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.DISK_FULL));
       b.tell(a, new DiskFull(2 * MIB, replicas));
       await(a.write(drop, PATIENCE.toMillis()));
-      b.tell(a, new DiskFull(0, List.of())); // an earlier build does not say what is free
+      b.tell(a, new DiskFull(0, List.of())); // an older version does not report its free space
       await(a.write(drop, PATIENCE.toMillis()));
     } finally {
       TestNode.stopAll(List.of(a, b));
@@ -156,9 +156,9 @@ class FullFollowerTest {
     }
   }
 
-  /** Held back for good, the follower would keep the removed data that fills its disk. */
+  /** If it never received entries again, the follower would keep the removed data that fills its disk. */
   @Test
-  void aFollowerWithoutRoomGetsTheRemovalsThatMakeRoom() {
+  void aFollowerWithAFullDiskGetsTheRemovalsThatFreeSpace() {
     Vertx vertx = new WatchedVertx().get();
     FakeBus bus = new FakeBus(vertx);
     RaftOptions options = TestNode.options().setSegmentBytes(MIB).setReclaimMs(100);
@@ -181,7 +181,7 @@ class FullFollowerTest {
       c.wanting(1L << 60).start(port);
       c.open(GROUP);
       await().atMost(PATIENCE).until(() -> c.state().leader() != null);
-      await().atMost(PATIENCE).until(() -> { // the leader hears of the full disk within a second or two
+      await().atMost(PATIENCE).until(() -> { // the leader learns of the full disk within a second or two
         long before = c.state().appliedIndex();
         await(a.put("k", "v"));
         await().until(() -> b.state().appliedIndex() >= a.state().commitIndex());

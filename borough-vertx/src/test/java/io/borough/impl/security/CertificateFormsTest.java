@@ -74,7 +74,7 @@ class CertificateFormsTest {
     SecurityOptions files = authority("ca", YEAR).issuing(kind).issue("node");
     Certificates.makeKeyTraditional(files);
     assertThat(read(files.getKeyPath())).startsWith("-----BEGIN " + label);
-    // openssl ecparam -genkey writes the curve first
+    // openssl ecparam -genkey writes the curve's parameters before the key
     edit(files.getKeyPath(),
         key -> "-----BEGIN EC PARAMETERS-----\nBggqhkjOPQMBBw==\n-----END EC PARAMETERS-----\n" + key);
     assertThat(daysLeft(files)).isEqualTo(1);
@@ -86,7 +86,7 @@ class CertificateFormsTest {
     assertThat(daysLeft(new Certificates(folder, kind, YEAR).issue("node"))).isEqualTo(1);
   }
 
-  /** A node with one of them would start, and then fail every handshake. */
+  /** A node with such a key would start, and then fail every handshake. */
   @ParameterizedTest
   @ValueSource(strings = {"DSA", "RSASSA-PSS", "secp256k1"})
   void otherKindsOfKeysAreRefusedByName(String kind) throws IOException {
@@ -103,7 +103,7 @@ class CertificateFormsTest {
     assertThat(daysLeft(files)).isEqualTo(1);
   }
 
-  /** Windows PowerShell writes that by default. */
+  /** Windows PowerShell writes UTF-16 by default. */
   @Test
   void filesInUtf16AreRead() throws IOException {
     SecurityOptions files = authority("ca", YEAR).issue("node");
@@ -139,11 +139,11 @@ class CertificateFormsTest {
     assertRefused(files, "security.certPath", "CN=other");
   }
 
-  /** The authority that is missing from a half-written file would be distrusted without a word. */
+  /** Otherwise an authority that is missing from a truncated file would be distrusted without an error. */
   @Test
   void aFileThatIsCutOffIsRefused() throws IOException {
     SecurityOptions files = authority("ca", YEAR).issue("node");
-    edit(files.getTrustPath(), whole -> whole + whole.substring(0, 100));
+    edit(files.getTrustPath(), intact -> intact + intact.substring(0, 100));
     assertRefused(files, "security.trustPath", "END CERTIFICATE");
   }
 
@@ -172,7 +172,7 @@ class CertificateFormsTest {
     assertThat(daysLeft(files)).as("the intermediate is in the trusted file").isEqualTo(4);
   }
 
-  /** While authorities are changed the former one is still trusted, and has the same name. */
+  /** While an authority is being replaced, the former authority is still trusted and has the same name. */
   @Test
   void aTrustedAuthorityThatDoesNotSignThisNodeDoesNotCount() throws IOException {
     SecurityOptions files = authority("new", YEAR).issue("node", Duration.ofDays(90));
