@@ -20,6 +20,7 @@
   <modules>
     <module>borough-vertx</module>
     <module>borough-verticles</module>
+    <module>borough-verticles/tools</module>
     <module>examples</module>
   </modules>
 
@@ -28,6 +29,9 @@
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <!-- Stands in every jar instead of the time of the build, so that two builds of one commit are the same bytes. -->
     <project.build.outputTimestamp>2026-11-23T00:00:00Z</project.build.outputTimestamp>
+    <!-- The distribution, which borough-tools assembles and the examples start. -->
+    <borough.home>${borough.home.parent}/borough</borough.home>
+    <borough.home.parent>${maven.multiModuleProjectDirectory}/borough-verticles/target</borough.home.parent>
 
     <!-- What runs. Vert.x 5.1 is published unevenly: not every artifact has every patch release. -->
     <vertx.version>5.1.6</vertx.version>
@@ -189,6 +193,11 @@
         <version>${project.version}</version>
         <type>test-jar</type>
       </dependency>
+      <dependency>
+        <groupId>io.borough</groupId>
+        <artifactId>borough-tools</artifactId>
+        <version>${project.version}</version>
+      </dependency>
 
       <dependency>
         <groupId>io.micrometer</groupId>
@@ -338,7 +347,7 @@
       </testResource>
       <!-- Tests log as the borough command does. -->
       <testResource>
-        <directory>${maven.multiModuleProjectDirectory}/borough-verticles/src/dist/conf</directory>
+        <directory>${maven.multiModuleProjectDirectory}/borough-verticles/tools/src/dist/conf</directory>
       </testResource>
     </testResources>
 

@@ -11,7 +11,7 @@
 
   <artifactId>borough-verticles</artifactId>
   <name>borough-verticles</name>
-  <description>What a data node deploys: ring, Raft, storage, handlers, gateway, and the borough command</description>
+  <description>What a data node deploys: ring, Raft, storage, handlers and gateway</description>
 
   <properties>
     <module.name>io.borough.verticles</module.name>
@@ -70,14 +70,6 @@
       <artifactId>rocksdbjni</artifactId>
     </dependency>
     <dependency>
-      <groupId>info.picocli</groupId>
-      <artifactId>picocli</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>org.hdrhistogram</groupId>
-      <artifactId>HdrHistogram</artifactId>
-    </dependency>
-    <dependency>
       <groupId>org.slf4j</groupId>
       <artifactId>slf4j-api</artifactId>
     </dependency>
@@ -86,35 +78,27 @@
       <artifactId>jackson-databind</artifactId>
       <scope>runtime</scope>
     </dependency>
-    <!-- For "borough ca". Optional: a node runs without it. -->
-    <dependency>
-      <groupId>org.bouncycastle</groupId>
-      <artifactId>bcpkix-jdk18on</artifactId>
-      <optional>true</optional>
-    </dependency>
-    <!-- For the distribution and the tests. Optional: an application that embeds a node brings its own logging. -->
-    <dependency>
-      <groupId>org.slf4j</groupId>
-      <artifactId>slf4j-simple</artifactId>
-      <scope>runtime</scope>
-      <optional>true</optional>
-    </dependency>
     <dependency>
       <groupId>io.borough</groupId>
       <artifactId>borough-vertx</artifactId>
       <type>test-jar</type>
       <scope>test</scope>
     </dependency>
+    <!-- The test-jar of borough-vertx creates certificates with it. -->
+    <dependency>
+      <groupId>org.bouncycastle</groupId>
+      <artifactId>bcpkix-jdk18on</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.slf4j</groupId>
+      <artifactId>slf4j-simple</artifactId>
+      <scope>test</scope>
+    </dependency>
     <!-- What starts many applications that embed a node, and ends them. -->
     <dependency>
       <groupId>io.vertx</groupId>
       <artifactId>vertx-launcher-application</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <!-- Reads the files for Kubernetes. -->
-    <dependency>
-      <groupId>org.yaml</groupId>
-      <artifactId>snakeyaml</artifactId>
       <scope>test</scope>
     </dependency>
     <!-- For src/jmh, which every build compiles and the profile jmh runs. -->
@@ -144,51 +128,6 @@
         </executions>
       </plugin>
 
-      <!-- The distribution is made anew each time: a jar of an earlier version beside the new one would be loaded. -->
-      <plugin>
-        <artifactId>maven-clean-plugin</artifactId>
-        <executions>
-          <execution>
-            <id>old-distribution</id>
-            <phase>prepare-package</phase>
-            <goals>
-              <goal>clean</goal>
-            </goals>
-            <configuration>
-              <excludeDefaultDirectories>true</excludeDefaultDirectories>
-              <filesets>
-                <fileset>
-                  <directory>${project.build.directory}/borough</directory>
-                </fileset>
-              </filesets>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
-      <plugin>
-        <artifactId>maven-assembly-plugin</artifactId>
-        <executions>
-          <execution>
-            <id>distribution</id>
-            <phase>package</phase>
-            <goals>
-              <goal>single</goal>
-            </goals>
-            <configuration>
-              <descriptors>
-                <descriptor>src/dist/assembly.xml</descriptor>
-              </descriptors>
-              <finalName>borough</finalName>
-              <appendAssemblyId>false</appendAssemblyId>
-              <attach>false</attach>
-              <delimiters>
-                <delimiter>@{*}</delimiter>
-              </delimiters>
-              <escapeString>\</escapeString>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
       <!-- Benchmarks are compiled in each build, so that they go on compiling; the profile jmh runs them. -->
       <plugin>
         <artifactId>maven-antrun-plugin</artifactId>
@@ -219,78 +158,10 @@
           </execution>
         </executions>
       </plugin>
-      <!-- For the Java that builds; nothing depends on it, so that a build without a shell goes on. -->
-      <plugin>
-        <groupId>org.codehaus.mojo</groupId>
-        <artifactId>exec-maven-plugin</artifactId>
-        <executions>
-          <execution>
-            <id>class-archive</id>
-            <phase>package</phase>
-            <goals>
-              <goal>exec</goal>
-            </goals>
-            <configuration>
-              <executable>${project.build.directory}/borough/bin/borough</executable>
-              <arguments>
-                <argument>archive</argument>
-              </arguments>
-              <environmentVariables>
-                <JAVA_HOME>${java.home}</JAVA_HOME>
-              </environmentVariables>
-              <successCodes>
-                <successCode>0</successCode>
-                <successCode>1</successCode>
-                <successCode>2</successCode>
-              </successCodes>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
     </plugins>
   </build>
 
   <profiles>
-    <profile>
-      <!-- RollingRestartTest lets no request miss its deadline of five seconds while nodes that have just started become
-           leaders. Beside the clusters of two other test classes such a node needs longer than that for its first
-           replies, so the class runs after the others, alone. -->
-      <id>deadlines-alone</id>
-      <activation>
-        <property>
-          <name>!test</name>
-        </property>
-      </activation>
-      <build>
-        <plugins>
-          <plugin>
-            <artifactId>maven-surefire-plugin</artifactId>
-            <executions>
-              <execution>
-                <id>default-test</id>
-                <configuration>
-                  <excludes>
-                    <exclude>**/RollingRestartTest.java</exclude>
-                  </excludes>
-                </configuration>
-              </execution>
-              <execution>
-                <id>alone</id>
-                <goals>
-                  <goal>test</goal>
-                </goals>
-                <configuration>
-                  <forkCount>1</forkCount>
-                  <includes combine.self="override">
-                    <include>**/RollingRestartTest.java</include>
-                  </includes>
-                </configuration>
-              </execution>
-            </executions>
-          </plugin>
-        </plugins>
-      </build>
-    </profile>
     <profile>
       <!-- Runs the benchmarks of src/jmh, once everything is packaged. -->
       <id>jmh</id>

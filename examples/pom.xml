@@ -23,8 +23,6 @@
     <!-- With -Dsecure the cluster has certificates and a token. -->
     <secure>false</secure>
     <demo.secure>-Dborough.secure=${secure}</demo.secure>
-    <!-- The distribution, which the build of borough-verticles leaves there. -->
-    <borough.home>${maven.multiModuleProjectDirectory}/borough-verticles/target/borough</borough.home>
   </properties>
 
   <dependencies>
@@ -43,6 +41,12 @@
     <dependency>
       <groupId>io.borough</groupId>
       <artifactId>borough-verticles</artifactId>
+      <scope>runtime</scope>
+    </dependency>
+    <!-- The cluster example starts its nodes with the borough command. -->
+    <dependency>
+      <groupId>io.borough</groupId>
+      <artifactId>borough-tools</artifactId>
       <scope>runtime</scope>
     </dependency>
     <dependency>

@@ -35,9 +35,10 @@
       <groupId>io.borough</groupId>
       <artifactId>borough-vertx</artifactId>
     </dependency>
+    <!-- The runner starts the nodes with the borough command. -->
     <dependency>
       <groupId>io.borough</groupId>
-      <artifactId>borough-verticles</artifactId>
+      <artifactId>borough-tools</artifactId>
       <scope>runtime</scope>
     </dependency>
     <dependency>

@@ -35,7 +35,7 @@ class ReadmeTest {
   private static final List<Path> GUIDES = List.of(README, DOCS.resolve("getting-started.md"),
       DOCS.resolve("partitions.md"), DOCS.resolve("handlers.md"), DOCS.resolve("actors.md"));
   private static final Path CLI = Path.of(
-      "..", "borough-verticles", "src", "main", "java", "io", "borough", "verticles", "cli");
+      "..", "borough-verticles", "tools", "src", "main", "java", "io", "borough", "verticles", "cli");
   private static final Pattern COMMAND = Pattern.compile("(?m)(?:^|/|\\$ |`)borough ([a-z]+)");
   private static final Pattern ANNOTATION = Pattern.compile("@Command\\(\\s*name = \"([a-z]+)\"");
   private static final Pattern LINK = Pattern.compile("\\]\\(([^)#:]+)(?:#[^)]*)?\\)");

@@ -2,11 +2,15 @@ package io.borough.verticles.bench;
 
 import io.borough.impl.stream.MessageStreams;
 import io.borough.impl.stream.OutboundStream;
+import io.borough.impl.stream.PullStream;
 import io.borough.options.StreamOptions;
 import io.borough.verticles.bench.micro.MicroBenchmark;
 import io.borough.verticles.bench.micro.TwoNodes;
 import io.vertx.core.Context;
 import io.vertx.core.Promise;
+import io.vertx.core.Vertx;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.streams.ReadStream;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.openjdk.jmh.annotations.Benchmark;
@@ -66,7 +70,7 @@ public class StreamBenchmark extends MicroBenchmark {
     Promise<Void> ended = Promise.promise();
     AtomicLong taken = new AtomicLong();
     writing.runOnContext(begin -> {
-      OutboundStream stream = outbound.send(reader.busId(), new FixedLengthStream(BYTES, bytes -> { }));
+      OutboundStream stream = outbound.send(reader.busId(), new Zeros());
       stream.ended().onSuccess(ended::tryComplete).onFailure(ended::tryFail);
       reading.runOnContext(read -> inbound.receive(nodes.first().busId(), stream.streamId())
           .exceptionHandler(ended::tryFail)
@@ -77,5 +81,37 @@ public class StreamBenchmark extends MicroBenchmark {
       throw new IllegalStateException(taken + " bytes came of " + BYTES);
     }
     return taken.get();
+  }
+
+  /** Emits one chunk repeatedly, so that the source costs next to nothing. */
+  private static final class Zeros extends PullStream<Buffer, ReadStream<Buffer>> {
+    private static final Buffer CHUNK = Buffer.buffer(new byte[64 * 1024]);
+
+    private int chunksLeft = BYTES / CHUNK.length();
+
+    Zeros() {
+      super(Vertx.currentContext());
+    }
+
+    @Override
+    protected Buffer poll() {
+      if (chunksLeft == 0) {
+        return null;
+      }
+      chunksLeft--;
+      return CHUNK;
+    }
+
+    @Override
+    protected void advance() {
+      if (chunksLeft == 0 && demand() > 0) {
+        emitEnd();
+      }
+    }
+
+    @Override
+    protected void scheduleDelivery() {
+      deliverLater();
+    }
   }
 }

@@ -1,6 +1,6 @@
 /**
- * Real nodes for tests: forked processes that can be killed, and clusters within this JVM.
+ * Real nodes for tests: clusters within this JVM and, in borough-tools, forked processes that can be killed.
  *
- * <p>Start with {@link io.borough.verticles.kit.ForkedCluster} and {@link io.borough.verticles.kit.LocalCluster}.
+ * <p>Start with {@link io.borough.verticles.kit.LocalCluster} here, and with {@code ForkedCluster} in borough-tools.
  */
 package io.borough.verticles.kit;

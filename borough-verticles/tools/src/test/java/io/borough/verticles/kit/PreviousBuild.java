@@ -52,11 +52,11 @@ public enum PreviousBuild {
       Files.createDirectories(target);
       Path source = Files.createTempDirectory(target, "source-");
       Path archive = target.resolve("source.tar");
-      Path repository = Path.of("").toAbsolutePath().getParent(); // of this module
+      Path repository = Path.of("").toAbsolutePath().getParent().getParent(); // of borough-verticles/tools
       run(repository, "git", "archive", "--output=" + archive, commit); // a shallow clone does not have it
       run(source, "tar", "xf", archive.toString());
       run(source, "mvn", "-B", "-ntp", "package", "-DskipTests", "-Dexec.skip", "-Dspotless.check.skip",
-          "-Dcheckstyle.skip", "-pl", "borough-verticles", "-am");
+          "-Dcheckstyle.skip", "-pl", "!examples");
       Files.move(source.resolve(DISTRIBUTION), kept);
       LocalCluster.delete(source);
     }

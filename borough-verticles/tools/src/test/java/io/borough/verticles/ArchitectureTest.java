@@ -19,9 +19,12 @@ import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.library.dependencies.SliceAssignment;
 import com.tngtech.archunit.library.dependencies.SliceIdentifier;
+import io.borough.Borough;
 import io.borough.impl.client.ClientRuntime;
 import io.borough.impl.stream.PullStream;
 import io.borough.testing.UnitTest;
+import io.borough.verticles.bus.OwnVertx;
+import io.borough.verticles.cli.BoroughCommand;
 import java.nio.channels.FileChannel;
 import java.util.Arrays;
 import java.util.List;
@@ -41,7 +44,9 @@ class ArchitectureTest {
   static void load() {
     classes = new ClassFileImporter().withImportOption(new ImportOption.DoNotIncludeTests())
         .withImportOption(location -> !location.contains("-tests.jar")).importPackages("io.borough");
-    assertThat(classes.size()).as("both modules are on the class path").isGreaterThan(150);
+    assertThat(classes.size()).as("the modules are on the class path").isGreaterThan(150);
+    assertThat(List.of(Borough.class, OwnVertx.class, BoroughCommand.class)).as("a class of each module")
+        .allMatch(classes::contain);
   }
 
   /** Verticles meet in messages; an import between them would be a way round the bus. */

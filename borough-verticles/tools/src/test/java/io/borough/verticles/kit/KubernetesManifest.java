@@ -16,7 +16,7 @@ import org.yaml.snakeyaml.Yaml;
 /** The objects of {@code deploy/kubernetes/borough.yaml}, and what Kubernetes makes of them for each pod. */
 public final class KubernetesManifest {
   /** The folder of the files for containers, from a module's folder, in which tests run. */
-  public static final Path FOLDER = Path.of("..", "deploy");
+  public static final Path FOLDER = Path.of("../../deploy");
 
   private final List<JsonObject> objects = new ArrayList<>();
 

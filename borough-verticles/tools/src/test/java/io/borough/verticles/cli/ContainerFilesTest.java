@@ -148,7 +148,7 @@ class ContainerFilesTest {
   /** An image without a tag is pulled at every start, so that a restarted pod may run any version. */
   @Test
   void theImageHasTheTagOfThisVersionEverywhere() throws IOException {
-    Matcher version = Pattern.compile("<version>(.*)</version>").matcher(Files.readString(Path.of("..", "pom.xml")));
+    Matcher version = Pattern.compile("<version>(.*)</version>").matcher(Files.readString(Path.of("../../pom.xml")));
     assertThat(version.find()).isTrue();
     String image = "borough:" + version.group(1);
     assertThat(manifest.container().getString("image")).isEqualTo(image);
@@ -166,7 +166,7 @@ class ContainerFilesTest {
   }
 
   private static List<String> dockerCommands(String verb) throws IOException {
-    return Files.readString(Path.of("..", "docs", "kubernetes.md")).replace("\\\n", "").lines()
+    return Files.readString(Path.of("../../docs/kubernetes.md")).replace("\\\n", "").lines()
         .filter(line -> line.startsWith("docker " + verb + " ")).toList();
   }
 

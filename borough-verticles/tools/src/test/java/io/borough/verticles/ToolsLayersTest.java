@@ -1,0 +1,8 @@
+package io.borough.verticles;
+
+import io.borough.testing.LayerRules;
+import io.borough.testing.UnitTest;
+
+@UnitTest
+class ToolsLayersTest extends LayerRules {
+}
