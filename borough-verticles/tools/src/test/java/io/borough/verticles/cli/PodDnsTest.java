@@ -10,9 +10,11 @@ import java.net.UnknownHostException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -46,15 +48,14 @@ class PodDnsTest {
 
     private Lookup() {}
 
-    public static void main(String[] arguments) throws IOException, InterruptedException {
+    public static void main(String[] arguments) throws IOException {
       if (isKnown()) {
         throw new IllegalStateException(NAME + " is known from the start");
       }
       Files.writeString(Path.of(System.getProperty("jdk.net.hosts.file")), "127.0.0.1 " + NAME + "\n");
       long beganNanos = System.nanoTime();
-      while (!isKnown()) {
-        Thread.sleep(50);
-      }
+      Awaitility.await().pollDelay(Duration.ZERO).pollInterval(Duration.ofMillis(50)).atMost(Duration.ofSeconds(30))
+          .until(Lookup::isKnown);
       System.out.println(TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - beganNanos));
     }
 
