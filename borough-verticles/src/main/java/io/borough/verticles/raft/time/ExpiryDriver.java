@@ -1,5 +1,6 @@
 package io.borough.verticles.raft.time;
 
+import io.borough.impl.async.Scheduler;
 import io.borough.impl.command.LogEntry;
 import io.borough.impl.topology.FeatureLevel;
 import io.borough.verticles.statemachine.ShardStore;
@@ -25,12 +26,6 @@ public final class ExpiryDriver {
   static final long LONGEST_PAUSE_MS = 100;
   static final long SHORTEST_PAUSE_MS = 3; // about as long as the removal takes: half of the shard's time is left
   static final long MAX_SILENCE_MS = 60_000;
-
-  /** Runs a task later, on the event loop. */
-  @FunctionalInterface
-  public interface Scheduler {
-    void after(long ms, Runnable task);
-  }
 
   /** How many entries are removed at once, and the pause after it. */
   private record Pace(int limit, long pauseMs) {

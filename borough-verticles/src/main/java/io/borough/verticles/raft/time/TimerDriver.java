@@ -1,6 +1,7 @@
 package io.borough.verticles.raft.time;
 
 import io.borough.Timer;
+import io.borough.impl.async.Scheduler;
 import io.borough.impl.command.LogEntry;
 import io.borough.impl.message.HandlerMessages.FireTimer;
 import io.borough.impl.message.HandlerMessages.TimerFired;
@@ -54,7 +55,7 @@ public final class TimerDriver {
     }
   }
 
-  private final ExpiryDriver.Scheduler timer;
+  private final Scheduler timer;
   private final Services services;
   private final long lookMs;
   private final Map<LedShard, ShardTimers> shards = new HashMap<>(); // whose timers are due, or about to be
@@ -65,7 +66,7 @@ public final class TimerDriver {
    *
    * @param lookMs the time between two calls of {@link #poll}
    */
-  public TimerDriver(ExpiryDriver.Scheduler timer, Services services, long lookMs) {
+  public TimerDriver(Scheduler timer, Services services, long lookMs) {
     this.timer = timer;
     this.services = services;
     this.lookMs = lookMs;

@@ -10,6 +10,7 @@ import io.borough.error.UnavailableException;
 import io.borough.impl.async.Backoff;
 import io.borough.impl.async.CallerContext;
 import io.borough.impl.async.Contexts;
+import io.borough.impl.async.Scheduler;
 import io.borough.impl.stream.PullStream;
 import io.borough.impl.text.EscapingLog;
 import io.borough.impl.text.LogLimiter;
@@ -42,13 +43,8 @@ public final class FollowingStream<T, C extends Comparable<? super C>> extends P
   private static final LogLimiter LIMITER = new LogLimiter(1, Duration.ofSeconds(10)); // thousands may wait
   private static final EscapingLog LOG = new EscapingLog(FollowingStream.class);
 
-  /** Runs a task later, on the current context. */
-  public interface Timers {
-    void set(long delayMs, Runnable task);
-  }
-
   private final Context context;
-  private final Timers timers;
+  private final Scheduler scheduler;
   private final BooleanSupplier nodeRuns;
   private final Function<C, Future<ReadStream<T>>> subscribe;
   private final Function<T, C> cursorOf;
@@ -65,11 +61,11 @@ public final class FollowingStream<T, C extends Comparable<? super C>> extends P
   private BoroughException failure;
   private boolean begun; // has asked for a source
 
-  public FollowingStream(Context context, Timers timers, BooleanSupplier nodeRuns, C after,
+  public FollowingStream(Context context, Scheduler scheduler, BooleanSupplier nodeRuns, C after,
       Function<C, Future<ReadStream<T>>> subscribe, Function<T, C> cursorOf) {
     super(context);
     this.context = context;
-    this.timers = timers;
+    this.scheduler = scheduler;
     this.nodeRuns = nodeRuns;
     this.last = after;
     this.subscribe = subscribe;
@@ -231,7 +227,7 @@ public final class FollowingStream<T, C extends Comparable<? super C>> extends P
     }
     long most = hasMore(loss) && gained ? 1 : BACKOFF.delayMs(losses++);
     busy = true;
-    timers.set(1 + ThreadLocalRandom.current().nextLong(most), () -> {
+    scheduler.after(1 + ThreadLocalRandom.current().nextLong(most), () -> {
       busy = false;
       deliver();
     });
