@@ -11,6 +11,8 @@ import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.error.Failures;
 import io.borough.impl.async.CallerContext;
+import io.borough.impl.async.NodeClock;
+import io.borough.impl.async.Ticker;
 import io.borough.impl.client.ClientRuntime;
 import io.borough.impl.node.AbstractNode;
 import io.borough.impl.node.NodeLifecycle;
@@ -43,8 +45,8 @@ final class DataNode extends AbstractNode {
   private final Vertx given; // null when the node makes its own
   private final HostResolver names;
   private final ClientRuntime client;
-  private final HandlerPool handlers = new HandlerPool();
-  private final DeploymentRegistry registry = new DeploymentRegistry();
+  private final HandlerPool handlers;
+  private final DeploymentRegistry registry;
   private final ApplicationDeployer deployer;
   private final NodeLifecycle life;
   private volatile Handler<Throwable> failureHandler;
@@ -64,7 +66,11 @@ final class DataNode extends AbstractNode {
 
   /** Creates a node that looks up the host names in its options with {@code names}. */
   DataNode(Vertx given, BoroughOptions options, HostResolver names) {
-    this(given, options, names, new ClientRuntime(options));
+    this(given, options, names, Ticker.SYSTEM, NodeClock.SYSTEM);
+  }
+
+  DataNode(Vertx given, BoroughOptions options, HostResolver names, Ticker ticker, NodeClock clock) {
+    this(given, options, names, new ClientRuntime(options, ticker, clock));
   }
 
   private DataNode(Vertx given, BoroughOptions options, HostResolver names, ClientRuntime client) {
@@ -73,6 +79,8 @@ final class DataNode extends AbstractNode {
     this.options = options;
     this.client = client;
     this.names = names;
+    this.handlers = new HandlerPool(client.ticker());
+    this.registry = new DeploymentRegistry(client.ticker());
     this.deployer = new ApplicationDeployer(options, given, client::vertx, client.handlerHost(), handlers, registry);
     this.life = new NodeLifecycle(() -> bootstrap(Future::succeededFuture));
   }

@@ -2,10 +2,13 @@ package io.borough.verticles;
 
 import io.borough.Borough;
 import io.borough.BoroughProvider;
+import io.borough.impl.async.NodeClock;
+import io.borough.impl.async.Ticker;
 import io.borough.impl.node.ClientNode;
 import io.borough.options.BoroughOptions;
 import io.borough.options.Role;
 import io.borough.verticles.bus.OwnVertx;
+import io.borough.verticles.net.HostResolver;
 import io.vertx.core.Vertx;
 
 /** Creates data nodes, and clients that create their own Vert.x. {@link java.util.ServiceLoader} finds this class. */
@@ -19,5 +22,16 @@ public final class NodeProvider implements BoroughProvider {
   public Borough create(BoroughOptions options) {
     return options.getRole() == Role.CLIENT ? new ClientNode(new OwnVertx(options), options)
         : new DataNode(null, options);
+  }
+
+  /**
+   * Creates a data node that is given its time, for tests. {@link ClientNode} has a constructor for the same purpose.
+   *
+   * @param vertx null for a Vert.x of the node's own
+   * @param ticker measures the node's deadlines, stalls and pauses
+   * @param clock is followed by the log's time
+   */
+  public static Borough dataNode(Vertx vertx, BoroughOptions options, Ticker ticker, NodeClock clock) {
+    return new DataNode(vertx, new BoroughOptions(options).validate(), HostResolver.OF_MACHINE, ticker, clock);
   }
 }

@@ -1,6 +1,7 @@
 package io.borough.verticles;
 
 import io.borough.error.ErrorCode;
+import io.borough.impl.async.Ticker;
 import io.borough.impl.message.MessageType;
 import io.borough.impl.message.Service;
 import io.borough.impl.topology.BusId;
@@ -101,6 +102,11 @@ public final class FakeBus {
     @Override
     public BusId busId() {
       return busId;
+    }
+
+    @Override
+    public Ticker ticker() {
+      return Ticker.SYSTEM;
     }
 
     @Override

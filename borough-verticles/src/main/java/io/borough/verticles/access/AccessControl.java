@@ -1,6 +1,7 @@
 package io.borough.verticles.access;
 
 import io.borough.error.ErrorCode;
+import io.borough.impl.async.Ticker;
 import io.borough.impl.security.CertificateIdentity;
 import io.borough.impl.text.TextFiles;
 import io.borough.options.SecurityOptions;
@@ -36,12 +37,12 @@ public final class AccessControl {
    * @throws io.borough.error.RejectedException {@code INVALID_OPTION} when a file cannot be used; the message names the
    *     option
    */
-  public AccessControl(Vertx vertx, SecurityOptions security, boolean certificates) {
+  public AccessControl(Vertx vertx, SecurityOptions security, boolean certificates, Ticker ticker) {
     Tokens fixed = Tokens.of(security.getHttpToken());
     tokens = fixed;
     file = security.getTokensPath().isEmpty() ? null : new FollowedFile("security.tokensPath",
         security.getTokensPath(), content -> tokens = fixed.with(TextFiles.decode(content)));
-    webTokens = security.getJwtKeys().isEmpty() ? null : new WebTokens(vertx, security, System::nanoTime);
+    webTokens = security.getJwtKeys().isEmpty() ? null : new WebTokens(vertx, security, ticker);
     open = fixed.isEmpty() && file == null && webTokens == null && !certificates;
   }
 
@@ -51,7 +52,7 @@ public final class AccessControl {
    * @throws io.borough.error.RejectedException {@code INVALID_OPTION} as the constructor does
    */
   public static void check(SecurityOptions security) {
-    new AccessControl(null, security, false); // needs no Vert.x before the first request
+    new AccessControl(null, security, false, Ticker.SYSTEM); // needs no Vert.x before the first request
   }
 
   /**
@@ -62,7 +63,7 @@ public final class AccessControl {
    */
   public static void requireFor(InetAddress bound, SecurityOptions security) {
     if (!security.isHttpTls() && !security.isInsecure() && !bound.isLoopbackAddress()
-        && new AccessControl(null, security, false).open) {
+        && new AccessControl(null, security, false, Ticker.SYSTEM).open) {
       throw ErrorCode.INVALID_OPTION.failure("security.httpTls: without TLS and without tokens, everybody who reaches "
           + bound.getHostAddress() + " can read and write everything. Set security.tokensPath or jwtKeys, or allow it "
           + "by security.insecure");

@@ -1,5 +1,6 @@
 package io.borough.verticles.access;
 
+import io.borough.impl.async.Ticker;
 import io.borough.impl.text.Escapes;
 import io.borough.impl.text.LogLimiter;
 import io.borough.verticles.logging.EscapingLogger;
@@ -9,7 +10,6 @@ import java.time.Instant;
 import java.util.EnumMap;
 import java.util.Map;
 import java.util.function.Consumer;
-import java.util.function.LongSupplier;
 
 /**
  * Records who changed the cluster and who was refused: a line of JSON for each event, in the logger {@code
@@ -37,22 +37,18 @@ public final class AuditLog {
   private static final int MAX_TEXT = 200;
 
   private final Consumer<String> lines;
-  private final LongSupplier nanoTime;
+  private final Ticker ticker;
   private final Map<Event, LogLimiter> limiters = new EnumMap<>(Event.class); // filled by the constructor
 
   /** Creates a log that writes to the logger. */
-  public AuditLog() {
-    this(EscapingLogger.of("borough.audit")::info, System::nanoTime);
+  public AuditLog(Ticker ticker) {
+    this(EscapingLogger.of("borough.audit")::info, ticker);
   }
 
-  /**
-   * Creates a log that writes its lines to another place.
-   *
-   * @param nanoTime the clock of {@link System#nanoTime}
-   */
-  public AuditLog(Consumer<String> lines, LongSupplier nanoTime) {
+  /** Creates a log that writes its lines to another place. */
+  public AuditLog(Consumer<String> lines, Ticker ticker) {
     this.lines = lines;
-    this.nanoTime = nanoTime;
+    this.ticker = ticker;
     for (Event event : Event.values()) {
       limiters.put(event, new LogLimiter(1, Duration.ofSeconds(1), MAX_LINES_AT_ONCE));
     }
@@ -64,7 +60,7 @@ public final class AuditLog {
    * @param details the fields after the time and the event; texts are cut off after 200 characters
    */
   public void record(Event event, JsonObject details) {
-    long omitted = limiters.get(event).tryAcquire(nanoTime.getAsLong());
+    long omitted = limiters.get(event).tryAcquire(ticker.nanos());
     if (omitted == LogLimiter.NO_LINE) {
       return;
     }

@@ -1,6 +1,7 @@
 package io.borough.verticles.access;
 
 import com.sun.management.UnixOperatingSystemMXBean;
+import io.borough.impl.async.Ticker;
 import io.borough.impl.text.LogLimiter;
 import io.vertx.core.json.JsonObject;
 import java.lang.management.ManagementFactory;
@@ -16,7 +17,6 @@ import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.LongSupplier;
 
 /**
  * Bounds the connections to one port of which the other end has not shown yet who it is: those in a TLS handshake, and
@@ -39,7 +39,7 @@ public final class HandshakeGuard {
   private final String option;
   private final int maxOpening;
   private final AuditLog audit;
-  private final LongSupplier nanoTime;
+  private final Ticker ticker;
   private final AtomicLong refusals = new AtomicLong();
   private final Map<HandshakeFailure, LogLimiter> limiters = new EnumMap<>(HandshakeFailure.class);
   private final Set<Opening> opening = new LinkedHashSet<>(); // oldest first; guarded by this, as all below
@@ -64,20 +64,16 @@ public final class HandshakeGuard {
    *
    * @param option the option that names the port, for the audit log
    */
-  public HandshakeGuard(String option) {
-    this(option, openingShare(), new AuditLog(), System::nanoTime);
+  public HandshakeGuard(String option, Ticker ticker) {
+    this(option, openingShare(), new AuditLog(ticker), ticker);
   }
 
-  /**
-   * Creates a guard with a bound and an audit log of its own.
-   *
-   * @param nanoTime the clock of {@link System#nanoTime}
-   */
-  public HandshakeGuard(String option, int maxOpening, AuditLog audit, LongSupplier nanoTime) {
+  /** Creates a guard with a bound and an audit log of its own. */
+  public HandshakeGuard(String option, int maxOpening, AuditLog audit, Ticker ticker) {
     this.option = option;
     this.maxOpening = maxOpening;
     this.audit = audit;
-    this.nanoTime = nanoTime;
+    this.ticker = ticker;
     for (HandshakeFailure reason : HandshakeFailure.values()) {
       limiters.put(reason, new LogLimiter(1, Duration.ofMinutes(1)));
     }
@@ -148,7 +144,7 @@ public final class HandshakeGuard {
       return;
     }
     refusals.incrementAndGet();
-    long omitted = limiters.get(why).tryAcquire(nanoTime.getAsLong());
+    long omitted = limiters.get(why).tryAcquire(ticker.nanos());
     if (omitted != LogLimiter.NO_LINE) {
       audit.record(AuditLog.Event.REFUSED, new JsonObject().put("port", option).put("reason", why.name())
           .put("from", connection.address).put("count", omitted + 1));

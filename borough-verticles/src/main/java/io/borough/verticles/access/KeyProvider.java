@@ -1,5 +1,6 @@
 package io.borough.verticles.access;
 
+import io.borough.impl.async.Ticker;
 import io.borough.verticles.logging.EscapingLogger;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
@@ -11,7 +12,6 @@ import java.net.URLConnection;
 import java.util.Arrays;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 
 /**
@@ -33,7 +33,7 @@ final class KeyProvider {
   private final Vertx vertx;
   private final String url;
   private final Consumer<byte[]> use;
-  private final LongSupplier nanos;
+  private final Ticker ticker;
   private volatile byte[] used; // null until a key set could be used
   private long refreshAtNanos;
   private long demandAtNanos;
@@ -45,18 +45,18 @@ final class KeyProvider {
    *
    * @param use takes a changed key set, on a worker; throws IllegalArgumentException when it cannot use it
    */
-  KeyProvider(Vertx vertx, String url, Consumer<byte[]> use, LongSupplier nanos) {
+  KeyProvider(Vertx vertx, String url, Consumer<byte[]> use, Ticker ticker) {
     this.vertx = vertx;
     this.url = url;
     this.use = use;
-    this.nanos = nanos;
-    refreshAtNanos = nanos.getAsLong();
+    this.ticker = ticker;
+    refreshAtNanos = ticker.nanos();
     demandAtNanos = refreshAtNanos;
   }
 
   /** Fetches the keys if that is due. Completes as {@link #demand} does. */
   Future<Void> refresh() {
-    return fetching.isComplete() && nanos.getAsLong() - refreshAtNanos >= 0 ? begin() : Future.succeededFuture();
+    return fetching.isComplete() && ticker.nanos() - refreshAtNanos >= 0 ? begin() : Future.succeededFuture();
   }
 
   /**
@@ -69,7 +69,7 @@ final class KeyProvider {
     if (!fetching.isComplete()) {
       return waiting;
     }
-    long now = nanos.getAsLong();
+    long now = ticker.nanos();
     if (now - demandAtNanos < 0) {
       return Future.succeededFuture();
     }
@@ -79,7 +79,7 @@ final class KeyProvider {
 
   private Future<Void> begin() {
     fetching = vertx.executeBlocking(this::update, false).transform(ended -> {
-      refreshAtNanos = nanos.getAsLong() + (used == null ? RETRY_NANOS : REFRESH_NANOS);
+      refreshAtNanos = ticker.nanos() + (used == null ? RETRY_NANOS : REFRESH_NANOS);
       if (ended.failed()) {
         LOG.error("security.jwtKeys: {} gives no keys that can be used: {}. {}", url, ended.cause().toString(),
             used == null ? "Until it does, the node is not ready and accepts no JSON web token"
@@ -106,7 +106,7 @@ final class KeyProvider {
     connection.setConnectTimeout(TIMEOUT_MS);
     connection.setReadTimeout(TIMEOUT_MS);
     connection.setUseCaches(false);
-    long beganNanos = nanos.getAsLong();
+    long beganNanos = ticker.nanos();
     try (InputStream body = connection.getInputStream()) {
       ByteArrayOutputStream all = new ByteArrayOutputStream();
       byte[] part = new byte[8_192];
@@ -114,7 +114,7 @@ final class KeyProvider {
         all.write(part, 0, length);
         if (all.size() > MAX_BYTES) {
           throw new IOException("the response is longer than " + MAX_BYTES + " bytes");
-        } else if (nanos.getAsLong() - beganNanos > TimeUnit.SECONDS.toNanos(BODY_SECONDS)) {
+        } else if (ticker.nanos() - beganNanos > TimeUnit.SECONDS.toNanos(BODY_SECONDS)) {
           throw new IOException("the response has not ended after " + BODY_SECONDS + " s");
         }
       }

@@ -1,5 +1,6 @@
 package io.borough.verticles.access;
 
+import io.borough.impl.async.Ticker;
 import io.borough.verticles.metrics.MetricRegistrar;
 import io.borough.verticles.metrics.MetricSource;
 import java.util.Map;
@@ -11,12 +12,21 @@ import java.util.concurrent.ConcurrentHashMap;
  * <p>Thread: any.
  */
 public final class PortGuards implements MetricSource {
-  private final HandshakeGuard sockets = new HandshakeGuard("port");
-  private final HandshakeGuard bus = new HandshakeGuard("busPort");
-  private final HandshakeGuard raft = new HandshakeGuard("raftPort");
-  private final HandshakeGuard gateway = new HandshakeGuard("httpPort");
-  private final MessageRefusals messages = new MessageRefusals(new AuditLog());
+  private final HandshakeGuard sockets;
+  private final HandshakeGuard bus;
+  private final HandshakeGuard raft;
+  private final HandshakeGuard gateway;
+  private final MessageRefusals messages;
   private final Map<Integer, HandshakeGuard> bound = new ConcurrentHashMap<>(); // as many as a node has ports
+
+  /** Creates the guards of a node that has bound no port yet. */
+  public PortGuards(Ticker ticker) {
+    this.sockets = new HandshakeGuard("port", ticker);
+    this.bus = new HandshakeGuard("busPort", ticker);
+    this.raft = new HandshakeGuard("raftPort", ticker);
+    this.gateway = new HandshakeGuard("httpPort", ticker);
+    this.messages = new MessageRefusals(new AuditLog(ticker));
+  }
 
   /** Returns the guard of the sockets between nodes. */
   public HandshakeGuard sockets() {

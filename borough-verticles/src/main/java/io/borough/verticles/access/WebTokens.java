@@ -1,6 +1,7 @@
 package io.borough.verticles.access;
 
 import io.borough.error.ErrorCode;
+import io.borough.impl.async.Ticker;
 import io.borough.impl.text.TextFiles;
 import io.borough.options.SecurityOptions;
 import io.borough.verticles.logging.EscapingLogger;
@@ -22,7 +23,6 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Set;
-import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 
 /**
@@ -73,10 +73,9 @@ final class WebTokens {
   /**
    * Reads the keys, if a file has them; {@link #refresh} asks a provider for them.
    *
-   * @param nanos a clock like {@link System#nanoTime}
    * @throws io.borough.error.RejectedException {@code INVALID_OPTION}; the message names the option
    */
-  WebTokens(Vertx vertx, SecurityOptions security, LongSupplier nanos) {
+  WebTokens(Vertx vertx, SecurityOptions security, Ticker ticker) {
     this.vertx = vertx;
     this.security = security;
     String place = security.getJwtKeys();
@@ -84,7 +83,7 @@ final class WebTokens {
       throw ErrorCode.INVALID_OPTION.failure("security.jwtKeys: " + place + " must begin with https://, because "
           + "whoever changes the keys on their way can sign any token");
     }
-    provider = place.startsWith("https://") ? new KeyProvider(vertx, place, this::use, nanos) : null;
+    provider = place.startsWith("https://") ? new KeyProvider(vertx, place, this::use, ticker) : null;
     file = provider == null ? new FollowedFile("security.jwtKeys", place, this::use) : null;
   }
 

@@ -4,6 +4,7 @@ import com.hazelcast.spi.exception.RetryableHazelcastException;
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.error.Failures;
+import io.borough.impl.async.Ticker;
 import io.borough.impl.node.ClientNode.VertxSource;
 import io.borough.impl.security.NodeCertificates;
 import io.borough.options.BoroughOptions;
@@ -44,7 +45,7 @@ public final class OwnVertx implements VertxSource {
 
   /** Creates a closed Vert.x that resolves host names as this machine does. */
   public OwnVertx(BoroughOptions options) {
-    this(options, HostResolver.OF_MACHINE, new PortGuards());
+    this(options, HostResolver.OF_MACHINE, new PortGuards(Ticker.SYSTEM));
   }
 
   /**

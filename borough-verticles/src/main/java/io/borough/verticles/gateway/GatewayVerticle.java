@@ -105,7 +105,7 @@ public final class GatewayVerticle extends VerticleBase {
   @Override
   public Future<?> start() {
     return vertx.executeBlocking(() -> {
-      AccessControl access = new AccessControl(vertx, options.getSecurity(), certificates != null);
+      AccessControl access = new AccessControl(vertx, options.getSecurity(), certificates != null, node.ticker());
       metrics = new GatewayMetrics(node.applicationRegistry(), node.nodeId()); // loads hundreds of classes
       metrics.show(node.metrics());
       return access;
@@ -113,10 +113,10 @@ public final class GatewayVerticle extends VerticleBase {
   }
 
   private Future<?> listen(AccessControl access) {
-    AuditLog audit = new AuditLog();
+    AuditLog audit = new AuditLog(node.ticker());
     ConnectionTracker connections =
-        new ConnectionTracker(ConnectionTracker.maxConnections(MAX_CONNECTIONS), IDLE_MS, certificates);
-    exchanges = new OpenExchanges(vertx, metrics, connections, audit);
+        new ConnectionTracker(ConnectionTracker.maxConnections(MAX_CONNECTIONS), IDLE_MS, certificates, node.ticker());
+    exchanges = new OpenExchanges(vertx, metrics, connections, audit, node.ticker());
     ByteBudget budget = node.budget();
     ByteBudget.Account bodies = budget.account(MemoryPlan.HTTP_BODIES_SHARE);
     ByteBudget.Account responses = budget.account(MemoryPlan.HTTP_RESPONSES_SHARE);
@@ -131,7 +131,7 @@ public final class GatewayVerticle extends VerticleBase {
     vertx.setPeriodic(AccessControl.RELOAD_MS, tick -> reload(access));
     vertx.setPeriodic(0, AccessControl.RELOAD_MS, tick -> access.refreshKeys());
     vertx.setPeriodic(OpenExchanges.SWEEP_MS, tick -> exchanges.sweep());
-    vertx.setPeriodic(ConnectionTracker.SWEEP_MS, tick -> connections.sweep(System.nanoTime()));
+    vertx.setPeriodic(ConnectionTracker.SWEEP_MS, tick -> connections.sweep(node.ticker().nanos()));
     return server.listen()
         .onSuccess(bound -> port = bound.actualPort())
         .recover(cause -> {
@@ -153,14 +153,16 @@ public final class GatewayVerticle extends VerticleBase {
 
   private GatewayHandler gatewayHandler(ConnectionTracker connections, ByteBudget.Account held,
       ByteBudget.Account responses, AccessControl access, AuditLog audit) {
-    BodyReader bodies = new BodyReader(vertx, held, node.budget().account(MemoryPlan.HTTP_READ_AHEAD_SHARE));
-    LargeReads reads = new LargeReads(vertx);
-    HeldResponses whole = new HeldResponses(vertx, responses);
+    BodyReader bodies =
+        new BodyReader(vertx, held, node.budget().account(MemoryPlan.HTTP_READ_AHEAD_SHARE), node.ticker());
+    LargeReads reads = new LargeReads(vertx, node.ticker());
+    HeldResponses whole = new HeldResponses(vertx, responses, node.ticker());
     JsonArrayReader json =
         new JsonArrayReader(vertx, options.getMaxBatchBytes(), node.budget(), MemoryPlan.HTTP_ITEMS_SHARE);
-    StreamMemory streams = new StreamMemory(vertx, responses, options.getStorage().getScanPageBytes());
+    StreamMemory streams = new StreamMemory(vertx, responses, options.getStorage().getScanPageBytes(), node.ticker());
     StreamMemory uploads =
-        new StreamMemory(vertx, node.budget().account(MemoryPlan.HTTP_UPLOADS_SHARE), BlobRoutes.UPLOAD_BYTES);
+        new StreamMemory(vertx, node.budget().account(MemoryPlan.HTTP_UPLOADS_SHARE), BlobRoutes.UPLOAD_BYTES,
+        node.ticker());
     PartitionRoutes partitions = new PartitionRoutes(bodies,
         new EntryRoutes(node, bodies, reads, whole, options.getMaxValueBytes()),
         new ScanRoute(vertx, node, streams, options.getMaxValueBytes()),

@@ -7,6 +7,7 @@ import io.borough.Timer;
 import io.borough.Turn;
 import io.borough.error.ErrorCode;
 import io.borough.error.Failures;
+import io.borough.impl.async.Ticker;
 import io.borough.impl.topology.NamePattern;
 import io.borough.impl.topology.ShardId;
 import io.borough.verticles.handler.Deployment.Actors;
@@ -22,28 +23,24 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /** The handlers, actors and functions that are deployed on this node, by the patterns of partitions. Thread: any. */
 public final class DeploymentRegistry {
   private static final long SETTLED_MS = 30_000; // an application has deployed its actors by then
 
-  private final TurnMetrics metrics = new TurnMetrics();
+  private final TurnMetrics metrics;
   private final Map<String, Deployment> deployments = new ConcurrentSkipListMap<>();
   private final Functions missing = new Functions("", Missing::new, false);
   private volatile BiConsumer<List<String>, List<String>> listener = (turns, handlers) -> { };
-  private final LongSupplier clock;
+  private final Ticker ticker;
   private volatile long changedNanos;
 
   /** Creates an empty registry. */
-  public DeploymentRegistry() {
-    this(System::nanoTime);
-  }
-
-  DeploymentRegistry(LongSupplier clock) {
-    this.clock = clock;
-    changedNanos = clock.getAsLong();
+  public DeploymentRegistry(Ticker ticker) {
+    this.ticker = ticker;
+    this.metrics = new TurnMetrics(ticker);
+    changedNanos = ticker.nanos();
   }
 
   /**
@@ -58,7 +55,7 @@ public final class DeploymentRegistry {
 
   /** Reserves a pattern for request handlers, as {@link #addActors} does for actors. */
   public Handlers addHandlers(String pattern) {
-    return add(new Handlers(pattern, new HandlerPool()));
+    return add(new Handlers(pattern, new HandlerPool(ticker)));
   }
 
   /**
@@ -150,7 +147,7 @@ public final class DeploymentRegistry {
   }
 
   private synchronized void notifyListener() { // two threads that deploy must not report the older patterns last
-    changedNanos = clock.getAsLong();
+    changedNanos = ticker.nanos();
     listener.accept(patterns(false), patterns(true));
   }
 
@@ -187,7 +184,7 @@ public final class DeploymentRegistry {
     if (found != null && !(found instanceof Handlers) && answers(found, wanted)) {
       return found;
     }
-    boolean settled = clock.getAsLong() - changedNanos > TimeUnit.MILLISECONDS.toNanos(SETTLED_MS);
+    boolean settled = ticker.nanos() - changedNanos > TimeUnit.MILLISECONDS.toNanos(SETTLED_MS);
     return settled ? missing : null;
   }
 

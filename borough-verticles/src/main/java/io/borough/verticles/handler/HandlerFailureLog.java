@@ -30,7 +30,7 @@ final class HandlerFailureLog implements MetricSource {
       return; // the handler's reply, not a failure
     }
     failures.increment();
-    long omitted = failureLines.tryAcquire(System.nanoTime());
+    long omitted = failureLines.tryAcquire();
     if (omitted == LogLimiter.NO_LINE) {
       return;
     }
@@ -46,7 +46,7 @@ final class HandlerFailureLog implements MetricSource {
   /** Records that a handler did not reply within the request's deadline and the grace period. */
   void overdue(OpenRequest request) {
     overdue.increment();
-    long omitted = overdueLines.tryAcquire(System.nanoTime());
+    long omitted = overdueLines.tryAcquire();
     if (omitted != LogLimiter.NO_LINE) {
       LOG.warn("{} did not reply to a request for partition {} within its deadline and {} ms: the request no longer"
           + " counts as open, and a later reply will be dropped{}", request.instance().name(), request.partition(),

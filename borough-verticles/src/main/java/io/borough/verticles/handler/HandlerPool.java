@@ -2,6 +2,7 @@ package io.borough.verticles.handler;
 
 import io.borough.Payload;
 import io.borough.Request;
+import io.borough.impl.async.Ticker;
 import io.borough.verticles.handler.turn.ReplyForecast;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
@@ -22,8 +23,8 @@ public final class HandlerPool {
   private volatile Function<Request, Future<Payload>> function;
 
   /** Creates a pool without handlers. */
-  public HandlerPool() {
-    this(new ReplyForecast(System::nanoTime));
+  public HandlerPool(Ticker ticker) {
+    this(new ReplyForecast(ticker));
   }
 
   HandlerPool(ReplyForecast replies) {

@@ -2,6 +2,7 @@ package io.borough.verticles.handler;
 
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
+import io.borough.impl.async.Ticker;
 import io.vertx.core.Vertx;
 import java.util.Map;
 import java.util.Set;
@@ -19,14 +20,16 @@ final class OpenRequests {
   private final Vertx vertx;
   private final RequestGate gate;
   private final HandlerFailureLog failureLog;
+  private final Ticker ticker;
   private final Set<OpenRequest> open = ConcurrentHashMap.newKeySet();
   private final Map<String, Integer> partitions = new ConcurrentHashMap<>(); // how many of them each has
   private boolean polling; // a timer is set
 
-  OpenRequests(Vertx vertx, RequestGate gate, HandlerFailureLog failureLog) {
+  OpenRequests(Vertx vertx, RequestGate gate, HandlerFailureLog failureLog, Ticker ticker) {
     this.vertx = vertx;
     this.gate = gate;
     this.failureLog = failureLog;
+    this.ticker = ticker;
   }
 
   /** Adds a request that its handler has counted already. */
@@ -69,7 +72,7 @@ final class OpenRequests {
 
   private void poll() {
     polling = false;
-    long now = System.nanoTime();
+    long now = ticker.nanos();
     open.forEach(request -> {
       if (now - request.inbound().deadlineNanos() >= OpenRequest.GRACE_MS * 1_000_000) {
         expire(request);

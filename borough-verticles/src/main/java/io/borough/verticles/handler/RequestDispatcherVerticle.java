@@ -2,6 +2,7 @@ package io.borough.verticles.handler;
 
 import io.borough.error.ErrorCode;
 import io.borough.impl.async.CallerContext;
+import io.borough.impl.async.Ticker;
 import io.borough.impl.client.HandlerHost;
 import io.borough.impl.client.routing.RoutingTable;
 import io.borough.impl.membership.Membership;
@@ -55,6 +56,7 @@ public final class RequestDispatcherVerticle extends VerticleBase implements Met
   private final NodeId nodeId;
   private final HandlerPool handlers;
   private final DeploymentRegistry registry;
+  private final Ticker ticker;
   private final Map<Functions, TurnRunner> functionRunners = new HashMap<>();
   private final int maxOpen;
   private final Supplier<Context> functionContext;
@@ -75,6 +77,7 @@ public final class RequestDispatcherVerticle extends VerticleBase implements Met
       HandlerPool handlers, DeploymentRegistry registry, int maxOpen, Supplier<Context> functionContext) {
     this.host = host;
     this.messenger = host.messenger().get();
+    this.ticker = messenger.ticker();
     this.membership = membership;
     this.routes = routes;
     this.maxBodyBytes = host.callers().maxBodyBytes();
@@ -87,9 +90,9 @@ public final class RequestDispatcherVerticle extends VerticleBase implements Met
 
   @Override
   public Future<?> start() {
-    gate = new RequestGate(vertx);
+    gate = new RequestGate(vertx, ticker);
     handlerRunner = new HandlerRunner(host.cluster(), host.callers(), membership, host.budget().get(), nodeId,
-        handlers, new OpenRequests(vertx, gate, failureLog), failureLog, maxOpen, functionContext);
+        handlers, new OpenRequests(vertx, gate, failureLog, ticker), failureLog, maxOpen, functionContext);
     routes.onLeader(leader -> leadershipChanged(leader.shard()));
     routes.onLeadershipLost(this::leadershipChanged);
     return messenger.handle(new MessageDispatcher(Service.HANDLER)
@@ -112,7 +115,7 @@ public final class RequestDispatcherVerticle extends VerticleBase implements Met
    */
   public Future<Void> retire(long patienceMs) {
     Promise<Void> idle = Promise.promise();
-    long until = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(patienceMs);
+    long until = ticker.nanos() + TimeUnit.MILLISECONDS.toNanos(patienceMs);
     context.runOnContext(now -> {
       retiring = true;
       awaitIdle(idle, until);
@@ -125,11 +128,11 @@ public final class RequestDispatcherVerticle extends VerticleBase implements Met
    * Any thread.
    */
   public void started() {
-    servedNanos = System.nanoTime();
+    servedNanos = ticker.nanos();
   }
 
   private boolean isStarting() {
-    return servedNanos == 0 || System.nanoTime() - servedNanos < STARTING_NANOS;
+    return servedNanos == 0 || ticker.nanos() - servedNanos < STARTING_NANOS;
   }
 
   @Override
@@ -139,7 +142,7 @@ public final class RequestDispatcherVerticle extends VerticleBase implements Met
   }
 
   private void awaitIdle(Promise<Void> idle, long untilNanos) {
-    if (handlers.open() + registry.openHandlerRequests() == 0 || System.nanoTime() - untilNanos >= 0) {
+    if (handlers.open() + registry.openHandlerRequests() == 0 || ticker.nanos() - untilNanos >= 0) {
       idle.complete();
     } else {
       vertx.setTimer(POLL_MS, look -> awaitIdle(idle, untilNanos));

@@ -1,6 +1,7 @@
 package io.borough.verticles.handler;
 
 import io.borough.error.ErrorCode;
+import io.borough.impl.async.Ticker;
 import io.borough.impl.message.Ack;
 import io.borough.impl.message.HandlerMessages.PauseRequests;
 import io.borough.impl.topology.ShardId;
@@ -22,11 +23,13 @@ final class RequestGate {
   private static final long POLL_MS = 5;
 
   private final Vertx vertx;
+  private final Ticker ticker;
   private final Map<ShardId, AtomicInteger> open = new ConcurrentHashMap<>();
   private final Map<ShardId, Long> pausedUntil = new HashMap<>();
 
-  RequestGate(Vertx vertx) {
+  RequestGate(Vertx vertx, Ticker ticker) {
     this.vertx = vertx;
+    this.ticker = ticker;
   }
 
   void begun(ShardId shard) {
@@ -44,7 +47,7 @@ final class RequestGate {
 
   boolean isPaused(ShardId shard) {
     Long end = pausedUntil.get(shard);
-    if (end != null && System.nanoTime() - end >= 0) {
+    if (end != null && ticker.nanos() - end >= 0) {
       pausedUntil.remove(shard);
       end = null;
     }
@@ -59,7 +62,7 @@ final class RequestGate {
       inbound.reply(new Ack());
       return;
     }
-    long now = System.nanoTime();
+    long now = ticker.nanos();
     pausedUntil.put(pause.shard(), now + TimeUnit.MILLISECONDS.toNanos(pause.forMs()));
     awaitIdle(inbound, pause.shard(), now + TimeUnit.MILLISECONDS.toNanos(pause.forMs() / 2));
   }
@@ -67,7 +70,7 @@ final class RequestGate {
   private void awaitIdle(Inbound<PauseRequests> inbound, ShardId shard, long untilNanos) {
     if (countOf(shard).get() == 0) {
       inbound.reply(new Ack());
-    } else if (System.nanoTime() - untilNanos >= 0) {
+    } else if (ticker.nanos() - untilNanos >= 0) {
       inbound.fail(ErrorCode.UNAVAILABLE.failure("shard " + shard + " still has open requests"));
     } else {
       vertx.setTimer(POLL_MS, look -> awaitIdle(inbound, shard, untilNanos));

@@ -1,6 +1,7 @@
 package io.borough.verticles.net;
 
 import io.borough.error.ErrorCode;
+import io.borough.impl.async.Ticker;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
@@ -32,20 +33,23 @@ public final class SeedProbe {
   private final String own;
   private final HostResolver names;
   private final Future<Void> ready;
-  private long untilNanos = nextUntil();
+  private final Ticker ticker;
+  private long untilNanos;
   private final Promise<Void> found = Promise.promise();
 
-  private SeedProbe(Vertx vertx, List<String> base, String own, HostResolver names, Future<Void> ready) {
+  private SeedProbe(Vertx vertx, List<String> base, String own, HostResolver names, Future<Void> ready, Ticker ticker) {
     this.vertx = vertx;
     this.base = base;
     this.own = own;
     this.names = names;
     this.ready = ready;
+    this.ticker = ticker;
+    this.untilNanos = nextUntil();
     this.client = vertx.createNetClient(new NetClientOptions().setConnectTimeout(CONNECT_TIMEOUT_MS));
   }
 
-  private static long nextUntil() {
-    return System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(PATIENCE_MS);
+  private long nextUntil() {
+    return ticker.nanos() + TimeUnit.MILLISECONDS.toNanos(PATIENCE_MS);
   }
 
   /**
@@ -55,8 +59,9 @@ public final class SeedProbe {
    * @param own this node's address, as host:port
    * @param ready ends the probe: the node has joined, or is being closed
    */
-  public static Future<Void> of(Vertx vertx, List<String> base, String own, HostResolver names, Future<Void> ready) {
-    SeedProbe probe = new SeedProbe(vertx, base, own, names, ready);
+  public static Future<Void> of(Vertx vertx, List<String> base, String own, HostResolver names, Future<Void> ready,
+      Ticker ticker) {
+    SeedProbe probe = new SeedProbe(vertx, base, own, names, ready, ticker);
     probe.attempt();
     return probe.found.future().onComplete(ended -> probe.client.close());
   }
@@ -83,7 +88,7 @@ public final class SeedProbe {
       untilNanos = nextUntil();
     }
     Future.any(tries).onSuccess(one -> found.complete()).onFailure(none -> {
-      if (System.nanoTime() - untilNanos < 0) {
+      if (ticker.nanos() - untilNanos < 0) {
         vertx.setTimer(PAUSE_MS, again -> attempt());
       } else {
         found.fail(ErrorCode.NODE_UNREACHABLE.failure("base: no node has answered at " + base + " for "

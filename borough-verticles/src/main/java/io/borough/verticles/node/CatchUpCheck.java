@@ -68,7 +68,7 @@ final class CatchUpCheck {
   }
 
   private Future<Void> check(Ring ring) {
-    long untilNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(PATIENCE_MS);
+    long untilNanos = messenger.ticker().nanos() + TimeUnit.MILLISECONDS.toNanos(PATIENCE_MS);
     List<Future<String>> reasons = ring.shards().stream().filter(row -> row.replicas().contains(self))
         .map(RingShard::shard).filter(shard -> !caughtUp.contains(shard))
         .map(shard -> committedIndex(shard).compose(index -> awaitApplied(shard, index, untilNanos)).transform(done -> {
@@ -102,7 +102,7 @@ final class CatchUpCheck {
         return unavailable("this node's replica has stopped");
       } else if (own.appliedIndex() >= index) {
         return Future.succeededFuture();
-      } else if (System.nanoTime() - untilNanos >= 0) {
+      } else if (messenger.ticker().nanos() - untilNanos >= 0) {
         return unavailable("entry " + own.appliedIndex() + " of " + index + " is applied");
       }
       return vertx.timer(ASK_AGAIN_MS).compose(later -> awaitApplied(shard, index, untilNanos));

@@ -4,6 +4,7 @@ import io.borough.Entry;
 import io.borough.Partition;
 import io.borough.Payload;
 import io.borough.error.ErrorCode;
+import io.borough.impl.async.Ticker;
 import io.borough.impl.client.ClusterClient;
 import io.borough.impl.client.routing.RoutingTable;
 import io.borough.impl.membership.Membership;
@@ -101,6 +102,11 @@ final class GatewayNodeView implements GatewayNode {
   @Override
   public String nodeId() {
     return nodeId.text();
+  }
+
+  @Override
+  public Ticker ticker() {
+    return network.messenger().ticker();
   }
 
   @Override

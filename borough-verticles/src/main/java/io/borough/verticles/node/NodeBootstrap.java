@@ -32,7 +32,6 @@ import io.borough.verticles.placement.OpenFailures;
 import io.borough.verticles.placement.PlacementVerticle;
 import io.borough.verticles.raft.RaftVerticle;
 import io.borough.verticles.raft.server.RaftConfig;
-import io.borough.verticles.raft.time.NodeClock;
 import io.borough.verticles.ring.BaseNames;
 import io.borough.verticles.ring.DataFolder;
 import io.borough.verticles.ring.NodeRecord;
@@ -71,7 +70,7 @@ public final class NodeBootstrap implements NodeLifecycle.Run {
   private final NodeEvents events;
   private final VertxCloseHook closeHook; // null when the node creates its own Vert.x
   private final OpenFailures openFailures;
-  private final PortGuards guards = new PortGuards();
+  private final PortGuards guards;
   private final ResourceStack resources = new ResourceStack();
   private final AtomicBoolean retiring = new AtomicBoolean();
   private volatile RaftVerticle leading; // for the watchdog, which starts before Raft; null until then
@@ -114,8 +113,9 @@ public final class NodeBootstrap implements NodeLifecycle.Run {
     this.client = client;
     this.application = application;
     this.events = events;
+    this.guards = new PortGuards(client.ticker());
     this.closeHook = given == null ? null : new VertxCloseHook(given);
-    this.openFailures = new OpenFailures(options.getPlacement().getReplaceAfterMs(), System::nanoTime);
+    this.openFailures = new OpenFailures(options.getPlacement().getReplaceAfterMs(), client.ticker());
   }
 
   /** Starts all parts. Completes when the node is UP in the ring. */
@@ -151,7 +151,8 @@ public final class NodeBootstrap implements NodeLifecycle.Run {
 
   private Future<NodeNetwork.Opened> openNetwork(NodeHome home) {
     NodeNetwork network = new NodeNetwork(options, given, names, home, guards, resources,
-        (vertx, carrier) -> client.open(vertx, carrier, home.folder().node().clusterId()), client::ringAddresses);
+        (vertx, carrier) -> client.open(vertx, carrier, home.folder().node().clusterId()), client::ringAddresses,
+        client.ticker());
     return network.open().map(opened -> {
       resources.add(client::close);
       String port = opened.ports().busPort() > 0 ? "busPort" : "port";
@@ -164,7 +165,7 @@ public final class NodeBootstrap implements NodeLifecycle.Run {
   private Future<Data> deployData(NodeHome home, NodeNetwork.Opened network) {
     PartDeployer parts = new PartDeployer(network.vertx(), client.messengerContext(), resources,
         new EventLoopWatchdog(2 * options.getRaft().getElectionTimeoutMs(), this::stepDownOnStall));
-    RocksStores stores = new RocksStores(options.getStorage());
+    RocksStores stores = new RocksStores(options.getStorage(), client.ticker());
     resources.add(() -> DedicatedThread.run("close", () -> {
       stores.close();
       return null;
@@ -187,7 +188,8 @@ public final class NodeBootstrap implements NodeLifecycle.Run {
     String peerId = RingNode.peerIdOf(home.nodeId(), home.folder().node().incarnation());
     return new RaftConfig(home.nodeId(), peerId, home.host().boundText(), port, home.folder().shards(),
         options.getRaft(), options.getStorage().getMinFreeBytes(), options.getPlacement().getSnapshotBytesPerSecond(),
-        home.certificates(), client.routes()::featureLevel, NodeClock.SYSTEM, guards.raft(), guards.messages());
+        home.certificates(), client.routes()::featureLevel, client.ticker(), client.clock(), guards.raft(),
+        guards.messages());
   }
 
   private void stepDownOnStall() {
@@ -246,7 +248,8 @@ public final class NodeBootstrap implements NodeLifecycle.Run {
     NodeRecord.Ports ports = front.ports();
     HostResolver others = names.ofNodesLike(home.host().ip());
     RingVerticle ring = new RingVerticle(options, rowOf(home, ports), folder, client.messenger(), client.membership(),
-        client.routes(), new BaseNames(options, home.host().ipText(), base -> SeedAddresses.of(base, others).all()),
+        client.routes(),
+        new BaseNames(options, home.host().ipText(), base -> SeedAddresses.of(base, others).all(), client.ticker()),
         events.failed());
     Member joining = new Member(front, ring);
     member = joining;
@@ -295,7 +298,7 @@ public final class NodeBootstrap implements NodeLifecycle.Run {
     ready.onSuccess(first::tryComplete).onFailure(first::tryFail);
     InetAddress ip = data.home().host().ip();
     String own = new HostAndPort(ip, advertised(options.getAdvertisedPort(), data.network().ports().port())).toString();
-    SeedProbe.of(data.network().vertx(), options.getBase(), own, names.ofNodesLike(ip), ready)
+    SeedProbe.of(data.network().vertx(), options.getBase(), own, names.ofNodesLike(ip), ready, client.ticker())
         .onFailure(first::tryFail);
     return first.future();
   }

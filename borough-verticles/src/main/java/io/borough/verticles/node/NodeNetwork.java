@@ -1,5 +1,6 @@
 package io.borough.verticles.node;
 
+import io.borough.impl.async.Ticker;
 import io.borough.impl.node.OwnPlainVertx;
 import io.borough.impl.node.ResourceStack;
 import io.borough.impl.security.NodeCertificates;
@@ -50,6 +51,7 @@ final class NodeNetwork {
   private final NodeCertificates certificates;
   private final PortGuards guards;
   private final ResourceStack closers;
+  private final Ticker ticker;
 
   /**
    * An open network.
@@ -69,12 +71,13 @@ final class NodeNetwork {
    */
   NodeNetwork(BoroughOptions options, Vertx given, HostResolver names, NodeHome home, PortGuards guards,
       ResourceStack closers, BiFunction<Vertx, Carrier, Future<Void>> openMessenger,
-      Supplier<List<String>> ringAddresses) {
+      Supplier<List<String>> ringAddresses, Ticker ticker) {
     this.options = options;
     this.given = given;
     this.names = names;
     this.openMessenger = openMessenger;
     this.ringAddresses = ringAddresses;
+    this.ticker = ticker;
     this.folder = home.folder();
     this.host = home.host();
     this.certificates = home.certificates();
@@ -131,7 +134,7 @@ final class NodeNetwork {
       return new FreePorts(host.bound()).bind(options.getPort(), before.port(), port -> {
         SocketCarrier carrier = new SocketCarrier(vertx,
             new SocketConfig(options.getClusterName(), true, host.boundText(), port,
-                new HostAndPort(host.ip(), options.getAdvertisedPort()), this::resolvedPeers, certificates));
+                new HostAndPort(host.ip(), options.getAdvertisedPort()), this::resolvedPeers, certificates), ticker);
         return openMessenger.apply(vertx, carrier).map(opened -> {
           guards.bind(carrier.port(), guards.sockets());
           return carrier;

@@ -70,12 +70,12 @@ record LiveReplicas(NodeId nodeId, Messenger messenger, RoutingTable routes,
    * only a few of them.
    */
   Future<Boolean> keepsUp(Vertx vertx, RingShard row, NodeId node, long commitIndex) {
-    return appliesBefore(vertx, row, node, commitIndex, System.nanoTime() + MAX_LAG_NANOS);
+    return appliesBefore(vertx, row, node, commitIndex, messenger.ticker().nanos() + MAX_LAG_NANOS);
   }
 
   private Future<Boolean> appliesBefore(Vertx vertx, RingShard row, NodeId node, long index, long untilNanos) {
     return hasApplied(row, node, index).compose(applied -> {
-      boolean isLate = System.nanoTime() - untilNanos >= 0;
+      boolean isLate = messenger.ticker().nanos() - untilNanos >= 0;
       return applied || isLate ? Future.succeededFuture(!isLate)
           : vertx.timer(ASK_AGAIN_MS).compose(later -> appliesBefore(vertx, row, node, index, untilNanos));
     });

@@ -2,13 +2,13 @@ package io.borough.verticles.placement;
 
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
+import io.borough.impl.async.Ticker;
 import io.borough.impl.topology.RingShard;
 import io.borough.impl.topology.ShardId;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
-import java.util.function.LongSupplier;
 
 /**
  * Decides when the node that a move adds counts as unable to take the replica, for example because its disk is full.
@@ -21,7 +21,7 @@ final class MoveFailures {
 
   private final Map<ShardId, Failing> byShard = new HashMap<>(); // at most one for each shard of the ring
   private final long patienceNanos;
-  private final LongSupplier clock;
+  private final Ticker ticker;
 
   /** When the first attempt of the move with this epoch failed. */
   private record Failing(long epoch, long sinceNanos) {}
@@ -30,11 +30,10 @@ final class MoveFailures {
    * Creates a record without failures.
    *
    * @param patienceMs how long attempts may fail; a minute at most
-   * @param clock nanoseconds with any origin, as {@link System#nanoTime}
    */
-  MoveFailures(long patienceMs, LongSupplier clock) {
+  MoveFailures(long patienceMs, Ticker ticker) {
     this.patienceNanos = TimeUnit.MILLISECONDS.toNanos(Math.min(MAX_PATIENCE_MS, patienceMs));
-    this.clock = clock;
+    this.ticker = ticker;
   }
 
   /** Notes a failed attempt to add the node of a row's move. Failures that say nothing of the node do not count. */
@@ -44,7 +43,7 @@ final class MoveFailures {
     }
     Failing before = byShard.get(row.shard());
     if (before == null || before.epoch() != row.epoch()) {
-      byShard.put(row.shard(), new Failing(row.epoch(), clock.getAsLong()));
+      byShard.put(row.shard(), new Failing(row.epoch(), ticker.nanos()));
     }
   }
 
@@ -64,6 +63,6 @@ final class MoveFailures {
   boolean isGivenUp(RingShard row) {
     Failing failing = byShard.get(row.shard());
     return failing != null && failing.epoch() == row.epoch()
-        && clock.getAsLong() - failing.sinceNanos() >= patienceNanos;
+        && ticker.nanos() - failing.sinceNanos() >= patienceNanos;
   }
 }

@@ -3,6 +3,7 @@ package io.borough.verticles.placement;
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.error.StorageException;
+import io.borough.impl.async.Ticker;
 import io.borough.impl.topology.ShardId;
 import io.borough.verticles.metrics.MetricRegistrar;
 import io.borough.verticles.metrics.MetricSource;
@@ -12,7 +13,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.LongSupplier;
 
 /**
  * Decides when a replica that does not open counts as lost, so that it is built again from others.
@@ -29,7 +29,7 @@ public final class OpenFailures implements MetricSource {
   private final AtomicLong damaged = new AtomicLong();
   private final AtomicLong unopenable = new AtomicLong();
   private final long patienceNanos;
-  private final LongSupplier clock;
+  private final Ticker ticker;
 
   /** The failed attempts in a row, and when the first of them failed. */
   private record Failing(int attempts, long sinceNanos) {}
@@ -38,11 +38,10 @@ public final class OpenFailures implements MetricSource {
    * Creates a record without failures.
    *
    * @param patienceMs how long a replica may fail to open while its files may be intact
-   * @param clock nanoseconds with any origin, as {@link System#nanoTime}
    */
-  public OpenFailures(long patienceMs, LongSupplier clock) {
+  public OpenFailures(long patienceMs, Ticker ticker) {
     this.patienceNanos = TimeUnit.MILLISECONDS.toNanos(patienceMs);
-    this.clock = clock;
+    this.ticker = ticker;
   }
 
   /** Notes that a replica was opened. */
@@ -56,7 +55,7 @@ public final class OpenFailures implements MetricSource {
     if (!(failure instanceof StorageException)) {
       return false;
     }
-    long now = clock.getAsLong();
+    long now = ticker.nanos();
     Failing before = byShard.getOrDefault(shard, new Failing(0, now));
     Failing failing = new Failing(before.attempts() + 1, before.sinceNanos());
     byShard.put(shard, failing);

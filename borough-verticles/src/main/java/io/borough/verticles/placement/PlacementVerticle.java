@@ -4,6 +4,7 @@ import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.error.Failures;
 import io.borough.error.UnavailableException;
+import io.borough.impl.async.Ticker;
 import io.borough.impl.client.routing.RoutingTable;
 import io.borough.impl.message.Ack;
 import io.borough.impl.message.MembershipMessages.NodeAnnouncement;
@@ -69,7 +70,8 @@ public final class PlacementVerticle extends VerticleBase {
   private final Messenger messenger;
   private final RoutingTable routes;
   private final LiveReplicas replicas;
-  private final TransferBackoff transferBackoff = new TransferBackoff(System.nanoTime());
+  private final Ticker ticker;
+  private final TransferBackoff transferBackoff;
   private final Set<ShardId> busy = new HashSet<>(); // shards with a step under way
   private final OpenFailures openFailures;
   private final MoveFailures moveFailures;
@@ -90,7 +92,9 @@ public final class PlacementVerticle extends VerticleBase {
     this.nodeId = nodeId;
     this.options = options;
     this.openFailures = openFailures;
-    this.moveFailures = new MoveFailures(options.getReplaceAfterMs(), System::nanoTime);
+    this.ticker = messenger.ticker();
+    this.transferBackoff = new TransferBackoff(ticker.nanos());
+    this.moveFailures = new MoveFailures(options.getReplaceAfterMs(), ticker);
     this.messenger = messenger;
     this.routes = routes;
     this.replicas = new LiveReplicas(nodeId, messenger, routes, liveNodes);
@@ -214,7 +218,7 @@ public final class PlacementVerticle extends VerticleBase {
       begin(row, "reporting " + report.replicas(), report(row, report.replicas(), false));
     } else if (step instanceof ReconcileAction.HandOver handOver) {
       RingNode target = handOver.targets().get(ThreadLocalRandom.current().nextInt(handOver.targets().size()));
-      if (transferBackoff.begin(target.nodeId(), System.nanoTime())) {
+      if (transferBackoff.begin(target.nodeId(), ticker.nanos())) {
         begin(row, "transferring the leadership to " + target.nodeId(), handOver(row, target, handOver.commitIndex()));
       }
     }
@@ -306,13 +310,13 @@ public final class PlacementVerticle extends VerticleBase {
     Future<Ack> transferred = isReady.compose(isClose -> isClose
         ? messenger.request(messenger.busId(), new TransferLeader(row.shard(), nodeId), HAND_OVER_TIMEOUT_MS)
         : Future.succeededFuture());
-    return transferred.onFailure(cause -> transferBackoff.failed(System.nanoTime())).onSuccess(done -> {
+    return transferred.onFailure(cause -> transferBackoff.failed(ticker.nanos())).onSuccess(done -> {
       if (done != null) {
-        transferBackoff.succeeded(System.nanoTime());
+        transferBackoff.succeeded(ticker.nanos());
         return;
       }
       LOG.debug("Shard {}: node {} is too far behind to lead", row.shard(), nodeId);
-      transferBackoff.putOff(System.nanoTime());
+      transferBackoff.putOff(ticker.nanos());
       if (row.move() != null && nodeId.equals(row.move().add())) {
         moveFailures.doesNotFollow(row);
       }

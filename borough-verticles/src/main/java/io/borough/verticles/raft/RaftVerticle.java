@@ -131,17 +131,17 @@ public final class RaftVerticle extends VerticleBase implements MetricSource {
     this.workers = new RatisThreads(setup.peerId());
     this.transferring = new RatisThreads(setup.peerId() + "-transfer");
     this.space = new DiskSpaceGuard(setup.minFreeBytes(), () -> Files.getFileStore(setup.folder()).getUsableSpace());
-    this.rate = new SnapshotRateLimiter(setup.snapshotBytesPerSecond(), System::nanoTime);
+    this.rate = new SnapshotRateLimiter(setup.snapshotBytesPerSecond(), setup.ticker());
     this.resumer = new SnapshotResumer(messenger, peers::busIdOf, eventLoop, this::verify);
     this.leadership = new LeadershipTracker(setup.nodeId(), messenger, routes, eventLoop);
     this.audit = new ConsistencyChecker(messenger, peers);
     this.routes = routes;
     this.arcs = new ArcProposer(routes, setup.features());
     this.clocks = new VoterClocks(messenger, peers, setup.clock());
-    this.fullDisks = new FullDisks(messenger, peers, System::nanoTime);
+    this.fullDisks = new FullDisks(messenger, peers, setup.ticker());
     this.lags = new ClockLagProposer(setup.features());
     this.timers = new TimerDriver((ms, task) -> vertx.setTimer(ms, timer -> runUnlessStopped(task)),
-        new TimerDriver.OwnServices(messenger), watchMs());
+        new TimerDriver.OwnServices(messenger), watchMs(), setup.ticker());
   }
 
   @Override
@@ -319,12 +319,12 @@ public final class RaftVerticle extends VerticleBase implements MetricSource {
               timers::poll)),
           timers::measure,
           new IsolatedLeaders(messenger, peers, transfers, electionTimeoutMs),
-          new PeerReconnector(peers, this::reconnect, rate::isSendingTo, electionTimeoutMs),
-          new HangingLogs(vertx, server.elections(), workers, electionTimeoutMs),
+          new PeerReconnector(peers, this::reconnect, rate::isSendingTo, electionTimeoutMs, setup.ticker()),
+          new HangingLogs(vertx, server.elections(), workers, electionTimeoutMs, setup.ticker()),
           new StuckReplicas(vertx, messenger, peers, server.elections(), workers, reads.barrier()::hasReads,
               electionTimeoutMs),
           new SpaceReclaimer(vertx, eventLoop, workers, space, group -> fullDisks.includesFull(group.quorum()),
-              options.getReclaimMs()));
+              options.getReclaimMs(), setup.ticker()));
     }
 
     private void reconnect(RaftPeerId peer) {

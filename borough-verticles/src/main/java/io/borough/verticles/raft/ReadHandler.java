@@ -1,6 +1,7 @@
 package io.borough.verticles.raft;
 
 import io.borough.error.ErrorCode;
+import io.borough.impl.async.NodeClock;
 import io.borough.impl.message.RaftMessages.ConfirmReads;
 import io.borough.impl.message.RaftMessages.ConfirmTerms;
 import io.borough.impl.message.RaftMessages.LeadershipClaim;
@@ -18,7 +19,6 @@ import io.borough.verticles.raft.group.HostedGroup;
 import io.borough.verticles.raft.group.HostedGroups;
 import io.borough.verticles.raft.peer.PeerDirectory;
 import io.borough.verticles.raft.read.ReadIndexBarrier;
-import io.borough.verticles.raft.time.NodeClock;
 import java.util.ArrayList;
 import java.util.List;
 

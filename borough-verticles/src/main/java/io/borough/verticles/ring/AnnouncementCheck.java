@@ -2,6 +2,7 @@ package io.borough.verticles.ring;
 
 import io.borough.error.ErrorCode;
 import io.borough.error.Failures;
+import io.borough.impl.async.Ticker;
 import io.borough.impl.membership.LiveNodes;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
@@ -21,7 +22,8 @@ final class AnnouncementCheck {
   private final Context context;
   private final LiveNodes liveNodes;
   private final Runnable changed;
-  private final long untilNanos = System.nanoTime() + WAIT_NANOS;
+  private final Ticker ticker;
+  private final long untilNanos;
   private boolean checking;
   private boolean over;
 
@@ -30,10 +32,12 @@ final class AnnouncementCheck {
    *
    * @param changed runs when all nodes are found to have announced themselves
    */
-  AnnouncementCheck(Context context, LiveNodes liveNodes, Runnable changed) {
+  AnnouncementCheck(Context context, LiveNodes liveNodes, Runnable changed, Ticker ticker) {
     this.context = context;
     this.liveNodes = liveNodes;
     this.changed = changed;
+    this.ticker = ticker;
+    this.untilNanos = ticker.nanos() + WAIT_NANOS;
   }
 
   /**
@@ -41,7 +45,7 @@ final class AnnouncementCheck {
    * not depend on a node that hangs.
    */
   boolean isOver() {
-    over = over || System.nanoTime() - untilNanos > 0;
+    over = over || ticker.nanos() - untilNanos > 0;
     if (!over && !checking) {
       checking = true;
       requireAll().onSuccess(all -> over = true).onComplete(checked -> {

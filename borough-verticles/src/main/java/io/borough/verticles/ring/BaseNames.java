@@ -1,5 +1,6 @@
 package io.borough.verticles.ring;
 
+import io.borough.impl.async.Ticker;
 import io.borough.impl.topology.HostAndPort;
 import io.borough.options.BoroughOptions;
 import io.vertx.core.Context;
@@ -21,9 +22,10 @@ public final class BaseNames {
   private final BoroughOptions options;
   private final String ip;
   private final UnaryOperator<List<String>> lookUp;
+  private final Ticker ticker;
   private List<String> addresses; // of the last look-up; a name without an address is among them as it is
   private boolean lookingUp;
-  private long nextNanos = System.nanoTime();
+  private long nextNanos;
 
   /**
    * Creates the names of a node's options.
@@ -32,10 +34,12 @@ public final class BaseNames {
    * @param lookUp returns the addresses, as host:port, of entries of {@code base}, and an entry without an address as
    *     it is; blocks on DNS
    */
-  public BaseNames(BoroughOptions options, String ip, UnaryOperator<List<String>> lookUp) {
+  public BaseNames(BoroughOptions options, String ip, UnaryOperator<List<String>> lookUp, Ticker ticker) {
     this.options = options;
     this.ip = ip;
     this.lookUp = lookUp;
+    this.ticker = ticker;
+    this.nextNanos = ticker.nanos();
     this.addresses = options.getBase();
   }
 
@@ -56,13 +60,13 @@ public final class BaseNames {
    */
   void refresh(Context context, Runnable changed) {
     List<String> base = options.getBase();
-    if (lookingUp || base.isEmpty() || System.nanoTime() - nextNanos < 0) {
+    if (lookingUp || base.isEmpty() || ticker.nanos() - nextNanos < 0) {
       return;
     }
     lookingUp = true;
     context.executeBlocking(() -> lookUp.apply(base), false).onComplete(found -> {
       lookingUp = false;
-      nextNanos = System.nanoTime() + PAUSE_NANOS;
+      nextNanos = ticker.nanos() + PAUSE_NANOS;
       if (found.succeeded() && !found.result().equals(addresses)) {
         addresses = found.result();
         changed.run();

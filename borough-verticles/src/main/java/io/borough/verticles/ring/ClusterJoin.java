@@ -64,7 +64,7 @@ final class ClusterJoin {
     this.replicator = replicator;
     this.ready = ready;
     this.twin = new DuplicateNodeCheck(node, this::step);
-    this.announcements = new AnnouncementCheck(context, node.liveNodes(), this::step);
+    this.announcements = new AnnouncementCheck(context, node.liveNodes(), this::step, node.ticker());
     this.life = new LifeCheck(node, replicator, this::step);
     ready.future().onFailure(admitted::tryFail);
   }

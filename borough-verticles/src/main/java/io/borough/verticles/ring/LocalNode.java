@@ -1,5 +1,6 @@
 package io.borough.verticles.ring;
 
+import io.borough.impl.async.Ticker;
 import io.borough.impl.client.routing.RoutingTable;
 import io.borough.impl.membership.LiveNodes;
 import io.borough.impl.message.MembershipMessages.LeaderHint;
@@ -37,6 +38,10 @@ record LocalNode(BoroughOptions options, RingNode own, DataFolder folder, Messen
   /** Returns what the data folder says about this node. */
   NodeRecord record() {
     return folder.node();
+  }
+
+  Ticker ticker() {
+    return messenger.ticker();
   }
 
   /** Returns the id of the cluster that this node's folder belongs to, or an empty text. */

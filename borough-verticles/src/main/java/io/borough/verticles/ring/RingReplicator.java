@@ -34,15 +34,17 @@ final class RingReplicator {
   private final Set<String> refused = new HashSet<>(); // clusters that the log has a warning of
   private boolean saving;
   private boolean closed;
-  private long nextSaveNanos = System.nanoTime();
+  private long nextSaveNanos;
   private Ring pushed;
   private boolean pushing;
   private boolean pulling;
-  private long nextPullNanos = System.nanoTime();
+  private long nextPullNanos;
 
   RingReplicator(Context context, LocalNode node) {
     this.context = context;
     this.node = node;
+    this.nextSaveNanos = node.ticker().nanos();
+    this.nextPullNanos = node.ticker().nanos();
   }
 
   /** Takes a ring of this node's cluster if it is newer than the known one. */
@@ -71,7 +73,7 @@ final class RingReplicator {
   void save() {
     Ring ring = node.ring();
     boolean saved = ring == null || ring == node.folder().ring() && !node.record().founding();
-    if (saved || saving || closed || System.nanoTime() - nextSaveNanos < 0) {
+    if (saved || saving || closed || node.ticker().nanos() - nextSaveNanos < 0) {
       return;
     }
     saving = true;
@@ -80,7 +82,7 @@ final class RingReplicator {
       if (done.succeeded()) {
         save(); // a newer ring may be known by now
       } else {
-        nextSaveNanos = System.nanoTime() + SAVE_AGAIN_NANOS;
+        nextSaveNanos = node.ticker().nanos() + SAVE_AGAIN_NANOS;
         LOG.warn("{} was not saved and will be saved again: {}", ring, done.cause().toString());
       }
     });
@@ -120,7 +122,7 @@ final class RingReplicator {
 
   /** Pulls a newer ring from the coordinator or any other node, once every two seconds, because a push can be lost. */
   void pull() {
-    if (pulling || System.nanoTime() - nextPullNanos < 0 || node.coordinates()) {
+    if (pulling || node.ticker().nanos() - nextPullNanos < 0 || node.coordinates()) {
       return;
     }
     BusId source = node.ringSource(node.clusterId());
@@ -135,7 +137,7 @@ final class RingReplicator {
       return;
     }
     pulling = true;
-    nextPullNanos = System.nanoTime() + PULL_NANOS;
+    nextPullNanos = node.ticker().nanos() + PULL_NANOS;
     Ring known = node.ring();
     GetNewerRing request = new GetNewerRing(known == null ? 0 : known.epoch());
     node.messenger().<RingReply>request(busId, request, PULL_TIMEOUT_MS).onComplete(reply -> {

@@ -131,7 +131,7 @@ final class RingRequests {
 
   private void moveReported(Inbound<MoveCompleted> inbound) {
     MoveCompleted report = inbound.message();
-    failedTargets.note(coordinator.known(), report, System.nanoTime());
+    failedTargets.note(coordinator.known(), report, node.ticker().nanos());
     change(inbound, "ending a move of shard " + report.shard(), ring -> RingTransitions.reported(ring, report));
   }
 

@@ -91,7 +91,7 @@ public final class RingVerticle extends VerticleBase {
     replicator = new RingReplicator(loop, node);
     clusterJoin = new ClusterJoin(loop, node, replicator, ready);
     RingStore store = new RingStore(node.messenger());
-    AuditLog audit = new AuditLog();
+    AuditLog audit = new AuditLog(node.ticker());
     coordinator = new Coordinator(store, this::firstRing, this::committed, audit);
     RingRequests requests = new RingRequests(node, clusterJoin, replicator, store, coordinator, failedTargets,
         this::enterTerm, audit);
@@ -221,7 +221,7 @@ public final class RingVerticle extends VerticleBase {
       return;
     }
     Set<NodeId> live = node.live();
-    Set<NodeId> suspected = failureDetector.suspected(ring, live, System.nanoTime());
+    Set<NodeId> suspected = failureDetector.suspected(ring, live, node.ticker().nanos());
     if (!suspected.isEmpty()) {
       LOG.warn("Nodes {} have been unreachable for {} ms and are DOWN", suspected,
           node.options().getPlacement().getDownAfterMs());
@@ -238,7 +238,7 @@ public final class RingVerticle extends VerticleBase {
       changeRing("marking a node as LEFT", known -> RingTransitions.left(known, live));
       return;
     }
-    long now = System.nanoTime();
+    long now = node.ticker().nanos();
     PlanInput input = new PlanInput(ring, live, failureDetector.expired(ring, live, now), failedTargets.at(now),
         missingActors.at(node.announcements(), ring.featureLevel(), now));
     if (!planning && !input.isSameAs(settled)) {

@@ -1,6 +1,7 @@
 package io.borough.verticles.storage;
 
 import io.borough.error.ErrorCode;
+import io.borough.impl.async.Ticker;
 import io.borough.impl.message.StorageMessages.PartitionsPage;
 import io.borough.impl.message.StorageMessages.PartitionsRequest;
 import io.borough.impl.topology.Arc;
@@ -19,21 +20,21 @@ final class PartitionQueries {
   private PartitionQueries() {}
 
   /** Returns the next names; with a rare prefix perhaps none, although there are more. */
-  static PartitionsPage list(RocksStore store, PartitionsRequest request) {
-    return list(store, request, System.nanoTime() + MAX_NANOS);
+  static PartitionsPage list(RocksStore store, PartitionsRequest request, Ticker ticker) {
+    return list(store, request, ticker.nanos() + MAX_NANOS, ticker);
   }
 
   /** Returns the next names, at least one that was examined, and as many as can be found by a time. */
-  static PartitionsPage list(RocksStore store, PartitionsRequest request, long untilNanos) {
+  static PartitionsPage list(RocksStore store, PartitionsRequest request, long untilNanos, Ticker ticker) {
     Arc arc = store.arc();
     if (arc != null && (Long.compareUnsigned(request.point(), arc.first()) < 0
         || Long.compareUnsigned(request.point(), arc.last()) > 0)) {
       throw ErrorCode.PARTITION_MOVED.failure("these partitions do not belong to shard " + request.shard());
     }
-    return store.onCurrent(current -> current.use("list partitions", db -> list(db, arc, request, untilNanos)));
+    return store.onCurrent(current -> current.use("list partitions", db -> list(db, arc, request, untilNanos, ticker)));
   }
 
-  private static PartitionsPage list(RocksDB db, Arc arc, PartitionsRequest request, long untilNanos)
+  private static PartitionsPage list(RocksDB db, Arc arc, PartitionsRequest request, long untilNanos, Ticker ticker)
       throws RocksDBException {
     Long end = arc == null ? null : arc.last();
     byte[] from = request.after() == null ? KeyLayout.from(request.point())
@@ -45,7 +46,7 @@ final class PartitionQueries {
       RocksIterator entries = ofEntries.first();
       RocksIterator timers = ofTimers.first();
       for (int looked = 0; looked < MAX_LOOKED_AT && names.size() < request.limit()
-          && (looked == 0 || System.nanoTime() - untilNanos < 0); looked++) {
+          && (looked == 0 || ticker.nanos() - untilNanos < 0); looked++) {
         byte[] next = first(next(entries, from), next(timers, KeyLayout.amongTimers(from)));
         if (next == null) {
           return new PartitionsPage(request.shard(), names, null, end);

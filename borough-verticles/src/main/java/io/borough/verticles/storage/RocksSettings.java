@@ -1,5 +1,6 @@
 package io.borough.verticles.storage;
 
+import io.borough.impl.async.Ticker;
 import io.borough.options.StorageOptions;
 import java.util.List;
 import java.util.Properties;
@@ -59,7 +60,7 @@ final class RocksSettings implements AutoCloseable {
   private final TableVerifier tables;
   private final long emptyBufferBytes;
 
-  RocksSettings(StorageOptions options) {
+  RocksSettings(StorageOptions options, Ticker ticker) {
     RocksLibrary.prepare();
     // One cache and one bound for both: memory that write buffers do not need caches reads.
     cache = new LRUCache(options.getBlockCacheBytes() + options.getWriteBufferBytes(), CACHE_SHARD_BITS);
@@ -110,7 +111,7 @@ final class RocksSettings implements AutoCloseable {
     paused = new Options(existing).setDisableAutoCompactions(true);
     writes = new WriteOptions().setDisableWAL(true);
     uncached = new ReadOptions().setFillCache(false);
-    tables = new TableVerifier(System::nanoTime);
+    tables = new TableVerifier(ticker);
   }
 
   /** Returns options with the one setting that has no method in Java. */

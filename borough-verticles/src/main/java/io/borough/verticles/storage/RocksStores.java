@@ -1,6 +1,7 @@
 package io.borough.verticles.storage;
 
 import io.borough.error.ErrorCode;
+import io.borough.impl.async.Ticker;
 import io.borough.impl.topology.ShardId;
 import io.borough.options.StorageOptions;
 import io.borough.verticles.metrics.MetricRegistrar;
@@ -13,7 +14,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
-import java.util.function.LongSupplier;
 import org.rocksdb.RocksDB;
 
 /**
@@ -32,15 +32,20 @@ public final class RocksStores implements ShardStores, AutoCloseable, MetricSour
   private final WriteBuffers buffers;
   private boolean closed;
 
-  /** Creates the objects that the stores share. */
+  /** Creates the objects that stores share outside of a node. */
   public RocksStores(StorageOptions options) {
-    this(options, System::nanoTime, SessionTable.Bounds.USUAL);
+    this(options, Ticker.SYSTEM);
   }
 
-  RocksStores(StorageOptions options, LongSupplier clock, SessionTable.Bounds sessionBounds) {
+  /** Creates the objects that the stores of a node share. */
+  public RocksStores(StorageOptions options, Ticker ticker) {
+    this(options, ticker, SessionTable.Bounds.USUAL);
+  }
+
+  RocksStores(StorageOptions options, Ticker ticker, SessionTable.Bounds sessionBounds) {
     this.sessionBounds = sessionBounds;
-    settings = new RocksSettings(options);
-    scans = new ScanRegistry(options, clock);
+    settings = new RocksSettings(options, ticker);
+    scans = new ScanRegistry(options, ticker);
     buffers = new WriteBuffers(stores.values(), options.getWriteBufferBytes());
   }
 

@@ -3,6 +3,7 @@ package io.borough.verticles.storage;
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.error.UnavailableException;
+import io.borough.impl.async.Ticker;
 import io.borough.impl.message.StorageMessages.ScanNext;
 import io.borough.impl.message.StorageMessages.ScanOpen;
 import io.borough.impl.message.StorageMessages.ScanPage;
@@ -14,7 +15,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 
 /**
@@ -32,19 +32,15 @@ final class ScanRegistry {
   private final Semaphore places;
   private final int pageBytes;
   private final long idleNanos;
-  private final LongSupplier clock;
+  private final Ticker ticker;
 
-  /**
-   * Creates a registry without scans.
-   *
-   * @param clock nanoseconds with any origin, as {@link System#nanoTime}
-   */
-  ScanRegistry(StorageOptions options, LongSupplier clock) {
+  /** Creates a registry without scans. */
+  ScanRegistry(StorageOptions options, Ticker ticker) {
     maxOpen = options.getMaxOpenScans();
     places = new Semaphore(maxOpen);
     pageBytes = options.getScanPageBytes();
     idleNanos = TimeUnit.MILLISECONDS.toNanos(options.getScanIdleMs());
-    this.clock = clock;
+    this.ticker = ticker;
   }
 
   /**
@@ -65,7 +61,7 @@ final class ScanRegistry {
       throw e;
     }
     long id = ids.incrementAndGet();
-    scan.opened(clock.getAsLong());
+    scan.opened(ticker.nanos());
     open.put(id, scan);
     return page(id, scan, null);
   }
@@ -80,7 +76,7 @@ final class ScanRegistry {
     if (scan == null) {
       throw expired();
     }
-    long now = clock.getAsLong();
+    long now = ticker.nanos();
     if (isOver(scan, now)) {
       close(request.scanId());
       throw expired();
@@ -111,7 +107,7 @@ final class ScanRegistry {
     if (page == null) {
       throw expired();
     }
-    scan.used(clock.getAsLong());
+    scan.used(ticker.nanos());
     return page;
   }
 
@@ -130,7 +126,7 @@ final class ScanRegistry {
 
   /** Closes the scans without a request for longer than the idle time, and those that have been open for a day. */
   void closeIdle() {
-    long now = clock.getAsLong();
+    long now = ticker.nanos();
     closeThose(scan -> isOver(scan, now));
   }
 

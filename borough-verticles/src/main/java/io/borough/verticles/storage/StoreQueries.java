@@ -142,7 +142,7 @@ final class StoreQueries {
 
   /** Answers with names of the shard's partitions. */
   void partitions(Inbound<PartitionsRequest> inbound) {
-    answer(inbound, request -> PartitionQueries.list(store(request.shard()), request));
+    answer(inbound, request -> PartitionQueries.list(store(request.shard()), request, inbound.ticker()));
   }
 
   /** Answers with the next timers of a partition. */

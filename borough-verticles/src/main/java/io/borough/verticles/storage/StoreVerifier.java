@@ -2,6 +2,7 @@ package io.borough.verticles.storage;
 
 import io.borough.error.BoroughException;
 import io.borough.error.StorageException;
+import io.borough.impl.async.Ticker;
 import io.borough.verticles.io.FileProblem;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -103,7 +104,7 @@ public final class StoreVerifier {
 
   private List<Path> verifyFiles(RocksDB db, Path folder) {
     List<Path> files = new ArrayList<>();
-    try (TableVerifier tables = new TableVerifier(System::nanoTime)) {
+    try (TableVerifier tables = new TableVerifier(Ticker.SYSTEM)) {
       for (LiveFileMetaData live : db.getLiveFilesMetaData()) {
         Path file = folder.resolve(live.fileName().replaceFirst("^/", ""));
         files.add(file);

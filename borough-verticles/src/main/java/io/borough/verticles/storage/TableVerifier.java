@@ -2,6 +2,7 @@ package io.borough.verticles.storage;
 
 import io.borough.error.ErrorCode;
 import io.borough.error.StorageException;
+import io.borough.impl.async.Ticker;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -14,7 +15,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.concurrent.locks.ReadWriteLock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
-import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 import org.rocksdb.BlockBasedTableConfig;
 import org.rocksdb.BloomFilter;
@@ -41,7 +41,7 @@ final class TableVerifier implements AutoCloseable {
       // The checksums that RocksDB verifies leave out parts of filters. They are read when the table is opened.
       .setFilterPolicy(filters)
       .setCacheIndexAndFilterBlocks(true));
-  private final LongSupplier clock;
+  private final Ticker ticker;
   private final LongAdder bytes = new LongAdder();
   private final LongAdder damaged = new LongAdder();
   private final ReadWriteLock use = new ReentrantReadWriteLock(); // verify() reads, close() writes
@@ -53,13 +53,9 @@ final class TableVerifier implements AutoCloseable {
     }
   };
 
-  /**
-   * Creates a verifier that has verified nothing yet.
-   *
-   * @param clock nanoseconds with any origin, as {@link System#nanoTime}
-   */
-  TableVerifier(LongSupplier clock) {
-    this.clock = clock;
+  /** Creates a verifier that has verified nothing yet. */
+  TableVerifier(Ticker ticker) {
+    this.ticker = ticker;
   }
 
   /**
@@ -133,7 +129,7 @@ final class TableVerifier implements AutoCloseable {
     if (key != null) {
       synchronized (verified) {
         verified.remove(key); // so that the eldest is the one that was verified first
-        verified.put(key, clock.getAsLong());
+        verified.put(key, ticker.nanos());
       }
     }
   }
@@ -142,7 +138,7 @@ final class TableVerifier implements AutoCloseable {
     Object key = key(table);
     synchronized (verified) {
       Long at = key == null ? null : verified.get(key);
-      return at != null && clock.getAsLong() - at < REMEMBERED_NANOS;
+      return at != null && ticker.nanos() - at < REMEMBERED_NANOS;
     }
   }
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.borough.impl.async.Ticker;
 import io.borough.options.SecurityOptions;
 import io.borough.testing.UnitTest;
 import java.io.IOException;
@@ -29,7 +30,7 @@ class AccessControlTest {
   private AccessControl open(String content) throws IOException {
     Path file = folder.resolve("tokens");
     Files.writeString(file, content);
-    return new AccessControl(null, new SecurityOptions().setTokensPath(file.toString()), false);
+    return new AccessControl(null, new SecurityOptions().setTokensPath(file.toString()), false, Ticker.SYSTEM);
   }
 
   private static String nameOf(AccessControl access, String token) {
@@ -61,7 +62,7 @@ class AccessControlTest {
     SecurityOptions security = new SecurityOptions().setTokensPath(file.toString());
     String line = "# é\n{\"name\":\"é\",\"roles\":[\"reader\"],\"prefixes\":[\"%s\"],\"sha256\":\"" + HASH + "\"}";
     Files.writeString(file, line.formatted("cafe"), StandardCharsets.ISO_8859_1);
-    assertThat(nameOf(new AccessControl(null, security, false), "test")).isNotNull();
+    assertThat(nameOf(new AccessControl(null, security, false, Ticker.SYSTEM), "test")).isNotNull();
     Files.writeString(file, line.formatted("café"), StandardCharsets.ISO_8859_1);
     assertThatThrownBy(() -> AccessControl.check(security)).hasMessageContainingAll("line 2", "not UTF-8");
   }
@@ -129,14 +130,15 @@ class AccessControlTest {
   void theTokenForEverythingStaysValidBesideTheFile() throws IOException {
     Path file = Files.writeString(folder.resolve("tokens"), "");
     AccessControl access = new AccessControl(null,
-        new SecurityOptions().setTokensPath(file.toString()).setHttpToken("all"), false);
+        new SecurityOptions().setTokensPath(file.toString()).setHttpToken("all"), false, Ticker.SYSTEM);
     assertThat(access.grantOf("Bearer all", null).result().allows(Permission.OPERATE, null)).isTrue();
     assertThat(access.grantOf("Bearer al", null).result()).isNull();
   }
 
   @Test
   void aFileThatIsMissingAtTheStartIsRefused() {
-    assertThatThrownBy(() -> new AccessControl(null, new SecurityOptions().setTokensPath("/none/here"), false))
+    assertThatThrownBy(() -> new AccessControl(null, new SecurityOptions().setTokensPath("/none/here"), false,
+        Ticker.SYSTEM))
         .hasMessageStartingWith("security.tokensPath: /none/here");
   }
 

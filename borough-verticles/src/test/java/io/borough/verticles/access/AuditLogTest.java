@@ -2,19 +2,19 @@ package io.borough.verticles.access;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.borough.testing.ManualTicker;
 import io.borough.testing.UnitTest;
 import io.vertx.core.json.JsonObject;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 
 @UnitTest
 class AuditLogTest {
   private final List<JsonObject> lines = new ArrayList<>();
-  private final AtomicLong now = new AtomicLong(Long.MAX_VALUE - 5); // System.nanoTime() may overflow
-  private final AuditLog log = new AuditLog(line -> lines.add(new JsonObject(line)), now::get);
+  private final ManualTicker ticker = new ManualTicker(Long.MAX_VALUE - 5); // a ticker may overflow
+  private final AuditLog log = new AuditLog(line -> lines.add(new JsonObject(line)), ticker);
 
   @Test
   void anEventIsALineOfJson() {
@@ -35,7 +35,7 @@ class AuditLogTest {
     assertThat(lines).hasSize(60);
     log.record(AuditLog.Event.OPERATOR_CALL, new JsonObject());
     assertThat(lines).hasSize(61);
-    now.addAndGet(TimeUnit.SECONDS.toNanos(1));
+    ticker.advance(Duration.ofSeconds(1));
     log.record(AuditLog.Event.REFUSED, new JsonObject());
     log.record(AuditLog.Event.REFUSED, new JsonObject());
     assertThat(lines).hasSize(62);

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.borough.options.SecurityOptions;
+import io.borough.testing.ManualTicker;
 import io.borough.testing.UnitTest;
 import io.borough.verticles.kit.IdentityProvider;
 import io.vertx.core.Context;
@@ -39,14 +40,14 @@ class FetchedKeysTest {
   private Context loop;
   private IdentityProvider provider;
   private WebTokens tokens;
-  private volatile long nowNanos;
+  private final ManualTicker ticker = new ManualTicker();
 
   @BeforeEach
   void start(Vertx vertx) throws Exception {
     loop = vertx.getOrCreateContext();
     provider = new IdentityProvider(vertx, folder);
     provider.publish("a");
-    tokens = new WebTokens(vertx, new SecurityOptions().setJwtKeys(provider.url()), () -> nowNanos);
+    tokens = new WebTokens(vertx, new SecurityOptions().setJwtKeys(provider.url()), ticker);
   }
 
   @AfterEach
@@ -59,7 +60,7 @@ class FetchedKeysTest {
   }
 
   private void refreshAfter(Duration time) {
-    nowNanos += time.toNanos();
+    ticker.advance(time);
     await(onLoop(tokens::refresh));
   }
 
@@ -128,7 +129,7 @@ class FetchedKeysTest {
     onLoop(tokens::refresh);
     Awaitility.await().until(() -> provider.fetches() == 1);
     Awaitility.await().until(() -> {
-      nowNanos += Duration.ofMinutes(1).toNanos();
+      ticker.advance(Duration.ofMinutes(1));
       onLoop(tokens::refresh);
       return provider.fetches() > 1;
     });

@@ -2,15 +2,15 @@ package io.borough.verticles.access;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.borough.testing.ManualTicker;
 import io.borough.testing.UnitTest;
 import io.vertx.core.json.JsonObject;
 import java.net.InetSocketAddress;
 import java.security.cert.CertificateException;
 import java.security.cert.CertificateExpiredException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicLong;
 import javax.net.ssl.SSLHandshakeException;
 import org.junit.jupiter.api.Test;
 
@@ -19,9 +19,9 @@ import org.junit.jupiter.api.Test;
 class HandshakeGuardTest {
   private final List<JsonObject> lines = new ArrayList<>();
   private final List<String> closed = new ArrayList<>();
-  private final AtomicLong now = new AtomicLong(1);
+  private final ManualTicker ticker = new ManualTicker(1);
   private final HandshakeGuard guard =
-      new HandshakeGuard("raftPort", 4, new AuditLog(line -> lines.add(new JsonObject(line)), now::get), now::get);
+      new HandshakeGuard("raftPort", 4, new AuditLog(line -> lines.add(new JsonObject(line)), ticker), ticker);
 
   private HandshakeGuard.Opening begin(String host, int port) {
     return guard.begin(new InetSocketAddress(host, port), () -> closed.add(host + ":" + port));
@@ -52,7 +52,7 @@ class HandshakeGuardTest {
       guard.refused(begin("10.6.6.6", 7), HandshakeFailure.CLOSED);
     }
     guard.refused(begin("10.6.6.7", 8), HandshakeFailure.EXPIRED);
-    now.addAndGet(TimeUnit.SECONDS.toNanos(60));
+    ticker.advance(Duration.ofSeconds(60));
     guard.refused(begin("10.6.6.8", 9), HandshakeFailure.NO_CERTIFICATE);
 
     assertThat(lines).extracting(line -> line.getString("port") + " " + line.getString("reason") + " "

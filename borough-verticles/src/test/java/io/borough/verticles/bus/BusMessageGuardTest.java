@@ -2,6 +2,7 @@ package io.borough.verticles.bus;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.borough.impl.async.Ticker;
 import io.borough.impl.transport.bus.BusCarrier;
 import io.borough.impl.transport.frame.UnfinishedFrames;
 import io.borough.testing.UnitTest;
@@ -23,7 +24,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @UnitTest
 class BusMessageGuardTest {
   private final UnfinishedFrames frames = new UnfinishedFrames();
-  private final MessageRefusals refusals = new MessageRefusals(new AuditLog(line -> { }, System::nanoTime));
+  private final MessageRefusals refusals = new MessageRefusals(new AuditLog(line -> { }, Ticker.SYSTEM));
   private final EmbeddedChannel connection = new EmbeddedChannel(new BusMessageGuard(refusals, frames, any -> null));
 
   @AfterEach

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.hazelcast.spi.exception.RetryableHazelcastException;
 import io.borough.error.ErrorCode;
+import io.borough.impl.async.Ticker;
 import io.borough.options.BoroughOptions;
 import io.borough.options.SecurityOptions;
 import io.borough.testing.NodeTest;
@@ -46,7 +47,8 @@ class OwnVertxRetryTest {
     };
     String missing = folder.resolve("missing.pem").toString();
     OwnVertx vertx = new OwnVertx(new BoroughOptions().setSecurity(
-        new SecurityOptions().setCertPath(missing).setKeyPath(missing).setTrustPath(missing)), names, new PortGuards());
+        new SecurityOptions().setCertPath(missing).setKeyPath(missing).setTrustPath(missing)), names,
+        new PortGuards(Ticker.SYSTEM));
     assertThat(failure(vertx.open(0, 0, List.of()))).hasStackTraceContaining("missing.pem");
     assertThat(tries).hasValue(1);
   }
@@ -67,7 +69,7 @@ class OwnVertxRetryTest {
 
   private static Future<Vertx> start(int port, int busPort) {
     return HazelcastVertx.start(HazelcastVertx.manager("taken", BusEndpoint.of("127.0.0.1", port), List::of),
-        BusEndpoint.of("127.0.0.1", busPort), new BoroughOptions(), new PortGuards());
+        BusEndpoint.of("127.0.0.1", busPort), new BoroughOptions(), new PortGuards(Ticker.SYSTEM));
   }
 
   /** Of two nodes that join at the same time one may not know the other yet: it would have to be started again. */

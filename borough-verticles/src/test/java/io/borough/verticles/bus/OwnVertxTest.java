@@ -10,6 +10,7 @@ import com.hazelcast.core.HazelcastInstance;
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.error.RejectedException;
+import io.borough.impl.async.Ticker;
 import io.borough.options.BoroughOptions;
 import io.borough.options.SecurityOptions;
 import io.borough.testing.NodeTest;
@@ -64,7 +65,7 @@ class OwnVertxTest {
     RejoiningClusterManager manager = HazelcastVertx.manager("opens",
         BusEndpoint.of(HOST, new FreePorts(HOST).choose("port", 0, 0)), List::of);
     Vertx vertx = await(HazelcastVertx.start(manager, BusEndpoint.of(HOST, 0), new BoroughOptions(),
-        new PortGuards()));
+        new PortGuards(Ticker.SYSTEM)));
     Thread terminating = new Thread(manager::terminate);
     Thread leaving = new Thread(() -> {
       synchronized (manager.current()) { // as the manager does while it leaves
@@ -89,7 +90,7 @@ class OwnVertxTest {
     RejoiningClusterManager manager = HazelcastVertx.manager("opens",
         BusEndpoint.of(HOST, new FreePorts(HOST).choose("port", 0, 0)), List::of);
     Vertx vertx = await(HazelcastVertx.start(manager, BusEndpoint.of(HOST, 0), new BoroughOptions(),
-        new PortGuards()));
+        new PortGuards(Ticker.SYSTEM)));
     String nodeId = manager.getNodeId();
     Map<String, Object> infos = manager.current().getHazelcastInstance().getMap("__vertx.nodeInfo");
     Object info = infos.remove(nodeId);

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.borough.Borough;
 import io.borough.error.HandlerException;
+import io.borough.impl.async.Ticker;
 import io.borough.options.BoroughOptions;
 import io.borough.options.Transport;
 import io.borough.testing.NodeTest;
@@ -91,7 +92,7 @@ class LoggedTextTest {
   @Test
   void aLineOfTheAuditLogIsEscapedAndStillJson() {
     List<String> lines = new ArrayList<>();
-    new AuditLog(lines::add, System::nanoTime).record(AuditLog.Event.REFUSED, JsonObject.of("partition", TEXT));
+    new AuditLog(lines::add, Ticker.SYSTEM).record(AuditLog.Event.REFUSED, JsonObject.of("partition", TEXT));
 
     assertThat(lines.get(0)).doesNotContain("\n", "\u001b", "\u0085", "\u202e", "\u2028");
     assertThat(new JsonObject(lines.get(0)).getString("partition")).isEqualTo(TEXT);

@@ -15,11 +15,14 @@ import io.borough.RequestVerticle;
 import io.borough.ScanOptions;
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
+import io.borough.impl.async.NodeClock;
+import io.borough.impl.async.Ticker;
 import io.borough.info.NodeInfo;
 import io.borough.info.RingInfo;
 import io.borough.options.BoroughOptions;
 import io.borough.options.Role;
 import io.borough.testing.NodeTest;
+import io.borough.verticles.NodeProvider;
 import io.borough.verticles.bus.OwnVertx;
 import io.borough.verticles.kit.BlockedThreads;
 import io.borough.verticles.kit.ByteSource;
@@ -142,7 +145,9 @@ class NodeLifeTest {
     try (ServerSocket closed = new ServerSocket(0)) {
       nobody = closed.getLocalPort();
     }
-    Borough lonely = Borough.create(options("lonely").setClusterName("lonely").setBase(List.of("127.0.0.1:" + nobody)));
+    Ticker fast = () -> 8 * System.nanoTime(); // the node's patience of eight seconds ends after one
+    Borough lonely = NodeProvider.dataNode(null,
+        options("lonely").setClusterName("lonely").setBase(List.of("127.0.0.1:" + nobody)), fast, NodeClock.SYSTEM);
     assertThatThrownBy(() -> await(lonely.start())).isInstanceOfSatisfying(BoroughException.class, failure -> {
       assertThat(failure.code()).isEqualTo(ErrorCode.NODE_UNREACHABLE);
       assertThat(failure.getMessage()).startsWith("base: no node has answered at [127.0.0.1:" + nobody + "]");

@@ -5,6 +5,7 @@ import io.borough.Partition;
 import io.borough.Payload;
 import io.borough.Timer;
 import io.borough.error.ErrorCode;
+import io.borough.impl.async.Ticker;
 import io.borough.impl.memory.ByteBudget;
 import io.borough.impl.topology.FeatureLevel;
 import io.borough.info.NodeInfo;
@@ -144,6 +145,11 @@ public final class MemoryNode implements GatewayNode {
   @Override
   public String nodeId() {
     return "node-1";
+  }
+
+  @Override
+  public Ticker ticker() {
+    return Ticker.SYSTEM;
   }
 
   @Override

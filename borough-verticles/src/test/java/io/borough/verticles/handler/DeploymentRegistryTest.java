@@ -2,14 +2,15 @@ package io.borough.verticles.handler;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.borough.testing.ManualTicker;
 import io.borough.testing.UnitTest;
-import java.util.concurrent.TimeUnit;
+import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
 @UnitTest
 class DeploymentRegistryTest {
-  private long nanos;
-  private final DeploymentRegistry registry = new DeploymentRegistry(() -> nanos);
+  private final ManualTicker ticker = new ManualTicker();
+  private final DeploymentRegistry registry = new DeploymentRegistry(ticker);
 
   /** A failure is stored with the timer, which then makes room for others; a refusal is not. */
   @Test
@@ -18,7 +19,7 @@ class DeploymentRegistryTest {
     assertThat(registry.findForTimers("cart/vip/x", "cart/*")).isSameAs(carts);
     assertThat(registry.findForTimers("cart/vip/x", "cart/vip/*")).isNull();
     assertThat(registry.findForTimers("room", null)).isNull();
-    nanos = TimeUnit.MINUTES.toNanos(1);
+    ticker.advance(Duration.ofMinutes(1));
     Deployment missing = registry.findForTimers("room", null);
     assertThat(missing).isNotNull().isNotSameAs(carts);
     assertThat(registry.findForTimers("cart/vip/x", "cart/vip/*")).isSameAs(missing);

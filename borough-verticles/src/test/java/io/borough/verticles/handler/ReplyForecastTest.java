@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.within;
 
 import io.borough.Payload;
 import io.borough.error.ErrorCode;
+import io.borough.impl.async.Ticker;
 import io.borough.impl.client.ClientRuntime;
 import io.borough.impl.memory.ByteBudget;
 import io.borough.impl.message.MembershipMessages.LeaderHint;
@@ -18,6 +19,7 @@ import io.borough.impl.topology.ShardId;
 import io.borough.info.NodeState;
 import io.borough.options.BoroughOptions;
 import io.borough.options.RequestOptions;
+import io.borough.testing.ManualTicker;
 import io.borough.testing.UnitTest;
 import io.borough.verticles.handler.turn.ReplyForecast;
 import io.vertx.core.Future;
@@ -25,11 +27,11 @@ import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.junit5.VertxExtension;
+import java.time.Duration;
 import java.util.List;
 import java.util.Queue;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
@@ -41,9 +43,9 @@ class ReplyForecastTest {
   private static final int MIB = 1 << 20;
   private static final int MAX_OPEN = 1_024;
 
-  private volatile long nowNanos;
+  private final ManualTicker ticker = new ManualTicker();
   private final ByteBudget budget = new ByteBudget(64 * MIB);
-  private final ReplyForecast forecast = new ReplyForecast(() -> this.nowNanos);
+  private final ReplyForecast forecast = new ReplyForecast(ticker);
 
   private void reply(int count, int bytes) {
     for (int i = 0; i < count; i++) {
@@ -94,11 +96,11 @@ class ReplyForecastTest {
   @Test
   void longPollsAreNotLockedOutByALargeReplyOfSomeSecondsAgo() {
     replyIntoFullBudget(MIB);
-    nowNanos += TimeUnit.SECONDS.toNanos(1);
+    ticker.advance(Duration.ofSeconds(1));
     reply(1, MIB);
-    nowNanos += TimeUnit.SECONDS.toNanos(2);
+    ticker.advance(Duration.ofSeconds(2));
     assertThat(forecast.hasRoom(() -> 300, budget)).isFalse();
-    nowNanos += 1;
+    ticker.advanceNanos(1);
     assertThat(forecast.hasRoom(() -> 300, budget)).isTrue();
   }
 
@@ -142,7 +144,8 @@ class ReplyForecastTest {
     client.routes().setLeader(new LeaderHint(ShardId.of(1), self.nodeId(), 7));
     HandlerPool handlers = new HandlerPool(forecast);
     await(vertx.deployVerticle(new RequestDispatcherVerticle(client.handlerHost(), client.membership(),
-        client.routes(), self.nodeId(), handlers, new DeploymentRegistry(), MAX_OPEN, vertx::getOrCreateContext)));
+        client.routes(), self.nodeId(), handlers, new DeploymentRegistry(Ticker.SYSTEM), MAX_OPEN,
+        vertx::getOrCreateContext)));
     return handlers;
   }
 }

@@ -12,6 +12,7 @@ import io.borough.RequestVerticle;
 import io.borough.codec.Codec;
 import io.borough.error.ErrorCode;
 import io.borough.error.HandlerException;
+import io.borough.impl.async.Ticker;
 import io.borough.impl.client.ClientRuntime;
 import io.borough.impl.message.Ack;
 import io.borough.impl.message.HandlerMessages.PauseRequests;
@@ -64,7 +65,7 @@ class RequestDispatcherVerticleTest {
   private static final long TIMEOUT_MS = 100;
   private static final long TIMEOUT_OF_MANY_MS = 1_000; // none may end before all are sent
 
-  private final HandlerPool handlers = new HandlerPool();
+  private final HandlerPool handlers = new HandlerPool(Ticker.SYSTEM);
   private final ClientRuntime client = new ClientRuntime(new BoroughOptions());
   private final Queue<Promise<Payload>> held = new ConcurrentLinkedQueue<>();
   private Vertx vertx;
@@ -80,7 +81,7 @@ class RequestDispatcherVerticleTest {
     client.routes().setRing(Ring.founded("borough", "c1", self, UUID.randomUUID(), 1, UUID::randomUUID));
     client.routes().setLeader(new LeaderHint(ShardId.of(1), nodeId("n1"), 7));
     front = new RequestDispatcherVerticle(client.handlerHost(), client.membership(), client.routes(), nodeId("n1"),
-        handlers, new DeploymentRegistry(), MAX_OPEN, vertx::getOrCreateContext);
+        handlers, new DeploymentRegistry(Ticker.SYSTEM), MAX_OPEN, vertx::getOrCreateContext);
     vertx.deployVerticle(front)
         .onSuccess(id -> handlers.setFunction(this::serve))
         .onComplete(test.succeedingThenComplete());

@@ -2,6 +2,7 @@ package io.borough.verticles.net;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.borough.impl.async.Ticker;
 import io.borough.testing.UnitTest;
 import io.borough.verticles.access.AuditLog;
 import io.borough.verticles.access.HandshakeGuard;
@@ -16,8 +17,8 @@ import org.junit.jupiter.api.Test;
 class AcceptThrottleTest {
   @Test
   void nothingMoreIsAcceptedUntilTheEventLoopHasCaughtUp() {
-    PortGuards guards = new PortGuards();
-    guards.bind(7_001, new HandshakeGuard("port", 2, new AuditLog(), System::nanoTime));
+    PortGuards guards = new PortGuards(Ticker.SYSTEM);
+    guards.bind(7_001, new HandshakeGuard("port", 2, new AuditLog(Ticker.SYSTEM), Ticker.SYSTEM));
     EmbeddedChannel server = new EmbeddedChannel(new AcceptThrottle(guards)) {
       @Override
       protected SocketAddress localAddress0() {

@@ -3,6 +3,7 @@ package io.borough.verticles.net;
 import static io.borough.testing.Futures.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.borough.impl.async.Ticker;
 import io.borough.impl.node.OwnPlainVertx;
 import io.borough.options.SecurityOptions;
 import io.borough.testing.Certificates;
@@ -48,8 +49,8 @@ class HandshakeWatchTest {
 
   private final List<String> reasons = new CopyOnWriteArrayList<>();
   private final HandshakeGuard guard = new HandshakeGuard("port", 16,
-      new AuditLog(line -> reasons.add(new JsonObject(line).getString("reason")), System::nanoTime), System::nanoTime);
-  private final PortGuards guards = new PortGuards();
+      new AuditLog(line -> reasons.add(new JsonObject(line).getString("reason")), Ticker.SYSTEM), Ticker.SYSTEM);
+  private final PortGuards guards = new PortGuards(Ticker.SYSTEM);
   private final OwnPlainVertx own = new OwnPlainVertx(new NodeTransport(guards));
   private final AtomicInteger served = new AtomicInteger();
   private final List<NetClient> clients = new ArrayList<>(); // Vert.x closes a client that is collected as garbage

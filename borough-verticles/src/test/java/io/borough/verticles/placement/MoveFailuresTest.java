@@ -9,17 +9,18 @@ import io.borough.error.ErrorCode;
 import io.borough.impl.topology.RingShard;
 import io.borough.impl.topology.ShardId;
 import io.borough.impl.topology.ShardMove;
+import io.borough.testing.ManualTicker;
 import io.borough.testing.UnitTest;
+import java.time.Duration;
 import java.util.UUID;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
 @UnitTest
 class MoveFailuresTest {
   private static final BoroughException FULL = ErrorCode.STORAGE_FAILED.failure("No space left on device");
 
-  private long nowNanos;
-  private final MoveFailures failures = new MoveFailures(300_000, () -> nowNanos);
+  private final ManualTicker ticker = new ManualTicker();
+  private final MoveFailures failures = new MoveFailures(300_000, ticker);
 
   private static RingShard row(long epoch) {
     return new RingShard(ShardId.of(1), 0, new UUID(1, 2), epoch, nodeId("a"), nodeIds("a"),
@@ -27,7 +28,7 @@ class MoveFailuresTest {
   }
 
   private void pass(long seconds) {
-    nowNanos += TimeUnit.SECONDS.toNanos(seconds);
+    ticker.advance(Duration.ofSeconds(seconds));
   }
 
   @Test

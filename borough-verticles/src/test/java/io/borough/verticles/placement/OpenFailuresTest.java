@@ -6,9 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.impl.topology.ShardId;
+import io.borough.testing.ManualTicker;
 import io.borough.testing.UnitTest;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -17,8 +16,8 @@ import org.junit.jupiter.api.Test;
 class OpenFailuresTest {
   private static final long PATIENCE_MS = 300_000;
 
-  private final AtomicLong now = new AtomicLong();
-  private final OpenFailures failures = new OpenFailures(PATIENCE_MS, now::get);
+  private final ManualTicker ticker = new ManualTicker();
+  private final OpenFailures failures = new OpenFailures(PATIENCE_MS, ticker);
 
   /** Returns how many of a number of failed attempts report the replica as lost. */
   private long reports(int attempts, ErrorCode code) {
@@ -39,7 +38,7 @@ class OpenFailuresTest {
   @Test
   void aReplicaWhoseFilesMayBeWholeHasAsLongAsANodeThatStaysAway() {
     assertThat(reports(1_000, ErrorCode.STORAGE_FAILED)).isZero();
-    now.addAndGet(TimeUnit.MILLISECONDS.toNanos(PATIENCE_MS));
+    ticker.advanceMs(PATIENCE_MS);
     assertThat(reports(5, ErrorCode.STORAGE_FAILED)).isOne();
   }
 
@@ -49,7 +48,7 @@ class OpenFailuresTest {
     failures.opened(ShardId.of(1));
     assertThat(reports(4, ErrorCode.CORRUPT_DATA)).isZero();
     reports(1, ErrorCode.STORAGE_FAILED);
-    now.addAndGet(TimeUnit.MILLISECONDS.toNanos(PATIENCE_MS));
+    ticker.advanceMs(PATIENCE_MS);
     failures.opened(ShardId.of(1));
     assertThat(reports(10, ErrorCode.STORAGE_FAILED)).isZero();
   }

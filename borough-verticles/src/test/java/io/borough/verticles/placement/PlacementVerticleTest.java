@@ -10,6 +10,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
+import io.borough.impl.async.Ticker;
 import io.borough.impl.client.routing.RoutingTable;
 import io.borough.impl.message.Ack;
 import io.borough.impl.message.MembershipMessages.NodeAnnouncement;
@@ -235,7 +236,7 @@ class PlacementVerticleTest {
       await(vertx.deployVerticle(new PlacementVerticle(nodeId(id),
           new PlacementOptions().setTickMs(20).setReplaceAfterMs(300), messenger, routes,
           other -> new NodeAnnouncement(busId("bus-" + other), true, node(other.text()), "c", List.of(), false),
-          new OpenFailures(300, System::nanoTime))));
+          new OpenFailures(300, Ticker.SYSTEM))));
     }
 
     private MessageDispatcher ring() {

@@ -1,11 +1,12 @@
 package io.borough.verticles.raft;
 
 import io.borough.error.Failures;
+import io.borough.impl.async.NodeClock;
+import io.borough.impl.async.Ticker;
 import io.borough.impl.topology.ShardId;
 import io.borough.options.RaftOptions;
 import io.borough.verticles.io.DurableFiles;
 import io.borough.verticles.raft.server.ShardStateMachine;
-import io.borough.verticles.raft.time.NodeClock;
 import io.borough.verticles.raft.time.ReplicaClock;
 import io.borough.verticles.statemachine.ShardStores;
 import io.borough.verticles.storage.ReferenceLog;
@@ -71,7 +72,7 @@ public final class ShardOnDisk implements AutoCloseable {
     appended.force(false); // as LogRepair does: a killed process may have left entries that it had not synced
     DurableFiles.sync(path("current"));
     stateMachine = new ShardStateMachine(SHARD, stores, new RaftOptions(), new ReplicaClock(NodeClock.SYSTEM),
-        new Failure());
+        new Failure(), Ticker.SYSTEM);
     try {
       stateMachine.initialize(server(), RaftGroupId.valueOf(GROUP), new RecordedStorage(files));
     } catch (IOException | RuntimeException e) {

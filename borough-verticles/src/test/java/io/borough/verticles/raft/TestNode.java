@@ -7,6 +7,8 @@ import static io.borough.verticles.metrics.MetricValues.valueOf;
 import io.borough.codec.BodyCodec;
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
+import io.borough.impl.async.NodeClock;
+import io.borough.impl.async.Ticker;
 import io.borough.impl.client.request.StoredTimer;
 import io.borough.impl.client.routing.RoutingTable;
 import io.borough.impl.command.Command;
@@ -47,7 +49,6 @@ import io.borough.verticles.access.MessageRefusals;
 import io.borough.verticles.raft.peer.PeerAddressRegistry;
 import io.borough.verticles.raft.peer.PeerDirectory;
 import io.borough.verticles.raft.server.RaftConfig;
-import io.borough.verticles.raft.time.NodeClock;
 import io.borough.verticles.statemachine.ShardStore;
 import io.borough.verticles.statemachine.ShardStores;
 import io.borough.verticles.storage.ReadBounds;
@@ -92,8 +93,8 @@ public final class TestNode implements PeerDirectory {
   private long snapshotBytesPerSecond;
   private final List<String> audited = new CopyOnWriteArrayList<>();
   private final HandshakeGuard handshakes =
-      new HandshakeGuard("raftPort", 64, new AuditLog(audited::add, System::nanoTime), System::nanoTime);
-  private final MessageRefusals refusals = new MessageRefusals(new AuditLog(audited::add, System::nanoTime));
+      new HandshakeGuard("raftPort", 64, new AuditLog(audited::add, Ticker.SYSTEM), Ticker.SYSTEM);
+  private final MessageRefusals refusals = new MessageRefusals(new AuditLog(audited::add, Ticker.SYSTEM));
   private RaftVerticle raft;
   private String storageId;
   private String raftId;
@@ -179,7 +180,8 @@ public final class TestNode implements PeerDirectory {
     routes.onLeader(claims::add);
     raft = new RaftVerticle(
         new RaftConfig(nodeId, peerId(nodeId), "127.0.0.1", port, folder, options, minFreeBytes,
-            snapshotBytesPerSecond, certificates, () -> FeatureLevel.NEWEST, clock, handshakes, refusals),
+            snapshotBytesPerSecond, certificates, () -> FeatureLevel.NEWEST, messenger.ticker(), clock, handshakes,
+            refusals),
         messenger, wrapped(), this, routes);
     try {
       storageId = await(vertx.deployVerticle(new StorageVerticle(messenger, stores, new StorageOptions(),

@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
+import io.borough.impl.async.Ticker;
 import io.borough.impl.message.RaftMessages.WriteReply;
 import io.borough.impl.message.RaftMessages.WriteRequest;
 import io.borough.impl.message.Service;
@@ -60,7 +61,7 @@ class CoordinatorTest {
         .on(ReadRequest.class, this::read)
         .on(WriteRequest.class, this::write)));
     coordinator = new Coordinator(new RingStore(messenger), () -> null, committed::add,
-        new AuditLog(audited::add, System::nanoTime));
+        new AuditLog(audited::add, Ticker.SYSTEM));
   }
 
   private void read(Inbound<ReadRequest> inbound) {

@@ -4,6 +4,7 @@ import static io.borough.testing.Futures.await;
 import static io.borough.testing.Ids.busId;
 
 import io.borough.error.ErrorCode;
+import io.borough.impl.async.Ticker;
 import io.borough.impl.client.routing.RoutingTable;
 import io.borough.impl.command.Command.Condition;
 import io.borough.impl.command.CommandView;
@@ -114,7 +115,7 @@ final class RingCluster implements AfterEachCallback {
       own = new RingNode(record.nodeId(), record.incarnation(), "127.0.0.1", port, port + 1, port + 2, -1, "", 1,
           NodeState.UP, featureLevel);
       ring = new RingVerticle(options, own, folder, messenger, this, routes,
-          new BaseNames(options, own.host(), base -> names.apply(base)), failures::add);
+          new BaseNames(options, own.host(), base -> names.apply(base), Ticker.SYSTEM), failures::add);
       await(messenger.handle(new MessageDispatcher(Service.RAFT)
           .on(OpenGroup.class, open -> openGroup(this, open))
           .on(ReadRequest.class, read -> read(this, read))
@@ -174,7 +175,7 @@ final class RingCluster implements AfterEachCallback {
 
     /** What it says of itself. */
     NodeAnnouncement hello() {
-      BaseNames base = new BaseNames(options(), own.host(), found -> found);
+      BaseNames base = new BaseNames(options(), own.host(), found -> found, Ticker.SYSTEM);
       return new LocalNode(options(), own, folder, messenger, this, routes, base).announcement();
     }
 

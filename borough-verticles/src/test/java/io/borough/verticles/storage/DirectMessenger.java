@@ -1,6 +1,7 @@
 package io.borough.verticles.storage;
 
 import io.borough.error.BoroughException;
+import io.borough.impl.async.Ticker;
 import io.borough.impl.message.Service;
 import io.borough.impl.topology.BusId;
 import io.borough.impl.transport.Inbound;
@@ -25,6 +26,11 @@ final class DirectMessenger implements Messenger {
   @Override
   public BusId busId() {
     return new BusId("node.1");
+  }
+
+  @Override
+  public Ticker ticker() {
+    return Ticker.SYSTEM;
   }
 
   @Override
@@ -105,6 +111,11 @@ final class DirectMessenger implements Messenger {
     @Override
     public long deadlineNanos() {
       return deadlineNanos;
+    }
+
+    @Override
+    public Ticker ticker() {
+      return Ticker.SYSTEM;
     }
 
     @Override

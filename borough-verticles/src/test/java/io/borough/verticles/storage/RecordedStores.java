@@ -5,6 +5,7 @@ import static org.rocksdb.AbstractEventListener.EnabledEventCallback.ON_FILE_SYN
 import static org.rocksdb.AbstractEventListener.EnabledEventCallback.ON_FILE_WRITE_FINISH;
 import static org.rocksdb.AbstractEventListener.EnabledEventCallback.SHOULD_BE_NOTIFIED_ON_FILE_IO;
 
+import io.borough.impl.async.Ticker;
 import io.borough.impl.topology.ShardId;
 import io.borough.options.StorageOptions;
 import io.borough.verticles.kit.disk.RecordedFolder;
@@ -23,8 +24,8 @@ import org.rocksdb.RocksDBException;
  * recorded folder, on the thread that has just done it.
  */
 public final class RecordedStores implements ShardStores, AutoCloseable {
-  private final RocksSettings settings = new RocksSettings(StoreFixture.options());
-  private final ScanRegistry scans = new ScanRegistry(StoreFixture.options(), System::nanoTime);
+  private final RocksSettings settings = new RocksSettings(StoreFixture.options(), Ticker.SYSTEM);
+  private final ScanRegistry scans = new ScanRegistry(StoreFixture.options(), Ticker.SYSTEM);
   private final Reports reports;
   private RocksStore store;
 

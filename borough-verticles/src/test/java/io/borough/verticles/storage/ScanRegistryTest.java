@@ -16,12 +16,12 @@ import io.borough.impl.message.StorageMessages.ScanEntry;
 import io.borough.impl.message.StorageMessages.ScanNext;
 import io.borough.impl.message.StorageMessages.ScanPage;
 import io.borough.impl.topology.ShardId;
+import io.borough.testing.ManualTicker;
 import io.borough.testing.UnitTest;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicLong;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -36,7 +36,7 @@ class ScanRegistryTest {
   @TempDir
   Path root;
 
-  private final AtomicLong clock = new AtomicLong(Long.MAX_VALUE - 5); // wraps around at once, as nanoTime may
+  private final ManualTicker ticker = new ManualTicker(Long.MAX_VALUE - 5); // wraps around at once, as nanoTime may
   private RocksStores stores;
   private RocksStore store;
   private ScanRegistry scans;
@@ -44,7 +44,7 @@ class ScanRegistryTest {
   @BeforeEach
   void open() {
     stores = new RocksStores(StoreFixture.options().setMaxOpenScans(MAX_OPEN).setScanIdleMs(1_000)
-        .setScanPageBytes(1_024), clock::get, SessionTable.Bounds.USUAL);
+        .setScanPageBytes(1_024), ticker, SessionTable.Bounds.USUAL);
     stores.open(SHARD, root, null);
     store = stores.find(SHARD);
     scans = stores.scans();
@@ -164,32 +164,32 @@ class ScanRegistryTest {
   void anIdleScanExpires() {
     ScanPage idle = begin(false, 1, false);
     ScanPage busy = begin(false, 1, false);
-    clock.addAndGet(TimeUnit.MILLISECONDS.toNanos(700));
+    ticker.advanceMs(700);
     next(busy, null);
-    clock.addAndGet(TimeUnit.MILLISECONDS.toNanos(700));
+    ticker.advanceMs(700);
     scans.closeIdle();
 
     assertThat(scans.count()).isEqualTo(1);
     assertCode(ErrorCode.SCAN_EXPIRED, () -> next(idle, null));
     assertThat(keys(next(busy, null).entries())).containsExactly("c");
-    clock.addAndGet(TimeUnit.MILLISECONDS.toNanos(1_001));
+    ticker.advanceMs(1_001);
     assertCode(ErrorCode.SCAN_EXPIRED, () -> next(busy, null));
   }
 
   /** A page now and then would keep for ever what was deleted since the scan began. */
   @Test
   void aScanEndsAfterADayHoweverOftenItIsRead() {
-    try (RocksStores patient = new RocksStores(StoreFixture.options().setScanIdleMs(36_000_000), clock::get,
+    try (RocksStores patient = new RocksStores(StoreFixture.options().setScanIdleMs(36_000_000), ticker,
         SessionTable.Bounds.USUAL)) {
       patient.open(SHARD, root.resolve("patient"), null);
       patient.find(SHARD).apply(1, 1, entry(put("p", "a", "1")));
       ScanPage page = patient.scans().open(
           patient.find(SHARD), scan(SHARD, "p", bytes(""), null, false, -1, 1, true), busId("reader"));
       for (int hours = 9; hours < 24; hours += 9) {
-        clock.addAndGet(TimeUnit.HOURS.toNanos(9));
+        ticker.advance(Duration.ofHours(9));
         patient.scans().next(new ScanNext(page.scanId(), bytes("a")));
       }
-      clock.addAndGet(TimeUnit.HOURS.toNanos(9));
+      ticker.advance(Duration.ofHours(9));
       patient.scans().closeIdle();
       assertThat(patient.scans().count()).isZero();
     }

@@ -5,6 +5,7 @@ import static io.borough.verticles.storage.StoreFixture.putIf;
 import static io.borough.verticles.storage.StoreFixture.text;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.borough.impl.async.Ticker;
 import io.borough.impl.command.Command;
 import io.borough.impl.command.Command.Condition;
 import io.borough.impl.command.CommandBatch;
@@ -192,8 +193,8 @@ class SessionTableTest extends OpenStore {
     long seed = System.nanoTime();
     Random random = new Random(seed);
     SessionTable.Bounds bounds = new SessionTable.Bounds(8, 5, 20);
-    try (RocksStores own = new RocksStores(StoreFixture.options(), System::nanoTime, bounds);
-        RocksStores others = new RocksStores(StoreFixture.options(), System::nanoTime, bounds)) {
+    try (RocksStores own = new RocksStores(StoreFixture.options(), Ticker.SYSTEM, bounds);
+        RocksStores others = new RocksStores(StoreFixture.options(), Ticker.SYSTEM, bounds)) {
       own.open(SHARD, root.resolve("running"), null);
       others.open(SHARD, root.resolve("restarted"), null);
       store = own.find(SHARD);

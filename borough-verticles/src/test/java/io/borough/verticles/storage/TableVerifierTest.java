@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 
 import io.borough.error.StorageException;
+import io.borough.impl.async.Ticker;
 import io.borough.options.StorageOptions;
 import io.borough.testing.UnitTest;
 import java.io.IOException;
@@ -30,7 +31,7 @@ class TableVerifierTest {
   /** A table's filter is small, and the checksums that RocksDB verifies leave out its partitions. */
   @Test
   void aFlippedByteInAnyPlaceOfATableIsFound() throws IOException, RocksDBException {
-    try (RocksSettings settings = new RocksSettings(new StorageOptions())) {
+    try (RocksSettings settings = new RocksSettings(new StorageOptions(), Ticker.SYSTEM)) {
       Path table = write(settings);
       settings.tables().verify(table);
       byte[] whole = Files.readAllBytes(table);

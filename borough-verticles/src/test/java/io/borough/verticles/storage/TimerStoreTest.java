@@ -3,6 +3,7 @@ package io.borough.verticles.storage;
 import static io.borough.verticles.storage.StoreFixture.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.borough.impl.async.Ticker;
 import io.borough.impl.command.Command;
 import io.borough.impl.command.Command.Mutation;
 import io.borough.impl.command.LogEntry;
@@ -169,12 +170,12 @@ class TimerStoreTest extends OpenStore {
       apply(1_000, StoreFixture.put("p" + i, "k", "v"));
     }
     PartitionsPage page =
-        PartitionQueries.list(store, new PartitionsRequest(SHARD, 0, null, "", 10), System.nanoTime());
+        PartitionQueries.list(store, new PartitionsRequest(SHARD, 0, null, "", 10), System.nanoTime(), Ticker.SYSTEM);
     assertThat(page.names()).hasSize(1).containsExactly(page.last());
   }
 
   private List<String> names(String prefix, int limit) {
-    return PartitionQueries.list(store, new PartitionsRequest(SHARD, 0, null, prefix, limit)).names();
+    return PartitionQueries.list(store, new PartitionsRequest(SHARD, 0, null, prefix, limit), Ticker.SYSTEM).names();
   }
 
   /** In the order of the hashes, also page by page, and with the partitions that have only timers. */
@@ -191,7 +192,7 @@ class TimerStoreTest extends OpenStore {
     String after = null;
     do {
       PartitionsPage page = PartitionQueries.list(store,
-          new PartitionsRequest(SHARD, after == null ? 0 : PartitionHash.of(after), after, "", 7));
+          new PartitionsRequest(SHARD, after == null ? 0 : PartitionHash.of(after), after, "", 7), Ticker.SYSTEM);
       found.addAll(page.names());
       after = page.last();
     } while (after != null);

@@ -1,5 +1,6 @@
 package io.borough.verticles;
 
+import static com.tngtech.archunit.base.DescribedPredicate.describe;
 import static com.tngtech.archunit.base.DescribedPredicate.not;
 import static com.tngtech.archunit.core.domain.JavaCall.Predicates.target;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.assignableTo;
@@ -20,6 +21,8 @@ import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.library.dependencies.SliceAssignment;
 import com.tngtech.archunit.library.dependencies.SliceIdentifier;
 import io.borough.Borough;
+import io.borough.impl.async.NodeClock;
+import io.borough.impl.async.Ticker;
 import io.borough.impl.client.ClientRuntime;
 import io.borough.impl.stream.PullStream;
 import io.borough.testing.UnitTest;
@@ -37,6 +40,7 @@ import org.junit.jupiter.api.Test;
 class ArchitectureTest {
   private static final List<String> VERTICLE_PACKAGES =
       List.of("ring", "raft", "storage", "placement", "handler", "gateway");
+  private static final String[] TOOLS = {"..cli..", "..bench..", "..offline..", "io.borough.examples.."};
 
   private static JavaClasses classes;
 
@@ -102,6 +106,32 @@ class ArchitectureTest {
     noClasses().that().haveNameNotMatching(".*\\.(AbstractNode|ClientNode|DataNode|NodeBootstrap)(\\$.*)?")
         .and().doNotBelongToAnyOf(ClientRuntime.class)
         .should().dependOnClassesThat().belongToAnyOf(ClientRuntime.class).check(classes);
+  }
+
+  @Test
+  void aNodeReadsTheTimeFromItsTickerAndItsClock() {
+    String allowed = String.join("|",
+        "Ticker", "NodeClock", // their SYSTEM constants
+        "EventLoopWatchdog", "LogLimiter", // a thread blocks, and a disk fills, in real time
+        "ReplicaHealth", "SerializedRequests", "VoterElection", // they wait for Ratis, which runs in real time
+        "PartialSnapshots", "WebTokens"); // they compare the times of files and of tokens, which others have set
+    noClasses().that().resideOutsideOfPackages(TOOLS).and().haveNameNotMatching(".*\\.(" + allowed + ")(\\$.*)?")
+        .should().accessTargetWhere(describe("the system's time", access ->
+            access.getTargetOwner().isEquivalentTo(System.class)
+                && access.getName().matches("nanoTime|currentTimeMillis")))
+        .check(classes);
+  }
+
+  // A part that chose the system's ticker by itself would compare deadlines of two tickers.
+  @Test
+  void onlyTheListedClassesChooseTheTimeOfTheSystem() {
+    String allowed = String.join("|",
+        "Ticker", "NodeClock", "DataNode", "ClientNode", "OwnVertx", // the defaults of a node
+        "ClientRuntime", "FrameMessenger", "RocksStores", "StoreVerifier", "AccessControl", // also used without a node
+        "ThrottledGrpc"); // Ratis creates it, and it measures Ratis's timeout
+    noClasses().that().resideOutsideOfPackages(TOOLS).and().haveNameNotMatching(".*\\.(" + allowed + ")(\\$.*)?")
+        .should().accessField(Ticker.class, "SYSTEM").orShould().accessField(NodeClock.class, "SYSTEM")
+        .check(classes);
   }
 
   @Test

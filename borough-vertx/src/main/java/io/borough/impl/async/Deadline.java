@@ -5,17 +5,17 @@ import java.util.concurrent.TimeUnit;
 /**
  * The moment by which a call ends, whatever the number of its steps.
  *
- * @param nanos as {@link System#nanoTime}
+ * @param nanos by the ticker
  */
-public record Deadline(long nanos) {
+public record Deadline(Ticker ticker, long nanos) {
   /** Returns the deadline of a call that begins now. */
-  public static Deadline after(long timeoutMs) {
-    return new Deadline(System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(timeoutMs));
+  public static Deadline after(Ticker ticker, long timeoutMs) {
+    return new Deadline(ticker, ticker.nanos() + TimeUnit.MILLISECONDS.toNanos(timeoutMs));
   }
 
   /** Returns the whole milliseconds that are left, or 0. */
   public long remainingMs() {
-    return Math.max(0, TimeUnit.NANOSECONDS.toMillis(nanos - System.nanoTime()));
+    return Math.max(0, TimeUnit.NANOSECONDS.toMillis(nanos - ticker.nanos()));
   }
 
   public boolean hasPassed() {

@@ -1,5 +1,6 @@
 /**
- * Contexts, mailboxes, deadlines and back-offs: how work crosses from one thread to another, and when it is retried.
+ * Contexts, mailboxes, clocks, deadlines and back-offs: how work crosses from one thread to another, what time it is,
+ * and when work is retried.
  *
  * <p>Thread: any. Start reading at {@code CallerContext}.
  */

@@ -11,6 +11,7 @@ import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.error.Failures;
 import io.borough.error.UnknownOutcomeException;
+import io.borough.impl.async.NodeClock;
 import io.borough.impl.client.request.SizeLimits;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
@@ -48,13 +49,15 @@ final class BlobClient {
   private final Context context; // the caller's
   private final SizeLimits limits;
   private final Buffer key;
+  private final NodeClock clock;
 
   BlobClient(Partition partition, Function<Buffer, UploadLease> leases, Context context, SizeLimits limits,
-      Buffer key) {
+      Buffer key, NodeClock clock) {
     this.partition = partition;
     this.leases = leases;
     this.context = context;
     this.limits = limits;
+    this.clock = clock;
     this.key = key.copy();
   }
 
@@ -89,7 +92,7 @@ final class BlobClient {
 
   Future<Boolean> delete() {
     return partition.transact(transaction -> transaction.get(key).map(head -> {
-      clearFormer(transaction, head, System.currentTimeMillis());
+      clearFormer(transaction, head, clock.wallMs());
       transaction.delete(key);
       return head != null;
     }));
@@ -121,7 +124,7 @@ final class BlobClient {
 
   /** Writes one stream. */
   private final class Writer {
-    private final long beganMs = System.currentTimeMillis();
+    private final long beganMs = clock.wallMs();
     private final Buffer id = Buffer.buffer().appendLong(beganMs).appendLong(ThreadLocalRandom.current().nextLong());
     private final UploadLease lease = leases.apply(chunksOf(id));
     private final int chunkBytes = Math.min(CHUNK_BYTES, limits.maxValueBytes());

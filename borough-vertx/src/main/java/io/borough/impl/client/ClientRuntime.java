@@ -3,6 +3,8 @@ package io.borough.impl.client;
 import io.borough.Partition;
 import io.borough.Payload;
 import io.borough.error.ErrorCode;
+import io.borough.impl.async.NodeClock;
+import io.borough.impl.async.Ticker;
 import io.borough.impl.client.request.RequestClient;
 import io.borough.impl.client.request.SizeLimits;
 import io.borough.impl.client.routing.ClientSessions;
@@ -46,15 +48,31 @@ import java.util.List;
 public final class ClientRuntime {
   private final BoroughOptions options;
   private final SizeLimits limits;
-  private final ClientState state = new ClientState();
+  private final ClientState state;
   private final ClusterClient cluster;
   private final Callers callers;
 
   public ClientRuntime(BoroughOptions options) {
+    this(options, Ticker.SYSTEM, NodeClock.SYSTEM);
+  }
+
+  /** Creates the calling side of a node that is given its time. */
+  public ClientRuntime(BoroughOptions options, Ticker ticker, NodeClock clock) {
     this.options = options;
+    this.state = new ClientState(ticker, clock);
     this.limits = SizeLimits.of(options);
     this.cluster = new ClusterClient(state, limits, options.getRequestTimeoutMs());
     this.callers = new Callers(state, limits.maxBatchBytes());
+  }
+
+  /** Returns the node's ticker, also while the node does not run. */
+  public Ticker ticker() {
+    return state.ticker();
+  }
+
+  /** Returns the clocks that the log's time follows, also while the node does not run. */
+  public NodeClock clock() {
+    return state.clock();
   }
 
   /**
@@ -73,7 +91,7 @@ public final class ClientRuntime {
    * @param clusterId the id of the cluster that the node belongs to, or empty while it has none
    */
   public Future<Void> open(Vertx vertx, Carrier carrier, String clusterId) {
-    return FrameMessenger.open(vertx, carrier, clusterId, options.getStream())
+    return FrameMessenger.open(vertx, carrier, clusterId, options.getStream(), ByteBudget.ofHeap(), ticker())
         .compose(messenger -> RoutingTable.open(vertx, messenger)
             .compose(routes -> Membership.open(vertx, messenger)
                 .compose(membership -> MessageStreams.open(vertx, messenger, options.getStream())
@@ -152,7 +170,7 @@ public final class ClientRuntime {
   /** Returns what handlers and actors need from this node. */
   public HandlerHost handlerHost() {
     return new HandlerHost(cluster, callers, this::messenger, this::budget, () -> state.parts().turnWrites(),
-        shard -> routes().leaderOf(shard), options.getStream().getMaxStreams());
+        shard -> routes().leaderOf(shard), options.getStream().getMaxStreams(), ticker(), clock());
   }
 
   public Vertx vertx() {

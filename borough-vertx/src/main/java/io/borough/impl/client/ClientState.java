@@ -4,6 +4,8 @@ import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.error.Failures;
 import io.borough.impl.async.CallerContext;
+import io.borough.impl.async.NodeClock;
+import io.borough.impl.async.Ticker;
 import io.borough.impl.client.request.RequestClient;
 import io.borough.impl.client.routing.ClientSessions;
 import io.borough.impl.client.routing.RequestRouter;
@@ -22,6 +24,8 @@ import io.vertx.core.Vertx;
  * <p>Thread: any.
  */
 final class ClientState {
+  private final Ticker ticker;
+  private final NodeClock clock;
   private volatile Parts parts; // null while the node does not run
   private volatile boolean stopped;
 
@@ -29,6 +33,19 @@ final class ClientState {
   record Parts(Vertx vertx, FrameMessenger messenger, Membership membership, RoutingTable routes,
       MessageStreams streams, RequestRouter router, RequestClient requests, ClientSessions sessions,
       ByteBudget.Account turnWrites) {}
+
+  ClientState(Ticker ticker, NodeClock clock) {
+    this.ticker = ticker;
+    this.clock = clock;
+  }
+
+  Ticker ticker() {
+    return ticker;
+  }
+
+  NodeClock clock() {
+    return clock;
+  }
 
   void open(Parts opened) {
     parts = opened;

@@ -1,5 +1,7 @@
 package io.borough.impl.client;
 
+import io.borough.impl.async.NodeClock;
+import io.borough.impl.async.Ticker;
 import io.borough.impl.memory.ByteBudget;
 import io.borough.impl.message.MembershipMessages.LeaderHint;
 import io.borough.impl.topology.ShardId;
@@ -18,4 +20,4 @@ import java.util.function.Supplier;
  */
 public record HandlerHost(ClusterClient cluster, Callers callers, Supplier<Messenger> messenger,
     Supplier<ByteBudget> budget, Supplier<ByteBudget.Account> turnWrites, Function<ShardId, LeaderHint> leaders,
-    int maxStreams) {}
+    int maxStreams, Ticker ticker, NodeClock clock) {}

@@ -42,7 +42,7 @@ final class NumberedWrite {
     this.node = node;
     this.partition = partition;
     this.command = command;
-    this.deadline = Deadline.after(timeoutMs);
+    this.deadline = Deadline.after(node.ticker(), timeoutMs);
   }
 
   /** Sends the write. Completes on the caller's context with its revision. */

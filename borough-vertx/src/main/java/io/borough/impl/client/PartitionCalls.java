@@ -7,6 +7,7 @@ import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.error.Failures;
 import io.borough.impl.async.Deadline;
+import io.borough.impl.async.NodeClock;
 import io.borough.impl.client.request.SizeLimits;
 import io.borough.impl.client.routing.RetryPolicy;
 import io.borough.impl.client.routing.RoutedReply;
@@ -80,6 +81,14 @@ public final class PartitionCalls {
   /** Returns the time limit of an operation that begins now. */
   long timeoutMs() {
     return timeoutMs.getAsLong();
+  }
+
+  Deadline deadlineAfter(long ms) {
+    return Deadline.after(node.ticker(), ms);
+  }
+
+  NodeClock clock() {
+    return node.clock();
   }
 
   /** Returns the node's Vert.x. */
@@ -176,7 +185,7 @@ public final class PartitionCalls {
       throw Failures.received(ErrorCode.INVALID_ARGUMENT.failure("the options are null"));
     }
     return new ScanPages(node.parts().vertx(), () -> node.parts().messenger(), () -> node.parts().router(), limits,
-        name, new ScanOptions(options), hold, timeoutMs);
+        name, new ScanOptions(options), hold, timeoutMs, node.ticker());
   }
 
   /** Sends one atomic write. Completes with its revision. */

@@ -134,7 +134,8 @@ final class PartitionClient implements Partition {
     BoroughException bad = BlobClient.refusal(calls.limits(), key);
     try {
       return bad != null ? calls.failed(bad)
-          : use.apply(new BlobClient(this, this::lease, CallerContext.of(calls.vertx()), calls.limits(), key));
+          : use.apply(new BlobClient(this, this::lease, CallerContext.of(calls.vertx()), calls.limits(), key,
+          calls.clock()));
     } catch (BoroughException e) { // not started, or stopped
       return calls.failed(e);
     }
@@ -151,7 +152,7 @@ final class PartitionClient implements Partition {
       return isNull("contents of the transaction");
     }
     try {
-      Deadline deadline = Deadline.after(calls.timeoutMs());
+      Deadline deadline = calls.deadlineAfter(calls.timeoutMs());
       return new TransactionRun<>(calls.until(deadline), CallerContext.of(calls.vertx()), deadline, work).start();
     } catch (BoroughException e) { // not started, or stopped
       return calls.failed(e);
@@ -203,7 +204,7 @@ final class PartitionClient implements Partition {
       return isNull("options");
     }
     try {
-      EntryStream scan = calls.until(Deadline.after(calls.timeoutMs()))
+      EntryStream scan = calls.until(calls.deadlineAfter(calls.timeoutMs()))
           .scan(new ScanOptions(options).setLimit(ScanList.limit(options.getLimit())));
       return ScanList.of(CallerContext.promise(calls.vertx()), scan, calls.limits());
     } catch (BoroughException e) { // not started, or stopped

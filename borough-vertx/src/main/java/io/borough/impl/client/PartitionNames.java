@@ -95,7 +95,8 @@ final class PartitionNames extends PullStream<String, ReadStream<String>> {
    * @param after a name or null
    */
   static Future<List<String>> list(ClientState node, String prefix, String after, int limit, long timeoutMs) {
-    return list(node, prefix, Position.after(after), limit, new ArrayList<>(), Deadline.after(timeoutMs));
+    return list(node, prefix, Position.after(after), limit, new ArrayList<>(),
+        Deadline.after(node.ticker(), timeoutMs));
   }
 
   private static Future<List<String>> list(ClientState node, String prefix, Position from, int limit,

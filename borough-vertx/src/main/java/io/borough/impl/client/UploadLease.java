@@ -34,7 +34,7 @@ final class UploadLease {
   private final long ttlMs;
   private volatile boolean acquired;
   private volatile boolean stopped;
-  private volatile Deadline silence = Deadline.after(MAX_SILENCE_MS);
+  private volatile Deadline silence;
 
   /**
    * Makes a lease that is not acquired.
@@ -46,6 +46,7 @@ final class UploadLease {
     this.partition = partition;
     this.context = context;
     this.prefix = prefix;
+    this.silence = partition.deadlineAfter(MAX_SILENCE_MS);
     this.slackMs = Math.max(MIN_SLACK_MS, Math.min(MAX_SLACK_MS, TIMEOUTS_OF_SLACK * timeoutMs));
     this.ttlMs = timeoutMs + slackMs;
   }
@@ -71,7 +72,7 @@ final class UploadLease {
 
   /** Returns the write of a part, which fails with {@code REVISION_MISMATCH} when the lease has ended. */
   WriteBatch guard(WriteBatch part) {
-    silence = Deadline.after(MAX_SILENCE_MS);
+    silence = partition.deadlineAfter(MAX_SILENCE_MS);
     return acquired ? part.expect(prefix, Partition.PRESENT) : part;
   }
 

@@ -1,6 +1,7 @@
 package io.borough.impl.membership;
 
 import io.borough.impl.async.Contexts;
+import io.borough.impl.async.Ticker;
 import io.borough.impl.message.MembershipMessages.NodeAnnouncement;
 import io.borough.impl.topology.BusId;
 import io.borough.impl.transport.frame.Announcements;
@@ -24,14 +25,17 @@ final class ForeignNodes {
 
   private final Context context;
   private final Announcements announcements;
+  private final Ticker ticker;
   private final Set<BusId> missed = new HashSet<>(); // bus ids that were not there at the last check
   private volatile MembershipView known = MembershipView.EMPTY;
   private boolean checking;
-  private long answeredNanos = System.nanoTime() - CLIENT_ANSWER_NANOS; // when a client was last answered
+  private long answeredNanos; // when a client was last answered
 
-  ForeignNodes(Context context, Announcements announcements) {
+  ForeignNodes(Context context, Announcements announcements, Ticker ticker) {
     this.context = context;
     this.announcements = announcements;
+    this.ticker = ticker;
+    this.answeredNanos = ticker.nanos() - CLIENT_ANSWER_NANOS;
   }
 
   Collection<NodeAnnouncement> all() {
@@ -48,7 +52,7 @@ final class ForeignNodes {
     if (!isNew || announcement.data()) {
       return isNew;
     }
-    long now = System.nanoTime();
+    long now = ticker.nanos();
     if (now - answeredNanos < CLIENT_ANSWER_NANOS) {
       return false;
     }

@@ -62,7 +62,7 @@ public final class Membership implements LiveNodes {
     this.messenger = messenger;
     this.context = messenger.context();
     this.announcements = messenger.carrier().announcements();
-    this.foreign = new ForeignNodes(context, announcements);
+    this.foreign = new ForeignNodes(context, announcements, messenger.ticker());
     this.successors = new Successors(vertx, this::replace);
     this.changes = new ContextListeners<>(vertx);
   }

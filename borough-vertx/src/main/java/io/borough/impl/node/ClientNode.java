@@ -10,6 +10,8 @@ import io.borough.Turn;
 import io.borough.error.ErrorCode;
 import io.borough.error.Failures;
 import io.borough.impl.async.CallerContext;
+import io.borough.impl.async.NodeClock;
+import io.borough.impl.async.Ticker;
 import io.borough.impl.client.ClientRuntime;
 import io.borough.impl.message.MembershipMessages.NodeAnnouncement;
 import io.borough.impl.security.NodeCertificates;
@@ -85,7 +87,12 @@ public final class ClientNode extends AbstractNode {
    * @param options validated; used as they are, not copied
    */
   public ClientNode(VertxSource source, BoroughOptions options) {
-    this(source, options, new ClientRuntime(options));
+    this(source, options, Ticker.SYSTEM, NodeClock.SYSTEM);
+  }
+
+  /** Creates a node that is given its time, as a test does. */
+  public ClientNode(VertxSource source, BoroughOptions options, Ticker ticker, NodeClock clock) {
+    this(source, options, new ClientRuntime(options, ticker, clock));
   }
 
   private ClientNode(VertxSource source, BoroughOptions options, ClientRuntime client) {
@@ -162,7 +169,7 @@ public final class ClientNode extends AbstractNode {
           });
         }
         return new SocketCarrier(vertx, new SocketConfig(options.getClusterName(), false,
-            options.getHost(), SocketConfig.NO_PORT, this::peers, certificates));
+            options.getHost(), SocketConfig.NO_PORT, this::peers, certificates), client.ticker());
       });
     }
 

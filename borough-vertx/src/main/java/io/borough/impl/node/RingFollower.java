@@ -119,8 +119,8 @@ final class RingFollower extends VerticleBase {
    * Resolves the names in base again: a name may become resolvable, or change its addresses, while the client waits.
    */
   private void lookUp() {
-    if (base == null || base.isComplete() && System.nanoTime() - lookedUpNanos >= LOOK_UP_NANOS) {
-      lookedUpNanos = System.nanoTime();
+    if (base == null || base.isComplete() && messenger.ticker().nanos() - lookedUpNanos >= LOOK_UP_NANOS) {
+      lookedUpNanos = messenger.ticker().nanos();
       base = vertx.executeBlocking(() -> lookUp.apply(self.base()), false).onSuccess(found -> named = found);
     }
   }

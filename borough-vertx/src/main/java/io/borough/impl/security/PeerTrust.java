@@ -79,7 +79,7 @@ final class PeerTrust extends X509ExtendedTrustManager {
   private void log(X509Certificate[] chain, CertificateException why) {
     String subject = chain == null || chain.length == 0 ? "" : chain[0].getSubjectX500Principal().getName();
     String line = shortened("The certificate of " + subject + " is refused: " + why.getMessage());
-    if (limiter.allowsDistinct(line, System.nanoTime())) {
+    if (limiter.allowsDistinct(line)) {
       LOG.warn(line + " (" + refusals + " refused so far)");
     }
   }

@@ -3,6 +3,7 @@ package io.borough.impl.stream;
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.impl.async.Contexts;
+import io.borough.impl.async.Ticker;
 import io.borough.impl.message.StreamMessages.StreamCredit;
 import io.borough.impl.message.StreamMessages.StreamReset;
 import io.borough.impl.topology.BusId;
@@ -27,11 +28,12 @@ final class MessageInboundStream extends PullStream<Buffer, InboundStream> imple
   private final BusId peer;
   private final long streamId;
   private final Context context;
+  private final Ticker ticker;
   private final AtomicBoolean over = new AtomicBoolean(); // the other end needs no further message
   private volatile boolean fetched; // demand was asked for
   private volatile boolean abandoned;
   private volatile boolean passedOn; // piped to another stream, whose reader alone counts
-  private volatile long askedNanos = System.nanoTime(); // when the reader last began or ceased to ask for something
+  private volatile long askedNanos; // when the reader last began or ceased to ask for something
 
   private final CreditWindow window = new CreditWindow();
   private final Queue<Buffer> unread = new ArrayDeque<>(); // as many bytes as were granted
@@ -46,6 +48,8 @@ final class MessageInboundStream extends PullStream<Buffer, InboundStream> imple
     this.peer = peer;
     this.streamId = streamId;
     this.context = context;
+    this.ticker = streams.ticker();
+    this.askedNanos = ticker.nanos();
   }
 
   BusId peer() {
@@ -97,7 +101,7 @@ final class MessageInboundStream extends PullStream<Buffer, InboundStream> imple
 
   /** Sets whether another stream sends the data of this one. Thread: any. */
   void passOn(boolean next) {
-    askedNanos = System.nanoTime();
+    askedNanos = ticker.nanos();
     passedOn = next;
   }
 
@@ -105,7 +109,7 @@ final class MessageInboundStream extends PullStream<Buffer, InboundStream> imple
 
   @Override
   public InboundStream handler(Handler<Buffer> next) {
-    askedNanos = System.nanoTime();
+    askedNanos = ticker.nanos();
     return super.handler(next);
   }
 
@@ -121,7 +125,7 @@ final class MessageInboundStream extends PullStream<Buffer, InboundStream> imple
   @Override
   public InboundStream pause() {
     if (demand() > 0) {
-      askedNanos = System.nanoTime();
+      askedNanos = ticker.nanos();
     }
     return super.pause();
   }
@@ -129,7 +133,7 @@ final class MessageInboundStream extends PullStream<Buffer, InboundStream> imple
   @Override
   public InboundStream fetch(long amount) {
     if (amount > 0) {
-      askedNanos = System.nanoTime();
+      askedNanos = ticker.nanos();
       fetched = true;
     }
     return super.fetch(amount);
@@ -233,7 +237,7 @@ final class MessageInboundStream extends PullStream<Buffer, InboundStream> imple
       return null;
     }
     if (demand() == 1) {
-      askedNanos = System.nanoTime();
+      askedNanos = ticker.nanos();
     }
     Buffer bytes = unread.poll();
     if (hasher != null) {

@@ -35,7 +35,7 @@ final class MessageOutboundStream implements OutboundStream, Closeable {
   private final ReadStream<Buffer> source;
   private final Context context;
   private final Promise<Void> ended;
-  private final long begunNanos = System.nanoTime();
+  private final long begunNanos;
   private final AtomicReference<State> state = new AtomicReference<>(State.WAITING);
   private final AtomicLong unsentCost = new AtomicLong(); // of the buffers that the source has given
   private volatile boolean paused = true;
@@ -62,6 +62,7 @@ final class MessageOutboundStream implements OutboundStream, Closeable {
     this.streamId = streamId;
     this.source = source;
     this.context = context;
+    this.begunNanos = streams.ticker().nanos();
     this.ended = Contexts.promise(context);
   }
 

@@ -4,6 +4,7 @@ import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.error.Failures;
 import io.borough.impl.async.CallerContext;
+import io.borough.impl.async.Ticker;
 import io.borough.impl.memory.ByteBudget;
 import io.borough.impl.memory.MemoryPlan;
 import io.borough.impl.message.Service;
@@ -70,6 +71,10 @@ public final class MessageStreams implements StreamTransport {
     this.messenger = messenger;
     this.options = options;
     this.unread = messenger.budget().account(MemoryPlan.UNREAD_STREAMS_SHARE);
+  }
+
+  Ticker ticker() {
+    return messenger.ticker();
   }
 
   /** Opens the transport. */
@@ -299,7 +304,7 @@ public final class MessageStreams implements StreamTransport {
   private void giveUpUnread() {
     long forMs = options.getUnreadTimeoutMs();
     long forNanos = forMs * 1_000_000;
-    long now = System.nanoTime();
+    long now = ticker().nanos();
     BoroughException failure = ErrorCode.STREAM_RESET.failure(
         "the stream was not read for stream.unreadTimeoutMs = " + forMs);
     int ended = 0;

@@ -6,7 +6,8 @@ import java.util.Set;
 
 /**
  * Limits the rate of the log lines of one kind, so that nobody who causes them fills the disk, and counts the lines
- * that are omitted. The first period begins with the first line. Times are those of {@link System#nanoTime}.
+ * that are omitted. The first period begins with the first line. A method without a time reads the real time, in
+ * which the disk fills.
  *
  * <p>Thread: any.
  */
@@ -52,15 +53,25 @@ public final class LogLimiter {
     return before;
   }
 
+  /** Does as {@link #tryAcquire(long)}, now. */
+  public long tryAcquire() {
+    return tryAcquire(System.nanoTime());
+  }
+
   /** Returns whether a line may be written now, for a caller that does not report omitted lines. */
   public boolean allows() {
-    return tryAcquire(System.nanoTime()) != NO_LINE;
+    return tryAcquire() != NO_LINE;
   }
 
   /** Returns whether a line may be written. A repetition within a period is omitted, and does not use the limit. */
   public synchronized boolean allowsDistinct(String line, long nowNanos) {
     refill(nowNanos);
     return !distinct.contains(line) && tryAcquire(nowNanos) != NO_LINE && distinct.add(line);
+  }
+
+  /** Does as {@link #allowsDistinct(String, long)}, now. */
+  public boolean allowsDistinct(String line) {
+    return allowsDistinct(line, System.nanoTime());
   }
 
   private void refill(long nowNanos) {

@@ -1,6 +1,7 @@
 package io.borough.impl.transport;
 
 import io.borough.error.BoroughException;
+import io.borough.impl.async.Ticker;
 import io.borough.impl.memory.ByteBudget;
 import io.borough.impl.message.MessageType;
 import io.borough.impl.topology.BusId;
@@ -25,12 +26,15 @@ public interface Inbound<M extends WireMessage> {
   /** Returns the bus id of the sending node; this node's own for a message from another of its services. */
   BusId from();
 
-  /** Returns the caller's deadline by {@link System#nanoTime()}; for a one-way message, a minute after its arrival. */
+  /** Returns the caller's deadline by {@link #ticker}; for a one-way message, a minute after its arrival. */
   long deadlineNanos();
+
+  /** Returns the ticker of the node at which the message has arrived. */
+  Ticker ticker();
 
   /** Returns the milliseconds until {@link #deadlineNanos}, 0 when it has passed. */
   default long remainingMs() {
-    return Math.max(0, (deadlineNanos() - System.nanoTime()) / 1_000_000);
+    return Math.max(0, (deadlineNanos() - ticker().nanos()) / 1_000_000);
   }
 
   /**
@@ -39,7 +43,7 @@ public interface Inbound<M extends WireMessage> {
    * @param ms what counts as soon; 0 asks only whether it has passed
    */
   default boolean expiresWithin(long ms) {
-    return deadlineNanos() - System.nanoTime() <= ms * 1_000_000;
+    return deadlineNanos() - ticker().nanos() <= ms * 1_000_000;
   }
 
   /**
@@ -74,12 +78,12 @@ public interface Inbound<M extends WireMessage> {
   void fail(BoroughException failure);
 
   /** A one-way message: replies are dropped. */
-  record OneWay<M extends WireMessage>(BusId from, MessageType type, M message, long deadlineNanos)
+  record OneWay<M extends WireMessage>(BusId from, MessageType type, M message, long deadlineNanos, Ticker ticker)
       implements Inbound<M> {
     private static final long LIFE_NANOS = 60_000_000_000L;
 
-    public OneWay(BusId from, MessageType type, M message) {
-      this(from, type, message, System.nanoTime() + LIFE_NANOS);
+    public OneWay(BusId from, MessageType type, M message, Ticker ticker) {
+      this(from, type, message, ticker.nanos() + LIFE_NANOS, ticker);
     }
 
     @Override

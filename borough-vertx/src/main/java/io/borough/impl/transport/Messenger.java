@@ -1,5 +1,6 @@
 package io.borough.impl.transport;
 
+import io.borough.impl.async.Ticker;
 import io.borough.impl.message.Service;
 import io.borough.impl.topology.BusId;
 import io.borough.impl.wire.WireMessage;
@@ -16,6 +17,9 @@ import java.util.List;
 public interface Messenger {
   /** Returns this node's bus id. */
   BusId busId();
+
+  /** Returns this node's ticker, by which the deadlines of all messages are measured. */
+  Ticker ticker();
 
   /**
    * Sends a message and returns the reply.

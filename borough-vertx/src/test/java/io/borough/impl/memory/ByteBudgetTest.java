@@ -2,6 +2,7 @@ package io.borough.impl.memory;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.borough.impl.async.Ticker;
 import io.borough.impl.message.RaftMessages.WriteRequest;
 import io.borough.impl.topology.ShardId;
 import io.borough.impl.transport.peer.PendingCalls;
@@ -48,7 +49,7 @@ class ByteBudgetTest {
   @Test
   void openCallsCountTheirMessagesUntilTheyEnd() {
     ByteBudget larger = new ByteBudget(100_000);
-    PendingCalls calls = new PendingCalls(100, larger.account(0.5));
+    PendingCalls calls = new PendingCalls(100, larger.account(0.5), Ticker.SYSTEM);
     WriteRequest write = new WriteRequest(ShardId.of(1), null, new byte[30_000]);
     PendingCalls.Call call = calls.add(null, Long.MAX_VALUE, Promise.promise(), write);
     assertThat(calls.add(null, Long.MAX_VALUE, Promise.promise(), write)).isNull();

@@ -4,6 +4,7 @@ import static io.borough.testing.Futures.await;
 import static io.borough.testing.Ids.busId;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.borough.impl.async.Ticker;
 import io.borough.impl.message.Ack;
 import io.borough.impl.message.Service;
 import io.borough.impl.message.StorageMessages.PropertyRequest;
@@ -48,7 +49,8 @@ class ManyClientsTest {
   void start() {
     Vertx vertx = network.start();
     SocketConfig config = new SocketConfig("test", true, "127.0.0.1", 0, List::of, null);
-    node = await(FrameMessenger.open(vertx, new SocketCarrier((VertxInternal) vertx, config, HEAP_OF_FOUR_CLIENTS),
+    node = await(FrameMessenger.open(vertx,
+        new SocketCarrier((VertxInternal) vertx, config, HEAP_OF_FOUR_CLIENTS, Ticker.SYSTEM),
         "c1", new StreamOptions()));
     node.refusals().onRefusal((sender, why) -> audited.add(why));
   }

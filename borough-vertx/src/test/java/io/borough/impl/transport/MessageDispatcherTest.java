@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
+import io.borough.impl.async.Ticker;
 import io.borough.impl.message.MessageType;
 import io.borough.impl.message.RaftMessages.InfoRequest;
 import io.borough.impl.message.Service;
@@ -46,6 +47,11 @@ class MessageDispatcherTest {
     @Override
     public long deadlineNanos() {
       return Long.MAX_VALUE;
+    }
+
+    @Override
+    public Ticker ticker() {
+      return Ticker.SYSTEM;
     }
 
     @Override
@@ -132,7 +138,7 @@ class MessageDispatcherTest {
   @Test
   void aCallExpiresWithinTheTimeThatIsLeft() {
     Inbound<ScanClose> told = new Inbound.OneWay<>(busId("here"), MessageType.SCAN_CLOSE,
-        new ScanClose(1), System.nanoTime() + 10_000_000_000L);
+        new ScanClose(1), System.nanoTime() + 10_000_000_000L, Ticker.SYSTEM);
     assertThat(told.expiresWithin(0)).isFalse();
     assertThat(told.expiresWithin(5_000)).isFalse();
     assertThat(told.expiresWithin(11_000)).isTrue();

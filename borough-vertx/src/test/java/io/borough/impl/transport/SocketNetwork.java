@@ -2,6 +2,7 @@ package io.borough.impl.transport;
 
 import static io.borough.testing.Futures.await;
 
+import io.borough.impl.async.Ticker;
 import io.borough.impl.security.NodeCertificates;
 import io.borough.impl.transport.socket.SocketCarrier;
 import io.borough.impl.transport.socket.SocketConfig;
@@ -36,7 +37,7 @@ public final class SocketNetwork implements AutoCloseable {
   /** Makes a carrier of a data node or of a client, which no other connects to. */
   public SocketCarrier carrier(VertxInternal vertx, boolean isNode, NodeCertificates certificates) {
     SocketCarrier carrier = new SocketCarrier(vertx, new SocketConfig("test", isNode, "127.0.0.1",
-        isNode ? 0 : SocketConfig.NO_PORT, this::addresses, certificates));
+        isNode ? 0 : SocketConfig.NO_PORT, this::addresses, certificates), Ticker.SYSTEM);
     carriers.add(carrier);
     return carrier;
   }

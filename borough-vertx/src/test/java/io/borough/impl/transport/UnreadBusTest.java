@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.borough.codec.BodyCodec;
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
+import io.borough.impl.async.Ticker;
 import io.borough.impl.membership.Membership;
 import io.borough.impl.memory.ByteBudget;
 import io.borough.impl.message.Ack;
@@ -126,7 +127,8 @@ class UnreadBusTest {
 
   private FrameMessenger messenger(Vertx vertx, ByteBudget bytes) {
     messengers.add(
-        await(FrameMessenger.open(vertx, new BusCarrier((VertxInternal) vertx, name), "c1", PATIENT, bytes)));
+        await(FrameMessenger.open(vertx, new BusCarrier((VertxInternal) vertx, name), "c1", PATIENT, bytes,
+        Ticker.SYSTEM)));
     return messengers.get(messengers.size() - 1);
   }
 

@@ -4,6 +4,7 @@ import static io.borough.testing.Futures.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.borough.error.ErrorCode;
+import io.borough.impl.async.Ticker;
 import io.borough.impl.memory.ByteBudget;
 import io.borough.impl.message.RaftMessages.WriteRequest;
 import io.borough.impl.message.Service;
@@ -56,7 +57,8 @@ class UnreadSocketsTest {
 
   private void open(StreamOptions options, Consumer<Inbound<?>> answer) {
     Vertx vertx = network.start();
-    node = await(FrameMessenger.open(vertx, network.carrier((VertxInternal) vertx), "c1", options, budget));
+    node =
+        await(FrameMessenger.open(vertx, network.carrier((VertxInternal) vertx), "c1", options, budget, Ticker.SYSTEM));
     node.onPeerLost(gone::add);
     await(node.handle(OneHandler.of(Service.STORAGE, inbound -> {
       answer.accept(inbound);

@@ -2,6 +2,7 @@ package io.borough.verticles.gateway.exchange;
 
 import com.sun.management.UnixOperatingSystemMXBean;
 import io.borough.impl.async.ForcedClose;
+import io.borough.impl.async.Ticker;
 import io.borough.impl.security.CertificateIdentity;
 import io.borough.impl.security.NodeCertificates;
 import io.vertx.core.http.HttpConnection;
@@ -26,16 +27,18 @@ public final class ConnectionTracker {
   private final int maxConnections;
   private final long idleNanos;
   private final NodeCertificates certificates;
+  private final Ticker ticker;
   private final Map<HttpConnection, Use> open = new HashMap<>(); // at most maxConnections
 
   /** The use of a connection. */
   private static final class Use {
     private final CertificateIdentity client; // null for a client without a certificate
     private int exchanges;
-    private long idleSinceNanos = System.nanoTime();
+    private long idleSinceNanos;
 
-    Use(CertificateIdentity client) {
+    Use(CertificateIdentity client, long nowNanos) {
       this.client = client;
+      this.idleSinceNanos = nowNanos;
     }
   }
 
@@ -44,9 +47,10 @@ public final class ConnectionTracker {
    *
    * @param certificates those that the server uses; null without TLS
    */
-  public ConnectionTracker(int maxConnections, long idleMs, NodeCertificates certificates) {
+  public ConnectionTracker(int maxConnections, long idleMs, NodeCertificates certificates, Ticker ticker) {
     this.maxConnections = maxConnections;
     this.certificates = certificates;
+    this.ticker = ticker;
     this.idleNanos = idleMs * 1_000_000;
   }
 
@@ -66,7 +70,7 @@ public final class ConnectionTracker {
       ForcedClose.now(connection);
       return;
     }
-    open.put(connection, new Use(identify(connection)));
+    open.put(connection, new Use(identify(connection), ticker.nanos()));
     connection.closeHandler(closed -> open.remove(connection));
     if (connection.protocolVersion() != HttpVersion.HTTP_2) { // which calls the close handler in any case
       connection.exceptionHandler(failed -> { // a reset or malformed HTTP
@@ -101,7 +105,7 @@ public final class ConnectionTracker {
     Use use = open.get(connection);
     if (use != null) {
       use.exchanges--;
-      use.idleSinceNanos = System.nanoTime();
+      use.idleSinceNanos = ticker.nanos();
     }
   }
 

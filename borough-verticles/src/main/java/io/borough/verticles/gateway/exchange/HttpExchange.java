@@ -2,6 +2,7 @@ package io.borough.verticles.gateway.exchange;
 
 import io.borough.error.ErrorCode;
 import io.borough.impl.async.ForcedClose;
+import io.borough.impl.async.Ticker;
 import io.borough.impl.memory.ByteBudget;
 import io.borough.impl.memory.Lease;
 import io.borough.verticles.access.Grant;
@@ -36,7 +37,8 @@ public final class HttpExchange {
 
   private final OpenExchanges exchanges;
   private final HttpServerRequest request;
-  private final long startNanos = System.nanoTime();
+  private final Ticker ticker;
+  private final long startNanos;
   private long deadlineNanos;
   private long timeoutMs;
   private ErrorCode timeoutCode = ErrorCode.READ_TIMEOUT;
@@ -52,10 +54,16 @@ public final class HttpExchange {
   private Runnable onEnd;
   private Lease readAhead; // null unless reserveReadAhead has reserved something
 
-  HttpExchange(OpenExchanges exchanges, HttpServerRequest request, long timeoutMs) {
+  HttpExchange(OpenExchanges exchanges, HttpServerRequest request, long timeoutMs, Ticker ticker) {
     this.exchanges = exchanges;
     this.request = request;
+    this.ticker = ticker;
+    this.startNanos = ticker.nanos();
     setTimeoutMs(timeoutMs);
+  }
+
+  public Ticker ticker() {
+    return ticker;
   }
 
   public HttpServerRequest request() {
@@ -177,16 +185,16 @@ public final class HttpExchange {
 
   /** Moves the deadline so that it is as far away as in the beginning: a part of a long body has arrived. */
   public void renewDeadline() {
-    deadlineNanos = System.nanoTime() + timeoutMs * 1_000_000;
+    deadlineNanos = ticker.nanos() + timeoutMs * 1_000_000;
   }
 
   /** Returns the time to the deadline; at least 1. */
   public long remainingMs() {
-    return Math.max(1, (deadlineNanos - System.nanoTime()) / 1_000_000);
+    return Math.max(1, (deadlineNanos - ticker.nanos()) / 1_000_000);
   }
 
   public long elapsedNanos() {
-    return System.nanoTime() - startNanos;
+    return ticker.nanos() - startNanos;
   }
 
   /** Records that something may be written from now on: after a timeout the outcome is unknown. */

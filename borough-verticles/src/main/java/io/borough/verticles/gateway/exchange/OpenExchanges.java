@@ -1,5 +1,6 @@
 package io.borough.verticles.gateway.exchange;
 
+import io.borough.impl.async.Ticker;
 import io.borough.verticles.access.AuditLog;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpServerRequest;
@@ -17,13 +18,16 @@ public final class OpenExchanges {
   private final GatewayMetrics metrics;
   private final ConnectionTracker connections;
   private final AuditLog audit;
+  private final Ticker ticker;
   private final Set<HttpExchange> open = new LinkedHashSet<>(); // GatewayHandler bounds the requests for partitions
 
-  public OpenExchanges(Vertx vertx, GatewayMetrics metrics, ConnectionTracker connections, AuditLog audit) {
+  public OpenExchanges(Vertx vertx, GatewayMetrics metrics, ConnectionTracker connections, AuditLog audit,
+      Ticker ticker) {
     this.vertx = vertx;
     this.metrics = metrics;
     this.connections = connections;
     this.audit = audit;
+    this.ticker = ticker;
   }
 
   public int size() {
@@ -31,7 +35,7 @@ public final class OpenExchanges {
   }
 
   public HttpExchange begin(HttpServerRequest request, long timeoutMs) {
-    HttpExchange exchange = new HttpExchange(this, request, timeoutMs);
+    HttpExchange exchange = new HttpExchange(this, request, timeoutMs, ticker);
     open.add(exchange);
     connections.requestBegan(request.connection());
     exchange.begin();
@@ -54,7 +58,7 @@ public final class OpenExchanges {
 
   /** Times out the exchanges whose deadline has passed. */
   public void sweep() {
-    long now = System.nanoTime();
+    long now = ticker.nanos();
     List<HttpExchange> waiting = open.stream().filter(HttpExchange::isOpen).collect(Collectors.toList());
     waiting.forEach(exchange -> exchange.checkDeadline(now)); // removes it from the set
   }

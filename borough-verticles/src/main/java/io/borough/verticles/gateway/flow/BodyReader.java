@@ -4,6 +4,7 @@ import io.borough.codec.BodyCodec;
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.error.Failures;
+import io.borough.impl.async.Ticker;
 import io.borough.impl.memory.ByteBudget;
 import io.borough.impl.memory.Lease;
 import io.borough.verticles.gateway.exchange.HttpExchange;
@@ -41,10 +42,10 @@ public final class BodyReader {
    */
   public record Start(Buffer bytes, boolean whole) {}
 
-  public BodyReader(Vertx vertx, ByteBudget.Account budget, ByteBudget.Account readAhead) {
+  public BodyReader(Vertx vertx, ByteBudget.Account budget, ByteBudget.Account readAhead, Ticker ticker) {
     this.vertx = vertx;
     this.readAhead = readAhead;
-    this.large = new LargeRequests(vertx);
+    this.large = new LargeRequests(vertx, ticker);
     this.budget = budget;
   }
 
@@ -156,7 +157,8 @@ public final class BodyReader {
    */
   public RequestBodyStream stream(Context context, HttpExchange exchange, Buffer start) {
     exchange.reserveReadAhead(readAhead);
-    RequestBodyStream body = new RequestBodyStream(context, exchange.request(), start, exchange.digests());
+    RequestBodyStream body =
+        new RequestBodyStream(context, exchange.request(), start, exchange.digests(), exchange.ticker());
     body.onProgress(() -> {
       if (exchange.request().isEnded()) {
         exchange.releaseReadAhead();

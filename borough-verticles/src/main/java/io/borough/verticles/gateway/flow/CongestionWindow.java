@@ -10,7 +10,7 @@ import java.util.concurrent.TimeUnit;
  * longer the window grows; otherwise it is halved. A window that is smaller than one request means pauses between
  * requests.
  *
- * <p>Not thread-safe. Times are those of {@link System#nanoTime}.
+ * <p>Not thread-safe. Times are those of the ticker.
  */
 final class CongestionWindow {
   private static final long MIN_BYTES = 64 * 1_024;

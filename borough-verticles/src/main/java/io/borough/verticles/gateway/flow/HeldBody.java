@@ -1,5 +1,6 @@
 package io.borough.verticles.gateway.flow;
 
+import io.borough.impl.async.Ticker;
 import io.borough.impl.stream.RepeatableStream;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
@@ -15,15 +16,17 @@ import io.vertx.core.streams.ReadStream;
 public final class HeldBody extends RequestBodyStream implements RepeatableStream {
   private final Context context;
   private final HttpServerRequest request;
+  private final Ticker ticker;
   private Buffer bytes; // null when no attempt follows
   private RequestBodyStream latest = this;
   private boolean abandoned;
 
-  public HeldBody(Context context, HttpServerRequest request, Buffer bytes) {
-    super(context, request, bytes);
+  public HeldBody(Context context, HttpServerRequest request, Buffer bytes, Ticker ticker) {
+    super(context, request, bytes, ticker);
     this.context = context;
     this.request = request;
     this.bytes = bytes;
+    this.ticker = ticker;
   }
 
   @Override
@@ -34,7 +37,7 @@ public final class HeldBody extends RequestBodyStream implements RepeatableStrea
   @Override
   public ReadStream<Buffer> again() {
     takeStart(); // the first attempt was withdrawn
-    latest = new RequestBodyStream(context, request, bytes);
+    latest = new RequestBodyStream(context, request, bytes, ticker);
     if (abandoned) { // the exchange has ended, so nothing else would release a stream that the handler does not read
       latest.abandon();
     }

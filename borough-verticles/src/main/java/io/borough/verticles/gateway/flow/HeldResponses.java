@@ -3,6 +3,7 @@ package io.borough.verticles.gateway.flow;
 import io.borough.error.BoroughException;
 import io.borough.error.Failures;
 import io.borough.impl.async.ForcedClose;
+import io.borough.impl.async.Ticker;
 import io.borough.impl.memory.ByteBudget;
 import io.borough.impl.memory.Lease;
 import io.borough.verticles.gateway.exchange.HttpErrors;
@@ -27,11 +28,13 @@ public final class HeldResponses {
 
   private final Vertx vertx;
   private final ByteBudget.Account budget;
+  private final Ticker ticker;
   private final Map<HttpExchange, Long> sinceNanos = new LinkedHashMap<>(); // the oldest first
 
-  public HeldResponses(Vertx vertx, ByteBudget.Account budget) {
+  public HeldResponses(Vertx vertx, ByteBudget.Account budget, Ticker ticker) {
     this.vertx = vertx;
     this.budget = budget;
+    this.ticker = ticker;
   }
 
   /**
@@ -52,7 +55,7 @@ public final class HeldResponses {
       refuse(exchange, ByteBudget.exhausted());
       return;
     }
-    sinceNanos.put(exchange, System.nanoTime());
+    sinceNanos.put(exchange, ticker.nanos());
     exchange.onEnd(() -> {
       sinceNanos.remove(exchange);
       lease.release();
@@ -104,7 +107,7 @@ public final class HeldResponses {
     if (bytes < ByteBudget.COUNTED_BYTES) {
       write.get();
     } else if (budget.tryReserve(bytes)) {
-      sinceNanos.put(exchange, System.nanoTime());
+      sinceNanos.put(exchange, ticker.nanos());
       write.get().onComplete(sent -> {
         sinceNanos.remove(exchange);
         budget.release(bytes);
@@ -116,7 +119,7 @@ public final class HeldResponses {
 
   private void refuse(HttpExchange exchange, BoroughException failure) {
     exchange.fail(failure);
-    endStalled(System.nanoTime());
+    endStalled(ticker.nanos());
   }
 
   /** Disconnects the clients whose responses have waited for longer than {@link HttpExchange#PATIENCE_NANOS}. */

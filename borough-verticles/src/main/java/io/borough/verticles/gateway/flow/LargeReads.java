@@ -1,5 +1,6 @@
 package io.borough.verticles.gateway.flow;
 
+import io.borough.impl.async.Ticker;
 import io.borough.verticles.gateway.exchange.HttpExchange;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
@@ -25,8 +26,8 @@ public final class LargeReads {
     }
   };
 
-  public LargeReads(Vertx vertx) {
-    requests = new LargeRequests(vertx);
+  public LargeReads(Vertx vertx, Ticker ticker) {
+    requests = new LargeRequests(vertx, ticker);
   }
 
   /**

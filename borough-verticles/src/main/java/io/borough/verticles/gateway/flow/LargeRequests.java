@@ -2,6 +2,7 @@ package io.borough.verticles.gateway.flow;
 
 import io.borough.error.ErrorCode;
 import io.borough.impl.async.NettyChannels;
+import io.borough.impl.async.Ticker;
 import io.borough.impl.memory.ByteBudget;
 import io.borough.impl.memory.Lease;
 import io.borough.verticles.gateway.exchange.HttpExchange;
@@ -39,19 +40,24 @@ final class LargeRequests {
   private static final long WASTED_NANOS_PER_BYTE = 125; // bodies that are refused are read at 8 MB a second
 
   private final Vertx vertx;
-  private final CongestionWindow window = new CongestionWindow(System.nanoTime());
+  private final Ticker ticker;
+  private final CongestionWindow window;
   private final Deque<Waiting> ready = new ArrayDeque<>();
   private final Deque<Waiting> unread = new ArrayDeque<>(); // their bodies wait in their connections
   private final Map<String, Integer> partitions = new HashMap<>(); // the number of their waiting and open requests
   private long openBytes;
-  private long pausedUntilNanos = System.nanoTime();
-  private long readFromNanos = pausedUntilNanos;
+  private long pausedUntilNanos;
+  private long readFromNanos;
   private boolean polling;
 
   private record Waiting(HttpExchange exchange, long bytes, long untilNanos, Promise<Void> admitted) {}
 
-  LargeRequests(Vertx vertx) {
+  LargeRequests(Vertx vertx, Ticker ticker) {
     this.vertx = vertx;
+    this.ticker = ticker;
+    this.window = new CongestionWindow(ticker.nanos());
+    this.pausedUntilNanos = ticker.nanos();
+    this.readFromNanos = pausedUntilNanos;
   }
 
   /**
@@ -89,13 +95,13 @@ final class LargeRequests {
   }
 
   private boolean isNext(HttpExchange exchange) {
-    return System.nanoTime() - readFromNanos >= 0
+    return ticker.nanos() - readFromNanos >= 0
         && (ready.isEmpty() || ready.peek().exchange.elapsedNanos() < exchange.elapsedNanos());
   }
 
   /** Puts off the next large body after one whose request failed, so that reading it was wasted. */
   void wasted(long bytes) {
-    long now = System.nanoTime();
+    long now = ticker.nanos();
     readFromNanos = now + Math.min(TimeUnit.MILLISECONDS.toNanos(HELD_MS),
         Math.max(0, readFromNanos - now) + bytes * WASTED_NANOS_PER_BYTE);
   }
@@ -112,16 +118,16 @@ final class LargeRequests {
   }
 
   private boolean fits(long bytes) {
-    return System.nanoTime() - pausedUntilNanos >= 0 && (openBytes == 0 || openBytes + bytes <= window.bytes());
+    return ticker.nanos() - pausedUntilNanos >= 0 && (openBytes == 0 || openBytes + bytes <= window.bytes());
   }
 
   private <T> Future<T> begin(long bytes, Supplier<Future<T>> work) {
-    long begun = System.nanoTime();
+    long begun = ticker.nanos();
     openBytes += bytes;
     long timer = vertx.setTimer(HELD_MS, late -> openBytes -= bytes);
     return Future.succeededFuture().compose(now -> work.get()).andThen(done -> {
       openBytes -= vertx.cancelTimer(timer) ? bytes : 0;
-      long now = System.nanoTime();
+      long now = ticker.nanos();
       long pauseNanos = done.succeeded() ? window.succeeded(bytes, begun, now) : 0;
       if (!ready.isEmpty() || !unread.isEmpty()) {
         pausedUntilNanos = now + Math.max(pauseNanos, pausedUntilNanos - now);
@@ -132,7 +138,7 @@ final class LargeRequests {
 
   private Future<Void> await(Deque<Waiting> queue, HttpExchange exchange, long bytes) {
     long untilNanos =
-        System.nanoTime() + (TimeUnit.MILLISECONDS.toNanos(exchange.remainingMs()) - exchange.elapsedNanos()) / 2;
+        ticker.nanos() + (TimeUnit.MILLISECONDS.toNanos(exchange.remainingMs()) - exchange.elapsedNanos()) / 2;
     Waiting next = new Waiting(exchange, bytes, untilNanos, Promise.promise());
     queue.add(next);
     checkLater();
@@ -163,8 +169,8 @@ final class LargeRequests {
     }
   }
 
-  private static void expire(Deque<Waiting> queue) {
-    long now = System.nanoTime();
+  private void expire(Deque<Waiting> queue) {
+    long now = ticker.nanos();
     List<Waiting> over = new ArrayList<>();
     queue.removeIf(each -> (now - each.untilNanos > 0 || each.exchange.isEnded()) && over.add(each));
     over.forEach(each -> end(each, false));

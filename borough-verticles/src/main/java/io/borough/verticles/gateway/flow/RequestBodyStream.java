@@ -3,6 +3,7 @@ package io.borough.verticles.gateway.flow;
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.error.Failures;
+import io.borough.impl.async.Ticker;
 import io.borough.impl.stream.PullStream;
 import io.borough.verticles.gateway.syntax.BodyDigests;
 import io.vertx.core.Context;
@@ -25,6 +26,7 @@ public sealed class RequestBodyStream extends PullStream<Buffer, RequestBodyStre
 
   private final HttpServerRequest request;
   private final boolean whole;
+  private final Ticker ticker;
   private BodyDigests digests = BodyDigests.NONE;
   private final Promise<Void> startTaken = Promise.promise();
   private final Queue<Buffer> arrived = new ArrayDeque<>(1); // a fetched chunk waits here if the reader has paused
@@ -37,8 +39,8 @@ public sealed class RequestBodyStream extends PullStream<Buffer, RequestBodyStre
   private Runnable progress = () -> { };
 
   /** Creates the stream of a body that was read completely. */
-  public RequestBodyStream(Context context, HttpServerRequest request, Buffer bytes) {
-    this(context, request, bytes, true);
+  public RequestBodyStream(Context context, HttpServerRequest request, Buffer bytes, Ticker ticker) {
+    this(context, request, bytes, true, ticker);
   }
 
   /**
@@ -47,16 +49,17 @@ public sealed class RequestBodyStream extends PullStream<Buffer, RequestBodyStre
    * @param start the bytes that were read before
    * @param digests have taken these bytes; the stream fails instead of ending when the body has other digests
    */
-  RequestBodyStream(Context context, HttpServerRequest request, Buffer start, BodyDigests digests) {
-    this(context, request, start, false);
+  RequestBodyStream(Context context, HttpServerRequest request, Buffer start, BodyDigests digests, Ticker ticker) {
+    this(context, request, start, false, ticker);
     this.digests = digests;
     request.pause();
     request.handler(this::chunk).exceptionHandler(this::fail).endHandler(end -> requestEnded());
   }
 
-  private RequestBodyStream(Context context, HttpServerRequest request, Buffer start, boolean whole) {
+  private RequestBodyStream(Context context, HttpServerRequest request, Buffer start, boolean whole, Ticker ticker) {
     super(context);
     this.request = request;
+    this.ticker = ticker;
     this.start = start.length() == 0 ? null : start;
     this.whole = whole;
     super.pause();
@@ -71,7 +74,7 @@ public sealed class RequestBodyStream extends PullStream<Buffer, RequestBodyStre
    * Returns for how long the client has been waited for since it sent the last {@link #PART_BYTES}; 0 while the reader
    * wants nothing, and after the end. Called on the gateway's context.
    *
-   * @param now the time of {@link System#nanoTime}
+   * @param now the time of the ticker
    */
   long waitedNanos(long now) {
     return fetching && !isDone() ? waitedNanos + now - fetchNanos : 0;
@@ -110,7 +113,7 @@ public sealed class RequestBodyStream extends PullStream<Buffer, RequestBodyStre
       emitEnd();
     } else if (!whole && !fetching && isWanted()) {
       fetching = true;
-      fetchNanos = System.nanoTime();
+      fetchNanos = ticker.nanos();
       request.fetch(1);
     }
   }
@@ -125,7 +128,7 @@ public sealed class RequestBodyStream extends PullStream<Buffer, RequestBodyStre
 
   private void chunk(Buffer chunk) {
     fetching = false;
-    waitedNanos += System.nanoTime() - fetchNanos;
+    waitedNanos += ticker.nanos() - fetchNanos;
     digests.update(chunk);
     partBytes += chunk.length();
     if (partBytes >= PART_BYTES) {

@@ -1,6 +1,7 @@
 package io.borough.verticles.gateway.flow;
 
 import io.borough.error.ErrorCode;
+import io.borough.impl.async.Ticker;
 import io.borough.impl.memory.ByteBudget;
 import io.borough.verticles.gateway.exchange.HttpExchange;
 import io.vertx.core.Vertx;
@@ -25,6 +26,7 @@ public final class StreamMemory {
   private final Vertx vertx;
   private final ByteBudget.Account budget;
   private final long pageBytes;
+  private final Ticker ticker;
   private final Set<Room> taken = new HashSet<>();
   private final Deque<Waiting> waiting = new ArrayDeque<>(); // at most as many as there are open requests
   private boolean polling;
@@ -36,10 +38,11 @@ public final class StreamMemory {
    * @param budget counts the bytes of all streams
    * @param pageBytes of a page with small entries
    */
-  public StreamMemory(Vertx vertx, ByteBudget.Account budget, long pageBytes) {
+  public StreamMemory(Vertx vertx, ByteBudget.Account budget, long pageBytes, Ticker ticker) {
     this.vertx = vertx;
     this.budget = budget;
     this.pageBytes = pageBytes;
+    this.ticker = ticker;
   }
 
   /** A task that waits for bytes. */
@@ -85,7 +88,7 @@ public final class StreamMemory {
 
   /** Lets in those that fit, in their order. */
   private void admitWaiting() {
-    endStalled(System.nanoTime());
+    endStalled(ticker.nanos());
     int count = waiting.size();
     for (int i = 0; i < count && !waiting.isEmpty(); i++) {
       Waiting next = waiting.poll();
@@ -122,7 +125,7 @@ public final class StreamMemory {
     private long bytes;
     private long largest = -1;
     private long readNanos; // when the client last read something
-    private LongUnaryOperator waited; // for how long, at a time of System.nanoTime
+    private LongUnaryOperator waited; // for how long, at a time of the ticker
 
     private Room(HttpExchange exchange, long firstEntryBytes) {
       this.exchange = exchange;
@@ -153,7 +156,7 @@ public final class StreamMemory {
 
     /** Records that the client has read something, or that it keeps up: the response's queue is not full. */
     public void read() {
-      readNanos = System.nanoTime();
+      readNanos = ticker.nanos();
     }
 
     /** Returns whether there is capacity for an entry of that many bytes. */

@@ -4,6 +4,7 @@ import io.borough.Entry;
 import io.borough.Partition;
 import io.borough.Payload;
 import io.borough.error.ErrorCode;
+import io.borough.impl.async.Ticker;
 import io.borough.impl.memory.ByteBudget;
 import io.borough.impl.topology.FeatureLevel;
 import io.borough.info.RingInfo;
@@ -94,6 +95,9 @@ public interface GatewayNode {
    * @return an id of the ring
    */
   String nodeId();
+
+  /** Returns the node's ticker, by which the gateway measures its deadlines and stalls. */
+  Ticker ticker();
 
   /**
    * Returns the metrics of the node that the gateway publishes with its own.

@@ -100,7 +100,8 @@ public final class RequestRoute {
   private Future<Void> sendBegun(HttpExchange exchange, PartitionRoutes.Target target, BodyReader.Start start,
       String contentType) {
     ContentKind kind = ContentKind.of(contentType);
-    RequestBodyStream stream = start.whole() ? new HeldBody(context(), exchange.request(), start.bytes())
+    RequestBodyStream stream = start.whole()
+        ? new HeldBody(context(), exchange.request(), start.bytes(), exchange.ticker())
         : bodies.stream(context(), exchange, start.bytes());
     return decoding(start.whole() ? kind : null, start.bytes(),
         () -> send(exchange, target, Payload.of(start.whole() ? kind.body(start.bytes(), contentType) : null), stream))
@@ -116,7 +117,8 @@ public final class RequestRoute {
     bodies
         .read(exchange, maxBodyBytes, ErrorCode.PAYLOAD_TOO_LARGE, bytes -> decoding(kind, bytes, () -> {
           Object body = bytes.length() == 0 ? null : kind == ContentKind.BYTES ? bytes : kind.body(bytes, contentType);
-          RequestBodyStream read = new RequestBodyStream(context(), exchange.request(), Buffer.buffer());
+          RequestBodyStream read =
+              new RequestBodyStream(context(), exchange.request(), Buffer.buffer(), exchange.ticker());
           return send(exchange, target, Payload.of(body), read, true);
         }))
         .onFailure(cause -> responses.sendFailure(exchange, cause));

@@ -93,7 +93,7 @@ final class ActivePartition implements RequestSlots.Queue {
 
   @Override
   public void failExpired() {
-    queue.pollExpired().forEach(request -> shared.requests().fail(request, TurnRequest.late()));
+    queue.pollExpired(shared.ticker().nanos()).forEach(request -> shared.requests().fail(request, TurnRequest.late()));
   }
 
   @Override

@@ -123,7 +123,7 @@ final class ActorCall {
     if (shared.requests().isStopped()) {
       return Future.failedFuture(TakenRequests.undeployed());
     }
-    long untilNanos = turn ? System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(callMs()) : 0;
+    long untilNanos = turn ? shared.ticker().nanos() + TimeUnit.MILLISECONDS.toNanos(callMs()) : 0;
     Promise<T> ended = Contexts.promise(context);
     boolean mayBlock = !context.isEventLoopContext(); // then the time within the call counts too
     if (mayBlock) {
@@ -151,7 +151,8 @@ final class ActorCall {
         ended.tryFail("the actor returned a null future");
       } else {
         done.onFailure(ended::tryFail).onSuccess(reply -> {
-          if (turn && System.nanoTime() - untilNanos > 0) { // a turn that blocks its context holds up the timer too
+          // a turn that blocks its context holds up the timer too
+          if (turn && shared.ticker().nanos() - untilNanos > 0) {
             ended.tryFail(new CallDeadlines.Passed());
           }
           if (!ended.tryComplete(reply) && reply instanceof Payload late) {
@@ -169,7 +170,7 @@ final class ActorCall {
     TurnMetrics metrics = shared.metrics();
     TurnMetrics.Open turn = metrics.begun();
     inTurn = true;
-    turnBegunNanos = System.nanoTime();
+    turnBegunNanos = shared.ticker().nanos();
     return run(call, true).onComplete(done -> {
       inTurn = false;
       metrics.ended(turn);
@@ -181,7 +182,7 @@ final class ActorCall {
 
   /** Returns whether the actor is in this request's turn, and has been for a time. */
   boolean isInTurnFor(long ms) {
-    return inTurn && System.nanoTime() - turnBegunNanos >= TimeUnit.MILLISECONDS.toNanos(ms);
+    return inTurn && shared.ticker().nanos() - turnBegunNanos >= TimeUnit.MILLISECONDS.toNanos(ms);
   }
 
   /** Calls an actor for a read of the applied state, as {@link #run} does, and counts it. */

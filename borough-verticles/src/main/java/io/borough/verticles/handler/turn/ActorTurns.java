@@ -224,7 +224,8 @@ final class ActorTurns {
         PayloadParts parts = call.encoded(reply.result(), active, proceed);
         if (view.hasWrites()) {
           TurnRequest request = call.request();
-          write(call, view, StoredReply.dated(request.message(), request.inbound().remainingMs(), parts));
+          write(call, view,
+              StoredReply.dated(request.message(), request.inbound().remainingMs(), parts, shared.clock().wallMs()));
           return Future.succeededFuture();
         }
         HandlerReply unwritten = new HandlerReply(parts);

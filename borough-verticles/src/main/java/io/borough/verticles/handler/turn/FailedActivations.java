@@ -2,6 +2,7 @@ package io.borough.verticles.handler.turn;
 
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
+import io.borough.impl.async.Ticker;
 import io.borough.impl.message.MembershipMessages.LeaderHint;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
@@ -19,13 +20,18 @@ final class FailedActivations {
   private static final long HOLD_NANOS = TimeUnit.SECONDS.toNanos(1);
   private static final int MAX_PARTITIONS = 10_000;
 
+  private final Ticker ticker;
   private final Map<String, Failed> failed = new LinkedHashMap<>(); // the oldest first
 
   private record Failed(LeaderHint leader, long directWrite, String message, long atNanos) {}
 
+  FailedActivations(Ticker ticker) {
+    this.ticker = ticker;
+  }
+
   void add(String partition, LeaderHint leader, long directWrite, String message) {
     failed.remove(partition);
-    failed.put(partition, new Failed(leader, directWrite, message, System.nanoTime()));
+    failed.put(partition, new Failed(leader, directWrite, message, ticker.nanos()));
     forgetOld();
   }
 
@@ -41,7 +47,7 @@ final class FailedActivations {
   }
 
   private void forgetOld() {
-    long now = System.nanoTime();
+    long now = ticker.nanos();
     Iterator<Failed> oldest = failed.values().iterator();
     while (oldest.hasNext() && (now - oldest.next().atNanos >= HOLD_NANOS || failed.size() > MAX_PARTITIONS)) {
       oldest.remove();

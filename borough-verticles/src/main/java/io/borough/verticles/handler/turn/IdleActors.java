@@ -27,9 +27,9 @@ final class IdleActors {
     return all.size();
   }
 
-  void add(String name, ActivePartition partition) {
+  void add(String name, ActivePartition partition, long nowNanos) {
     ShardId shard = partition.shard();
-    all.put(name, new Idle(partition, shard, System.nanoTime()));
+    all.put(name, new Idle(partition, shard, nowNanos));
     names.computeIfAbsent(shard, each -> new LinkedHashSet<>()).add(name);
   }
 

@@ -2,6 +2,7 @@ package io.borough.verticles.handler.turn;
 
 import io.borough.Payload;
 import io.borough.Timer;
+import io.borough.impl.async.NodeClock;
 import io.borough.impl.client.Callers;
 import io.borough.impl.client.ClusterClient;
 import io.borough.impl.client.Overlay;
@@ -20,20 +21,23 @@ final class PartitionViews {
   private final Callers callers;
   private final Supplier<ByteBudget.Account> turnWrites;
   private final String name;
+  private final NodeClock clock;
   private ViewedPartition partition; // null before its first use, which may refuse the name
   private long clockOffsetMs; // of the shard's time from the monotonic clock, as the last chain found it
   private long revision; // of the shard; every write to the partition up to it is applied
 
-  PartitionViews(ClusterClient cluster, Callers callers, Supplier<ByteBudget.Account> turnWrites, String name) {
+  PartitionViews(ClusterClient cluster, Callers callers, Supplier<ByteBudget.Account> turnWrites, String name,
+      NodeClock clock) {
     this.cluster = cluster;
     this.callers = callers;
     this.turnWrites = turnWrites;
     this.name = name;
+    this.clock = clock;
   }
 
   /** Takes the time and the revision at which a chain of turns has begun. */
   void begun(TurnBegun start) {
-    clockOffsetMs = start.nowMs() - System.nanoTime() / 1_000_000;
+    clockOffsetMs = start.nowMs() - clock.nanos() / 1_000_000;
     revision = start.revision();
   }
 
@@ -62,7 +66,7 @@ final class PartitionViews {
   }
 
   <V extends ReadView> V dated(V view) {
-    view.begin(clockOffsetMs + System.nanoTime() / 1_000_000, revision);
+    view.begin(clockOffsetMs + clock.nanos() / 1_000_000, revision);
     return view;
   }
 

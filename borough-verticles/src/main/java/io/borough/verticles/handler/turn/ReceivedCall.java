@@ -59,7 +59,7 @@ public class ReceivedCall implements Call {
 
   @Override
   public final Instant deadline() {
-    return inbound == null ? null : Instant.now().plusNanos(inbound.deadlineNanos() - System.nanoTime());
+    return inbound == null ? null : Instant.now().plusNanos(inbound.deadlineNanos() - inbound.ticker().nanos());
   }
 
   @Override

@@ -2,12 +2,12 @@ package io.borough.verticles.handler.turn;
 
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
+import io.borough.impl.async.Ticker;
 import io.borough.impl.memory.ByteBudget;
 import io.borough.impl.memory.MemoryPlan;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.IntSupplier;
-import java.util.function.LongSupplier;
 
 /**
  * Limits the open requests of handlers or actors whose replies have found the node's budget full.
@@ -26,17 +26,13 @@ public final class ReplyForecast {
   private static final int SLOW_SHRINK = 128; // with the average: 1/1024 for each reply that fits
   private static final long REMEMBERED_NANOS = TimeUnit.SECONDS.toNanos(2);
 
-  private final LongSupplier clock;
+  private final Ticker ticker;
   private final AtomicLong expectedBytes = new AtomicLong(); // of a reply; 0 while nothing is limited
   private volatile long largeNanos; // when the last reply of at least the expected size was made
 
-  /**
-   * Creates a forecast that limits nothing.
-   *
-   * @param clock returns monotonic nanoseconds
-   */
-  public ReplyForecast(LongSupplier clock) {
-    this.clock = clock;
+  /** Creates a forecast that limits nothing. */
+  public ReplyForecast(Ticker ticker) {
+    this.ticker = ticker;
   }
 
   /** Returns the failure of a request for which {@link #hasRoom} returns false. */
@@ -49,7 +45,7 @@ public final class ReplyForecast {
     boolean isFull = budget.isFull();
     if (isFull || expectedBytes.get() > 0) {
       if (bytes >= expectedBytes.get()) {
-        largeNanos = clock.getAsLong();
+        largeNanos = ticker.nanos();
       }
       expectedBytes.updateAndGet(expected -> {
         long target = isFull ? bytes : Math.min(bytes, expected - expected / SLOW_SHRINK);
@@ -66,7 +62,7 @@ public final class ReplyForecast {
    */
   public boolean hasRoom(IntSupplier open, ByteBudget budget) {
     long expected = expectedBytes.get();
-    if (expected > 0 && clock.getAsLong() - largeNanos > REMEMBERED_NANOS) {
+    if (expected > 0 && ticker.nanos() - largeNanos > REMEMBERED_NANOS) {
       expectedBytes.compareAndSet(expected, 0);
       return true;
     }

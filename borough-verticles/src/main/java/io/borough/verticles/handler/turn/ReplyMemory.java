@@ -1,5 +1,6 @@
 package io.borough.verticles.handler.turn;
 
+import io.borough.impl.async.Ticker;
 import io.borough.impl.memory.ByteBudget;
 import io.borough.impl.transport.Inbound;
 import java.util.Set;
@@ -13,13 +14,14 @@ import java.util.function.Supplier;
  */
 final class ReplyMemory {
   private final Supplier<ByteBudget> budget;
-  private final ReplyForecast forecast = new ReplyForecast(System::nanoTime);
+  private final ReplyForecast forecast;
   private final Set<Inbound<?>> holding = ConcurrentHashMap.newKeySet(); // the requests whose replies are counted
   private int running; // turns and reads
   private int runningPartitions; // that have any
 
-  ReplyMemory(Supplier<ByteBudget> budget) {
+  ReplyMemory(Supplier<ByteBudget> budget, Ticker ticker) {
     this.budget = budget;
+    this.forecast = new ReplyForecast(ticker);
   }
 
   /** Notes that the number of a partition's running turns and reads has changed. */

@@ -104,8 +104,7 @@ final class RequestQueue {
   }
 
   /** Removes and returns the requests whose deadline has passed. Goes through the queues only when there may be one. */
-  List<TurnRequest> pollExpired() {
-    long nowNanos = System.nanoTime();
+  List<TurnRequest> pollExpired(long nowNanos) {
     if (nowNanos - earliestNanos < 0) {
       return List.of();
     }

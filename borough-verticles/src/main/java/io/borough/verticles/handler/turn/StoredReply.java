@@ -87,12 +87,12 @@ final class StoredReply {
   }
 
   /** Returns a reply that says until when it is kept, if its caller has named the request and so can ask again. */
-  static PayloadParts dated(HandlerRequest request, long remainingMs, PayloadParts reply) {
+  static PayloadParts dated(HandlerRequest request, long remainingMs, PayloadParts reply, long nowMs) {
     if (!request.named()) {
       return reply;
     }
     long keepMs = keepMs(request, remainingMs);
-    long untilMs = System.currentTimeMillis() + keepMs - keepMs / 100; // the log's clock may run one percent fast
+    long untilMs = nowMs + keepMs - keepMs / 100; // the log's clock may run one percent fast
     List<PayloadHeader> headers = new ArrayList<>(reply.headers());
     headers.add(new PayloadHeader(KEPT_UNTIL, Instant.ofEpochMilli(untilMs).toString()));
     return new PayloadParts(reply.kind(), reply.typeName(), reply.body(), headers, reply.streams());

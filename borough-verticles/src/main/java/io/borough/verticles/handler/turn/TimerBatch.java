@@ -22,13 +22,14 @@ final class TimerBatch {
 
   private final Inbound<FireTimer> inbound;
   private final List<Integer> outcomes;
-  private final long begunNanos = System.nanoTime();
+  private final long begunNanos;
   private int lastQueued; // an index
   private int open = 1; // turns that are queued, run, or wait for the log
   private BoroughException refusal; // the first one
 
   TimerBatch(Inbound<FireTimer> inbound) {
     this.inbound = inbound;
+    this.begunNanos = inbound.ticker().nanos();
     this.outcomes = new ArrayList<>(Collections.nCopies(inbound.message().timers().size(), TimerFired.NOT_RUN));
   }
 
@@ -39,7 +40,7 @@ final class TimerBatch {
 
   /** Returns the time by which the shard's timers run. */
   long nowMs() {
-    return inbound.message().nowMs() + TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - begunNanos);
+    return inbound.message().nowMs() + TimeUnit.NANOSECONDS.toMillis(inbound.ticker().nanos() - begunNanos);
   }
 
   /** Returns whether a timer has ended without an outcome. It is fired again, and no later timer may pass it. */
@@ -50,7 +51,7 @@ final class TimerBatch {
   /** Returns whether the timer with an index is to be queued now, and then counts its turn as open. */
   boolean tryQueue(int index) {
     if (index <= lastQueued || index >= outcomes.size() || isRefused()
-        || System.nanoTime() - begunNanos > MAX_NANOS) {
+        || inbound.ticker().nanos() - begunNanos > MAX_NANOS) {
       return false;
     }
     lastQueued = index;

@@ -5,6 +5,7 @@ import io.borough.error.ErrorCode;
 import io.borough.error.Failures;
 import io.borough.error.UnavailableException;
 import io.borough.error.UnknownOutcomeException;
+import io.borough.impl.async.Ticker;
 import io.borough.impl.client.Overlay;
 import io.borough.impl.client.request.RequestIds;
 import io.borough.impl.command.Command;
@@ -59,7 +60,8 @@ final class TurnChain {
   private final LeaderHint leader;
   private final long turn; // its number at the Raft group
   private final TurnBegun start;
-  private final long begunNanos = System.nanoTime();
+  private final Ticker ticker;
+  private final long begunNanos;
   private final Overlay pending = new Overlay();
   private final Map<Buffer, Written> replies = new HashMap<>(); // of the turns that have written, by request
   private final Set<Buffer> changedTimers = new HashSet<>(); // the ids that these turns have set or removed
@@ -70,10 +72,12 @@ final class TurnChain {
 
   private record Written(StoreReply reply, Future<WriteReply> applied) {}
 
-  private TurnChain(LocalReplicas replicas, String partition, LeaderHint leader, TurnBegun begun) {
+  private TurnChain(LocalReplicas replicas, String partition, LeaderHint leader, TurnBegun begun, Ticker ticker) {
     this.replicas = replicas;
     this.partition = partition;
     this.leader = leader;
+    this.ticker = ticker;
+    this.begunNanos = ticker.nanos();
     this.turn = begun.turn();
     this.start = begun;
   }
@@ -84,7 +88,7 @@ final class TurnChain {
     String partition = request.message().partition();
     BeginTurn begin = new BeginTurn(leader.shard(), partition, leader.term(), request.read(), request.openMs());
     return TurnChain.<TurnBegun>ask(replicas, request, begin)
-        .map(begun -> new TurnChain(replicas, partition, leader, begun));
+        .map(begun -> new TurnChain(replicas, partition, leader, begun, request.inbound().ticker()));
   }
 
   private static <R extends WireMessage> Future<R> ask(LocalReplicas replicas, TurnRequest request, WireMessage asked) {
@@ -112,7 +116,7 @@ final class TurnChain {
   /** Returns whether the next write must end the chain, so that direct writes get their time. */
   boolean isFull() {
     return writes >= MAX_TURNS - 1 || pending.bytes() + otherBytes >= MAX_BYTES
-        || System.nanoTime() - begunNanos > MAX_NANOS;
+        || ticker.nanos() - begunNanos > MAX_NANOS;
   }
 
   /** Returns when this node leads, and has applied what was committed before. */

@@ -1,6 +1,8 @@
 package io.borough.verticles.handler.turn;
 
 import io.borough.PartitionActor;
+import io.borough.impl.async.NodeClock;
+import io.borough.impl.async.Ticker;
 import io.borough.impl.client.HandlerHost;
 import io.borough.impl.client.request.PayloadStreams;
 import io.borough.impl.memory.ByteBudget;
@@ -25,7 +27,7 @@ record TurnContext(Context context, Supplier<? extends PartitionActor> actors, A
     int maxActorStreams, TurnMetrics metrics, Supplier<ByteBudget> budget, Function<BusId, PayloadStreams> streams,
     Function<String, PartitionViews> views, LocalReplicas replicas, RequestSlots slots, TakenRequests requests,
     ReplyMemory replies, ReadConfirmer confirmer, CallDeadlines deadlines, FailedActivations failedActivations,
-    CurrentTerms currentTerms) {
+    CurrentTerms currentTerms, Ticker ticker, NodeClock clock) {
 
   /**
    * Creates the shared parts of a runner without requests.
@@ -36,12 +38,13 @@ record TurnContext(Context context, Supplier<? extends PartitionActor> actors, A
       ActorOptions options, TurnMetrics metrics, int maxOpen) {
     LocalReplicas replicas = new LocalReplicas(host.messenger());
     RequestSlots slots = new RequestSlots(maxOpen);
-    ReplyMemory replies = new ReplyMemory(host.budget());
+    ReplyMemory replies = new ReplyMemory(host.budget(), host.ticker());
     int maxActorStreams = Math.max(1, host.maxStreams() / 2); // one partition leaves streams for the others
     return new TurnContext(context, actors, options, maxActorStreams, metrics, host.budget(),
         host.callers()::payloadStreams,
-        name -> new PartitionViews(host.cluster(), host.callers(), host.turnWrites(), name), replicas, slots,
+        name -> new PartitionViews(host.cluster(), host.callers(), host.turnWrites(), name, host.clock()), replicas,
+        slots,
         new TakenRequests(slots, replies), replies, new ReadConfirmer(replicas, context), new CallDeadlines(),
-        new FailedActivations(), new CurrentTerms());
+        new FailedActivations(host.ticker()), new CurrentTerms(), host.ticker(), host.clock());
   }
 }

@@ -1,5 +1,6 @@
 package io.borough.verticles.handler.turn;
 
+import io.borough.impl.async.Ticker;
 import io.borough.verticles.metrics.MetricRegistrar;
 import io.borough.verticles.metrics.MetricSource;
 import java.util.EnumMap;
@@ -12,6 +13,7 @@ import java.util.concurrent.atomic.LongAdder;
 
 /** What a node's actors have done, for its metrics. Any thread. */
 public final class TurnMetrics implements MetricSource {
+  private final Ticker ticker;
   private final LongAdder turns = new LongAdder();
   private final LongAdder failures = new LongAdder();
   private final LongAdder reads = new LongAdder();
@@ -24,10 +26,15 @@ public final class TurnMetrics implements MetricSource {
 
   /** A turn whose future has not completed. Equal to itself alone. */
   static final class Open {
-    private final long sinceNanos = System.nanoTime();
+    private final long sinceNanos;
+
+    private Open(long sinceNanos) {
+      this.sinceNanos = sinceNanos;
+    }
   }
 
-  public TurnMetrics() {
+  public TurnMetrics(Ticker ticker) {
+    this.ticker = ticker;
     for (ActorEnd why : ActorEnd.values()) {
       ends.put(why, new LongAdder());
     }
@@ -35,7 +42,7 @@ public final class TurnMetrics implements MetricSource {
 
   /** Notes that an actor is called for a turn; to be passed to {@link #ended(Open)} when its future has completed. */
   Open begun() {
-    Open turn = new Open();
+    Open turn = new Open(ticker.nanos());
     turns.increment();
     open.add(turn);
     return turn;
@@ -80,7 +87,7 @@ public final class TurnMetrics implements MetricSource {
         replays::sum);
     metrics.register("borough.turns.waiting", "Requests that wait for their turn", waiting::sum);
     metrics.register("borough.turns.oldest.seconds", "How long the oldest open turn has run",
-        () -> oldestSeconds(System.nanoTime()));
+        () -> oldestSeconds(ticker.nanos()));
     metrics.register("borough.actors.reads.total", "Times that actors were called for a read", reads::sum);
     metrics.register("borough.actors", "Actors in memory", actors::get);
     metrics.register("borough.actors.activated.total", "Actors that were made", activations::sum);

@@ -102,10 +102,10 @@ public final class TurnRunner {
       partition.giveUp(stopped ? ActorEnd.UNDEPLOYED : ActorEnd.IDLE);
       return;
     }
-    idle.add(name, partition);
+    idle.add(name, partition, shared.ticker().nanos());
     if (idle.size() > shared.options().getMaxActive()
         || idle.size() > MIN_IDLE && shared.metrics().actors() > MAX_ACTORS) {
-      idle.removeOldest(System.nanoTime()).giveUp(ActorEnd.IDLE);
+      idle.removeOldest(shared.ticker().nanos()).giveUp(ActorEnd.IDLE);
     }
     sweepLater();
   }
@@ -124,7 +124,7 @@ public final class TurnRunner {
   /** Evicts the actors that have been idle for a time. Any thread. */
   void giveUpIdle(long forMs) {
     CallerContext.run(shared.context(), () -> {
-      long since = System.nanoTime() - TimeUnit.MILLISECONDS.toNanos(forMs);
+      long since = shared.ticker().nanos() - TimeUnit.MILLISECONDS.toNanos(forMs);
       for (ActivePartition next = idle.removeOldest(since); next != null; next = idle.removeOldest(since)) {
         next.giveUp(ActorEnd.IDLE);
       }

@@ -1,5 +1,6 @@
 package io.borough.verticles.raft.group;
 
+import io.borough.impl.async.Ticker;
 import io.borough.impl.message.Ack;
 import io.borough.impl.message.RaftMessages.DiskFull;
 import io.borough.impl.message.RaftMessages.FullReplica;
@@ -19,7 +20,6 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
-import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import org.apache.ratis.protocol.RaftPeerId;
 
@@ -39,21 +39,17 @@ public final class FullDisks {
 
   private final Messenger messenger;
   private final PeerDirectory peers;
-  private final LongSupplier clock;
+  private final Ticker ticker;
   private final Map<BusId, Report> reports = new HashMap<>();
   private final Map<UUID, Set<RaftPeerId>> heldBack = new ConcurrentHashMap<>(); // by group
 
   private record Report(DiskFull disk, long atNanos) {}
 
-  /**
-   * Creates a record without full disks.
-   *
-   * @param clock nanoseconds with any origin, as {@link System#nanoTime}
-   */
-  public FullDisks(Messenger messenger, PeerDirectory peers, LongSupplier clock) {
+  /** Creates a record without full disks. */
+  public FullDisks(Messenger messenger, PeerDirectory peers, Ticker ticker) {
     this.messenger = messenger;
     this.peers = peers;
-    this.clock = clock;
+    this.ticker = ticker;
   }
 
   /** Tells the leaders of these groups when this node's disk is full. */
@@ -76,12 +72,12 @@ public final class FullDisks {
   /** Notes that the disk of the message's sender is full. */
   public void note(Inbound<DiskFull> message) {
     forgetOld();
-    reports.put(message.from(), new Report(message.message(), clock.getAsLong()));
+    reports.put(message.from(), new Report(message.message(), ticker.nanos()));
     message.reply(new Ack()); // for a sender that asks
   }
 
   private void forgetOld() {
-    long now = clock.getAsLong();
+    long now = ticker.nanos();
     reports.values().removeIf(report -> now - report.atNanos() > VALID_NANOS);
   }
 

@@ -1,5 +1,6 @@
 package io.borough.verticles.raft.group;
 
+import io.borough.impl.async.Ticker;
 import io.borough.verticles.logging.EscapingLogger;
 import io.borough.verticles.net.DedicatedThread;
 import java.util.ArrayDeque;
@@ -10,7 +11,6 @@ import java.util.UUID;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
-import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 
@@ -31,20 +31,16 @@ final class GroupTasks {
   private static final Logger LOG = EscapingLogger.of(GroupTasks.class);
 
   private final Executor eventLoop;
-  private final LongSupplier clock;
+  private final Ticker ticker;
   private final ThreadFactory threads;
   private final Map<UUID, Task> byGroup = new HashMap<>(); // those that run and those that wait
   private final Queue<Task> waiting = new ArrayDeque<>();
   private int running; // without the late ones
 
-  /**
-   * Creates the runner.
-   *
-   * @param clock nanoseconds with any origin, as {@link System#nanoTime}
-   */
-  GroupTasks(Executor eventLoop, LongSupplier clock, ThreadFactory threads) {
+  /** Creates the runner. */
+  GroupTasks(Executor eventLoop, Ticker ticker, ThreadFactory threads) {
     this.eventLoop = eventLoop;
-    this.clock = clock;
+    this.ticker = ticker;
     this.threads = threads;
   }
 
@@ -93,7 +89,7 @@ final class GroupTasks {
       waiting.remove();
       running++;
       task.runs = true;
-      task.begunNanos = clock.getAsLong();
+      task.begunNanos = ticker.nanos();
     }
   }
 
@@ -113,7 +109,7 @@ final class GroupTasks {
   /** Finds late tasks. Call it a few times a second. */
   void poll() {
     for (Task task : byGroup.values().toArray(new Task[0])) {
-      if (task.runs && !task.isLate && clock.getAsLong() - task.begunNanos > LIMIT_NANOS) {
+      if (task.runs && !task.isLate && ticker.nanos() - task.begunNanos > LIMIT_NANOS) {
         LOG.warn("Group {}: its files take longer than {} s to open or to delete; other groups go on", task.group,
             TimeUnit.NANOSECONDS.toSeconds(LIMIT_NANOS));
         task.isLate = true;

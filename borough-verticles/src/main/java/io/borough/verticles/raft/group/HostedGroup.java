@@ -1,6 +1,7 @@
 package io.borough.verticles.raft.group;
 
 import io.borough.error.ErrorCode;
+import io.borough.impl.async.Ticker;
 import io.borough.impl.message.RaftMessages.GroupState;
 import io.borough.impl.message.RaftRole;
 import io.borough.impl.topology.FeatureLevel;
@@ -59,8 +60,9 @@ public final class HostedGroup implements RaftReplica, LedShard {
   private final CommandBatcher batcher;
   private final TermClock clock;
   private final LastLogEntry lastEntry;
+  private final Ticker ticker;
   private final PreVotes preVotes = new PreVotes();
-  private final InitialExpiry initialExpiry = new InitialExpiry(this, System::nanoTime);
+  private final InitialExpiry initialExpiry;
   private boolean retiring;
   private boolean writable; // whether callers' writes are taken while this replica leads
   private boolean cutOff; // this replica leads, but no majority has replied for a while
@@ -75,11 +77,13 @@ public final class HostedGroup implements RaftReplica, LedShard {
     this.stateMachine = stateMachine;
     this.leadership = leadership;
     this.eventLoop = eventLoop;
+    this.ticker = setup.ticker();
+    this.initialExpiry = new InitialExpiry(this, ticker);
     this.executor = new SerialExecutor(workers);
-    this.lastEntry = LastLogEntry.of(division, executor, eventLoop);
+    this.lastEntry = LastLogEntry.of(division, executor, eventLoop, ticker);
     this.clock = new TermClock(setup.clock(), heard, this::appliedClockLagMs, () -> clocks.median(peers(), self()));
     this.batcher = new CommandBatcher(setup.options(), setup.features(), level -> clock.isSet(role().term())
-        && (level < FeatureLevel.TIMERS || !ClockLagProposer.isUnrecorded(this)), this::enqueue);
+        && (level < FeatureLevel.TIMERS || !ClockLagProposer.isUnrecorded(this)), this::enqueue, ticker);
   }
 
   @Override
@@ -207,7 +211,7 @@ public final class HostedGroup implements RaftReplica, LedShard {
    * an entry has been in flight for longer than one election timeout, or when the replica is cut off already.
    */
   public void checkMajority(long electionTimeoutMs) {
-    long inFlightNanos = System.nanoTime() - batcher.oldestFlightNanos();
+    long inFlightNanos = ticker.nanos() - batcher.oldestFlightNanos();
     if (cutOff || inFlightNanos > TimeUnit.MILLISECONDS.toNanos(electionTimeoutMs)) {
       cutOff = division.getInfo().isLeader() && !Quorum.repliedWithin(division, 2 * electionTimeoutMs);
     }

@@ -53,7 +53,7 @@ public final class HostedGroups {
   private final Map<ShardId, HostedGroup> byShard = new HashMap<>();
   private final Map<UUID, HostedGroup> byId = new HashMap<>();
   private final Map<UUID, List<Inbound<OpenGroup>>> opening = new HashMap<>();
-  private final ReopenBackoff reopening = new ReopenBackoff(System::nanoTime);
+  private final ReopenBackoff reopening;
 
   /** Creates a registry without groups. */
   public HostedGroups(RatisServer server, ShardStores stores, RaftConfig setup, VoterClocks clocks,
@@ -66,7 +66,8 @@ public final class HostedGroups {
     this.leadership = leadership;
     this.eventLoop = eventLoop;
     this.workers = workers;
-    this.tasks = new GroupTasks(eventLoop, System::nanoTime, Thread::new);
+    this.reopening = new ReopenBackoff(setup.ticker());
+    this.tasks = new GroupTasks(eventLoop, setup.ticker(), Thread::new);
     this.observer = observer;
   }
 
@@ -252,7 +253,7 @@ public final class HostedGroups {
       List<RaftPeer> initial = RaftPeers.of(request.initialPeers());
       ReplicaClock clock = new ReplicaClock(setup.clock());
       ShardStateMachine stateMachine = new ShardStateMachine(
-          request.shard(), stores, setup.options(), clock, new Events(request.shard()));
+          request.shard(), stores, setup.options(), clock, new Events(request.shard()), setup.ticker());
       RaftServer.Division division = server.open(request.groupId(), initial, stateMachine);
       stateMachine.compareWith(division.getRaftLog());
       HostedGroup group = new HostedGroup(request.shard(), request.groupId(), server, division, stateMachine,

@@ -1,12 +1,12 @@
 package io.borough.verticles.raft.group;
 
 import io.borough.error.ErrorCode;
+import io.borough.impl.async.Ticker;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
-import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.protocol.TermIndex;
@@ -25,7 +25,7 @@ public final class LastLogEntry {
   private final Supplier<TermIndex> log;
   private final Executor executor;
   private final Executor eventLoop;
-  private final LongSupplier clock;
+  private final Ticker ticker;
   private Promise<TermIndex> open; // null when no read is open
   private long openedNanos;
 
@@ -34,18 +34,16 @@ public final class LastLogEntry {
    *
    * @param log returns the last entry, or null for an empty log; may wait
    * @param executor runs what may wait
-   * @param clock as {@link System#nanoTime()}
    */
-  LastLogEntry(Supplier<TermIndex> log, Executor executor, Executor eventLoop, LongSupplier clock) {
+  LastLogEntry(Supplier<TermIndex> log, Executor executor, Executor eventLoop, Ticker ticker) {
     this.log = log;
     this.executor = executor;
     this.eventLoop = eventLoop;
-    this.clock = clock;
+    this.ticker = ticker;
   }
 
-  static LastLogEntry of(RaftServer.Division division, Executor executor, Executor eventLoop) {
-    return new LastLogEntry(
-        () -> division.getRaftLog().getLastEntryTermIndex(), executor, eventLoop, System::nanoTime);
+  static LastLogEntry of(RaftServer.Division division, Executor executor, Executor eventLoop, Ticker ticker) {
+    return new LastLogEntry(() -> division.getRaftLog().getLastEntryTermIndex(), executor, eventLoop, ticker);
   }
 
   /** Returns whether a read is open. */
@@ -63,7 +61,7 @@ public final class LastLogEntry {
     }
     Promise<TermIndex> read = Promise.promise();
     open = read;
-    openedNanos = clock.getAsLong();
+    openedNanos = ticker.nanos();
     try {
       executor.execute(this::readNow);
     } catch (RejectedExecutionException e) { // this node is stopping
@@ -95,7 +93,7 @@ public final class LastLogEntry {
   }
 
   private boolean isLate() {
-    return clock.getAsLong() - openedNanos > VALID_NANOS;
+    return ticker.nanos() - openedNanos > VALID_NANOS;
   }
 
   private static RuntimeException late() {

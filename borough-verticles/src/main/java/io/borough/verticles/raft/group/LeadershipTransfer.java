@@ -124,14 +124,14 @@ public final class LeadershipTransfer {
     group.setRetiring(true);
     group.batcher().endTurns(group::refuse); // they have written nothing, and are sent to the next leader
     Promise<Void> idle = Promise.promise();
-    awaitIdle(group, System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(DRAIN_MS), idle);
+    awaitIdle(group, messenger.ticker().nanos() + TimeUnit.MILLISECONDS.toNanos(DRAIN_MS), idle);
     return idle.future();
   }
 
   private void awaitIdle(HostedGroup group, long untilNanos, Promise<Void> idle) {
     if (group.batcher().isIdle()) {
       idle.complete();
-    } else if (System.nanoTime() - untilNanos >= 0) {
+    } else if (messenger.ticker().nanos() - untilNanos >= 0) {
       idle.fail(ErrorCode.UNAVAILABLE.failure("writes of shard " + group.shard() + " have not ended yet"));
     } else {
       vertx.setTimer(LOOK_MS, poll -> awaitIdle(group, untilNanos, idle));

@@ -1,11 +1,11 @@
 package io.borough.verticles.raft.group;
 
 import io.borough.impl.async.Backoff;
+import io.borough.impl.async.Ticker;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
-import java.util.function.LongSupplier;
 
 /**
  * Decides when a replica that has failed is opened again: a second after the failure was noticed, then after pauses
@@ -20,7 +20,7 @@ final class ReopenBackoff {
   private static final int MAX_OPENINGS = 8;
 
   private final Map<UUID, Pause> pauses = new HashMap<>();
-  private final LongSupplier clock;
+  private final Ticker ticker;
 
   /** The openings so far, and when the pause before the next one began. */
   private record Pause(int openings, long sinceNanos) {}
@@ -32,18 +32,14 @@ final class ReopenBackoff {
     GIVE_UP
   }
 
-  /**
-   * Creates a back-off without failures.
-   *
-   * @param clock nanoseconds with any origin, as {@link System#nanoTime}
-   */
-  ReopenBackoff(LongSupplier clock) {
-    this.clock = clock;
+  /** Creates a back-off without failures. */
+  ReopenBackoff(Ticker ticker) {
+    this.ticker = ticker;
   }
 
   /** Returns what to do now with a group that has failed. {@link Decision#OPEN} begins the pause after that opening. */
   Decision next(UUID groupId) {
-    long now = clock.getAsLong();
+    long now = ticker.nanos();
     Pause last = pauses.get(groupId);
     if (last == null || now - last.sinceNanos() > CALM_NANOS) {
       pauses.put(groupId, new Pause(0, now));

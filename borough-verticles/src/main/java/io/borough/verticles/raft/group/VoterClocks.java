@@ -1,11 +1,11 @@
 package io.borough.verticles.raft.group;
 
+import io.borough.impl.async.NodeClock;
 import io.borough.impl.message.RaftMessages.ConfirmTerms;
 import io.borough.impl.message.RaftMessages.TermsConfirmed;
 import io.borough.impl.topology.BusId;
 import io.borough.impl.transport.Messenger;
 import io.borough.verticles.raft.peer.PeerDirectory;
-import io.borough.verticles.raft.time.NodeClock;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
@@ -56,7 +56,7 @@ public final class VoterClocks {
   }
 
   private void ask(RaftPeerId peer) {
-    long nanos = System.nanoTime();
+    long nanos = messenger.ticker().nanos();
     Long last = askedNanos.get(peer);
     BusId busId = peers.busIdOf(peer.toString());
     if (busId == null || last != null && nanos - last < ASK_NANOS) {

@@ -138,7 +138,7 @@ public final class DeadLeaders {
 
   private void askForPreVotes(HostedGroup group, String leader, Candidate own) {
     long term = group.role().term();
-    if (!group.preVotes().give(term, own, own, System.nanoTime())) {
+    if (!group.preVotes().give(term, own, own, messenger.ticker().nanos())) {
       return;
     }
     PreVoteRequest request = new PreVoteRequest(
@@ -192,9 +192,10 @@ public final class DeadLeaders {
     });
   }
 
-  private static boolean give(HostedGroup group, PreVoteRequest request, TermIndex last) {
+  private boolean give(HostedGroup group, PreVoteRequest request, TermIndex last) {
     return mayReplace(group, request)
-        && group.preVotes().give(request.term(), candidateOf(request), candidate(group, last), System.nanoTime());
+        && group.preVotes().give(request.term(), candidateOf(request), candidate(group, last),
+        messenger.ticker().nanos());
   }
 
   private static boolean mayReplace(HostedGroup group, PreVoteRequest request) {

@@ -1,5 +1,6 @@
 package io.borough.verticles.raft.monitor;
 
+import io.borough.impl.async.Ticker;
 import io.borough.verticles.logging.EscapingLogger;
 import io.borough.verticles.raft.group.HostedGroup;
 import io.borough.verticles.raft.server.Elections;
@@ -32,19 +33,21 @@ public final class HangingLogs implements GroupMonitor {
   private final RatisThreads workers;
   private final long electionTimeoutMs;
   private final StallTimer<HostedGroup> stalls;
+  private final Ticker ticker;
   private final Map<HostedGroup, String> asked = new HashMap<>(); // the peer id of the voter that was asked last
 
-  public HangingLogs(Vertx vertx, Elections elections, RatisThreads workers, long electionTimeoutMs) {
+  public HangingLogs(Vertx vertx, Elections elections, RatisThreads workers, long electionTimeoutMs, Ticker ticker) {
     this.vertx = vertx;
     this.elections = elections;
     this.workers = workers;
     this.electionTimeoutMs = electionTimeoutMs;
+    this.ticker = ticker;
     this.stalls = new StallTimer<>(electionTimeoutMs, 2);
   }
 
   @Override
   public void poll(Collection<HostedGroup> open) {
-    long now = System.nanoTime();
+    long now = ticker.nanos();
     stalls.begin(open, now);
     asked.keySet().retainAll(open);
     for (HostedGroup group : open) {
@@ -87,7 +90,7 @@ public final class HangingLogs implements GroupMonitor {
             answer.failed() ? answer.cause().toString() : "its log is older, or it follows another leader");
       }
       stalls.setRepairing(group, false);
-      stalls.restart(group, System.nanoTime()); // the next voter gets its turn when this one is not elected in time
+      stalls.restart(group, ticker.nanos()); // the next voter gets its turn when this one is not elected in time
     });
   }
 }

@@ -52,13 +52,13 @@ public final class IsolatedLeaders implements GroupMonitor {
     this.transfers = transfers;
     this.electionTimeoutMs = electionTimeoutMs;
     this.silences = new StallTimer<>(electionTimeoutMs, 2);
-    this.askedNanos = System.nanoTime();
+    this.askedNanos = messenger.ticker().nanos();
   }
 
   /** Asks the voters, and transfers the shards of which too few have replied. */
   @Override
   public void poll(Collection<HostedGroup> open) {
-    long now = System.nanoTime();
+    long now = messenger.ticker().nanos();
     List<HostedGroup> led = open.stream().filter(group -> group.role().ready() && group.isMember()).toList();
     attempts.keySet().retainAll(open);
     Set<String> voters = new HashSet<>();
@@ -76,7 +76,7 @@ public final class IsolatedLeaders implements GroupMonitor {
     BusId busId = peers.busIdOf(voter);
     if (busId != null && asked.add(voter)) {
       messenger.<TermsConfirmed>request(busId, new ConfirmTerms(List.of()), electionTimeoutMs)
-          .onSuccess(reply -> silences.restart(voter, System.nanoTime()))
+          .onSuccess(reply -> silences.restart(voter, messenger.ticker().nanos()))
           .onComplete(ended -> asked.remove(voter));
     }
   }
@@ -107,12 +107,12 @@ public final class IsolatedLeaders implements GroupMonitor {
         .onFailure(failure -> LOG.warn("Shard {}: this node stays the leader: {}", group.shard(), failure.toString()))
         .onComplete(ended -> {
           own.open = false;
-          own.endedNanos = System.nanoTime();
+          own.endedNanos = messenger.ticker().nanos();
         });
   }
 
   private Future<Void> transfer(HostedGroup group, RaftPeer transferee, Attempts own) {
-    if (!group.role().ready() || reachesMajority(group, System.nanoTime())) {
+    if (!group.role().ready() || reachesMajority(group, messenger.ticker().nanos())) {
       return Future.succeededFuture(); // another voter leads after all, or the bus is back
     }
     own.last = transferee.getId().toString();

@@ -1,5 +1,6 @@
 package io.borough.verticles.raft.monitor;
 
+import io.borough.impl.async.Ticker;
 import io.borough.impl.topology.BusId;
 import io.borough.verticles.raft.group.HostedGroup;
 import io.borough.verticles.raft.peer.PeerDirectory;
@@ -41,6 +42,7 @@ public final class PeerReconnector implements GroupMonitor {
   private final Consumer<RaftPeerId> reconnect;
   private final Predicate<String> receivesSnapshot;
   private final long silentMs;
+  private final Ticker ticker;
   private final Map<RaftPeerId, Long> replaced = new HashMap<>(); // when a silent peer's connections were replaced last
   private final Map<HostedGroup, Long> leaderless = new HashMap<>(); // since when a replica has known no leader
   private final Map<RaftPeerId, BusId> processes = new HashMap<>(); // the last process of each peer
@@ -52,10 +54,11 @@ public final class PeerReconnector implements GroupMonitor {
    * @param receivesSnapshot whether this node is sending a snapshot to the peer with an id
    */
   public PeerReconnector(PeerDirectory peers, Consumer<RaftPeerId> reconnect, Predicate<String> receivesSnapshot,
-      long electionTimeoutMs) {
+      long electionTimeoutMs, Ticker ticker) {
     this.peers = peers;
     this.reconnect = reconnect;
     this.receivesSnapshot = receivesSnapshot;
+    this.ticker = ticker;
     this.silentMs = 2 * electionTimeoutMs;
   }
 
@@ -67,7 +70,7 @@ public final class PeerReconnector implements GroupMonitor {
 
   /** Replaces the connections to each voter that is needed, and has replied in no shard that this node leads. */
   private void reconnectSilent(Collection<HostedGroup> open) {
-    long now = System.nanoTime();
+    long now = ticker.nanos();
     List<HostedGroup> members = open.stream().filter(HostedGroup::isMember).toList();
     List<HostedGroup> led = members.stream().filter(group -> group.role().role() == RaftPeerRole.LEADER).toList();
     Map<RaftPeerId, Long> pauses = new HashMap<>(); // of silent peers: the nanoseconds between two replacements

@@ -2,6 +2,7 @@ package io.borough.verticles.raft.monitor;
 
 import io.borough.error.StorageException;
 import io.borough.error.UnavailableException;
+import io.borough.impl.async.Ticker;
 import io.borough.verticles.logging.EscapingLogger;
 import io.borough.verticles.raft.folder.DiskSpaceGuard;
 import io.borough.verticles.raft.group.HostedGroup;
@@ -37,26 +38,29 @@ public final class SpaceReclaimer implements GroupMonitor {
   private final DiskSpaceGuard space;
   private final Predicate<HostedGroup> hasFullFollower;
   private final long intervalNanos;
+  private final Ticker ticker;
   private final Set<HostedGroup> waiting = new LinkedHashSet<>();
-  private long checkedNanos = System.nanoTime();
+  private long checkedNanos;
   private boolean busy; // with a step, or the rest after it
 
   public SpaceReclaimer(Vertx vertx, Executor eventLoop, Executor workers, DiskSpaceGuard space,
-      Predicate<HostedGroup> hasFullFollower, long reclaimMs) {
+      Predicate<HostedGroup> hasFullFollower, long reclaimMs, Ticker ticker) {
     this.vertx = vertx;
     this.eventLoop = eventLoop;
     this.workers = workers;
     this.space = space;
     this.hasFullFollower = hasFullFollower;
+    this.ticker = ticker;
+    this.checkedNanos = ticker.nanos();
     this.intervalNanos = TimeUnit.MILLISECONDS.toNanos(reclaimMs);
   }
 
   /** Begins a check of every replica when one is due. */
   @Override
   public void poll(Collection<HostedGroup> groups) {
-    long sinceNanos = System.nanoTime() - checkedNanos;
+    long sinceNanos = ticker.nanos() - checkedNanos;
     if (sinceNanos >= intervalNanos || sinceNanos >= URGENT_NANOS && groups.stream().anyMatch(this::isUrgent)) {
-      checkedNanos = System.nanoTime();
+      checkedNanos = ticker.nanos();
       waiting.removeIf(HostedGroup::isClosed);
       waiting.addAll(groups);
       next();
@@ -78,9 +82,9 @@ public final class SpaceReclaimer implements GroupMonitor {
     boolean urgent = isUrgent(group);
     busy = true;
     workers.execute(() -> {
-      long begunNanos = System.nanoTime();
+      long begunNanos = ticker.nanos();
       Reclaimed done = step(group, urgent);
-      long workNanos = done == Reclaimed.EXAMINED && !urgent ? System.nanoTime() - begunNanos : 0;
+      long workNanos = done == Reclaimed.EXAMINED && !urgent ? ticker.nanos() - begunNanos : 0;
       eventLoop.execute(() -> rest(group, done, Math.min(intervalNanos, REST_PER_WORK * workNanos)));
     });
   }

@@ -10,7 +10,7 @@ import java.util.concurrent.TimeUnit;
  * because its logs pause with it and replies wait to be read: when more than an election timeout passes between two
  * polls, all times restart.
  *
- * <p>Times are nanoseconds with any origin, as {@link System#nanoTime}. Thread: the event loop. Bound: one record for
+ * <p>Times are the nanoseconds that the node's ticker has returned. Thread: the event loop. Bound: one record for
  * each key of the last poll.
  *
  * @param <K> what is watched

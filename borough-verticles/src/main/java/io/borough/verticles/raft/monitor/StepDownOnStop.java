@@ -57,7 +57,7 @@ public final class StepDownOnStop {
    * @param patienceMs for both together; all but 5,000 of it for the other voters
    */
   public Future<Void> of(Collection<HostedGroup> groups, long patienceMs) {
-    long untilNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(patienceMs - FOR_TRANSFERS_MS);
+    long untilNanos = messenger.ticker().nanos() + TimeUnit.MILLISECONDS.toNanos(patienceMs - FOR_TRANSFERS_MS);
     List<Future<Void>> each = new ArrayList<>();
     groups.stream().filter(group -> !group.isClosed() && group.isMember())
         .forEach(group -> each.add(awaitOthers(group, -1, untilNanos)
@@ -78,7 +78,7 @@ public final class StepDownOnStop {
       long index = awaited >= 0 ? awaited : states.stream().mapToLong(GroupState::commitIndex)
           .reduce(group.state().commitIndex(), Math::max);
       if (!isWorthWaiting(group.peers().size(), index, states, answers.late())
-          || System.nanoTime() - untilNanos >= 0) {
+          || messenger.ticker().nanos() - untilNanos >= 0) {
         return Future.succeededFuture(answers);
       }
       return vertx.timer(ASK_AGAIN_MS).compose(later -> awaitOthers(group, index, untilNanos));

@@ -62,7 +62,7 @@ public final class StuckReplicas implements GroupMonitor {
 
   @Override
   public void poll(Collection<HostedGroup> open) {
-    stalls.begin(open, System.nanoTime());
+    stalls.begin(open, messenger.ticker().nanos());
     for (HostedGroup group : open) {
       ReplicaSymptom symptom = symptomOf(group);
       if (stalls.isStuck(group, symptom)) {

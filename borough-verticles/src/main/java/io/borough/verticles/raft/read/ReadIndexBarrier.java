@@ -61,7 +61,7 @@ public final class ReadIndexBarrier {
 
   /** Takes a read, which is served, refused or failed by its deadline. Its round begins with a {@link #flush}. */
   public void add(RaftReplica replica, Inbound<?> read) {
-    queues.computeIfAbsent(replica, of -> new ReadIndexQueue(replica, maxReads)).add(read);
+    queues.computeIfAbsent(replica, of -> new ReadIndexQueue(replica, maxReads, messenger.ticker())).add(read);
   }
 
   /** Begins rounds for the reads that wait, and sends the questions. */
@@ -98,7 +98,8 @@ public final class ReadIndexBarrier {
       reads.forEach(replica::refuse);
       return;
     }
-    ReadIndexRound round = new ReadIndexRound(queue, reads, term, replica.commitIndex(), replica.quorum());
+    ReadIndexRound round =
+        new ReadIndexRound(queue, reads, term, replica.commitIndex(), replica.quorum(), messenger.ticker().nanos());
     queue.begin(round);
     order(round);
     decide(round);
@@ -203,7 +204,7 @@ public final class ReadIndexBarrier {
   }
 
   private void askOthersIfSlow(ReadIndexRound round) {
-    if (System.nanoTime() - round.begunNanos() < SLOW_NANOS) {
+    if (messenger.ticker().nanos() - round.begunNanos() < SLOW_NANOS) {
       return;
     }
     for (RaftPeerId peer : round.unanswered()) {

@@ -2,6 +2,7 @@ package io.borough.verticles.raft.read;
 
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
+import io.borough.impl.async.Ticker;
 import io.borough.impl.transport.Inbound;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -18,14 +19,17 @@ final class ReadIndexQueue {
 
   private final RaftReplica replica;
   private final int maxReads;
+  private final Ticker ticker;
   private final Deque<Inbound<?>> waiting = new ArrayDeque<>();
   private final List<ReadIndexRound> rounds = new ArrayList<>(MAX_ROUNDS);
   private final Deque<ReadIndexRound> applying = new ArrayDeque<>(); // in the order in which they were confirmed
-  private long notBeforeNanos = System.nanoTime();
+  private long notBeforeNanos;
 
-  ReadIndexQueue(RaftReplica replica, int maxReads) {
+  ReadIndexQueue(RaftReplica replica, int maxReads, Ticker ticker) {
     this.replica = replica;
     this.maxReads = maxReads;
+    this.ticker = ticker;
+    this.notBeforeNanos = ticker.nanos();
   }
 
   RaftReplica replica() {
@@ -60,7 +64,7 @@ final class ReadIndexQueue {
 
   /** Returns whether a round should begin now: a read waits, few rounds are open, and none has just failed. */
   boolean isDue() {
-    return rounds.size() < MAX_ROUNDS && !waiting.isEmpty() && System.nanoTime() - notBeforeNanos >= 0;
+    return rounds.size() < MAX_ROUNDS && !waiting.isEmpty() && ticker.nanos() - notBeforeNanos >= 0;
   }
 
   boolean isIdle() {
@@ -89,7 +93,7 @@ final class ReadIndexQueue {
     for (int i = reads.size() - 1; i >= 0; i--) {
       waiting.addFirst(reads.get(i));
     }
-    notBeforeNanos = System.nanoTime() + pauseNanos;
+    notBeforeNanos = ticker.nanos() + pauseNanos;
   }
 
   /** Fails the reads whose deadline has passed. */

@@ -27,15 +27,17 @@ final class ReadIndexRound {
   private final Set<RaftPeerId> confirmed = new HashSet<>();
   private final Set<RaftPeerId> unanswered = new HashSet<>();
   private final Deque<RaftPeerId> unasked = new ArrayDeque<>();
-  private final long begunNanos = System.nanoTime();
+  private final long begunNanos;
   private boolean over;
 
-  ReadIndexRound(ReadIndexQueue queue, List<Inbound<?>> reads, long term, long commitIndex, Quorum quorum) {
+  ReadIndexRound(ReadIndexQueue queue, List<Inbound<?>> reads, long term, long commitIndex, Quorum quorum,
+      long begunNanos) {
     this.queue = queue;
     this.reads = reads;
     this.term = term;
     this.commitIndex = commitIndex;
     this.quorum = quorum;
+    this.begunNanos = begunNanos;
     confirmed.add(queue.replica().self());
   }
 

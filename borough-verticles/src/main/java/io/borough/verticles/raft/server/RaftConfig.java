@@ -1,5 +1,7 @@
 package io.borough.verticles.raft.server;
 
+import io.borough.impl.async.NodeClock;
+import io.borough.impl.async.Ticker;
 import io.borough.impl.security.NodeCertificates;
 import io.borough.impl.topology.FeatureLevel;
 import io.borough.impl.topology.NodeId;
@@ -8,7 +10,6 @@ import io.borough.info.NodeState;
 import io.borough.options.RaftOptions;
 import io.borough.verticles.access.HandshakeGuard;
 import io.borough.verticles.access.MessageRefusals;
-import io.borough.verticles.raft.time.NodeClock;
 import java.nio.file.Path;
 
 /**
@@ -23,6 +24,7 @@ import java.nio.file.Path;
  * @param snapshotBytesPerSecond how fast the node sends snapshots, 1 MiB at least; 0 for no limit
  * @param certificates with them, Raft demands the certificate of a node from every peer; null for none
  * @param features tells which formats the node may write into logs
+ * @param ticker the node's ticker, which is also its messenger's
  * @param clock the clocks of the node's machine
  * @param handshakes bounds the connections that have not shown yet who is at their other end
  * @param refusals records the requests that are refused
@@ -38,6 +40,7 @@ public record RaftConfig(
     long snapshotBytesPerSecond,
     NodeCertificates certificates,
     FeatureLevel features,
+    Ticker ticker,
     NodeClock clock,
     HandshakeGuard handshakes,
     MessageRefusals refusals) {

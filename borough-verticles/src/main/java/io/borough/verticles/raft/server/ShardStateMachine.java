@@ -2,6 +2,7 @@ package io.borough.verticles.raft.server;
 
 import io.borough.error.BoroughException;
 import io.borough.error.Failures;
+import io.borough.impl.async.Ticker;
 import io.borough.impl.command.CommandResult;
 import io.borough.impl.memory.MemoryPlan;
 import io.borough.impl.topology.ShardId;
@@ -66,6 +67,7 @@ public final class ShardStateMachine extends GroupStateMachine {
   private final int preserveLogEntries;
   private final long snapshotLogBytes;
   private final ReplicaClock clock;
+  private final Ticker ticker;
   private final SnapshotStore snapshots = new SnapshotStore();
   private final Object lock = new Object();
 
@@ -75,16 +77,18 @@ public final class ShardStateMachine extends GroupStateMachine {
   private boolean snapshotAsked;
   private boolean closed;
   private Path logFolder;
-  private long snapshotNanos = System.nanoTime(); // when the last snapshot was taken
+  private long snapshotNanos; // when the last snapshot was taken
   private volatile ReplicaFootprint footprint = ReplicaFootprint.UNKNOWN;
   private volatile long awaitedIndex = NOBODY;
   private volatile long lastOnOpening = Long.MAX_VALUE; // index of the last entry that the log had when it was opened
 
   public ShardStateMachine(ShardId shard, ShardStores stores, RaftOptions options, ReplicaClock clock,
-      Listener listener) {
+      Listener listener, Ticker ticker) {
     super(listener);
     this.shard = shard;
     this.stores = stores;
+    this.ticker = ticker;
+    this.snapshotNanos = ticker.nanos();
     this.schedule = new SnapshotSchedule(options.getSnapshotLogBytes(), MemoryPlan.ofJvm().heapBytes());
     this.preserveLogEntries = options.getPreserveLogEntries();
     this.snapshotLogBytes = options.getSnapshotLogBytes();
@@ -216,7 +220,7 @@ public final class ShardStateMachine extends GroupStateMachine {
     if (getLifeCycleState() != LifeCycle.State.PAUSED) {
       return false;
     }
-    if (System.nanoTime() - pausedNanos > MAX_PAUSE_NANOS) {
+    if (ticker.nanos() - pausedNanos > MAX_PAUSE_NANOS) {
       throw new IllegalStateException("shard " + shard + ": a snapshot was received but not installed");
     }
     return true;
@@ -262,7 +266,7 @@ public final class ShardStateMachine extends GroupStateMachine {
   private void snapshot() throws IOException {
     snapshots.add(storeIndex(), folder -> checkpoint(folder));
     schedule.reset();
-    snapshotNanos = System.nanoTime();
+    snapshotNanos = ticker.nanos();
   }
 
   /**
@@ -283,7 +287,7 @@ public final class ShardStateMachine extends GroupStateMachine {
         - files.bytesAfter(purgeIndex(files, appliedIndex(), nextIndex, storeBytes));
     if (SnapshotSchedule.freesEnough(freedBytes, storeBytes, urgent)) {
       synchronized (lock) {
-        if (isSteady() && System.nanoTime() - snapshotNanos >= minAgeNanos) {
+        if (isSteady() && ticker.nanos() - snapshotNanos >= minAgeNanos) {
           snapshot();
         }
       }
@@ -344,7 +348,7 @@ public final class ShardStateMachine extends GroupStateMachine {
       }
       getLifeCycle().transition(LifeCycle.State.PAUSING);
       getLifeCycle().transition(LifeCycle.State.PAUSED);
-      pausedNanos = System.nanoTime();
+      pausedNanos = ticker.nanos();
     }
   }
 

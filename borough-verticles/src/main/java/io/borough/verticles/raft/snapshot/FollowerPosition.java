@@ -1,8 +1,8 @@
 package io.borough.verticles.raft.snapshot;
 
+import io.borough.impl.async.Ticker;
 import io.borough.verticles.logging.EscapingLogger;
 import java.util.concurrent.TimeUnit;
-import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 
 /**
@@ -16,7 +16,7 @@ final class FollowerPosition {
 
   private final String name;
   private final long patienceNanos;
-  private final LongSupplier nanoTime;
+  private final Ticker ticker;
   private Difference refused; // null before the first
   private Difference unconfirmed; // as well
   private long disprovedIndex = -1; // a match index that the follower has lost
@@ -24,10 +24,10 @@ final class FollowerPosition {
   /** A match index, another index that does not fit it, and when the two were first seen together. */
   private record Difference(long matchIndex, long otherIndex, long sinceNanos) {}
 
-  FollowerPosition(String name, long patienceMs, LongSupplier nanoTime) {
+  FollowerPosition(String name, long patienceMs, Ticker ticker) {
     this.name = name;
     this.patienceNanos = TimeUnit.MILLISECONDS.toNanos(patienceMs);
-    this.nanoTime = nanoTime;
+    this.ticker = ticker;
   }
 
   /**
@@ -64,10 +64,10 @@ final class FollowerPosition {
 
   private Difference seen(Difference before, long matchIndex, long otherIndex) {
     return before != null && before.matchIndex() == matchIndex && before.otherIndex() == otherIndex ? before
-        : new Difference(matchIndex, otherIndex, nanoTime.getAsLong());
+        : new Difference(matchIndex, otherIndex, ticker.nanos());
   }
 
   private boolean hasLasted(Difference difference) {
-    return nanoTime.getAsLong() - difference.sinceNanos() >= patienceNanos;
+    return ticker.nanos() - difference.sinceNanos() >= patienceNanos;
   }
 }

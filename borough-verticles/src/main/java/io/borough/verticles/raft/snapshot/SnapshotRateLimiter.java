@@ -1,5 +1,6 @@
 package io.borough.verticles.raft.snapshot;
 
+import io.borough.impl.async.Ticker;
 import io.borough.verticles.metrics.MetricRegistrar;
 import io.borough.verticles.metrics.MetricSource;
 import java.util.Map;
@@ -7,7 +8,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.concurrent.locks.LockSupport;
-import java.util.function.LongSupplier;
 
 /**
  * Limits how fast this node sends snapshots: all transfers, of every shard and to every follower, share one rate.
@@ -19,7 +19,7 @@ public final class SnapshotRateLimiter implements MetricSource {
   private static final long REPLY_NANOS = TimeUnit.SECONDS.toNanos(8);
 
   private final long bytesPerSecond;
-  private final LongSupplier clock;
+  private final Ticker ticker;
   private final LongAdder acquired = new LongAdder();
   private final Map<String, Long> sentAt = new ConcurrentHashMap<>(); // by follower; the last part, by the clock
   private long freeAt; // by the clock: until then the rate is used up
@@ -28,12 +28,11 @@ public final class SnapshotRateLimiter implements MetricSource {
    * Creates a limiter.
    *
    * @param bytesPerSecond 0 for no limit
-   * @param clock nanoseconds, which only grow
    */
-  public SnapshotRateLimiter(long bytesPerSecond, LongSupplier clock) {
+  public SnapshotRateLimiter(long bytesPerSecond, Ticker ticker) {
     this.bytesPerSecond = bytesPerSecond;
-    this.clock = clock;
-    this.freeAt = clock.getAsLong();
+    this.ticker = ticker;
+    this.freeAt = ticker.nanos();
   }
 
   /**
@@ -44,7 +43,7 @@ public final class SnapshotRateLimiter implements MetricSource {
   void acquire(String follower, long bytes) {
     long at = reserve(bytes);
     sentAt.put(follower, at);
-    for (long wait = at - clock.getAsLong(); wait > 0; wait = at - clock.getAsLong()) {
+    for (long wait = at - ticker.nanos(); wait > 0; wait = at - ticker.nanos()) {
       LockSupport.parkNanos(this, wait);
       if (Thread.currentThread().isInterrupted()) {
         throw new IllegalStateException("interrupted while a snapshot was being sent");
@@ -58,7 +57,7 @@ public final class SnapshotRateLimiter implements MetricSource {
    * sent at once and those after them wait.
    */
   synchronized long reserve(long bytes) {
-    long now = clock.getAsLong();
+    long now = ticker.nanos();
     if (bytesPerSecond == 0) {
       return now;
     }
@@ -70,7 +69,7 @@ public final class SnapshotRateLimiter implements MetricSource {
   /** Returns whether a follower is being sent a snapshot, or may not have replied to the last part yet. Any thread. */
   public boolean isSendingTo(String follower) {
     Long at = sentAt.get(follower);
-    if (at != null && clock.getAsLong() - at >= REPLY_NANOS) {
+    if (at != null && ticker.nanos() - at >= REPLY_NANOS) {
       sentAt.remove(follower, at);
       return false;
     }

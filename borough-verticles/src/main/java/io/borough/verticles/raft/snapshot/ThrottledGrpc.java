@@ -1,5 +1,6 @@
 package io.borough.verticles.raft.snapshot;
 
+import io.borough.impl.async.Ticker;
 import io.borough.verticles.logging.EscapingLogger;
 import io.borough.verticles.raft.snapshot.SnapshotTransfer.Prepared;
 import java.io.IOException;
@@ -105,7 +106,7 @@ public final class ThrottledGrpc implements RpcType {
       this.rate = rate;
       this.resumer = resumer;
       this.heldBack = heldBack;
-      this.position = new FollowerPosition(follower.getName(), server.properties().minRpcTimeoutMs(), System::nanoTime);
+      this.position = new FollowerPosition(follower.getName(), server.properties().minRpcTimeoutMs(), Ticker.SYSTEM);
       this.snapshots = (SnapshotStore) server.getStateMachine().getStateMachineStorage();
     }
 

@@ -1,8 +1,8 @@
 package io.borough.verticles.raft.time;
 
+import io.borough.impl.async.Ticker;
 import io.borough.verticles.statemachine.ShardStore;
 import java.util.concurrent.TimeUnit;
-import java.util.function.LongSupplier;
 
 /**
  * Keeps a new leader from serving until it has removed what expired before its term: nothing is removed while a shard
@@ -16,27 +16,23 @@ public final class InitialExpiry {
   static final long MAX_MS = 2_000;
 
   private final LedShard shard;
-  private final LongSupplier nanos;
+  private final Ticker ticker;
   private long term = -1; // no term yet
   private long begunNanos;
   private long upToMs; // the log's clock when the term began; 0 while the leader does not know it
   private boolean done;
 
-  /**
-   * Creates the state of one replica.
-   *
-   * @param nanos returns monotonic nanoseconds
-   */
-  public InitialExpiry(LedShard shard, LongSupplier nanos) {
+  /** Creates the state of one replica. */
+  public InitialExpiry(LedShard shard, Ticker ticker) {
     this.shard = shard;
-    this.nanos = nanos;
+    this.ticker = ticker;
   }
 
   /** Returns whether the replica, which leads in a term and has applied all former entries, must not serve yet. */
   public boolean isPending(long ledTerm) {
     if (ledTerm != term) {
       term = ledTerm;
-      begunNanos = nanos.getAsLong();
+      begunNanos = ticker.nanos();
       upToMs = 0;
       done = false;
     }
@@ -46,7 +42,7 @@ public final class InitialExpiry {
         upToMs = shard.clockMs();
       }
       done = nextMs == ShardStore.NEVER || upToMs != 0 && nextMs > upToMs
-          || nanos.getAsLong() - begunNanos >= TimeUnit.MILLISECONDS.toNanos(MAX_MS);
+          || ticker.nanos() - begunNanos >= TimeUnit.MILLISECONDS.toNanos(MAX_MS);
     }
     return !done;
   }

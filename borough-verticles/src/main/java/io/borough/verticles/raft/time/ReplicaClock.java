@@ -1,5 +1,7 @@
 package io.borough.verticles.raft.time;
 
+import io.borough.impl.async.NodeClock;
+
 /**
  * The log's clock as one replica has observed it: the time of the last entry, and when the replica applied that entry.
  *

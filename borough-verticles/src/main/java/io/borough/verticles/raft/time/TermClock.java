@@ -1,5 +1,6 @@
 package io.borough.verticles.raft.time;
 
+import io.borough.impl.async.NodeClock;
 import io.borough.impl.command.LogEntry;
 import io.borough.verticles.raft.time.ReplicaClock.Reading;
 import java.util.concurrent.TimeUnit;

@@ -2,6 +2,7 @@ package io.borough.verticles.raft.time;
 
 import io.borough.Timer;
 import io.borough.impl.async.Scheduler;
+import io.borough.impl.async.Ticker;
 import io.borough.impl.command.LogEntry;
 import io.borough.impl.message.HandlerMessages.FireTimer;
 import io.borough.impl.message.HandlerMessages.TimerFired;
@@ -59,17 +60,18 @@ public final class TimerDriver {
   private final Services services;
   private final long lookMs;
   private final Map<LedShard, ShardTimers> shards = new HashMap<>(); // whose timers are due, or about to be
-  private final TimerStats stats = new TimerStats();
+  private final TimerStats stats;
 
   /**
    * Creates a driver.
    *
    * @param lookMs the time between two calls of {@link #poll}
    */
-  public TimerDriver(Scheduler timer, Services services, long lookMs) {
+  public TimerDriver(Scheduler timer, Services services, long lookMs, Ticker ticker) {
     this.timer = timer;
     this.services = services;
     this.lookMs = lookMs;
+    this.stats = new TimerStats(ticker);
   }
 
   /** Plans the timers that are due before the next call. Those that are set meanwhile wait for that call. */

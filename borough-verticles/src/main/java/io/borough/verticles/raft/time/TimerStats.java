@@ -1,5 +1,6 @@
 package io.borough.verticles.raft.time;
 
+import io.borough.impl.async.Ticker;
 import io.borough.impl.message.StorageMessages.DueTimer;
 import io.borough.impl.topology.ShardId;
 import io.borough.verticles.metrics.MetricRegistrar;
@@ -20,6 +21,7 @@ public final class TimerStats implements MetricSource {
   private static final int MAX_STUCK = 10_000;
   private static final long SEEN_NANOS = TimeUnit.MINUTES.toNanos(12); // longer than the longest pause of a timer
 
+  private final Ticker ticker;
   private final Map<Id, Long> failing = new HashMap<>(); // when the last failure of a stuck timer was seen
   private volatile long due; // those in memory; a long backlog has more in the store
   private volatile long lateMs;
@@ -28,7 +30,9 @@ public final class TimerStats implements MetricSource {
 
   private record Id(ShardId shard, String partition, Buffer id) {}
 
-  TimerStats() {}
+  TimerStats(Ticker ticker) {
+    this.ticker = ticker;
+  }
 
   @Override
   public void registerMetrics(MetricRegistrar metrics) {
@@ -43,7 +47,7 @@ public final class TimerStats implements MetricSource {
   void set(long nowDue, long nowLateMs) {
     due = nowDue;
     lateMs = nowLateMs;
-    failing.values().removeIf(seen -> System.nanoTime() - seen > SEEN_NANOS);
+    failing.values().removeIf(seen -> ticker.nanos() - seen > SEEN_NANOS);
     stuck = failing.size();
   }
 
@@ -54,7 +58,7 @@ public final class TimerStats implements MetricSource {
     if (!isStuck) {
       failing.remove(id);
     } else if (failing.size() < MAX_STUCK || failing.containsKey(id)) {
-      failing.put(id, System.nanoTime());
+      failing.put(id, ticker.nanos());
     }
   }
 }

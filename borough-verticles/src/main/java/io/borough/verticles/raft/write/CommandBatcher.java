@@ -2,6 +2,7 @@ package io.borough.verticles.raft.write;
 
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
+import io.borough.impl.async.Ticker;
 import io.borough.impl.command.CommandBatch;
 import io.borough.impl.command.CommandView;
 import io.borough.impl.command.WriteId;
@@ -56,6 +57,7 @@ public final class CommandBatcher {
   private final FeatureLevel features;
   private final IntPredicate clockAllows;
   private final Consumer<InFlightEntry> proposer;
+  private final Ticker ticker;
   private final ArrayDeque<Waiting> queue = new ArrayDeque<>();
   private final Set<InFlightEntry> openEntries = new HashSet<>();
   private final WriteShares shares;
@@ -73,7 +75,8 @@ public final class CommandBatcher {
    * @param proposer submits an entry and then calls {@link #applied} or {@link #failed} on the event loop, once
    */
   public CommandBatcher(RaftOptions options, FeatureLevel features, IntPredicate clockAllows,
-      Consumer<InFlightEntry> proposer) {
+      Consumer<InFlightEntry> proposer, Ticker ticker) {
+    this.ticker = ticker;
     maxEntryBytes = options.getMaxEntryBytes();
     maxEntryCommands = options.getMaxEntryCommands();
     maxQueuedCommands = options.getMaxQueuedCommands();
@@ -81,7 +84,7 @@ public final class CommandBatcher {
         Math.max(options.getMaxEntryBytes(), MemoryPlan.ofJvm().queuedWriteBytes()));
     maxEntriesInFlight = options.getMaxEntriesInFlight();
     shares = new WriteShares(maxQueuedCommands, maxQueuedBytes);
-    gates = new PartitionGates(shares);
+    gates = new PartitionGates(shares, ticker);
     this.features = features;
     this.clockAllows = clockAllows;
     this.proposer = proposer;
@@ -243,7 +246,7 @@ public final class CommandBatcher {
       long first = queue.peek().number();
       List<Inbound<WriteRequest>> writes = nextEntry();
       if (!writes.isEmpty()) {
-        InFlightEntry flight = new InFlightEntry(writes, first, features.level());
+        InFlightEntry flight = new InFlightEntry(writes, first, features.level(), ticker.nanos());
         openEntries.add(flight);
         proposer.accept(flight);
       }
@@ -257,7 +260,7 @@ public final class CommandBatcher {
    * @param ended called once, when the entry was applied or has failed
    */
   public void propose(LongFunction<byte[]> encoder, Runnable ended) {
-    InFlightEntry flight = new InFlightEntry(encoder, ended);
+    InFlightEntry flight = new InFlightEntry(encoder, ended, ticker.nanos());
     openEntries.add(flight);
     proposer.accept(flight);
   }
@@ -355,9 +358,9 @@ public final class CommandBatcher {
     return queue.isEmpty() && openEntries.isEmpty() && gates.isEmpty();
   }
 
-  /** Returns when the oldest entry in flight was sent, by {@link System#nanoTime}; the present when there is none. */
+  /** Returns when the oldest entry in flight was sent, by the ticker; the present when there is none. */
   public long oldestFlightNanos() {
-    long oldest = System.nanoTime();
+    long oldest = ticker.nanos();
     for (InFlightEntry flight : openEntries) {
       oldest = Math.min(oldest, flight.sentNanos());
     }

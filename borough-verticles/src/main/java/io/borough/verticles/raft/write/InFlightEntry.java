@@ -31,7 +31,7 @@ public final class InFlightEntry implements Message {
   private final LongFunction<byte[]> encoder;
   private Runnable ended; // called once, on the event loop
   private final long firstWrite;
-  private final long sentNanos = System.nanoTime();
+  private final long sentNanos;
   private final CompletableFuture<List<CommandResult>> results = new CompletableFuture<>();
   private ByteString content;
   private volatile boolean appended;
@@ -42,9 +42,10 @@ public final class InFlightEntry implements Message {
    * @param firstWrite see {@link #firstWrite()}
    * @param level the feature level that every node of the cluster can read
    */
-  InFlightEntry(List<Inbound<WriteRequest>> writes, long firstWrite, int level) {
+  InFlightEntry(List<Inbound<WriteRequest>> writes, long firstWrite, int level, long sentNanos) {
     this.writes = writes;
     this.firstWrite = firstWrite;
+    this.sentNanos = sentNanos;
     this.encoder = timeMs -> encode(writes, timeMs, level);
     this.ended = () -> { };
   }
@@ -55,7 +56,8 @@ public final class InFlightEntry implements Message {
    * @param encoder returns the entry with the given clock
    * @param ended called once, when the entry was applied or has failed
    */
-  InFlightEntry(LongFunction<byte[]> encoder, Runnable ended) {
+  InFlightEntry(LongFunction<byte[]> encoder, Runnable ended, long sentNanos) {
+    this.sentNanos = sentNanos;
     this.writes = List.of();
     this.firstWrite = Long.MAX_VALUE;
     this.encoder = encoder;
@@ -120,7 +122,7 @@ public final class InFlightEntry implements Message {
     return firstWrite;
   }
 
-  /** Returns when the entry was made, by {@link System#nanoTime}. */
+  /** Returns when the entry was made, by the ticker. */
   long sentNanos() {
     return sentNanos;
   }

@@ -1,6 +1,7 @@
 package io.borough.verticles.raft.write;
 
 import io.borough.error.ErrorCode;
+import io.borough.impl.async.Ticker;
 import io.borough.impl.command.CommandView;
 import io.borough.impl.message.Ack;
 import io.borough.impl.message.RaftMessages.BeginTurn;
@@ -41,6 +42,7 @@ final class PartitionGates {
   private final DirectWrites directWrites = new DirectWrites(); // those among them that no turn has made
   private final Map<String, Gate> gates = new HashMap<>();
   private final WriteShares shares;
+  private final Ticker ticker;
   private long turns;
   private int held;
   private long heldBytes;
@@ -75,7 +77,7 @@ final class PartitionGates {
       Inbound<BeginTurn> waiting = begin;
       if (waiting != null && after < oldest && !waiting.expiresWithin(0)) { // expire() removes a late one
         begin = null;
-        deadlineNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(waiting.message().openMs());
+        deadlineNanos = waiting.ticker().nanos() + TimeUnit.MILLISECONDS.toNanos(waiting.message().openMs());
         waiting.reply(new TurnBegun(turn, directWrite, nowMs.getAsLong(), revision.getAsLong()));
       }
     }
@@ -86,8 +88,9 @@ final class PartitionGates {
    *
    * @param shares counts the writes that are held back
    */
-  PartitionGates(WriteShares shares) {
+  PartitionGates(WriteShares shares, Ticker ticker) {
     this.shares = shares;
+    this.ticker = ticker;
   }
 
   /** Returns the number of writes that are held back. */
@@ -208,7 +211,7 @@ final class PartitionGates {
     if (nextMs == 0) {
       return release(gates.remove(partition));
     }
-    gates.get(partition).deadlineNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(nextMs);
+    gates.get(partition).deadlineNanos = ticker.nanos() + TimeUnit.MILLISECONDS.toNanos(nextMs);
     return List.of();
   }
 
@@ -250,7 +253,7 @@ final class PartitionGates {
    */
   List<Inbound<WriteRequest>> expire(long marginMs, Consumer<Inbound<WriteRequest>> late) {
     List<Inbound<WriteRequest>> free = new ArrayList<>();
-    long now = System.nanoTime();
+    long now = ticker.nanos();
     gates.values().removeIf(gate -> {
       boolean over = gate.deadlineNanos - now <= 0;
       if (over) {

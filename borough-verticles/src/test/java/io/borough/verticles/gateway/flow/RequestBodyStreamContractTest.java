@@ -1,6 +1,7 @@
 package io.borough.verticles.gateway.flow;
 
 import io.borough.error.BoroughException;
+import io.borough.impl.async.Ticker;
 import io.borough.testing.FailingPullStreamContract;
 import io.borough.testing.ListStream;
 import io.borough.testing.UnitTest;
@@ -20,6 +21,6 @@ class RequestBodyStreamContractTest extends FailingPullStreamContract<Buffer> {
           ReadStream.class.getMethod(method.getName(), method.getParameterTypes()).invoke(chunks, arguments);
           return proxy;
         });
-    return new RequestBodyStream(vertx.getOrCreateContext(), request, Buffer.buffer(), BodyDigests.NONE);
+    return new RequestBodyStream(vertx.getOrCreateContext(), request, Buffer.buffer(), BodyDigests.NONE, Ticker.SYSTEM);
   }
 }

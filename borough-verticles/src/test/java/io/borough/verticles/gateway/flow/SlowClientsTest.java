@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.borough.Subscribers;
+import io.borough.impl.async.Ticker;
 import io.borough.impl.memory.ByteBudget;
 import io.borough.testing.UnitTest;
 import io.borough.verticles.access.AuditLog;
@@ -53,9 +54,10 @@ class SlowClientsTest {
 
   /** Returns the port of a server on the context, which answers each request as it is told. */
   private int serve(Consumer<HttpExchange> answer) {
-    ConnectionTracker connections = new ConnectionTracker(10, Long.MAX_VALUE, null);
+    ConnectionTracker connections = new ConnectionTracker(10, Long.MAX_VALUE, null, Ticker.SYSTEM);
     OpenExchanges exchanges =
-        new OpenExchanges(vertx, new GatewayMetrics(null, "node-1"), connections, new AuditLog());
+        new OpenExchanges(vertx, new GatewayMetrics(null, "node-1"), connections, new AuditLog(Ticker.SYSTEM),
+        Ticker.SYSTEM);
     return on(() -> vertx.createHttpServer().connectionHandler(connections::opened)
         .requestHandler(request -> answer.accept(exchanges.begin(request, 60_000)))
         .listen(0, "127.0.0.1").map(HttpServer::actualPort));
@@ -71,9 +73,10 @@ class SlowClientsTest {
   @Test
   void anUploadWhoseClientSendsNothingLosesItsMemoryToThoseWhoWait() {
     ByteBudget budget = new ByteBudget(16L << 20);
-    StreamMemory uploads = new StreamMemory(vertx, budget.account(1), BlobRoutes.UPLOAD_BYTES);
+    StreamMemory uploads = new StreamMemory(vertx, budget.account(1), BlobRoutes.UPLOAD_BYTES, Ticker.SYSTEM);
     BlobRoutes blobs = new BlobRoutes(
-        vertx, new MemoryNode(), new BodyReader(vertx, null, ByteBudget.ofHeap().account(1)), uploads, null);
+        vertx, new MemoryNode(), new BodyReader(vertx, null, ByteBudget.ofHeap().account(1), Ticker.SYSTEM), uploads,
+        null);
     int port = serve(exchange -> blobs.put(exchange,
         new PartitionRoutes.Target("p", Buffer.buffer("k"), QueryParameters.parse(""))));
     try (RawHttp http = new RawHttp(port).request("PUT", "/", null, CHUNKED).chunk("a".getBytes(UTF_8))) {
@@ -99,7 +102,8 @@ class SlowClientsTest {
     AtomicInteger received = new AtomicInteger();
     AtomicReference<RequestBodyStream> body = new AtomicReference<>();
     int port = serve(exchange -> {
-      RequestBodyStream stream = new RequestBodyStream(context, exchange.request(), Buffer.buffer(), BodyDigests.NONE);
+      RequestBodyStream stream =
+          new RequestBodyStream(context, exchange.request(), Buffer.buffer(), BodyDigests.NONE, Ticker.SYSTEM);
       stream.handler(chunk -> received.addAndGet(chunk.length())).resume();
       body.set(stream);
     });

@@ -4,6 +4,7 @@ import static io.borough.testing.Futures.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.borough.impl.async.ForcedClose;
+import io.borough.impl.async.Ticker;
 import io.borough.impl.memory.ByteBudget;
 import io.borough.testing.UnitTest;
 import io.borough.verticles.access.AuditLog;
@@ -35,8 +36,8 @@ class UnreadResponsesTest {
   private final Vertx vertx = Vertx.vertx();
   private final ContextInternal context = ((VertxInternal) vertx).createEventLoopContext();
   private final ByteBudget budget = new ByteBudget(64 << 20);
-  private final HeldResponses held = new HeldResponses(vertx, budget.account(1));
-  private final ConnectionTracker connections = new ConnectionTracker(10, IDLE_MS, null);
+  private final HeldResponses held = new HeldResponses(vertx, budget.account(1), Ticker.SYSTEM);
+  private final ConnectionTracker connections = new ConnectionTracker(10, IDLE_MS, null, Ticker.SYSTEM);
   private final Promise<HttpExchange> answered = Promise.promise();
   private RawHttp client;
 
@@ -49,7 +50,8 @@ class UnreadResponsesTest {
   /** Sends a request to a server that answers as it is told, and reads nothing. */
   private HttpExchange ask(Consumer<HttpExchange> answer) {
     OpenExchanges exchanges =
-        new OpenExchanges(vertx, new GatewayMetrics(null, "node-1"), connections, new AuditLog());
+        new OpenExchanges(vertx, new GatewayMetrics(null, "node-1"), connections, new AuditLog(Ticker.SYSTEM),
+        Ticker.SYSTEM);
     int port = await(Future.<HttpServer>future(bound -> context.runOnContext(now -> vertx.createHttpServer()
         .connectionHandler(connections::opened)
         .requestHandler(request -> {

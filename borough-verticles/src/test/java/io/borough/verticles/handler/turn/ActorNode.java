@@ -9,6 +9,7 @@ import io.borough.Payload;
 import io.borough.codec.BodyCodec;
 import io.borough.error.ErrorCode;
 import io.borough.error.Failures;
+import io.borough.impl.async.Ticker;
 import io.borough.impl.client.ClientRuntime;
 import io.borough.impl.message.Ack;
 import io.borough.impl.message.HandlerMessages.HandlerRequest;
@@ -65,8 +66,8 @@ final class ActorNode implements AutoCloseable {
   final Queue<Inbound<ScanOpen>> scans = new ConcurrentLinkedQueue<>();
   final AtomicInteger closedGates = new AtomicInteger(); // chains of turns that have begun, less those ended by EndTurn
   volatile long directWrite; // the number of the last one
-  final DeploymentRegistry turns = new DeploymentRegistry();
-  final HandlerPool handlers = new HandlerPool();
+  final DeploymentRegistry turns = new DeploymentRegistry(Ticker.SYSTEM);
+  final HandlerPool handlers = new HandlerPool(Ticker.SYSTEM);
   final TurnMetrics metrics;
   final Deployment.Actors kind;
   private final Vertx vertx;

@@ -122,7 +122,7 @@ class ActorReadsTest {
     Timer timer = new Timer("t", Instant.EPOCH, null, Payload.of(null), 0, null, Instant.EPOCH);
     LeaderHint leader = node.client.routes().leaderOf(ShardId.of(1));
     HandlerHost host = node.client.handlerHost();
-    TurnView turn = new PartitionViews(host.cluster(), host.callers(), host.turnWrites(), "actor-a")
+    TurnView turn = new PartitionViews(host.cluster(), host.callers(), host.turnWrites(), "actor-a", host.clock())
         .ofTimer(leader, timer, Overlay.NONE);
     assertThat(turn.command(new RemoveTimer(KEY, 1)).term()).isEqualTo(7);
   }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.borough.impl.message.RaftMessages.DiskFull;
 import io.borough.impl.message.RaftMessages.FullReplica;
+import io.borough.testing.ManualTicker;
 import io.borough.testing.UnitTest;
 import io.borough.verticles.TestInbound;
 import io.borough.verticles.raft.log.LogFiles;
@@ -15,7 +16,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.UUID;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
@@ -26,9 +26,9 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** When a leader refuses writes because of the disks of others. */
 @UnitTest
 class FullDisksTest {
-  private final AtomicLong now = new AtomicLong();
+  private final ManualTicker ticker = new ManualTicker();
   private final FullDisks disks =
-      new FullDisks(null, peerId -> peerId.equals("gone") ? null : busId(peerId), now::get);
+      new FullDisks(null, peerId -> peerId.equals("gone") ? null : busId(peerId), ticker);
 
   private final Set<String> dead = new HashSet<>();
 
@@ -69,9 +69,9 @@ class FullDisksTest {
   @Test
   void aNodeThatSaysItNoMoreHasRoom() {
     full("b");
-    now.addAndGet(FullDisks.VALID_NANOS);
+    ticker.advanceNanos(FullDisks.VALID_NANOS);
     assertThat(blocks(voters("a", "b"))).isTrue();
-    now.addAndGet(1);
+    ticker.advanceNanos(1);
     assertThat(blocks(voters("a", "b"))).isFalse();
   }
 
@@ -87,9 +87,9 @@ class FullDisksTest {
     full("c");
     disks.poll(group, voters("a", "b", "c"), this::isLive, ReplicaFootprint.UNKNOWN);
     assertThat(disks.isHeldBack(group, "b")).isFalse();
-    now.addAndGet(FullDisks.VALID_NANOS);
+    ticker.advanceNanos(FullDisks.VALID_NANOS);
     full("b");
-    now.incrementAndGet();
+    ticker.advanceNanos(1);
     disks.poll(group, voters("a", "b", "c"), this::isLive, ReplicaFootprint.UNKNOWN);
     assertThat(disks.isHeldBack(group, "b")).isTrue();
   }

@@ -3,6 +3,7 @@ package io.borough.verticles.raft.group;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.borough.testing.ManualTicker;
 import io.borough.testing.UnitTest;
 import java.util.ArrayList;
 import java.util.List;
@@ -10,7 +11,6 @@ import java.util.Queue;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -18,9 +18,9 @@ import org.junit.jupiter.api.Test;
 @UnitTest
 class GroupTasksTest {
   private final Queue<Runnable> eventLoop = new ConcurrentLinkedQueue<>();
-  private final AtomicLong nanos = new AtomicLong();
+  private final ManualTicker ticker = new ManualTicker();
   private boolean hasThreads = true;
-  private final GroupTasks tasks = new GroupTasks(eventLoop::add, nanos::get, task -> {
+  private final GroupTasks tasks = new GroupTasks(eventLoop::add, ticker, task -> {
     if (!hasThreads) {
       throw new OutOfMemoryError("unable to create native thread");
     }
@@ -85,10 +85,10 @@ class GroupTasksTest {
       hang(number);
     }
     tasks.start(new UUID(1, 1), () -> () -> done.add("other"), () -> { });
-    nanos.addAndGet(GroupTasks.LIMIT_NANOS);
+    ticker.advanceNanos(GroupTasks.LIMIT_NANOS);
     tasks.poll();
     assertThat(late).isZero();
-    nanos.incrementAndGet();
+    ticker.advanceNanos(1);
     tasks.poll();
     assertThat(late).isEqualTo(GroupTasks.MAX_RUNNING);
     runOne();

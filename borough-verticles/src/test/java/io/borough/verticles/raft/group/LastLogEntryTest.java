@@ -2,6 +2,7 @@ package io.borough.verticles.raft.group;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.borough.testing.ManualTicker;
 import io.borough.testing.UnitTest;
 import io.vertx.core.Future;
 import java.util.ArrayDeque;
@@ -17,9 +18,9 @@ class LastLogEntryTest {
   private final Queue<Runnable> executor = new ArrayDeque<>();
   private final Queue<Runnable> eventLoop = new ArrayDeque<>();
   private int reads;
-  private long nowNanos;
+  private final ManualTicker ticker = new ManualTicker();
   private TermIndex logged = LAST;
-  private final LastLogEntry entry = new LastLogEntry(this::last, executor::add, eventLoop::add, () -> nowNanos);
+  private final LastLogEntry entry = new LastLogEntry(this::last, executor::add, eventLoop::add, ticker);
 
   private TermIndex last() {
     reads++;
@@ -58,7 +59,7 @@ class LastLogEntryTest {
   @Test
   void nobodyWaitsForADiskThatHangs() {
     Future<TermIndex> first = entry.read();
-    nowNanos = LastLogEntry.VALID_NANOS + 1;
+    ticker.advanceNanos(LastLogEntry.VALID_NANOS + 1);
     assertThat(entry.read().failed()).as("refused at once").isTrue();
     assertThat(executor).hasSize(1);
     runAll();

@@ -5,12 +5,12 @@ import static io.borough.verticles.raft.group.ReopenBackoff.Decision.OPEN;
 import static io.borough.verticles.raft.group.ReopenBackoff.Decision.WAIT;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.borough.testing.ManualTicker;
 import io.borough.testing.UnitTest;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 
 /** When a replica that has failed is opened again. */
@@ -18,11 +18,11 @@ import org.junit.jupiter.api.Test;
 class ReopenBackoffTest {
   private static final UUID GROUP = UUID.fromString("6a1f1c1e-93f5-4c0e-8b1d-0c8f6b7a0009");
 
-  private final AtomicLong now = new AtomicLong();
-  private final ReopenBackoff backoff = new ReopenBackoff(now::get);
+  private final ManualTicker ticker = new ManualTicker();
+  private final ReopenBackoff backoff = new ReopenBackoff(ticker);
 
   private void pass(long seconds) {
-    now.addAndGet(TimeUnit.SECONDS.toNanos(seconds));
+    ticker.advance(Duration.ofSeconds(seconds));
   }
 
   /** Asked every second; returns the seconds at which the group is opened, and the one at which it is given up. */

@@ -3,6 +3,7 @@ package io.borough.verticles.raft.monitor;
 import static io.borough.testing.Ids.busId;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.borough.impl.async.Ticker;
 import io.borough.impl.topology.BusId;
 import io.borough.testing.UnitTest;
 import java.util.ArrayList;
@@ -17,7 +18,8 @@ import org.junit.jupiter.api.Test;
 class PeerReconnectorTest {
   private final Map<String, BusId> live = new HashMap<>();
   private final List<RaftPeerId> reconnected = new ArrayList<>();
-  private final PeerReconnector peers = new PeerReconnector(live::get, reconnected::add, peerId -> false, 1_000);
+  private final PeerReconnector peers =
+      new PeerReconnector(live::get, reconnected::add, peerId -> false, 1_000, Ticker.SYSTEM);
 
   private void poll(String... members) {
     peers.reconnectRestarted(

@@ -4,9 +4,9 @@ import static io.borough.verticles.metrics.MetricValues.valueOf;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
+import io.borough.testing.ManualTicker;
 import io.borough.testing.UnitTest;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 
 /** When the next chunk of a snapshot may go. */
@@ -14,28 +14,28 @@ import org.junit.jupiter.api.Test;
 class SnapshotRateLimiterTest {
   private static final long SECOND = TimeUnit.SECONDS.toNanos(1);
 
-  private final AtomicLong now = new AtomicLong(-5 * SECOND); // as a clock may begin anywhere
+  private final ManualTicker ticker = new ManualTicker(-5 * SECOND); // as a clock may begin anywhere
 
   @Test
   void theFirstGoesAtOnceAndEachWaitsForThoseBeforeIt() {
-    SnapshotRateLimiter limiter = new SnapshotRateLimiter(1_000, now::get);
-    assertThat(limiter.reserve(500)).isEqualTo(now.get());
-    assertThat(limiter.reserve(2_000)).isEqualTo(now.get() + SECOND / 2);
-    assertThat(limiter.reserve(1)).isEqualTo(now.get() + 5 * SECOND / 2);
+    SnapshotRateLimiter limiter = new SnapshotRateLimiter(1_000, ticker);
+    assertThat(limiter.reserve(500)).isEqualTo(ticker.nanos());
+    assertThat(limiter.reserve(2_000)).isEqualTo(ticker.nanos() + SECOND / 2);
+    assertThat(limiter.reserve(1)).isEqualTo(ticker.nanos() + 5 * SECOND / 2);
   }
 
   @Test
   void aPauseIsNotSavedUp() {
-    SnapshotRateLimiter limiter = new SnapshotRateLimiter(1_000, now::get);
+    SnapshotRateLimiter limiter = new SnapshotRateLimiter(1_000, ticker);
     limiter.reserve(1_000);
-    now.addAndGet(100 * SECOND);
-    assertThat(limiter.reserve(1_000)).isEqualTo(now.get());
-    assertThat(limiter.reserve(1_000)).isEqualTo(now.get() + SECOND);
+    ticker.advanceNanos(100 * SECOND);
+    assertThat(limiter.reserve(1_000)).isEqualTo(ticker.nanos());
+    assertThat(limiter.reserve(1_000)).isEqualTo(ticker.nanos() + SECOND);
   }
 
   @Test
   void withoutALimitNothingWaits() {
-    SnapshotRateLimiter limiter = new SnapshotRateLimiter(0, now::get);
+    SnapshotRateLimiter limiter = new SnapshotRateLimiter(0, ticker);
     limiter.acquire("f", 1L << 40);
     limiter.acquire("f", 1L << 40);
     assertThat(valueOf(limiter, "borough.snapshots.sent.bytes")).isEqualTo(2L << 40);
@@ -43,7 +43,7 @@ class SnapshotRateLimiterTest {
 
   @Test
   void whoIsInterruptedHasSentNothing() {
-    SnapshotRateLimiter limiter = new SnapshotRateLimiter(1_000, now::get);
+    SnapshotRateLimiter limiter = new SnapshotRateLimiter(1_000, ticker);
     limiter.acquire("f", 1_000);
     Thread.currentThread().interrupt();
     assertThatIllegalStateException().isThrownBy(() -> limiter.acquire("f", 1));
@@ -54,13 +54,13 @@ class SnapshotRateLimiterTest {
   /** Its connections would be replaced, and the snapshot with them, while it writes a large part to its disk. */
   @Test
   void aFollowerIsBeingSentToUntilItMustHaveReplied() {
-    SnapshotRateLimiter limiter = new SnapshotRateLimiter(0, now::get);
+    SnapshotRateLimiter limiter = new SnapshotRateLimiter(0, ticker);
     assertThat(limiter.isSendingTo("f")).isFalse();
     limiter.acquire("f", 1);
-    now.addAndGet(8 * SECOND - 1);
+    ticker.advanceNanos(8 * SECOND - 1);
     assertThat(limiter.isSendingTo("f")).isTrue();
     assertThat(limiter.isSendingTo("g")).isFalse();
-    now.addAndGet(1);
+    ticker.advanceNanos(1);
     assertThat(limiter.isSendingTo("f")).isFalse();
   }
 }

@@ -4,13 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.borough.impl.command.LogEntry;
 import io.borough.impl.topology.FeatureLevel;
+import io.borough.testing.ManualTicker;
 import io.borough.testing.UnitTest;
 import io.borough.verticles.raft.FakeLedShard;
 import io.borough.verticles.statemachine.ShardStore;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 
 /** When a leader removes what has expired, and how much at once. */
@@ -87,7 +86,7 @@ class ExpiryDriverTest {
 
   @Test
   void inEachTermALeaderServesWhenWhatWasDueAtItsBeginningIsRemoved() {
-    InitialExpiry initial = new InitialExpiry(shard, () -> 0);
+    InitialExpiry initial = new InitialExpiry(shard, new ManualTicker());
     assertThat(initial.isPending(1)).as("nothing expires").isFalse();
     shard.nextExpiryMs = shard.nowMs;
     assertThat(initial.isPending(1)).as("once it serves, it goes on").isFalse();
@@ -99,12 +98,12 @@ class ExpiryDriverTest {
 
   @Test
   void aLeaderThatDoesNotKnowTheTimeServesAfterABound() {
-    AtomicLong nanos = new AtomicLong();
-    InitialExpiry initial = new InitialExpiry(shard, nanos::get);
+    ManualTicker ticker = new ManualTicker();
+    InitialExpiry initial = new InitialExpiry(shard, ticker);
     shard.nextExpiryMs = shard.nowMs;
     shard.nowMs = 0;
     assertThat(initial.isPending(1)).isTrue();
-    nanos.set(TimeUnit.MILLISECONDS.toNanos(InitialExpiry.MAX_MS));
+    ticker.advanceMs(InitialExpiry.MAX_MS);
     assertThat(initial.isPending(1)).isFalse();
   }
 

@@ -1,5 +1,6 @@
 package io.borough.verticles.raft.time;
 
+import io.borough.impl.async.NodeClock;
 import io.borough.verticles.raft.group.VoterClocks;
 import java.util.ArrayList;
 import java.util.List;

@@ -4,6 +4,7 @@ import static io.borough.verticles.metrics.MetricValues.valueOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.borough.error.ErrorCode;
+import io.borough.impl.async.Ticker;
 import io.borough.impl.command.LogEntry;
 import io.borough.impl.message.HandlerMessages.FireTimer;
 import io.borough.impl.message.HandlerMessages.TimerFired;
@@ -47,7 +48,8 @@ class TimerDriverTest {
   private final Map<FireTimer, Promise<TimerFired>> fired = new LinkedHashMap<>();
   private final TreeMap<Long, List<Runnable>> tasks = new TreeMap<>();
   private final TimerDriver driver = new TimerDriver(
-      (ms, task) -> tasks.computeIfAbsent(shard.nowMs + ms, at -> new ArrayList<>()).add(task), this::ask, LOOK_MS);
+      (ms, task) -> tasks.computeIfAbsent(shard.nowMs + ms, at -> new ArrayList<>()).add(task), this::ask, LOOK_MS,
+      Ticker.SYSTEM);
 
   @SuppressWarnings("unchecked") // as a messenger, whose callers know the reply's class
   private <R extends WireMessage> Future<R> ask(WireMessage message, long timeoutMs) {

@@ -16,6 +16,7 @@ import io.borough.impl.topology.FeatureLevel;
 import io.borough.impl.topology.ShardId;
 import io.borough.impl.wire.WireMessage;
 import io.borough.options.RaftOptions;
+import io.borough.testing.ManualTicker;
 import io.borough.testing.UnitTest;
 import io.borough.verticles.TestInbound;
 import io.borough.verticles.raft.server.RaftFailures;
@@ -40,14 +41,17 @@ class CommandBatcherTest {
   private final RaftOptions options =
       new RaftOptions().setMaxEntriesInFlight(1).setMaxEntryCommands(3).setMaxEntryBytes(64 * KIB)
           .setMaxQueuedCommands(5).setMaxQueuedBytes(200 * KIB);
-  private CommandBatcher commit = new CommandBatcher(options, () -> FeatureLevel.NEWEST, level -> true, proposed::add);
+  private final ManualTicker ticker = new ManualTicker();
+  private CommandBatcher commit =
+      new CommandBatcher(options, () -> FeatureLevel.NEWEST, level -> true, proposed::add, ticker);
 
   /** Adds a write whose value has so many bytes. */
   private Promise<WireMessage> add(int bytes, long withinMs) {
     Promise<WireMessage> answer = Promise.promise();
-    long deadline = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(withinMs);
+    long deadline = ticker.nanos() + TimeUnit.MILLISECONDS.toNanos(withinMs);
     Command put = Command.of("p", new Mutation.Put(Buffer.buffer("k"), Buffer.buffer(new byte[bytes])));
-    commit.add(new TestInbound<>(new WriteRequest(ShardId.of(1), null, put.toBytes()), busId("a"), deadline, answer));
+    commit.add(new TestInbound<>(new WriteRequest(ShardId.of(1), null, put.toBytes()), busId("a"), deadline, answer,
+        ticker));
     return answer;
   }
 
@@ -114,7 +118,7 @@ class CommandBatcherTest {
   @Test
   void onlyALargeEntryGoesBesideAnother() {
     options.setMaxEntriesInFlight(2).setMaxEntryBytes(400 * KIB).setMaxQueuedBytes(1_000 * KIB);
-    commit = new CommandBatcher(options, () -> FeatureLevel.NEWEST, level -> true, proposed::add);
+    commit = new CommandBatcher(options, () -> FeatureLevel.NEWEST, level -> true, proposed::add, ticker);
     add(1, 5_000);
     commit.flush();
     add(250 * KIB, 5_000);
@@ -159,10 +163,7 @@ class CommandBatcherTest {
     commit.flush();
     Promise<WireMessage> queued = add(1, 60);
     Promise<WireMessage> patient = add(1, 60_000);
-    long end = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(60);
-    while (System.nanoTime() < end) {
-      Thread.onSpinWait();
-    }
+    ticker.advanceMs(60);
     commit.expire();
     assertThat(codeOf(proposedWrite)).isEqualTo(ErrorCode.TIMEOUT);
     assertThat(codeOf(queued)).isEqualTo(ErrorCode.NO_QUORUM);

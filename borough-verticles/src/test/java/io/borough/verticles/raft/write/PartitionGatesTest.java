@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
+import io.borough.impl.async.Ticker;
 import io.borough.impl.command.Command;
 import io.borough.impl.command.Command.Mutation;
 import io.borough.impl.command.CommandResult;
@@ -38,7 +39,7 @@ class PartitionGatesTest {
 
   private final List<InFlightEntry> proposed = new ArrayList<>();
   private final CommandBatcher commit =
-      new CommandBatcher(new RaftOptions(), () -> FeatureLevel.NEWEST, level -> true, proposed::add);
+      new CommandBatcher(new RaftOptions(), () -> FeatureLevel.NEWEST, level -> true, proposed::add, Ticker.SYSTEM);
 
   private static <M extends WireMessage> TestInbound<M> inbound(M message, Promise<WireMessage> answer, long withinMs) {
     return new TestInbound<>(message, busId("a"), System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(withinMs), answer);

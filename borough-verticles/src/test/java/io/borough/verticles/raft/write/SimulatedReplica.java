@@ -6,6 +6,7 @@ import static io.borough.testing.Ids.nodeId;
 import io.borough.PartitionActor;
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
+import io.borough.impl.async.Ticker;
 import io.borough.impl.client.ClientRuntime;
 import io.borough.impl.command.CommandResult;
 import io.borough.impl.message.MembershipMessages.LeaderHint;
@@ -79,7 +80,7 @@ public final class SimulatedReplica implements AutoCloseable {
   private final List<Round> rounds = new ArrayList<>();
   private final Set<InFlightEntry> open = new LinkedHashSet<>(); // given to Raft, and without an outcome
   private final CommandBatcher commit =
-      new CommandBatcher(new RaftOptions(), () -> FeatureLevel.NEWEST, level -> true, submitted::add);
+      new CommandBatcher(new RaftOptions(), () -> FeatureLevel.NEWEST, level -> true, submitted::add, Ticker.SYSTEM);
   private RocksStores stores;
   private ShardStore store;
   private StoreReader reader;
@@ -112,9 +113,9 @@ public final class SimulatedReplica implements AutoCloseable {
     RingNode self = new RingNode(id, "i1", "127.0.0.1", 1, 2, 3, -1, "", 1, NodeState.UP)
         .withFeatureLevel(FeatureLevel.NEWEST);
     client.routes().setRing(Ring.founded(name, "c1", self, UUID.randomUUID(), 1, UUID::randomUUID));
-    DeploymentRegistry turns = new DeploymentRegistry();
+    DeploymentRegistry turns = new DeploymentRegistry(Ticker.SYSTEM);
     await(vertx.deployVerticle(new RequestDispatcherVerticle(client.handlerHost(), client.membership(),
-        client.routes(), id, new HandlerPool(), turns, 1_000, vertx::getOrCreateContext)));
+        client.routes(), id, new HandlerPool(Ticker.SYSTEM), turns, 1_000, vertx::getOrCreateContext)));
     await(vertx.deployVerticle(
         new ActorVerticle(client.handlerHost(), turns, turns.addActors("*", actors, 1), options, 1_000)));
     await(client.messenger().handle(new MessageDispatcher(Service.RAFT)

@@ -2,6 +2,7 @@ package io.borough.verticles.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.borough.impl.async.Ticker;
 import io.borough.options.SecurityOptions;
 import io.borough.testing.UnitTest;
 import io.borough.verticles.access.AccessControl;
@@ -32,7 +33,8 @@ class TokenCommandTest {
     assertThat(token).matches("borough_[A-Za-z0-9_-]{43}");
     assertThat(Files.readString(file)).doesNotContain(token).contains("\"shop\"").hasLineCount(1);
     assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(file))).isEqualTo("rw-------");
-    AccessControl access = new AccessControl(null, new SecurityOptions().setTokensPath(file.toString()), false);
+    AccessControl access =
+        new AccessControl(null, new SecurityOptions().setTokensPath(file.toString()), false, Ticker.SYSTEM);
     assertThat(access.grantOf("Bearer " + token, null).result()).satisfies(grant -> {
       assertThat(grant.allows(Permission.CALL, "order/1")).isTrue();
       assertThat(grant.allows(Permission.WRITE, "order/1")).isFalse();
@@ -49,7 +51,8 @@ class TokenCommandTest {
         Charset.forName(encoding));
     Run run = Run.of("token", "new", "--file", file.toString(), "--name", "ü", "--role", "reader, caller");
     assertThat(run.err()).isEmpty();
-    AccessControl access = new AccessControl(null, new SecurityOptions().setTokensPath(file.toString()), false);
+    AccessControl access =
+        new AccessControl(null, new SecurityOptions().setTokensPath(file.toString()), false, Ticker.SYSTEM);
     assertThat(access.grantOf("Bearer test", null).result().name()).isEqualTo("é");
     assertThat(access.grantOf("Bearer " + run.out().strip(), null).result().name()).isEqualTo("ü");
   }

@@ -11,6 +11,7 @@ import io.borough.impl.async.Backoff;
 import io.borough.impl.async.CallerContext;
 import io.borough.impl.async.Contexts;
 import io.borough.impl.async.Scheduler;
+import io.borough.impl.async.Ticker;
 import io.borough.impl.stream.PullStream;
 import io.borough.impl.text.EscapingLog;
 import io.borough.impl.text.LogLimiter;
@@ -48,6 +49,7 @@ public final class FollowingStream<T, C extends Comparable<? super C>> extends P
   private final BooleanSupplier nodeRuns;
   private final Function<C, Future<ReadStream<T>>> subscribe;
   private final Function<T, C> cursorOf;
+  private final Ticker ticker;
 
   private C last; // the cursor of the last item
   private ReadStream<T> source; // null while there is none
@@ -62,11 +64,12 @@ public final class FollowingStream<T, C extends Comparable<? super C>> extends P
   private boolean begun; // has asked for a source
 
   public FollowingStream(Context context, Scheduler scheduler, BooleanSupplier nodeRuns, C after,
-      Function<C, Future<ReadStream<T>>> subscribe, Function<T, C> cursorOf) {
+      Function<C, Future<ReadStream<T>>> subscribe, Function<T, C> cursorOf, Ticker ticker) {
     super(context);
     this.context = context;
     this.scheduler = scheduler;
     this.nodeRuns = nodeRuns;
+    this.ticker = ticker;
     this.last = after;
     this.subscribe = subscribe;
     this.cursorOf = cursorOf;
@@ -155,7 +158,7 @@ public final class FollowingStream<T, C extends Comparable<? super C>> extends P
           ErrorCode.INVALID_ARGUMENT.failure("the function that asks for the stream returned none")));
     } else {
       subscribed = true;
-      subscribedNanos = System.nanoTime();
+      subscribedNanos = ticker.nanos();
       gained = false;
       source = next;
       next.pause().exceptionHandler(cause -> of(next, () -> broken(cause))).endHandler(done -> of(next, this::ended));
@@ -208,7 +211,7 @@ public final class FollowingStream<T, C extends Comparable<? super C>> extends P
 
   private void broken(Throwable cause) {
     source = null;
-    if (System.nanoTime() - subscribedNanos > BACKOFF.maxNanos()) {
+    if (ticker.nanos() - subscribedNanos > BACKOFF.maxNanos()) {
       losses = 0; // it has worked, though there may have been nothing new
     }
     lost(cause);

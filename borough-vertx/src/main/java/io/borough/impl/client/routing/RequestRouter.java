@@ -3,6 +3,7 @@ package io.borough.impl.client.routing;
 import io.borough.error.ErrorCode;
 import io.borough.impl.async.CallerContext;
 import io.borough.impl.async.Contexts;
+import io.borough.impl.async.Ticker;
 import io.borough.impl.membership.Membership;
 import io.borough.impl.message.MembershipMessages.LeaderHint;
 import io.borough.impl.message.MembershipMessages.NodeAnnouncement;
@@ -31,13 +32,14 @@ import java.util.function.BiFunction;
 public final class RequestRouter {
   private static final long CHECK_MS = 500;
 
-  final WaitingCalls waiting = new WaitingCalls(); // for their next attempt
+  final WaitingCalls waiting; // for their next attempt
   final RetryScheduler retries;
   private final Membership membership;
   private final RoutingTable routes;
   private final Set<RoutedCall<?>> asking = ConcurrentHashMap.newKeySet(); // calls that may be sent to another node
   private final RoutedCall.Shared shared;
   private final Vertx vertx;
+  private final Ticker ticker;
   private final int maxWaiting;
   private final Context clock; // the node's context: a verticle's timers end with the verticle
   private final AtomicBoolean checking = new AtomicBoolean(); // true while the timer of checkOpen is set
@@ -53,6 +55,8 @@ public final class RequestRouter {
     this.membership = membership;
     this.routes = routes;
     this.maxWaiting = maxWaiting;
+    this.ticker = messenger.ticker();
+    this.waiting = new WaitingCalls(ticker);
     this.clock = CallerContext.ofNode(vertx);
     this.retries = new RetryScheduler(clock, waiting, maxWaiting);
     this.shared = new RoutedCall.Shared(
@@ -141,7 +145,7 @@ public final class RequestRouter {
     if (retries.isClosed()) {
       return;
     }
-    long now = System.nanoTime();
+    long now = ticker.nanos();
     asking.forEach(call -> call.checkOpen(now));
     if (!asking.isEmpty()) {
       checkLater();

@@ -53,7 +53,7 @@ final class RoutedCall<R extends WireMessage> implements WaitingCalls.Waiter {
   record Shared(Messenger messenger, Membership membership, RoutingTable routes, RingRefresher rings,
       WaitingCalls waiting, RetryScheduler retries, Consumer<RoutedCall<?>> forget) {}
 
-  /** An attempt: its number, from 1, its receiver, and its time by {@link System#nanoTime}. */
+  /** An attempt: its number, from 1, its receiver, and its time by the ticker. */
   private record Asked(int number, ShardId shard, BusId busId, long nanos) {}
 
   RoutedCall(Shared shared, Context context, String partition, long point,
@@ -65,7 +65,7 @@ final class RoutedCall<R extends WireMessage> implements WaitingCalls.Waiter {
     this.request = request;
     this.kind = kind;
     this.fence = fence;
-    this.deadlineNanos = System.nanoTime() + timeoutMs * 1_000_000;
+    this.deadlineNanos = shared.messenger().ticker().nanos() + timeoutMs * 1_000_000;
     this.promise = Contexts.promise(context);
   }
 
@@ -115,7 +115,7 @@ final class RoutedCall<R extends WireMessage> implements WaitingCalls.Waiter {
       return;
     }
     int number = attempts;
-    asked = new Asked(number, shard.shard(), busId, System.nanoTime());
+    asked = new Asked(number, shard.shard(), busId, shared.messenger().ticker().nanos());
     shared.messenger().<R>request(busId, message, kind.attemptMs(remainingMs))
         .onComplete(answer -> {
           if (answer.succeeded() && number != attempts && mayBeRepeated(answer.result())) {
@@ -265,7 +265,7 @@ final class RoutedCall<R extends WireMessage> implements WaitingCalls.Waiter {
   }
 
   private long remainingMs() {
-    return (deadlineNanos - System.nanoTime()) / 1_000_000;
+    return (deadlineNanos - shared.messenger().ticker().nanos()) / 1_000_000;
   }
 
   /**

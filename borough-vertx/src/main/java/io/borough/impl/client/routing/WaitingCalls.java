@@ -1,5 +1,6 @@
 package io.borough.impl.client.routing;
 
+import io.borough.impl.async.Ticker;
 import io.borough.impl.topology.ShardId;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -22,6 +23,7 @@ final class WaitingCalls {
   /** 250 ms: a shard that fails every other call does not have all of them sent after each success. */
   private static final long BETWEEN_WAKES_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
 
+  private final Ticker ticker;
   private final Map<ShardId, Group> groups = new ConcurrentHashMap<>(); // at most one for each shard
   private final AtomicInteger size = new AtomicInteger();
   private final AtomicInteger forActors = new AtomicInteger(); // among them
@@ -43,11 +45,19 @@ final class WaitingCalls {
   private static final class Group {
     private final Map<Waiter, AtomicInteger> calls = new ConcurrentHashMap<>(); // with the size that counts each
     private final AtomicInteger size = new AtomicInteger();
-    private final AtomicLong wokenNanos = new AtomicLong(System.nanoTime() - BETWEEN_WAKES_NANOS);
+    private final AtomicLong wokenNanos;
+
+    Group(long nowNanos) {
+      wokenNanos = new AtomicLong(nowNanos - BETWEEN_WAKES_NANOS);
+    }
+  }
+
+  WaitingCalls(Ticker ticker) {
+    this.ticker = ticker;
   }
 
   void add(ShardId shard, Waiter call) {
-    Group group = groups.computeIfAbsent(shard, first -> new Group());
+    Group group = groups.computeIfAbsent(shard, first -> new Group(ticker.nanos()));
     AtomicInteger counted = call.waitsForActors() ? forActors : group.size;
     if (group.calls.putIfAbsent(call, counted) == null) {
       counted.incrementAndGet();
@@ -101,7 +111,7 @@ final class WaitingCalls {
     if (group == null || group.calls.isEmpty()) {
       return;
     }
-    long now = System.nanoTime();
+    long now = ticker.nanos();
     long last = group.wokenNanos.get();
     if (now - last >= BETWEEN_WAKES_NANOS && group.wokenNanos.compareAndSet(last, now)) {
       group.calls.keySet().stream().filter(Waiter::mayFollow).forEach(Waiter::wake);

@@ -7,6 +7,7 @@ import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.error.Failures;
 import io.borough.impl.async.Deadline;
+import io.borough.impl.async.Ticker;
 import io.borough.impl.client.request.SizeLimits;
 import io.borough.impl.client.routing.RequestRouter;
 import io.borough.impl.client.routing.RetryPolicy;
@@ -45,6 +46,7 @@ public final class ScanPages implements PageSource {
   private final ScanOptions options;
   private final boolean hold;
   private final LongSupplier timeoutMs;
+  private final Ticker ticker;
   private ShardId localShard; // null unless the scan is an actor's
   private BusId busId; // of the node with the snapshot, after the scan was opened
   private long scanId;
@@ -58,7 +60,7 @@ public final class ScanPages implements PageSource {
    * @param timeoutMs returns the time that a page may take which is asked for now
    */
   public ScanPages(Vertx vertx, Supplier<Messenger> messenger, Supplier<RequestRouter> router, SizeLimits limits,
-      String partition, ScanOptions options, boolean hold, LongSupplier timeoutMs) {
+      String partition, ScanOptions options, boolean hold, LongSupplier timeoutMs, Ticker ticker) {
     this.vertx = vertx;
     this.messenger = messenger;
     this.router = router;
@@ -67,6 +69,7 @@ public final class ScanPages implements PageSource {
     this.options = options;
     this.hold = hold;
     this.timeoutMs = timeoutMs;
+    this.ticker = ticker;
   }
 
   /** Makes a scan that is not open yet read this node's replica of a shard as it is. Returns this. */
@@ -78,7 +81,7 @@ public final class ScanPages implements PageSource {
   @Override
   public Future<ScanPage> next(Buffer seek) {
     try {
-      return page(seek, Deadline.after(timeoutMs.getAsLong()));
+      return page(seek, Deadline.after(ticker, timeoutMs.getAsLong()));
     } catch (BoroughException e) { // the node was stopped meanwhile
       return Future.failedFuture(Failures.received(e));
     }

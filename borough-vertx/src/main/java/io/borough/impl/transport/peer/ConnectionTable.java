@@ -3,6 +3,7 @@ package io.borough.impl.transport.peer;
 import io.borough.error.ErrorCode;
 import io.borough.impl.async.ContextListeners;
 import io.borough.impl.async.Contexts;
+import io.borough.impl.async.Ticker;
 import io.borough.impl.memory.MemoryPlan;
 import io.borough.impl.topology.BusId;
 import io.borough.impl.transport.frame.Carrier;
@@ -45,6 +46,7 @@ final class ConnectionTable {
   private final Function<BusId, PeerConnection> newLink;
   private final long pingMs;
   private final long idleTimeoutMs;
+  private final Ticker ticker;
   private final Map<String, PeerConnection> links = new HashMap<>(); // by the text of the bus id
   private final Map<BusId, Integer> watched = new HashMap<>(); // as many as there are open streams
   private final Map<String, List<FrameSequence>> removed = new LinkedHashMap<>() { // of peers that may send again
@@ -67,6 +69,7 @@ final class ConnectionTable {
     this.pending = pending;
     this.events = events;
     this.newLink = newLink;
+    this.ticker = pending.ticker();
     pingMs = options.getPingMs();
     idleTimeoutMs = options.getIdleTimeoutMs();
   }
@@ -74,7 +77,7 @@ final class ConnectionTable {
   /** Starts the periodic check of the peers. */
   void open() {
     nodes = carrier.instances();
-    pollNanos = System.nanoTime();
+    pollNanos = ticker.nanos();
   }
 
   /** Returns the ids of all processes that can be reached, at most half a second old. */
@@ -109,7 +112,7 @@ final class ConnectionTable {
       return null;
     }
     String node = peer.instance();
-    if (!nodes.contains(node) && (System.nanoTime() - pollNanos) / 1_000_000 >= MIN_POLL_MS) {
+    if (!nodes.contains(node) && (ticker.nanos() - pollNanos) / 1_000_000 >= MIN_POLL_MS) {
       poll(); // it may have joined since the last check
     }
     return nodes.contains(node) && hasPlace(peer) ? meet(peer) : null;
@@ -271,7 +274,7 @@ final class ConnectionTable {
 
   /** Compares the processes that the carrier reaches with those before. */
   void poll() {
-    pollNanos = System.nanoTime();
+    pollNanos = ticker.nanos();
     Set<String> before = nodes;
     Set<String> now;
     try {

@@ -3,6 +3,7 @@ package io.borough.impl.transport.peer;
 import io.borough.error.ErrorCode;
 import io.borough.impl.async.CallerContext;
 import io.borough.impl.async.Contexts;
+import io.borough.impl.async.Ticker;
 import io.borough.impl.memory.ByteBudget;
 import io.borough.impl.memory.MemoryPlan;
 import io.borough.impl.message.MessageType;
@@ -47,6 +48,7 @@ public final class FrameMessenger implements Messenger {
 
   private final Vertx vertx;
   private final BusId busId;
+  private final Ticker ticker;
   private final ClusterIdentity cluster = new ClusterIdentity();
   private final Carrier carrier;
   private final ByteBudget budget;
@@ -57,15 +59,16 @@ public final class FrameMessenger implements Messenger {
   private Future<Void> closing; // guarded by this
 
   private FrameMessenger(Vertx vertx, Carrier carrier, String clusterId, StreamOptions options,
-      ByteBudget budget) {
+      ByteBudget budget, Ticker ticker) {
     this.vertx = vertx;
     this.budget = budget;
     this.carrier = carrier;
+    this.ticker = ticker;
     cluster.join(clusterId);
     byte[] random = new byte[8];
     RANDOM.nextBytes(random);
     busId = new BusId(carrier.instance() + "." + HexFormat.of().formatHex(random));
-    pending = new PendingCalls(options.getMaxPendingCalls(), budget.account(MemoryPlan.OWN_CALLS_SHARE));
+    pending = new PendingCalls(options.getMaxPendingCalls(), budget.account(MemoryPlan.OWN_CALLS_SHARE), ticker);
     connections = new PeerConnections(vertx, carrier, busId, cluster, pending, options, budget, this::deliverAll);
     for (Service service : Service.values()) {
       String name = service.name().toLowerCase(Locale.ROOT);
@@ -95,13 +98,13 @@ public final class FrameMessenger implements Messenger {
    * @return completes when other nodes can reach this one; fails as the carrier does
    */
   public static Future<FrameMessenger> open(Vertx vertx, Carrier carrier, String clusterId, StreamOptions options) {
-    return open(vertx, carrier, clusterId, options, ByteBudget.ofHeap());
+    return open(vertx, carrier, clusterId, options, ByteBudget.ofHeap(), Ticker.SYSTEM);
   }
 
-  /** Opens a messenger with another budget than that of this process's heap. */
+  /** Opens the messenger of a node. The other two methods take a budget of their own and the system's ticker. */
   public static Future<FrameMessenger> open(Vertx vertx, Carrier carrier, String clusterId, StreamOptions options,
-      ByteBudget budget) {
-    FrameMessenger messenger = new FrameMessenger(vertx, carrier, clusterId, options, budget);
+      ByteBudget budget, Ticker ticker) {
+    FrameMessenger messenger = new FrameMessenger(vertx, carrier, clusterId, options, budget, ticker);
     return messenger.connections.open().map(messenger);
   }
 
@@ -159,6 +162,11 @@ public final class FrameMessenger implements Messenger {
     return busId;
   }
 
+  @Override
+  public Ticker ticker() {
+    return ticker;
+  }
+
   /** Returns the budget in which every part of this node counts the bytes that it holds for others. */
   public ByteBudget budget() {
     return budget;
@@ -177,7 +185,7 @@ public final class FrameMessenger implements Messenger {
       return Contexts.failed(context, ErrorCode.STOPPED.failure("this node has stopped"));
     }
     Promise<WireMessage> promise = Contexts.promise(context);
-    long deadlineNanos = System.nanoTime() + Math.max(1, Math.min(timeoutMs, MAX_TIMEOUT_MS)) * 1_000_000;
+    long deadlineNanos = ticker.nanos() + Math.max(1, Math.min(timeoutMs, MAX_TIMEOUT_MS)) * 1_000_000;
     PendingCalls.Call call = pending.add(to, deadlineNanos, promise, message);
     if (call == null && ByteBudget.costOf(message) > budget.maxBytes()) {
       return Contexts.failed(context, ErrorCode.PAYLOAD_TOO_LARGE.failure("the call takes " + ByteBudget.costOf(message)
@@ -203,7 +211,7 @@ public final class FrameMessenger implements Messenger {
       return; // one-way messages are sent at most once, and a stopped node sends none
     }
     if (to.equals(busId)) {
-      deliver(new Inbound.OneWay<>(busId, MessageType.of(message), message));
+      deliver(new Inbound.OneWay<>(busId, MessageType.of(message), message, ticker));
     } else {
       connections.send(to, message);
     }

@@ -3,6 +3,7 @@ package io.borough.impl.transport.peer;
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.impl.async.EventLoopMailbox;
+import io.borough.impl.async.Ticker;
 import io.borough.impl.memory.ByteBudget;
 import io.borough.impl.message.MembershipMessages.NodeAnnouncement;
 import io.borough.impl.message.MessageType;
@@ -41,6 +42,7 @@ final class FrameReceiver {
   private final RefusalLog refusals;
   private final Consumer<List<Inbound<?>>> inboxes;
   private final RemoteInbound.Outlets outlets;
+  private final Ticker ticker;
 
   FrameReceiver(EventLoopMailbox tasks, ConnectionTable table, FrameSender sender, PendingCalls pending,
       ConnectionTable.Listeners events, ClusterIdentity cluster, RefusalLog refusals,
@@ -53,7 +55,8 @@ final class FrameReceiver {
     this.cluster = cluster;
     this.refusals = refusals;
     this.inboxes = inboxes;
-    this.outlets = new RemoteInbound.Outlets(tasks, sender, inboxes);
+    this.ticker = pending.ticker();
+    this.outlets = new RemoteInbound.Outlets(tasks, sender, inboxes, ticker);
   }
 
   /**
@@ -84,7 +87,7 @@ final class FrameReceiver {
       return;
     }
     link.belongsTo(reader.cluster());
-    link.received(System.nanoTime());
+    link.received(ticker.nanos());
     PeerLane lane = link.lanes().get(laneNumber);
     FrameSequence.Arrival arrival = lane.inbound().arrive(reader.linkId(), reader.seq());
     if (!arrival.read()) {
@@ -187,7 +190,7 @@ final class FrameReceiver {
         tasks.add(() -> sender.fail(link.busId(), lane.number(), callId, ByteBudget.exhausted()));
         return;
       }
-      long deadlineNanos = System.nanoTime() + remainingMs * 1_000_000;
+      long deadlineNanos = ticker.nanos() + remainingMs * 1_000_000;
       arrived.add(new RemoteInbound<>(outlets, callId, lane, type, message, bytes, deadlineNanos));
     }
 
@@ -228,7 +231,7 @@ final class FrameReceiver {
       } else if (!type.mayBeOneWay()) {
         refusedOneWay(ErrorCode.FORBIDDEN.failure(type + " must wait for its reply"));
       } else {
-        arrived.add(new Inbound.OneWay<>(link.busId(), type, message));
+        arrived.add(new Inbound.OneWay<>(link.busId(), type, message, ticker));
       }
     }
 

@@ -4,6 +4,7 @@ import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.error.Failures;
 import io.borough.impl.async.Contexts;
+import io.borough.impl.async.Ticker;
 import io.borough.impl.memory.ByteBudget;
 import io.borough.impl.memory.MemoryPlan;
 import io.borough.impl.message.HandlerMessages.HandlerReply;
@@ -45,6 +46,7 @@ final class FrameSender {
   private final ConnectionTable.Listeners events;
   private final long maxOutboxBytes;
   private final long maxOneWayBytes;
+  private final Ticker ticker;
   private final Set<PeerLane> filling = new LinkedHashSet<>(); // those with a frame that is not sent yet
   private final Set<PeerLane> cutOff = new HashSet<>();
 
@@ -55,6 +57,7 @@ final class FrameSender {
     this.backlog = backlog;
     this.pending = pending;
     this.events = events;
+    this.ticker = pending.ticker();
     maxOutboxBytes = options.getMaxOutboxBytes();
     // the credit of all streams, and twice the bound of calls
     maxOneWayBytes = 2 * maxOutboxBytes + options.getPeerBudgetBytes() + options.getMaxStreams() * LEAST_WINDOW;
@@ -74,7 +77,7 @@ final class FrameSender {
       call.fail(ErrorCode.OVERLOADED.failure(lane.outboxBytes() + " bytes wait to be sent to " + call.busId));
       return;
     }
-    long remainingMs = (call.deadlineNanos - System.nanoTime() + 999_999) / 1_000_000;
+    long remainingMs = (call.deadlineNanos - ticker.nanos() + 999_999) / 1_000_000;
     try {
       refuseOwn(message);
       frame(lane).call(call.id, Math.max(1, remainingMs), message);
@@ -303,7 +306,7 @@ final class FrameSender {
       table.remove(link, "it does not listen any more");
     } else if (linkId == lane.linkId()) {
       breakOff(lane);
-      if (table.isCurrent(link) && link.isProbeDue(System.nanoTime())) {
+      if (table.isCurrent(link) && link.isProbeDue(ticker.nanos())) {
         frame(lane).ping(); // so that the peer notices the gap now and not with the next message
         flush(lane);
       }

@@ -43,7 +43,7 @@ final class PeerConnection {
     this.clusterIdentity = clusterIdentity;
     this.account = account;
     for (Carrier.Output output : outputs) {
-      lanes.add(new PeerLane(this, lanes.size(), output, linkIds));
+      lanes.add(new PeerLane(this, lanes.size(), output, linkIds, nowNanos));
     }
     bornNanos = nowNanos;
     receivedNanos = nowNanos;

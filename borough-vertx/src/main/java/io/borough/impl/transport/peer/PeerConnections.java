@@ -4,6 +4,7 @@ import io.borough.error.ErrorCode;
 import io.borough.impl.async.CallerContext;
 import io.borough.impl.async.Contexts;
 import io.borough.impl.async.EventLoopMailbox;
+import io.borough.impl.async.Ticker;
 import io.borough.impl.memory.ByteBudget;
 import io.borough.impl.memory.MemoryPlan;
 import io.borough.impl.topology.BusId;
@@ -44,6 +45,7 @@ final class PeerConnections {
   private final PendingCalls pending;
   private final ByteBudget budget;
   private final ClusterIdentity cluster;
+  private final Ticker ticker;
   private final RefusalLog refusals = new RefusalLog();
   private final ConnectionTable.Listeners events;
   private final ClientBacklog backlog;
@@ -63,6 +65,7 @@ final class PeerConnections {
   PeerConnections(Vertx vertx, Carrier carrier, BusId busId, ClusterIdentity cluster, PendingCalls pending,
       StreamOptions options, ByteBudget budget, Consumer<List<Inbound<?>>> inboxes) {
     this.vertx = vertx;
+    this.ticker = pending.ticker();
     this.context = CallerContext.ofNode(vertx);
     this.carrier = carrier;
     this.busId = busId;
@@ -80,7 +83,7 @@ final class PeerConnections {
 
   private PeerConnection newLink(BusId peer) {
     return new PeerConnection(peer, busId, cluster, carrier.outputs(peer), () -> ++lastLinkId,
-        budget.account(MemoryPlan.PEER_SHARE), System.nanoTime());
+        budget.account(MemoryPlan.PEER_SHARE), ticker.nanos());
   }
 
   Context context() {
@@ -124,7 +127,7 @@ final class PeerConnections {
     Promise<Void> opened = Contexts.promise(vertx.getOrCreateContext());
     context.runOnContext(start -> {
       table.open();
-      sweepNanos = System.nanoTime();
+      sweepNanos = ticker.nanos();
       timer = vertx.setPeriodic(SWEEP_MS, tick -> sweep());
       carrier.open(context, busId, new Arrivals())
           .onFailure(failed -> vertx.cancelTimer(timer))
@@ -197,7 +200,7 @@ final class PeerConnections {
   }
 
   private void sweep() {
-    long now = System.nanoTime();
+    long now = ticker.nanos();
     long lateNanos = now - sweepNanos - SWEEP_MS * 1_000_000;
     sweepNanos = now;
     pending.expire(now);

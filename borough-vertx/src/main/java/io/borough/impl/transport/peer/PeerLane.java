@@ -25,14 +25,15 @@ final class PeerLane {
   private long unflushedBytes;
   private int frameAnswerBytes; // of the frame that is being filled
   private boolean written; // a frame, since the last call of stalledMs
-  private long movedNanos = System.nanoTime();
+  private long movedNanos;
   private boolean ended;
 
-  PeerLane(PeerConnection link, int number, Carrier.Output output, LongSupplier linkIds) {
+  PeerLane(PeerConnection link, int number, Carrier.Output output, LongSupplier linkIds, long nowNanos) {
     this.link = link;
     this.number = number;
     this.output = output;
     this.linkIds = linkIds;
+    this.movedNanos = nowNanos;
     this.linkId = linkIds.getAsLong();
   }
 

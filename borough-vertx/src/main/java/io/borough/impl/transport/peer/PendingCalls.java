@@ -2,6 +2,7 @@ package io.borough.impl.transport.peer;
 
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
+import io.borough.impl.async.Ticker;
 import io.borough.impl.memory.ByteBudget;
 import io.borough.impl.memory.CallBytes;
 import io.borough.impl.message.HandlerMessages.HandlerRefusal;
@@ -33,6 +34,7 @@ public final class PendingCalls {
 
   private final int maxCalls;
   private final ByteBudget.Account account;
+  private final Ticker ticker;
   private final AtomicInteger count = new AtomicInteger();
   private final AtomicLong lastId = new AtomicLong();
   private final Map<Long, Call> calls = new ConcurrentHashMap<>();
@@ -43,9 +45,15 @@ public final class PendingCalls {
    *
    * @param account counts the messages of the calls, and large replies until their callers have them
    */
-  public PendingCalls(int maxCalls, ByteBudget.Account account) {
+  public PendingCalls(int maxCalls, ByteBudget.Account account, Ticker ticker) {
     this.maxCalls = maxCalls;
     this.account = account;
+    this.ticker = ticker;
+  }
+
+  /** Returns the ticker of the calls' deadlines, which is the node's. */
+  Ticker ticker() {
+    return ticker;
   }
 
   /**
@@ -149,6 +157,11 @@ public final class PendingCalls {
     @Override
     public long deadlineNanos() {
       return deadlineNanos;
+    }
+
+    @Override
+    public Ticker ticker() {
+      return ticker;
     }
 
     boolean isPending() {

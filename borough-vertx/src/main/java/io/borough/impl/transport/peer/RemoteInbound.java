@@ -3,6 +3,7 @@ package io.borough.impl.transport.peer;
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.impl.async.EventLoopMailbox;
+import io.borough.impl.async.Ticker;
 import io.borough.impl.memory.ByteBudget;
 import io.borough.impl.memory.CallBytes;
 import io.borough.impl.message.HandlerMessages.HandlerReply;
@@ -27,7 +28,7 @@ final class RemoteInbound<M extends WireMessage> implements Inbound<M> {
   private final long deadlineNanos;
 
   /** Where answers go: by tasks of the messenger to the sender of frames, and resets to this node's streams. */
-  record Outlets(EventLoopMailbox tasks, FrameSender sender, Consumer<List<Inbound<?>>> inboxes) {}
+  record Outlets(EventLoopMailbox tasks, FrameSender sender, Consumer<List<Inbound<?>>> inboxes, Ticker ticker) {}
 
   RemoteInbound(Outlets to, long callId, PeerLane lane, MessageType type, M message, int bytes, long deadlineNanos) {
     this.to = to;
@@ -58,6 +59,11 @@ final class RemoteInbound<M extends WireMessage> implements Inbound<M> {
   @Override
   public long deadlineNanos() {
     return deadlineNanos;
+  }
+
+  @Override
+  public Ticker ticker() {
+    return to.ticker;
   }
 
   @Override
@@ -120,7 +126,7 @@ final class RemoteInbound<M extends WireMessage> implements Inbound<M> {
     if (reply instanceof HandlerReply dropped) {
       to.inboxes.accept(dropped.payload().streams().stream().<Inbound<?>>map(stream -> new Inbound.OneWay<>(from(),
           MessageType.STREAM_RESET, new StreamReset(stream.streamId(), false, ErrorCode.STREAM_RESET.number(),
-              ByteBudget.dropped().getMessage()))).toList());
+              ByteBudget.dropped().getMessage()), to.ticker)).toList());
     }
   }
 }

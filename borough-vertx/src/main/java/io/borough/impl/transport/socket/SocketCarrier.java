@@ -2,6 +2,7 @@ package io.borough.impl.transport.socket;
 
 import io.borough.error.ErrorCode;
 import io.borough.error.Failures;
+import io.borough.impl.async.Ticker;
 import io.borough.impl.memory.MemoryPlan;
 import io.borough.impl.security.CertificateIdentity;
 import io.borough.impl.topology.BusId;
@@ -43,6 +44,7 @@ public final class SocketCarrier implements Carrier {
   private final Vertx vertx;
   private final SocketConfig config;
   private final ClientQuota quota;
+  private final Ticker ticker;
   private final String instance = UUID.randomUUID().toString();
   private final UnfinishedFrames unfinished = new UnfinishedFrames();
   private volatile SocketPeers peers; // this and all below are set by open
@@ -54,14 +56,15 @@ public final class SocketCarrier implements Carrier {
   private Announcements.Listener announced = (bytes, sender) -> { }; // nobody listens yet
 
   /** Makes a carrier; {@link #open} opens its port. */
-  public SocketCarrier(Vertx vertx, SocketConfig config) {
-    this(vertx, config, MemoryPlan.ofJvm().heapBytes());
+  public SocketCarrier(Vertx vertx, SocketConfig config, Ticker ticker) {
+    this(vertx, config, MemoryPlan.ofJvm().heapBytes(), ticker);
   }
 
   /** Makes a carrier that admits as many clients as a heap of that size can hold. */
-  public SocketCarrier(Vertx vertx, SocketConfig config, long heapBytes) {
+  public SocketCarrier(Vertx vertx, SocketConfig config, long heapBytes, Ticker ticker) {
     this.vertx = vertx;
     this.config = config;
+    this.ticker = ticker;
     quota = new ClientQuota(heapBytes);
   }
 
@@ -89,7 +92,7 @@ public final class SocketCarrier implements Carrier {
   public Future<Void> open(Context context, BusId busId, Receiver frames) {
     own = busId;
     receiver = frames;
-    peers = new SocketPeers(vertx, config, instance, this::connected, frames);
+    peers = new SocketPeers(vertx, config, instance, this::connected, frames, ticker);
     return listen().onSuccess(listening -> peers.open(address)).onFailure(failed -> peers.close());
   }
 
@@ -127,7 +130,7 @@ public final class SocketCarrier implements Carrier {
 
   private SocketConnection connection(NetSocket socket, String dialed, int lane) {
     return new SocketConnection(
-        socket, dialed, lane, unfinished.connection(), this::received, this::failed, peers::ended);
+        socket, dialed, lane, unfinished.connection(), this::received, this::failed, peers::ended, ticker);
   }
 
   private void connected(String to, int lane, NetSocket socket) {

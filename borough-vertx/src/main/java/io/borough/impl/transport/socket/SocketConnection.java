@@ -1,6 +1,7 @@
 package io.borough.impl.transport.socket;
 
 import io.borough.impl.async.ForcedClose;
+import io.borough.impl.async.Ticker;
 import io.borough.impl.transport.frame.Frame;
 import io.borough.impl.transport.frame.UnfinishedFrames;
 import io.borough.impl.wire.WireFormatException;
@@ -38,11 +39,12 @@ final class SocketConnection {
   private final NetSocket socket;
   private final PacketReader reader;
   private final String dialed;
+  private final Ticker ticker;
   private int lane;
   private SocketPeer peer; // null before the hello
-  private final long bornNanos = System.nanoTime();
-  private long heardNanos = bornNanos;
-  private long spokeNanos = bornNanos;
+  private final long bornNanos;
+  private long heardNanos;
+  private long spokeNanos;
   private long waitingBytes; // of packets without a frame
   private boolean givenUp;
 
@@ -55,10 +57,14 @@ final class SocketConnection {
    */
   SocketConnection(NetSocket socket, String dialed, int lane, UnfinishedFrames.Connection unfinished,
       BiConsumer<SocketConnection, WireReader> packets, BiConsumer<SocketConnection, RuntimeException> failed,
-      Consumer<SocketConnection> ended) {
+      Consumer<SocketConnection> ended, Ticker ticker) {
     this.socket = socket;
     this.dialed = dialed;
     this.lane = lane;
+    this.ticker = ticker;
+    this.bornNanos = ticker.nanos();
+    this.heardNanos = bornNanos;
+    this.spokeNanos = bornNanos;
     reader = new PacketReader(MAX_HELLO_BYTES, packet -> {
       if (!givenUp) {
         packets.accept(this, packet);
@@ -73,7 +79,7 @@ final class SocketConnection {
       if (givenUp) {
         return;
       }
-      heardNanos = System.nanoTime();
+      heardNanos = ticker.nanos();
       try {
         reader.received(buffer);
         if (!givenUp && peer != null && !peer.identity().isNode() && !unfinished.hold(reader.heldBytes())) {
@@ -136,7 +142,7 @@ final class SocketConnection {
   }
 
   private Future<Void> write(Buffer packet) {
-    spokeNanos = System.nanoTime();
+    spokeNanos = ticker.nanos();
     return socket.write(packet);
   }
 

@@ -1,5 +1,6 @@
 package io.borough.impl.transport.socket;
 
+import io.borough.impl.async.Ticker;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.net.NetClient;
@@ -23,8 +24,9 @@ final class SocketDialer {
 
   private final NetClient client; // held here, because Vert.x closes a client that nobody refers to
   private final Listener listener;
+  private final Ticker ticker;
   private final Set<Way> dialing = new HashSet<>();
-  private final Map<Way, Long> next = new HashMap<>(); // when to try again, by System.nanoTime
+  private final Map<Way, Long> next = new HashMap<>(); // when to try again, by the ticker
 
   private record Way(String address, int lane) {}
 
@@ -37,7 +39,8 @@ final class SocketDialer {
     void failed(String address, int lane, Throwable cause);
   }
 
-  SocketDialer(Vertx vertx, NetClientOptions options, Listener listener) {
+  SocketDialer(Vertx vertx, NetClientOptions options, Listener listener, Ticker ticker) {
+    this.ticker = ticker;
     client = vertx.createNetClient(options.setConnectTimeout(CONNECT_MS));
     this.listener = listener;
   }
@@ -46,10 +49,10 @@ final class SocketDialer {
   void dial(String address, int lane) {
     Way way = new Way(address, lane);
     Long notBefore = next.get(way);
-    if (notBefore != null && System.nanoTime() - notBefore < 0 || !dialing.add(way)) {
+    if (notBefore != null && ticker.nanos() - notBefore < 0 || !dialing.add(way)) {
       return;
     }
-    next.put(way, System.nanoTime() + PAUSE_NANOS);
+    next.put(way, ticker.nanos() + PAUSE_NANOS);
     int colon = address.lastIndexOf(':');
     Future.<NetSocket>future(connected -> client // what it throws fails the future
         .connect(Integer.parseInt(address.substring(colon + 1)), address.substring(0, colon)).onComplete(connected))

@@ -33,7 +33,7 @@ final class SocketPeer {
   private final List<Way> ways = new ArrayList<>();
   private boolean there;
   private boolean leaving;
-  private long brokenNanos = System.nanoTime(); // since when a lane has no connection
+  private long brokenNanos; // since when a lane has no connection
 
   /** The connections of a lane, and the frames that wait for one. */
   private static final class Way {
@@ -44,8 +44,9 @@ final class SocketPeer {
   private record Waiting(Frame frame, Promise<Void> written) {}
 
   /** Makes a peer without connections. */
-  SocketPeer(PeerIdentity identity) {
+  SocketPeer(PeerIdentity identity, long nowNanos) {
     this.identity = identity;
+    this.brokenNanos = nowNanos;
     for (int lane = 0; lane < Lane.values().length; lane++) {
       ways.add(new Way());
     }
@@ -101,13 +102,13 @@ final class SocketPeer {
   }
 
   /** Removes a connection; returns whether frames may have been lost with it. */
-  boolean remove(SocketConnection connection) {
+  boolean remove(SocketConnection connection, long nowNanos) {
     Way way = ways.get(connection.lane());
     boolean wasWhole = isWhole();
     boolean wasFirst = !way.open.isEmpty() && way.open.get(0) == connection;
     way.open.remove(connection);
     if (wasWhole && !isWhole()) {
-      brokenNanos = System.nanoTime();
+      brokenNanos = nowNanos;
     }
     return wasFirst;
   }

@@ -1,6 +1,7 @@
 package io.borough.impl.transport.socket;
 
 import io.borough.error.Failures;
+import io.borough.impl.async.Ticker;
 import io.borough.impl.topology.BusId;
 import io.borough.impl.transport.frame.Carrier;
 import io.borough.impl.transport.frame.Frame;
@@ -42,6 +43,7 @@ final class SocketPeers {
   private final String instance;
   private final Carrier.Receiver receiver;
   private final SocketDialer dialer;
+  private final Ticker ticker;
   private final Map<BusId, SocketPeer> peers = new HashMap<>(); // bounded by ClientQuota
   private final Set<SocketConnection> strangers = new LinkedHashSet<>(); // connections without a hello yet
   private final Set<String> ownAddresses = new HashSet<>();
@@ -50,7 +52,7 @@ final class SocketPeers {
   private boolean lookingUp;
   private boolean closed;
   private long lookedUpNanos;
-  private long tickedNanos = System.nanoTime();
+  private long tickedNanos;
   private long timer = -1; // no timer: the ids of Vert.x begin at 0
 
   /** Receives the connections that this node has made. */
@@ -59,11 +61,13 @@ final class SocketPeers {
   }
 
   SocketPeers(Vertx vertx, SocketConfig config, String instance, Connected connected,
-      Carrier.Receiver receiver) {
+      Carrier.Receiver receiver, Ticker ticker) {
     this.vertx = vertx;
     this.config = config;
     this.instance = instance;
     this.receiver = receiver;
+    this.ticker = ticker;
+    this.tickedNanos = ticker.nanos();
     instances = Set.of(instance);
     dialer = new SocketDialer(vertx, config.clientOptions(), new SocketDialer.Listener() {
       @Override
@@ -79,7 +83,7 @@ final class SocketPeers {
       public void failed(String address, int lane, Throwable cause) {
         unreached(address, lane, cause);
       }
-    });
+    }, ticker);
   }
 
   /**
@@ -157,7 +161,7 @@ final class SocketPeers {
   void met(SocketConnection connection, PeerIdentity other, String address) {
     strangers.remove(connection);
     dialed(connection);
-    SocketPeer peer = peers.computeIfAbsent(other.busId(), busId -> new SocketPeer(other));
+    SocketPeer peer = peers.computeIfAbsent(other.busId(), busId -> new SocketPeer(other, ticker.nanos()));
     peer.add(connection);
     peer.addAddress(connection.dialed());
     peer.addAddress(other.isNode() ? address : ""); // nobody connects to a client
@@ -223,7 +227,7 @@ final class SocketPeers {
   }
 
   private void lost(SocketConnection connection, SocketPeer peer) {
-    boolean mayHaveLost = peer.remove(connection);
+    boolean mayHaveLost = peer.remove(connection, ticker.nanos());
     if (closed || peers.get(peer.identity().busId()) != peer) {
       return;
     }
@@ -231,7 +235,7 @@ final class SocketPeers {
       giveUp(peer.identity().busId());
       return;
     }
-    if (connection.ageMs(System.nanoTime()) > SETTLE_MS) { // otherwise the next attempt waits, as after a failure
+    if (connection.ageMs(ticker.nanos()) > SETTLE_MS) { // otherwise the next attempt waits, as after a failure
       dialer.hurry(peer.address(), connection.lane());
     }
     dialMissing(peer);
@@ -287,7 +291,7 @@ final class SocketPeers {
   }
 
   private void tick() {
-    long now = System.nanoTime();
+    long now = ticker.nanos();
     boolean wasPaused = (now - tickedNanos) / 1_000_000 > TICK_MS + STALL_MS;
     tickedNanos = now;
     for (SocketPeer peer : List.copyOf(peers.values())) {
@@ -315,7 +319,7 @@ final class SocketPeers {
       return;
     }
     lookingUp = true;
-    lookedUpNanos = System.nanoTime();
+    lookedUpNanos = ticker.nanos();
     vertx.<Collection<String>>executeBlocking(() -> config.peers().get(), false).onComplete(found -> {
       lookingUp = false;
       if (found.succeeded() && !closed) {

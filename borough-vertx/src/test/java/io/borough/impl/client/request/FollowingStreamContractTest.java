@@ -2,6 +2,7 @@ package io.borough.impl.client.request;
 
 import io.borough.error.BoroughException;
 import io.borough.impl.async.CallerContext;
+import io.borough.impl.async.Ticker;
 import io.borough.testing.FailingPullStreamContract;
 import io.borough.testing.ListStream;
 import io.borough.testing.UnitTest;
@@ -15,6 +16,6 @@ class FollowingStreamContractTest extends FailingPullStreamContract<Integer> {
   protected ReadStream<Integer> stream(int count, BoroughException failure) {
     ReadStream<Integer> source = new ListStream<>(IntStream.range(0, count).boxed().toList(), failure);
     return new FollowingStream<Integer, Integer>(CallerContext.of(vertx), (delayMs, task) -> { }, () -> true, null,
-        after -> Future.succeededFuture(source), number -> number);
+        after -> Future.succeededFuture(source), number -> number, Ticker.SYSTEM);
   }
 }

@@ -7,6 +7,7 @@ import io.borough.Subscribers;
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.error.HandlerException;
+import io.borough.impl.async.Ticker;
 import io.borough.testing.UnitTest;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
@@ -140,7 +141,7 @@ class FollowingStreamTest {
     FollowingStream<Long, Long> stream = new FollowingStream<>(context, (delayMs, task) -> {
       pausesMs.add(delayMs);
       later.add(task);
-    }, () -> nodeRuns, 0L, subscribe, number -> number);
+    }, () -> nodeRuns, 0L, subscribe, number -> number, Ticker.SYSTEM);
     stream.exceptionHandler(ends::add).endHandler(end -> ends.add("end"));
     return stream;
   }

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
+import io.borough.impl.async.Ticker;
 import io.borough.impl.memory.ByteBudget;
 import io.borough.impl.message.Ack;
 import io.borough.impl.message.RaftMessages.WriteReply;
@@ -47,7 +48,7 @@ class FrameSenderTest {
   private static final WriteRequest LARGE = new WriteRequest(ShardId.of(1), null, new byte[600_000]);
 
   private final Bus bus = new Bus();
-  private final PendingCalls pending = new PendingCalls(100, new ByteBudget(1 << 30).account(1));
+  private final PendingCalls pending = new PendingCalls(100, new ByteBudget(1 << 30).account(1), Ticker.SYSTEM);
   private final List<BusId> broken = new ArrayList<>();
   private final List<BusId> gone = new ArrayList<>();
   private ContextInternal context;

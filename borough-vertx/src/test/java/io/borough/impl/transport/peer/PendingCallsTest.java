@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.borough.codec.BodyCodec;
 import io.borough.error.ErrorCode;
+import io.borough.impl.async.Ticker;
 import io.borough.impl.memory.ByteBudget;
 import io.borough.impl.message.Ack;
 import io.borough.impl.message.HandlerMessages.HandlerReply;
@@ -29,7 +30,7 @@ class PendingCallsTest {
   /** A service keeps a batch of calls until it has answered the last: 200 replies of 1 MiB filled a heap of 256. */
   @Test
   void aCallThatHasEndedDoesNotHoldItsReply() {
-    PendingCalls.Call call = new PendingCalls(1, ByteBudget.ofHeap().account(1))
+    PendingCalls.Call call = new PendingCalls(1, ByteBudget.ofHeap().account(1), Ticker.SYSTEM)
         .add(new BusId("a.1"), System.nanoTime(), Promise.promise(), new Ack());
     WeakReference<WireMessage> reply = answer(call);
     Awaitility.await().until(() -> {
@@ -43,7 +44,7 @@ class PendingCallsTest {
   @Test
   void aHandlersReplyFarBeyondTheBudgetIsDroppedAndItsStreamsAreReleased() {
     ByteBudget budget = new ByteBudget(1 << 20);
-    PendingCalls calls = new PendingCalls(1, budget.account(1));
+    PendingCalls calls = new PendingCalls(1, budget.account(1), Ticker.SYSTEM);
     List<WireMessage> released = new ArrayList<>();
     calls.onLateReply((from, reply) -> released.add(reply));
     Promise<WireMessage> caller = Promise.promise();
@@ -65,7 +66,8 @@ class PendingCallsTest {
     ByteBudget budget = new ByteBudget(1 << 20);
     Promise<WireMessage> caller = Promise.promise();
     ReadRequest read = new ReadRequest(ShardId.of(1), false, "p", List.of(Buffer.buffer("k")));
-    PendingCalls.Call call = new PendingCalls(1, budget.account(1)).add(new BusId("a.1"), 0, caller, read).carry(read);
+    PendingCalls.Call call =
+        new PendingCalls(1, budget.account(1), Ticker.SYSTEM).add(new BusId("a.1"), 0, caller, read).carry(read);
     budget.account(1).reserve(2 << 20);
 
     call.reply(new ReadReply(List.of(new ReadResult(Buffer.buffer(new byte[100_000]), 1))));
@@ -77,7 +79,7 @@ class PendingCallsTest {
   @Test
   void aReplyThatHasWaitedDoesNotCountAgainstItself() {
     Promise<WireMessage> caller = Promise.promise();
-    PendingCalls.Call call = new PendingCalls(1, new ByteBudget(1_000).account(1))
+    PendingCalls.Call call = new PendingCalls(1, new ByteBudget(1_000).account(1), Ticker.SYSTEM)
         .add(new BusId("a.1"), System.nanoTime(), caller, new Ack());
     HandlerReply reply = new HandlerReply(
         new PayloadParts(BodyCodec.KIND_BUFFER, "", Buffer.buffer(new byte[100_000]), List.of(), List.of()));
@@ -92,7 +94,7 @@ class PendingCallsTest {
   @Test
   void aReplyThatWaitsCountsAfterItsCallHasTimedOutUntilTheServiceGivesItUp() {
     ByteBudget budget = new ByteBudget(1 << 20);
-    PendingCalls calls = new PendingCalls(2, budget.account(1));
+    PendingCalls calls = new PendingCalls(2, budget.account(1), Ticker.SYSTEM);
     WireMessage large = new HandlerReply(
         new PayloadParts(BodyCodec.KIND_BUFFER, "", Buffer.buffer(new byte[100_000]), List.of(), List.of()));
     PendingCalls.Call early = calls.add(new BusId("a.1"), 0, Promise.promise(), large);

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.borough.error.ErrorCode;
+import io.borough.impl.async.Ticker;
 import io.borough.impl.memory.ByteBudget;
 import io.borough.impl.message.Ack;
 import io.borough.impl.message.RingMessages.BootstrapRequest;
@@ -34,7 +35,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 @UnitTest
 @ExtendWith(VertxExtension.class)
 class ServiceInboxTest {
-  private final PendingCalls pending = new PendingCalls(10_000, new ByteBudget(1 << 30).account(1));
+  private final PendingCalls pending = new PendingCalls(10_000, new ByteBudget(1 << 30).account(1), Ticker.SYSTEM);
   private Vertx vertx;
   private Context context;
   private ServiceInbox inbox;

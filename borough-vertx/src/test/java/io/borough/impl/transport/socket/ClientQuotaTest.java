@@ -21,7 +21,7 @@ class ClientQuotaTest {
       if (quota.refusal(peers, next, 0) != null) {
         return peers.size() - before;
       }
-      peers.add(new SocketPeer(next));
+      peers.add(new SocketPeer(next, 0));
     }
   }
 

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.borough.error.ErrorCode;
+import io.borough.impl.async.Ticker;
 import io.borough.impl.message.Ack;
 import io.borough.impl.message.MessageSamples;
 import io.borough.impl.message.MessageType;
@@ -417,7 +418,8 @@ class SocketAccessTest {
     SocketConfig config = new SocketConfig("test", true, "127.0.0.1", 0, new HostAndPort("fd00::1", 17_001),
         () -> List.of("127.0.0.1:" + port), null);
     messengers.add(
-        await(FrameMessenger.open(vertx, new SocketCarrier((VertxInternal) vertx, config), "c1", new StreamOptions())));
+        await(FrameMessenger.open(vertx, new SocketCarrier((VertxInternal) vertx, config, Ticker.SYSTEM), "c1",
+        new StreamOptions())));
     await(told.future());
   }
 }

@@ -1,6 +1,12 @@
-package io.borough.verticles.raft.time;
+package io.borough.impl.async;
 
-/** The two clocks of a node's machine. Any thread. */
+/**
+ * The two clocks that the log's time follows, and with it timers, times to live and a turn's {@code now()}. Deadlines
+ * and failure detectors read the node's {@link Ticker} instead, so that a test can advance these clocks by a day and no
+ * request times out.
+ *
+ * <p>Thread: any.
+ */
 public interface NodeClock {
   /** The clocks of this machine. */
   NodeClock SYSTEM = new NodeClock() {
