@@ -2,7 +2,8 @@ package io.borough.verticles.handler;
 
 import io.borough.error.ErrorCode;
 import io.borough.impl.async.CallerContext;
-import io.borough.impl.client.ClientRuntime;
+import io.borough.impl.async.Ticker;
+import io.borough.impl.client.HandlerHost;
 import io.borough.impl.client.routing.RoutingTable;
 import io.borough.impl.membership.Membership;
 import io.borough.impl.message.Ack;
@@ -51,7 +52,7 @@ public final class RequestDispatcherVerticle extends VerticleBase implements Met
   private static final long DEPLOYING_MS = 50; // between two polls for the handlers of a node that starts
   private static final long STARTING_NANOS = TimeUnit.SECONDS.toNanos(3);
 
-  private final ClientRuntime client; // passed on to the runners of the application's code
+  private final HandlerHost host; // passed on to the runners of the application's code
   private final Messenger messenger;
   private final Membership membership;
   private final RoutingTable routes;
@@ -59,6 +60,7 @@ public final class RequestDispatcherVerticle extends VerticleBase implements Met
   private final NodeId nodeId;
   private final HandlerPool handlers;
   private final DeploymentRegistry registry;
+  private final Ticker ticker;
   private final Map<Functions, TurnRunner> functionRunners = new HashMap<>();
   private final int maxOpen;
   private final Supplier<Context> functionContext;
@@ -70,18 +72,19 @@ public final class RequestDispatcherVerticle extends VerticleBase implements Met
   private volatile long servedNanos; // when the node had started, or 0
 
   /**
-   * Creates the dispatcher for one run of the node, whose client is open.
+   * Creates the dispatcher for one run of the node, whose messenger is open.
    *
    * @param maxOpen the most requests that the handler function may have open, and that wait for handlers at the start
    * @param functionContext creates a context for the handler function, and one for each function that takes turns
    */
-  public RequestDispatcherVerticle(ClientRuntime client, NodeId nodeId, HandlerPool handlers,
-      DeploymentRegistry registry, int maxOpen, Supplier<Context> functionContext) {
-    this.client = client;
-    this.messenger = client.messenger();
-    this.membership = client.membership();
-    this.routes = client.routes();
-    this.maxBodyBytes = client.maxBodyBytes();
+  public RequestDispatcherVerticle(HandlerHost host, Membership membership, RoutingTable routes, NodeId nodeId,
+      HandlerPool handlers, DeploymentRegistry registry, int maxOpen, Supplier<Context> functionContext) {
+    this.host = host;
+    this.messenger = host.messenger().get();
+    this.ticker = messenger.ticker();
+    this.membership = membership;
+    this.routes = routes;
+    this.maxBodyBytes = host.callers().maxBodyBytes();
     this.registry = registry;
     this.nodeId = nodeId;
     this.handlers = handlers;
@@ -91,9 +94,9 @@ public final class RequestDispatcherVerticle extends VerticleBase implements Met
 
   @Override
   public Future<?> start() {
-    gate = new RequestGate(vertx);
-    handlerRunner = new HandlerRunner(client, client.budget(), nodeId, handlers,
-        new OpenRequests(vertx, gate, failureLog), failureLog, maxOpen, functionContext);
+    gate = new RequestGate(vertx, ticker);
+    handlerRunner = new HandlerRunner(host.cluster(), host.callers(), membership, host.budget().get(), nodeId,
+        handlers, new OpenRequests(vertx, gate, failureLog, ticker), failureLog, maxOpen, functionContext);
     routes.onLeader(leader -> leadershipChanged(leader.shard()));
     routes.onLeadershipLost(this::leadershipChanged);
     return messenger.handle(new MessageDispatcher(Service.HANDLER)
@@ -118,7 +121,7 @@ public final class RequestDispatcherVerticle extends VerticleBase implements Met
    */
   public Future<Void> retire(long patienceMs) {
     Promise<Void> idle = Promise.promise();
-    long until = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(patienceMs);
+    long until = ticker.nanos() + TimeUnit.MILLISECONDS.toNanos(patienceMs);
     context.runOnContext(now -> {
       retiring = true;
       awaitIdle(idle, until);
@@ -131,11 +134,11 @@ public final class RequestDispatcherVerticle extends VerticleBase implements Met
    * Any thread.
    */
   public void started() {
-    servedNanos = System.nanoTime();
+    servedNanos = ticker.nanos();
   }
 
   private boolean isStarting() {
-    return servedNanos == 0 || System.nanoTime() - servedNanos < STARTING_NANOS;
+    return servedNanos == 0 || ticker.nanos() - servedNanos < STARTING_NANOS;
   }
 
   @Override
@@ -145,7 +148,7 @@ public final class RequestDispatcherVerticle extends VerticleBase implements Met
   }
 
   private void awaitIdle(Promise<Void> idle, long untilNanos) {
-    if (handlers.open() + registry.openHandlerRequests() == 0 || System.nanoTime() - untilNanos >= 0) {
+    if (handlers.open() + registry.openHandlerRequests() == 0 || ticker.nanos() - untilNanos >= 0) {
       idle.complete();
     } else {
       vertx.setTimer(POLL_MS, look -> awaitIdle(idle, untilNanos));
@@ -303,7 +306,7 @@ public final class RequestDispatcherVerticle extends VerticleBase implements Met
   }
 
   private TurnRunner newRunner(Functions functions) {
-    return new TurnRunner(client, functionContext.get(), registry.metrics(), functions.actor(), functions.keepsIdle(),
+    return new TurnRunner(host, functionContext.get(), registry.metrics(), functions.actor(), functions.keepsIdle(),
         new ActorOptions(), maxOpen);
   }
 

@@ -1,7 +1,7 @@
 package io.borough.verticles.storage;
 
 import io.borough.error.ErrorCode;
-import io.borough.error.Failures;
+import io.borough.impl.async.Ticker;
 import io.borough.impl.topology.ShardId;
 import io.borough.options.StorageOptions;
 import io.borough.verticles.metrics.MetricRegistrar;
@@ -14,7 +14,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
-import java.util.function.LongSupplier;
 import org.rocksdb.RocksDB;
 
 /**
@@ -24,47 +23,29 @@ import org.rocksdb.RocksDB;
  * disk.
  */
 public final class RocksStores implements ShardStores, AutoCloseable, MetricSource {
-  private static final Throwable LIBRARY_FAILURE = loadLibrary(); // one attempt: a second one may block for ever
-
   private final Map<ShardId, RocksStore> stores = new ConcurrentHashMap<>();
   private final Set<ShardId> taken = ConcurrentHashMap.newKeySet(); // open, or being opened or closed
   private final ReentrantReadWriteLock lock = new ReentrantReadWriteLock(); // open() reads, close() writes
   private final RocksSettings settings;
+  private final SessionTable.Bounds sessionBounds;
   private final ScanRegistry scans;
   private final WriteBuffers buffers;
   private boolean closed;
 
-  /**
-   * Loads RocksDB's native library, so that a failure is known before anything is opened. Blocks on the disk.
-   *
-   * @throws io.borough.error.RejectedException {@code UNSUPPORTED}; the message says what to set
-   */
-  public static void prepare() {
-    if (LIBRARY_FAILURE != null) {
-      Throwable root = LIBRARY_FAILURE.getCause() == null ? LIBRARY_FAILURE : LIBRARY_FAILURE.getCause();
-      throw ErrorCode.UNSUPPORTED.failure("RocksDB's native library cannot be loaded: " + Failures.messageOf(root)
-          + ". It is unpacked into java.io.tmpdir, which is " + System.getProperty("java.io.tmpdir")
-          + ": set that to a folder which can be written and may hold programs", LIBRARY_FAILURE);
-    }
-  }
-
-  private static Throwable loadLibrary() {
-    try {
-      RocksDB.loadLibrary();
-      return null;
-    } catch (RuntimeException | LinkageError e) {
-      return e;
-    }
-  }
-
-  /** Creates the objects that the stores share. */
+  /** Creates the objects that stores share outside of a node. */
   public RocksStores(StorageOptions options) {
-    this(options, System::nanoTime, SessionTable.Bounds.USUAL);
+    this(options, Ticker.SYSTEM);
   }
 
-  RocksStores(StorageOptions options, LongSupplier clock, SessionTable.Bounds sessionBounds) {
-    settings = new RocksSettings(options, sessionBounds);
-    scans = new ScanRegistry(options, clock);
+  /** Creates the objects that the stores of a node share. */
+  public RocksStores(StorageOptions options, Ticker ticker) {
+    this(options, ticker, SessionTable.Bounds.USUAL);
+  }
+
+  RocksStores(StorageOptions options, Ticker ticker, SessionTable.Bounds sessionBounds) {
+    this.sessionBounds = sessionBounds;
+    settings = new RocksSettings(options, ticker);
+    scans = new ScanRegistry(options, ticker);
     buffers = new WriteBuffers(stores.values(), options.getWriteBufferBytes());
   }
 
@@ -85,7 +66,7 @@ public final class RocksStores implements ShardStores, AutoCloseable, MetricSour
       }
       RocksStore store = null;
       try {
-        store = RocksStore.open(shard, root, snapshot, settings, scans, buffers, () -> forget(shard));
+        store = RocksStore.open(shard, root, snapshot, settings, sessionBounds, scans, buffers, () -> forget(shard));
         stores.put(shard, store);
         return store;
       } finally {

@@ -5,6 +5,7 @@ import static org.rocksdb.AbstractEventListener.EnabledEventCallback.ON_FILE_SYN
 import static org.rocksdb.AbstractEventListener.EnabledEventCallback.ON_FILE_WRITE_FINISH;
 import static org.rocksdb.AbstractEventListener.EnabledEventCallback.SHOULD_BE_NOTIFIED_ON_FILE_IO;
 
+import io.borough.impl.async.Ticker;
 import io.borough.impl.topology.ShardId;
 import io.borough.options.StorageOptions;
 import io.borough.verticles.kit.disk.RecordedFolder;
@@ -23,8 +24,8 @@ import org.rocksdb.RocksDBException;
  * recorded folder, on the thread that has just done it.
  */
 public final class RecordedStores implements ShardStores, AutoCloseable {
-  private final RocksSettings settings = new RocksSettings(StoreFixture.options(), SessionTable.Bounds.USUAL);
-  private final ScanRegistry scans = new ScanRegistry(StoreFixture.options(), System::nanoTime);
+  private final RocksSettings settings = new RocksSettings(StoreFixture.options(), Ticker.SYSTEM);
+  private final ScanRegistry scans = new ScanRegistry(StoreFixture.options(), Ticker.SYSTEM);
   private final Reports reports;
   private RocksStore store;
 
@@ -42,7 +43,8 @@ public final class RecordedStores implements ShardStores, AutoCloseable {
 
   @Override
   public ShardStore open(ShardId shard, Path root, Path snapshot) {
-    store = RocksStore.open(shard, root, snapshot, settings, scans, new WriteBuffers(List.of(), 0), () -> { });
+    store = RocksStore.open(shard, root, snapshot, settings, SessionTable.Bounds.USUAL, scans,
+        new WriteBuffers(List.of(), 0), () -> { });
     return store;
   }
 

@@ -7,10 +7,11 @@ import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.error.Failures;
 import io.borough.impl.async.Deadline;
+import io.borough.impl.async.NodeClock;
 import io.borough.impl.client.request.CallOrigin;
 import io.borough.impl.client.request.SizeLimits;
-import io.borough.impl.client.routing.RequestRouter;
 import io.borough.impl.client.routing.RetryPolicy;
+import io.borough.impl.client.routing.RoutedReply;
 import io.borough.impl.client.scan.FailedScan;
 import io.borough.impl.client.scan.ScanPages;
 import io.borough.impl.client.scan.ScanStream;
@@ -89,6 +90,14 @@ public final class PartitionCalls {
   /** Returns the time limit of an operation that begins now. */
   long timeoutMs() {
     return timeoutMs.getAsLong();
+  }
+
+  Deadline deadlineAfter(long ms) {
+    return Deadline.after(node.ticker(), ms);
+  }
+
+  NodeClock clock() {
+    return node.clock();
   }
 
   /** Returns the node's Vert.x. */
@@ -185,7 +194,7 @@ public final class PartitionCalls {
       throw Failures.received(ErrorCode.INVALID_ARGUMENT.failure("the options are null"));
     }
     return new ScanPages(node.parts().vertx(), () -> node.parts().messenger(), () -> node.parts().router(), limits,
-        name, new ScanOptions(options), hold, timeoutMs);
+        name, new ScanOptions(options), hold, timeoutMs, node.ticker());
   }
 
   /** Sends one atomic write. Completes with its revision. */
@@ -208,7 +217,7 @@ public final class PartitionCalls {
   private <R extends WireMessage> Future<R> call(BiFunction<ShardId, BusId, WireMessage> request, RetryPolicy kind,
       LeaderHint only, long deadlineMs) {
     try {
-      return node.parts().router().<R>call(name, request, kind, only, deadlineMs).map(RequestRouter.Answer::reply);
+      return node.parts().router().<R>call(name, request, kind, only, deadlineMs).map(RoutedReply::reply);
     } catch (BoroughException e) { // not started, or stopped
       return failed(e);
     }

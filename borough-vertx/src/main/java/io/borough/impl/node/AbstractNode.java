@@ -36,7 +36,7 @@ public abstract class AbstractNode implements Borough {
 
   @Override
   public final ReadStream<String> partitions(String prefix) {
-    return client.partitions(prefix);
+    return client.cluster().partitions(prefix);
   }
 
   @Override
@@ -60,11 +60,11 @@ public abstract class AbstractNode implements Borough {
     Context context = CallerContext.of(client.vertx());
     return new FollowingStream<>(context, (delayMs, task) -> context.owner().setTimer(delayMs, now -> task.run()),
         client::isOpen, after, Objects.requireNonNull(subscribe, "subscribe"),
-        Objects.requireNonNull(cursor, "cursor"));
+        Objects.requireNonNull(cursor, "cursor"), client.ticker());
   }
 
   @Override
   public final Future<RingInfo> ring() {
-    return client.ring();
+    return client.cluster().ring();
   }
 }

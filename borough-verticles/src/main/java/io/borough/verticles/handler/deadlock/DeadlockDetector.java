@@ -6,6 +6,7 @@ import io.borough.error.RejectedException;
 import io.borough.impl.async.CallerContext;
 import io.borough.impl.async.Contexts;
 import io.borough.impl.async.Deadline;
+import io.borough.impl.async.Ticker;
 import io.borough.impl.client.routing.RequestRouter;
 import io.borough.impl.message.Ack;
 import io.borough.impl.message.DeadlockMessages.HeldWriteReply;
@@ -47,6 +48,7 @@ public final class DeadlockDetector {
   private static final int MAX_CALLS = 256;
 
   private final Context context;
+  private final Ticker ticker;
   private final Probes probes;
   private final Function<HeldWriteRequest, Future<HeldWriteReply>> gates;
   private final DeadlockMetrics metrics;
@@ -59,9 +61,10 @@ public final class DeadlockDetector {
    * @param router returns the router of the node's current run
    * @param gates asks this node's Raft groups about a direct write
    */
-  public DeadlockDetector(Context context, Supplier<RequestRouter> router,
+  public DeadlockDetector(Context context, Ticker ticker, Supplier<RequestRouter> router,
       Function<HeldWriteRequest, Future<HeldWriteReply>> gates, DeadlockMetrics metrics) {
     this.context = context;
+    this.ticker = ticker;
     this.probes = new Probes(router, metrics);
     this.gates = gates;
     this.metrics = metrics;
@@ -109,7 +112,7 @@ public final class DeadlockDetector {
 
   private void noteVictim(String partition) {
     victims.remove(partition);
-    victims.put(partition, Deadline.after(VICTIM_MS));
+    victims.put(partition, Deadline.after(ticker, VICTIM_MS));
     if (victims.size() > MAX_VICTIMS) {
       victims.remove(victims.keySet().iterator().next());
     }

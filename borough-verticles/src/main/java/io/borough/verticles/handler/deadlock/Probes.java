@@ -3,6 +3,7 @@ package io.borough.verticles.handler.deadlock;
 import io.borough.error.BoroughException;
 import io.borough.impl.client.routing.RequestRouter;
 import io.borough.impl.client.routing.RetryPolicy;
+import io.borough.impl.client.routing.RoutedReply;
 import io.borough.impl.message.DeadlockMessages.OpenCall;
 import io.borough.impl.message.DeadlockMessages.WaitProbe;
 import io.borough.impl.message.DeadlockMessages.WaitReport;
@@ -54,9 +55,9 @@ final class Probes {
   private <R extends WireMessage> Future<R> send(String partition, Function<ShardId, WireMessage> message) {
     try {
       RequestRouter current = router.get();
-      Feature.MESSAGES.require(current.routes.featureLevel()); // an older node does not know these messages
+      Feature.MESSAGES.require(current.routes().featureLevel()); // an older node does not know these messages
       return current.<R>call(partition, (shard, busId) -> message.apply(shard), RetryPolicy.READ, null, TIMEOUT_MS)
-          .map(RequestRouter.Answer::reply);
+          .map(RoutedReply::reply);
     } catch (BoroughException e) { // or the node has stopped
       return Future.failedFuture(e);
     }

@@ -13,7 +13,6 @@ import io.borough.impl.message.MembershipMessages.LeaderHint;
 import io.borough.impl.topology.NamePattern;
 import io.borough.impl.topology.ShardId;
 import io.borough.verticles.handler.deadlock.BlockedRequests;
-import io.borough.verticles.handler.turn.Activation.End;
 import io.vertx.core.AsyncResult;
 import io.vertx.core.Future;
 import io.vertx.core.Timer;
@@ -57,7 +56,7 @@ final class ActivePartition implements RequestSlots.Queue, BlockedRequests {
     this.shared = shared;
     this.name = name;
     this.onRest = onRest;
-    this.queue = new RequestQueue(shared.metrics());
+    this.queue = new RequestQueue(shared.metrics()::queued);
     this.turns = new ActorTurns(shared, name, queue, this::next);
   }
 
@@ -97,7 +96,7 @@ final class ActivePartition implements RequestSlots.Queue, BlockedRequests {
 
   @Override
   public void failExpired() {
-    queue.pollExpired().forEach(request -> shared.requests().fail(request, TurnRequest.late()));
+    queue.pollExpired(shared.ticker().nanos()).forEach(request -> shared.requests().fail(request, TurnRequest.late()));
   }
 
   @Override
@@ -148,7 +147,7 @@ final class ActivePartition implements RequestSlots.Queue, BlockedRequests {
     for (TurnRequest request = queue.poll(); request != null; request = queue.poll()) {
       shared.requests().fail(request, TakenRequests.undeployed());
     }
-    end(End.UNDEPLOYED);
+    end(ActorEnd.UNDEPLOYED);
   }
 
   /** Returns the shard of the partition, which has an actor. */
@@ -166,13 +165,13 @@ final class ActivePartition implements RequestSlots.Queue, BlockedRequests {
   }
 
   /** Ends the actor. */
-  void end(End why) {
+  void end(ActorEnd why) {
     turns.end(why);
     next(); // it may have had nothing but readers of its streams
   }
 
   /** Deactivates the actor. */
-  void giveUp(End why) {
+  void giveUp(ActorEnd why) {
     turns.giveUp(why);
   }
 
@@ -374,7 +373,7 @@ final class ActivePartition implements RequestSlots.Queue, BlockedRequests {
       } else if (current.result() == reader.directWrite() && !(reader.isOver() && call.hasStreams(reply))) {
         call.end(reply, reader, this::next);
       } else {
-        reader.end(End.WRITTEN_DIRECTLY);
+        reader.end(ActorEnd.WRITTEN_DIRECTLY);
         call.discard(reply);
         runAgain(request);
       }

@@ -2,9 +2,8 @@ package io.borough.verticles.handler.turn;
 
 import io.borough.Payload;
 import io.borough.Timer;
-import io.borough.impl.client.ClientRuntime;
+import io.borough.impl.client.HandlerHost;
 import io.borough.impl.client.Overlay;
-import io.borough.impl.client.PartitionCalls;
 import io.borough.impl.message.MembershipMessages.LeaderHint;
 import io.borough.impl.message.RaftMessages.TurnBegun;
 import io.vertx.core.Future;
@@ -15,23 +14,23 @@ import io.vertx.core.Future;
  * <p>Thread: the runner's context.
  */
 final class PartitionViews {
-  private final ClientRuntime client;
+  private final HandlerHost host;
   private final String name;
   private final TurnCalls.Outlet outlet;
   private Future<?> chainWrites = Future.succeededFuture(); // the last write of the current chain of turns
-  private PartitionCalls partition; // null before its first use, which may refuse the name
+  private ViewedPartition partition; // null before its first use, which may refuse the name
   private long clockOffsetMs; // of the shard's time from the monotonic clock, as the last chain found it
   private long revision; // of the shard; every write to the partition up to it is applied
 
-  PartitionViews(ClientRuntime client, String name, TurnCalls.Outlet outlet) {
-    this.client = client;
+  PartitionViews(HandlerHost host, String name, TurnCalls.Outlet outlet) {
+    this.host = host;
     this.name = name;
     this.outlet = outlet;
   }
 
   /** Takes the time and the revision at which a chain of turns has begun. */
   void begun(TurnBegun start) {
-    clockOffsetMs = start.nowMs() - System.nanoTime() / 1_000_000;
+    clockOffsetMs = start.nowMs() - host.clock().nanos() / 1_000_000;
     revision = start.revision();
     chainWrites = Future.succeededFuture();
   }
@@ -47,36 +46,37 @@ final class PartitionViews {
   }
 
   ReadView ofActivation(LeaderHint leader, TurnRequest request, Overlay pending) {
-    return dated(new ReadView(client, partition(), leader, null, null, request.message(), pending));
+    return dated(new ReadView(partition(), leader, null, null, request.message(), pending));
   }
 
   /** Returns a view of the applied state. */
   ReadView ofRead(LeaderHint leader, TurnRequest request, Payload payload) {
     ReadView view = dated(
-        new ReadView(client, partition(), leader, payload, request.inbound(), request.message(), Overlay.NONE));
+        new ReadView(partition(), leader, payload, request.inbound(), request.message(), Overlay.NONE));
     view.connect(outlet, Future.succeededFuture());
     return view;
   }
 
   /** Returns a view with the pending writes of former turns. */
   TurnView ofTurn(LeaderHint leader, TurnRequest request, Payload payload, Overlay pending) {
-    return dated(new TurnView(client, partition(), leader, payload, request.inbound(), request.message(), pending));
+    return dated(new TurnView(partition(), leader, payload, request.inbound(), request.message(), pending));
   }
 
   /** Returns the view of a timer's turn, which is to be {@link #dated} when its actor is called. */
   TurnView ofTimer(LeaderHint leader, Timer timer, Overlay pending) {
-    return new TurnView(client, partition(), leader, timer, pending);
+    return new TurnView(partition(), leader, timer, pending);
   }
 
   <V extends ReadView> V dated(V view) {
-    view.begin(clockOffsetMs + System.nanoTime() / 1_000_000, revision);
+    view.begin(clockOffsetMs + host.clock().nanos() / 1_000_000, revision);
     view.connect(outlet, chainWrites);
     return view;
   }
 
-  private PartitionCalls partition() {
+  private ViewedPartition partition() {
     if (partition == null) {
-      partition = client.callsOf(name);
+      partition =
+          new ViewedPartition(host.cluster().callsOf(name), host.cluster(), host.callers(), host.turnWrites());
     }
     return partition;
   }

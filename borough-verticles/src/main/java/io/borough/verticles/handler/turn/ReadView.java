@@ -12,7 +12,7 @@ import io.borough.codec.Codec;
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.impl.async.CallerContext;
-import io.borough.impl.client.ClientRuntime;
+import io.borough.impl.client.ClusterClient;
 import io.borough.impl.client.Overlay;
 import io.borough.impl.client.PartitionCalls;
 import io.borough.impl.client.scan.FailedScan;
@@ -44,7 +44,7 @@ class ReadView extends ReceivedCall implements ReadTurn {
 
   private static final long READ_MS = 10_000; // of one read of this node's own disk
 
-  private final ClientRuntime node;
+  private final ClusterClient cluster;
   private final LeaderHint leader;
   private final PartitionCalls partition;
   private final Payload payload;
@@ -61,27 +61,26 @@ class ReadView extends ReceivedCall implements ReadTurn {
   /**
    * Makes a view.
    *
-   * @param partition made by {@code node}
    * @param leader this node's leadership of the partition's shard
    * @param payload the request, or null while an actor is activated
    * @param inbound by which the request has come; null without a caller
    * @param request names the partitions whose turns wait for this one
    * @param before the writes of former turns that may not be applied yet; not changed
    */
-  ReadView(ClientRuntime node, PartitionCalls partition, LeaderHint leader, Payload payload, Inbound<?> inbound,
+  ReadView(ViewedPartition partition, LeaderHint leader, Payload payload, Inbound<?> inbound,
       HandlerRequest request, Overlay before) {
-    this(node, partition, leader, payload, inbound, request, List.of(before));
+    this(partition, leader, payload, inbound, request, List.of(before));
   }
 
   /** Makes a view with several writes, the last ones first. */
-  ReadView(ClientRuntime node, PartitionCalls partition, LeaderHint leader, Payload payload, Inbound<?> inbound,
+  ReadView(ViewedPartition partition, LeaderHint leader, Payload payload, Inbound<?> inbound,
       HandlerRequest request, List<Overlay> writes) {
-    super(node, inbound, request);
+    super(partition.callers(), inbound, request);
     this.chain = request == null ? List.of() : request.chain();
     this.awaitedBy = request;
-    this.node = node;
+    this.cluster = partition.cluster();
     this.leader = leader;
-    this.partition = partition;
+    this.partition = partition.calls();
     this.payload = payload;
     this.writes = writes;
   }
@@ -139,10 +138,6 @@ class ReadView extends ReceivedCall implements ReadTurn {
     return revision;
   }
 
-  final PartitionCalls calls() {
-    return partition;
-  }
-
   final LeaderHint leader() {
     return leader;
   }
@@ -159,7 +154,7 @@ class ReadView extends ReceivedCall implements ReadTurn {
 
   @Override
   public Partition otherPartition(String name) {
-    return node.partition(name, new TurnCalls(this, outlet));
+    return cluster.partition(name, new TurnCalls(this, outlet));
   }
 
   @Override
@@ -173,7 +168,7 @@ class ReadView extends ReceivedCall implements ReadTurn {
       return Future.failedFuture(ErrorCode.WOULD_DEADLOCK.failure("partition " + otherPartition
           + " is asked by turns that wait for one another: " + String.join(" -> ", waiting)));
     }
-    return node.request(otherPartition, request, options, waiting, new TurnCalls(this, outlet));
+    return cluster.request(otherPartition, request, options, waiting, new TurnCalls(this, outlet));
   }
 
   @Override
@@ -251,16 +246,13 @@ class ReadView extends ReceivedCall implements ReadTurn {
     for (int i = writes.size() - 1; i >= 0; i--) {
       written.add(writes.get(i));
     }
-    TurnPages pages = new TurnPages(this, new ScanOptions(options), hold, written);
     if (scans == null) {
       scans = new HashSet<>();
     }
+    TurnPages pages = new TurnPages(partition, leader.shard(), new ScanOptions(options), hold, written,
+        () -> hasEnded() ? isOver() : null, scans::remove);
     scans.add(pages);
     return pages;
-  }
-
-  void closed(TurnPages scan) {
-    scans.remove(scan);
   }
 
   /** Ends the read or the turn with its scans: whatever the actor still does with this view fails from now on. */

@@ -1,7 +1,9 @@
 package io.borough.verticles.handler.turn;
 
 import io.borough.PartitionActor;
-import io.borough.impl.client.ClientRuntime;
+import io.borough.impl.async.NodeClock;
+import io.borough.impl.async.Ticker;
+import io.borough.impl.client.HandlerHost;
 import io.borough.impl.client.request.PayloadStreams;
 import io.borough.impl.memory.ByteBudget;
 import io.borough.impl.topology.BusId;
@@ -26,25 +28,25 @@ record TurnContext(Context context, Supplier<? extends PartitionActor> actors, A
     int maxActorStreams, TurnMetrics metrics, Supplier<ByteBudget> budget, Function<BusId, PayloadStreams> streams,
     Function<String, PartitionViews> views, LocalReplicas replicas, RequestSlots slots, TakenRequests requests,
     ReplyMemory replies, ReadConfirmer confirmer, CallDeadlines deadlines, FailedActivations failedActivations,
-    CurrentTerms currentTerms, DeadlockDetector deadlocks) {
+    CurrentTerms currentTerms, DeadlockDetector deadlocks, Ticker ticker, NodeClock clock) {
 
   /**
    * Creates the shared parts of a runner without requests.
    *
    * @param maxOpen the most requests that may wait or be open
    */
-  static TurnContext of(ClientRuntime client, Context context, Supplier<? extends PartitionActor> actors,
+  static TurnContext of(HandlerHost host, Context context, Supplier<? extends PartitionActor> actors,
       ActorOptions options, TurnMetrics metrics, int maxOpen) {
-    LocalReplicas replicas = new LocalReplicas(client::messenger);
+    LocalReplicas replicas = new LocalReplicas(host.messenger());
     RequestSlots slots = new RequestSlots(maxOpen);
-    ReplyMemory replies = new ReplyMemory(client::budget);
-    int maxActorStreams = Math.max(1, client.maxStreams() / 2); // one partition leaves streams for the others
+    ReplyMemory replies = new ReplyMemory(host.budget(), host.ticker());
+    int maxActorStreams = Math.max(1, host.maxStreams() / 2); // one partition leaves streams for the others
     DeadlockDetector deadlocks =
-        new DeadlockDetector(context, client::router, replicas::findHeld, metrics.deadlocks());
+        new DeadlockDetector(context, host.ticker(), host.router(), replicas::findHeld, metrics.deadlocks());
     TurnCalls.Outlet outlet = new TurnCalls.Outlet(replicas, deadlocks);
-    return new TurnContext(context, actors, options, maxActorStreams, metrics, client::budget, client::payloadStreams,
-        name -> new PartitionViews(client, name, outlet), replicas, slots, new TakenRequests(slots, replies), replies,
-        new ReadConfirmer(replicas, context), new CallDeadlines(), new FailedActivations(), new CurrentTerms(),
-        deadlocks);
+    return new TurnContext(context, actors, options, maxActorStreams, metrics, host.budget(),
+        host.callers()::payloadStreams, name -> new PartitionViews(host, name, outlet), replicas, slots,
+        new TakenRequests(slots, replies), replies, new ReadConfirmer(replicas, context), new CallDeadlines(),
+        new FailedActivations(host.ticker()), new CurrentTerms(), deadlocks, host.ticker(), host.clock());
   }
 }

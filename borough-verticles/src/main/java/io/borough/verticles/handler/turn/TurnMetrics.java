@@ -1,7 +1,7 @@
 package io.borough.verticles.handler.turn;
 
+import io.borough.impl.async.Ticker;
 import io.borough.verticles.handler.deadlock.DeadlockMetrics;
-import io.borough.verticles.handler.turn.Activation.End;
 import io.borough.verticles.metrics.MetricRegistrar;
 import io.borough.verticles.metrics.MetricSource;
 import java.util.EnumMap;
@@ -14,6 +14,7 @@ import java.util.concurrent.atomic.LongAdder;
 
 /** What a node's actors have done, for its metrics. Any thread. */
 public final class TurnMetrics implements MetricSource {
+  private final Ticker ticker;
   private final LongAdder turns = new LongAdder();
   private final LongAdder failures = new LongAdder();
   private final LongAdder reads = new LongAdder();
@@ -22,23 +23,28 @@ public final class TurnMetrics implements MetricSource {
   private final LongAdder activations = new LongAdder();
   private final DeadlockMetrics deadlocks = new DeadlockMetrics();
   private final AtomicLong actors = new AtomicLong();
-  private final Map<End, LongAdder> ends = new EnumMap<>(End.class);
+  private final Map<ActorEnd, LongAdder> ends = new EnumMap<>(ActorEnd.class);
   private final Set<Open> open = ConcurrentHashMap.newKeySet(); // at most one for each active partition
 
   /** A turn whose future has not completed. Equal to itself alone. */
   static final class Open {
-    private final long sinceNanos = System.nanoTime();
+    private final long sinceNanos;
+
+    private Open(long sinceNanos) {
+      this.sinceNanos = sinceNanos;
+    }
   }
 
-  public TurnMetrics() {
-    for (End why : End.values()) {
+  public TurnMetrics(Ticker ticker) {
+    this.ticker = ticker;
+    for (ActorEnd why : ActorEnd.values()) {
       ends.put(why, new LongAdder());
     }
   }
 
   /** Notes that an actor is called for a turn; to be passed to {@link #ended(Open)} when its future has completed. */
   Open begun() {
-    Open turn = new Open();
+    Open turn = new Open(ticker.nanos());
     turns.increment();
     open.add(turn);
     return turn;
@@ -73,7 +79,7 @@ public final class TurnMetrics implements MetricSource {
     actors.incrementAndGet();
   }
 
-  void ended(End why) {
+  void ended(ActorEnd why) {
     ends.get(why).increment();
     actors.decrementAndGet();
   }
@@ -88,19 +94,20 @@ public final class TurnMetrics implements MetricSource {
         replays::sum);
     metrics.register("borough.turns.waiting", "Requests that wait for their turn", waiting::sum);
     metrics.register("borough.turns.oldest.seconds", "How long the oldest open turn has run",
-        () -> oldestSeconds(System.nanoTime()));
+        () -> oldestSeconds(ticker.nanos()));
     metrics.register("borough.actors.reads.total", "Times that actors were called for a read", reads::sum);
     metrics.register("borough.actors", "Actors in memory", actors::get);
     metrics.register("borough.actors.activated.total", "Actors that were made", activations::sum);
     metrics.register("borough.actors.idle.total", "Actors evicted because they had no requests",
-        ends.get(End.IDLE)::sum);
+        ends.get(ActorEnd.IDLE)::sum);
     metrics.register("borough.actors.moved.total", "Actors evicted because of another leader or term",
-        ends.get(End.LEADERSHIP_LOST)::sum);
+        ends.get(ActorEnd.LEADERSHIP_LOST)::sum);
     metrics.register("borough.actors.spoilt.total", "Actors evicted because a turn failed or was not applied",
-        ends.get(End.FAILED)::sum);
+        ends.get(ActorEnd.FAILED)::sum);
     metrics.register("borough.actors.overwritten.total", "Actors evicted because of a direct write to their partition",
-        ends.get(End.WRITTEN_DIRECTLY)::sum);
-    metrics.register("borough.actors.undeployed.total", "Actors that were undeployed", ends.get(End.UNDEPLOYED)::sum);
+        ends.get(ActorEnd.WRITTEN_DIRECTLY)::sum);
+    metrics.register("borough.actors.undeployed.total", "Actors that were undeployed",
+        ends.get(ActorEnd.UNDEPLOYED)::sum);
   }
 
   /** Returns for how many whole seconds the oldest open turn has run; 0 when there is none. */

@@ -2,7 +2,7 @@ package io.borough.verticles.handler.turn;
 
 import io.borough.PartitionActor;
 import io.borough.impl.async.CallerContext;
-import io.borough.impl.client.ClientRuntime;
+import io.borough.impl.client.HandlerHost;
 import io.borough.impl.memory.MemoryPlan;
 import io.borough.impl.message.Ack;
 import io.borough.impl.message.DeadlockMessages.WaitProbe;
@@ -13,7 +13,6 @@ import io.borough.impl.topology.ShardId;
 import io.borough.impl.transport.Inbound;
 import io.borough.options.ActorOptions;
 import io.borough.verticles.handler.deadlock.BlockedRequests;
-import io.borough.verticles.handler.turn.Activation.End;
 import io.vertx.core.Context;
 import java.util.HashMap;
 import java.util.List;
@@ -54,10 +53,10 @@ public final class TurnRunner {
    * @param keepsIdle whether an actor without requests is kept for later ones
    * @param maxOpen the most requests that may wait or be open
    */
-  public TurnRunner(ClientRuntime client, Context context, TurnMetrics metrics,
+  public TurnRunner(HandlerHost host, Context context, TurnMetrics metrics,
       Supplier<? extends PartitionActor> actors, boolean keepsIdle, ActorOptions options, int maxOpen) {
-    this.shared = TurnContext.of(client, context, actors, options, metrics, maxOpen);
-    this.leaders = shard -> client.routes().leaderOf(shard);
+    this.shared = TurnContext.of(host, context, actors, options, metrics, maxOpen);
+    this.leaders = host.leaders();
     this.keepsIdle = keepsIdle;
   }
 
@@ -132,13 +131,13 @@ public final class TurnRunner {
     active.remove(name, partition);
     shared.slots().forget(partition);
     if (!keepsIdle || stopped || !partition.hasActor()) {
-      partition.giveUp(stopped ? End.UNDEPLOYED : End.IDLE);
+      partition.giveUp(stopped ? ActorEnd.UNDEPLOYED : ActorEnd.IDLE);
       return;
     }
-    idle.add(name, partition);
+    idle.add(name, partition, shared.ticker().nanos());
     if (idle.size() > shared.options().getMaxActive()
         || idle.size() > MIN_IDLE && shared.metrics().actors() > MAX_ACTORS) {
-      idle.removeOldest(System.nanoTime()).giveUp(End.IDLE);
+      idle.removeOldest(shared.ticker().nanos()).giveUp(ActorEnd.IDLE);
     }
     sweepLater();
   }
@@ -157,9 +156,9 @@ public final class TurnRunner {
   /** Evicts the actors that have been idle for a time. Any thread. */
   void giveUpIdle(long forMs) {
     CallerContext.run(shared.context(), () -> {
-      long since = System.nanoTime() - TimeUnit.MILLISECONDS.toNanos(forMs);
+      long since = shared.ticker().nanos() - TimeUnit.MILLISECONDS.toNanos(forMs);
       for (ActivePartition next = idle.removeOldest(since); next != null; next = idle.removeOldest(since)) {
-        next.giveUp(End.IDLE);
+        next.giveUp(ActorEnd.IDLE);
       }
     });
   }
@@ -168,16 +167,16 @@ public final class TurnRunner {
   public void leadershipChanged(ShardId shard) {
     CallerContext.run(shared.context(), () -> {
       LeaderHint now = leaders.apply(shard);
-      end(End.LEADERSHIP_LOST, shard, each -> each.isLedOtherwise(shard, now));
+      end(ActorEnd.LEADERSHIP_LOST, shard, each -> each.isLedOtherwise(shard, now));
     });
   }
 
   /** Ends the actors of the partitions that a pattern matches. Any thread. */
   public void undeploy(String pattern) {
-    CallerContext.run(shared.context(), () -> end(End.UNDEPLOYED, null, each -> each.matches(pattern)));
+    CallerContext.run(shared.context(), () -> end(ActorEnd.UNDEPLOYED, null, each -> each.matches(pattern)));
   }
 
-  private void end(End why, ShardId shard, Predicate<ActivePartition> which) {
+  private void end(ActorEnd why, ShardId shard, Predicate<ActivePartition> which) {
     idle.removeIf(shard, which).forEach(each -> each.giveUp(why));
     List.copyOf(active.values()).stream().filter(which).forEach(each -> each.end(why));
   }
@@ -192,7 +191,7 @@ public final class TurnRunner {
 
   private void stopActors() {
     shared.requests().stop();
-    idle.removeIf(null, each -> true).forEach(each -> each.giveUp(End.UNDEPLOYED));
+    idle.removeIf(null, each -> true).forEach(each -> each.giveUp(ActorEnd.UNDEPLOYED));
     List.copyOf(active.values()).forEach(ActivePartition::stop);
     shared.deadlines().failAll(TakenRequests.undeployed());
     List.copyOf(active.values()).forEach(ActivePartition::next); // now: the context may take no later task

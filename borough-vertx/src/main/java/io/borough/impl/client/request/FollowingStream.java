@@ -10,6 +10,8 @@ import io.borough.error.UnavailableException;
 import io.borough.impl.async.Backoff;
 import io.borough.impl.async.CallerContext;
 import io.borough.impl.async.Contexts;
+import io.borough.impl.async.Scheduler;
+import io.borough.impl.async.Ticker;
 import io.borough.impl.stream.PullStream;
 import io.borough.impl.text.EscapingLog;
 import io.borough.impl.text.LogLimiter;
@@ -42,16 +44,12 @@ public final class FollowingStream<T, C extends Comparable<? super C>> extends P
   private static final LogLimiter LIMITER = new LogLimiter(1, Duration.ofSeconds(10)); // thousands may wait
   private static final EscapingLog LOG = new EscapingLog(FollowingStream.class);
 
-  /** Runs a task later, on the current context. */
-  public interface Timers {
-    void set(long delayMs, Runnable task);
-  }
-
   private final Context context;
-  private final Timers timers;
+  private final Scheduler scheduler;
   private final BooleanSupplier nodeRuns;
   private final Function<C, Future<ReadStream<T>>> subscribe;
   private final Function<T, C> cursorOf;
+  private final Ticker ticker;
 
   private C last; // the cursor of the last item
   private ReadStream<T> source; // null while there is none
@@ -65,12 +63,13 @@ public final class FollowingStream<T, C extends Comparable<? super C>> extends P
   private BoroughException failure;
   private boolean begun; // has asked for a source
 
-  public FollowingStream(Context context, Timers timers, BooleanSupplier nodeRuns, C after,
-      Function<C, Future<ReadStream<T>>> subscribe, Function<T, C> cursorOf) {
+  public FollowingStream(Context context, Scheduler scheduler, BooleanSupplier nodeRuns, C after,
+      Function<C, Future<ReadStream<T>>> subscribe, Function<T, C> cursorOf, Ticker ticker) {
     super(context);
     this.context = context;
-    this.timers = timers;
+    this.scheduler = scheduler;
     this.nodeRuns = nodeRuns;
+    this.ticker = ticker;
     this.last = after;
     this.subscribe = subscribe;
     this.cursorOf = cursorOf;
@@ -159,7 +158,7 @@ public final class FollowingStream<T, C extends Comparable<? super C>> extends P
           ErrorCode.INVALID_ARGUMENT.failure("the function that asks for the stream returned none")));
     } else {
       subscribed = true;
-      subscribedNanos = System.nanoTime();
+      subscribedNanos = ticker.nanos();
       gained = false;
       source = next;
       next.pause().exceptionHandler(cause -> of(next, () -> broken(cause))).endHandler(done -> of(next, this::ended));
@@ -212,7 +211,7 @@ public final class FollowingStream<T, C extends Comparable<? super C>> extends P
 
   private void broken(Throwable cause) {
     source = null;
-    if (System.nanoTime() - subscribedNanos > BACKOFF.maxNanos()) {
+    if (ticker.nanos() - subscribedNanos > BACKOFF.maxNanos()) {
       losses = 0; // it has worked, though there may have been nothing new
     }
     lost(cause);
@@ -231,7 +230,7 @@ public final class FollowingStream<T, C extends Comparable<? super C>> extends P
     }
     long most = hasMore(loss) && gained ? 1 : BACKOFF.delayMs(losses++);
     busy = true;
-    timers.set(1 + ThreadLocalRandom.current().nextLong(most), () -> {
+    scheduler.after(1 + ThreadLocalRandom.current().nextLong(most), () -> {
       busy = false;
       deliver();
     });

@@ -94,7 +94,7 @@ public final class RequestClient {
   }
 
   private Future<Payload> sendWhenCleared(Sending sending, RetryPolicy policy, long timeoutMs, CallOrigin origin) {
-    Deadline deadline = Deadline.after(timeoutMs);
+    Deadline deadline = Deadline.after(router.ticker(), timeoutMs);
     sending.encodeNow();
     return origin.awaitClearance(timeoutMs)
         .compose(cleared -> send(sending, policy, Math.max(1, deadline.remainingMs())));
@@ -203,7 +203,7 @@ public final class RequestClient {
       streams = new PayloadStreams(transport, busId, maxBodyBytes);
       receiver = busId;
       PayloadParts parts = encoded == null ? streams.send(next) : streams.send(next, encoded);
-      LeaderHint leader = router.routes.leaderOf(shard);
+      LeaderHint leader = router.routes().leaderOf(shard);
       HandlerRequest request = new HandlerRequest(
           shard, partition, parts, requestId, named, true, chain, leader == null ? 0 : leader.term(), digests);
       return read ? new ReadTurnRequest(request) : request;

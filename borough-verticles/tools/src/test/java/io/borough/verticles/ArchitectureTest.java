@@ -1,5 +1,6 @@
 package io.borough.verticles;
 
+import static com.tngtech.archunit.base.DescribedPredicate.describe;
 import static com.tngtech.archunit.base.DescribedPredicate.not;
 import static com.tngtech.archunit.core.domain.JavaCall.Predicates.target;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.assignableTo;
@@ -13,11 +14,20 @@ import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
+import com.tngtech.archunit.library.dependencies.SliceAssignment;
+import com.tngtech.archunit.library.dependencies.SliceIdentifier;
+import io.borough.Borough;
+import io.borough.impl.async.NodeClock;
+import io.borough.impl.async.Ticker;
+import io.borough.impl.client.ClientRuntime;
 import io.borough.impl.stream.PullStream;
 import io.borough.testing.UnitTest;
+import io.borough.verticles.bus.OwnVertx;
+import io.borough.verticles.cli.BoroughCommand;
 import java.nio.channels.FileChannel;
 import java.util.Arrays;
 import java.util.List;
@@ -30,6 +40,7 @@ import org.junit.jupiter.api.Test;
 class ArchitectureTest {
   private static final List<String> VERTICLE_PACKAGES =
       List.of("ring", "raft", "storage", "placement", "handler", "gateway");
+  private static final String[] TOOLS = {"..cli..", "..bench..", "..offline..", "io.borough.examples.."};
 
   private static JavaClasses classes;
 
@@ -37,7 +48,9 @@ class ArchitectureTest {
   static void load() {
     classes = new ClassFileImporter().withImportOption(new ImportOption.DoNotIncludeTests())
         .withImportOption(location -> !location.contains("-tests.jar")).importPackages("io.borough");
-    assertThat(classes.size()).as("both modules are on the class path").isGreaterThan(150);
+    assertThat(classes.size()).as("the modules are on the class path").isGreaterThan(150);
+    assertThat(List.of(Borough.class, OwnVertx.class, BoroughCommand.class)).as("a class of each module")
+        .allMatch(classes::contain);
   }
 
   /** Verticles meet in messages; an import between them would be a way round the bus. */
@@ -85,6 +98,40 @@ class ArchitectureTest {
         "ApplicationRegistry", "EscapingLog", "PemFile"); // metrics, the log and private keys
     noClasses().that().haveNameNotMatching(".*\\.(" + allowed + ")(\\$.*)?")
         .should().dependOnClassesThat().resideInAnyPackage("io.vertx..internal..", "io.vertx..impl..").check(classes);
+  }
+
+  /** A class that held it could reach every part of the node, and its constructor would not say which it uses. */
+  @Test
+  void onlyTheClassesThatAssembleANodeKnowItsClientRuntime() {
+    noClasses().that().haveNameNotMatching(".*\\.(AbstractNode|ClientNode|DataNode|NodeBootstrap)(\\$.*)?")
+        .and().doNotBelongToAnyOf(ClientRuntime.class)
+        .should().dependOnClassesThat().belongToAnyOf(ClientRuntime.class).check(classes);
+  }
+
+  @Test
+  void aNodeReadsTheTimeFromItsTickerAndItsClock() {
+    String allowed = String.join("|",
+        "Ticker", "NodeClock", // their SYSTEM constants
+        "EventLoopWatchdog", "LogLimiter", // a thread blocks, and a disk fills, in real time
+        "ReplicaHealth", "SerializedRequests", "VoterElection", // they wait for Ratis, which runs in real time
+        "PartialSnapshots", "WebTokens"); // they compare the times of files and of tokens, which others have set
+    noClasses().that().resideOutsideOfPackages(TOOLS).and().haveNameNotMatching(".*\\.(" + allowed + ")(\\$.*)?")
+        .should().accessTargetWhere(describe("the system's time", access ->
+            access.getTargetOwner().isEquivalentTo(System.class)
+                && access.getName().matches("nanoTime|currentTimeMillis")))
+        .check(classes);
+  }
+
+  // A part that chose the system's ticker by itself would compare deadlines of two tickers.
+  @Test
+  void onlyTheListedClassesChooseTheTimeOfTheSystem() {
+    String allowed = String.join("|",
+        "Ticker", "NodeClock", "DataNode", "ClientNode", "OwnVertx", // the defaults of a node
+        "ClientRuntime", "FrameMessenger", "RocksStores", "StoreVerifier", "AccessControl", // also used without a node
+        "ThrottledGrpc"); // Ratis creates it, and it measures Ratis's timeout
+    noClasses().that().resideOutsideOfPackages(TOOLS).and().haveNameNotMatching(".*\\.(" + allowed + ")(\\$.*)?")
+        .should().accessField(Ticker.class, "SYSTEM").orShould().accessField(NodeClock.class, "SYSTEM")
+        .check(classes);
   }
 
   @Test
@@ -191,5 +238,22 @@ class ArchitectureTest {
     slices().matching("io.borough.impl.(**)").should().beFreeOfCycles().check(classes);
     slices().matching("io.borough.verticles.(*)..").should().beFreeOfCycles().check(classes);
     slices().matching("io.borough.verticles.(**)").should().beFreeOfCycles().check(classes);
+  }
+
+  /** Each of these classes can be read without those that call it. A nested class counts as its outer one. */
+  @Test
+  void theClassesOfTheClientAndOfTheHandlersFormNoCycles() {
+    slices().assignedFrom(new SliceAssignment() {
+      @Override
+      public SliceIdentifier getIdentifierOf(JavaClass type) {
+        return type.getName().matches("io\\.borough\\.(impl\\.client|verticles\\.handler)\\..*")
+            ? SliceIdentifier.of(type.getName().split("\\$")[0]) : SliceIdentifier.ignore();
+      }
+
+      @Override
+      public String getDescription() {
+        return "the classes of the client and of the handlers";
+      }
+    }).should().beFreeOfCycles().check(classes);
   }
 }
