@@ -134,7 +134,8 @@ public interface Partition {
    * together than {@code maxBatchBytes}: set a limit, or use the scan.
    *
    * @param options what to read; copied
-   * @return the entries in key order; at most 10,000, whatever the limit
+   * @return the entries in key order; at most 10,000, whatever the limit. {@link Listing#isCut(List)} tells whether
+   *     more follow
    */
   default Future<List<Entry>> list(ScanOptions options) {
     return Unimplemented.future(this, "list");

@@ -1,5 +1,6 @@
 package io.borough;
 
+import io.borough.codec.Codec;
 import io.borough.error.ErrorCode;
 import io.borough.error.HandlerException;
 import io.vertx.core.Future;
@@ -11,16 +12,125 @@ import io.vertx.core.Future;
  * that leads a partition's shard makes an actor for the partition when a request comes, and evicts it when the node
  * loses the leadership, when a turn fails, or when no request has come for a minute. So fields may hold what
  * {@link #activate} has read and what turns have written since: they are as current as the store. What has to last is
- * written by the turn.
+ * written by the turn. An actor that declares its state as {@link Value values} and {@link Table tables} needs no code
+ * to load or save it.
  *
  * <p>Thread: one context for all calls to an actor, in any threading model. Reads may overlap, other calls do not.
  */
 public abstract class PartitionActor {
+  private Declarations declarations; // null until the first declaration or the activation
+
   /** For subclasses. */
   protected PartitionActor() {}
 
+  // A name is a CharSequence, so that a subclass's own value(String, ...) or table(String, ...) is just an overload.
+
   /**
-   * Prepares the actor before its first turn, for example reads the partition into its fields.
+   * Declares a durable value, which is stored as JSON and loaded before {@link #activate}. Call it in the initializer
+   * of a field or in the constructor.
+   *
+   * @param name 1 to 64 ASCII letters, digits, '_', '.' or '-'; unique among the actor's values and tables
+   * @param type a class that Jackson can write and read. A generic type needs {@link Codec#generic}
+   * @param initial what {@link Value#get} returns while nothing is stored; may be null
+   * @param <T> the value's type
+   * @return the value, for a final field
+   * @throws io.borough.error.RejectedException {@code INVALID_ARGUMENT} for another name or class
+   * @throws IllegalStateException when the actor's activation has begun
+   */
+  protected final <T> Value<T> value(CharSequence name, Class<T> type, T initial) {
+    return declarations().value(name, Declarations.valuesOf(name, type), initial);
+  }
+
+  /**
+   * Declares a value with a codec; otherwise as {@link #value(CharSequence, Class, Object)}.
+   *
+   * @param name of the value
+   * @param codec of the value
+   * @param initial what {@link Value#get} returns while nothing is stored; may be null
+   * @param <T> the value's type
+   * @return the value, for a final field
+   */
+  protected final <T> Value<T> value(CharSequence name, Codec<T> codec, T initial) {
+    return declarations().value(name, codec, initial);
+  }
+
+  /**
+   * Declares a durable, ordered table; otherwise as {@link #value(CharSequence, Class, Object)}.
+   *
+   * @param name of the table
+   * @param keys a class that {@link Codec#ordered} takes
+   * @param values a class that is stored as JSON
+   * @param <K> the keys' type
+   * @param <V> the values' type
+   * @return the table, for a final field
+   */
+  protected final <K, V> Table<K, V> table(CharSequence name, Class<K> keys, Class<V> values) {
+    return declarations().table(name, Declarations.keysOf(name, keys), Declarations.valuesOf(name, values));
+  }
+
+  /**
+   * Declares a table, as {@link #table(CharSequence, Class, Class)} does.
+   *
+   * @param name of the table
+   * @param keys their class
+   * @param values their codec
+   * @param <K> the keys' type
+   * @param <V> the values' type
+   * @return the table, for a final field
+   */
+  protected final <K, V> Table<K, V> table(CharSequence name, Class<K> keys, Codec<V> values) {
+    return declarations().table(name, Declarations.keysOf(name, keys), values);
+  }
+
+  /**
+   * Declares a table, as {@link #table(CharSequence, Class, Class)} does.
+   *
+   * @param name of the table
+   * @param keys their codec, whose bytes decide the order of the rows
+   * @param values their class
+   * @param <K> the keys' type
+   * @param <V> the values' type
+   * @return the table, for a final field
+   */
+  protected final <K, V> Table<K, V> table(CharSequence name, Codec<K> keys, Class<V> values) {
+    return declarations().table(name, keys, Declarations.valuesOf(name, values));
+  }
+
+  /**
+   * Declares a table, as {@link #table(CharSequence, Class, Class)} does.
+   *
+   * @param name of the table
+   * @param keys their codec, whose bytes decide the order of the rows
+   * @param values their codec
+   * @param <K> the keys' type
+   * @param <V> the values' type
+   * @return the table, for a final field
+   */
+  protected final <K, V> Table<K, V> table(CharSequence name, Codec<K> keys, Codec<V> values) {
+    return declarations().table(name, keys, values);
+  }
+
+  private Declarations declarations() {
+    if (declarations == null) {
+      declarations = new Declarations(this);
+    }
+    return declarations;
+  }
+
+  final Declarations closeDeclarations() {
+    if (declarations == null) {
+      declarations = Declarations.NONE;
+    }
+    return declarations == Declarations.NONE ? declarations : declarations.close();
+  }
+
+  final boolean declaresState() {
+    return declarations != null && declarations != Declarations.NONE;
+  }
+
+  /**
+   * Prepares the actor before its first turn, for example reads the partition into its fields. Declared values are
+   * loaded by then.
    *
    * @param state the partition
    * @return when it completes, the first turn begins. When it fails, the partition's requests fail with {@code

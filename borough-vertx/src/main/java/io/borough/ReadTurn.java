@@ -65,7 +65,8 @@ public interface ReadTurn extends Call {
   /**
    * Reads entries in the order of their keys.
    *
-   * @param options the range, the direction and the limit; at most 10,000 entries are returned, whatever the limit
+   * @param options the range, the direction and the limit; at most 10,000 entries are returned, whatever the limit.
+   *     {@link Listing#isCut(List)} tells whether more follow
    * @return the entries, with the turn's own writes; these, and perhaps those of the turns just before it, have the
    *     revision 0 and no time of expiry. Fails with {@code BATCH_TOO_LARGE} when the entries are larger together than
    *     {@code maxBatchBytes}

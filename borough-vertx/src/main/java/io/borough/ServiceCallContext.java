@@ -6,8 +6,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 
 /**
- * Gives each call of a service's method a context of its own, on which the method's futures complete. So the method
- * finds its turn, also beside other reads, and when an earlier method has left something behind.
+ * Gives each call of a service, or of an actor with declared state, a context of its own, on which the call's futures
+ * complete. So the call finds its turn, also beside other reads, and when an earlier call has left something behind.
  *
  * <p>Vert.x's public interfaces can neither duplicate a context nor make it the current one.
  */
@@ -15,7 +15,10 @@ final class ServiceCallContext {
   private ServiceCallContext() {}
 
   /** Calls a method at once on a duplicate of the current context, which holds the turn. */
-  static <T> Future<T> call(ServiceActor actor, ReadTurn turn, Supplier<Future<T>> method) {
+  static <T> Future<T> call(PartitionActor actor, ReadTurn turn, Supplier<Future<T>> method) {
+    if (actor.declaresState() && turnOf(actor) == turn) {
+      return method.get(); // the node has made the call's context
+    }
     ContextInternal context = ContextInternal.current().duplicate();
     ContextInternal.LOCAL_MAP.get(context, ConcurrentHashMap::new).put(actor, turn);
     ContextInternal before = context.beginDispatch();
@@ -27,7 +30,7 @@ final class ServiceCallContext {
   }
 
   /** Returns the turn of the actor's call that the current context belongs to, or null when there is none. */
-  static ReadTurn turnOf(ServiceActor actor) {
+  static ReadTurn turnOf(PartitionActor actor) {
     ContextInternal context = ContextInternal.current();
     return context == null ? null
         : (ReadTurn) ContextInternal.LOCAL_MAP.get(context, ConcurrentHashMap::new).get(actor);

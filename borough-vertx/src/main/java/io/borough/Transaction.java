@@ -24,7 +24,8 @@ public interface Transaction {
   /**
    * Reads entries in the order of their keys.
    *
-   * @param options the range, the direction and the limit
+   * @param options the range, the direction and the limit. {@link Listing#isCut(List)} tells whether more entries
+   *     follow the list
    * @return the entries, with the transaction's own writes, whose revision is 0. Fails with {@link
    *     io.borough.error.RejectedException} {@code BATCH_TOO_LARGE} when the transaction has read more than 1,000
    *     entries in this way: use a smaller limit, or a {@link Turn}, which has no such bound

@@ -131,6 +131,16 @@ public interface TypedPartition<K, V> {
   Future<Long> compareAndDelete(K key, long expectedRevision);
 
   /**
+   * Reads a range into a list, as {@link Partition#list} does. Its order is that of the encoded keys.
+   *
+   * @param options what to read, with bounds in encoded form; copied
+   * @return at most 10,000 entries, and whether more follow
+   */
+  default Future<Listing<TypedEntry<K, V>>> list(ScanOptions options) {
+    return Unimplemented.future(this, "list");
+  }
+
+  /**
    * Reads a range as a stream, as {@link Partition#scan(ScanOptions)} does. Its order is that of the encoded keys.
    *
    * @param options what to read, with bounds in encoded form; copied

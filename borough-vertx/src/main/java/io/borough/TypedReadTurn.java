@@ -16,4 +16,15 @@ public interface TypedReadTurn<K, V> {
    * @return the value, or null when the key is absent
    */
   Future<V> get(K key);
+
+  /**
+   * Reads entries in the order of their encoded keys, as {@link ReadTurn#list} does. Fails when a codec refuses an
+   * entry of the range.
+   *
+   * @param options the range, with bounds in encoded form, the direction and the limit
+   * @return at most 10,000 entries, and whether more follow
+   */
+  default Future<Listing<TypedEntry<K, V>>> list(ScanOptions options) {
+    return Unimplemented.future(this, "list");
+  }
 }

@@ -1,5 +1,6 @@
 package io.borough.codec;
 
+import com.fasterxml.jackson.core.type.TypeReference;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
@@ -103,6 +104,35 @@ public interface Codec<T> {
    */
   static <T> Codec<T> of(Class<T> type) {
     return Codecs.jackson(type);
+  }
+
+  /**
+   * Turns objects of a generic type into JSON, as {@link #of(Class)} does for a class: {@code Codec.generic(new
+   * TypeReference<List<Item>>() {})}.
+   *
+   * @param type a type that Jackson can write and read
+   * @param <T> the type
+   * @return a codec of that type
+   * @throws IllegalArgumentException when Jackson cannot read the type
+   * @throws IllegalStateException when jackson-databind is not on the class path
+   */
+  static <T> Codec<T> generic(TypeReference<T> type) {
+    return StateCodecs.generic(type.getClass(), type.getType());
+  }
+
+  /**
+   * Returns a codec of keys whose bytes sort as the keys do. Strings sort by their code points, a {@code UUID} as its
+   * text does, the constants of an enum by their names, and records by one component after the other.
+   *
+   * @param type {@code String}, {@code Long}, {@code Integer}, {@code Short}, {@code Byte}, {@code Double}, {@code
+   *     Float}, {@code Boolean}, {@code UUID}, {@code Instant}, {@code Duration}, {@code LocalDate}, {@code LocalTime},
+   *     {@code LocalDateTime}, {@code Buffer}, an enum, or a record whose components have these types
+   * @param <T> the type
+   * @return a codec of that class
+   * @throws IllegalArgumentException for another class
+   */
+  static <T> Codec<T> ordered(Class<T> type) {
+    return OrderedCodecs.of(type);
   }
 
   /**

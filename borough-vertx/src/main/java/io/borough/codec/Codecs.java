@@ -29,7 +29,7 @@ final class Codecs {
     return json(JacksonObjects::toStored, bytes -> JacksonObjects.fromStored(bytes, type));
   }
 
-  private static <T> Codec<T> of(String contentType, Function<T, Buffer> encode, Function<Buffer, T> decode) {
+  static <T> Codec<T> of(String contentType, Function<T, Buffer> encode, Function<Buffer, T> decode) {
     return new Codec<>() {
       @Override
       public Buffer encode(T value) {
@@ -49,7 +49,7 @@ final class Codecs {
   }
 
   /** A codec of JSON text; what Jackson refuses becomes the exception that {@link Codec} promises. */
-  private static <T> Codec<T> json(Function<T, Buffer> encode, Function<Buffer, T> decode) {
+  static <T> Codec<T> json(Function<T, Buffer> encode, Function<Buffer, T> decode) {
     return of(
         ContentTypes.JSON,
         value -> {

@@ -2,6 +2,7 @@ package io.borough.impl.client;
 
 import io.borough.Entry;
 import io.borough.KeyRange;
+import io.borough.Listing;
 import io.borough.ScanOptions;
 import io.vertx.core.buffer.Buffer;
 import java.util.ArrayList;
@@ -74,7 +75,7 @@ public final class Overlay {
   }
 
   /** Returns the entries that a reader sees: those found in the store, and these writes. */
-  List<Entry> merged(List<Entry> found, ScanOptions options, int limit) {
+  List<Entry> merged(Listing<Entry> found, ScanOptions options, int limit) {
     List<Entry> all = new ArrayList<>(found);
     written.forEach((key, value) -> {
       if (value != null && options.getRange().contains(key)) {
@@ -83,7 +84,7 @@ public final class Overlay {
     });
     Comparator<Entry> order = Comparator.comparing(Entry::key, ORDER);
     all.sort(options.isReverse() ? order.reversed() : order);
-    return all.size() > limit ? new ArrayList<>(all.subList(0, limit)) : all;
+    return new Listing<>(all.subList(0, Math.min(limit, all.size())), found.isCut() || all.size() > limit);
   }
 
   public boolean hasCleared() {

@@ -203,9 +203,8 @@ final class PartitionClient implements Partition {
       return isNull("options");
     }
     try {
-      EntryStream scan = calls.until(Deadline.after(calls.timeoutMs()))
-          .scan(new ScanOptions(options).setLimit(ScanList.limit(options.getLimit())));
-      return ScanList.of(CallerContext.promise(calls.vertx()), scan, calls.limits());
+      return ScanList.of(CallerContext.promise(calls.vertx()), calls.until(Deadline.after(calls.timeoutMs()))::scan,
+          options, calls.limits());
     } catch (BoroughException e) { // not started, or stopped
       return calls.failed(e);
     }

@@ -3,6 +3,7 @@ package io.borough.impl.client;
 import io.borough.Entry;
 import io.borough.EntryStream;
 import io.borough.KeyRange;
+import io.borough.Listing;
 import io.borough.ScanOptions;
 import io.borough.Transaction;
 import io.borough.error.BoroughException;
@@ -74,54 +75,81 @@ final class TransactionClient implements Transaction {
       return partition.failed(e);
     }
     int limit = ScanList.limit(options.getLimit());
-    if (limit == 0) {
-      return Future.succeededFuture(List.of());
-    }
     ScanOptions asked = new ScanOptions(options).setKeys(true).setValues(true);
     return new Scan(asked, limit).read().map(found -> own.merged(found, asked, limit));
   }
 
-  /** One scan. It ends as soon as it has enough entries, so that what comes after them may change. */
+  /** One scan. It ends at the first entry beyond its limit. That entry and those after it may change. */
   private final class Scan {
     private final ScanOptions options;
     private final int limit;
     private final List<Entry> found = new ArrayList<>();
-    private final Promise<List<Entry>> promise = Promise.promise();
+    private final Promise<Listing<Entry>> promise = Promise.promise();
     private int entries;
     private long newest;
+    private int hidden; // entries beyond the limit that the transaction has written or deleted
+    private long newestHidden;
 
     Scan(ScanOptions options, int limit) {
       this.options = options;
       this.limit = limit;
     }
 
-    Future<List<Entry>> read() {
+    Future<Listing<Entry>> read() {
       EntryStream stream = partition.scan(new ScanOptions(options).setLimit(RangeCondition.MAX_ENTRIES + 1));
-      stream.exceptionHandler(promise::tryFail).endHandler(end -> end(null)).handler(entry -> {
-        entries++;
-        newest = Math.max(newest, entry.revision());
-        if (++scannedEntries > RangeCondition.MAX_ENTRIES) {
+      stream.exceptionHandler(promise::tryFail).endHandler(end -> endAtEndOfRange()).handler(entry -> {
+        if (found.size() < limit ? !take(entry) : !skip(entry)) {
           stream.close();
-          promise.tryFail(Failures.received(ErrorCode.BATCH_TOO_LARGE.failure(
-              "a transaction lists at most " + RangeCondition.MAX_ENTRIES + " entries")));
-        } else if (!own.decides(entry.key())) {
-          found.add(entry);
-          if (found.size() == limit) {
-            stream.close();
-            end(entry.key());
-          }
         }
       });
       return promise.future();
     }
 
-    /** Remembers the range up to the last entry, or all of it when there was none after that. */
-    private void end(Buffer last) {
+    /** Takes an entry within the limit, and returns whether the scan goes on. */
+    private boolean take(Entry entry) {
+      entries++;
+      newest = Math.max(newest, entry.revision());
+      if (++scannedEntries > RangeCondition.MAX_ENTRIES) {
+        promise.tryFail(Failures.received(ErrorCode.BATCH_TOO_LARGE.failure(
+            "a transaction lists at most " + RangeCondition.MAX_ENTRIES + " entries")));
+        return false;
+      }
+      if (!own.decides(entry.key())) {
+        found.add(entry);
+      }
+      return true;
+    }
+
+    /** Examines an entry beyond the limit, and returns whether the scan goes on. */
+    private boolean skip(Entry entry) {
+      if (own.decides(entry.key()) && scannedEntries + hidden < RangeCondition.MAX_ENTRIES) {
+        hidden++;
+        newestHidden = Math.max(newestHidden, entry.revision());
+        return true;
+      }
+      if (promise.future().isComplete()) {
+        return false;
+      }
+      if (!found.isEmpty()) {
+        Buffer last = found.get(found.size() - 1).key();
+        KeyRange range = options.getRange();
+        scanned.add(options.isReverse() ? new RangeCondition(last.copy(), range.endExclusive(), entries, newest)
+            : new RangeCondition(range.startInclusive(), last.copy().appendByte((byte) 0), entries, newest));
+      }
+      promise.complete(new Listing<>(found, true));
+      return false;
+    }
+
+    /** Remembers the whole range: a list that is not cut also says that nothing follows it. */
+    private void endAtEndOfRange() {
+      if (promise.future().isComplete()) {
+        return;
+      }
       KeyRange range = options.getRange();
-      Buffer from = last != null && options.isReverse() ? last : range.startInclusive();
-      Buffer to = last != null && !options.isReverse() ? last.copy().appendByte((byte) 0) : range.endExclusive();
-      scanned.add(new RangeCondition(from, to, entries, newest));
-      promise.tryComplete(found);
+      scannedEntries += hidden;
+      scanned.add(new RangeCondition(range.startInclusive(), range.endExclusive(), entries + hidden,
+          Math.max(newest, newestHidden)));
+      promise.complete(new Listing<>(found, false));
     }
   }
 

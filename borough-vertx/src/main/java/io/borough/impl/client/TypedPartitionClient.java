@@ -2,6 +2,7 @@ package io.borough.impl.client;
 
 import io.borough.Entry;
 import io.borough.EntryStream;
+import io.borough.Listing;
 import io.borough.Partition;
 import io.borough.ScanOptions;
 import io.borough.TypedEntry;
@@ -97,6 +98,11 @@ final class TypedPartitionClient<K, V> implements TypedPartition<K, V> {
   @Override
   public Future<Long> compareAndDelete(K key, long expectedRevision) {
     return guard(() -> partition.compareAndDelete(keys.encode(key), expectedRevision));
+  }
+
+  @Override
+  public Future<Listing<TypedEntry<K, V>>> list(ScanOptions options) {
+    return partition.list(options).map(entries -> Listing.map(entries, this::entry));
   }
 
   @Override

@@ -1,5 +1,6 @@
 package io.borough.verticles.handler.turn;
 
+import io.borough.ActorCalls;
 import io.borough.Deactivation;
 import io.borough.PartitionActor;
 import io.borough.error.BoroughException;
@@ -9,11 +10,14 @@ import io.borough.impl.message.MembershipMessages.LeaderHint;
 import io.borough.impl.stream.OutboundStream;
 import io.borough.verticles.logging.EscapingLogger;
 import io.vertx.core.Context;
+import io.vertx.core.Future;
 import io.vertx.core.ThreadingModel;
 import io.vertx.core.Vertx;
+import io.vertx.core.buffer.Buffer;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Function;
 import org.slf4j.Logger;
 
 /**
@@ -34,6 +38,7 @@ final class Activation {
   private final long directWrite;
   private final int maxStreams;
   private final Set<OutboundStream> streams = new HashSet<>(0); // open ones
+  private DeclaredValues values = DeclaredValues.NONE;
   private End end; // null while the actor may be called
 
   /** Why an actor is not called any more. */
@@ -72,8 +77,37 @@ final class Activation {
     metrics.activated();
   }
 
-  PartitionActor actor() {
-    return actor;
+  boolean isOf(PartitionActor other) {
+    return actor == other;
+  }
+
+  /** Loads the values that the actor has declared, and then activates it. */
+  Future<Void> activate(ReadView state) {
+    List<Buffer> keys = ActorCalls.valueKeys(actor);
+    if (keys.isEmpty()) {
+      return call(state, called -> called.activate(state));
+    }
+    return state.getMany(keys).compose(stored -> {
+      values = new DeclaredValues(keys, stored);
+      return activateLoaded(state);
+    });
+  }
+
+  private Future<Void> activateLoaded(ReadView state) {
+    if (state.hasEnded()) { // the actor may have been deactivated
+      return Future.failedFuture(state.isOver());
+    }
+    Future<Void> activated = call(state, called -> called.activate(state));
+    return activated != null ? activated : Future.failedFuture("the actor returned a null future");
+  }
+
+  /**
+   * Calls a method of the actor. Every call with a view passes here, so that the actor's declared state finds the view.
+   * A turn that has written and does not take effect must end the activation.
+   */
+  <T> Future<T> call(ReadView view, Function<PartitionActor, Future<T>> method) {
+    view.use(values);
+    return ActorCalls.call(actor, view, method);
   }
 
   LeaderHint leader() {

@@ -204,7 +204,8 @@ final class ActorCall {
       view.runBesideTurn(request.message());
     }
     shared.metrics().read();
-    return run(() -> reader.actor().read(view)).onComplete(ended -> view.end()).map(this::encodeAtOnce);
+    return run(() -> reader.call(view, actor -> actor.read(view)))
+        .onComplete(ended -> view.end()).map(this::encodeAtOnce);
   }
 
   /**

@@ -165,7 +165,7 @@ final class ActorTurns {
       }
       active = new Activation(shared.metrics(), name, actor, begun.leader(), begun.directWrite(),
           shared.maxActorStreams());
-      return actor.activate(state);
+      return active.activate(state);
     }).transform(done -> {
       state.end();
       if (done.succeeded()) {
@@ -213,7 +213,7 @@ final class ActorTurns {
       return Future.failedFuture(TurnRequest.late());
     }
     TurnView view = views.ofTurn(chain.leader(), call.request(), call.receive(), chain.pending());
-    return call.runTurn(() -> active.actor().turn(view)).transform(reply -> {
+    return call.runTurn(() -> active.call(view, actor -> actor.turn(view))).transform(reply -> {
       view.end();
       try {
         if (view.aborted() != null) {
@@ -314,7 +314,7 @@ final class ActorTurns {
     return begun(call.request())
         .compose(ready -> turn.begin(openChain()))
         .compose(due -> !due ? Future.succeededFuture()
-            : activated(call).compose(ready -> turn.run(active.actor(), openChain(), views)))
+            : activated(call).compose(ready -> turn.run(active, openChain(), views)))
         .<Void>map(done -> {
           write(call, turn);
           return null;

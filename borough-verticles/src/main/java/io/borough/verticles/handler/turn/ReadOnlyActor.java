@@ -38,11 +38,12 @@ final class ReadOnlyActor {
     return turn.<Void>run(() -> {
       PartitionActor actor = shared.actors().get();
       // The supplier may return one object, whose fields the turn is using; or may have awaited past the turn's end.
-      if (actor == first.actor() || state.hasEnded()) {
+      if (first.isOf(actor) || state.hasEnded()) {
         return Future.succeededFuture();
       }
       activation = new Activation(shared.metrics(), state.partition(), actor, first.leader(), first.directWrite(), 0);
-      return actor.activate(state).recover(cause -> turnEnded ? Future.succeededFuture() : Future.failedFuture(cause));
+      return activation.activate(state)
+          .recover(cause -> turnEnded ? Future.succeededFuture() : Future.failedFuture(cause));
     }).andThen(done -> {
       state.end();
       ready = done.succeeded() && activation != null && !turnEnded;

@@ -1,5 +1,6 @@
 package io.borough.verticles.handler.turn;
 
+import io.borough.ActorCalls;
 import io.borough.Entry;
 import io.borough.EntryIterator;
 import io.borough.EntryStream;
@@ -29,7 +30,6 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Objects;
 import java.util.Set;
 
 /**
@@ -38,7 +38,7 @@ import java.util.Set;
  *
  * <p>Thread: the actor's context.
  */
-class ReadView extends ReceivedCall implements ReadTurn {
+class ReadView extends ReceivedCall implements ReadTurn, ActorCalls.LoadedValues {
   /** The most turns that wait for one another. */
   static final int MAX_CHAIN = 32;
 
@@ -55,6 +55,7 @@ class ReadView extends ReceivedCall implements ReadTurn {
   private TurnCalls.Outlet outlet;
   private Future<?> formerWrites;
   private Set<TurnPages> scans; // the open ones; null before the first
+  private DeclaredValues declared = DeclaredValues.NONE;
   private long nowMs;
   private long revision;
 
@@ -127,6 +128,25 @@ class ReadView extends ReceivedCall implements ReadTurn {
   /** Returns whether calls leave unchecked, as those of other code do: here when the read or activation has ended. */
   boolean isSettled() {
     return hasEnded();
+  }
+
+  /** Sets the values of the actor, before it is called. */
+  final void use(DeclaredValues values) {
+    declared = values;
+  }
+
+  final DeclaredValues declared() {
+    return declared;
+  }
+
+  @Override
+  public Buffer loaded(Buffer key) {
+    if (hasEnded()) {
+      throw isOver();
+    } else if (!declared.has(key)) {
+      throw new IllegalStateException("the actor of partition " + partition.name() + " has not declared " + key);
+    }
+    return declared.get(key);
   }
 
   @Override
@@ -225,9 +245,8 @@ class ReadView extends ReceivedCall implements ReadTurn {
     if (hasEnded() || options == null) {
       return Future.failedFuture(refusedScan());
     }
-    ScanOptions listed =
-        new ScanOptions(options).setKeys(true).setValues(true).setLimit(ScanList.limit(options.getLimit()));
-    return ScanList.of(CallerContext.promise(partition.vertx()), scan(listed), partition.limits());
+    return ScanList.of(CallerContext.promise(partition.vertx()), this::scan,
+        new ScanOptions(options).setKeys(true).setValues(true), partition.limits());
   }
 
   @Override
@@ -278,8 +297,6 @@ class ReadView extends ReceivedCall implements ReadTurn {
 
   @Override
   public <K, V> TypedReadTurn<K, V> as(Codec<K> keys, Codec<V> values) {
-    Objects.requireNonNull(keys, "keys");
-    Objects.requireNonNull(values, "values");
-    return key -> get(keys.encode(key)).map(value -> value == null ? null : values.decode(value));
+    return new TypedReadView<>(this, keys, values);
   }
 }

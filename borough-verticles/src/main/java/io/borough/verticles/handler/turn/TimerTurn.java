@@ -1,6 +1,5 @@
 package io.borough.verticles.handler.turn;
 
-import io.borough.PartitionActor;
 import io.borough.Timer;
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
@@ -68,7 +67,7 @@ final class TimerTurn {
   }
 
   /** Calls the actor. */
-  Future<Void> run(PartitionActor actor, TurnChain chain, PartitionViews views) {
+  Future<Void> run(Activation active, TurnChain chain, PartitionViews views) {
     Timer timer;
     try {
       timer = stored.toTimer(due.id(), due.atMs());
@@ -77,7 +76,7 @@ final class TimerTurn {
     }
     view = views.ofTimer(chain.leader(), timer, chain.pending());
     Mutation succeeded = stored.succeeded(due.id(), due.atMs(), batched.batch().nowMs());
-    return call.runTurn(() -> actor.timer(views.dated(view), timer))
+    return call.runTurn(() -> active.call(views.dated(view), actor -> actor.timer(view, timer)))
         .onComplete(done -> view.end())
         .map(done -> {
           if (view.aborted() != null) {

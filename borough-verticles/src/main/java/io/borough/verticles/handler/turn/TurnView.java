@@ -18,7 +18,6 @@ import io.borough.impl.memory.ByteBudget;
 import io.borough.impl.message.HandlerMessages.HandlerRequest;
 import io.borough.impl.message.MembershipMessages.LeaderHint;
 import io.borough.impl.transport.Inbound;
-import io.vertx.core.Future;
 import io.vertx.core.Handler;
 import io.vertx.core.buffer.Buffer;
 import java.time.Duration;
@@ -83,6 +82,7 @@ final class TurnView extends ReadView implements Turn {
     Buffer ownKey = copy(key);
     Buffer ownValue = copy(value);
     check(() -> batch.put(ownKey, ownValue));
+    declared().put(ownKey, ownValue);
     own.put(ownKey, ownValue);
     return this;
   }
@@ -91,6 +91,10 @@ final class TurnView extends ReadView implements Turn {
   public Turn put(Buffer key, Buffer value, Duration ttl) {
     Buffer ownKey = copy(key);
     Buffer ownValue = copy(value);
+    if (declared().has(ownKey)) { // it would not expire in the actor's memory
+      check(() -> batch.refuse(
+          ErrorCode.INVALID_ARGUMENT.failure("the key " + ownKey + " is a declared value, which cannot expire")));
+    }
     check(() -> batch.put(ownKey, ownValue, ttl));
     own.put(ownKey, ownValue);
     return this;
@@ -100,6 +104,7 @@ final class TurnView extends ReadView implements Turn {
   public Turn delete(Buffer key) {
     Buffer ownKey = copy(key);
     check(() -> batch.delete(ownKey));
+    declared().put(ownKey, null);
     own.put(ownKey, null);
     return this;
   }
@@ -107,6 +112,7 @@ final class TurnView extends ReadView implements Turn {
   @Override
   public Turn clear(KeyRange range) {
     check(() -> batch.clear(range));
+    declared().clear(range);
     own.clear(range);
     return this;
   }
@@ -241,7 +247,7 @@ final class TurnView extends ReadView implements Turn {
 
   @Override
   public <K, V> TypedTurn<K, V> as(Codec<K> keys, Codec<V> values) {
-    return new Typed<>(this, Objects.requireNonNull(keys, "keys"), Objects.requireNonNull(values, "values"));
+    return new Typed<>(this, keys, values);
   }
 
   /** Returns whether the turn has written something, or has tried to. */
@@ -277,10 +283,12 @@ final class TurnView extends ReadView implements Turn {
   }
 
   /** A turn with typed keys and values. */
-  private record Typed<K, V>(Turn turn, Codec<K> keys, Codec<V> values) implements TypedTurn<K, V> {
-    @Override
-    public Future<V> get(K key) {
-      return turn.get(keys.encode(key)).map(value -> value == null ? null : values.decode(value));
+  private static final class Typed<K, V> extends TypedReadView<K, V> implements TypedTurn<K, V> {
+    private final Turn turn;
+
+    Typed(Turn turn, Codec<K> keys, Codec<V> values) {
+      super(turn, keys, values);
+      this.turn = turn;
     }
 
     @Override

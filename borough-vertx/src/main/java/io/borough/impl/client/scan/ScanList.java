@@ -2,6 +2,8 @@ package io.borough.impl.client.scan;
 
 import io.borough.Entry;
 import io.borough.EntryStream;
+import io.borough.Listing;
+import io.borough.ScanOptions;
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.error.Failures;
@@ -10,6 +12,7 @@ import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Function;
 
 /** Reads a scan into a list. The list belongs to the scan's context until the future has completed. */
 public final class ScanList {
@@ -19,23 +22,31 @@ public final class ScanList {
   private final Promise<List<Entry>> read;
   private final EntryStream scan;
   private final SizeLimits limits;
+  private final int limit;
   private final List<Entry> entries = new ArrayList<>();
   private long bytes;
+  private boolean cut;
 
-  private ScanList(Promise<List<Entry>> read, EntryStream scan, SizeLimits limits) {
+  private ScanList(Promise<List<Entry>> read, EntryStream scan, int limit, SizeLimits limits) {
     this.read = read;
+    this.limit = limit;
     this.scan = scan;
     this.limits = limits;
   }
 
   /**
-   * Reads a scan that has at most {@link #MAX_ENTRIES}.
+   * Reads at most {@link #MAX_ENTRIES} into a {@link Listing}. One more entry tells whether the list is cut.
    *
+   * @param scans opens the scan
    * @param read gets the entries, or {@code BATCH_TOO_LARGE} when they are larger together than a batch
    */
-  public static Future<List<Entry>> of(Promise<List<Entry>> read, EntryStream scan, SizeLimits limits) {
-    ScanList list = new ScanList(read, scan, limits);
-    scan.exceptionHandler(read::tryFail).endHandler(end -> read.tryComplete(list.entries)).handler(list::add);
+  public static Future<List<Entry>> of(Promise<List<Entry>> read, Function<ScanOptions, EntryStream> scans,
+      ScanOptions options, SizeLimits limits) {
+    int limit = limit(options.getLimit());
+    EntryStream scan = scans.apply(new ScanOptions(options).setLimit(limit + 1));
+    ScanList list = new ScanList(read, scan, limit, limits);
+    scan.exceptionHandler(read::tryFail).endHandler(end -> read.tryComplete(new Listing<>(list.entries, list.cut)))
+        .handler(list::add);
     return read.future();
   }
 
@@ -45,6 +56,10 @@ public final class ScanList {
   }
 
   private void add(Entry entry) {
+    if (entries.size() == limit) {
+      cut = true;
+      return;
+    }
     bytes += (entry.key() == null ? 0 : entry.key().length()) + (entry.value() == null ? 0 : entry.value().length());
     BoroughException tooLarge = limits.ofBatch(bytes);
     if (tooLarge == null || entries.isEmpty()) { // the largest entry is no batch

@@ -1,0 +1,50 @@
+package io.borough;
+
+import io.vertx.core.Future;
+import io.vertx.core.buffer.Buffer;
+import java.util.List;
+import java.util.function.Function;
+
+/**
+ * Calls actors so that their {@link Value values} and {@link Table tables} find the call. For nodes, not for
+ * applications.
+ */
+public final class ActorCalls {
+  private ActorCalls() {}
+
+  /** A turn or read that has its actor's values in memory. */
+  public interface LoadedValues {
+    /**
+     * Returns a value as the call sees it.
+     *
+     * @param key one of {@link ActorCalls#valueKeys}
+     * @return bytes that must not be changed; null when the key is absent
+     * @throws io.borough.error.RejectedException {@code TURN_OVER} after the call
+     */
+    Buffer loaded(Buffer key);
+  }
+
+  /**
+   * Ends an actor's declarations, and returns the keys to load before it is activated.
+   *
+   * @param actor a new actor
+   * @return the keys of its values, which must not be changed
+   */
+  public static List<Buffer> valueKeys(PartitionActor actor) {
+    return actor.closeDeclarations().valueKeys();
+  }
+
+  /**
+   * Calls a method of an actor at once. Thread: the actor's context.
+   *
+   * @param actor whose {@link #valueKeys} are loaded
+   * @param turn what the method is given; also a {@link LoadedValues}
+   * @param method calls the actor
+   * @param <T> the method's result
+   * @return what the method returns
+   */
+  public static <T> Future<T> call(PartitionActor actor, ReadTurn turn, Function<PartitionActor, Future<T>> method) {
+    return actor.declaresState() ? ServiceCallContext.call(actor, turn, () -> method.apply(actor))
+        : method.apply(actor);
+  }
+}

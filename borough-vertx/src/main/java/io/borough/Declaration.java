@@ -1,0 +1,77 @@
+package io.borough;
+
+import io.borough.codec.Codec;
+import io.borough.error.BoroughException;
+import io.borough.error.ErrorCode;
+import io.borough.error.Failures;
+import io.vertx.core.buffer.Buffer;
+
+/**
+ * What a {@link Value} and a {@link Table} have in common: finds the call that uses them, and names them in failures.
+ *
+ * @param description such as "the value balance"
+ * @param key of a value, or the prefix of a table's keys; never changed
+ * @param bound the call that the application has named; null when the current context tells the call
+ */
+record Declaration(PartitionActor actor, String description, Buffer key, ReadTurn bound) {
+  Declaration in(ReadTurn turn) {
+    if (turn == null) {
+      throw invalid("the turn for " + description + " is null", null);
+    }
+    return new Declaration(actor, description, key, turn);
+  }
+
+  ReadTurn reading() {
+    ReadTurn turn = bound != null ? bound : ServiceCallContext.turnOf(actor);
+    if (turn == null) {
+      throw new IllegalStateException(description + " is used outside of a call of its actor; a callback on another"
+          + " context names its turn by in(turn)");
+    }
+    return turn;
+  }
+
+  Turn writing() {
+    if (reading() instanceof Turn turn) {
+      return turn;
+    }
+    throw new IllegalStateException(
+        description + " is written by a call that only reads: a method that is marked @Shared, read or activate");
+  }
+
+  /** Returns the bytes of a value, or null when it is absent. They must not be changed. */
+  Buffer loaded() {
+    if (reading() instanceof ActorCalls.LoadedValues values) {
+      return values.loaded(key);
+    }
+    throw new IllegalStateException(description + " is read in a turn that no node has made");
+  }
+
+  /** Encodes a key or a value; the role says which. */
+  <T> Buffer encode(Codec<T> codec, T object, String role) {
+    if (object == null) {
+      throw invalid(description + " takes no null as a " + role, null);
+    }
+    try {
+      return codec.encode(object);
+    } catch (RuntimeException e) { // also anything that a user's codec throws
+      throw invalid(description + " cannot encode a " + role + ": " + Failures.messageOf(e), e);
+    }
+  }
+
+  <T> T decode(Codec<T> codec, Buffer bytes) {
+    try {
+      return codec.decode(bytes);
+    } catch (RuntimeException e) { // also anything that a user's codec throws
+      throw invalid(description + " has stored bytes that cannot be decoded: " + Failures.messageOf(e), e);
+    }
+  }
+
+  static BoroughException invalid(String message, Throwable cause) {
+    return Failures.received(ErrorCode.INVALID_ARGUMENT.failure(message, cause));
+  }
+
+  @Override
+  public String toString() {
+    return description;
+  }
+}

@@ -1,0 +1,95 @@
+package io.borough;
+
+import io.borough.codec.Codec;
+import io.borough.codec.StateCodecs;
+import io.borough.error.Failures;
+import io.vertx.core.buffer.Buffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Function;
+import java.util.regex.Pattern;
+
+/**
+ * The values and tables that one actor has declared.
+ *
+ * <p>Stored format: a value has the key {@code :NAME}, and a table's row {@code :NAME/} with its encoded key. A name
+ * has no slash, so the keys of one declaration never are among those of another.
+ */
+final class Declarations {
+  /** Of an actor that was activated without declarations. */
+  static final Declarations NONE = new Declarations(null).close();
+
+  private static final Pattern NAME = Pattern.compile("[A-Za-z0-9_.-]{1,64}");
+
+  private final PartitionActor actor;
+  private final List<String> names = new ArrayList<>(4);
+  private final List<Buffer> valueKeys = new ArrayList<>(4);
+  private boolean closed;
+
+  Declarations(PartitionActor actor) {
+    this.actor = actor;
+  }
+
+  <T> Value<T> value(CharSequence name, Codec<T> codec, T initial) {
+    Declaration declared = declare("value", name, "");
+    requireCodec(name, codec);
+    valueKeys.add(declared.key());
+    return new Value<>(declared, codec, initial == null ? null : declared.encode(codec, initial, "value").copy());
+  }
+
+  <K, V> Table<K, V> table(CharSequence name, Codec<K> keys, Codec<V> values) {
+    Declaration declared = declare("table", name, "/");
+    requireCodec(name, keys);
+    requireCodec(name, values);
+    return new Table<>(declared, keys, values);
+  }
+
+  private Declaration declare(String kind, CharSequence given, String separator) {
+    String name = given == null ? null : given.toString();
+    if (closed) {
+      throw new IllegalStateException("the " + kind + " " + name + " is declared after its actor's activation has"
+          + " begun: declare it in a field's initializer or in the constructor");
+    } else if (name == null || !NAME.matcher(name).matches()) {
+      throw Declaration.invalid(
+          "the name of a " + kind + " has 1 to 64 ASCII letters, digits, '_', '.' or '-', and is not " + name, null);
+    } else if (names.contains(name)) {
+      throw Declaration.invalid(actor.getClass().getName() + " declares the name " + name + " twice", null);
+    }
+    names.add(name);
+    return new Declaration(actor, "the " + kind + " " + name, Buffer.buffer(":" + name + separator), null);
+  }
+
+  private static void requireCodec(CharSequence name, Codec<?> codec) {
+    if (codec == null) {
+      throw Declaration.invalid("the declaration of " + name + " has null for a class or a codec", null);
+    }
+  }
+
+  /** Returns the codec of keys of a class; null for null. */
+  static <K> Codec<K> keysOf(CharSequence name, Class<K> type) {
+    return codecOf(name, type, Codec::ordered);
+  }
+
+  /** Returns the codec of values of a class; null for null. */
+  static <V> Codec<V> valuesOf(CharSequence name, Class<V> type) {
+    return codecOf(name, type, StateCodecs::of);
+  }
+
+  private static <T> Codec<T> codecOf(CharSequence name, Class<T> type, Function<Class<T>, Codec<T>> codecs) {
+    try {
+      return type == null ? null : codecs.apply(type);
+    } catch (IllegalArgumentException e) {
+      throw Declaration.invalid(name + " cannot be declared: " + Failures.messageOf(e), e);
+    }
+  }
+
+  /** Refuses further declarations. */
+  Declarations close() {
+    closed = true;
+    return this;
+  }
+
+  List<Buffer> valueKeys() {
+    return List.copyOf(valueKeys);
+  }
+}

@@ -1,0 +1,106 @@
+package io.borough;
+
+import io.borough.codec.Codec;
+import io.vertx.core.Future;
+import io.vertx.core.buffer.Buffer;
+import java.time.Duration;
+import java.util.function.UnaryOperator;
+
+/**
+ * A durable, ordered map in an actor's partition, declared by {@link PartitionActor#table(CharSequence, Class, Class)}.
+ *
+ * <pre>{@code
+ * private final Table<Long, Message> messages = table("messages", Long.class, Message.class);
+ *
+ * messages.put(17L, message);
+ * messages.reversed().page(cursor, 50);
+ * }</pre>
+ *
+ * <p>Rows stay on the disk, so a table may have any size. Reads see the turn's own writes, and writes take effect with
+ * the turn or not at all. A row is stored under the key {@code :NAME/} with its encoded key.
+ *
+ * <p>The methods belong to a call of the actor, as those of a {@link Value} do, and fail as those of {@link Turn} do.
+ * They throw {@link io.borough.error.RejectedException} {@code INVALID_ARGUMENT} for a null and for what a codec
+ * refuses to encode. A read of a row that cannot be decoded fails with that code.
+ *
+ * <p>Thread: the actor's context.
+ *
+ * @param <K> the keys' type
+ * @param <V> the values' type
+ */
+public final class Table<K, V> extends TableRange<K, V> {
+  Table(Declaration declared, Codec<K> keys, Codec<V> values) {
+    super(declared, keys, values, startingWith(declared.key()), false);
+  }
+
+  /**
+   * Reads a row.
+   *
+   * @param key not null
+   * @return a new object, or null when the key is absent
+   */
+  public Future<V> get(K key) {
+    return declared.reading().get(stored(key)).map(bytes -> bytes == null ? null : declared.decode(values, bytes));
+  }
+
+  /**
+   * Writes a row when the turn succeeds, and ends the time to live of the row that it replaces.
+   *
+   * @param key not null
+   * @param value not null; encoded at once
+   */
+  public void put(K key, V value) {
+    declared.writing().put(stored(key), encoded(value));
+  }
+
+  /**
+   * Writes a row that expires when the turn succeeds, as {@link Turn#put(Buffer, Buffer, Duration)} does.
+   *
+   * @param key not null
+   * @param value not null; encoded at once
+   * @param ttl its time to live, 1 ms or more
+   */
+  public void put(K key, V value, Duration ttl) {
+    declared.writing().put(stored(key), encoded(value), ttl);
+  }
+
+  /**
+   * Reads a row, and writes what a function makes of it, without a time to live.
+   *
+   * @param key not null
+   * @param change gets the value, or null when the key is absent; returns the new value, which is not null
+   * @return the new value
+   */
+  public Future<V> update(K key, UnaryOperator<V> change) {
+    Turn turn = declared.writing();
+    Buffer storedKey = stored(key);
+    return get(key).map(value -> {
+      V next = change.apply(value);
+      turn.put(storedKey, encoded(next));
+      return next;
+    });
+  }
+
+  /**
+   * Deletes a row when the turn succeeds; absent is no error.
+   *
+   * @param key not null
+   */
+  public void delete(K key) {
+    declared.writing().delete(stored(key));
+  }
+
+  /**
+   * Returns this table for a callback that does not run on its call's context, such as a handler of a request's stream.
+   *
+   * @param turn the turn or read of this actor that the callback belongs to
+   * @return a view for that call alone
+   */
+  public Table<K, V> in(ReadTurn turn) {
+    return new Table<>(declared.in(turn), keys, values);
+  }
+
+  private Buffer encoded(V value) {
+    return declared.encode(values, value, "value");
+  }
+}
