@@ -317,6 +317,9 @@ public interface Borough {
    * Vert.x has by now, such as records, or an {@code Optional} or a class of {@code java.time}; a result may also be a
    * {@code ReadStream} of such. Static and default methods run where they are called.
    *
+   * <p>With {@link io.vertx.core.ThreadingModel#VIRTUAL_THREAD} a method may return its result without a future, or be
+   * {@code void}. In another threading model such an interface is refused.
+   *
    * @param partitions the partitions' names, as in {@link #turns}
    * @param service the interface
    * @param actor makes an actor for a partition
@@ -329,7 +332,8 @@ public interface Borough {
       Supplier<A> actor, DeploymentOptions options) {
     ServiceInterface served;
     try {
-      served = ServiceInterface.of(service).checkTypes();
+      served = ServiceInterface.of(service);
+      served.checkThreads(options == null ? null : options.getThreadingModel()).checkTypes();
     } catch (RejectedException e) {
       return Future.failedFuture(e);
     }
@@ -343,7 +347,8 @@ public interface Borough {
    * @param partition the partition's name
    * @param <S> the interface
    * @return an object that may be kept, and used by any thread. Its methods send requests, and fail as {@link
-   *     #request(String, Payload, RequestOptions)} does
+   *     #request(String, Payload, RequestOptions)} does. A method that returns no future waits for the reply and throws
+   *     the failure; on an event loop it sends nothing and throws {@link IllegalStateException}
    * @throws io.borough.error.RejectedException {@code INVALID_ARGUMENT} when the interface cannot be a service
    */
   default <S> S service(Class<S> service, String partition) {

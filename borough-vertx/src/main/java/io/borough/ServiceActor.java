@@ -1,6 +1,8 @@
 package io.borough;
 
 import io.vertx.core.Future;
+import io.vertx.core.ThreadingModel;
+import io.vertx.core.Vertx;
 
 /**
  * An actor whose requests are calls of an interface's methods: the base class of typed services.
@@ -30,6 +32,9 @@ import io.vertx.core.Future;
  * the reason {@code UNSENDABLE_ITEM}, and one that the caller cannot read with {@code INTERNAL}. A {@code
  * ReadStream<Buffer>} has the bytes as they are. Over HTTP the stream is the body of the response.
  *
+ * <p>Deployed with {@link ThreadingModel#VIRTUAL_THREAD}, a method may also return a plain value or nothing, and
+ * {@link Future#await await} what it needs.
+ *
  * <p>Each method is a turn, with all that {@link PartitionActor} says of turns, of fields and of threads.
  */
 public abstract class ServiceActor extends PartitionActor {
@@ -46,7 +51,7 @@ public abstract class ServiceActor extends PartitionActor {
 
   /**
    * Returns the interface that an actor serves when it is deployed by its class alone: the only one of its class whose
-   * methods return a {@link Future}.
+   * methods all return a {@link Future}. Without such an interface, it is the only one that is not Java's or Vert.x's.
    *
    * @param actor the actor's class
    * @return the interface
@@ -55,6 +60,20 @@ public abstract class ServiceActor extends PartitionActor {
    */
   public static Class<?> serviceOf(Class<? extends ServiceActor> actor) {
     return ServiceInterface.ofActor(actor).checkTypes().type();
+  }
+
+  /**
+   * Returns the threading model in which to deploy an actor by its class alone.
+   *
+   * @param actor the actor's class
+   * @return {@code VIRTUAL_THREAD} when a method of its {@link #serviceOf interface} returns no future, and otherwise
+   *     {@code EVENT_LOOP}
+   * @throws io.borough.error.RejectedException as {@link #serviceOf} does, also when this Java lacks the virtual
+   *     threads that the interface needs
+   */
+  public static ThreadingModel threadingModelOf(Class<? extends ServiceActor> actor) {
+    return ServiceInterface.ofActor(actor).checkThreads(ThreadingModel.VIRTUAL_THREAD).checkTypes()
+        .needsVirtualThreads() ? ThreadingModel.VIRTUAL_THREAD : ThreadingModel.EVENT_LOOP;
   }
 
   final ServiceActor serving(ServiceInterface served) {
@@ -105,7 +124,7 @@ public abstract class ServiceActor extends PartitionActor {
 
   private ServiceInterface served() {
     if (service == null) {
-      service = ServiceInterface.ofActor(getClass());
+      service = ServiceInterface.ofActor(getClass()).checkThreads(Vertx.currentContext().threadingModel());
     }
     return service;
   }

@@ -1,6 +1,8 @@
 package io.borough;
 
+import io.vertx.core.Context;
 import io.vertx.core.Future;
+import io.vertx.core.ThreadingModel;
 import io.vertx.core.internal.ContextInternal;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
@@ -34,5 +36,10 @@ final class ServiceCallContext {
     ContextInternal context = ContextInternal.current();
     return context == null ? null
         : (ReadTurn) ContextInternal.LOCAL_MAP.get(context, ConcurrentHashMap::new).get(actor);
+  }
+
+  /** Returns a context that runs its tasks on the event loop of the current one, which may be a worker's. */
+  static Context eventLoop() {
+    return ContextInternal.current().toBuilder().withThreadingModel(ThreadingModel.EVENT_LOOP).build();
   }
 }

@@ -8,6 +8,8 @@ import io.borough.error.HandlerException;
 import io.borough.error.RejectedException;
 import io.borough.options.RequestOptions;
 import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import io.vertx.core.ThreadingModel;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.json.JsonArray;
@@ -28,6 +30,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 
@@ -49,6 +52,12 @@ final class ServiceInterface {
 
   private static final String METHOD_WRITES = "METHOD_WRITES"; // callers of every version know it
 
+  private static final List<String> PLATFORM = List.of("java.", "javax.", "jakarta.", "io.vertx.");
+
+  /** What completes later, and is not the future that a method may return. */
+  private static final List<Class<?>> OTHER_FUTURES =
+      List.of(Future.class, Promise.class, CompletionStage.class, java.util.concurrent.Future.class);
+
   private final Class<?> type;
   private final Map<String, Map<Integer, Operation>> operations = new TreeMap<>(); // by name and number of arguments
   private final Set<Method> readable = ConcurrentHashMap.newKeySet(); // whose results this process can read
@@ -59,7 +68,8 @@ final class ServiceInterface {
     Future<Payload> request(String partition, Payload request, RequestOptions options);
   }
 
-  private record Operation(Method method, boolean shared, Type[] arguments, Type result) {
+  /** A method; one that is awaited returns its result without a future. */
+  private record Operation(Method method, boolean shared, boolean awaited, Type[] arguments, Type result) {
     boolean streams() {
       return ServiceTypes.raw(result) == ReadStream.class;
     }
@@ -103,6 +113,30 @@ final class ServiceInterface {
 
   Class<?> type() {
     return type;
+  }
+
+  /** Returns the name of a method that returns no future, or null when there is none. */
+  private String awaitedMethod() {
+    return operations.values().stream().flatMap(overloads -> overloads.values().stream()).filter(Operation::awaited)
+        .map(operation -> operation.method().getName()).findFirst().orElse(null);
+  }
+
+  /** Returns whether a method returns no future, so that it has to await what it needs. */
+  boolean needsVirtualThreads() {
+    return awaitedMethod() != null;
+  }
+
+  /**
+   * Checks that the methods can run in a threading model.
+   *
+   * @throws io.borough.error.RejectedException {@code INVALID_ARGUMENT} with the method and the remedies
+   */
+  ServiceInterface checkThreads(ThreadingModel model) {
+    if (needsVirtualThreads() && (model != ThreadingModel.VIRTUAL_THREAD || Runtime.version().feature() < 21)) {
+      throw refused("has a method that does not return a Future of its result: " + awaitedMethod() + ". Let it return"
+          + " one, or run on Java 21 or later and deploy the service with ThreadingModel.VIRTUAL_THREAD");
+    }
+    return this;
   }
 
   /** Returns the abstract methods, without those that every object has. */
@@ -152,6 +186,7 @@ final class ServiceInterface {
   /**
    * Returns the operations of the only interface of an actor's class that can be a service. Others, such as {@link
    * AutoCloseable}, do not count. Beside a plain interface, neither does one with overloads, wildcards or variables.
+   * An interface with a method that returns no future counts only when no other does, and never one of the platform.
    *
    * @throws io.borough.error.RejectedException {@code INVALID_ARGUMENT} when there is none, or more than one
    */
@@ -164,10 +199,17 @@ final class ServiceInterface {
     List<String> refusals = new ArrayList<>();
     for (Class<?> each : found) {
       try {
-        services.add(of(each));
+        ServiceInterface service = of(each);
+        if (service.needsVirtualThreads() && PLATFORM.stream().anyMatch(each.getName()::startsWith)) {
+          throw service.refused("belongs to Java or Vert.x");
+        }
+        services.add(service);
       } catch (RejectedException e) {
         refusals.add(e.getMessage());
       }
+    }
+    if (!services.stream().allMatch(ServiceInterface::needsVirtualThreads)) {
+      services.removeIf(ServiceInterface::needsVirtualThreads);
     }
     if (services.stream().anyMatch(ServiceInterface::isPlain)) {
       services.removeIf(service -> !service.isPlain());
@@ -198,10 +240,13 @@ final class ServiceInterface {
     } catch (IllegalArgumentException e) {
       throw refused("has a method with " + e.getMessage() + ": " + name);
     }
-    if (!(returned instanceof ParameterizedType future) || future.getRawType() != Future.class) {
+    Class<?> returnedClass = ServiceTypes.raw(returned);
+    boolean awaited = !(returned instanceof ParameterizedType) || returnedClass != Future.class;
+    if (awaited && OTHER_FUTURES.stream().anyMatch(other -> other.isAssignableFrom(returnedClass))) {
       throw refused("has a method that does not return a Future of its result: " + name);
     }
-    Type result = future.getActualTypeArguments()[0];
+    Type result = !awaited ? ((ParameterizedType) returned).getActualTypeArguments()[0]
+        : returned == void.class ? Void.class : returned;
     if (Arrays.stream(arguments).map(ServiceTypes::raw).anyMatch(ReadStream.class::isAssignableFrom)) {
       throw refused("has a method that takes a stream: " + name);
     } else if (result == ReadStream.class) {
@@ -212,7 +257,7 @@ final class ServiceInterface {
     } catch (RuntimeException e) { // a module that does not open its package
       throw refused("cannot be called: " + e.getMessage());
     }
-    return new Operation(method, method.isAnnotationPresent(Shared.class), arguments, result);
+    return new Operation(method, method.isAnnotationPresent(Shared.class), awaited, arguments, result);
   }
 
   private void add(Operation operation) {
@@ -272,7 +317,8 @@ final class ServiceInterface {
           type.getSimpleName() + "." + name + " is not marked @Shared: send the request without \"read\""));
     }
     try {
-      Future<?> result = (Future<?>) operation.method().invoke(service, arguments);
+      Object returned = operation.method().invoke(service, arguments);
+      Future<?> result = operation.awaited() ? Future.succeededFuture(returned) : (Future<?>) returned;
       return result == null ? Future.failedFuture(name + " returned a null future")
           : result.map(value -> reply(operation, value));
     } catch (InvocationTargetException e) {
@@ -329,8 +375,13 @@ final class ServiceInterface {
           default -> type.getSimpleName() + " of partition " + partition;
         };
       }
-      return method.isDefault() ? callDefault(proxy, method, arguments)
-          : send(sender, partition, copy, operations.get(method.getName()).get(method.getParameterCount()), arguments);
+      if (method.isDefault()) {
+        return callDefault(proxy, method, arguments);
+      }
+      Operation operation = operations.get(method.getName()).get(method.getParameterCount());
+      return !operation.awaited() ? send(sender, partition, copy, operation, arguments)
+          : AwaitedCalls.await(type.getSimpleName() + "." + method.getName(),
+              () -> send(sender, partition, copy, operation, arguments).map(Object.class::cast));
     };
     return Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, handler);
   }

@@ -9,6 +9,7 @@ import io.borough.error.HandlerException;
 import io.borough.options.RequestOptions;
 import io.borough.testing.UnitTest;
 import io.vertx.core.Future;
+import io.vertx.core.ThreadingModel;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
@@ -17,6 +18,7 @@ import java.io.Closeable;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -165,6 +167,10 @@ class ServiceInterfaceTest {
     String get();
   }
 
+  interface Staged {
+    CompletableFuture<String> get();
+  }
+
   interface Overloaded {
     Future<String> get(int number);
 
@@ -187,7 +193,7 @@ class ServiceInterfaceTest {
   }
 
   @ParameterizedTest
-  @ValueSource(classes = {Generic.class, Blocking.class, Overloaded.class, Unknown.class, Empty.class, Point.class,
+  @ValueSource(classes = {Generic.class, Staged.class, Overloaded.class, Unknown.class, Empty.class, Point.class,
       Upload.class, Streams.class})
   void anInterfaceThatCannotBeServedIsRefused(Class<?> type) {
     assertThatThrownBy(() -> ServiceInterface.of(type)).isInstanceOfSatisfying(BoroughException.class,
@@ -198,7 +204,11 @@ class ServiceInterfaceTest {
 
   private abstract static class TwoActor extends PlaneActor implements Second, Closeable {}
 
-  private abstract static class NoActor extends ServiceActor implements Blocking, Runnable {}
+  private abstract static class NoActor extends ServiceActor implements Staged, Runnable, Closeable {}
+
+  private abstract static class HelpedActor extends ServiceActor implements Blocking, Plane, Runnable {}
+
+  private abstract static class BlockingActor extends ServiceActor implements Runnable, Blocking, Closeable {}
 
   interface Second {
     Future<String> get();
@@ -210,7 +220,14 @@ class ServiceInterfaceTest {
     assertThat(ServiceInterface.ofActor(PlaneActor.class)).isSameAs(service);
     assertThatThrownBy(() -> ServiceInterface.ofActor(TwoActor.class)).hasMessageContaining("implements 2 interfaces");
     assertThatThrownBy(() -> ServiceInterface.ofActor(NoActor.class))
-        .hasMessageContaining("implements 0").hasMessageContaining("Blocking").hasMessageContaining("get");
+        .hasMessageContaining("implements 0").hasMessageContaining("Staged").hasMessageContaining("get");
+  }
+
+  @Test
+  void anInterfaceWithoutFuturesCountsOnlyWhenNoOtherDoes() {
+    assertThat(ServiceActor.serviceOf(HelpedActor.class)).isEqualTo(Plane.class);
+    assertThat(ServiceActor.threadingModelOf(HelpedActor.class)).isEqualTo(ThreadingModel.EVENT_LOOP);
+    assertThat(ServiceActor.serviceOf(BlockingActor.class)).isEqualTo(Blocking.class);
   }
 
   /** Of a class that is not registered with a codec. */

@@ -4,6 +4,7 @@ import io.borough.PartitionActor;
 import io.borough.ServiceActor;
 import io.borough.error.RejectedException;
 import io.vertx.core.DeploymentOptions;
+import io.vertx.core.ThreadingModel;
 import java.io.File;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.InvocationTargetException;
@@ -24,9 +25,11 @@ import java.util.function.Supplier;
  */
 final class HandlerClass<T> implements Supplier<T> {
   private final Constructor<? extends T> constructor;
+  private final ThreadingModel threads;
 
-  private HandlerClass(Constructor<? extends T> constructor) {
+  private HandlerClass(Constructor<? extends T> constructor, ThreadingModel threads) {
     this.constructor = constructor;
+    this.threads = threads;
   }
 
   /**
@@ -39,7 +42,8 @@ final class HandlerClass<T> implements Supplier<T> {
 
   /** Returns the options of the class's deployment: the verticle's context uses its class loader. */
   DeploymentOptions options() {
-    return new DeploymentOptions().setClassLoader(constructor.getDeclaringClass().getClassLoader());
+    return new DeploymentOptions().setClassLoader(constructor.getDeclaringClass().getClassLoader())
+        .setThreadingModel(threads);
   }
 
   @Override
@@ -70,7 +74,7 @@ final class HandlerClass<T> implements Supplier<T> {
       if (!Modifier.isPublic(type.getModifiers()) || Modifier.isAbstract(type.getModifiers())) {
         throw refused(flag, "must be public and not abstract");
       }
-      return new HandlerClass<>(type.asSubclass(parent).getConstructor());
+      return new HandlerClass<>(type.asSubclass(parent).getConstructor(), ThreadingModel.EVENT_LOOP);
     } catch (ClassNotFoundException e) {
       throw refused(flag, "is not found; --classpath is \"" + classPath + "\"");
     } catch (NoSuchMethodException e) {
@@ -80,14 +84,18 @@ final class HandlerClass<T> implements Supplier<T> {
     }
   }
 
-  /** Loads a class of actors, as {@link #load} does. One of a service must be deployable without its interface. */
+  /**
+   * Loads a class of actors, as {@link #load} does. One of a service must be deployable without its interface, and runs
+   * on virtual threads if a method returns no future.
+   */
   static HandlerClass<PartitionActor> loadActor(String flag, String name, ClassLoader loader, String classPath)
       throws CommandException {
     HandlerClass<PartitionActor> actor = load(flag, name, PartitionActor.class, loader, classPath);
     Class<? extends PartitionActor> type = actor.constructor.getDeclaringClass();
     if (ServiceActor.class.isAssignableFrom(type)) {
       try {
-        ServiceActor.serviceOf(type.asSubclass(ServiceActor.class));
+        return new HandlerClass<>(
+            actor.constructor, ServiceActor.threadingModelOf(type.asSubclass(ServiceActor.class)));
       } catch (RejectedException e) {
         throw refused(flag, e.getMessage());
       }

@@ -11,6 +11,7 @@ import io.borough.error.ErrorCode;
 import io.borough.options.BoroughOptions;
 import io.borough.testing.UnitTest;
 import io.vertx.core.Future;
+import io.vertx.core.ThreadingModel;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -20,6 +21,8 @@ import java.util.Map;
 import java.util.stream.Stream;
 import javax.tools.ToolProvider;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledForJreRange;
+import org.junit.jupiter.api.condition.JRE;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -198,6 +201,36 @@ class NodeCommandTest {
     assertThat(run.exitCode()).isEqualTo(1);
     assertThat(run.err()).contains("--actor room/*=", "implements 0 interfaces").hasLineCount(1);
     assertThat(node.done).isEmpty();
+  }
+
+  /** Returns no future. */
+  public interface Greeter {
+    String greet();
+  }
+
+  /** Needs virtual threads. */
+  public static final class GreeterActor extends ServiceActor implements Greeter {
+    @Override
+    public String greet() {
+      return "hello";
+    }
+  }
+
+  @Test
+  @EnabledForJreRange(max = JRE.JAVA_20)
+  void anActorWithPlainResultsIsRefusedWithoutVirtualThreads() {
+    Run run = run("--actor", "room/*=" + GreeterActor.class.getName());
+
+    assertThat(run.exitCode()).isEqualTo(1);
+    assertThat(run.err()).contains("--actor room/*=", "greet", "Java 21").hasLineCount(1);
+    assertThat(node.done).isEmpty();
+  }
+
+  @Test
+  @EnabledForJreRange(min = JRE.JAVA_21)
+  void anActorWithPlainResultsGetsVirtualThreads() throws CommandException {
+    assertThat(HandlerClass.loadActor("--actor", GreeterActor.class.getName(), getClass().getClassLoader(), "")
+        .options().getThreadingModel()).isEqualTo(ThreadingModel.VIRTUAL_THREAD);
   }
 
   /** A user's classes are in the user's jar, not beside the command. */

@@ -11,6 +11,10 @@ import io.borough.verticles.kit.LocalCluster;
 import io.vertx.core.DeploymentOptions;
 import io.vertx.core.Vertx;
 import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.function.Supplier;
@@ -23,6 +27,7 @@ final class ServiceNode implements BeforeAllCallback, AfterAllCallback {
   private Path folder;
   private Vertx vertx;
   private Borough borough;
+  private String url;
   private HttpApi http;
 
   @Override
@@ -32,7 +37,8 @@ final class ServiceNode implements BeforeAllCallback, AfterAllCallback {
     borough = Borough.create(vertx, new BoroughOptions().setShards(1).setTransport(Transport.SOCKETS)
         .setDataDir(folder.toString()).setHttpPort(0));
     await(borough.start());
-    http = new HttpApi("http://127.0.0.1:" + await(borough.ring()).nodes().get(0).httpPort());
+    url = "http://127.0.0.1:" + await(borough.ring()).nodes().get(0).httpPort();
+    http = new HttpApi(url);
   }
 
   @Override
@@ -47,6 +53,17 @@ final class ServiceNode implements BeforeAllCallback, AfterAllCallback {
 
   Borough borough() {
     return borough;
+  }
+
+  HttpApi http() {
+    return http;
+  }
+
+  /** Returns a header of the response to a GET, or null. */
+  String header(String path, String name) {
+    return HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build()
+        .sendAsync(HttpRequest.newBuilder(URI.create(url + path)).build(), HttpResponse.BodyHandlers.discarding())
+        .join().headers().firstValue(name).orElse(null);
   }
 
   /** Deploys a service, and returns it as Java calls it. */
