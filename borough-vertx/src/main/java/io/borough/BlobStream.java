@@ -2,6 +2,7 @@ package io.borough;
 
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.streams.ReadStream;
+import java.time.Instant;
 
 /**
  * The bytes of a blob, as it was when {@link Partition#getBlob} read it.
@@ -25,4 +26,13 @@ public interface BlobStream extends ReadStream<Buffer> {
    * @return a revision of the partition's shard
    */
   long revision();
+
+  /**
+   * Returns when the blob's time to live ends, as {@link Entry#expiresAt()} does.
+   *
+   * @return null when it has none
+   */
+  default Instant expiresAt() {
+    return null;
+  }
 }

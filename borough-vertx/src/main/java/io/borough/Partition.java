@@ -284,6 +284,23 @@ public interface Partition {
   }
 
   /**
+   * Stores a blob that is removed with all its parts when its time to live has passed; otherwise as {@link
+   * #putBlob(Buffer, ReadStream)}. A stream that is being read by then stays complete. Replacing or deleting the blob
+   * ends its time to live.
+   *
+   * <p>Fails also with {@link io.borough.error.RejectedException} {@code UNSUPPORTED} below feature level 9, before the
+   * stream is read.
+   *
+   * @param key 0 to {@code maxKeyBytes} - 21 bytes
+   * @param stream the bytes
+   * @param ttl as for {@link #put(Buffer, Buffer, Duration)}; counted from the end of the upload
+   * @return the number of bytes
+   */
+  default Future<Long> putBlob(Buffer key, ReadStream<Buffer> stream, Duration ttl) {
+    return Unimplemented.future(this, "putBlob with a time to live");
+  }
+
+  /**
    * Reads what {@link #putBlob} has stored. Changes that come later do not touch the stream.
    *
    * @param key the key
@@ -373,7 +390,7 @@ public interface Partition {
    * @param after the id behind which to begin; null for the first ones
    * @param limit how many at most, 1 to 1,000
    * @return the next timers: fewer than the limit when they have more than a megabyte together. None when there are no
-   *     more
+   *     more. {@link Listing#isCut(List)} tells whether more follow
    */
   default Future<List<Timer>> timers(String after, int limit) {
     return Unimplemented.future(this, "timers");

@@ -59,6 +59,18 @@ public interface Turn extends ReadTurn {
    */
   Turn clear(KeyRange range);
 
+  /**
+   * Deletes a {@link Partition#putBlob blob} with all its parts when the turn succeeds; absent is no error. An upload
+   * to the key that has stored parts by then fails with {@code UNAVAILABLE}, and changes nothing.
+   *
+   * @param key the blob's key
+   * @return this
+   * @throws io.borough.error.RejectedException as {@link #put(Buffer, Buffer)} does
+   */
+  default Turn deleteBlob(Buffer key) {
+    return delete(key).clear(KeyRange.prefix(key.copy().appendByte((byte) 0)));
+  }
+
   /** {@return the timer that runs this turn, whose payload is the turn's; null when a request does} */
   Timer timer();
 

@@ -121,7 +121,7 @@ final class EntryCommands {
     private boolean ifAbsent;
 
     @Option(names = "--ttl", paramLabel = "TIME", converter = FlagValues.Time.class, description = {
-      "Removes the entry after this time: a number with the unit ms, s, m, h or d, such as 30s."
+      "Removes the entry or blob after this time: a number with the unit ms, s, m, h or d, such as 30s."
     })
     private Long ttlMs;
 

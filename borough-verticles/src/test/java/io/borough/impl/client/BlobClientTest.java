@@ -61,7 +61,8 @@ class BlobClientTest {
 
   /** Stores 100,000 bytes with a partition that loses replies, and returns the code of the failure. */
   private static ErrorCode put(Partition partition) {
-    Future<Long> put = blobOf(partition, vertx.getOrCreateContext()).put(new ByteSource(vertx, 100_000, 10_000));
+    Future<Long> put =
+        blobOf(partition, vertx.getOrCreateContext()).put(new ByteSource(vertx, 100_000, 10_000), null);
     Awaitility.await().until(put::isComplete);
     assertThat(put.failed()).isTrue();
     return ((BoroughException) put.cause()).code();
@@ -101,7 +102,7 @@ class BlobClientTest {
         });
     Context context = vertx.getOrCreateContext();
     OnePart upload = new OnePart();
-    context.runOnContext(now -> blobOf(watched, context).put(upload));
+    context.runOnContext(now -> blobOf(watched, context).put(upload, null));
 
     Awaitility.await().until(() -> await(partition.list(new ScanOptions().setValues(false))).size() > 1);
     Awaitility.await().until(() -> {

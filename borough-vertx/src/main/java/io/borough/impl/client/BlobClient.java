@@ -17,6 +17,7 @@ import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.streams.ReadStream;
+import java.time.Duration;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ThreadLocalRandom;
@@ -31,6 +32,10 @@ import java.util.function.Function;
  * Until the head is written, the chunks have an {@link UploadLease}, so that they go when their writer has died. An id
  * begins with the time at which it was made, so that chunks without a lease are found and removed too: by the next
  * change of the same blob, a day later.
+ *
+ * <p>A blob with a time to live has a head that expires, and a lease with the same time under the key, a zero byte and
+ * the first 15 bytes of the id. Entries of one time expire in the order of their keys, so the head goes first. The key
+ * differs from that of the upload's lease, which a late renewal could shorten, and readers seek past it.
  *
  * <p>Thread: the one that uses the stream, and the caller's context after its end.
  */
@@ -79,10 +84,15 @@ final class BlobClient {
     return key.copy().appendByte((byte) 0).appendBuffer(id);
   }
 
+  /** Returns the key of the lease that removes the chunks of a blob with a time to live; a prefix of their keys. */
+  private Buffer expiryOf(Buffer id) {
+    return chunksOf(id.getBuffer(0, id.length() - 1));
+  }
+
   /** Removes the chunks of the blob that the key has now, and those that nobody has finished. */
   private void clearFormer(Transaction transaction, Buffer head, long nowMs) {
     if (head != null && head.length() == HEAD_BYTES && head.getByte(0) == FORMAT) {
-      transaction.clear(KeyRange.prefix(chunksOf(idOf(head))));
+      transaction.clear(KeyRange.prefix(expiryOf(idOf(head))));
     }
     transaction.clear(KeyRange.all().gte(chunks(0)).lt(chunks(nowMs - ABANDONED_MS)));
   }
@@ -111,12 +121,13 @@ final class BlobClient {
         throw e;
       }
       return new BlobReader(
-          context, entries, head.value().getInt(25), head.value().getLong(17), head.revision());
+          context, entries, head.value().getInt(25), head.value().getLong(17), head.revision(), head.expiresAt());
     });
   }
 
-  Future<Long> put(ReadStream<Buffer> stream) {
-    return new Writer().write(stream);
+  /** Stores a stream, with a time to live unless that is null. */
+  Future<Long> put(ReadStream<Buffer> stream, Duration ttl) {
+    return new Writer(ttl).write(stream);
   }
 
   /** Writes one stream. */
@@ -131,6 +142,11 @@ final class BlobClient {
     private Future<Long> written = Future.succeededFuture();
     private int chunks;
     private long bytes;
+    private final Duration ttl; // null for none
+
+    Writer(Duration ttl) {
+      this.ttl = ttl;
+    }
 
     Future<Long> write(ReadStream<Buffer> stream) {
       Promise<Void> read = Promise.promise();
@@ -215,7 +231,13 @@ final class BlobClient {
           transaction.delete(firstKey);
         }
         clearFormer(transaction, former, beganMs);
-        transaction.put(key, Buffer.buffer().appendByte(FORMAT).appendBuffer(id).appendLong(bytes).appendInt(chunks));
+        Buffer head = Buffer.buffer().appendByte(FORMAT).appendBuffer(id).appendLong(bytes).appendInt(chunks);
+        if (ttl == null) {
+          transaction.put(key, head);
+        } else {
+          transaction.put(key, head, ttl);
+          ((TransactionClient) transaction).putLease(expiryOf(id), SizeLimits.ttlMs(ttl));
+        }
         return bytes;
       }));
     }

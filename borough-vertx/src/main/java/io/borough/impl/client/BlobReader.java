@@ -11,6 +11,7 @@ import io.vertx.core.Context;
 import io.vertx.core.Handler;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.streams.ReadStream;
+import java.time.Instant;
 
 /**
  * Reads the chunks of a blob, one after the other.
@@ -21,6 +22,7 @@ final class BlobReader extends PullStream<Buffer, ReadStream<Buffer>> implements
   private final EntryIterator chunks;
   private final long length;
   private final long revision;
+  private final Instant expiresAt;
   private int left;
   private Buffer next; // was read and not delivered yet
   private boolean reading;
@@ -33,12 +35,14 @@ final class BlobReader extends PullStream<Buffer, ReadStream<Buffer>> implements
    * @param left their number
    * @param length of all chunks together
    * @param revision of the blob
+   * @param expiresAt null for a blob without a time to live
    */
-  BlobReader(Context context, EntryIterator chunks, int left, long length, long revision) {
+  BlobReader(Context context, EntryIterator chunks, int left, long length, long revision, Instant expiresAt) {
     super(context);
     this.chunks = chunks;
     this.length = length;
     this.revision = revision;
+    this.expiresAt = expiresAt;
     this.left = left;
   }
 
@@ -87,6 +91,11 @@ final class BlobReader extends PullStream<Buffer, ReadStream<Buffer>> implements
   @Override
   public long revision() {
     return revision;
+  }
+
+  @Override
+  public Instant expiresAt() {
+    return expiresAt;
   }
 
   @Override

@@ -17,9 +17,11 @@ import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.impl.async.CallerContext;
 import io.borough.impl.async.Deadline;
+import io.borough.impl.client.request.SizeLimits;
 import io.borough.impl.client.scan.FailedScan;
 import io.borough.impl.client.scan.ScanIterator;
 import io.borough.impl.client.scan.ScanList;
+import io.borough.impl.topology.Feature;
 import io.borough.info.PartitionInfo;
 import io.borough.options.Consistency;
 import io.borough.options.ReadOptions;
@@ -117,7 +119,19 @@ final class PartitionClient implements Partition {
 
   @Override
   public Future<Long> putBlob(Buffer key, ReadStream<Buffer> stream) {
-    return stream == null ? isNull("contents of the blob") : blob(key, blob -> blob.put(stream));
+    return stream == null ? isNull("contents of the blob") : blob(key, blob -> blob.put(stream, null));
+  }
+
+  @Override
+  public Future<Long> putBlob(Buffer key, ReadStream<Buffer> stream, Duration ttl) {
+    BoroughException bad = SizeLimits.ofTtl(ttl);
+    if (stream == null || bad != null) {
+      return stream == null ? isNull("contents of the blob") : calls.failed(bad);
+    }
+    return blob(key, blob -> {
+      Feature.EXPIRING_BLOBS.require(calls.featureLevel());
+      return blob.put(stream, ttl);
+    });
   }
 
   @Override

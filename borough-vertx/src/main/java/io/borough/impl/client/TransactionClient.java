@@ -169,6 +169,12 @@ final class TransactionClient implements Transaction {
     return noted(() -> own.put(ownKey, ownValue));
   }
 
+  /** Writes a lease on the keys that begin with a prefix, as {@link BatchClient#putLease} does. */
+  void putLease(Buffer prefix, long ttlMs) {
+    batch.putLease(prefix, ttlMs);
+    noted(() -> own.put(prefix, Buffer.buffer()));
+  }
+
   @Override
   public Transaction delete(Buffer key) {
     Buffer ownKey = copy(key);

@@ -14,6 +14,7 @@ public enum Feature {
   RANGE_CONDITIONS(FeatureLevel.RANGES, "a transaction that has scanned"),
   TRANSACTION_LISTS(FeatureLevel.RANGES, "a transaction that lists entries"),
   LEASES(FeatureLevel.LEASES, "a lease"),
+  EXPIRING_BLOBS(FeatureLevel.LEASES, "a blob with a time to live"),
   MESSAGES(FeatureLevel.MESSAGES, "a message or a task");
 
   private final int firstLevel;

@@ -32,6 +32,6 @@ class BlobReaderContractTest extends FailingPullStreamContract<Buffer> {
         return Future.succeededFuture();
       }
     };
-    return new BlobReader(vertx.getOrCreateContext(), chunks, failure == null ? count : count + 1, 0, 1);
+    return new BlobReader(vertx.getOrCreateContext(), chunks, failure == null ? count : count + 1, 0, 1, null);
   }
 }

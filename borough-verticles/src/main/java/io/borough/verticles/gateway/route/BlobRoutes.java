@@ -17,6 +17,7 @@ import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.HttpServerRequest;
+import java.time.Duration;
 
 /**
  * The routes of blobs: bodies of any length under a key, of which neither direction has more than a part in memory.
@@ -67,6 +68,9 @@ public final class BlobRoutes {
       blob.handler(null);
       room.release();
     });
+    if (exchange.isOpen() && blob.expiresAt() != null) {
+      exchange.response().putHeader(HttpResponses.EXPIRES, blob.expiresAt().toString());
+    }
     if (!exchange.isOpen() || conditions.decide(exchange, blob.revision())) {
       return;
     }
@@ -80,6 +84,7 @@ public final class BlobRoutes {
   }
 
   public void put(HttpExchange exchange, PartitionRoutes.Target target) {
+    Duration ttl = target.parameters().ttl();
     target.parameters().end();
     HttpServerRequest request = exchange.request();
     RequestBodyStream body = bodies.stream(context(), exchange, Buffer.buffer());
@@ -94,7 +99,9 @@ public final class BlobRoutes {
           exchange.mayWrite();
         }
       });
-      Future<Long> stored = partition(exchange, target).putBlob(target.key(), body);
+      Partition partition = partition(exchange, target);
+      Future<Long> stored =
+          ttl == null ? partition.putBlob(target.key(), body) : partition.putBlob(target.key(), body, ttl);
       exchange.onEnd(() -> {
         body.abandon(); // a body that has not ended by now changes nothing
         stored.onComplete(ended -> room.release()); // a part may still be on its way to the log
