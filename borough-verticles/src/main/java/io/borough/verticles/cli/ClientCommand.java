@@ -83,6 +83,11 @@ abstract class ClientCommand implements Callable<Integer> {
     return output == Output.JSON;
   }
 
+  /** Says on stderr that the output has ended at the limit. */
+  final void warnCut(String command, String message) {
+    borough.console().warn("borough " + command, message);
+  }
+
   final InputStream stdin() {
     return borough.console().in();
   }

@@ -44,6 +44,9 @@ final class ListCommands {
         }
         after = page.getString(page.size() - 1);
         left -= asked;
+        if (left == 0) {
+          warnCut("partitions", "more partitions may follow than --limit " + limit);
+        }
       }
       return ExitCodes.DONE;
     }
@@ -75,10 +78,12 @@ final class ListCommands {
     int run(GatewayClient gateway) throws IOException, CommandException {
       JsonArray timers = new JsonArray();
       JsonArray page;
+      GatewayResponse response;
       do { // a page has as many timers as fit into it, and none when there are no more
         RequestUri uri = withTimeout(partition().segment("timers".getBytes(US_ASCII))).parameter("after", after)
             .parameter("limit", Math.min(MAX_PAGE, limit - timers.size()));
-        page = send(gateway, GatewayRequest.get(uri)).orFail().array();
+        response = send(gateway, GatewayRequest.get(uri)).orFail();
+        page = response.array();
         timers.addAll(page);
         after = page.isEmpty() ? after : page.getJsonObject(page.size() - 1).getString("id");
       } while (!page.isEmpty() && timers.size() < limit);
@@ -89,6 +94,9 @@ final class ListCommands {
             timer.getValue("next"), timer.getValue("lastFailure"));
       }
       print(timers, table);
+      if ("true".equals(response.headers().get("Borough-More"))) {
+        warnCut("timers", "more timers follow than --limit " + limit);
+      }
       return ExitCodes.DONE;
     }
   }

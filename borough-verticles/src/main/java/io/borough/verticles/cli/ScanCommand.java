@@ -60,12 +60,12 @@ final class ScanCommand extends PartitionCommand {
         .parameter("gt", gt).parameter("gte", gte).parameter("lt", lt).parameter("lte", lte)
         .parameter("prefix", prefix)
         .parameter("reverse", reverse ? true : null)
-        .parameter("limit", limit)
+        .parameter("limit", isLimited() ? Long.valueOf(limit + 1) : limit) // one more tells whether the list is cut
         .parameter("values", keysOnly ? false : null)
         .parameter("keys", valuesOnly ? false : null)
         .parameter("encoding", encoding.parameter());
     InputStream lines = send(gateway, GatewayRequest.get(withTimeout(uri))).orFail().body();
-    if (json()) {
+    if (json() && !isLimited()) {
       copy(lines);
     } else {
       printLines(lines);
@@ -73,15 +73,25 @@ final class ScanCommand extends PartitionCommand {
     return ExitCodes.DONE;
   }
 
+  private boolean isLimited() {
+    return limit != null && limit >= 0 && limit < Long.MAX_VALUE;
+  }
+
   private void printLines(InputStream source) throws IOException, CommandException {
     BufferedReader lines = new BufferedReader(new InputStreamReader(source, UTF_8));
+    long left = isLimited() ? limit : Long.MAX_VALUE;
     try (OutputStream out = stdout()) { // flushes the entries received before a failure, which are valid
       for (String line = lines.readLine(); line != null; line = lines.readLine()) {
-        out.write(text(line).getBytes(UTF_8));
+        if (--left >= 0) {
+          out.write((json() ? line + "\n" : text(line)).getBytes(UTF_8));
+        }
         if (!lines.ready()) { // nothing more can be read without blocking
           out.flush();
         }
       }
+    }
+    if (left < 0) {
+      warnCut("scan", "more entries follow than --limit " + limit);
     }
   }
 

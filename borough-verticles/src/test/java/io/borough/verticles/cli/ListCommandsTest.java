@@ -38,6 +38,17 @@ class ListCommandsTest {
   }
 
   @Test
+  void aListThatEndsAtItsLimitSaysSoOnStderr() {
+    gateway.answering(response -> response.putHeader("Borough-More", "true").end("[{\"id\":\"a\"}]"));
+    assertThat(Run.of("timers", "p", "--limit", "1", "--url", gateway.url()).err()).contains("more timers follow");
+    gateway.answering(response -> response.putHeader("Borough-More", "false").end("[{\"id\":\"a\"}]"));
+    assertThat(Run.of("timers", "p", "--limit", "1", "--url", gateway.url()).err()).isEmpty();
+    gateway.answering(200, "[\"a\"]");
+    assertThat(Run.of("partitions", "--limit", "1", "--url", gateway.url()).err()).contains("more partitions");
+    assertThat(Run.of("partitions", "--limit", "2", "--url", gateway.url()).err()).isEmpty();
+  }
+
+  @Test
   void aPartitionIsDropped() {
     gateway.answering(response -> response.setStatusCode(204).putHeader("Borough-Revision", "7").end());
     assertThat(Run.of("drop", "a b", "--url", gateway.url()).out()).isEqualTo("7\n");

@@ -28,7 +28,7 @@ class ScanCommandTest {
         "--limit", "7", "--keys-only", "--values-only", "--timeout-ms", "9", "--url", gateway.url());
 
     assertThat(gateway.last().line()).isEqualTo("GET /partitions/p/entries?gt=a%2Bb&gte=&lt=%C3%BC&lte=x%3Dy&prefix=%26"
-        + "&reverse=true&limit=7&values=false&keys=false&encoding=utf8&timeoutMs=9");
+        + "&reverse=true&limit=8&values=false&keys=false&encoding=utf8&timeoutMs=9");
   }
 
   /** An absent bound is no bound, and must not be sent as the empty key. */
@@ -58,6 +58,16 @@ class ScanCommandTest {
   @Test
   void asJsonTheLinesAreTheGateways() {
     assertThat(Run.of("scan", "p", "-o", "json", "--url", gateway.url()).out()).isEqualTo(LINES);
+  }
+
+  @Test
+  void aScanThatItsLimitCutsSaysSoOnStderr() {
+    Run cut = Run.of("scan", "p", "--limit", "1", "-o", "json", "--url", gateway.url());
+
+    assertThat(cut.out()).isEqualTo(LINES.substring(0, LINES.indexOf('\n') + 1));
+    assertThat(cut.err()).contains("more entries follow").hasLineCount(1);
+    assertThat(cut.exitCode()).isZero();
+    assertThat(Run.of("scan", "p", "--limit", "2", "--url", gateway.url()).err()).isEmpty();
   }
 
   @Test

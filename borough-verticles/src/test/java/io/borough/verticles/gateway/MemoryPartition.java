@@ -5,6 +5,7 @@ import io.borough.Entry;
 import io.borough.EntryIterator;
 import io.borough.EntryStream;
 import io.borough.KeyRange;
+import io.borough.Listing;
 import io.borough.Partition;
 import io.borough.Payload;
 import io.borough.ScanOptions;
@@ -258,8 +259,8 @@ final class MemoryPartition implements Partition {
 
   @Override
   public Future<List<Timer>> timers(String after, int limit) {
-    return Future.succeededFuture(node.timers.tailMap(after == null ? "" : after, false).values().stream()
-        .limit(limit).toList());
+    List<Timer> all = List.copyOf(node.timers.tailMap(after == null ? "" : after, false).values());
+    return Future.succeededFuture(new Listing<>(all.stream().limit(limit).toList(), all.size() > limit));
   }
 
   @Override

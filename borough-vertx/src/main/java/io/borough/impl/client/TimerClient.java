@@ -1,5 +1,6 @@
 package io.borough.impl.client;
 
+import io.borough.Listing;
 import io.borough.Payload;
 import io.borough.Timer;
 import io.borough.error.BoroughException;
@@ -40,6 +41,13 @@ final class TimerClient {
     if (bad != null) {
       return partition.failed(bad);
     }
+    return page(after, limit).compose(timers -> timers.isEmpty()
+        ? Future.<List<Timer>>succeededFuture(new Listing<>(timers, false))
+        : page(timers.get(timers.size() - 1).id(), 1).map(next -> new Listing<>(timers, !next.isEmpty())));
+  }
+
+  /** Reads a page, which ends at its limit or at its bound in bytes, and does not say whether more follow. */
+  private Future<List<Timer>> page(String after, int limit) {
     return partition.<ScanPage>call((shard, busId) -> {
       Feature.TIMER_LISTS.require(partition.featureLevel()); // an earlier version does not know the message
       return new TimersRequest(shard, partition.name(), after == null ? Buffer.buffer() : Buffer.buffer(after), limit);

@@ -14,6 +14,8 @@ public final class HttpResponses {
   /** The response header with the revision of a write. */
   public static final CharSequence REVISION = HttpHeaders.createOptimized("Borough-Revision");
   public static final CharSequence EXPIRES = HttpHeaders.createOptimized("Borough-Expires");
+  /** Says whether a list was cut, so that its reader asks for the next page. */
+  public static final CharSequence MORE = HttpHeaders.createOptimized("Borough-More");
 
   public static final String JSON = "application/json";
 

@@ -1,5 +1,6 @@
 package io.borough.verticles.gateway.route;
 
+import io.borough.Listing;
 import io.borough.Timer;
 import io.borough.verticles.gateway.exchange.HttpExchange;
 import io.borough.verticles.gateway.exchange.HttpResponses;
@@ -7,6 +8,7 @@ import io.vertx.core.Future;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.util.List;
+import java.util.function.Function;
 
 /** Lists the partitions, and the timers of one. */
 public final class ListRoutes {
@@ -22,7 +24,9 @@ public final class ListRoutes {
     String after = target.parameters().text("after");
     int limit = target.parameters().limit(MAX_LIMIT);
     target.parameters().end();
-    answer(exchange, node.partitions(target.partition(), after, limit, exchange.remainingMs()).map(JsonArray::new));
+    // A full page counts as cut: the search for one more name with the prefix could take as long as all pages.
+    answer(exchange, node.partitions(target.partition(), after, limit, exchange.remainingMs())
+        .map(names -> new Listing<>(names, names.size() == limit)), JsonArray::new);
   }
 
   void timers(HttpExchange exchange, PartitionRoutes.Target target) {
@@ -30,13 +34,14 @@ public final class ListRoutes {
     int limit = target.parameters().limit(MAX_LIMIT);
     target.parameters().end();
     answer(exchange,
-        node.partition(target.partition(), exchange.remainingMs()).timers(after, limit).map(ListRoutes::json));
+        node.partition(target.partition(), exchange.remainingMs()).timers(after, limit), ListRoutes::json);
   }
 
-  private static void answer(HttpExchange exchange, Future<JsonArray> list) {
+  private static <T> void answer(HttpExchange exchange, Future<List<T>> list, Function<List<T>, JsonArray> json) {
     list.onSuccess(all -> {
       if (exchange.isOpen()) {
-        HttpResponses.json(exchange.request(), 200, all.toBuffer());
+        exchange.response().putHeader(HttpResponses.MORE, Boolean.toString(Listing.isCut(all)));
+        HttpResponses.json(exchange.request(), 200, json.apply(all).toBuffer());
       }
     }).onFailure(exchange::fail);
   }

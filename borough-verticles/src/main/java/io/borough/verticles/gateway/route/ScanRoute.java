@@ -32,12 +32,17 @@ public final class ScanRoute {
   void scan(HttpExchange exchange, PartitionRoutes.Target target) {
     ByteEncoding encoding = target.parameters().encoding();
     ScanOptions options = target.parameters().scan(encoding);
+    boolean tellsMore = target.parameters().more();
     target.parameters().end();
+    long limit = options.getLimit() < 0 ? Long.MAX_VALUE : options.getLimit();
+    if (tellsMore && limit < Long.MAX_VALUE) {
+      options.setLimit(limit + 1);
+    }
     EntryJson lines = new EntryJson(encoding, options.isKeys(), options.isValues());
     StreamMemory.Room room = rooms.of(exchange, options.isValues() ? maxValueBytes : 0);
     room.begin(() -> {
       EntryStream entries = node.partition(target.partition(), exchange.remainingMs()).scan(options);
-      new ScanResponse(vertx.getOrCreateContext(), exchange, entries, lines, room).begin();
+      new ScanResponse(vertx.getOrCreateContext(), exchange, entries, lines, room, limit, tellsMore).begin();
     });
   }
 
@@ -58,13 +63,17 @@ public final class ScanRoute {
     private final EntryStream entries;
     private final EntryJson lines;
     private final StreamMemory.Room room;
+    private final boolean tellsMore; // the scan then reads one entry beyond the limit
+    private long left; // entries until the limit; negative when one beyond it has come
     private Buffer chunk = Buffer.buffer();
     private boolean flushing;
     private boolean growing; // an entry waits for memory, and the scan is paused
     private boolean complete; // there are no more entries
 
     ScanResponse(Context context, HttpExchange exchange, EntryStream entries, EntryJson lines,
-        StreamMemory.Room room) {
+        StreamMemory.Room room, long limit, boolean tellsMore) {
+      this.left = limit;
+      this.tellsMore = tellsMore;
       this.context = context;
       this.exchange = exchange;
       this.response = exchange.response();
@@ -84,6 +93,9 @@ public final class ScanRoute {
     private void entry(Entry entry) {
       if (exchange.isEnded()) {
         return; // delivered before the close took effect
+      }
+      if (--left < 0) {
+        return;
       }
       long bytes = sizeOf(entry);
       if (room.fits(bytes)) {
@@ -165,6 +177,9 @@ public final class ScanRoute {
       complete = true;
       if (!exchange.isEnded() && !growing) {
         beginResponse();
+        if (tellsMore) {
+          chunk.appendString("{\"more\":" + (left < 0) + "}\n");
+        }
         HttpResponses.endStreamed(exchange, chunk);
       }
     }

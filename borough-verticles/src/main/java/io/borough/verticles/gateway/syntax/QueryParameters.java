@@ -98,6 +98,11 @@ public final class QueryParameters {
         .setLimit(limit == null ? ScanOptions.DEFAULT_LIMIT : wholeNumber("limit", limit));
   }
 
+  /** Returns whether a scan ends with a line that says whether its limit has cut it. */
+  public boolean more() {
+    return flag("more", false);
+  }
+
   /** Returns the beginning of the names in a list; empty for all. */
   public String prefix() {
     String text = text("prefix");
