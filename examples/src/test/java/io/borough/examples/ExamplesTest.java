@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.borough.Borough;
+import io.borough.Page;
 import io.borough.Payload;
 import io.borough.ScanOptions;
 import io.borough.error.HandlerException;
@@ -19,6 +20,8 @@ import io.borough.examples.kv.KvExample;
 import io.borough.examples.kv.KvVerticle;
 import io.borough.examples.limiter.Limiter;
 import io.borough.examples.limiter.LimiterExample;
+import io.borough.examples.notes.Notes;
+import io.borough.examples.notes.NotesActor;
 import io.borough.examples.upload.UploadExample;
 import io.borough.examples.upload.UploadVerticle;
 import io.borough.options.BoroughOptions;
@@ -49,6 +52,8 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledForJreRange;
+import org.junit.jupiter.api.condition.JRE;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
@@ -124,6 +129,18 @@ class ExamplesTest {
     assertThat(again.checkOut("order-17").await()).isEqualTo(order);
     assertThat(again.add(new Item("rice", 1)).await()).isEqualTo(again.content().await())
         .isEqualTo(new Content(Map.of("rice", 2)));
+  }
+
+  @Test
+  @EnabledForJreRange(min = JRE.JAVA_21)
+  void notesArePagedFromTheNewest() {
+    NotesActor.deploy(borough).await();
+    Notes notes = borough.service(Notes.class, "notes/ada");
+    notes.append(notes.add("buy"), " tea");
+    notes.add("call Bob");
+    Page<Long, String> first = notes.newest(null, 1);
+    assertThat(first.values()).containsExactly("call Bob");
+    assertThat(notes.newest(first.cursor(), 1).values()).containsExactly("buy tea");
   }
 
   /** A refusal that ended the actor would fill the bucket again. */

@@ -1,42 +1,31 @@
 package io.borough.examples.room;
 
-import io.borough.Entry;
-import io.borough.ReadTurn;
-import io.borough.ScanOptions;
+import io.borough.Page;
 import io.borough.ServiceActor;
 import io.borough.Subscribers;
+import io.borough.Table;
 import io.borough.Timer;
-import io.borough.codec.Codec;
+import io.borough.Value;
 import io.vertx.core.Future;
-import io.vertx.core.buffer.Buffer;
 import io.vertx.core.streams.ReadStream;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
-/** A room in its partition: message/NUMBER, user/read/NAME, user/here/NAME with a time to live, and digest. */
+/** A room in its partition. */
 public final class RoomActor extends ServiceActor implements Room {
-  private static final Codec<Message> MESSAGE = Codec.of(Message.class);
-  private static final Buffer MESSAGES = Buffer.buffer("message/");
-  private static final Buffer DIGEST = Buffer.buffer("digest");
   private static final int PAGE = 100;
+  private static final int MAX_MEMBERS = 10_000;
 
+  // snippet: room-state
+  private final Value<Long> last = value("last", Long.class, 0L); // the number of the newest message
+  private final Value<Long> digest = value("digest", Long.class, 0L); // the number of the newest digest
+  private final Table<Long, Message> messages = table("messages", Long.class, Message.class);
+  private final Table<String, Boolean> here = table("here", String.class, Boolean.class); // rows that expire
+  private final Table<String, Long> read = table("read", String.class, Long.class);
+  // end
   private final Subscribers<Message> readers = new Subscribers<>();
-  private long last; // the number of the newest message
-  private long digest; // the number of the newest digest
-
-  @Override
-  public Future<Void> activate(ReadTurn state) {
-    return state.list(new ScanOptions().setPrefix(MESSAGES).setReverse(true).setLimit(1)).compose(newest -> {
-      last = newest.isEmpty() ? 0 : message(newest.get(0)).number();
-      return state.get(DIGEST);
-    }).map(stored -> {
-      digest = stored == null ? 0 : stored.getLong(0);
-      return null;
-    });
-  }
 
   // snippet: room
   @Override
@@ -46,10 +35,10 @@ public final class RoomActor extends ServiceActor implements Room {
 
   @Override
   public Future<Message> say(Draft draft) {
-    Message message = new Message(++last, System.currentTimeMillis(), draft);
-    turn().put(key(last), MESSAGE.encode(message));
+    Message message = new Message(last.update(number -> number + 1), System.currentTimeMillis(), draft);
+    messages.put(message.number(), message);
     turn().onCommit(revision -> readers.publish(message)); // not before it is certain
-    if (last == digest + 1) { // a later message must not put the timer off
+    if (message.number() == digest.get() + 1) { // a later message must not put the timer off
       turn().setTimer("digest", Duration.ofHours(1), null);
     }
     return Future.succeededFuture(message);
@@ -57,51 +46,31 @@ public final class RoomActor extends ServiceActor implements Room {
 
   @Override
   public Future<List<Message>> messages(long from) {
-    return state().list(new ScanOptions().setPrefix(MESSAGES).setGte(key(from)).setLimit(PAGE))
-        .map(entries -> entries.stream().map(RoomActor::message).toList());
+    return messages.from(from).page(PAGE).map(Page::values);
   }
   // end
 
   @Override
   public Future<Void> seen(String user, long number) {
-    turn().put(Buffer.buffer("user/here/" + user), Buffer.buffer(), Duration.ofSeconds(30));
-    turn().put(Buffer.buffer("user/read/" + user), Buffer.buffer().appendLong(number));
+    here.put(user, true, Duration.ofSeconds(30));
+    read.put(user, number);
     return Future.succeededFuture();
   }
 
   @Override
   public Future<Members> members() {
-    return state().list(new ScanOptions().setPrefix(Buffer.buffer("user/"))).map(entries -> {
-      Members members = new Members(new ArrayList<>(), new TreeMap<>());
-      for (Entry entry : entries) {
-        String user = entry.key().toString().substring(10);
-        if (entry.value().length() == 0) {
-          members.here().add(user);
-        } else {
-          members.read().put(user, entry.value().getLong(0));
-        }
-      }
-      return members;
-    });
+    return here.page(MAX_MEMBERS).compose(present ->
+        read.page(MAX_MEMBERS).map(marks -> new Members(present.keys(), marks.toMap())));
   }
 
   @Override
   protected Future<Void> timer(Timer timer) { // an hour after the first message that no digest has
-    return turn().scan(new ScanOptions().setGt(key(digest)).setPrefix(MESSAGES)).collect(
-        Collectors.groupingBy(entry -> message(entry).said().user(), TreeMap::new, Collectors.counting())
-    ).map(counts -> {
-      say(new Draft("digest", "messages of the last hour: %.3900s".formatted(counts), null));
-      digest = last;
-      turn().put(DIGEST, Buffer.buffer().appendLong(digest));
-      return null;
-    });
-  }
-
-  private static Message message(Entry entry) {
-    return MESSAGE.decode(entry.value());
-  }
-
-  private static Buffer key(long number) {
-    return MESSAGES.copy().appendLong(number); // eight bytes, which order as the numbers do
+    return messages.after(digest.get()).scan()
+        .collect(Collectors.groupingBy(row -> row.value().said().user(), TreeMap::new, Collectors.counting()))
+        .compose(counts -> say(new Draft("digest", "messages of the last hour: %.3900s".formatted(counts), null)))
+        .map(said -> {
+          digest.set(said.number());
+          return null;
+        });
   }
 }

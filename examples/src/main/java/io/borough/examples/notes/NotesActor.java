@@ -1,0 +1,46 @@
+package io.borough.examples.notes;
+
+import io.borough.Borough;
+import io.borough.Page;
+import io.borough.ServiceActor;
+import io.borough.Table;
+import io.borough.Value;
+import io.borough.error.HandlerException;
+import io.vertx.core.DeploymentOptions;
+import io.vertx.core.Future;
+import io.vertx.core.ThreadingModel;
+
+// snippet: notes
+/** A notebook in its partition. */
+public final class NotesActor extends ServiceActor implements Notes {
+  private final Value<Long> last = value("last", Long.class, 0L);
+  private final Table<Long, String> notes = table("notes", Long.class, String.class);
+
+  /** Deploys the notebooks on a data node. */
+  public static Future<String> deploy(Borough borough) {
+    return borough.deployService("notes/*", Notes.class, NotesActor::new,
+        new DeploymentOptions().setThreadingModel(ThreadingModel.VIRTUAL_THREAD));
+  }
+
+  @Override
+  public long add(String text) {
+    long number = last.update(former -> former + 1);
+    notes.put(number, text);
+    return number;
+  }
+
+  @Override
+  public void append(long number, String text) {
+    String note = notes.get(number).await();
+    if (note == null) {
+      throw new HandlerException(404, "NO_NOTE", "there is no note " + number);
+    }
+    notes.put(number, note + text);
+  }
+
+  @Override
+  public Page<Long, String> newest(String cursor, int limit) {
+    return notes.reversed().page(cursor, limit).await();
+  }
+}
+// end
