@@ -1,6 +1,7 @@
 package io.borough;
 
 import io.borough.error.RejectedException;
+import io.borough.impl.client.ServiceSupplier;
 import io.borough.impl.node.BoroughFactory;
 import io.borough.info.RingInfo;
 import io.borough.options.BoroughOptions;
@@ -337,7 +338,8 @@ public interface Borough {
     } catch (RejectedException e) {
       return Future.failedFuture(e);
     }
-    return deployActor(partitions, () -> actor.get().serving(served), options);
+    return deployActor(partitions, new ServiceSupplier(() -> actor.get().serving(served), served.methodNames()),
+        options);
   }
 
   /**

@@ -4,8 +4,8 @@ import io.vertx.core.Future;
 import java.time.Instant;
 
 /**
- * The caller and the deadline of a request, common to {@link Request} and {@link ReadTurn}. A timer's turn and
- * {@link PartitionActor#activate} have no caller.
+ * The caller and the deadline of a request, common to {@link Request} and {@link ReadTurn}. The turns of timers and
+ * messages, and {@link PartitionActor#activate}, have no caller.
  *
  * <p>Thread: the context of the handler or the actor.
  */
@@ -15,7 +15,8 @@ public interface Call {
    * partition's name and this id that it is asked a second time.
    *
    * @return the id of {@link io.borough.options.RequestOptions#setRequestId}, or else at most 64 hexadecimal digits
-   *     that the caller's node has chosen; null without a caller, and when the caller's version sends no ids
+   *     that the caller's node has chosen; for a message 64 such digits that no other message has; otherwise null
+   *     without a caller, and when the caller's version sends no ids
    */
   String id();
 
@@ -27,6 +28,16 @@ public interface Call {
    *     after that node was lost
    */
   String caller();
+
+  /**
+   * Returns the partition whose turn has {@link Turn#send(String, Payload) sent} the payload of this turn. Callers
+   * cannot forge it.
+   *
+   * @return the partition's name; null unless a message runs this turn
+   */
+  default String sender() {
+    return null;
+  }
 
   /** {@return until when the caller waits for the reply, by this machine's clock; null without a caller} */
   Instant deadline();

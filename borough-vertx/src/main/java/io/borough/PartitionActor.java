@@ -204,6 +204,28 @@ public abstract class PartitionActor {
   }
 
   /**
+   * Runs when a {@link Turn#send(String, Payload) message} of this partition was refused, unless the message has an
+   * {@link OutgoingMessage#onRefusal(Payload) onRefusal}: the place to undo the step that sent it. It is a turn, and
+   * takes effect once.
+   *
+   * <p>When it succeeds, the message is forgotten. When it throws a {@link HandlerException}, as it does by default,
+   * the partition keeps the message as a dead letter for an operator. After any other failure it is tried again as a
+   * message is, and in the end kept likewise.
+   *
+   * @param turn the partition, with the message as its payload
+   * @param letter the message and the refusal
+   * @return completes when the turn has ended
+   */
+  public Future<Void> undelivered(Turn turn, DeadLetter letter) {
+    return leaveDeadLetter();
+  }
+
+  static Future<Void> leaveDeadLetter() {
+    return Future.failedFuture(new HandlerException(501, ErrorCode.UNSUPPORTED.name(),
+        "the message has no onRefusal, and its sender does not override undelivered()"));
+  }
+
+  /**
    * Tells the actor that it gets no more calls. It is not called when the node's process ends, so that nothing that
    * matters may depend on it.
    *

@@ -122,6 +122,17 @@ public abstract class ServiceActor extends PartitionActor {
     return Future.failedFuture(getClass().getName() + " does not override timer()");
   }
 
+  /**
+   * Runs when a message of this partition was refused, as {@link PartitionActor#undelivered} says. By default the
+   * message becomes a dead letter.
+   *
+   * @param letter the message and the refusal; {@link #turn()} is its turn
+   * @return completes when the turn has ended
+   */
+  protected Future<Void> undelivered(DeadLetter letter) {
+    return leaveDeadLetter();
+  }
+
   private ServiceInterface served() {
     if (service == null) {
       service = ServiceInterface.ofActor(getClass()).checkThreads(Vertx.currentContext().threadingModel());
@@ -135,10 +146,17 @@ public abstract class ServiceActor extends PartitionActor {
     return ServiceCallContext.call(this, turn, () -> served().call(this, turn.payload(), false));
   }
 
-  /** Calls {@link #timer(Timer)}. */
+  /** Calls {@link #undelivered(DeadLetter)}. */
+  @Override
+  public final Future<Void> undelivered(Turn turn, DeadLetter letter) {
+    return ServiceCallContext.call(this, turn, () -> undelivered(letter));
+  }
+
+  /** Calls the method that the timer was set with, or else {@link #timer(Timer)}. */
   @Override
   public final Future<Void> timer(Turn turn, Timer timer) {
-    return ServiceCallContext.call(this, turn, () -> timer(timer));
+    return ServiceCallContext.call(this, turn, () -> timer.payload().headers().contains(Timer.CALLS_METHOD)
+        ? served().call(this, timer.payload(), false).mapEmpty() : timer(timer));
   }
 
   /** Calls the {@link Shared} method that the request names. */

@@ -25,6 +25,7 @@ import java.lang.reflect.Proxy;
 import java.lang.reflect.Type;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -32,6 +33,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BiFunction;
 import java.util.stream.Collectors;
 
 /**
@@ -137,6 +139,10 @@ final class ServiceInterface {
           + " one, or run on Java 21 or later and deploy the service with ThreadingModel.VIRTUAL_THREAD");
     }
     return this;
+  }
+
+  Set<String> methodNames() {
+    return Collections.unmodifiableSet(operations.keySet());
   }
 
   /** Returns the abstract methods, without those that every object has. */
@@ -367,21 +373,29 @@ final class ServiceInterface {
   /** Returns an object whose methods send requests to a partition. */
   Object proxy(Sender sender, String partition, RequestOptions options) {
     RequestOptions copy = new RequestOptions(options);
+    return proxy(type.getSimpleName() + " of partition " + partition,
+        (operation, arguments) -> !operation.awaited() ? send(sender, partition, copy, operation, arguments)
+            : AwaitedCalls.await(type.getSimpleName() + "." + operation.method().getName(),
+                () -> send(sender, partition, copy, operation, arguments).map(Object.class::cast)));
+  }
+
+  /** Returns an object whose methods pass their requests to a function, and return its result. */
+  Object recorder(BiFunction<Method, Payload, Object> record) {
+    return proxy("a call of " + type.getSimpleName() + " for later",
+        (operation, arguments) -> record.apply(operation.method(), request(operation, arguments)));
+  }
+
+  private Object proxy(String description, BiFunction<Operation, Object[], Object> call) {
     InvocationHandler handler = (proxy, method, arguments) -> {
       if (method.getDeclaringClass() == Object.class) {
         return switch (method.getName()) {
           case "equals" -> proxy == arguments[0];
           case "hashCode" -> System.identityHashCode(proxy);
-          default -> type.getSimpleName() + " of partition " + partition;
+          default -> description;
         };
       }
-      if (method.isDefault()) {
-        return callDefault(proxy, method, arguments);
-      }
-      Operation operation = operations.get(method.getName()).get(method.getParameterCount());
-      return !operation.awaited() ? send(sender, partition, copy, operation, arguments)
-          : AwaitedCalls.await(type.getSimpleName() + "." + method.getName(),
-              () -> send(sender, partition, copy, operation, arguments).map(Object.class::cast));
+      return method.isDefault() ? callDefault(proxy, method, arguments)
+          : call.apply(operations.get(method.getName()).get(method.getParameterCount()), arguments);
     };
     return Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, handler);
   }
@@ -398,20 +412,30 @@ final class ServiceInterface {
     Payload request;
     try {
       checkResult(operation); // the call would take effect, and its outcome would stay unknown
-      request = Payload.of(JsonValues.toText(arguments, operation.arguments()));
+      request = request(operation, arguments);
     } catch (RejectedException e) {
       return Future.failedFuture(e);
-    } catch (RuntimeException e) { // whatever Jackson or an argument's method throws
-      return Future.failedFuture(Failures.received(ErrorCode.INVALID_ARGUMENT.failure(
-          "the arguments of " + operation.method().getName() + " have no JSON form: " + Failures.messageOf(e), e)));
     }
-    request.headers().set(ServiceActor.METHOD, operation.method().getName());
     Future<Payload> reply = operation.shared()
         ? sender.request(partition, request, new RequestOptions(options).setRead(true)).recover(
             cause -> answersNoRead(cause) ? sender.request(partition, request, options) : Future.failedFuture(cause))
         : sender.request(partition, request, options);
     return reply.map(answer -> operation.streams() ? stream(operation, answer.stream(STREAM))
         : result(operation, answer.rawBody()));
+  }
+
+  private static Payload request(Operation operation, Object[] arguments) {
+    Payload request;
+    try {
+      request = Payload.of(JsonValues.toText(arguments, operation.arguments()));
+    } catch (RejectedException e) {
+      throw e;
+    } catch (RuntimeException e) { // whatever Jackson or an argument's method throws
+      throw Failures.received(ErrorCode.INVALID_ARGUMENT.failure(
+          "the arguments of " + operation.method().getName() + " have no JSON form: " + Failures.messageOf(e), e));
+    }
+    request.headers().set(ServiceActor.METHOD, operation.method().getName());
+    return request;
   }
 
   /** Returns whether the method has not been called, because it is not shared in the version that the node has. */

@@ -20,6 +20,9 @@ public record Timer(String id, Instant due, Duration every, Payload payload, int
   /** The failures in a row after which a timer counts as stuck. It is tried again all the same. */
   public static final int STUCK_FAILURES = 10;
 
+  /** The header that marks the payload of a timer which calls a method of its partition's service. */
+  public static final String CALLS_METHOD = "borough-calls-method";
+
   /**
    * Tells whether the timer needs an operator's attention.
    *

@@ -6,6 +6,7 @@ import io.vertx.core.Handler;
 import io.vertx.core.buffer.Buffer;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.function.Consumer;
 
 /**
  * One request to a {@link PartitionActor}, with the partition's state.
@@ -110,6 +111,134 @@ public interface Turn extends ReadTurn {
   Turn setPeriodic(String id, Duration every, Payload payload);
 
   /**
+   * Sets a timer that calls a method of this partition's own service, in place of {@link ServiceActor#timer(Timer)};
+   * otherwise as {@link #setTimer(String, Instant, Payload)}. A refusal by the method is a failure of the timer.
+   *
+   * @param id 1 to 64 bytes of UTF-8
+   * @param due when the timer is to run
+   * @param service the interface of this partition's service
+   * @param call calls one method of its argument, at once, as for {@link #send(Class, String, Consumer)}
+   * @param <S> the interface
+   * @return this
+   */
+  default <S> Turn setTimer(String id, Instant due, Class<S> service, Consumer<S> call) {
+    return setTimer(id, due, RecordedCall.ofTimer(service, call));
+  }
+
+  /**
+   * Sets a timer that calls a method once, a time after this turn; otherwise as
+   * {@link #setTimer(String, Instant, Class, Consumer)}.
+   *
+   * @param id 1 to 64 bytes of UTF-8
+   * @param delay 0 or more
+   * @param service the interface of this partition's service
+   * @param call calls one method of its argument
+   * @param <S> the interface
+   * @return this
+   */
+  default <S> Turn setTimer(String id, Duration delay, Class<S> service, Consumer<S> call) {
+    return setTimer(id, delay, RecordedCall.ofTimer(service, call));
+  }
+
+  /**
+   * Sets a {@link #setPeriodic(String, Duration, Payload) periodic} timer that calls a method, as
+   * {@link #setTimer(String, Instant, Class, Consumer)} does.
+   *
+   * @param id 1 to 64 bytes of UTF-8
+   * @param every 100 ms or more
+   * @param service the interface of this partition's service
+   * @param call calls one method of its argument
+   * @param <S> the interface
+   * @return this
+   */
+  default <S> Turn setPeriodic(String id, Duration every, Class<S> service, Consumer<S> call) {
+    return setPeriodic(id, every, RecordedCall.ofTimer(service, call));
+  }
+
+  /**
+   * Sends a message when the turn succeeds. It is one of the turn's writes, so it is sent exactly if they take effect.
+   *
+   * <p>The message later runs a {@link PartitionActor#turn turn} of the receiver, whose reply nobody gets. That turn
+   * may run more than once, and <b>takes effect once</b>, however late. Messages from one partition to another take
+   * effect in the order in which they were sent. Neither partition waits for the other meanwhile.
+   *
+   * <p>When the receiver's turn throws a {@link HandlerException}, the message is refused: it never takes effect, and
+   * comes back as a turn of the sender ({@link OutgoingMessage#onRefusal(Payload)}, {@link
+   * PartitionActor#undelivered}). After any other failure it is tried again with the pauses of timers, and the sender's
+   * later messages to that receiver wait. After {@link io.borough.options.ActorOptions#setMaxMessageAttempts too many}
+   * failures it is refused.
+   *
+   * <p>The turn fails with {@code OVERLOADED}, and writes nothing, when its messages do not fit into the partition's
+   * {@link io.borough.options.ActorOptions#setMaxOutbox outbox}.
+   *
+   * @param partition the receiver, which may be this partition
+   * @param message a body of at most 64 KiB, and no streams
+   * @return the message, which can be told what to do after a refusal
+   * @throws io.borough.error.RejectedException {@code PAYLOAD_TOO_LARGE}, {@code NAME_INVALID}, {@code
+   *     INVALID_ARGUMENT}, {@code BATCH_TOO_LARGE} beyond 1,024 messages or {@code maxBatchBytes} in one turn, {@code
+   *     UNSUPPORTED} below feature level 10, or {@code TURN_OVER}. The turn then fails with that code, even if the
+   *     actor catches the exception
+   * @throws HandlerException {@code UNKNOWN_METHOD}, likewise, when this node knows the receiver's service from {@link
+   *     Borough#deployService} and the message names none of its methods
+   */
+  default OutgoingMessage send(String partition, Payload message) {
+    return sendAfter(Duration.ZERO, partition, message);
+  }
+
+  /**
+   * Sends a message that calls a method of the receiver's service; otherwise as {@link #send(String, Payload)}.
+   *
+   * <pre>{@code
+   * turn().send(Account.class, "account/" + to, other -> other.credit(cents))
+   *     .onRefusal(Account.class, me -> me.credit(cents));
+   * }</pre>
+   *
+   * @param service the interface of the receiver's service
+   * @param partition the receiver
+   * @param call is called at once, and calls exactly one method of its argument, which only notes the call. That method
+   *     has no result here, and must not be {@link Shared}
+   * @param <S> the interface
+   * @return the message
+   * @throws io.borough.error.RejectedException also {@code INVALID_ARGUMENT} when the call breaks these rules
+   */
+  default <S> OutgoingMessage send(Class<S> service, String partition, Consumer<S> call) {
+    return send(partition, RecordedCall.of(service, call));
+  }
+
+  /**
+   * Sends a message a time after this turn; otherwise as {@link #send(String, Payload)}. It takes its place in the order
+   * of messages when that time has come, by the clock of timers. It cannot be cancelled, as a timer can.
+   *
+   * @param delay 0 or more
+   * @param partition the receiver
+   * @param message a body of at most 64 KiB, and no streams
+   * @return the message
+   */
+  default OutgoingMessage sendAfter(Duration delay, String partition, Payload message) {
+    throw Unimplemented.failure(this, "sendAfter");
+  }
+
+  /**
+   * Sends a message that calls a method, a time after this turn: see {@link #send(Class, String, Consumer)} and {@link
+   * #sendAfter(Duration, String, Payload)}.
+   *
+   * @param delay 0 or more
+   * @param service the interface of the receiver's service
+   * @param partition the receiver
+   * @param call calls one method of its argument
+   * @param <S> the interface
+   * @return the message
+   */
+  default <S> OutgoingMessage sendAfter(Duration delay, Class<S> service, String partition, Consumer<S> call) {
+    return sendAfter(delay, partition, RecordedCall.of(service, call));
+  }
+
+  /** {@return the message of this partition whose refusal runs this turn; null in any other turn} */
+  default DeadLetter undelivered() {
+    return null;
+  }
+
+  /**
    * Cancels a timer when the turn succeeds; absent is no error.
    *
    * @param id 1 to 64 bytes of UTF-8
@@ -121,7 +250,7 @@ public interface Turn extends ReadTurn {
   /**
    * Calls a handler when the turn has taken effect: the place to tell others of it, such as the readers of an
    * earlier reply's stream. The handler is called <b>at most once</b>, and never for a turn that has not taken effect.
-   * What must happen in any case needs a {@link #setTimer(String, Duration, Payload) timer}.
+   * What must happen in any case needs a {@link #send(String, Payload) message} or a timer.
    *
    * <p>When the outcome of the turn's write is unknown at first, because followers pause or the leader changes, the
    * handler is called late: when this node's replica applies the write. The actor has been deactivated by then, and the

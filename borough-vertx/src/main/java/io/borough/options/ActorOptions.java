@@ -26,6 +26,13 @@ public final class ActorOptions extends DeploymentOptions {
   /** 50 ms: longer than a turn that only uses the store. */
   public static final long DEFAULT_READ_WAIT_MS = 50;
 
+  /** 10,000 messages. */
+  public static final int DEFAULT_MAX_OUTBOX = 10_000;
+
+  /** 1,000 attempts, which take about a week: time enough to deploy a fix. */
+  public static final int DEFAULT_MAX_MESSAGE_ATTEMPTS = 1_000;
+
+  private static final int MOST_OUTBOX = 1_000_000;
   private static final long DAY_MS = 86_400_000;
 
   private long idleMs = DEFAULT_IDLE_MS;
@@ -33,6 +40,8 @@ public final class ActorOptions extends DeploymentOptions {
   private int maxQueued = DEFAULT_MAX_QUEUED;
   private long turnTimeoutMs = DEFAULT_TURN_TIMEOUT_MS;
   private long readWaitMs = DEFAULT_READ_WAIT_MS;
+  private int maxOutbox = DEFAULT_MAX_OUTBOX;
+  private int maxMessageAttempts = DEFAULT_MAX_MESSAGE_ATTEMPTS;
 
   /** Makes the default options. */
   public ActorOptions() {}
@@ -50,6 +59,8 @@ public final class ActorOptions extends DeploymentOptions {
       maxQueued = actors.maxQueued;
       turnTimeoutMs = actors.turnTimeoutMs;
       readWaitMs = actors.readWaitMs;
+      maxOutbox = actors.maxOutbox;
+      maxMessageAttempts = actors.maxMessageAttempts;
     }
   }
 
@@ -133,6 +144,41 @@ public final class ActorOptions extends DeploymentOptions {
    */
   public ActorOptions setReadWaitMs(long ms) {
     readWaitMs = within("readWaitMs", ms, DAY_MS);
+    return this;
+  }
+
+  /** {@return the most messages and dead letters that a partition keeps} */
+  public int getMaxOutbox() {
+    return maxOutbox;
+  }
+
+  /**
+   * Sets how many messages of a partition may be delayed, on their way, or dead letters. A turn whose messages do not
+   * fit fails with {@code OVERLOADED}. The turn of a message may fill the outbox to twice this number, and refusals that
+   * go back to three times, so that two partitions with full outboxes still take each other's messages.
+   *
+   * @param messages 1 to 1,000,000
+   * @return this
+   */
+  public ActorOptions setMaxOutbox(int messages) {
+    maxOutbox = (int) within("maxOutbox", messages, MOST_OUTBOX);
+    return this;
+  }
+
+  /** {@return after how many failed turns these actors refuse a message} */
+  public int getMaxMessageAttempts() {
+    return maxMessageAttempts;
+  }
+
+  /**
+   * Sets how often the turn of a message to one of these actors may fail before the message is refused, with the reason
+   * {@value io.borough.DeadLetter#TOO_MANY_FAILURES}. The pauses between attempts double from a second to ten minutes.
+   *
+   * @param attempts 1 or more
+   * @return this
+   */
+  public ActorOptions setMaxMessageAttempts(int attempts) {
+    maxMessageAttempts = (int) within("maxMessageAttempts", attempts, Integer.MAX_VALUE);
     return this;
   }
 

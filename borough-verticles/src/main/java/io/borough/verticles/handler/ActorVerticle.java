@@ -31,7 +31,8 @@ public final class ActorVerticle extends VerticleBase {
 
   @Override
   public Future<?> start() {
-    runner = new TurnRunner(host, context, registry.metrics(), actors.actor(), true, options, maxOpen);
+    runner = new TurnRunner(host, context, registry.metrics(), actors.actor(), true, options, maxOpen,
+        registry::methodsOf);
     actors.add(runner);
     return Future.succeededFuture();
   }

@@ -1,5 +1,6 @@
 package io.borough.verticles.handler;
 
+import io.borough.DeadLetter;
 import io.borough.PartitionActor;
 import io.borough.Payload;
 import io.borough.ReadTurn;
@@ -8,6 +9,7 @@ import io.borough.Turn;
 import io.borough.error.ErrorCode;
 import io.borough.error.Failures;
 import io.borough.impl.async.Ticker;
+import io.borough.impl.client.ServiceSupplier;
 import io.borough.impl.topology.NamePattern;
 import io.borough.impl.topology.ShardId;
 import io.borough.verticles.handler.Deployment.Actors;
@@ -18,6 +20,7 @@ import io.borough.verticles.handler.turn.TurnRunner;
 import io.vertx.core.Future;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
@@ -162,6 +165,12 @@ public final class DeploymentRegistry {
     return pattern == null ? null : deployments.get(pattern);
   }
 
+  /** Returns the methods of a partition's typed service, or null when this node does not know of one. */
+  Set<String> methodsOf(String partition) {
+    return find(partition) instanceof Actors actors && actors.actor() instanceof ServiceSupplier service
+        ? service.methods() : null;
+  }
+
   /**
    * Returns whether a deployment answers a partition's requests in the cluster: none of a longer pattern does.
    *
@@ -173,9 +182,9 @@ public final class DeploymentRegistry {
   }
 
   /**
-   * Returns the actors or functions for the timers of a partition. When this node lacks those that the partition needs,
-   * and its patterns have not changed for half a minute, returns functions whose turns fail: the timer then shows why
-   * it does not run, and is retried after growing pauses. Until then returns null.
+   * Returns the actors or functions for the timers and messages of a partition. When this node lacks those that the
+   * partition needs, and its patterns have not changed for half a minute, returns functions whose turns fail: each
+   * then shows why it does not run, and is retried after growing pauses. Until then returns null.
    *
    * @param wanted the longest pattern of the partition that any node has, or null
    */
@@ -193,6 +202,11 @@ public final class DeploymentRegistry {
     @Override
     public Future<Payload> turn(Turn turn) {
       return timer(turn, null).mapEmpty();
+    }
+
+    @Override
+    public Future<Void> undelivered(Turn turn, DeadLetter letter) {
+      return timer(turn, null);
     }
 
     @Override

@@ -16,6 +16,7 @@ import io.borough.impl.message.HandlerMessages.PauseRequests;
 import io.borough.impl.message.HandlerMessages.ReadTurnRequest;
 import io.borough.impl.message.HandlerMessages.RepeatedRequest;
 import io.borough.impl.message.MembershipMessages.LeaderHint;
+import io.borough.impl.message.OutboxMessages.Deliver;
 import io.borough.impl.message.Service;
 import io.borough.impl.topology.NodeId;
 import io.borough.impl.topology.ShardId;
@@ -37,6 +38,7 @@ import io.vertx.core.VerticleBase;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
@@ -106,6 +108,7 @@ public final class RequestDispatcherVerticle extends VerticleBase implements Met
         .on(FireTimer.class, this::fireTimer)
         .on(WaitProbe.class, this::probe)
         .on(WithdrawCalls.class, this::withdraw)
+        .on(Deliver.class, this::deliver)
         .on(PauseRequests.class, gate::pause));
   }
 
@@ -254,16 +257,30 @@ public final class RequestDispatcherVerticle extends VerticleBase implements Met
   }
 
   private void fireTimer(Inbound<FireTimer> inbound) {
-    LeaderHint leader = leadership(inbound, inbound.message().shard());
+    trigger(inbound, inbound.message().shard(), inbound.message().partition(),
+        leader -> TurnRequest.ofTimers(inbound, leader));
+  }
+
+  private void deliver(Inbound<Deliver> inbound) {
+    Deliver delivery = inbound.message();
+    if (delivery.messages().isEmpty() || delivery.shard().isSystem()) {
+      inbound.fail(ErrorCode.INVALID_ARGUMENT.failure("the delivery has no messages, or is for the system shard"));
+    } else {
+      trigger(inbound, delivery.shard(), delivery.receiver(), leader -> TurnRequest.ofMessages(inbound, leader));
+    }
+  }
+
+  /** Runs turns that have no caller. */
+  private void trigger(Inbound<?> inbound, ShardId shard, String partition, Function<LeaderHint, TurnRequest> first) {
+    LeaderHint leader = leadership(inbound, shard);
     if (leader == null) {
       return;
     }
-    String partition = inbound.message().partition();
     Deployment deployment = registry.findForTimers(partition, membership.patternOf(partition));
     if (deployment == null) {
-      inbound.fail(ErrorCode.NO_HANDLER.failure("node " + nodeId + " has no actors for the timer yet"));
+      inbound.fail(ErrorCode.NO_HANDLER.failure("node " + nodeId + " has no actors for the partition yet"));
     } else {
-      runTurn(deployment, TurnRequest.of(inbound, leader));
+      runTurn(deployment, first.apply(leader));
     }
   }
 
@@ -307,7 +324,7 @@ public final class RequestDispatcherVerticle extends VerticleBase implements Met
 
   private TurnRunner newRunner(Functions functions) {
     return new TurnRunner(host, functionContext.get(), registry.metrics(), functions.actor(), functions.keepsIdle(),
-        new ActorOptions(), maxOpen);
+        new ActorOptions(), maxOpen, registry::methodsOf);
   }
 
   /** Returns this node's leadership of a request's shard, or fails the request and returns null. */

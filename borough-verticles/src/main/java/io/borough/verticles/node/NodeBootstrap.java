@@ -31,6 +31,7 @@ import io.borough.verticles.net.SeedProbe;
 import io.borough.verticles.placement.OpenFailures;
 import io.borough.verticles.placement.PlacementVerticle;
 import io.borough.verticles.raft.RaftVerticle;
+import io.borough.verticles.raft.outbox.Courier;
 import io.borough.verticles.raft.server.RaftConfig;
 import io.borough.verticles.ring.BaseNames;
 import io.borough.verticles.ring.DataFolder;
@@ -177,8 +178,8 @@ public final class NodeBootstrap implements NodeLifecycle.Run {
     FreePorts free = new FreePorts(home.host().bound());
     return parts.deploy(new StorageVerticle(client.messenger(), stores, options.getStorage(), reads))
         .compose(deployed -> free.bind(options.getRaftPort(), network.ports().raftPort(), port -> {
-          RaftVerticle raft =
-              new RaftVerticle(raftConfig(home, port), client.messenger(), stores, peers, client.routes());
+          RaftVerticle raft = new RaftVerticle(raftConfig(home, port), client.messenger(), stores, peers,
+              client.routes(), Courier.of(client.router()));
           leading = raft;
           return parts.deploy(raft).map(new Data(home, network, parts, stores, raft));
         }));

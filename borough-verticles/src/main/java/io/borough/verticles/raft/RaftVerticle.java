@@ -51,6 +51,8 @@ import io.borough.verticles.raft.monitor.SpaceReclaimer;
 import io.borough.verticles.raft.monitor.StepDownOnStall;
 import io.borough.verticles.raft.monitor.StepDownOnStop;
 import io.borough.verticles.raft.monitor.StuckReplicas;
+import io.borough.verticles.raft.outbox.Courier;
+import io.borough.verticles.raft.outbox.OutboxDriver;
 import io.borough.verticles.raft.peer.PeerDirectory;
 import io.borough.verticles.raft.server.RaftConfig;
 import io.borough.verticles.raft.server.RatisServer;
@@ -105,6 +107,7 @@ public final class RaftVerticle extends VerticleBase implements MetricSource {
   private final FullDisks fullDisks;
   private final ClockLagProposer lags;
   private final TimerDriver timers;
+  private final OutboxDriver outboxes;
   private final RaftMetrics metrics = new RaftMetrics();
 
   private volatile RatisServer server; // null until it has started
@@ -121,9 +124,10 @@ public final class RaftVerticle extends VerticleBase implements MetricSource {
    * @param stores opens the shards' stores; called on worker threads
    * @param peers finds the nodes of voters
    * @param routes receives the leaders of this node's groups
+   * @param courier delivers the messages of turns
    */
   public RaftVerticle(RaftConfig setup, Messenger messenger, ShardStores stores, PeerDirectory peers,
-      RoutingTable routes) {
+      RoutingTable routes, Courier courier) {
     this.setup = setup;
     this.messenger = messenger;
     this.stores = stores;
@@ -143,6 +147,8 @@ public final class RaftVerticle extends VerticleBase implements MetricSource {
     this.lags = new ClockLagProposer(setup.features());
     this.timers = new TimerDriver((ms, task) -> vertx.setTimer(ms, timer -> runUnlessStopped(task)),
         new TimerDriver.OwnServices(messenger), watchMs(), setup.ticker());
+    this.outboxes = new OutboxDriver(messenger, routes, courier,
+        (ms, task) -> vertx.setTimer(ms, timer -> runUnlessStopped(task)), eventLoop, watchMs());
   }
 
   @Override
@@ -196,7 +202,8 @@ public final class RaftVerticle extends VerticleBase implements MetricSource {
 
   @Override
   public void registerMetrics(MetricRegistrar registrar) {
-    List.of(metrics, space, rate, resumer, audit, timers.stats()).forEach(owner -> owner.registerMetrics(registrar));
+    List.of(metrics, space, rate, resumer, audit, timers.stats(), outboxes)
+        .forEach(owner -> owner.registerMetrics(registrar));
   }
 
   /**
@@ -320,6 +327,7 @@ public final class RaftVerticle extends VerticleBase implements MetricSource {
               writes::poll,
               timers::poll)),
           timers::measure,
+          open -> outboxes.measure(),
           new IsolatedLeaders(messenger, peers, transfers, electionTimeoutMs),
           new PeerReconnector(peers, this::reconnect, rate::isSendingTo, electionTimeoutMs, setup.ticker()),
           new HangingLogs(vertx, server.elections(), workers, electionTimeoutMs, setup.ticker()),
@@ -347,6 +355,7 @@ public final class RaftVerticle extends VerticleBase implements MetricSource {
 
     void stop() {
       deadlines.stop();
+      outboxes.stop();
       writes.stop();
       reads.barrier().stop();
     }
@@ -363,6 +372,7 @@ public final class RaftVerticle extends VerticleBase implements MetricSource {
       if (group.isClosed()) {
         reads.barrier().closed(group);
       }
+      outboxes.poll(group);
     }
 
     @Override
@@ -384,6 +394,7 @@ public final class RaftVerticle extends VerticleBase implements MetricSource {
 
     @Override
     public void removed(HostedGroup group) {
+      outboxes.remove(group);
       writes.removed(group);
       reads.barrier().closed(group);
     }

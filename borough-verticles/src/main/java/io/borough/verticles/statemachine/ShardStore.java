@@ -2,11 +2,13 @@ package io.borough.verticles.statemachine;
 
 import io.borough.error.StorageException;
 import io.borough.impl.command.CommandResult;
+import io.borough.impl.message.OutboxMessages.QueueName;
 import io.borough.impl.message.RaftMessages.Digest;
 import io.borough.impl.topology.Arc;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /**
@@ -86,6 +88,20 @@ public interface ShardStore {
    * {@link #NEVER}. The timer may have been removed since.
    */
   long nextTimerMs();
+
+  /** Returns when the next delayed message is due, as {@link #nextTimerMs} does for timers. Any thread. */
+  long nextMessageMs();
+
+  /** Returns what the outboxes of the shard's partitions hold. Any thread. */
+  OutboxTotals outboxTotals();
+
+  /**
+   * Sets who is told of new messages. A message that a read after this call does not find is told. Any thread.
+   *
+   * @param listener called on the thread that applies an entry, when its changes can be read, with the queues that have
+   *     grown; with none when the messages are delayed. It must neither block nor throw. Null for none
+   */
+  void onMessages(Consumer<List<QueueName>> listener);
 
   /** Returns the digests at the latest indexes at which replicas are compared, by ascending index. */
   List<Digest> digests();

@@ -3,6 +3,8 @@ package io.borough.verticles.storage;
 import io.borough.impl.command.Command.Condition;
 import io.borough.impl.command.CommandResult;
 import io.borough.impl.command.CommandView;
+import io.borough.impl.command.OutboxChange;
+import io.borough.impl.command.OutboxCondition;
 import io.borough.impl.command.RangeCondition;
 import io.borough.impl.topology.Arc;
 import io.borough.impl.topology.FeatureLevel;
@@ -24,8 +26,10 @@ import org.rocksdb.RocksDBException;
  * that expires, and a deletion while anything expires, looks for a former expiry of its key. One thread.
  */
 final class CommandApplier implements CommandView.Visitor<RocksDBException> {
+  /** The longest time to live or delay: a thousand years, so that no sum overflows. */
+  static final long MAX_TTL_MS = TimeUnit.DAYS.toMillis(365_000);
+
   private static final int METADATA_BYTES = 256;
-  private static final long MAX_TTL_MS = TimeUnit.DAYS.toMillis(365_000); // a thousand years, so that no sum overflows
 
   private final RocksDB db;
   private final long term;
@@ -35,9 +39,11 @@ final class CommandApplier implements CommandView.Visitor<RocksDBException> {
   private final ExpiryIndex expiries;
   private final ExpiryIndex replies;
   private final ExpiryIndex timers;
+  private final ExpiryIndex delayedMessages;
   private final Arc arc;
   private final NavigableMap<byte[], Long> watched = new TreeMap<>(Arrays::compareUnsigned); // revisions so far
   private RangeChecks ranges; // null when no command of the entry has a condition on a range
+  private OutboxApplier outboxes; // null when no command of the entry concerns messages
   private final RawWriteBatch batch;
   private long revision;
   private CommandView current;
@@ -56,6 +62,7 @@ final class CommandApplier implements CommandView.Visitor<RocksDBException> {
     this.expiries = indexes.entries();
     this.replies = indexes.replies();
     this.timers = indexes.timers();
+    this.delayedMessages = indexes.messages();
     this.arc = arc;
     this.revision = revision;
     this.batch = new RawWriteBatch(bytes);
@@ -91,6 +98,8 @@ final class CommandApplier implements CommandView.Visitor<RocksDBException> {
     for (Condition condition : command.conditions()) {
       if (condition.revision() == Condition.UNCHANGED) {
         ranges = ranges == null ? new RangeChecks() : ranges;
+        continue;
+      } else if (OutboxCondition.isOne(condition)) {
         continue;
       }
       byte[] key = keyOf(condition);
@@ -158,6 +167,12 @@ final class CommandApplier implements CommandView.Visitor<RocksDBException> {
           return new CommandResult(CommandResult.Status.REFUSED, 0);
         }
         continue;
+      } else if (OutboxCondition.isOne(condition)) {
+        CommandResult.Status refusal = outboxes().refusal(prefix, OutboxCondition.of(condition));
+        if (refusal != null) {
+          return new CommandResult(refusal, 0);
+        }
+        continue;
       }
       long now = watched.get(keyOf(condition));
       if (!condition.isMetBy(now)) {
@@ -192,7 +207,27 @@ final class CommandApplier implements CommandView.Visitor<RocksDBException> {
   /** Returns the changes, including those of the sessions. The caller may add metadata. */
   RawWriteBatch finish() {
     sessions.finish(batch);
+    if (outboxes != null) {
+      outboxes.finish();
+    }
     return batch;
+  }
+
+  /** Returns what the entry has done to outboxes, or null when it does not concern them. */
+  OutboxApplier changedOutboxes() {
+    return outboxes;
+  }
+
+  private OutboxApplier outboxes() throws RocksDBException {
+    if (outboxes == null) {
+      outboxes = new OutboxApplier(db, batch, delayedMessages, timersMs);
+    }
+    return outboxes;
+  }
+
+  @Override
+  public void outbox(OutboxChange change) throws RocksDBException {
+    outboxes().apply(prefix, revision, change);
   }
 
   /** Adds a put of the current command to the batch. */

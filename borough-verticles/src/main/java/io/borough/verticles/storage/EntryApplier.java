@@ -6,6 +6,7 @@ import io.borough.impl.command.CommandResult;
 import io.borough.impl.command.CommandResult.Status;
 import io.borough.impl.command.CommandView;
 import io.borough.impl.command.LogEntry;
+import io.borough.impl.message.OutboxMessages.QueueName;
 import io.borough.impl.message.RaftMessages.Digest;
 import io.borough.impl.topology.Arc;
 import io.borough.impl.topology.FeatureLevel;
@@ -13,8 +14,10 @@ import io.borough.impl.topology.ShardId;
 import io.borough.impl.wire.WireFormatException;
 import io.borough.impl.wire.WireWriter;
 import io.borough.verticles.logging.EscapingLogger;
+import io.borough.verticles.statemachine.OutboxTotals;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.WriteBatch;
@@ -40,10 +43,11 @@ final class EntryApplier {
   private volatile Arc arc; // null when no entry has said it yet
   private volatile long clockLagMs;
   private volatile long rangeDeletions;
+  private volatile OutboxTotals outboxTotals;
   private boolean passedOver; // whether the field applied is ahead of the one on the disk
 
   private EntryApplier(WriteOptions writes, int format, AppliedState applied, Arc arc, long clockLagMs,
-      SessionTable sessions, ExpiryIndex.All indexes) {
+      SessionTable sessions, ExpiryIndex.All indexes, OutboxTotals outboxTotals) {
     this.writes = writes;
     this.format = format;
     this.applied = applied;
@@ -51,6 +55,7 @@ final class EntryApplier {
     this.clockLagMs = clockLagMs;
     this.sessions = sessions;
     this.indexes = indexes;
+    this.outboxTotals = outboxTotals;
   }
 
   /** Reads what a database says of itself. */
@@ -58,7 +63,8 @@ final class EntryApplier {
     return new EntryApplier(settings.writes(), database.format(), database.applied(), database.arc(),
         database.clockLagMs(),
         database.use("read the sessions", db -> SessionTable.load(db, bounds)),
-        database.use("read what expires", db -> ExpiryIndex.All.load(db, settings.uncached())));
+        database.use("read what expires", db -> ExpiryIndex.All.load(db, settings.uncached())),
+        database.use("count messages", db -> OutboxLayout.totalsOf(db.get(OutboxLayout.TOTALS_KEY))));
   }
 
   /**
@@ -120,13 +126,24 @@ final class EntryApplier {
     return indexes.timers();
   }
 
+  /** Returns the delayed messages by the time at which they are due. */
+  ExpiryIndex delayedMessages() {
+    return indexes.messages();
+  }
+
+  /** Returns what the outboxes hold. Any thread. */
+  OutboxTotals outboxTotals() {
+    return outboxTotals;
+  }
+
   /**
    * Applies the entry after the last one: writes its changes, its results that are kept, and its index in one batch.
    *
    * @param entry the bytes of {@code decoded}
+   * @param onMessages called after the write, if the entry has added messages, with the queues that have grown
    */
-  List<CommandResult> apply(RocksDB db, byte[] entry, LogEntry decoded, long term, long index)
-      throws RocksDBException {
+  List<CommandResult> apply(RocksDB db, byte[] entry, LogEntry decoded, long term, long index,
+      Consumer<List<QueueName>> onMessages) throws RocksDBException {
     long timeMs = Math.max(applied.timeMs(), decoded.timeMs()); // the log's clock never goes back
     sessions.begin(index, timeMs);
     indexes.begin();
@@ -168,7 +185,20 @@ final class EntryApplier {
     digests.applied(applied, next);
     applied = next;
     passedOver = false;
+    if (applier.changedOutboxes() != null) {
+      outboxesWritten(db, applier.changedOutboxes(), onMessages);
+    }
     return outcomes;
+  }
+
+  private void outboxesWritten(RocksDB db, OutboxApplier changes, Consumer<List<QueueName>> onMessages)
+      throws RocksDBException {
+    boolean hasMoreDelayed = changes.totals().delayed() > outboxTotals.delayed();
+    delayedMessages().written(db);
+    outboxTotals = changes.totals();
+    if (hasMoreDelayed || !changes.grown().isEmpty()) {
+      onMessages.accept(changes.grown());
+    }
   }
 
   /** Notes, in memory only, that an entry without content was committed. */

@@ -53,11 +53,13 @@ final class ExpiryIndex {
    * @param entries of partitions
    * @param replies of requests
    * @param timers by the time at which they run next
+   * @param messages the delayed ones
    */
-  record All(ExpiryIndex entries, ExpiryIndex replies, ExpiryIndex timers) {
+  record All(ExpiryIndex entries, ExpiryIndex replies, ExpiryIndex timers, ExpiryIndex messages) {
     static All load(RocksDB db, ReadOptions uncached) throws RocksDBException {
       return new All(ExpiryIndex.load(db, Expiring.ENTRIES, uncached),
-          ExpiryIndex.load(db, Expiring.REPLIES, uncached), ExpiryIndex.load(db, Expiring.TIMERS, uncached));
+          ExpiryIndex.load(db, Expiring.REPLIES, uncached), ExpiryIndex.load(db, Expiring.TIMERS, uncached),
+          ExpiryIndex.load(db, Expiring.MESSAGES, uncached));
     }
 
     /** Begins an entry of the log. */
@@ -190,7 +192,8 @@ final class ExpiryIndex {
     }
   }
 
-  private void removePointer(RawWriteBatch changes, byte[] key, long expiresMs) {
+  /** Adds the removal of a pointer to a batch. */
+  void removePointer(RawWriteBatch changes, byte[] key, long expiresMs) {
     changes.delete(kind.pointer(expiresMs, key));
     firstRemoved |= expiresMs <= nextMs;
   }

@@ -26,16 +26,15 @@ import java.util.UUID;
  * 02 | 16 bytes of a session's id | int64 index -> {@link WriteSession}; since format 2
  * 03 | NAME | id of a request         -> 02 | int64 revision | int64 when it is forgotten | the stored reply
  * 04 | NAME | id of a timer           -> 02 | int64 revision | int64 when it runs next | the timer
- * 05 | NAME | int64 number            reserved: a message to another partition
- * 06 | NAME | name of a sender        reserved: the number of its last message
+ * 05 to 0A, and 15                    messages between partitions: see {@link OutboxLayout}
  * 12 | int64 when it expires | NAME | key       -> nothing; since format 3
  *                                     or 01 when the entry is a lease; since feature level 9
  * 13 | int64 when it runs next | NAME | id of a timer      -> nothing
  * 14 | int64 when it is forgotten | NAME | id of a request -> nothing
  * </pre>
  *
- * <p>Spaces 01 to 06 hold the truth. Those of partitions lie in the order of the partitions' hashes, so that a part of
- * the arc is one range of each. Spaces 12 to 14 lie in the order of time and hold only pointers into the others. A
+ * <p>Spaces 01 to 0A hold the truth. Those of partitions lie in the order of the partitions' hashes, so that a part of
+ * the arc is one range of each. Spaces 12 to 15 lie in the order of time and hold only pointers into the others. A
  * pointer may be stale, and is checked when its time has come: a range of the truth can be deleted without them.
  *
  * <p>A database is written in format {@value #FORMER_FORMAT} until it applies an entry of feature level {@link
@@ -69,6 +68,9 @@ final class KeyLayout {
   /** The bytes that a pointer has more than the key that it points to. */
   static final int POINTER_BYTES = 8;
 
+  /** The space of messages whose delay has not passed. */
+  static final byte DELAYED_MESSAGE = 8;
+
   private static final byte METADATA = 0;
   private static final byte ENTRY = 1;
   private static final byte SESSION = 2;
@@ -77,6 +79,7 @@ final class KeyLayout {
   private static final byte EXPIRY = 0x12;
   private static final byte TIMER_DUE = 0x13;
   private static final byte REPLY_EXPIRY = 0x14;
+  private static final byte MESSAGE_DUE = 0x15;
   private static final int SESSION_KEY_BYTES = 25;
   private static final byte VALUE_FORMAT = 1;
   private static final byte EXPIRING_FORMAT = 2;
@@ -86,7 +89,7 @@ final class KeyLayout {
 
   private KeyLayout() {}
 
-  private static byte[] metadata(String name) {
+  static byte[] metadata(String name) {
     byte[] text = name.getBytes(StandardCharsets.US_ASCII);
     byte[] key = new byte[1 + text.length];
     key[0] = METADATA;
@@ -300,7 +303,9 @@ final class KeyLayout {
     /** Stored replies. */
     REPLIES(REPLY_EXPIRY, REPLY),
     /** Timers, which do not expire by themselves: their expiry is the time at which they run next. */
-    TIMERS(TIMER_DUE, TIMER);
+    TIMERS(TIMER_DUE, TIMER),
+    /** Delayed messages, likewise: their expiry is the time at which they are due. */
+    MESSAGES(MESSAGE_DUE, DELAYED_MESSAGE);
 
     private final byte pointers;
     private final byte records;

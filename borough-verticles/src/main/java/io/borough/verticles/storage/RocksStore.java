@@ -6,6 +6,7 @@ import io.borough.error.StorageException;
 import io.borough.error.UnavailableException;
 import io.borough.impl.command.CommandResult;
 import io.borough.impl.command.LogEntry;
+import io.borough.impl.message.OutboxMessages.QueueName;
 import io.borough.impl.message.RaftMessages.Digest;
 import io.borough.impl.message.StorageMessages.ReadResult;
 import io.borough.impl.message.StorageMessages.ScanOpen;
@@ -13,12 +14,14 @@ import io.borough.impl.topology.Arc;
 import io.borough.impl.topology.BusId;
 import io.borough.impl.topology.ShardId;
 import io.borough.verticles.logging.EscapingLogger;
+import io.borough.verticles.statemachine.OutboxTotals;
 import io.borough.verticles.statemachine.ShardStore;
 import io.vertx.core.buffer.Buffer;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -49,6 +52,7 @@ final class RocksStore implements ShardStore {
   private volatile StoreCompactor compactor; // of the database
   private volatile BoroughException failure; // once set, nothing is applied or read any more
   private volatile Predicate<StorageException> stopsReplica = failed -> false;
+  private volatile Consumer<List<QueueName>> onMessages; // null for none
   private boolean closed;
 
   private RocksStore(ShardId shard, StoreFolder folder, RocksSettings settings, SessionTable.Bounds sessionBounds,
@@ -104,7 +108,7 @@ final class RocksStore implements ShardStore {
       }
       LogEntry decoded = EntryApplier.decode(shard, index, entry); // before any command is applied: one may be damaged
       List<CommandResult> outcomes = database.use(
-          "apply entry " + index, db -> entries.apply(db, entry, decoded, term, index));
+          "apply entry " + index, db -> entries.apply(db, entry, decoded, term, index, this::messagesAdded));
       done = true;
       buffers.applied(entry.length);
       return outcomes;
@@ -195,6 +199,33 @@ final class RocksStore implements ShardStore {
   /** Returns the timers by the time at which they run next. */
   ExpiryIndex timers() {
     return entries.timers();
+  }
+
+  @Override
+  public long nextMessageMs() {
+    return delayedMessages().nextMs();
+  }
+
+  /** Returns the delayed messages by the time at which they are due. */
+  ExpiryIndex delayedMessages() {
+    return entries.delayedMessages();
+  }
+
+  @Override
+  public OutboxTotals outboxTotals() {
+    return entries.outboxTotals();
+  }
+
+  @Override
+  public void onMessages(Consumer<List<QueueName>> listener) {
+    onMessages = listener;
+  }
+
+  private void messagesAdded(List<QueueName> grown) {
+    Consumer<List<QueueName>> listener = onMessages;
+    if (listener != null) {
+      listener.accept(grown);
+    }
   }
 
   @Override

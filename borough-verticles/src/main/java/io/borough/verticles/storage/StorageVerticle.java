@@ -4,6 +4,10 @@ import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.error.Failures;
 import io.borough.impl.message.Ack;
+import io.borough.impl.message.OutboxMessages.BatchesRequest;
+import io.borough.impl.message.OutboxMessages.DueMessagesRequest;
+import io.borough.impl.message.OutboxMessages.MarksRequest;
+import io.borough.impl.message.OutboxMessages.QueuesRequest;
 import io.borough.impl.message.Service;
 import io.borough.impl.message.StorageMessages.CompactRequest;
 import io.borough.impl.message.StorageMessages.DueTimersRequest;
@@ -120,6 +124,10 @@ public final class StorageVerticle extends VerticleBase {
         .on(StoredReplyRequest.class, byReader(requests::storedReply))
         .on(StoredTimerRequest.class, byReader(requests::storedTimer))
         .on(DueTimersRequest.class, byReader(requests::dueTimers)) // no timer waits for a slow scan
+        .on(MarksRequest.class, byReader(requests::marks))
+        .on(BatchesRequest.class, byReader(requests::batches))
+        .on(QueuesRequest.class, byReader(requests::queues))
+        .on(DueMessagesRequest.class, byReader(requests::dueMessages))
         .on(PropertyRequest.class, byReader(requests::property))
         .on(CompactRequest.class, this::compact)
         .onBatchEnd(this::readGathered);

@@ -6,6 +6,10 @@ import io.borough.error.Failures;
 import io.borough.error.UnavailableException;
 import io.borough.impl.memory.ByteBudget;
 import io.borough.impl.message.Ack;
+import io.borough.impl.message.OutboxMessages.BatchesRequest;
+import io.borough.impl.message.OutboxMessages.DueMessagesRequest;
+import io.borough.impl.message.OutboxMessages.MarksRequest;
+import io.borough.impl.message.OutboxMessages.QueuesRequest;
 import io.borough.impl.message.StorageMessages.CompactRequest;
 import io.borough.impl.message.StorageMessages.DueTimersRequest;
 import io.borough.impl.message.StorageMessages.PartitionsRequest;
@@ -134,6 +138,22 @@ final class StoreQueries {
 
   void storedTimer(Inbound<StoredTimerRequest> inbound) {
     answer(inbound, request -> TimerQueries.firstStored(store(request.shard()), request));
+  }
+
+  void marks(Inbound<MarksRequest> inbound) {
+    answer(inbound, request -> OutboxQueries.marks(store(request.shard()), request));
+  }
+
+  void batches(Inbound<BatchesRequest> inbound) {
+    answer(inbound, request -> OutboxQueries.batches(store(request.shard()), request));
+  }
+
+  void queues(Inbound<QueuesRequest> inbound) {
+    answer(inbound, request -> OutboxQueries.queues(store(request.shard()), request));
+  }
+
+  void dueMessages(Inbound<DueMessagesRequest> inbound) {
+    answer(inbound, request -> OutboxQueries.due(store(request.shard()), request));
   }
 
   void dueTimers(Inbound<DueTimersRequest> inbound) {

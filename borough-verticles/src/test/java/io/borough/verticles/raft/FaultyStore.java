@@ -3,13 +3,16 @@ package io.borough.verticles.raft;
 import io.borough.error.ErrorCode;
 import io.borough.error.StorageException;
 import io.borough.impl.command.CommandResult;
+import io.borough.impl.message.OutboxMessages.QueueName;
 import io.borough.impl.message.RaftMessages.Digest;
 import io.borough.impl.topology.Arc;
+import io.borough.verticles.statemachine.OutboxTotals;
 import io.borough.verticles.statemachine.ShardStore;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 
@@ -30,6 +33,21 @@ public record FaultyStore(ShardStore store, BooleanSupplier failing, UnaryOperat
   @Override
   public void onReadFailure(Predicate<StorageException> stopsReplica) {
     store.onReadFailure(stopsReplica);
+  }
+
+  @Override
+  public long nextMessageMs() {
+    return store.nextMessageMs();
+  }
+
+  @Override
+  public OutboxTotals outboxTotals() {
+    return store.outboxTotals();
+  }
+
+  @Override
+  public void onMessages(Consumer<List<QueueName>> listener) {
+    store.onMessages(listener);
   }
 
   @Override

@@ -182,7 +182,7 @@ public final class TestNode implements PeerDirectory {
         new RaftConfig(nodeId, peerId(nodeId), "127.0.0.1", port, folder, options, minFreeBytes,
             snapshotBytesPerSecond, certificates, () -> FeatureLevel.NEWEST, messenger.ticker(), clock, handshakes,
             refusals),
-        messenger, wrapped(), this, routes);
+        messenger, wrapped(), this, routes, (receiver, messages) -> Future.failedFuture("no turns run here"));
     try {
       storageId = await(vertx.deployVerticle(new StorageVerticle(messenger, stores, new StorageOptions(),
           new ReadBounds(1 << 22, 24))));

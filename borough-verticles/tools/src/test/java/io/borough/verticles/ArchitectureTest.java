@@ -216,7 +216,8 @@ class ArchitectureTest {
   /** In each part a package imports only those that are named after it, so that the part can be read from its end. */
   @Test
   void thePackagesOfEachPartImportDownwards() {
-    assertOrder("verticles.raft", "", ".monitor", ".group", ".server", ".write", ".time", ".peer", ".folder");
+    assertOrder("verticles.raft", "", ".monitor", ".outbox", ".group", ".server", ".write", ".time", ".peer",
+        ".folder");
     assertOrder("verticles.gateway", "", ".route", ".flow", ".exchange", ".syntax");
     assertOrder("verticles", "", ".node", ".bus", ".net", ".metrics");
     assertOrder("impl", ".node", ".client", ".client.scan", ".client.request", ".client.routing");

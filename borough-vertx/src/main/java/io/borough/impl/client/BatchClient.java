@@ -15,8 +15,6 @@ import io.borough.impl.command.RangeCondition;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.function.LongSupplier;
 
 /**
@@ -168,30 +166,18 @@ public final class BatchClient implements WriteBatch {
     return bad;
   }
 
-  /** Returns the collected write behind another mutation, or throws the refusal. */
-  public Command commandAfter(Mutation first) {
+  /** Returns the collected write, or throws the refusal. */
+  public Command command() {
     if (bad != null) {
       throw bad;
     }
-    Command collected = command.build();
-    List<Mutation> all = new ArrayList<>(List.of(first));
-    all.addAll(collected.mutations());
-    return new Command(collected.partition(), 0, collected.conditions(), all);
+    return command.build();
   }
 
-  /**
-   * Returns the collected write with one more mutation, or throws the refusal.
-   *
-   * @param replied the id of a request that must have a stored reply, or null
-   */
-  public Command command(Mutation last, Buffer replied) {
-    if (bad != null) {
-      throw bad;
-    }
-    if (replied != null) {
-      command.expect(replied, Condition.REPLIED);
-    }
-    return command.add(last).build();
+  /** Counts a mutation of so many bytes that the caller adds to the {@link #command} itself. */
+  public void countOther(long size) {
+    count(size, mutations > 0);
+    mutations++;
   }
 
   /** Returns the size of the collected write. */

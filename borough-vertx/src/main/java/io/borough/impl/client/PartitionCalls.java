@@ -106,7 +106,7 @@ public final class PartitionCalls {
   }
 
   /** Returns the cluster's feature level. */
-  int featureLevel() {
+  public int featureLevel() {
     return node.parts().routes().featureLevel();
   }
 

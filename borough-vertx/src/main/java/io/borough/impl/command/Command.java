@@ -17,8 +17,8 @@ import java.util.List;
  * <p>Format 1: the format (1 byte), flags (1), the term if flag 1 is set (8), the partition's name, the conditions, and
  * the mutations, each behind its kind (1). Texts, keys and values have their length before them (4), lists their count.
  * The kinds of mutations: 1 put, 2 delete, 3 clear, 4 put with a time to live, 6 set a timer, 7 remove a timer, 10
- * store the reply of a turn, 11 drop the partition, 12 put a lease. Reserved: 5 add to a number, 8 send a message to
- * another partition, 9 remove messages that have arrived.
+ * store the reply of a turn, 11 drop the partition, 12 put a lease. Kinds 8, 9 and 13 to 17 are
+ * those of {@link OutboxChange}. Reserved: 5 add to a number.
  *
  * @param partition the name
  * @param term when not 0, the Raft term in which alone the command counts: a handler's writes end with its leadership
@@ -61,6 +61,29 @@ public record Command(String partition, long term, List<Condition> conditions, L
     return new Command(partition, next, conditions, mutations);
   }
 
+  /** Returns the command with one more condition; the same command for null, and when it has that condition. */
+  public Command with(Condition condition) {
+    return condition == null || conditions.contains(condition) ? this
+        : new Command(partition, term, joined(conditions, List.of(condition)), mutations);
+  }
+
+  /** Returns the command with a mutation before its own. */
+  public Command withFirst(Mutation first) {
+    return new Command(partition, term, conditions, joined(List.of(first), mutations));
+  }
+
+  /** Returns the command with mutations behind its own. */
+  public Command withLast(List<Mutation> last) {
+    return new Command(partition, term, conditions, joined(mutations, last));
+  }
+
+  private static <T> List<T> joined(List<T> first, List<T> last) {
+    List<T> all = new ArrayList<>(first.size() + last.size());
+    all.addAll(first);
+    all.addAll(last);
+    return all;
+  }
+
   /** Returns the encoded command; its keys and values are copied once, into an array of just its size. */
   public byte[] toBytes() {
     byte[] name = partition.getBytes(StandardCharsets.UTF_8);
@@ -98,6 +121,8 @@ public record Command(String partition, long term, List<Condition> conditions, L
         length += delete.key().length() - Integer.BYTES;
       } else if (mutation instanceof Mutation.Clear clear) {
         length += clear.from().length() + (clear.to() == null ? 0 : clear.to().length());
+      } else if (mutation instanceof OutboxChange change) {
+        length += change.roughBytes();
       }
     }
     return Math.toIntExact(length);
@@ -122,6 +147,8 @@ public record Command(String partition, long term, List<Condition> conditions, L
       wire.int8(DELETE).bytes(delete.key());
     } else if (mutation instanceof Mutation.Clear clear) {
       wire.int8(CLEAR).bytes(clear.from()).nullableBytes(clear.to());
+    } else if (mutation instanceof OutboxChange change) {
+      change.writeTo(wire);
     }
   }
 
@@ -167,8 +194,8 @@ public record Command(String partition, long term, List<Condition> conditions, L
    * A condition on one key. A command changes entries only when all its conditions hold.
    *
    * @param key of an entry; the id of a request for {@link #REPLIED}; a {@link RangeCondition} for {@link #UNCHANGED}
-   * @param revision the one the key must have, {@link #ABSENT}, {@link #PRESENT}, {@link #REPLIED} or {@link
-   *     #UNCHANGED}
+   * @param revision the one the key must have, {@link #ABSENT}, {@link #PRESENT}, {@link #REPLIED}, {@link
+   *     #UNCHANGED}, or the kind of an {@link OutboxCondition}, whose fields are the key
    */
   public record Condition(Buffer key, long revision) {
     /** The key must not exist. */
@@ -187,7 +214,8 @@ public record Command(String partition, long term, List<Condition> conditions, L
   }
 
   /** One change of a partition's entries. */
-  public sealed interface Mutation {
+  public sealed interface Mutation permits Mutation.Put, Mutation.PutExpiring, Mutation.PutLease, Mutation.StoreReply,
+      Mutation.SetTimer, Mutation.RemoveTimer, Mutation.Drop, Mutation.Delete, Mutation.Clear, OutboxChange {
     /** Writes a value. */
     record Put(Buffer key, Buffer value) implements Mutation {}
 
@@ -230,7 +258,7 @@ public record Command(String partition, long term, List<Condition> conditions, L
      */
     record RemoveTimer(Buffer id, long atMs) implements Mutation {}
 
-    /** Removes what the partition has: entries and timers. The replies of its turns stay until they expire. */
+    /** Removes what the partition has: entries and timers. Its messages stay, and replies until they expire. */
     record Drop() implements Mutation {}
 
     /** Deletes a key; absent is no error. */

@@ -28,7 +28,9 @@ public record CommandResult(Status status, long revision, Buffer payload) {
     /** The entry's feature level has no such mutation; nothing changed. */
     UNSUPPORTED,
     /** No replica can read it, although its entry is as the leader wrote it; nothing changed. */
-    MALFORMED
+    MALFORMED,
+    /** Its partition's outbox has no capacity for its messages; nothing changed. */
+    OUTBOX_FULL
   }
 
   /** A result without a payload. */

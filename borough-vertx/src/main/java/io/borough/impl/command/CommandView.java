@@ -30,6 +30,7 @@ public final class CommandView {
   private final int start;
   private final int end;
   private boolean malformed;
+  private int numbered; // the messages that its mutations may number
 
   /**
    * Reads a command.
@@ -140,6 +141,9 @@ public final class CommandView {
       } else if (condition.revision() == Condition.UNCHANGED) {
         level = Math.max(level, FeatureLevel.RANGES);
         entries += RangeCondition.of(condition).entries();
+      } else if (OutboxCondition.isOne(condition)) {
+        level = Math.max(level, FeatureLevel.MESSAGES);
+        OutboxCondition.of(condition);
       }
     }
     if (entries > RangeCondition.MAX_ENTRIES) {
@@ -150,7 +154,8 @@ public final class CommandView {
 
   /** Skips a mutation, or returns false when its kind is unknown. */
   private boolean check(WireReader wire) {
-    switch (wire.int8()) {
+    int kind = wire.int8();
+    switch (kind) {
       case Command.PUT -> {
         wire.skip(wire.int32());
         wire.skip(wire.int32());
@@ -180,9 +185,17 @@ public final class CommandView {
         }
       }
       default -> {
-        return false;
+        return OutboxChange.isKind(kind) && checkOutbox(OutboxChange.read(kind, wire));
       }
     }
+    return true;
+  }
+
+  private boolean checkOutbox(OutboxChange change) {
+    if (change.numbersMessage() && ++numbered > OutboxChange.MAX_MESSAGES) {
+      throw new WireFormatException("more than " + OutboxChange.MAX_MESSAGES + " messages");
+    }
+    level = Math.max(level, FeatureLevel.MESSAGES);
     return true;
   }
 
@@ -267,6 +280,9 @@ public final class CommandView {
       if (kind == Command.DROP) {
         visitor.drop();
         continue;
+      } else if (OutboxChange.isKind(kind)) {
+        visitor.outbox(OutboxChange.read(kind, wire));
+        continue;
       }
       int keyLength = wire.int32();
       int key = wire.position();
@@ -331,6 +347,11 @@ public final class CommandView {
     /** See {@link Mutation.Drop}. By default refuses a command that has one. */
     default void drop() throws E {
       throw new UnsupportedOperationException("a command that drops a partition");
+    }
+
+    /** Visits a change that concerns messages. By default refuses a command that has one. */
+    default void outbox(OutboxChange change) throws E {
+      throw new UnsupportedOperationException("a command that changes an outbox");
     }
 
     /** See {@link Mutation.Delete}. */

@@ -80,6 +80,11 @@ public record MemoryPlan(long heapBytes) {
     return heapBytes / 32;
   }
 
+  /** Returns the most bytes of messages that the leader of one shard delivers at a time. */
+  public long deliveryBytes() {
+    return heapBytes / 64;
+  }
+
   /**
    * Returns the bytes of its log that a replica may keep in memory twice: as the open segment, and as closed segments
    * for followers. That is a sixty-fourth, or less so that all replicas together keep an eighth of the heap.

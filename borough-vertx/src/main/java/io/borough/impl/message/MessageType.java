@@ -17,6 +17,16 @@ import io.borough.impl.message.HandlerMessages.RepeatedRequest;
 import io.borough.impl.message.HandlerMessages.TimerFired;
 import io.borough.impl.message.MembershipMessages.LeaderHint;
 import io.borough.impl.message.MembershipMessages.NodeAnnouncement;
+import io.borough.impl.message.OutboxMessages.Batches;
+import io.borough.impl.message.OutboxMessages.BatchesRequest;
+import io.borough.impl.message.OutboxMessages.Deliver;
+import io.borough.impl.message.OutboxMessages.Delivered;
+import io.borough.impl.message.OutboxMessages.DueMessages;
+import io.borough.impl.message.OutboxMessages.DueMessagesRequest;
+import io.borough.impl.message.OutboxMessages.Marks;
+import io.borough.impl.message.OutboxMessages.MarksRequest;
+import io.borough.impl.message.OutboxMessages.Queues;
+import io.borough.impl.message.OutboxMessages.QueuesRequest;
 import io.borough.impl.message.PlacementMessages.PrepareReplica;
 import io.borough.impl.message.RaftMessages.BeginTurn;
 import io.borough.impl.message.RaftMessages.ChangeGroup;
@@ -169,7 +179,18 @@ public enum MessageType {
   WAIT_REPORT(101, WaitReport.class, null, Sender.NODE),
   WITHDRAW_CALLS(102, WithdrawCalls.class, Service.HANDLER, Sender.NODE),
   HELD_WRITE_REQUEST(103, HeldWriteRequest.class, Service.RAFT, Sender.SELF),
-  HELD_WRITE_REPLY(104, HeldWriteReply.class, null, Sender.SELF);
+  HELD_WRITE_REPLY(104, HeldWriteReply.class, null, Sender.SELF),
+
+  DELIVER(110, Deliver.class, Service.HANDLER, Sender.NODE),
+  DELIVERED(111, Delivered.class, null, Sender.NODE),
+  MARKS_REQUEST(112, MarksRequest.class, Service.STORAGE, Sender.SELF),
+  MARKS(113, Marks.class, null, Sender.SELF),
+  BATCHES_REQUEST(114, BatchesRequest.class, Service.STORAGE, Sender.SELF),
+  BATCHES(115, Batches.class, null, Sender.SELF),
+  QUEUES_REQUEST(116, QueuesRequest.class, Service.STORAGE, Sender.SELF),
+  QUEUES(117, Queues.class, null, Sender.SELF),
+  DUE_MESSAGES_REQUEST(118, DueMessagesRequest.class, Service.STORAGE, Sender.SELF),
+  DUE_MESSAGES(119, DueMessages.class, null, Sender.SELF);
 
   /**
    * The senders that a node accepts a message from, be it a request or a reply. Whether a sender is a client is known

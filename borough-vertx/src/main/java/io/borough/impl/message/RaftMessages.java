@@ -21,13 +21,28 @@ public sealed interface RaftMessages extends RecordMessage {
    * @param id the write's id, or null for a write that is sent only once
    * @param command an encoded {@link io.borough.impl.command.Command}, with the bytes that go into the log
    * @param turn the number of the turn that writes, which the shard's leader has given; 0 for a direct write. It never
-   *     leaves the node: a write from another node is a direct one
+   *     leaves the node: a write from another node is a direct one. See also {@link #ofLeader}
    * @param nextMs how long the partition is kept for the next turn, which builds on this one; 0 ends the turn
    */
   record WriteRequest(ShardId shard, WriteId id, byte[] command, long turn, long nextMs) implements RaftMessages {
+    private static final long LEADER = -1;
+
     /** A direct write. */
     public WriteRequest(ShardId shard, WriteId id, byte[] command) {
       this(shard, id, command, 0, 0);
+    }
+
+    /**
+     * Returns a write of the leader's own, to records that no actor sees. It waits for no turn, no turn waits for it,
+     * and the partition keeps its actor.
+     */
+    public static WriteRequest ofLeader(ShardId shard, byte[] command) {
+      return new WriteRequest(shard, null, command, LEADER, 0);
+    }
+
+    /** Returns whether the write was made by {@link #ofLeader}. */
+    public boolean isOfLeader() {
+      return turn == LEADER;
     }
 
     @Override

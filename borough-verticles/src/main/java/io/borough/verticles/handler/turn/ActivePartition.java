@@ -79,9 +79,9 @@ final class ActivePartition implements RequestSlots.Queue, BlockedRequests {
     }
   }
 
-  /** A timer always fits, because a partition has one batch of them at a time. */
+  /** A trigger always fits: a partition has one batch of timers at a time, and one of messages from each shard. */
   private boolean isFullFor(TurnRequest request) {
-    return request.timer() == null && (queue.size() >= shared.options().getMaxQueued()
+    return request.trigger() == null && (queue.size() >= shared.options().getMaxQueued()
         || queue.bytes() > 0 && queue.bytes() + request.bytes() > maxQueuedBytes());
   }
 
@@ -348,9 +348,9 @@ final class ActivePartition implements RequestSlots.Queue, BlockedRequests {
     try {
       if (request.isLate()) {
         shared.requests().fail(request, TurnRequest.late());
-      } else if (request.timer() == null && request.inbound().hasUnreadReplies()) {
+      } else if (request.trigger() == null && request.inbound().hasUnreadReplies()) {
         shared.requests().fail(request, ByteBudget.exhausted());
-      } else if (request.timer() == null && !shared.replies().expectsCapacity(calls == 0)) {
+      } else if (request.trigger() == null && !shared.replies().expectsCapacity(calls == 0)) {
         shared.requests().fail(request, ReplyForecast.exhausted());
       } else {
         return new ActorCall(shared, request);

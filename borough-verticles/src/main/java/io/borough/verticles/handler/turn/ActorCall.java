@@ -308,11 +308,20 @@ final class ActorCall {
     shared.requests().answered(request);
   }
 
-  /** Ends a timer's turn whose write is applied, as {@link TimerBatch#stored} says. */
-  void timersStored(int count, int outcome) {
-    if (request.timer().batch().stored(request.timer().index(), count, outcome)) {
+  /**
+   * Ends the turn of a trigger that has an outcome.
+   *
+   * @param batchIsAnswered whether it was the last open turn of its batch
+   */
+  void ended(boolean batchIsAnswered) {
+    if (batchIsAnswered) {
       shared.requests().answered(request);
     }
+  }
+
+  /** Returns whether the runner takes further turns. */
+  boolean mayGoOn() {
+    return !shared.requests().isStopped();
   }
 
   /** Calls the commit handlers of a turn that has taken effect, and then what replies. */

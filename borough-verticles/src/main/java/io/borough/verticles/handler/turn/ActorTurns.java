@@ -104,8 +104,8 @@ final class ActorTurns {
   /** Runs a request's turn. The future completes when the next turn may begin; the reply may come later. */
   Future<Void> run(ActorCall call) {
     TurnRequest request = call.request();
-    if (request.timer() != null) {
-      return fire(call);
+    if (request.trigger() != null) {
+      return fire(call, turnOf(call, request.trigger()));
     } else if (request.read() && unapplied > 0) {
       endChain(); // the next one begins when these writes are applied
     }
@@ -219,8 +219,9 @@ final class ActorTurns {
           call.discard(reply);
           end(ActorEnd.FAILED); // it has gone on, and may have changed its fields
           throw view.aborted();
-        } else if (reply.failed()) {
-          throw view.isOverloaded() ? ByteBudget.exhausted() : Failures.of(reply.cause());
+        } else if (view.failureOf(reply) != null) {
+          call.discard(reply);
+          throw view.failureOf(reply);
         }
         PayloadParts parts = call.encoded(reply.result(), active, proceed);
         if (view.hasWrites()) {
@@ -306,12 +307,16 @@ final class ActorTurns {
     });
   }
 
-  /** Runs a timer's turn. */
-  private Future<Void> fire(ActorCall call) {
-    if (chain != null && !chain.isStored(call.request().timer().due())) {
-      endChain(); // the next one begins when the write that changes the timer is applied
+  private TriggeredTurn turnOf(ActorCall call, Trigger trigger) {
+    return trigger instanceof TimerBatch.Item timer ? new TimerTurn(call, timer)
+        : new MessageTurn(call, (MessageBatch.Item) trigger, shared.options());
+  }
+
+  /** Runs a turn without a caller. */
+  private Future<Void> fire(ActorCall call, TriggeredTurn turn) {
+    if (chain != null && !turn.mayFollow(chain)) {
+      endChain(); // the next one begins when its writes are applied
     }
-    TimerTurn turn = new TimerTurn(call);
     return begun(call.request())
         .compose(ready -> turn.begin(openChain()))
         .compose(due -> !due ? Future.succeededFuture()
@@ -322,15 +327,15 @@ final class ActorTurns {
         })
         .recover(cause -> {
           endChain();
-          failed(turn, call, cause);
+          failed(turn, Failures.of(cause));
           return Future.succeededFuture();
         });
   }
 
-  /** Queues the next timer of the batch, and proposes the write of a timer's turn. */
-  private void write(ActorCall call, TimerTurn turn) {
+  /** Queues the next trigger of the batch, and proposes the write of a trigger's turn. */
+  private void write(ActorCall call, TriggeredTurn turn) {
     TurnChain writing = openChain();
-    TurnRequest following = shared.requests().isStopped() ? null : turn.following();
+    TurnRequest following = call.mayGoOn() ? turn.following() : null;
     if (following != null) {
       queue.add(following);
     }
@@ -339,21 +344,16 @@ final class ActorTurns {
       if (applied.succeeded()) {
         turn.end(applied.result().revision());
       } else {
-        failed(turn, call, TurnChain.failureOf(name, applied.cause()));
+        failed(turn, TurnChain.failureOf(name, applied.cause()));
       }
     });
   }
 
-  private void failed(TimerTurn turn, ActorCall call, Throwable cause) {
-    TurnRequest storing = turn.afterFailure(Failures.of(cause));
-    if (storing != null || turn.hasCalledActor()) {
+  private void failed(TriggeredTurn turn, BoroughException failure) {
+    if (turn.hasCalledActor()) {
       end(ActorEnd.FAILED); // the actor's fields may have changed before it failed
     }
-    if (storing != null) {
-      queue.addFirst(storing);
-    } else {
-      call.fail(Failures.of(cause));
-    }
+    turn.fail(failure, queue);
   }
 
   /** Lets direct writes to the partition through. */

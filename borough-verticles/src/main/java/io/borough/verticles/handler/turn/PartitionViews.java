@@ -1,7 +1,6 @@
 package io.borough.verticles.handler.turn;
 
 import io.borough.Payload;
-import io.borough.Timer;
 import io.borough.impl.client.HandlerHost;
 import io.borough.impl.client.Overlay;
 import io.borough.impl.message.MembershipMessages.LeaderHint;
@@ -15,6 +14,7 @@ import io.vertx.core.Future;
  */
 final class PartitionViews {
   private final HandlerHost host;
+  private final SendRules rules;
   private final String name;
   private final TurnCalls.Outlet outlet;
   private Future<?> chainWrites = Future.succeededFuture(); // the last write of the current chain of turns
@@ -22,8 +22,9 @@ final class PartitionViews {
   private long clockOffsetMs; // of the shard's time from the monotonic clock, as the last chain found it
   private long revision; // of the shard; every write to the partition up to it is applied
 
-  PartitionViews(HandlerHost host, String name, TurnCalls.Outlet outlet) {
+  PartitionViews(HandlerHost host, String name, TurnCalls.Outlet outlet, SendRules rules) {
     this.host = host;
+    this.rules = rules;
     this.name = name;
     this.outlet = outlet;
   }
@@ -62,9 +63,9 @@ final class PartitionViews {
     return dated(new TurnView(partition(), leader, payload, request.inbound(), request.message(), pending));
   }
 
-  /** Returns the view of a timer's turn, which is to be {@link #dated} when its actor is called. */
-  TurnView ofTimer(LeaderHint leader, Timer timer, Overlay pending) {
-    return new TurnView(partition(), leader, timer, pending);
+  /** Returns the view of a turn without a caller, which is to be {@link #dated} when its actor is called. */
+  TurnView ofTrigger(LeaderHint leader, Payload payload, TurnOrigin origin, Overlay pending) {
+    return new TurnView(partition(), leader, payload, origin, pending);
   }
 
   <V extends ReadView> V dated(V view) {
@@ -76,7 +77,7 @@ final class PartitionViews {
   private ViewedPartition partition() {
     if (partition == null) {
       partition =
-          new ViewedPartition(host.cluster().callsOf(name), host.cluster(), host.callers(), host.turnWrites());
+          new ViewedPartition(host.cluster().callsOf(name), host.cluster(), host.callers(), host.turnWrites(), rules);
     }
     return partition;
   }

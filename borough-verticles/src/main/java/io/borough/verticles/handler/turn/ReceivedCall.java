@@ -40,7 +40,7 @@ public class ReceivedCall implements Call {
   }
 
   @Override
-  public final String id() {
+  public String id() {
     if (inbound == null || request.requestId().length() == 0) {
       return null;
     }

@@ -62,11 +62,11 @@ final class RequestSlots {
   }
 
   private boolean exceedsTimers(TurnRequest request) {
-    return request.timer() != null && timers.get() >= Math.max(1, slots / 2);
+    return request.trigger() != null && timers.get() >= Math.max(1, slots / 2);
   }
 
   private boolean took(TurnRequest request) {
-    if (request.timer() != null) {
+    if (request.trigger() != null) {
       timers.incrementAndGet();
     }
     return true;
@@ -126,7 +126,7 @@ final class RequestSlots {
   /** Frees the slot of a request that has its reply or its failure. Any thread. */
   void release(TurnRequest request) {
     taken.decrementAndGet();
-    if (request.timer() != null) {
+    if (request.trigger() != null) {
       timers.decrementAndGet();
     }
   }

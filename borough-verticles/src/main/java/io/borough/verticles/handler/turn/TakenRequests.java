@@ -17,7 +17,7 @@ import java.util.concurrent.ConcurrentHashMap;
 final class TakenRequests {
   private final RequestSlots slots;
   private final ReplyMemory replies;
-  private final Set<Inbound<?>> timerBatches = ConcurrentHashMap.newKeySet(); // those without an answer
+  private final Set<Inbound<?>> batches = ConcurrentHashMap.newKeySet(); // of triggers, without an answer
   private boolean stopped;
 
   TakenRequests(RequestSlots slots, ReplyMemory replies) {
@@ -35,17 +35,17 @@ final class TakenRequests {
       fail(request, undeployed());
       return false;
     }
-    if (request.timer() != null) {
-      timerBatches.add(request.inbound());
+    if (request.trigger() != null) {
+      batches.add(request.inbound());
     }
     return true;
   }
 
   /** Fails a request. */
   void fail(TurnRequest request, BoroughException failure) {
-    if (request.timer() != null) {
-      if (!request.timer().batch().refused(failure)) {
-        return; // other timers of its batch are open
+    if (request.trigger() != null) {
+      if (!request.trigger().refused(failure)) {
+        return; // other turns of its batch are open
       }
     } else if (failure instanceof HandlerException refusal) {
       Refusals.send(request.inbound(), request.message(), refusal, ErrorCode.TURN_FAILED);
@@ -61,8 +61,8 @@ final class TakenRequests {
   /** Notes that a request has its reply or its failure. */
   void answered(TurnRequest request) {
     replies.release(request);
-    if (request.timer() != null) {
-      timerBatches.remove(request.inbound());
+    if (request.trigger() != null) {
+      batches.remove(request.inbound());
     }
     slots.release(request);
   }
@@ -76,6 +76,6 @@ final class TakenRequests {
   void stop() {
     stopped = true;
     replies.releaseAll();
-    timerBatches.forEach(batch -> batch.fail(undeployed())); // their partitions' further timers wait for the answer
+    batches.forEach(batch -> batch.fail(undeployed())); // their partitions' further triggers wait for the answer
   }
 }

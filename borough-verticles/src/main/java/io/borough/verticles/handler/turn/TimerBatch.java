@@ -27,6 +27,27 @@ final class TimerBatch {
   private int open = 1; // turns that are queued, run, or wait for the log
   private BoroughException refusal; // the first one
 
+  /**
+   * One timer of a batch.
+   *
+   * @param failure why the timer's turn has failed, which is to be stored instead of another turn; null before
+   */
+  record Item(TimerBatch batch, int index, String failure) implements Trigger {
+    DueTimer due() {
+      return batch.from(index).get(0);
+    }
+
+    @Override
+    public boolean refused(BoroughException refusal) {
+      return batch.refused(refusal);
+    }
+
+    @Override
+    public boolean mayCallActor() {
+      return failure == null;
+    }
+  }
+
   TimerBatch(Inbound<FireTimer> inbound) {
     this.inbound = inbound;
     this.begunNanos = inbound.ticker().nanos();
@@ -71,8 +92,7 @@ final class TimerBatch {
     return turnEnded();
   }
 
-  /** Ends a turn without an outcome. Returns whether the batch has its reply now. */
-  boolean refused(BoroughException failure) {
+  private boolean refused(BoroughException failure) {
     refusal = refusal == null ? failure : refusal;
     return turnEnded();
   }

@@ -4,21 +4,18 @@ import io.borough.Timer;
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.error.Failures;
-import io.borough.error.HandlerException;
-import io.borough.error.RejectedException;
 import io.borough.impl.client.request.StoredTimer;
+import io.borough.impl.command.Command;
 import io.borough.impl.command.Command.Mutation;
 import io.borough.impl.command.Command.Mutation.RemoveTimer;
 import io.borough.impl.message.HandlerMessages.TimerFired;
 import io.borough.impl.message.RaftMessages.WriteReply;
 import io.borough.impl.message.StorageMessages.DueTimer;
-import io.borough.verticles.handler.turn.TurnRequest.BatchedTimer;
 import io.vertx.core.Future;
 import java.util.List;
 
 /**
- * The turn of a timer that is due. It always ends with one write, which has the turn's writes and what becomes of the
- * timer: so neither happens twice, nor one without the other.
+ * The turn of a timer that is due. Its write has the timer's removal, its next time, or its failure.
  *
  * <p>Nothing else writes to the partition between {@link #begin} and that write. So the timer that was read is the one
  * that is removed, and one that somebody sets meanwhile comes after it in the log.
@@ -28,24 +25,30 @@ import java.util.List;
  *
  * <p>Thread: the context of the partition's actor.
  */
-final class TimerTurn {
+final class TimerTurn implements TriggeredTurn, TurnOrigin {
   private final ActorCall call;
-  private final BatchedTimer batched;
+  private final TimerBatch.Item batched;
   private final DueTimer due;
   private StoredTimer stored;
-  private List<Mutation> changes; // null before the turn's end
+  private Timer timer; // null until the actor is called
+  private Command changes; // null before the turn's end
   private TurnView view; // null when the actor was not called
   private int count = 1; // the timers that the write deals with
   private int outcome; // as TimerFired has it
 
-  TimerTurn(ActorCall call) {
+  TimerTurn(ActorCall call, TimerBatch.Item batched) {
     this.call = call;
-    this.batched = call.request().timer();
+    this.batched = batched;
     this.due = batched.due();
   }
 
-  /** Reads the timer. Completes with whether the actor is to be called: if not, there is only something to store. */
-  Future<Boolean> begin(TurnChain chain) {
+  @Override
+  public boolean mayFollow(TurnChain chain) {
+    return chain.isStored(due);
+  }
+
+  @Override
+  public Future<Boolean> begin(TurnChain chain) {
     if (batched.failure() == null && batched.batch().isRefused()) { // it was queued before a former write failed
       return Future.failedFuture(TurnChain.over(due.partition()));
     }
@@ -54,27 +57,27 @@ final class TimerTurn {
       if (found.get(0).value() == null) {
         count = (int) found.stream().filter(each -> each.value() == null).count();
         outcome = TimerFired.GONE;
-        changes = asked.stream().limit(count).<Mutation>map(gone -> new RemoveTimer(gone.id(), gone.atMs())).toList();
+        changes = new Command(due.partition(), 0, List.of(),
+            asked.stream().limit(count).<Mutation>map(gone -> new RemoveTimer(gone.id(), gone.atMs())).toList());
         return false;
       }
       stored = StoredTimer.of(found.get(0).value());
       if (batched.failure() != null) {
         outcome = stored.failures() + 1;
-        changes = List.of(stored.failed(due.id(), due.atMs(), batched.failure()));
+        changes = Command.of(due.partition(), stored.failed(due.id(), due.atMs(), batched.failure()));
       }
       return changes == null;
     });
   }
 
-  /** Calls the actor. */
-  Future<Void> run(Activation active, TurnChain chain, PartitionViews views) {
-    Timer timer;
+  @Override
+  public Future<Void> run(Activation active, TurnChain chain, PartitionViews views) {
     try {
       timer = stored.toTimer(due.id(), due.atMs());
     } catch (RuntimeException e) { // of a type that this node does not know, for example
       throw ErrorCode.TURN_FAILED.failure("the timer's payload cannot be read: " + Failures.messageOf(e), e);
     }
-    view = views.ofTimer(chain.leader(), timer, chain.pending());
+    view = views.ofTrigger(chain.leader(), timer.payload(), this, chain.pending());
     Mutation succeeded = stored.succeeded(due.id(), due.atMs(), batched.batch().nowMs());
     return call.runTurn(() -> active.call(views.dated(view), actor -> actor.timer(view, timer)))
         .onComplete(done -> view.end())
@@ -82,40 +85,50 @@ final class TimerTurn {
           if (view.aborted() != null) {
             throw view.aborted();
           }
-          changes = view.command(succeeded).mutations();
+          changes = view.command(1).withFirst(succeeded); // the turn's own changes of the timer come after it
           return null;
         });
   }
 
-  boolean hasCalledActor() {
+  @Override
+  public Timer timer() {
+    return timer;
+  }
+
+  @Override
+  public boolean hasCalledActor() {
     return view != null;
   }
 
-  /** Returns the next timer of the batch, which is to be queued, or null. */
-  TurnRequest following() {
-    return call.request().following(count);
+  @Override
+  public TurnRequest following() {
+    int index = batched.index() + count;
+    return batched.batch().tryQueue(index) ? call.request().with(new TimerBatch.Item(batched.batch(), index, null))
+        : null;
   }
 
-  /** Proposes the write that ends the turn, as {@link TurnChain#writeTimer} does. */
-  Future<WriteReply> write(TurnChain chain, long nextMs) {
-    return chain.writeTimer(call, view, changes, nextMs);
+  @Override
+  public Future<WriteReply> write(TurnChain chain, long nextMs) {
+    return chain.writeUnasked(call, view, changes, nextMs);
   }
 
-  /** Tells that the write is applied, with its revision. */
-  void end(long revision) {
+  @Override
+  public void end(long revision) {
+    Runnable stores = () -> call.ended(batched.batch().stored(batched.index(), count, outcome));
     if (view != null) {
-      call.committed(view, revision, () -> call.timersStored(count, outcome));
+      call.committed(view, revision, stores);
     } else {
-      call.timersStored(count, outcome);
+      stores.run();
     }
   }
 
-  /**
-   * Returns the request that stores why the turn has failed. Returns null when the failure is no fault of the turn:
-   * then the timer comes again.
-   */
-  TurnRequest afterFailure(BoroughException failure) {
-    boolean isOfTurn = failure instanceof RejectedException || failure instanceof HandlerException;
-    return isOfTurn && batched.failure() == null ? call.request().failed(failure.getMessage()) : null;
+  /** Stores why the turn has failed. When the failure is no fault of the turn, the timer comes again instead. */
+  @Override
+  public void fail(BoroughException failure, RequestQueue queue) {
+    if (TriggeredTurn.isOfTurn(failure) && batched.failure() == null) {
+      queue.addFirst(call.request().with(new TimerBatch.Item(batched.batch(), batched.index(), failure.getMessage())));
+    } else {
+      call.fail(failure);
+    }
   }
 }

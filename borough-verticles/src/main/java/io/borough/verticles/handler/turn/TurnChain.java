@@ -9,9 +9,15 @@ import io.borough.impl.async.Ticker;
 import io.borough.impl.client.Overlay;
 import io.borough.impl.client.request.RequestIds;
 import io.borough.impl.command.Command;
+import io.borough.impl.command.Command.Condition;
 import io.borough.impl.command.Command.Mutation;
 import io.borough.impl.command.Command.Mutation.StoreReply;
+import io.borough.impl.command.OutboxChange;
+import io.borough.impl.command.OutboxChange.SetMark;
+import io.borough.impl.command.OutboxCondition.MarkIs;
 import io.borough.impl.message.MembershipMessages.LeaderHint;
+import io.borough.impl.message.OutboxMessages.Marks;
+import io.borough.impl.message.OutboxMessages.MarksRequest;
 import io.borough.impl.message.RaftMessages.BeginTurn;
 import io.borough.impl.message.RaftMessages.EndTurn;
 import io.borough.impl.message.RaftMessages.TurnBegun;
@@ -34,16 +40,17 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 
 /**
  * Turns of one partition that follow each other while the partition is kept from direct writes. Each sees the writes of
  * those before, which are on their way to the log.
  *
- * <p>Sound because a turn's write has a condition that the log checks: the stored reply of the turn before. If that is
- * missing, the write changes nothing, nor does any that builds on it. A reply that only reads is sent when all former
- * writes are applied and this node was found to lead in the same term. A timer has no caller, and stores an empty reply
- * for that purpose when another turn follows it.
+ * <p>Sound because a turn's write has a condition that the log checks: the stored reply of the turn before, or the mark
+ * of its message. If that is missing, the write changes nothing, nor does any that builds on it. A reply that only
+ * reads is sent when all former writes are applied and this node was found to lead in the same term. A timer has no
+ * caller, and stores an empty reply for that purpose when another turn follows it.
  *
  * <p>Thread: the context of the partition's actor.
  */
@@ -65,10 +72,11 @@ final class TurnChain {
   private final Overlay pending = new Overlay();
   private final Map<Buffer, Written> replies = new HashMap<>(); // of the turns that have written, by request
   private final Set<Buffer> changedTimers = new HashSet<>(); // the ids that these turns have set or removed
+  private final Map<String, Long> marks = new HashMap<>(); // as they are after the chain's writes, by sender
   private int writes;
-  private Buffer last; // the request of the last turn that has written
+  private Condition link; // holds when the last write is applied
   private Future<WriteReply> lastWrite = Future.succeededFuture();
-  private long otherBytes; // of the replies and timers that are written
+  private long otherBytes; // of the replies, timers and messages that are written
 
   private record Written(StoreReply reply, Future<WriteReply> applied) {}
 
@@ -153,40 +161,60 @@ final class TurnChain {
    * @param nextMs how long the partition is kept for the next turn; 0 ends the chain
    */
   Future<WriteReply> write(ActorCall call, TurnView view, StoreReply reply, long nextMs) {
-    propose(call, view, view.command(reply, unappliedReply()), nextMs);
-    last = reply.requestId();
+    propose(call, view, view.command(1).withLast(List.of(reply)), repliedTo(reply.requestId()), nextMs);
     otherBytes += reply.reply().length();
-    replies.put(last, new Written(reply, lastWrite));
+    replies.put(reply.requestId(), new Written(reply, lastWrite));
     return lastWrite;
   }
 
   /**
-   * Proposes the changes of a timer's turn, as {@link #write} does.
+   * Proposes the changes of a turn that stores neither a reply nor a mark, as {@link #write} does.
    *
    * @param view null when no actor was called
    */
-  Future<WriteReply> writeTimer(ActorCall call, TurnView view, List<Mutation> changes, long nextMs) {
-    Command.Builder command = new Command.Builder(partition);
-    Buffer former = unappliedReply();
-    if (former != null) {
-      command.expect(former, Command.Condition.REPLIED);
+  Future<WriteReply> writeUnasked(ActorCall call, TurnView view, Command changes, long nextMs) {
+    if (nextMs == 0) {
+      return propose(call, view, changes, null, nextMs);
     }
-    changes.forEach(command::add);
-    if (nextMs != 0) {
-      ThreadLocalRandom random = ThreadLocalRandom.current();
-      last = Buffer.buffer().appendLong(random.nextLong()).appendLong(random.nextLong());
-      command.add(new StoreReply(last, Buffer.buffer(), KEEP_MARK_MS));
-    }
-    propose(call, view, command.build().withTerm(leader.term()), nextMs);
-    return lastWrite;
+    ThreadLocalRandom random = ThreadLocalRandom.current();
+    Buffer id = Buffer.buffer().appendLong(random.nextLong()).appendLong(random.nextLong());
+    return propose(call, view, changes.withLast(List.of(new StoreReply(id, Buffer.buffer(), KEEP_MARK_MS))),
+        repliedTo(id), nextMs);
   }
 
-  /** Returns the id of the reply that the next write depends on, or null when all writes are applied. */
-  private Buffer unappliedReply() {
-    return lastWrite.succeeded() ? null : last;
+  /**
+   * Proposes the changes of a message's turn, as {@link #write} does, if the sender's mark is as {@link #markOf} had it.
+   *
+   * @param view null when the changes are not those of an actor
+   */
+  Future<WriteReply> writeMarked(ActorCall call, TurnView view, Command changes, SetMark mark, long nextMs) {
+    Condition unchanged = new MarkIs(mark.sender(), marks.put(mark.sender(), mark.number())).toCondition();
+    return propose(call, view, changes.with(unchanged).withLast(List.of(mark)),
+        new MarkIs(mark.sender(), mark.number()).toCondition(), nextMs);
   }
 
-  private void propose(ActorCall call, TurnView view, Command command, long nextMs) {
+  /** Proposes a write that changes nothing, and is applied if the chain's former writes are. */
+  Future<WriteReply> writeNothing(ActorCall call, long nextMs) {
+    return propose(call, null, new Command.Builder(partition).build(), unapplied(), nextMs);
+  }
+
+  private static Condition repliedTo(Buffer requestId) {
+    return new Condition(requestId, Condition.REPLIED);
+  }
+
+  /** Returns the condition of the next write, or null when all writes are applied. */
+  private Condition unapplied() {
+    return lastWrite.succeeded() ? null : link;
+  }
+
+  /**
+   * Proposes a write, which counts in the chain's Raft term alone.
+   *
+   * @param proof what holds right after this write only if the chain's changes so far are applied
+   */
+  private Future<WriteReply> propose(ActorCall call, TurnView view, Command changes, Condition proof, long nextMs) {
+    Command command = changes.with(unapplied()).withTerm(leader.term());
+    link = proof;
     byte[] bytes = command.toBytes();
     writes++;
     for (Mutation change : command.mutations()) {
@@ -195,6 +223,8 @@ final class TurnChain {
         otherBytes += set.timer().length();
       } else if (change instanceof Mutation.RemoveTimer remove) {
         changedTimers.add(remove.id());
+      } else if (change instanceof OutboxChange.Send send) {
+        otherBytes += send.message().length();
       }
     }
     if (view != null) {
@@ -209,6 +239,7 @@ final class TurnChain {
         }
       });
     }
+    return lastWrite;
   }
 
   /** Completes when this node's replica applies a write whose outcome was unknown. Fails if it does not in time. */
@@ -230,6 +261,24 @@ final class TurnChain {
     List<DueTimer> stored = timers.stream().takeWhile(this::isStored).toList();
     return TurnChain.<ReadReply>ask(replicas, request, new StoredTimerRequest(leader.shard(), partition, stored))
         .map(ReadReply::found);
+  }
+
+  /**
+   * Returns the number of a sender's last message that the partition has taken, or 0.
+   *
+   * @param coming returns the senders whose marks are read together with this one, which is among them
+   */
+  Future<Long> markOf(String sender, Supplier<List<String>> coming, TurnRequest request) {
+    if (marks.containsKey(sender)) {
+      return Future.succeededFuture(marks.get(sender));
+    }
+    List<String> senders = coming.get().stream().filter(each -> !marks.containsKey(each)).toList();
+    return TurnChain.<Marks>ask(replicas, request, new MarksRequest(leader.shard(), partition, senders)).map(read -> {
+      for (int i = 0; i < senders.size(); i++) {
+        marks.put(senders.get(i), read.numbers().get(i));
+      }
+      return marks.get(sender);
+    });
   }
 
   /** Ends the chain without another write. Completes when all that its turns have read is known to be current. */

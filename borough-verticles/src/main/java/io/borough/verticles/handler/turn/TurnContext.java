@@ -10,6 +10,7 @@ import io.borough.impl.topology.BusId;
 import io.borough.options.ActorOptions;
 import io.borough.verticles.handler.deadlock.DeadlockDetector;
 import io.vertx.core.Context;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
@@ -34,9 +35,11 @@ record TurnContext(Context context, Supplier<? extends PartitionActor> actors, A
    * Creates the shared parts of a runner without requests.
    *
    * @param maxOpen the most requests that may wait or be open
+   * @param methods as {@link SendRules} has them
    */
   static TurnContext of(HandlerHost host, Context context, Supplier<? extends PartitionActor> actors,
-      ActorOptions options, TurnMetrics metrics, int maxOpen) {
+      ActorOptions options, TurnMetrics metrics, int maxOpen, Function<String, Set<String>> methods) {
+    SendRules rules = new SendRules(options.getMaxOutbox(), methods);
     LocalReplicas replicas = new LocalReplicas(host.messenger());
     RequestSlots slots = new RequestSlots(maxOpen);
     ReplyMemory replies = new ReplyMemory(host.budget(), host.ticker());
@@ -45,7 +48,7 @@ record TurnContext(Context context, Supplier<? extends PartitionActor> actors, A
         new DeadlockDetector(context, host.ticker(), host.router(), replicas::findHeld, metrics.deadlocks());
     TurnCalls.Outlet outlet = new TurnCalls.Outlet(replicas, deadlocks);
     return new TurnContext(context, actors, options, maxActorStreams, metrics, host.budget(),
-        host.callers()::payloadStreams, name -> new PartitionViews(host, name, outlet), replicas, slots,
+        host.callers()::payloadStreams, name -> new PartitionViews(host, name, outlet, rules), replicas, slots,
         new TakenRequests(slots, replies), replies, new ReadConfirmer(replicas, context), new CallDeadlines(),
         new FailedActivations(host.ticker()), new CurrentTerms(), deadlocks, host.ticker(), host.clock());
   }

@@ -7,13 +7,13 @@ import io.borough.impl.message.HandlerMessages.FireTimer;
 import io.borough.impl.message.HandlerMessages.HandlerRequest;
 import io.borough.impl.message.HandlerMessages.PayloadParts;
 import io.borough.impl.message.MembershipMessages.LeaderHint;
-import io.borough.impl.message.StorageMessages.DueTimer;
+import io.borough.impl.message.OutboxMessages.Deliver;
 import io.borough.impl.transport.Inbound;
 import io.vertx.core.buffer.Buffer;
 import java.util.List;
 
 /**
- * A request that waits for its partition's actor, or a timer that is due.
+ * A request that waits for its partition's actor, or a {@link Trigger}.
  *
  * @param inbound replies to the caller
  * @param message what is asked
@@ -22,25 +22,14 @@ import java.util.List;
  * @param repeated of a turn, whether the request was sent before, with an unknown outcome; of a read, whether it has
  *     run and must run again alone, because the partition was written to meanwhile
  * @param bytes what the request counts as in the node's budget
- * @param timer the timer; null for a request
+ * @param trigger null for a request
  */
 public record TurnRequest(Inbound<?> inbound, HandlerRequest message, LeaderHint leader, boolean read,
-    boolean repeated, int bytes, BatchedTimer timer) {
-  private static final long TIMER_MS = 30_000; // the longest turn of a timer
+    boolean repeated, int bytes, Trigger trigger) {
+  private static final long TRIGGER_MS = 30_000; // the longest turn of a trigger
   private static final long STORING_MS = 10_000; // to store its outcome
   /** The least time of a turn, and of its write: see {@link #workMs}. */
   private static final long MIN_MS = 5_000;
-
-  /**
-   * One timer of a batch.
-   *
-   * @param failure why the timer's turn has failed, which is to be stored instead of another turn; null before
-   */
-  record BatchedTimer(TimerBatch batch, int index, String failure) {
-    DueTimer due() {
-      return batch.from(index).get(0);
-    }
-  }
 
   /** A request of a caller. */
   public TurnRequest(Inbound<?> inbound, HandlerRequest message, LeaderHint leader, boolean read, boolean repeated) {
@@ -48,30 +37,25 @@ public record TurnRequest(Inbound<?> inbound, HandlerRequest message, LeaderHint
   }
 
   /** Returns the first of the timers that are due. */
-  public static TurnRequest of(Inbound<FireTimer> inbound, LeaderHint leader) {
-    FireTimer timer = inbound.message();
+  public static TurnRequest ofTimers(Inbound<FireTimer> inbound, LeaderHint leader) {
+    return of(inbound, leader, inbound.message().partition(), new TimerBatch.Item(new TimerBatch(inbound), 0, null));
+  }
+
+  /** Returns the first of the messages of a delivery. */
+  public static TurnRequest ofMessages(Inbound<Deliver> inbound, LeaderHint leader) {
+    return of(inbound, leader, inbound.message().receiver(), new MessageBatch.Item(new MessageBatch(inbound), 0));
+  }
+
+  private static TurnRequest of(Inbound<?> inbound, LeaderHint leader, String partition, Trigger first) {
     PayloadParts nothing = new PayloadParts(BodyCodec.KIND_NULL, "", Buffer.buffer(), List.of(), List.of());
-    HandlerRequest message = new HandlerRequest(timer.shard(), timer.partition(), nothing, timer.timers().get(0).id(),
-        false, false, List.of());
-    return new TurnRequest(inbound, message, leader, false, false, 0,
-        new BatchedTimer(new TimerBatch(inbound), 0, null));
+    HandlerRequest message =
+        new HandlerRequest(leader.shard(), partition, nothing, Buffer.buffer(), false, false, List.of());
+    return new TurnRequest(inbound, message, leader, false, false, 0, first);
   }
 
-  /** Returns the same timer after its turn has failed. */
-  TurnRequest failed(String cause) {
-    return with(new BatchedTimer(timer.batch(), timer.index(), cause));
-  }
-
-  /** Returns the timer that is so many places behind this one, or null when its batch ends before. */
-  TurnRequest following(int places) {
-    int index = timer.index() + places;
-    return timer.batch().tryQueue(index) ? with(new BatchedTimer(timer.batch(), index, null)) : null;
-  }
-
-  private TurnRequest with(BatchedTimer other) {
-    HandlerRequest named = new HandlerRequest(message.shard(), message.partition(), message.payload(),
-        other.due().id(), false, false, List.of());
-    return new TurnRequest(inbound, named, leader, read, repeated, bytes, other);
+  /** Returns the request of another trigger of the same batch. */
+  TurnRequest with(Trigger other) {
+    return new TurnRequest(inbound, message, leader, read, repeated, bytes, other);
   }
 
   /**
@@ -88,18 +72,18 @@ public record TurnRequest(Inbound<?> inbound, HandlerRequest message, LeaderHint
     return workMs() + MIN_MS;
   }
 
-  /** Returns how long the actor has. That of a timer leaves time to store the turn's outcome. */
+  /** Returns how long the actor has. That of a trigger leaves time to store the turn's outcome. */
   long callMs() {
-    if (timer == null && !read) {
+    if (trigger == null && !read) {
       return workMs();
     }
     long remainingMs = inbound.remainingMs();
-    return Math.max(1, timer == null ? remainingMs : Math.min(TIMER_MS, remainingMs - STORING_MS));
+    return Math.max(1, trigger == null ? remainingMs : Math.min(TRIGGER_MS, remainingMs - STORING_MS));
   }
 
   /** Returns whether too little time is left to call the actor, or to store why a timer's turn has failed. */
   boolean isLate() {
-    return inbound.expiresWithin(timer == null || timer.failure() != null ? 1 : TIMER_MS + STORING_MS);
+    return inbound.expiresWithin(trigger == null || !trigger.mayCallActor() ? 1 : TRIGGER_MS + STORING_MS);
   }
 
   /** Returns the failure of a request that {@link #isLate}. */

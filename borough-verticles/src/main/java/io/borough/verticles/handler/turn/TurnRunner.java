@@ -17,6 +17,7 @@ import io.vertx.core.Context;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -52,10 +53,12 @@ public final class TurnRunner {
    * @param actors creates an actor
    * @param keepsIdle whether an actor without requests is kept for later ones
    * @param maxOpen the most requests that may wait or be open
+   * @param methods returns the methods of the service that this node has for a partition, or null when it knows none
    */
   public TurnRunner(HandlerHost host, Context context, TurnMetrics metrics,
-      Supplier<? extends PartitionActor> actors, boolean keepsIdle, ActorOptions options, int maxOpen) {
-    this.shared = TurnContext.of(host, context, actors, options, metrics, maxOpen);
+      Supplier<? extends PartitionActor> actors, boolean keepsIdle, ActorOptions options, int maxOpen,
+      Function<String, Set<String>> methods) {
+    this.shared = TurnContext.of(host, context, actors, options, metrics, maxOpen, methods);
     this.leaders = host.leaders();
     this.keepsIdle = keepsIdle;
   }

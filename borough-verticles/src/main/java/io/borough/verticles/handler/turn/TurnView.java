@@ -1,12 +1,16 @@
 package io.borough.verticles.handler.turn;
 
+import io.borough.DeadLetter;
 import io.borough.KeyRange;
+import io.borough.OutgoingMessage;
 import io.borough.Payload;
 import io.borough.Timer;
 import io.borough.Turn;
 import io.borough.TypedTurn;
 import io.borough.codec.Codec;
+import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
+import io.borough.error.Failures;
 import io.borough.error.HandlerException;
 import io.borough.impl.client.BatchClient;
 import io.borough.impl.client.Overlay;
@@ -15,7 +19,9 @@ import io.borough.impl.command.Command;
 import io.borough.impl.memory.ByteBudget;
 import io.borough.impl.message.HandlerMessages.HandlerRequest;
 import io.borough.impl.message.MembershipMessages.LeaderHint;
+import io.borough.impl.topology.Feature;
 import io.borough.impl.transport.Inbound;
+import io.vertx.core.AsyncResult;
 import io.vertx.core.Handler;
 import io.vertx.core.buffer.Buffer;
 import java.time.Duration;
@@ -23,6 +29,8 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.IntSupplier;
+import java.util.function.Supplier;
 
 /**
  * A partition as a turn sees it: a {@link ReadView} with the writes that the turn has collected so far.
@@ -32,13 +40,17 @@ import java.util.Objects;
 final class TurnView extends ReadView implements Turn {
   private final BatchClient batch;
   private final Overlay own;
-  private final Timer timer;
+  private final TurnOrigin origin;
+  private final SendRules rules;
+  private final IntSupplier featureLevel;
   private final List<Handler<Long>> commitHandlers = new ArrayList<>();
   private final ByteBudget.Account account;
   private final long formerBytes; // the writes of former turns, which stay in memory while this turn is open
   private long reservedBytes; // guarded by this, because an actor may write on another thread
   private boolean released;
   private volatile boolean tookEffect;
+  private TurnOutbox outbox; // null until the turn sends a message
+  private BoroughException refusedUse; // null unless the actor has broken a rule of messages
   private HandlerException aborted; // null unless the actor has called abort
 
   /**
@@ -52,19 +64,21 @@ final class TurnView extends ReadView implements Turn {
    */
   TurnView(ViewedPartition partition, LeaderHint leader, Payload payload, Inbound<?> inbound,
       HandlerRequest request, Overlay before) {
-    this(partition, leader, payload, null, inbound, request, before, new Overlay());
+    this(partition, leader, payload, TurnOrigin.REQUEST, inbound, request, before, new Overlay());
   }
 
-  /** Makes the view of a timer's turn. */
-  TurnView(ViewedPartition partition, LeaderHint leader, Timer timer, Overlay before) {
-    this(partition, leader, timer.payload(), timer, null, null, before, new Overlay());
+  /** Makes the view of a turn without a caller. */
+  TurnView(ViewedPartition partition, LeaderHint leader, Payload payload, TurnOrigin origin, Overlay before) {
+    this(partition, leader, payload, origin, null, null, before, new Overlay());
   }
 
-  private TurnView(ViewedPartition partition, LeaderHint leader, Payload payload, Timer timer,
+  private TurnView(ViewedPartition partition, LeaderHint leader, Payload payload, TurnOrigin origin,
       Inbound<?> inbound, HandlerRequest request, Overlay before, Overlay own) {
     super(partition, leader, payload, inbound, request, List.of(own, before));
     this.own = own;
-    this.timer = timer;
+    this.origin = origin;
+    this.rules = partition.rules();
+    this.featureLevel = partition.calls()::featureLevel;
     this.batch = new BatchClient(partition.calls());
     this.account = partition.turnWrites().get();
     this.formerBytes = before.bytes();
@@ -116,24 +130,79 @@ final class TurnView extends ReadView implements Turn {
 
   @Override
   public Timer timer() {
-    return timer;
+    return origin.timer();
+  }
+
+  @Override
+  public String id() {
+    return origin == TurnOrigin.REQUEST ? super.id() : origin.id();
+  }
+
+  @Override
+  public String sender() {
+    return origin.sender();
+  }
+
+  @Override
+  public DeadLetter undelivered() {
+    return origin.undelivered();
+  }
+
+  @Override
+  public OutgoingMessage sendAfter(Duration delay, String receiver, Payload payload) {
+    TurnOutbox.Message message = use(() -> {
+      outbox = outbox == null ? new TurnOutbox() : outbox;
+      TurnOutbox.Message added = outbox.add(delay, receiver, payload);
+      rules.checkMethod(receiver, payload);
+      check(() -> batch.countOther(added.bytes()));
+      return added;
+    });
+    return undo -> use(() -> {
+      int bytes = message.onRefusal(undo);
+      rules.checkMethod(partition(), undo);
+      check(() -> batch.countOther(bytes));
+      return null;
+    });
+  }
+
+  /** Uses a feature of {@link Feature#MESSAGES}. Its refusal fails the turn, and is what the turn's caller gets. */
+  private <T> T use(Supplier<T> write) {
+    if (hasEnded()) {
+      throw isOver();
+    }
+    try {
+      Feature.MESSAGES.require(featureLevel.getAsInt());
+      return write.get();
+    } catch (BoroughException e) {
+      batch.refuse(e);
+      refusedUse = refusedUse == null ? e : refusedUse;
+      throw e;
+    }
+  }
+
+  /** Checks the payload of a timer. A node of an earlier version would call another method than it names. */
+  private Payload ofTimer(Payload given) {
+    return given == null || !given.headers().contains(Timer.CALLS_METHOD) ? given : use(() -> {
+      rules.checkMethod(partition(), given);
+      return given;
+    });
   }
 
   @Override
   public Turn setTimer(String id, Instant due, Payload given) {
-    check(() -> batch.setTimer(id, () -> StoredTimer.at(due), () -> 0, given));
+    check(() -> batch.setTimer(id, () -> StoredTimer.at(due), () -> 0, ofTimer(given)));
     return this;
   }
 
   @Override
   public Turn setTimer(String id, Duration delay, Payload given) {
-    check(() -> batch.setTimer(id, () -> StoredTimer.after(delay), () -> 0, given));
+    check(() -> batch.setTimer(id, () -> StoredTimer.after(delay), () -> 0, ofTimer(given)));
     return this;
   }
 
   @Override
   public Turn setPeriodic(String id, Duration every, Payload given) {
-    check(() -> batch.setPeriodic(id, every, given));
+    check(() -> batch.setPeriodic(id, every, ofTimer(given)));
     return this;
   }
 
@@ -224,7 +293,7 @@ final class TurnView extends ReadView implements Turn {
   }
 
   /** Returns whether a write was refused because the node holds too many bytes. */
-  boolean isOverloaded() {
+  private boolean isOverloaded() {
     return batch.refusal() != null && batch.refusal().code() == ErrorCode.OVERLOADED;
   }
 
@@ -252,26 +321,23 @@ final class TurnView extends ReadView implements Turn {
     return batch.refusal() != null || !batch.isEmpty();
   }
 
-  /**
-   * Returns the turn's writes as one command, which counts in the turn's Raft term alone.
-   *
-   * @param reply the turn's reply, stored with the writes
-   * @param former the id of the request whose turn this one builds on, or null when that is applied: if its writes are
-   *     not in the log, these do not count either
-   * @throws io.borough.error.RejectedException when one of the writes was refused
-   */
-  Command command(Command.Mutation.StoreReply reply, Buffer former) {
-    return batch.command(reply, former).withTerm(leader().term());
+  /** Returns why a turn has failed, given how its actor has ended; null when it has succeeded. */
+  BoroughException failureOf(AsyncResult<?> ended) {
+    if (refusedUse != null) {
+      return refusedUse;
+    }
+    return ended.succeeded() ? null : isOverloaded() ? ByteBudget.exhausted() : Failures.of(ended.cause());
   }
 
   /**
-   * Returns the writes of a timer's turn as one command, which counts in the turn's Raft term alone.
+   * Returns the turn's writes as one command.
    *
-   * @param outcome what becomes of the timer; the turn's own changes of it come after that
+   * @param outboxes how many times its usual capacity the partition's outbox has for the turn's messages
    * @throws io.borough.error.RejectedException when one of the writes was refused
    */
-  Command command(Command.Mutation outcome) {
-    return batch.commandAfter(outcome).withTerm(leader().term());
+  Command command(int outboxes) {
+    Command written = batch.command();
+    return outbox == null ? written : outbox.addTo(written, (long) outboxes * rules.maxOutbox());
   }
 
   /** Adds the turn's writes to those of former turns. */

@@ -13,5 +13,5 @@ import java.util.function.Supplier;
  * @param cluster the way to other partitions
  * @param turnWrites returns the account of the writes that open turns have collected
  */
-record ViewedPartition(
-    PartitionCalls calls, ClusterClient cluster, Callers callers, Supplier<ByteBudget.Account> turnWrites) {}
+record ViewedPartition(PartitionCalls calls, ClusterClient cluster, Callers callers,
+    Supplier<ByteBudget.Account> turnWrites, SendRules rules) {}

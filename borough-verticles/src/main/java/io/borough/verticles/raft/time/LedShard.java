@@ -1,5 +1,6 @@
 package io.borough.verticles.raft.time;
 
+import io.borough.impl.command.LogEntry;
 import io.borough.impl.topology.ShardId;
 import java.util.function.LongFunction;
 
@@ -34,6 +35,13 @@ public interface LedShard {
 
   /** Returns how far the log's clock is behind the voters' clocks, or null; see {@link TermClock#lagMs}. */
   Long clockLagMs();
+
+  /** Returns the time by which timers run. A lag that the log says too large does not have them run early. */
+  default long timersMs() {
+    long saidMs = appliedClockLagMs();
+    Long lagMs = clockLagMs();
+    return LogEntry.timersMs(clockMs(), lagMs == null ? saidMs : Math.min(saidMs, lagMs));
+  }
 
   /**
    * Proposes an entry.

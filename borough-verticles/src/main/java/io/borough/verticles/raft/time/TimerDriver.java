@@ -3,7 +3,6 @@ package io.borough.verticles.raft.time;
 import io.borough.Timer;
 import io.borough.impl.async.Scheduler;
 import io.borough.impl.async.Ticker;
-import io.borough.impl.command.LogEntry;
 import io.borough.impl.message.HandlerMessages.FireTimer;
 import io.borough.impl.message.HandlerMessages.TimerFired;
 import io.borough.impl.message.StorageMessages.DueTimer;
@@ -80,7 +79,7 @@ public final class TimerDriver {
     if (nextMs == ShardStore.NEVER || shards.containsKey(shard) || !shard.mayWrite()) {
       return;
     }
-    long waitMs = nextMs - nowMs(shard);
+    long waitMs = nextMs - shard.timersMs();
     if (waitMs > lookMs) {
       return;
     }
@@ -103,17 +102,10 @@ public final class TimerDriver {
     long lateMs = 0;
     for (LedShard shard : hosted) {
       if (shard.nextTimerMs() != ShardStore.NEVER && shard.mayPropose()) {
-        lateMs = Math.max(lateMs, nowMs(shard) - shard.nextTimerMs());
+        lateMs = Math.max(lateMs, shard.timersMs() - shard.nextTimerMs());
       }
     }
     stats.set(shards.values().stream().mapToInt(each -> each.queue.size()).sum(), lateMs);
-  }
-
-  /** Returns the time by which timers run. A lag that the log says too large does not have them run early. */
-  private static long nowMs(LedShard shard) {
-    long saidMs = shard.appliedClockLagMs();
-    Long lagMs = shard.clockLagMs();
-    return LogEntry.timersMs(shard.clockMs(), lagMs == null ? saidMs : Math.min(saidMs, lagMs));
   }
 
   /** The rounds of one shard, from its first due timer until it has none. */
@@ -144,7 +136,7 @@ public final class TimerDriver {
     }
 
     private void endRound() {
-      boolean clockWasSetBack = nowMs(shard) < queue.readUpToMs() - ROUND_MS;
+      boolean clockWasSetBack = shard.timersMs() < queue.readUpToMs() - ROUND_MS;
       if (!shard.mayWrite() || clockWasSetBack || queue.isEmpty() && !reading) {
         over = true;
         shards.remove(shard);
@@ -158,7 +150,7 @@ public final class TimerDriver {
       if (over || !shard.mayWrite()) {
         return;
       }
-      long nowMs = nowMs(shard);
+      long nowMs = shard.timersMs();
       while (batches > 0 && queue.hasReady() && nowMs >= queue.readUpToMs()) {
         int sharing = Math.max(1, queue.readyForMany());
         List<DueTimer> batch = queue.take(sharing > batches ? 1 : 1 + followers / sharing);

@@ -112,10 +112,10 @@ public final class CommandBatcher {
       if (!makeRoom(partition, bytes, direct)) {
         throw overloaded();
       }
-      if (gates.admits(write, checked)) {
-        Waiting waiting = new Waiting(write, partition, bytes, ++queuedWrites);
-        queue.add(waiting);
-        count(waiting, 1);
+      if (write.message().isOfLeader()) {
+        enqueue(write, partition, bytes);
+      } else if (gates.admits(write, checked)) {
+        enqueue(write, partition, bytes);
         gates.queued(checked, queuedWrites, direct);
         if (!direct) {
           gates.written(partition, write.message().nextMs()).forEach(this::add);
@@ -124,6 +124,12 @@ public final class CommandBatcher {
     } catch (BoroughException e) {
       write.fail(e);
     }
+  }
+
+  private void enqueue(Inbound<WriteRequest> write, String partition, int bytes) {
+    Waiting waiting = new Waiting(write, partition, bytes, ++queuedWrites);
+    queue.add(waiting);
+    count(waiting, 1);
   }
 
   private int sizeOf(CommandView checked, WriteId id, int length) {

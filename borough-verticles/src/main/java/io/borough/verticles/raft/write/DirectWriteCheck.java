@@ -3,12 +3,13 @@ package io.borough.verticles.raft.write;
 import io.borough.error.ErrorCode;
 import io.borough.impl.client.request.StoredTimer;
 import io.borough.impl.command.CommandView;
+import io.borough.impl.command.OutboxChange;
 import io.borough.impl.topology.FeatureLevel;
 import io.vertx.core.buffer.Buffer;
 
 /**
- * Refuses what no caller's write contains, unless the caller is hostile: a stored reply, which only turns write, and a
- * timer that could neither run nor be removed. Thread: any.
+ * Refuses what no caller's write contains, unless the caller is hostile: a stored reply or a message, which only turns
+ * write, and a timer that could neither run nor be removed. Thread: any.
  */
 record DirectWriteCheck(byte[] bytes, int maxTimerBytes) implements CommandView.Visitor<RuntimeException> {
   private static final int MAX_TIMER_BYTES = 1 << 20; // more than the largest body and headers, with their lengths
@@ -28,6 +29,13 @@ record DirectWriteCheck(byte[] bytes, int maxTimerBytes) implements CommandView.
   @Override
   public void storeReply(int requestId, int requestIdLength, int reply, int replyLength, long keepMs) {
     throw ErrorCode.FORBIDDEN.failure("only a turn stores a reply");
+  }
+
+  @Override
+  public void outbox(OutboxChange change) {
+    if (!(change instanceof OutboxChange.EndDeadLetter)) {
+      throw ErrorCode.FORBIDDEN.failure("only turns and leaders write messages and their marks");
+    }
   }
 
   @Override

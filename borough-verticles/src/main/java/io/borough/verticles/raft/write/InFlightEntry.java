@@ -111,7 +111,7 @@ public final class InFlightEntry implements Message {
     int count = writes.size();
     for (int i = 0; i < count; i++) {
       int index = i;
-      if (writes.get(i).message().turn() != 0 && which.test(writes.get(i))) {
+      if (writes.get(i).message().turn() > 0 && which.test(writes.get(i))) {
         outcomes.add(writes.get(i).message(), results.thenApply(all -> all.size() == count ? all.get(index) : null));
       }
     }
@@ -155,6 +155,8 @@ public final class InFlightEntry implements Message {
       case UNSUPPORTED -> write.fail(ErrorCode.UNSUPPORTED.failure(
           "the cluster's feature level has no such change as the write contains"));
       case MALFORMED -> write.fail(malformed());
+      case OUTBOX_FULL -> write.fail(ErrorCode.OVERLOADED.failure("the partition's outbox is full of messages that"
+          + " have not arrived, or of dead letters (maxOutbox); nothing was written"));
       default -> write.fail(ErrorCode.INTERNAL.failure("a result of status " + outcome.status()));
     }
   }

@@ -2,6 +2,7 @@ package io.borough.verticles.raft.write;
 
 import io.borough.error.BoroughException;
 import io.borough.impl.command.CommandView;
+import io.borough.impl.command.OutboxChange;
 
 /** Tells the writes that only remove, which a full disk still takes. Thread: any, with an instance for each command. */
 public final class RemovalCheck implements CommandView.Visitor<RuntimeException> {
@@ -41,6 +42,12 @@ public final class RemovalCheck implements CommandView.Visitor<RuntimeException>
   @Override
   public void setTimer(int id, int idLength, int timer, int timerLength, long atMs) {
     stores = true;
+  }
+
+  @Override
+  public void outbox(OutboxChange change) {
+    stores |= !(change instanceof OutboxChange.RemoveArrived
+        || change instanceof OutboxChange.EndDeadLetter end && !end.retry());
   }
 
   @Override

@@ -7,20 +7,23 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.borough.PartitionActor;
 import io.borough.Payload;
 import io.borough.ReadTurn;
-import io.borough.Timer;
 import io.borough.Turn;
 import io.borough.error.ErrorCode;
-import io.borough.impl.client.HandlerHost;
-import io.borough.impl.client.Overlay;
 import io.borough.impl.command.Command.Condition;
-import io.borough.impl.command.Command.Mutation.RemoveTimer;
 import io.borough.impl.command.CommandView;
-import io.borough.impl.message.MembershipMessages.LeaderHint;
+import io.borough.impl.message.HandlerMessages.FireTimer;
 import io.borough.impl.message.RaftMessages.ReadsConfirmed;
 import io.borough.impl.message.RaftMessages.WriteReply;
 import io.borough.impl.message.RaftMessages.WriteRequest;
+import io.borough.impl.message.Service;
+import io.borough.impl.message.StorageMessages.DueTimer;
+import io.borough.impl.message.StorageMessages.ReadReply;
+import io.borough.impl.message.StorageMessages.ReadResult;
+import io.borough.impl.message.StorageMessages.StoredTimerRequest;
 import io.borough.impl.topology.ShardId;
 import io.borough.impl.transport.Inbound;
+import io.borough.impl.transport.MessageDispatcher;
+import io.borough.impl.transport.Messenger;
 import io.borough.options.ActorOptions;
 import io.borough.testing.UnitTest;
 import io.vertx.core.Future;
@@ -28,7 +31,6 @@ import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.junit5.VertxExtension;
-import java.time.Instant;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -119,11 +121,12 @@ class ActorReadsTest {
   /** It would otherwise undo what the turns of another leader have written. */
   @Test
   void aTimersWriteCountsInItsTermAlone() {
-    Timer timer = new Timer("t", Instant.EPOCH, null, Payload.of(null), 0, null, Instant.EPOCH);
-    LeaderHint leader = node.client.routes().leaderOf(ShardId.of(1));
-    HandlerHost host = node.client.handlerHost();
-    TurnView turn = new PartitionViews(host, "actor-a", null).ofTimer(leader, timer, Overlay.NONE);
-    assertThat(turn.command(new RemoveTimer(KEY, 1)).term()).isEqualTo(7);
+    Messenger messenger = node.client.messenger();
+    await(messenger.handle(new MessageDispatcher(Service.STORAGE)
+        .on(StoredTimerRequest.class, gone -> gone.reply(new ReadReply(List.of(new ReadResult(null, 0)))))));
+    messenger.request(messenger.busId(),
+        new FireTimer(ShardId.of(1), "actor-a", List.of(new DueTimer("actor-a", KEY, 1)), 1), 60_000);
+    assertThat(CommandView.checked(take(node.writes).message().command()).term()).isEqualTo(7);
   }
 
   /** The actor's fields are ahead of the log, which may still lose the writes. */

@@ -162,10 +162,18 @@ public record StoredTimer(long dueMs, long everyMs, int failures, String lastFai
 
   /** Returns what becomes of the timer when its turn has failed: it runs again after a pause, which grows. */
   public Mutation failed(Buffer id, long atMs, String failure) {
-    String shown = failure.length() > MAX_FAILURE_CHARACTERS ? failure.substring(0, MAX_FAILURE_CHARACTERS) : failure;
+    StoredTimer next = new StoredTimer(dueMs(atMs), everyMs, failures + 1, shortened(failure), payload);
+    return new Mutation.SetTimer(id, next.toBuffer(), -pauseMs(failures));
+  }
+
+  /** Returns the pause after a failed turn that had so many failures before it. */
+  public static long pauseMs(int failures) {
     long pauseMs = BACKOFF.delayMs(failures);
-    long earlierMs = ThreadLocalRandom.current().nextLong(pauseMs / 4); // so that many do not come back at once
-    StoredTimer next = new StoredTimer(dueMs(atMs), everyMs, failures + 1, shown, payload);
-    return new Mutation.SetTimer(id, next.toBuffer(), earlierMs - pauseMs);
+    return pauseMs - ThreadLocalRandom.current().nextLong(pauseMs / 4); // so that many do not come back at once
+  }
+
+  /** Returns as much of a failure's message as is stored. */
+  public static String shortened(String failure) {
+    return failure.length() > MAX_FAILURE_CHARACTERS ? failure.substring(0, MAX_FAILURE_CHARACTERS) : failure;
   }
 }

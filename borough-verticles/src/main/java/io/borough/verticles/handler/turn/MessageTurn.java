@@ -1,0 +1,224 @@
+package io.borough.verticles.handler.turn;
+
+import io.borough.DeadLetter;
+import io.borough.Payload;
+import io.borough.error.BoroughException;
+import io.borough.error.ErrorCode;
+import io.borough.error.Failures;
+import io.borough.error.HandlerException;
+import io.borough.impl.client.request.StoredMessage;
+import io.borough.impl.client.request.StoredMessage.Refusal;
+import io.borough.impl.client.request.StoredTimer;
+import io.borough.impl.command.Command;
+import io.borough.impl.command.OutboxChange;
+import io.borough.impl.command.OutboxCondition;
+import io.borough.impl.message.HandlerMessages.HandlerRefusal;
+import io.borough.impl.message.OutboxMessages.DeliveryFailure;
+import io.borough.impl.message.OutboxMessages.QueuedMessage;
+import io.borough.impl.message.RaftMessages.WriteReply;
+import io.borough.impl.stream.Digests;
+import io.borough.options.ActorOptions;
+import io.vertx.core.AsyncResult;
+import io.vertx.core.Future;
+import java.nio.charset.StandardCharsets;
+import java.util.HexFormat;
+import java.util.List;
+
+/**
+ * The turn of a message. Its write has the receiver's new mark for the sender, and the former mark as its condition. So
+ * every replica refuses a second copy, however late it comes.
+ *
+ * <p>A refusal moves the mark too, so that the message can never take effect. The same write sends the message back,
+ * which thus arrives once as any message does. If the sender refuses it too, it becomes a dead letter there.
+ *
+ * <p>Any other failure writes nothing here. The sender counts it, and delivers the message again after a pause.
+ *
+ * <p>Thread: the context of the partition's actor.
+ */
+final class MessageTurn implements TriggeredTurn, TurnOrigin {
+  /** The turn of a message may fill its outbox further than others, so that two full outboxes still empty each other. */
+  private static final int OUTBOXES = 2;
+
+  /** Likewise, a refusal may fill it further than the turn of a message. */
+  private static final int OUTBOXES_WITH_REFUSALS = 3;
+
+  private static final int ID_DIGEST_BYTES = 24;
+
+  private final ActorCall call;
+  private final ActorOptions options;
+  private final MessageBatch.Item item;
+  private final QueuedMessage message;
+  private final String name;
+  private long formerMark;
+  private StoredMessage stored;
+  private Command changes; // null before the turn's end; without the mark
+  private TurnView view; // null unless the actor has taken the message
+  private boolean calledActor;
+
+  MessageTurn(ActorCall call, MessageBatch.Item item, ActorOptions options) {
+    this.call = call;
+    this.options = options;
+    this.item = item;
+    this.message = item.message();
+    this.name = call.request().message().partition();
+  }
+
+  @Override
+  public boolean mayFollow(TurnChain chain) {
+    return true;
+  }
+
+  @Override
+  public Future<Boolean> begin(TurnChain chain) {
+    item.batch().begin();
+    if (item.batch().isRefused()) { // it was queued before a former write failed
+      return Future.failedFuture(TurnChain.over(name));
+    }
+    return chain.markOf(message.sender(), item::senders, call.request()).map(mark -> {
+      formerMark = mark;
+      if (isRepeated()) {
+        return false;
+      } else if (mark < item.predecessor()) { // the mark would pass a message that has not taken effect
+        throw TurnChain.over(name);
+      }
+      stored = StoredMessage.of(message.message());
+      if (message.failure() != null && message.failure().refusal() != null) {
+        refuse(message.failure().refusal(), false);
+      }
+      return changes == null;
+    });
+  }
+
+  private boolean isRepeated() {
+    return formerMark >= message.number();
+  }
+
+  private boolean isReturned() {
+    return stored.refusal() != null;
+  }
+
+  @Override
+  public Future<Void> run(Activation active, TurnChain chain, PartitionViews views) {
+    DeadLetter letter;
+    Payload payload;
+    try {
+      letter = isReturned() && stored.onRefusal() == null ? undelivered() : null;
+      payload = letter != null ? letter.message()
+          : StoredMessage.decode(isReturned() ? stored.onRefusal() : stored.payload());
+    } catch (RuntimeException e) { // of a type that this node does not know, for example
+      throw ErrorCode.TURN_FAILED.failure("the message cannot be read: " + Failures.messageOf(e), e);
+    }
+    TurnView turn = views.ofTrigger(chain.leader(), payload, this, chain.pending());
+    calledActor = true;
+    return call.runTurn(() -> active.call(views.dated(turn),
+            actor -> letter == null ? actor.turn(turn) : actor.undelivered(turn, letter).<Payload>mapEmpty()))
+        .transform(reply -> {
+          turn.end();
+          call.discard(reply);
+          ended(turn, reply, active);
+          return Future.succeededFuture();
+        });
+  }
+
+  private void ended(TurnView turn, AsyncResult<Payload> reply, Activation active) {
+    BoroughException failure = turn.aborted() != null ? turn.aborted() : turn.failureOf(reply);
+    if (failure == null) {
+      changes = turn.command(OUTBOXES);
+      view = turn;
+    } else if (failure instanceof HandlerException refusal) {
+      if (turn.hasWrites() || turn.aborted() != null) {
+        active.end(ActorEnd.FAILED); // its fields may have changed before it refused
+      }
+      refuse(HandlerRefusal.of(refusal), true);
+    } else {
+      throw failure;
+    }
+  }
+
+  /**
+   * Ends the turn without the actor's writes.
+   *
+   * @param mayWait false for a last resort, which a full outbox must not hold up
+   */
+  private void refuse(HandlerRefusal why, boolean mayWait) {
+    if (isReturned()) {
+      Refusal first = stored.refusal();
+      changes = Command.of(name, new OutboxChange.AddDeadLetter(first.number(), message.sender(),
+          stored.with(null).toBuffer(),
+          new Refusal(first.number(), first.why(), StoredTimer.shortened(why.text())).toBuffer()));
+      return;
+    }
+    long most = (long) OUTBOXES_WITH_REFUSALS * options.getMaxOutbox() - 1;
+    changes = new Command(name, 0, mayWait ? List.of(new OutboxCondition.HoldsAtMost(most).toCondition()) : List.of(),
+        List.of(new OutboxChange.Send(message.sender(), stored.with(new Refusal(message.number(), why, null)).toBuffer(),
+            0)));
+  }
+
+  @Override
+  public TurnRequest following() {
+    return following(formerMark);
+  }
+
+  private TurnRequest following(long passed) {
+    MessageBatch.Item next = item.batch().following(item, passed);
+    return next == null ? null : call.request().with(next);
+  }
+
+  @Override
+  public Future<WriteReply> write(TurnChain chain, long nextMs) {
+    return isRepeated() ? chain.writeNothing(call, nextMs) // the mark may be that of a write on its way
+        : chain.writeMarked(call, view, changes, new OutboxChange.SetMark(message.sender(), message.number()), nextMs);
+  }
+
+  @Override
+  public void end(long revision) {
+    Runnable stores = () -> call.ended(item.batch().stored(item, Math.max(formerMark, message.number())));
+    if (view != null) {
+      call.committed(view, revision, stores);
+    } else {
+      stores.run();
+    }
+  }
+
+  @Override
+  public boolean hasCalledActor() {
+    return calledActor;
+  }
+
+  @Override
+  public void fail(BoroughException failure, RequestQueue queue) {
+    if (!TriggeredTurn.isOfTurn(failure) && !(calledActor && failure.code() == ErrorCode.OVERLOADED)) {
+      call.fail(failure);
+      return;
+    }
+    int failures = message.failure() == null ? 1 : message.failure().failures() + 1;
+    String text = StoredTimer.shortened(Failures.messageOf(failure));
+    HandlerRefusal refusal = failure instanceof HandlerException ofActivation ? HandlerRefusal.of(ofActivation)
+        : failures < options.getMaxMessageAttempts() ? null
+        : new HandlerRefusal(500, DeadLetter.TOO_MANY_FAILURES, text, null);
+    if (message.failure() != null && message.failure().refusal() != null) {
+      refusal = null; // it could not be stored, and would come again without a pause
+    }
+    TurnRequest next = call.mayGoOn() ? following(Long.MAX_VALUE) : null; // the sender's later messages wait
+    if (next != null) {
+      queue.add(next);
+    }
+    call.ended(item.batch().failed(new DeliveryFailure(message.number(), failures, text, refusal)));
+  }
+
+  @Override
+  public String id() {
+    byte[] digest = Digests.sha256().digest(message.sender().getBytes(StandardCharsets.UTF_8));
+    return HexFormat.of().formatHex(digest, 0, ID_DIGEST_BYTES) + HexFormat.of().toHexDigits(message.number());
+  }
+
+  @Override
+  public String sender() {
+    return isReturned() ? name : message.sender();
+  }
+
+  @Override
+  public DeadLetter undelivered() {
+    return isReturned() ? stored.toDeadLetter(message.sender()) : null;
+  }
+}

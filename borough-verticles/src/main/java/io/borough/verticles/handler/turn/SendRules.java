@@ -1,0 +1,25 @@
+package io.borough.verticles.handler.turn;
+
+import io.borough.Payload;
+import io.borough.ServiceActor;
+import io.borough.error.HandlerException;
+import java.util.Set;
+import java.util.function.Function;
+
+/**
+ * What the messages and timers of a runner's turns must keep to.
+ *
+ * @param maxOutbox the most messages of a partition's outbox
+ * @param methods returns the methods of the service that this node has for a partition, or null when it knows none
+ */
+record SendRules(int maxOutbox, Function<String, Set<String>> methods) {
+  /** Throws what the partition's service would answer if a payload names a method that the service lacks. */
+  void checkMethod(String partition, Payload payload) {
+    Set<String> known = methods.apply(partition);
+    String method = payload.headers().get(ServiceActor.METHOD);
+    if (known != null && (method == null || !known.contains(method))) {
+      throw new HandlerException(501, "UNKNOWN_METHOD", "the service of partition " + partition + " has no method "
+          + method + "; the header " + ServiceActor.METHOD + " names one of " + known);
+    }
+  }
+}

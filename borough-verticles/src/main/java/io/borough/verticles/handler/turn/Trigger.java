@@ -1,0 +1,17 @@
+package io.borough.verticles.handler.turn;
+
+import io.borough.error.BoroughException;
+
+/**
+ * What a turn without a caller runs for: a timer or a message, which comes in a batch with one reply. Its failure is
+ * stored and it comes again, so its turn may fail but is never dropped. Thread: the runner's context.
+ */
+interface Trigger {
+  /** Ends the turn without an outcome. Returns whether its batch has its reply now. */
+  boolean refused(BoroughException failure);
+
+  /** Returns false when the turn only stores an outcome that is known, for which it needs little time. */
+  default boolean mayCallActor() {
+    return true;
+  }
+}

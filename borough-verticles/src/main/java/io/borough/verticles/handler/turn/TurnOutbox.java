@@ -1,0 +1,77 @@
+package io.borough.verticles.handler.turn;
+
+import io.borough.Payload;
+import io.borough.error.ErrorCode;
+import io.borough.impl.client.request.SizeLimits;
+import io.borough.impl.client.request.StoredMessage;
+import io.borough.impl.client.request.StoredTimer;
+import io.borough.impl.command.Command;
+import io.borough.impl.command.OutboxChange;
+import io.borough.impl.command.OutboxCondition;
+import io.borough.impl.message.HandlerMessages.PayloadParts;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+
+/** The messages that one turn sends. Its methods throw the coded failures of bad input. Thread: the actor's context. */
+final class TurnOutbox {
+  private final List<Message> messages = new ArrayList<>(1);
+
+  /** One message, encoded when it was sent. */
+  static final class Message {
+    private final String receiver;
+    private final long delayMs;
+    private final PayloadParts payload;
+    private PayloadParts onRefusal;
+
+    private Message(String receiver, long delayMs, PayloadParts payload) {
+      this.receiver = receiver;
+      this.delayMs = delayMs;
+      this.payload = payload;
+    }
+
+    int bytes() {
+      return receiver.length() + payload.heldBytes();
+    }
+
+    /** Sets what a refusal runs, and returns its bytes. */
+    int onRefusal(Payload undo) {
+      if (onRefusal != null) {
+        throw ErrorCode.INVALID_ARGUMENT.failure("the message to " + receiver + " has its onRefusal already");
+      }
+      onRefusal = StoredMessage.encode(undo);
+      return onRefusal.heldBytes();
+    }
+  }
+
+  Message add(Duration delay, String receiver, Payload payload) {
+    if (messages.size() >= OutboxChange.MAX_MESSAGES) {
+      throw ErrorCode.BATCH_TOO_LARGE.failure("a turn sends at most " + OutboxChange.MAX_MESSAGES + " messages");
+    } else if (delay == null || delay.isNegative()) {
+      throw ErrorCode.INVALID_ARGUMENT.failure("the message's delay is " + delay + ", and not 0 or more");
+    }
+    Message message = new Message(checked(receiver), delay.isZero() ? 0 : -StoredTimer.after(delay),
+        StoredMessage.encode(payload));
+    messages.add(message);
+    return message;
+  }
+
+  private static String checked(String receiver) {
+    try {
+      return SizeLimits.name(receiver);
+    } catch (IllegalArgumentException e) {
+      throw ErrorCode.NAME_INVALID.failure("the receiver of a message: " + e.getMessage());
+    }
+  }
+
+  /**
+   * Returns a command with the messages behind its mutations.
+   *
+   * @param capacity how many messages the partition's outbox may have afterwards
+   */
+  Command addTo(Command command, long capacity) {
+    List<Command.Mutation> sends = messages.stream().<Command.Mutation>map(each -> new OutboxChange.Send(each.receiver,
+        new StoredMessage(each.payload, each.onRefusal, null).toBuffer(), each.delayMs)).toList();
+    return command.with(new OutboxCondition.HoldsAtMost(capacity - sends.size()).toCondition()).withLast(sends);
+  }
+}

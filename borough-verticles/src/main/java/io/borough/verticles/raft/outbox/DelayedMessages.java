@@ -1,0 +1,66 @@
+package io.borough.verticles.raft.outbox;
+
+import io.borough.impl.command.OutboxChange;
+import io.borough.impl.message.OutboxMessages.DueMessage;
+import io.borough.impl.message.OutboxMessages.DueMessages;
+import io.borough.impl.message.OutboxMessages.DueMessagesRequest;
+import io.borough.verticles.statemachine.ShardStore;
+import io.vertx.core.Future;
+import java.util.List;
+
+/**
+ * Moves the delayed messages of a shard into their queues when they are due, the oldest first. Their time is that of
+ * timers. No actor is called for this, so a busy sender delays none of them.
+ *
+ * <p>Thread: the event loop. Bounds: one round of writes.
+ */
+final class DelayedMessages {
+  private static final int ROUND = 128; // the replicas copy each message
+
+  private final LedOutbox led;
+  private final long pollMs;
+  private long plannedMs = ShardStore.NEVER; // the time of the last timer that was set
+  private boolean releasing;
+
+  /**
+   * Creates the delayed messages of a term.
+   *
+   * @param pollMs the longest time between two calls of {@link #poll}
+   */
+  DelayedMessages(LedOutbox led, long pollMs) {
+    this.led = led;
+    this.pollMs = pollMs;
+  }
+
+  /** Releases the messages that are due, or sets a timer for those that are due before the next call. */
+  void poll() {
+    long nextMs = led.store().nextMessageMs();
+    if (releasing || nextMs == ShardStore.NEVER) {
+      return;
+    }
+    long nowMs = led.nowMs();
+    if (nextMs <= nowMs) {
+      release(nowMs);
+    } else if (nextMs - nowMs <= pollMs && nextMs != plannedMs) {
+      plannedMs = nextMs;
+      led.after(nextMs - nowMs + 1, this::poll);
+    }
+  }
+
+  private void release(long nowMs) {
+    releasing = true;
+    led.<DueMessages>ask(new DueMessagesRequest(led.shard(), nowMs, ROUND))
+        .compose(due -> Future.join(due.messages().stream().map(this::release).toList()).map(due.messages()))
+        .onComplete(done -> {
+          releasing = false;
+          if (done.succeeded() && !done.result().isEmpty()) { // otherwise at the next poll
+            poll();
+          }
+        });
+  }
+
+  private Future<Void> release(DueMessage due) {
+    return led.write(due.queue().sender(),
+        List.of(new OutboxChange.Release(due.queue().receiver(), due.number(), due.dueMs())));
+  }
+}

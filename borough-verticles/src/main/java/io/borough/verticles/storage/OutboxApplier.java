@@ -1,0 +1,248 @@
+package io.borough.verticles.storage;
+
+import io.borough.impl.command.CommandResult.Status;
+import io.borough.impl.command.OutboxChange;
+import io.borough.impl.command.OutboxCondition;
+import io.borough.impl.message.OutboxMessages.QueueName;
+import io.borough.verticles.statemachine.OutboxTotals;
+import io.borough.verticles.storage.OutboxLayout.Letter;
+import io.borough.verticles.storage.OutboxLayout.Queue;
+import io.vertx.core.buffer.Buffer;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.rocksdb.RocksDB;
+import org.rocksdb.RocksDBException;
+import org.rocksdb.RocksIterator;
+
+/**
+ * Applies the {@link OutboxChange}s of one log entry, and checks its {@link OutboxCondition}s. Each sees the changes
+ * before it. A record that the entry changes often, such as a busy queue's, is written once. One thread.
+ */
+final class OutboxApplier {
+  private static final Buffer NO_FAILURE = Buffer.buffer();
+
+  private final RocksDB db;
+  private final RawWriteBatch batch;
+  private final ExpiryIndex delayedIndex;
+  private final long timersMs;
+  private final Map<ByteBuffer, byte[]> read = new HashMap<>(); // null for absent records
+  private final Map<ByteBuffer, byte[]> changed = new LinkedHashMap<>(); // null for removed records
+  private final List<QueueName> grown = new ArrayList<>();
+  private long queued;
+  private long delayed;
+  private long dead;
+  private byte[] prefix; // of the current command
+  private long revision;
+  private int place; // of the command's next message
+
+  /**
+   * Begins an entry.
+   *
+   * @param timersMs the time by which timers run
+   */
+  OutboxApplier(RocksDB db, RawWriteBatch batch, ExpiryIndex delayedIndex, long timersMs) throws RocksDBException {
+    OutboxTotals before = OutboxLayout.totalsOf(db.get(OutboxLayout.TOTALS_KEY));
+    this.db = db;
+    this.batch = batch;
+    this.delayedIndex = delayedIndex;
+    this.timersMs = timersMs;
+    this.queued = before.queued();
+    this.delayed = before.delayed();
+    this.dead = before.dead();
+  }
+
+  /** Returns the status of a command of a partition whose condition does not hold, or null when it holds. */
+  Status refusal(byte[] partition, OutboxCondition condition) throws RocksDBException {
+    if (condition instanceof OutboxCondition.MarkIs mark) {
+      return OutboxLayout.numberOf(get(OutboxLayout.mark(partition, mark.sender()))) == mark.number()
+          ? null : Status.REFUSED;
+    } else if (condition instanceof OutboxCondition.HoldsAtMost most) {
+      return OutboxLayout.numberOf(get(OutboxLayout.count(partition))) <= most.messages() ? null : Status.OUTBOX_FULL;
+    }
+    long number = ((OutboxCondition.HasDeadLetter) condition).number();
+    return get(OutboxLayout.deadLetter(partition, number)) != null ? null : Status.REFUSED;
+  }
+
+  /** Applies a change of the command that has this partition's prefix and this revision. */
+  void apply(byte[] partition, long ofCommand, OutboxChange change) throws RocksDBException {
+    place = ofCommand == revision ? place : 0;
+    prefix = partition;
+    revision = ofCommand;
+    if (change instanceof OutboxChange.Send send) {
+      send(send);
+    } else if (change instanceof OutboxChange.SetMark mark) {
+      set(OutboxLayout.mark(prefix, mark.sender()), OutboxLayout.numberValue(revision, mark.number()));
+    } else if (change instanceof OutboxChange.RemoveArrived arrived) {
+      removeArrived(arrived);
+    } else if (change instanceof OutboxChange.NoteFailure failure) {
+      noteFailure(failure);
+    } else if (change instanceof OutboxChange.Release release) {
+      release(release);
+    } else if (change instanceof OutboxChange.AddDeadLetter letter) {
+      addDeadLetter(letter);
+    } else {
+      endDeadLetter((OutboxChange.EndDeadLetter) change);
+    }
+  }
+
+  private void send(OutboxChange.Send send) throws RocksDBException {
+    count(1);
+    if (send.delayMs() == 0) {
+      enqueue(send.receiver(), send.message());
+      return;
+    }
+    long dueMs = after(send.delayMs());
+    byte[] key = OutboxLayout.message(OutboxLayout.DELAYED, OutboxLayout.queue(prefix, send.receiver()), nextNumber());
+    batch.put(key, OutboxLayout.value(revision, dueMs, send.message()));
+    delayedIndex.add(batch, key, dueMs);
+    delayed++;
+  }
+
+  private void enqueue(String receiver, Buffer message) throws RocksDBException {
+    long number = nextNumber();
+    byte[] key = OutboxLayout.queue(prefix, receiver);
+    batch.put(OutboxLayout.message(OutboxLayout.MESSAGE, key, number), OutboxLayout.value(revision, timersMs, message));
+    Queue former = queue(key);
+    Queue longer = former == null ? new Queue(number, number, 0, NO_FAILURE)
+        : new Queue(former.first(), number, former.pausedUntilMs(), former.failure());
+    set(key, longer.toValue(revision));
+    queued++;
+    grown.add(new QueueName(KeyLayout.partition(prefix), receiver));
+  }
+
+  /** The leader removes only what it has read from the store, so no message of this entry is among them. */
+  private void removeArrived(OutboxChange.RemoveArrived arrived) throws RocksDBException {
+    byte[] key = OutboxLayout.queue(prefix, arrived.receiver());
+    Queue queue = queue(key);
+    if (queue == null || arrived.upTo() < queue.first()) {
+      return;
+    }
+    long upTo = Math.min(arrived.upTo(), queue.last());
+    int removed = removeMessages(key, queue.first(), upTo);
+    set(key, upTo == queue.last() ? null : new Queue(upTo + 1, queue.last(), 0, NO_FAILURE).toValue(revision));
+    queued -= removed;
+    count(-removed);
+  }
+
+  private int removeMessages(byte[] queue, long first, long last) throws RocksDBException {
+    byte[] from = OutboxLayout.message(OutboxLayout.MESSAGE, queue, first);
+    if (first == last) {
+      batch.delete(from);
+      return 1;
+    }
+    int removed = 0;
+    byte[] end = OutboxLayout.message(OutboxLayout.MESSAGE, queue, last + 1);
+    try (RangeIterator range = new RangeIterator(db, from, end, null)) {
+      RocksIterator messages = range.first();
+      for (; messages.isValid(); messages.next()) {
+        batch.delete(messages.key());
+        removed++;
+      }
+      messages.status(); // throws after a failure, which looks like the end
+    }
+    return removed;
+  }
+
+  private void noteFailure(OutboxChange.NoteFailure failure) throws RocksDBException {
+    byte[] key = OutboxLayout.queue(prefix, failure.receiver());
+    Queue queue = queue(key);
+    if (queue != null && failure.number() >= queue.first()) {
+      set(key, new Queue(queue.first(), queue.last(), after(failure.pauseMs()), failure.failure()).toValue(revision));
+    }
+  }
+
+  private void release(OutboxChange.Release release) throws RocksDBException {
+    byte[] queue = OutboxLayout.queue(prefix, release.receiver());
+    byte[] key = OutboxLayout.message(OutboxLayout.DELAYED, queue, release.number());
+    byte[] stored = get(key);
+    delayedIndex.removePointer(batch, key, release.dueMs());
+    if (stored != null) {
+      set(key, null);
+      delayed--;
+      enqueue(release.receiver(), KeyLayout.userValue(stored));
+    }
+  }
+
+  private void addDeadLetter(OutboxChange.AddDeadLetter letter) throws RocksDBException {
+    byte[] key = OutboxLayout.deadLetter(prefix, letter.number());
+    if (get(key) == null) {
+      count(1);
+      dead++;
+    }
+    set(key, new Letter(letter.receiver(), letter.message(), letter.refusal()).toValue(revision, timersMs));
+  }
+
+  private void endDeadLetter(OutboxChange.EndDeadLetter end) throws RocksDBException {
+    byte[] key = OutboxLayout.deadLetter(prefix, end.number());
+    byte[] stored = get(key);
+    if (stored == null) {
+      return;
+    }
+    set(key, null);
+    dead--;
+    if (end.retry()) {
+      Letter letter = Letter.of(stored);
+      enqueue(letter.receiver(), letter.message());
+    } else {
+      count(-1);
+    }
+  }
+
+  private long nextNumber() {
+    return revision * OutboxChange.MAX_MESSAGES + place++;
+  }
+
+  private long after(long delayMs) {
+    return timersMs + Math.min(delayMs, CommandApplier.MAX_TTL_MS);
+  }
+
+  private Queue queue(byte[] key) throws RocksDBException {
+    byte[] stored = get(key);
+    return stored == null ? null : Queue.of(stored);
+  }
+
+  private void count(int change) throws RocksDBException {
+    byte[] key = OutboxLayout.count(prefix);
+    long count = OutboxLayout.numberOf(get(key)) + change;
+    set(key, count == 0 ? null : OutboxLayout.numberValue(revision, count));
+  }
+
+  private byte[] get(byte[] key) throws RocksDBException {
+    ByteBuffer wrapped = ByteBuffer.wrap(key);
+    if (changed.containsKey(wrapped)) {
+      return changed.get(wrapped);
+    } else if (!read.containsKey(wrapped)) {
+      read.put(wrapped, db.get(key));
+    }
+    return read.get(wrapped);
+  }
+
+  private void set(byte[] key, byte[] value) {
+    changed.put(ByteBuffer.wrap(key), value);
+  }
+
+  /** Adds the changed records and the shard's totals to the batch. */
+  void finish() {
+    changed.forEach((key, value) -> {
+      if (value == null) {
+        batch.delete(key.array());
+      } else {
+        batch.put(key.array(), value);
+      }
+    });
+    batch.put(OutboxLayout.TOTALS_KEY, OutboxLayout.totalsValue(totals()));
+  }
+
+  OutboxTotals totals() {
+    return new OutboxTotals(queued, delayed, dead);
+  }
+
+  /** Returns the queue of each message that the entry has queued. */
+  List<QueueName> grown() {
+    return grown;
+  }
+}

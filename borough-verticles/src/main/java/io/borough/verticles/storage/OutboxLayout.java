@@ -1,0 +1,153 @@
+package io.borough.verticles.storage;
+
+import io.borough.impl.message.OutboxMessages.QueueName;
+import io.borough.impl.wire.WireReader;
+import io.borough.impl.wire.WireWriter;
+import io.borough.verticles.statemachine.OutboxTotals;
+import io.vertx.core.buffer.Buffer;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+
+/**
+ * The records of messages between partitions, byte by byte; since feature level 10. NAME and the two forms of a value
+ * are those of {@link KeyLayout}, and PEER stands for int16 length and name of the receiver. Times are those of timers.
+ *
+ * <pre>
+ * 00 | "outbox"                      -> int64 queued | int64 delayed | int64 dead: the shard's totals
+ * 05 | NAME | PEER | int64 number    -> 02 | int64 revision | int64 when it was queued | the message
+ * 06 | NAME | name of a sender       -> 01 | int64 revision | int64 number of its last message that was taken
+ * 07 | NAME | int64 number           -> 02 | int64 revision | int64 when it was stored | {@link Letter}
+ * 08 | NAME | PEER | int64 number    -> 02 | int64 revision | int64 when it is due | the delayed message
+ * 09 | NAME                          -> 01 | int64 revision | int64 the partition's records in 05, 07 and 08
+ * 0A | NAME | PEER                   -> 02 | int64 revision | int64 until when it is paused | {@link Queue}
+ * 15 | int64 when it is due | NAME | PEER | int64 number -> nothing
+ * </pre>
+ *
+ * <p>A partition has its records in 09 and 0A only while they count something. Dropping it removes none of these
+ * records: its messages were sent, and its marks keep late copies from taking effect. Thread: any.
+ */
+final class OutboxLayout {
+  /** Metadata: the shard's {@link OutboxTotals}; absent until it has had a message. */
+  static final byte[] TOTALS_KEY = KeyLayout.metadata("outbox");
+
+  static final byte MESSAGE = 5;
+  static final byte MARK = 6;
+  static final byte DEAD_LETTER = 7;
+  static final byte DELAYED = KeyLayout.DELAYED_MESSAGE;
+  static final byte COUNT = 9;
+  static final byte QUEUE = 10;
+
+  private OutboxLayout() {}
+
+  /**
+   * The messages from one partition to another. A reader that keeps to these bounds passes over no removed record.
+   *
+   * @param first no message has a lower number
+   * @param last the number of the last message
+   * @param failure of the first message's last turn, encoded; empty for none
+   */
+  record Queue(long first, long last, long pausedUntilMs, Buffer failure) {
+    static Queue of(byte[] stored) {
+      WireReader wire = new WireReader(KeyLayout.userValue(stored));
+      return new Queue(wire.int64(), wire.int64(), KeyLayout.expiresMs(stored), wire.buffer());
+    }
+
+    byte[] toValue(long revision) {
+      return value(revision, pausedUntilMs, new WireWriter().int64(first).int64(last).bytes(failure).toBuffer());
+    }
+  }
+
+  /**
+   * A dead letter.
+   *
+   * @param message what a retry sends
+   * @param refusal encoded
+   */
+  record Letter(String receiver, Buffer message, Buffer refusal) {
+    static Letter of(byte[] stored) {
+      WireReader wire = new WireReader(KeyLayout.userValue(stored));
+      return new Letter(wire.text(), wire.buffer(), wire.buffer());
+    }
+
+    byte[] toValue(long revision, long timeMs) {
+      return value(revision, timeMs, new WireWriter().text(receiver).bytes(message).bytes(refusal).toBuffer());
+    }
+  }
+
+  /** Returns the key of a partition's queue for a receiver. */
+  static byte[] queue(byte[] prefix, String receiver) {
+    byte[] name = receiver.getBytes(StandardCharsets.UTF_8);
+    return ByteBuffer.allocate(prefix.length + Short.BYTES + name.length).put(prefix).putShort((short) name.length)
+        .put(name).put(0, QUEUE).array();
+  }
+
+  /**
+   * Returns the key of a queue's message.
+   *
+   * @param space {@link #MESSAGE} or {@link #DELAYED}
+   */
+  static byte[] message(byte space, byte[] queue, long number) {
+    return ByteBuffer.allocate(queue.length + Long.BYTES).put(queue).putLong(number).put(0, space).array();
+  }
+
+  /** Returns the two partitions in the key of a queue or of a message. */
+  static QueueName queueName(byte[] key) {
+    Buffer peer = KeyLayout.userKey(key);
+    return new QueueName(KeyLayout.partition(key), peer.getString(Short.BYTES, Short.BYTES + peer.getShort(0)));
+  }
+
+  /** Returns the number in the key of a message or of a dead letter. */
+  static long number(byte[] key) {
+    return ByteBuffer.wrap(key).getLong(key.length - Long.BYTES);
+  }
+
+  static byte[] mark(byte[] prefix, String sender) {
+    byte[] key = KeyLayout.key(prefix, Buffer.buffer(sender));
+    key[0] = MARK;
+    return key;
+  }
+
+  static byte[] deadLetter(byte[] prefix, long number) {
+    return message(DEAD_LETTER, prefix, number);
+  }
+
+  static byte[] count(byte[] prefix) {
+    byte[] key = prefix.clone();
+    key[0] = COUNT;
+    return key;
+  }
+
+  /** Returns the value of a record with a time. */
+  static byte[] value(long revision, long timeMs, Buffer content) {
+    byte[] value = new byte[KeyLayout.EXPIRING_HEADER_BYTES + content.length()];
+    KeyLayout.valueHeader(revision, timeMs, value, 0);
+    content.getBytes(value, KeyLayout.EXPIRING_HEADER_BYTES);
+    return value;
+  }
+
+  /** Returns the value of a mark or a count. */
+  static byte[] numberValue(long revision, long number) {
+    byte[] value = new byte[KeyLayout.VALUE_HEADER_BYTES + Long.BYTES];
+    KeyLayout.valueHeader(revision, value, 0);
+    return ByteBuffer.wrap(value).putLong(KeyLayout.VALUE_HEADER_BYTES, number).array();
+  }
+
+  /** Returns the number of a mark or a count, which is 0 when the value is null. */
+  static long numberOf(byte[] value) {
+    return value == null ? 0 : KeyLayout.int64(Arrays.copyOfRange(value, KeyLayout.VALUE_HEADER_BYTES, value.length));
+  }
+
+  static byte[] totalsValue(OutboxTotals totals) {
+    return new WireWriter().int64(totals.queued()).int64(totals.delayed()).int64(totals.dead()).toBytes();
+  }
+
+  /** Returns the totals of a value, which may be null. */
+  static OutboxTotals totalsOf(byte[] value) {
+    if (value == null) {
+      return OutboxTotals.NONE;
+    }
+    WireReader wire = new WireReader(value);
+    return new OutboxTotals(wire.int64(), wire.int64(), wire.int64());
+  }
+}

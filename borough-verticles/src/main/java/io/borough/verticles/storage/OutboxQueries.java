@@ -1,0 +1,164 @@
+package io.borough.verticles.storage;
+
+import io.borough.impl.message.OutboxMessages.Batch;
+import io.borough.impl.message.OutboxMessages.Batches;
+import io.borough.impl.message.OutboxMessages.BatchesRequest;
+import io.borough.impl.message.OutboxMessages.DeliveryFailure;
+import io.borough.impl.message.OutboxMessages.DueMessage;
+import io.borough.impl.message.OutboxMessages.DueMessages;
+import io.borough.impl.message.OutboxMessages.DueMessagesRequest;
+import io.borough.impl.message.OutboxMessages.Marks;
+import io.borough.impl.message.OutboxMessages.MarksRequest;
+import io.borough.impl.message.OutboxMessages.QueueCursor;
+import io.borough.impl.message.OutboxMessages.QueueName;
+import io.borough.impl.message.OutboxMessages.QueuePage;
+import io.borough.impl.message.OutboxMessages.QueuedMessage;
+import io.borough.impl.message.OutboxMessages.Queues;
+import io.borough.impl.message.OutboxMessages.QueuesRequest;
+import io.borough.impl.message.OutboxMessages.ReceiverCursors;
+import io.borough.impl.message.OutboxMessages.WaitingQueue;
+import io.borough.verticles.storage.KeyLayout.Expiring;
+import io.borough.verticles.storage.OutboxLayout.Queue;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import org.rocksdb.RocksDB;
+import org.rocksdb.RocksDBException;
+import org.rocksdb.RocksIterator;
+
+/** Reads what the delivery of messages needs of a store: queues, their next messages, and marks. Any thread. */
+final class OutboxQueries {
+  private OutboxQueries() {}
+
+  static Marks marks(RocksStore store, MarksRequest request) {
+    byte[] prefix = KeyLayout.prefix(request.receiver());
+    List<Long> numbers = store.onCurrent(current -> current.use("read marks", db -> {
+      List<Long> read = new ArrayList<>();
+      for (String sender : request.senders()) {
+        read.add(OutboxLayout.numberOf(db.get(OutboxLayout.mark(prefix, sender))));
+      }
+      return read;
+    }));
+    store.ensureHeld(prefix);
+    return new Marks(numbers);
+  }
+
+  static Batches batches(RocksStore store, BatchesRequest request) {
+    return store.onCurrent(current -> current.use("read messages", db -> {
+      List<Batch> batches = new ArrayList<>();
+      long bytes = 0;
+      for (ReceiverCursors receiver : request.receivers()) {
+        BatchReader reader = new BatchReader(db, request, Math.min(request.maxBatchBytes(), request.maxBytes() - bytes));
+        batches.add(reader.read(receiver));
+        bytes += reader.bytes;
+      }
+      return new Batches(batches);
+    }));
+  }
+
+  static Queues queues(RocksStore store, QueuesRequest request) {
+    QueueName after = request.after();
+    byte[] first = after == null ? new byte[] {OutboxLayout.QUEUE}
+        : KeyLayout.after(OutboxLayout.queue(KeyLayout.prefix(after.sender()), after.receiver()));
+    return store.onCurrent(current -> current.use("read the queues of messages", db -> {
+      List<WaitingQueue> found = new ArrayList<>();
+      try (RangeIterator range = RangeIterator.toEndOfSpace(db, first)) {
+        RocksIterator queues = range.first();
+        for (; found.size() < request.limit() && queues.isValid(); queues.next()) {
+          found.add(new WaitingQueue(OutboxLayout.queueName(queues.key()), KeyLayout.expiresMs(queues.value())));
+        }
+        queues.status(); // throws after a failure, which looks like the end
+      }
+      return new Queues(found);
+    }));
+  }
+
+  static DueMessages due(RocksStore store, DueMessagesRequest request) {
+    byte[] first = store.delayedMessages().from();
+    byte[] end = Expiring.MESSAGES.pointersFrom(request.upToMs() + 1);
+    if (Arrays.compareUnsigned(first, end) >= 0) {
+      return new DueMessages(List.of());
+    }
+    return store.onCurrent(current -> current.use("read due messages", db -> {
+      List<DueMessage> due = new ArrayList<>();
+      try (RangeIterator range = new RangeIterator(db, first, end, null)) {
+        RocksIterator pointers = range.first();
+        for (; due.size() < request.limit() && pointers.isValid(); pointers.next()) {
+          byte[] pointer = pointers.key();
+          byte[] key = Expiring.MESSAGES.pointedTo(pointer);
+          due.add(new DueMessage(OutboxLayout.queueName(key), OutboxLayout.number(key),
+              Expiring.MESSAGES.pointerMs(pointer)));
+        }
+        pointers.status();
+      }
+      return new DueMessages(due);
+    }));
+  }
+
+  /** Reads one receiver's batch. It needs no snapshot: a queue grows at its end, and loses only what has arrived. */
+  private static final class BatchReader {
+    private final RocksDB db;
+    private final BatchesRequest request;
+    private final long maxBytes;
+    private int messages;
+    private long bytes;
+
+    BatchReader(RocksDB db, BatchesRequest request, long maxBytes) {
+      this.db = db;
+      this.request = request;
+      this.maxBytes = maxBytes;
+    }
+
+    Batch read(ReceiverCursors receiver) throws RocksDBException {
+      List<QueuePage> pages = new ArrayList<>();
+      int share = Math.max(1, request.maxMessages() / receiver.queues().size());
+      for (int i = 0; i < receiver.queues().size() && !isFull(); i++) {
+        pages.add(read(receiver.queues().get(i), receiver.receiver(), share));
+      }
+      return new Batch(pages);
+    }
+
+    private boolean isFull() {
+      return messages >= request.maxMessages() || bytes >= maxBytes;
+    }
+
+    private QueuePage read(QueueCursor cursor, String receiver, int limit) throws RocksDBException {
+      byte[] key = OutboxLayout.queue(KeyLayout.prefix(cursor.sender()), receiver);
+      byte[] stored = db.get(key);
+      Queue queue = stored == null ? null : Queue.of(stored);
+      if (queue == null || cursor.after() >= queue.last()) {
+        return new QueuePage(List.of(), false, 0);
+      } else if (queue.pausedUntilMs() > request.nowMs()) {
+        return new QueuePage(List.of(), false, queue.pausedUntilMs());
+      }
+      DeliveryFailure failure = queue.failure().length() == 0 ? null : DeliveryFailure.of(queue.failure());
+      long first = Math.max(queue.first(), cursor.after() + 1);
+      byte[] from = OutboxLayout.message(OutboxLayout.MESSAGE, key, first);
+      List<QueuedMessage> found = new ArrayList<>();
+      if (first == queue.last()) { // most queues have one message, for which an iterator costs too much
+        byte[] only = db.get(from);
+        if (only != null) {
+          found.add(counted(cursor.sender(), first, only, failure));
+        }
+        return new QueuePage(found, false, 0);
+      }
+      byte[] end = OutboxLayout.message(OutboxLayout.MESSAGE, key, queue.last() + 1);
+      try (RangeIterator range = new RangeIterator(db, from, end, null)) {
+        RocksIterator each = range.first();
+        for (; each.isValid() && found.size() < limit && !isFull(); each.next()) {
+          found.add(counted(cursor.sender(), OutboxLayout.number(each.key()), each.value(), failure));
+        }
+        each.status();
+        return new QueuePage(found, each.isValid(), 0);
+      }
+    }
+
+    private QueuedMessage counted(String sender, long number, byte[] stored, DeliveryFailure failure) {
+      QueuedMessage message = new QueuedMessage(sender, number, KeyLayout.userValue(stored),
+          failure != null && failure.number() == number ? failure : null);
+      messages++;
+      bytes += message.bytes();
+      return message;
+    }
+  }
+}

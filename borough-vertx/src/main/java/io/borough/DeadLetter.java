@@ -1,0 +1,21 @@
+package io.borough;
+
+import io.borough.error.HandlerException;
+
+/**
+ * A {@link Turn#send(String, Payload) message} that its receiver has refused. It has not taken effect, and never will.
+ *
+ * <p>The sender gets it in a turn: see {@link OutgoingMessage#onRefusal(Payload)} and {@link
+ * PartitionActor#undelivered}. If no such turn succeeds, the sender's partition keeps it for an operator.
+ *
+ * @param number distinguishes it from the sender's other messages
+ * @param receiver the partition that it was sent to
+ * @param message what was sent
+ * @param refusal what the receiver's actor has thrown. Its reason is {@value #TOO_MANY_FAILURES} when the receiver's
+ *     turn has failed {@link io.borough.options.ActorOptions#setMaxMessageAttempts too often}
+ * @param undoFailure of a letter that is kept, why the sender's turn for it has not succeeded; null in that turn
+ */
+public record DeadLetter(long number, String receiver, Payload message, HandlerException refusal, String undoFailure) {
+  /** The reason of the refusal of a message whose turn has failed too often. */
+  public static final String TOO_MANY_FAILURES = "TOO_MANY_FAILURES";
+}

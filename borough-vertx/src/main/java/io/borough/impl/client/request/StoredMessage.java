@@ -1,0 +1,113 @@
+package io.borough.impl.client.request;
+
+import io.borough.DeadLetter;
+import io.borough.Payload;
+import io.borough.error.ErrorCode;
+import io.borough.error.HandlerException;
+import io.borough.impl.message.HandlerMessages.HandlerRefusal;
+import io.borough.impl.message.HandlerMessages.PayloadParts;
+import io.borough.impl.wire.WireReader;
+import io.borough.impl.wire.WireWriter;
+import io.vertx.core.buffer.Buffer;
+
+/**
+ * A message as an outbox keeps it. Encoded: the format (1 byte), then the fields in their order, each that may be null
+ * behind a boolean; texts and payloads as in messages between nodes.
+ *
+ * @param payload what the sender's turn has sent
+ * @param onRefusal the payload of the sender's turn after a refusal, or null
+ * @param refusal null in a message of a turn; otherwise the message is on its way back from the receiver that refused
+ */
+public record StoredMessage(PayloadParts payload, PayloadParts onRefusal, Refusal refusal) {
+  /** The most bytes of an encoded payload's body. */
+  public static final int MAX_PAYLOAD_BYTES = 64 * 1_024;
+
+  private static final int VERSION = 1;
+
+  /**
+   * Why a message has not taken effect.
+   *
+   * @param number the one that the message had in its sender's outbox
+   * @param undoFailure in a dead letter, why the sender's turn for the refusal has failed; otherwise null
+   */
+  public record Refusal(long number, HandlerRefusal why, String undoFailure) {
+    public Buffer toBuffer() {
+      return write(new WireWriter().int8(VERSION)).toBuffer();
+    }
+
+    private WireWriter write(WireWriter wire) {
+      return wire.int64(number).int32(why.status()).text(why.reason()).text(why.text()).nullableText(why.body())
+          .nullableText(undoFailure);
+    }
+
+    /** Reads the refusal of a stored dead letter. */
+    public static Refusal of(Buffer stored) {
+      WireReader wire = new WireReader(stored);
+      wire.version(VERSION);
+      return read(wire);
+    }
+
+    private static Refusal read(WireReader wire) {
+      return new Refusal(wire.int64(), new HandlerRefusal(wire.int32(), wire.text(), wire.text(), wire.nullableText()),
+          wire.nullableText());
+    }
+  }
+
+  /**
+   * Encodes a payload as it is now.
+   *
+   * @throws io.borough.error.RejectedException {@code PAYLOAD_TOO_LARGE}, or {@code INVALID_ARGUMENT} when the payload
+   *     is null, has streams or cannot be encoded
+   */
+  public static PayloadParts encode(Payload payload) {
+    if (payload == null || !payload.streamNames().isEmpty()) {
+      throw ErrorCode.INVALID_ARGUMENT.failure(payload == null ? "the message is null" : "a message has no streams");
+    }
+    PayloadParts parts = new PayloadStreams(null, null, Integer.MAX_VALUE).encode(payload);
+    if (parts.body().length() > MAX_PAYLOAD_BYTES) {
+      throw ErrorCode.PAYLOAD_TOO_LARGE.failure("a message of " + parts.body().length() + " bytes; at most "
+          + MAX_PAYLOAD_BYTES + ": store more as a blob, and send its key");
+    }
+    return payload.rawBody() instanceof Buffer own // the only body that is its own encoding
+        ? new PayloadParts(parts.kind(), parts.typeName(), own.copy(), parts.headers(), parts.streams()) : parts;
+  }
+
+  /** Decodes one of a message's payloads. Throws when this node does not know the type of its body. */
+  public static Payload decode(PayloadParts parts) {
+    return new PayloadStreams(null, null, 0).receive(parts);
+  }
+
+  /** Returns the same message with a refusal, or without one. */
+  public StoredMessage with(Refusal other) {
+    return new StoredMessage(payload, onRefusal, other);
+  }
+
+  /**
+   * Returns a refused message for the application.
+   *
+   * @param receiver the partition that has refused it
+   */
+  public DeadLetter toDeadLetter(String receiver) {
+    HandlerRefusal why = refusal.why();
+    HandlerException cause = why.toException() instanceof HandlerException own ? own
+        : HandlerException.received(why.status(), why.reason(), why.text(), null);
+    return new DeadLetter(refusal.number(), receiver, decode(payload), cause, refusal.undoFailure());
+  }
+
+  public Buffer toBuffer() {
+    WireWriter wire = new WireWriter().int8(VERSION).message(payload).bool(onRefusal != null);
+    if (onRefusal != null) {
+      wire.message(onRefusal);
+    }
+    wire.bool(refusal != null);
+    return (refusal == null ? wire : refusal.write(wire)).toBuffer();
+  }
+
+  /** Reads a stored message. */
+  public static StoredMessage of(Buffer stored) {
+    WireReader wire = new WireReader(stored);
+    wire.version(VERSION);
+    return new StoredMessage(PayloadParts.readFrom(wire), wire.bool() ? PayloadParts.readFrom(wire) : null,
+        wire.bool() ? Refusal.read(wire) : null);
+  }
+}

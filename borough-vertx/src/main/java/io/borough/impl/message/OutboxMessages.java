@@ -1,0 +1,137 @@
+package io.borough.impl.message;
+
+import io.borough.impl.message.HandlerMessages.HandlerRefusal;
+import io.borough.impl.topology.ShardId;
+import io.borough.impl.wire.RecordCodec;
+import io.borough.impl.wire.RecordCodec.Nullable;
+import io.borough.impl.wire.RecordMessage;
+import io.borough.impl.wire.WireReader;
+import io.borough.impl.wire.WireWriter;
+import io.vertx.core.buffer.Buffer;
+import java.util.List;
+
+/** What nodes and their services exchange to bring the messages of turns from an outbox to their receiver. */
+public sealed interface OutboxMessages extends RecordMessage {
+  /** Names the queue of the messages from one partition to another. */
+  record QueueName(String sender, String receiver) {}
+
+  /**
+   * Why the turn of a message has failed. The sender's store keeps it, in the form of {@link #toBuffer}.
+   *
+   * @param number the message's
+   * @param failures how many of its turns have failed in a row
+   * @param text the message of the last failure
+   * @param refusal when not null, the receiver's actor is not called again: the next delivery stores this refusal
+   */
+  record DeliveryFailure(long number, int failures, String text, @Nullable HandlerRefusal refusal) {
+    public Buffer toBuffer() {
+      WireWriter wire = new WireWriter();
+      RecordCodec.of(DeliveryFailure.class).write(wire, this);
+      return wire.toBuffer();
+    }
+
+    /** Reads a stored failure. */
+    public static DeliveryFailure of(Buffer stored) {
+      return RecordCodec.of(DeliveryFailure.class).read(new WireReader(stored));
+    }
+  }
+
+  /**
+   * A message as its queue has it.
+   *
+   * @param message an encoded {@code StoredMessage}
+   * @param failure of its last turn, or null
+   */
+  record QueuedMessage(String sender, long number, Buffer message, @Nullable DeliveryFailure failure) {
+    /** Returns roughly what the message keeps in memory. */
+    public int bytes() {
+      return StorageMessages.ITEM_BYTES + sender.length() + message.length()
+          + (failure == null ? 0 : failure.text().length())
+          + (failure == null || failure.refusal() == null ? 0 : failure.refusal().heldBytes());
+    }
+  }
+
+  /**
+   * Has messages run their turns, on the node that leads the receiver's shard; answered with {@link Delivered} when the
+   * outcomes are stored. May be sent any number of times.
+   *
+   * @param messages one or more; those of one sender in the order of their numbers, and without a gap
+   */
+  record Deliver(ShardId shard, String receiver, List<QueuedMessage> messages) implements OutboxMessages {
+    @Override
+    public int heldBytes() {
+      return (int) Math.min(Integer.MAX_VALUE, messages.stream().mapToLong(QueuedMessage::bytes).sum());
+    }
+  }
+
+  /**
+   * Tells what has become of the messages of a {@link Deliver}. What has neither arrived nor failed is delivered again.
+   *
+   * @param arrived for each message, whether the receiver's mark has passed it
+   * @param failures at most one for each sender
+   */
+  record Delivered(List<Boolean> arrived, List<DeliveryFailure> failures) implements OutboxMessages {}
+
+  /** Asks the own store for a partition's marks of some senders; answered with {@link Marks}. */
+  record MarksRequest(ShardId shard, String receiver, List<String> senders) implements OutboxMessages {}
+
+  /** For each sender the number of its last message that the partition has taken, or 0. */
+  record Marks(List<Long> numbers) implements OutboxMessages {}
+
+  /** The place in a queue behind a message, or 0 for its beginning. */
+  record QueueCursor(String sender, long after) {}
+
+  /** The queues from which one delivery to a receiver is made. */
+  record ReceiverCursors(String receiver, List<QueueCursor> queues) {}
+
+  /**
+   * Asks the own store for the next messages of some receivers; answered with {@link Batches}.
+   *
+   * @param nowMs the time of timers, by which queues are paused
+   * @param maxMessages for each receiver
+   * @param maxBatchBytes for each receiver, after which no further message is read
+   * @param maxBytes for all receivers, likewise
+   */
+  record BatchesRequest(ShardId shard, List<ReceiverCursors> receivers, long nowMs, int maxMessages, long maxBatchBytes,
+      long maxBytes) implements OutboxMessages {}
+
+  /**
+   * What was read of one queue.
+   *
+   * @param more whether the queue has further messages, which are not paused
+   * @param pausedUntilMs 0 unless the queue is paused
+   */
+  record QueuePage(List<QueuedMessage> messages, boolean more, long pausedUntilMs) {}
+
+  /** The pages of one receiver's first queues, in the order of the request. The other queues were not read. */
+  record Batch(List<QueuePage> queues) {}
+
+  /** A batch for each receiver, in the order of the request. */
+  record Batches(List<Batch> batches) implements OutboxMessages {}
+
+  /**
+   * Asks the own store which queues have messages; answered with {@link Queues}.
+   *
+   * @param after the last queue of the page before, or null
+   */
+  record QueuesRequest(ShardId shard, @Nullable QueueName after, int limit) implements OutboxMessages {}
+
+  /**
+   * A queue that has messages.
+   *
+   * @param pausedUntilMs by the time of timers; 0 when no message of it has failed
+   */
+  record WaitingQueue(QueueName name, long pausedUntilMs) {}
+
+  /** A page of queues; the last page is shorter than the limit. */
+  record Queues(List<WaitingQueue> queues) implements OutboxMessages {}
+
+  /** Asks the own store for the delayed messages that are due, the oldest first; answered with {@link DueMessages}. */
+  record DueMessagesRequest(ShardId shard, long upToMs, int limit) implements OutboxMessages {}
+
+  /** A delayed message that is due. */
+  record DueMessage(QueueName queue, long number, long dueMs) {}
+
+  /** A page of delayed messages. */
+  record DueMessages(List<DueMessage> messages) implements OutboxMessages {}
+}
