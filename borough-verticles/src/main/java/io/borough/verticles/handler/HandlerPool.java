@@ -3,7 +3,7 @@ package io.borough.verticles.handler;
 import io.borough.Payload;
 import io.borough.Request;
 import io.borough.impl.async.Ticker;
-import io.borough.verticles.handler.turn.ReplyForecast;
+import io.borough.verticles.handler.turn.reply.ReplyForecast;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import java.util.List;

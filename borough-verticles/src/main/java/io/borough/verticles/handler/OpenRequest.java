@@ -5,7 +5,7 @@ import io.borough.error.BoroughException;
 import io.borough.impl.client.request.PayloadStreams;
 import io.borough.impl.message.HandlerMessages.HandlerRequest;
 import io.borough.impl.transport.Inbound;
-import io.borough.verticles.handler.turn.ReplyForecast;
+import io.borough.verticles.handler.turn.reply.ReplyForecast;
 import java.util.concurrent.atomic.AtomicReference;
 
 /**

@@ -2,6 +2,7 @@ package io.borough.verticles.handler.turn;
 
 import io.borough.PartitionActor;
 import io.borough.impl.client.Overlay;
+import io.borough.verticles.handler.turn.view.ReadView;
 import io.vertx.core.Future;
 
 /**

@@ -13,7 +13,10 @@ import io.borough.impl.command.Command.Mutation.RemoveTimer;
 import io.borough.impl.message.HandlerMessages.TimerFired;
 import io.borough.impl.message.RaftMessages.WriteReply;
 import io.borough.impl.message.StorageMessages.DueTimer;
-import io.borough.verticles.handler.turn.TurnRequest.BatchedTimer;
+import io.borough.verticles.handler.turn.queue.TurnRequest;
+import io.borough.verticles.handler.turn.queue.TurnRequest.BatchedTimer;
+import io.borough.verticles.handler.turn.view.PartitionViews;
+import io.borough.verticles.handler.turn.view.TurnView;
 import io.vertx.core.Future;
 import java.util.List;
 

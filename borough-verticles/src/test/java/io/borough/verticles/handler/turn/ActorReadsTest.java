@@ -23,6 +23,8 @@ import io.borough.impl.topology.ShardId;
 import io.borough.impl.transport.Inbound;
 import io.borough.options.ActorOptions;
 import io.borough.testing.UnitTest;
+import io.borough.verticles.handler.turn.view.PartitionViews;
+import io.borough.verticles.handler.turn.view.TurnView;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;

@@ -21,6 +21,7 @@ import io.borough.impl.message.RaftMessages.WriteReply;
 import io.borough.impl.topology.ShardId;
 import io.borough.options.RequestOptions;
 import io.borough.testing.UnitTest;
+import io.borough.verticles.handler.turn.reply.StoredReply;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;

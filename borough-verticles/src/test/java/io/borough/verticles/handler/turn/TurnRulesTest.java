@@ -30,6 +30,7 @@ import io.borough.impl.transport.MessageDispatcher;
 import io.borough.options.ActorOptions;
 import io.borough.options.RequestOptions;
 import io.borough.testing.UnitTest;
+import io.borough.verticles.handler.turn.reply.StoredReply;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.ThreadingModel;

@@ -13,6 +13,7 @@ import io.borough.error.HandlerException;
 import io.borough.impl.memory.ByteBudget;
 import io.borough.options.RequestOptions;
 import io.borough.testing.UnitTest;
+import io.borough.verticles.handler.turn.reply.ReplyForecast;
 import io.vertx.core.DeploymentOptions;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;

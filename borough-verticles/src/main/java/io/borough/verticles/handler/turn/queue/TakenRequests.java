@@ -1,4 +1,4 @@
-package io.borough.verticles.handler.turn;
+package io.borough.verticles.handler.turn.queue;
 
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
@@ -6,6 +6,7 @@ import io.borough.error.HandlerException;
 import io.borough.error.RejectedException;
 import io.borough.impl.message.HandlerMessages.HandlerRefusal;
 import io.borough.impl.transport.Inbound;
+import io.borough.verticles.handler.turn.reply.Refusals;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
@@ -14,23 +15,23 @@ import java.util.concurrent.ConcurrentHashMap;
  *
  * <p>Thread: the runner's context. {@link #fail} may be called from any for a request that has not reached the context.
  */
-final class TakenRequests {
+public final class TakenRequests {
   private final RequestSlots slots;
   private final ReplyMemory replies;
   private final Set<Inbound<?>> timerBatches = ConcurrentHashMap.newKeySet(); // those without an answer
   private boolean stopped;
 
-  TakenRequests(RequestSlots slots, ReplyMemory replies) {
+  public TakenRequests(RequestSlots slots, ReplyMemory replies) {
     this.slots = slots;
     this.replies = replies;
   }
 
-  static BoroughException undeployed() {
+  public static BoroughException undeployed() {
     return ErrorCode.UNAVAILABLE.failure("the partition's actors have just been undeployed");
   }
 
   /** Notes a request that has reached the context. Fails it and returns false when the runner has stopped. */
-  boolean admit(TurnRequest request) {
+  public boolean admit(TurnRequest request) {
     if (stopped) {
       fail(request, undeployed());
       return false;
@@ -42,7 +43,7 @@ final class TakenRequests {
   }
 
   /** Fails a request. */
-  void fail(TurnRequest request, BoroughException failure) {
+  public void fail(TurnRequest request, BoroughException failure) {
     if (request.timer() != null) {
       if (!request.timer().batch().refused(failure)) {
         return; // other timers of its batch are open
@@ -59,7 +60,7 @@ final class TakenRequests {
   }
 
   /** Notes that a request has its reply or its failure. */
-  void answered(TurnRequest request) {
+  public void answered(TurnRequest request) {
     replies.release(request);
     if (request.timer() != null) {
       timerBatches.remove(request.inbound());
@@ -68,12 +69,12 @@ final class TakenRequests {
   }
 
   /** Returns whether the runner has stopped. */
-  boolean isStopped() {
+  public boolean isStopped() {
     return stopped;
   }
 
   /** Refuses further requests, and releases what an undeployed context may never get to answer. */
-  void stop() {
+  public void stop() {
     stopped = true;
     replies.releaseAll();
     timerBatches.forEach(batch -> batch.fail(undeployed())); // their partitions' further timers wait for the answer

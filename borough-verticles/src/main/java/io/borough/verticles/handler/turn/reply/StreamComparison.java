@@ -1,4 +1,4 @@
-package io.borough.verticles.handler.turn;
+package io.borough.verticles.handler.turn.reply;
 
 import io.borough.impl.message.HandlerMessages.StreamDigest;
 import io.borough.impl.stream.StreamHasher;
@@ -12,7 +12,7 @@ import io.vertx.core.streams.ReadStream;
  *
  * <p>Thread: the stream's context.
  */
-final class StreamComparison {
+public final class StreamComparison {
   private final ReadStream<Buffer> stream;
   private final StreamDigest expected;
   private final Promise<Boolean> equal;
@@ -26,7 +26,7 @@ final class StreamComparison {
   }
 
   /** Completes the promise with whether the stream has the digest, or with the stream's failure. */
-  static Future<Boolean> run(ReadStream<Buffer> stream, StreamDigest expected, Promise<Boolean> equal) {
+  public static Future<Boolean> run(ReadStream<Buffer> stream, StreamDigest expected, Promise<Boolean> equal) {
     StreamComparison comparison = new StreamComparison(stream, expected, equal);
     stream.exceptionHandler(equal::tryFail).endHandler(end -> comparison.end()).handler(comparison::chunk).resume();
     return equal.future();

@@ -1,4 +1,4 @@
-package io.borough.verticles.handler.turn;
+package io.borough.verticles.handler.turn.reply;
 
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;

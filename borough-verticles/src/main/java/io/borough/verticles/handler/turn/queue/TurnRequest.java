@@ -1,4 +1,4 @@
-package io.borough.verticles.handler.turn;
+package io.borough.verticles.handler.turn.queue;
 
 import io.borough.codec.BodyCodec;
 import io.borough.error.BoroughException;
@@ -36,8 +36,8 @@ public record TurnRequest(Inbound<?> inbound, HandlerRequest message, LeaderHint
    *
    * @param failure why the timer's turn has failed, which is to be stored instead of another turn; null before
    */
-  record BatchedTimer(TimerBatch batch, int index, String failure) {
-    DueTimer due() {
+  public record BatchedTimer(TimerBatch batch, int index, String failure) {
+    public DueTimer due() {
       return batch.from(index).get(0);
     }
   }
@@ -58,12 +58,12 @@ public record TurnRequest(Inbound<?> inbound, HandlerRequest message, LeaderHint
   }
 
   /** Returns the same timer after its turn has failed. */
-  TurnRequest failed(String cause) {
+  public TurnRequest failed(String cause) {
     return with(new BatchedTimer(timer.batch(), timer.index(), cause));
   }
 
   /** Returns the timer that is so many places behind this one, or null when its batch ends before. */
-  TurnRequest following(int places) {
+  public TurnRequest following(int places) {
     int index = timer.index() + places;
     return timer.batch().tryQueue(index) ? with(new BatchedTimer(timer.batch(), index, null)) : null;
   }
@@ -79,17 +79,17 @@ public record TurnRequest(Inbound<?> inbound, HandlerRequest message, LeaderHint
    * To break it off would end the actor, and with it the streams of all its readers, so that one caller who does not
    * wait could end them again and again.
    */
-  long workMs() {
+  public long workMs() {
     return Math.max(MIN_MS, inbound.remainingMs());
   }
 
   /** Returns how long the partition is kept from direct writes at most: while its actor is made, and for the turn. */
-  long openMs() {
+  public long openMs() {
     return workMs() + MIN_MS;
   }
 
   /** Returns how long the actor has. That of a timer leaves time to store the turn's outcome. */
-  long callMs() {
+  public long callMs() {
     if (timer == null && !read) {
       return workMs();
     }
@@ -98,12 +98,12 @@ public record TurnRequest(Inbound<?> inbound, HandlerRequest message, LeaderHint
   }
 
   /** Returns whether too little time is left to call the actor, or to store why a timer's turn has failed. */
-  boolean isLate() {
+  public boolean isLate() {
     return inbound.expiresWithin(timer == null || timer.failure() != null ? 1 : TIMER_MS + STORING_MS);
   }
 
   /** Returns the failure of a request that {@link #isLate}. */
-  static BoroughException late() {
+  public static BoroughException late() {
     return ErrorCode.UNAVAILABLE.failure("the turn did not begin before the request's deadline");
   }
 
@@ -111,17 +111,17 @@ public record TurnRequest(Inbound<?> inbound, HandlerRequest message, LeaderHint
    * Returns whether the request may have been answered before: then a stored reply counts. So it may when it was sent
    * to the leader of another term: it was under way for long, and another attempt may have been faster.
    */
-  boolean mayBeKnown() {
+  public boolean mayBeKnown() {
     return !read && (repeated || message.named() || message.term() != leader.term());
   }
 
   /** Returns whether other reads may run at the same time. A stream of the request could not be read again. */
-  boolean mayShare() {
+  public boolean mayShare() {
     return read && !repeated && message.payload().streams().isEmpty();
   }
 
   /** Returns the read that is to run again. */
-  TurnRequest again() {
+  public TurnRequest again() {
     return new TurnRequest(inbound, message, leader, read, true);
   }
 }

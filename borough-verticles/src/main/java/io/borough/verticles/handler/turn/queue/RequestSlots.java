@@ -1,4 +1,4 @@
-package io.borough.verticles.handler.turn;
+package io.borough.verticles.handler.turn.queue;
 
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
@@ -19,7 +19,7 @@ import java.util.concurrent.atomic.AtomicInteger;
  *
  * <p>Thread: the runner's context, except where a method says otherwise.
  */
-final class RequestSlots {
+public final class RequestSlots {
   private static final int MAX_LONG_QUEUES = 64; // so that the longest is found quickly
 
   private final int slots;
@@ -31,7 +31,7 @@ final class RequestSlots {
   private final Set<Queue> busy = new LinkedHashSet<>(); // that have a queue, or have had one
 
   /** The queue of one partition. */
-  interface Queue {
+  public interface Queue {
     /** Returns how many requests are queued. */
     int waiting();
 
@@ -42,22 +42,22 @@ final class RequestSlots {
     void failLast(BoroughException failure);
   }
 
-  RequestSlots(int slots) {
+  public RequestSlots(int slots) {
     this.slots = slots;
     this.longQueue = Math.max(2, slots / MAX_LONG_QUEUES);
   }
 
-  static BoroughException exhausted() {
+  public static BoroughException exhausted() {
     return ErrorCode.OVERLOADED.failure("the actors have reached maxRequestsInFlight");
   }
 
   /** Returns how many reads one actor may be called for at once. Further ones wait, and so can lose their slots. */
-  int maxReads() {
+  public int maxReads() {
     return Math.max(1, slots / 4);
   }
 
   /** Takes a free slot, or returns false. Any thread. */
-  boolean tryTake(TurnRequest request) {
+  public boolean tryTake(TurnRequest request) {
     return !exceedsTimers(request) && tryCount(taken, slots) && took(request);
   }
 
@@ -73,7 +73,7 @@ final class RequestSlots {
   }
 
   /** Returns whether a request without a slot may go to the context, and there {@link #contend}. Any thread. */
-  boolean mayContend() {
+  public boolean mayContend() {
     return tryCount(contenders, slots);
   }
 
@@ -90,7 +90,7 @@ final class RequestSlots {
    *
    * @param own the request's partition; null when it has no requests
    */
-  boolean contend(TurnRequest request, Queue own) {
+  public boolean contend(TurnRequest request, Queue own) {
     contenders.decrementAndGet();
     List.copyOf(crowded).forEach(Queue::failExpired);
     if (tryTake(request)) {
@@ -132,7 +132,7 @@ final class RequestSlots {
   }
 
   /** Notes that a request was added to a partition's queue. */
-  void queued(Queue partition) {
+  public void queued(Queue partition) {
     if (partition.waiting() > 0) {
       busy.add(partition);
     }
@@ -142,7 +142,7 @@ final class RequestSlots {
   }
 
   /** Forgets a partition that has no requests any more. */
-  void forget(Queue partition) {
+  public void forget(Queue partition) {
     busy.remove(partition);
     crowded.remove(partition);
   }

@@ -1,4 +1,4 @@
-package io.borough.verticles.handler.turn;
+package io.borough.verticles.handler.turn.reply;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;

@@ -1,4 +1,4 @@
-package io.borough.verticles.handler.turn;
+package io.borough.verticles.handler.turn.reply;
 
 import io.borough.error.ErrorCode;
 import io.borough.error.HandlerException;

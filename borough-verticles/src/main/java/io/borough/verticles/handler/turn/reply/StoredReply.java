@@ -1,4 +1,4 @@
-package io.borough.verticles.handler.turn;
+package io.borough.verticles.handler.turn.reply;
 
 import io.borough.ServiceActor;
 import io.borough.codec.BodyCodec;
@@ -25,7 +25,7 @@ import java.util.zip.CRC32C;
  * without streams. The reply to a request that its caller has named ends with a {@link RequestFingerprint}. Earlier
  * releases neither write nor read that, and compare the checksum alone.
  */
-final class StoredReply {
+public final class StoredReply {
   /** The most bytes of a stored reply, without its fingerprint. */
   static final int MAX_BYTES = 256 * 1024 + 1024;
   /** How long the reply to a request with an id of the caller's own is kept. */
@@ -42,7 +42,7 @@ final class StoredReply {
    *
    * @param streams the reply is the request's own only if the request's streams are found to have these digests
    */
-  record Replay(HandlerReply reply, List<StreamDigest> streams) {}
+  public record Replay(HandlerReply reply, List<StreamDigest> streams) {}
 
   private StoredReply() {}
 
@@ -52,7 +52,7 @@ final class StoredReply {
    * @param read what the turn has read of the request's streams: see {@link RequestFingerprint#of}
    * @throws io.borough.error.RejectedException {@code PAYLOAD_TOO_LARGE}
    */
-  static StoreReply of(HandlerRequest request, List<StreamDigest> read, PayloadParts reply, long remainingMs) {
+  public static StoreReply of(HandlerRequest request, List<StreamDigest> read, PayloadParts reply, long remainingMs) {
     WireWriter bytes = new WireWriter().int8(VERSION).int64(checksum(request.payload())).message(reply);
     if (bytes.length() > MAX_BYTES) {
       throw ErrorCode.PAYLOAD_TOO_LARGE.failure("the reply of a turn that has written has " + bytes.length()
@@ -70,7 +70,7 @@ final class StoredReply {
   }
 
   /** Returns a reply without the headers that this class sets: an actor may pass on another partition's reply. */
-  static PayloadParts withoutOwnHeaders(PayloadParts reply) {
+  public static PayloadParts withoutOwnHeaders(PayloadParts reply) {
     for (PayloadHeader header : reply.headers()) {
       if (isOwn(header)) {
         return new PayloadParts(reply.kind(), reply.typeName(), reply.body(),
@@ -87,7 +87,7 @@ final class StoredReply {
   }
 
   /** Returns a reply that says until when it is kept, if its caller has named the request and so can ask again. */
-  static PayloadParts dated(HandlerRequest request, long remainingMs, PayloadParts reply, long nowMs) {
+  public static PayloadParts dated(HandlerRequest request, long remainingMs, PayloadParts reply, long nowMs) {
     if (!request.named()) {
       return reply;
     }
@@ -105,7 +105,7 @@ final class StoredReply {
    * @throws io.borough.error.RejectedException {@code REQUEST_ID_REUSED} when it is the reply to another request,
    *     {@code REPLY_HAD_STREAMS}
    */
-  static Replay replay(HandlerRequest request, Buffer stored, long revision) {
+  public static Replay replay(HandlerRequest request, Buffer stored, long revision) {
     WireReader wire = new WireReader(stored.getBytes());
     wire.version(VERSION);
     long checksum = wire.int64();
@@ -125,7 +125,7 @@ final class StoredReply {
   }
 
   /** Returns the reply of a turn whose writes have a revision. */
-  static HandlerReply written(PayloadParts reply, long revision) {
+  public static HandlerReply written(PayloadParts reply, long revision) {
     return withHeaders(reply, new PayloadHeader(HandlerReply.REVISION, Long.toString(revision)));
   }
 

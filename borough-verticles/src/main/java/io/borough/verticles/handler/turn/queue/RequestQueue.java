@@ -1,4 +1,4 @@
-package io.borough.verticles.handler.turn;
+package io.borough.verticles.handler.turn.queue;
 
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -12,7 +12,7 @@ import java.util.function.Predicate;
  *
  * <p>Thread: the runner's context.
  */
-final class RequestQueue {
+public final class RequestQueue {
   private final IntConsumer onChange; // is given by how many requests the queue has grown or shrunk
   private final ArrayDeque<TurnRequest> ordered = new ArrayDeque<>(2);
   private final ArrayDeque<TurnRequest> aside = new ArrayDeque<>(0);
@@ -21,41 +21,41 @@ final class RequestQueue {
   private long bytes; // of the requests in all queues
   private long earliestNanos; // no request in the queues has an earlier deadline
 
-  RequestQueue(IntConsumer onChange) {
+  public RequestQueue(IntConsumer onChange) {
     this.onChange = onChange;
   }
 
-  int size() {
+  public int size() {
     return ordered.size() + aside.size() + deferred.size();
   }
 
-  long bytes() {
+  public long bytes() {
     return bytes;
   }
 
-  boolean hasReads() {
+  public boolean hasReads() {
     return reads > 0;
   }
 
-  void add(TurnRequest request) {
+  public void add(TurnRequest request) {
     ordered.add(counted(request, 1));
   }
 
-  void addFirst(TurnRequest request) {
+  public void addFirst(TurnRequest request) {
     ordered.addFirst(counted(request, 1));
   }
 
   /** Returns the next request that is not set aside, or null. */
-  TurnRequest peek() {
+  public TurnRequest peek() {
     return ordered.peek();
   }
 
-  TurnRequest poll() {
+  public TurnRequest poll() {
     return counted(ordered.poll(), -1);
   }
 
   /** Returns the next request that needs the partition for itself, or null. */
-  TurnRequest peekExclusive() {
+  public TurnRequest peekExclusive() {
     for (TurnRequest request : ordered) {
       if (!request.mayShare()) {
         return request;
@@ -65,46 +65,46 @@ final class RequestQueue {
   }
 
   /** Sets a read aside that only {@link #takeBack} returns. */
-  void defer(TurnRequest read) {
+  public void defer(TurnRequest read) {
     deferred.add(counted(read, 1));
   }
 
-  boolean hasAside() {
+  public boolean hasAside() {
     return !aside.isEmpty() || !deferred.isEmpty();
   }
 
   /** Returns the first read that is set aside, or null. */
-  TurnRequest peekAside() {
+  public TurnRequest peekAside() {
     return aside.peek();
   }
 
-  TurnRequest pollAside() {
+  public TurnRequest pollAside() {
     return counted(aside.poll(), -1);
   }
 
-  void setNextAside() {
+  public void setNextAside() {
     aside.add(ordered.poll());
   }
 
-  void setAside(Predicate<TurnRequest> which) {
+  public void setAside(Predicate<TurnRequest> which) {
     ordered.stream().filter(which).forEach(aside::add);
     ordered.removeIf(which);
   }
 
   /** Puts the reads that were set aside before all other requests. */
-  void takeBack() {
+  public void takeBack() {
     while (hasAside()) {
       ordered.addFirst((aside.isEmpty() ? deferred : aside).pollLast());
     }
   }
 
   /** Removes the request that would be answered last, or returns null. */
-  TurnRequest pollLast() {
+  public TurnRequest pollLast() {
     return counted((!ordered.isEmpty() ? ordered : !aside.isEmpty() ? aside : deferred).pollLast(), -1);
   }
 
   /** Removes and returns the requests whose deadline has passed. Goes through the queues only when there may be one. */
-  List<TurnRequest> pollExpired(long nowNanos) {
+  public List<TurnRequest> pollExpired(long nowNanos) {
     if (nowNanos - earliestNanos < 0) {
       return List.of();
     }

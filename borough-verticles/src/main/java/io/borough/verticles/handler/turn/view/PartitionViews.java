@@ -1,4 +1,4 @@
-package io.borough.verticles.handler.turn;
+package io.borough.verticles.handler.turn.view;
 
 import io.borough.Payload;
 import io.borough.Timer;
@@ -9,6 +9,7 @@ import io.borough.impl.client.Overlay;
 import io.borough.impl.memory.ByteBudget;
 import io.borough.impl.message.MembershipMessages.LeaderHint;
 import io.borough.impl.message.RaftMessages.TurnBegun;
+import io.borough.verticles.handler.turn.queue.TurnRequest;
 import java.util.function.Supplier;
 
 /**
@@ -16,7 +17,7 @@ import java.util.function.Supplier;
  *
  * <p>Thread: the runner's context.
  */
-final class PartitionViews {
+public final class PartitionViews {
   private final ClusterClient cluster;
   private final Callers callers;
   private final Supplier<ByteBudget.Account> turnWrites;
@@ -26,7 +27,7 @@ final class PartitionViews {
   private long clockOffsetMs; // of the shard's time from the monotonic clock, as the last chain found it
   private long revision; // of the shard; every write to the partition up to it is applied
 
-  PartitionViews(ClusterClient cluster, Callers callers, Supplier<ByteBudget.Account> turnWrites, String name,
+  public PartitionViews(ClusterClient cluster, Callers callers, Supplier<ByteBudget.Account> turnWrites, String name,
       NodeClock clock) {
     this.cluster = cluster;
     this.callers = callers;
@@ -36,36 +37,36 @@ final class PartitionViews {
   }
 
   /** Takes the time and the revision at which a chain of turns has begun. */
-  void begun(TurnBegun start) {
+  public void begun(TurnBegun start) {
     clockOffsetMs = start.nowMs() - clock.nanos() / 1_000_000;
     revision = start.revision();
   }
 
   /** Takes the revision of a turn's write. */
-  void applied(long written) {
+  public void applied(long written) {
     revision = Math.max(revision, written);
   }
 
-  ReadView ofActivation(LeaderHint leader, TurnRequest request, Overlay pending) {
+  public ReadView ofActivation(LeaderHint leader, TurnRequest request, Overlay pending) {
     return dated(new ReadView(partition(), leader, null, null, request.message(), pending));
   }
 
   /** Returns a view of the applied state. */
-  ReadView ofRead(LeaderHint leader, TurnRequest request, Payload payload) {
+  public ReadView ofRead(LeaderHint leader, TurnRequest request, Payload payload) {
     return dated(new ReadView(partition(), leader, payload, request.inbound(), request.message(), Overlay.NONE));
   }
 
   /** Returns a view with the pending writes of former turns. */
-  TurnView ofTurn(LeaderHint leader, TurnRequest request, Payload payload, Overlay pending) {
+  public TurnView ofTurn(LeaderHint leader, TurnRequest request, Payload payload, Overlay pending) {
     return dated(new TurnView(partition(), leader, payload, request.inbound(), request.message(), pending));
   }
 
   /** Returns the view of a timer's turn, which is to be {@link #dated} when its actor is called. */
-  TurnView ofTimer(LeaderHint leader, Timer timer, Overlay pending) {
+  public TurnView ofTimer(LeaderHint leader, Timer timer, Overlay pending) {
     return new TurnView(partition(), leader, timer, pending);
   }
 
-  <V extends ReadView> V dated(V view) {
+  public <V extends ReadView> V dated(V view) {
     view.begin(clockOffsetMs + clock.nanos() / 1_000_000, revision);
     return view;
   }

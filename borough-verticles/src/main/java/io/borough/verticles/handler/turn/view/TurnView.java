@@ -1,4 +1,4 @@
-package io.borough.verticles.handler.turn;
+package io.borough.verticles.handler.turn.view;
 
 import io.borough.KeyRange;
 import io.borough.Payload;
@@ -30,7 +30,7 @@ import java.util.Objects;
  *
  * <p>Thread: the actor's context.
  */
-final class TurnView extends ReadView implements Turn {
+public final class TurnView extends ReadView implements Turn {
   private final BatchClient batch;
   private final Overlay own;
   private final Timer timer;
@@ -154,11 +154,11 @@ final class TurnView extends ReadView implements Turn {
   }
 
   /** Returns why the actor has aborted the turn, or null. */
-  HandlerException aborted() {
+  public HandlerException aborted() {
     return aborted;
   }
 
-  boolean hasCommitHandlers() {
+  public boolean hasCommitHandlers() {
     return !commitHandlers.isEmpty();
   }
 
@@ -168,7 +168,7 @@ final class TurnView extends ReadView implements Turn {
    * @param revision the one of the turn's writes, or 0
    * @param failure takes what a handler throws
    */
-  void committed(long revision, Handler<Throwable> failure) {
+  public void committed(long revision, Handler<Throwable> failure) {
     for (Handler<Long> handler : commitHandlers) {
       try {
         handler.handle(revision);
@@ -210,7 +210,7 @@ final class TurnView extends ReadView implements Turn {
   }
 
   /** Returns whether a write was refused because the node holds too many bytes. */
-  boolean isOverloaded() {
+  public boolean isOverloaded() {
     return batch.refusal() != null && batch.refusal().code() == ErrorCode.OVERLOADED;
   }
 
@@ -234,7 +234,7 @@ final class TurnView extends ReadView implements Turn {
   }
 
   /** Returns whether the turn has written something, or has tried to. */
-  boolean hasWrites() {
+  public boolean hasWrites() {
     return batch.refusal() != null || !batch.isEmpty();
   }
 
@@ -246,7 +246,7 @@ final class TurnView extends ReadView implements Turn {
    *     not in the log, these do not count either
    * @throws io.borough.error.RejectedException when one of the writes was refused
    */
-  Command command(Command.Mutation.StoreReply reply, Buffer former) {
+  public Command command(Command.Mutation.StoreReply reply, Buffer former) {
     return batch.command(reply, former).withTerm(leader().term());
   }
 
@@ -256,12 +256,12 @@ final class TurnView extends ReadView implements Turn {
    * @param outcome what becomes of the timer; the turn's own changes of it come after that
    * @throws io.borough.error.RejectedException when one of the writes was refused
    */
-  Command command(Command.Mutation outcome) {
+  public Command command(Command.Mutation outcome) {
     return batch.commandAfter(outcome).withTerm(leader().term());
   }
 
   /** Adds the turn's writes to those of former turns. */
-  void addTo(Overlay writes) {
+  public void addTo(Overlay writes) {
     writes.add(own);
   }
 

@@ -1,4 +1,4 @@
-package io.borough.verticles.handler.turn;
+package io.borough.verticles.handler.turn.queue;
 
 import static io.borough.testing.Ids.busId;
 import static io.borough.testing.Ids.nodeId;

@@ -1,4 +1,4 @@
-package io.borough.verticles.handler.turn;
+package io.borough.verticles.handler.turn.view;
 
 import io.borough.ScanOptions;
 import io.borough.error.BoroughException;

@@ -1,4 +1,4 @@
-package io.borough.verticles.handler.turn;
+package io.borough.verticles.handler.turn.reply;
 
 import io.borough.ServiceActor;
 import io.borough.codec.BodyCodec;
@@ -28,7 +28,7 @@ import java.util.List;
  * @param streams one for each stream: of all its bytes if the caller had them, otherwise of what the turn has read,
  *     because the rest has had no effect
  */
-record RequestFingerprint(Buffer head, List<StreamDigest> streams) implements WireMessage {
+public record RequestFingerprint(Buffer head, List<StreamDigest> streams) implements WireMessage {
   private static final String HTTP_BODY = "body";
 
   /**
@@ -94,7 +94,7 @@ record RequestFingerprint(Buffer head, List<StreamDigest> streams) implements Wi
   }
 
   /** Returns the refusal of a request whose id another request has had. */
-  static BoroughException reused(HandlerRequest request) {
+  public static BoroughException reused(HandlerRequest request) {
     return ErrorCode.REQUEST_ID_REUSED.failure(
         "another request to partition " + request.partition() + " had the same id");
   }

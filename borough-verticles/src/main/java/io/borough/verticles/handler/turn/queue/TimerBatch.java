@@ -1,4 +1,4 @@
-package io.borough.verticles.handler.turn;
+package io.borough.verticles.handler.turn.queue;
 
 import io.borough.error.BoroughException;
 import io.borough.impl.message.HandlerMessages.FireTimer;
@@ -16,7 +16,7 @@ import java.util.concurrent.TimeUnit;
  *
  * <p>Thread: the runner's context.
  */
-final class TimerBatch {
+public final class TimerBatch {
   /** After this time no further timer begins, so that each has its whole time before the batch's deadline. */
   private static final long MAX_NANOS = TimeUnit.SECONDS.toNanos(1);
 
@@ -34,17 +34,17 @@ final class TimerBatch {
   }
 
   /** Returns the timers from an index on. */
-  List<DueTimer> from(int index) {
+  public List<DueTimer> from(int index) {
     return inbound.message().timers().subList(index, outcomes.size());
   }
 
   /** Returns the time by which the shard's timers run. */
-  long nowMs() {
+  public long nowMs() {
     return inbound.message().nowMs() + TimeUnit.NANOSECONDS.toMillis(inbound.ticker().nanos() - begunNanos);
   }
 
   /** Returns whether a timer has ended without an outcome. It is fired again, and no later timer may pass it. */
-  boolean isRefused() {
+  public boolean isRefused() {
     return refusal != null;
   }
 
@@ -66,7 +66,7 @@ final class TimerBatch {
    * @param outcome as {@link TimerFired} has it
    * @return whether the batch has its reply now
    */
-  boolean stored(int index, int count, int outcome) {
+  public boolean stored(int index, int count, int outcome) {
     Collections.fill(outcomes.subList(index, index + count), outcome);
     return turnEnded();
   }

@@ -1,4 +1,4 @@
-package io.borough.verticles.handler.turn;
+package io.borough.verticles.handler.turn.view;
 
 import io.borough.Entry;
 import io.borough.EntryIterator;
@@ -38,7 +38,7 @@ import java.util.Set;
  *
  * <p>Thread: the actor's context.
  */
-class ReadView extends ReceivedCall implements ReadTurn {
+public class ReadView extends ReceivedCall implements ReadTurn {
   /** The most turns that wait for one another. */
   static final int MAX_CHAIN = 32;
 

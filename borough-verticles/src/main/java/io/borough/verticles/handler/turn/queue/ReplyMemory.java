@@ -1,8 +1,9 @@
-package io.borough.verticles.handler.turn;
+package io.borough.verticles.handler.turn.queue;
 
 import io.borough.impl.async.Ticker;
 import io.borough.impl.memory.ByteBudget;
 import io.borough.impl.transport.Inbound;
+import io.borough.verticles.handler.turn.reply.ReplyForecast;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
@@ -12,26 +13,26 @@ import java.util.function.Supplier;
  *
  * <p>Thread: the runner's context, except {@link #release}. Bound: the open requests of the runner.
  */
-final class ReplyMemory {
+public final class ReplyMemory {
   private final Supplier<ByteBudget> budget;
   private final ReplyForecast forecast;
   private final Set<Inbound<?>> holding = ConcurrentHashMap.newKeySet(); // the requests whose replies are counted
   private int running; // turns and reads
   private int runningPartitions; // that have any
 
-  ReplyMemory(Supplier<ByteBudget> budget, Ticker ticker) {
+  public ReplyMemory(Supplier<ByteBudget> budget, Ticker ticker) {
     this.budget = budget;
     this.forecast = new ReplyForecast(ticker);
   }
 
   /** Notes that the number of a partition's running turns and reads has changed. */
-  void countRunning(int before, int after) {
+  public void countRunning(int before, int after) {
     running += after - before;
     runningPartitions += Integer.signum(after) - Integer.signum(before);
   }
 
   /** Notes the size of an actor's reply. */
-  void replied(int bytes) {
+  public void replied(int bytes) {
     forecast.replied(bytes, budget.get());
   }
 
@@ -39,17 +40,17 @@ final class ReplyMemory {
    * Returns whether one more reply is likely to fit, after those of the running turns and reads. Against a partition's
    * only call each other partition counts once, so that the many reads of one cannot keep it out.
    */
-  boolean expectsCapacity(boolean isOnlyCall) {
+  public boolean expectsCapacity(boolean isOnlyCall) {
     return forecast.hasRoom(() -> isOnlyCall ? runningPartitions : running, budget.get());
   }
 
   /** Returns whether the budget has capacity for a reply that waits. */
-  boolean mayHold(int bytes) {
+  public boolean mayHold(int bytes) {
     return !budget.get().isOverdrawn() || bytes < ByteBudget.COUNTED_BYTES;
   }
 
   /** Counts a reply in the budget until its request is answered, or until {@link #releaseAll}. */
-  void hold(TurnRequest request, int bytes) {
+  public void hold(TurnRequest request, int bytes) {
     holding.add(request.inbound());
     request.inbound().holdReply(bytes);
   }
