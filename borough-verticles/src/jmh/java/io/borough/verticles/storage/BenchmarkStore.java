@@ -7,6 +7,7 @@ import io.borough.impl.topology.ShardId;
 import io.borough.options.StorageOptions;
 import io.borough.verticles.bench.micro.Samples;
 import io.borough.verticles.io.DurableFiles;
+import io.borough.verticles.storage.format.KeyLayout;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

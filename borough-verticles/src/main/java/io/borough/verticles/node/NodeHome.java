@@ -11,7 +11,7 @@ import io.borough.verticles.net.HostAddress;
 import io.borough.verticles.net.HostResolver;
 import io.borough.verticles.raft.server.RatisVersion;
 import io.borough.verticles.ring.DataFolder;
-import io.borough.verticles.storage.RocksLibrary;
+import io.borough.verticles.storage.rocks.RocksLibrary;
 import io.netty.util.internal.PlatformDependent;
 import io.vertx.core.Future;
 import java.nio.file.Path;

@@ -5,6 +5,8 @@ import io.borough.impl.async.Ticker;
 import io.borough.impl.message.StorageMessages.PartitionsPage;
 import io.borough.impl.message.StorageMessages.PartitionsRequest;
 import io.borough.impl.topology.Arc;
+import io.borough.verticles.storage.format.KeyLayout;
+import io.borough.verticles.storage.rocks.RangeIterator;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;

@@ -27,6 +27,8 @@ import io.borough.impl.topology.ShardId;
 import io.borough.impl.transport.Inbound;
 import io.borough.impl.wire.WireMessage;
 import io.borough.verticles.logging.EscapingLogger;
+import io.borough.verticles.storage.format.KeyLayout;
+import io.borough.verticles.storage.rocks.ReadBounds;
 import io.vertx.core.buffer.Buffer;
 import java.util.ArrayList;
 import java.util.List;

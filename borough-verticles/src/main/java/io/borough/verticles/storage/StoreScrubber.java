@@ -2,6 +2,7 @@ package io.borough.verticles.storage;
 
 import io.borough.error.BoroughException;
 import io.borough.verticles.logging.EscapingLogger;
+import io.borough.verticles.storage.rocks.GuardedRocksDb;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.Deque;

@@ -10,6 +10,8 @@ import io.borough.impl.command.CommandResult;
 import io.borough.impl.message.RaftMessages.Digest;
 import io.borough.impl.topology.ShardId;
 import io.borough.testing.UnitTest;
+import io.borough.verticles.storage.format.AppliedDigestChain;
+import io.borough.verticles.storage.format.AppliedState;
 import io.vertx.core.buffer.Buffer;
 import java.nio.file.Path;
 import java.util.List;

@@ -19,6 +19,8 @@ import io.borough.impl.command.WriteId;
 import io.borough.impl.message.StorageMessages.ReadResult;
 import io.borough.impl.message.StorageMessages.ScanEntry;
 import io.borough.testing.UnitTest;
+import io.borough.verticles.storage.apply.ExpiryIndex;
+import io.borough.verticles.storage.format.KeyLayout;
 import java.nio.file.Path;
 import java.util.HexFormat;
 import java.util.List;

@@ -23,6 +23,7 @@ import io.borough.impl.topology.FeatureLevel;
 import io.borough.impl.topology.ShardId;
 import io.borough.testing.LongTest;
 import io.borough.testing.UnitTest;
+import io.borough.verticles.storage.apply.EntryApplier;
 import io.vertx.core.buffer.Buffer;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;

@@ -18,6 +18,7 @@ import io.borough.impl.message.StorageMessages.ScanPage;
 import io.borough.impl.topology.ShardId;
 import io.borough.testing.ManualTicker;
 import io.borough.testing.UnitTest;
+import io.borough.verticles.storage.apply.SessionTable;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;

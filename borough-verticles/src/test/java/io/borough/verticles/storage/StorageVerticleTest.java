@@ -41,6 +41,7 @@ import io.borough.testing.UnitTest;
 import io.borough.verticles.TestInbound;
 import io.borough.verticles.io.DurableFiles;
 import io.borough.verticles.storage.DirectMessenger.Asked;
+import io.borough.verticles.storage.rocks.ReadBounds;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;

@@ -13,6 +13,7 @@ import io.borough.impl.topology.ShardId;
 import io.borough.options.StorageOptions;
 import io.borough.testing.UnitTest;
 import io.borough.verticles.statemachine.ShardStore.Reclaimed;
+import io.borough.verticles.storage.rocks.GuardedRocksDb;
 import io.vertx.core.buffer.Buffer;
 import java.nio.file.Path;
 import java.util.ArrayList;

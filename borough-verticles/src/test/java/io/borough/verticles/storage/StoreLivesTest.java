@@ -11,6 +11,7 @@ import io.borough.error.ErrorCode;
 import io.borough.impl.topology.ShardId;
 import io.borough.testing.UnitTest;
 import io.borough.verticles.io.DurableFiles;
+import io.borough.verticles.storage.format.KeyLayout;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;

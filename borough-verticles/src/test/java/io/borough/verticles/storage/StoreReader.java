@@ -5,6 +5,7 @@ import io.borough.impl.message.StorageMessages.StoredReplyRequest;
 import io.borough.impl.message.StorageMessages.StoredTimerRequest;
 import io.borough.impl.topology.ShardId;
 import io.borough.impl.transport.Inbound;
+import io.borough.verticles.storage.rocks.ReadBounds;
 import java.util.List;
 
 /** Answers reads from the stores of a node as its storage does, but at once and on the calling thread. */

@@ -12,6 +12,8 @@ import io.borough.impl.command.CommandResult.Status;
 import io.borough.impl.command.LogEntry;
 import io.borough.impl.topology.FeatureLevel;
 import io.borough.testing.UnitTest;
+import io.borough.verticles.storage.apply.ExpiryIndex;
+import io.borough.verticles.storage.format.KeyLayout;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;

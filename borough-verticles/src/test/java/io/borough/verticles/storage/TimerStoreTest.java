@@ -19,6 +19,8 @@ import io.borough.impl.topology.FeatureLevel;
 import io.borough.impl.topology.PartitionHash;
 import io.borough.testing.UnitTest;
 import io.borough.verticles.statemachine.ShardStore;
+import io.borough.verticles.storage.apply.AddedTimers;
+import io.borough.verticles.storage.format.KeyLayout;
 import io.vertx.core.buffer.Buffer;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -218,6 +218,7 @@ class ArchitectureTest {
   void thePackagesOfEachPartImportDownwards() {
     assertOrder("verticles.raft", "", ".monitor", ".group", ".server", ".write", ".time", ".peer", ".folder");
     assertOrder("verticles.handler", "", ".turn", ".turn.view", ".turn.queue", ".turn.reply");
+    assertOrder("verticles.storage", "", ".apply", ".compaction", ".rocks", ".format");
     assertOrder("verticles.gateway", "", ".route", ".flow", ".exchange", ".syntax");
     assertOrder("verticles", "", ".node", ".bus", ".net", ".metrics");
     assertOrder("impl", ".node", ".client", ".client.scan", ".client.request", ".client.routing");

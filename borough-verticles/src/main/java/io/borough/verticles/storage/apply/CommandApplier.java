@@ -1,0 +1,339 @@
+package io.borough.verticles.storage.apply;
+
+import io.borough.impl.command.Command.Condition;
+import io.borough.impl.command.CommandResult;
+import io.borough.impl.command.CommandView;
+import io.borough.impl.command.RangeCondition;
+import io.borough.impl.topology.Arc;
+import io.borough.impl.topology.FeatureLevel;
+import io.borough.verticles.storage.format.KeyLayout;
+import io.vertx.core.buffer.Buffer;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import org.rocksdb.RocksDB;
+import org.rocksdb.RocksDBException;
+
+/**
+ * Collects the changes of one log entry in one batch. Each command sees the changes of the commands before it.
+ *
+ * <p>Only keys with a condition are looked up: their revisions are read first, and then followed through the entry's
+ * changes. A put without conditions reads nothing, and its bytes are copied from the entry into the batch. Only a put
+ * that expires, and a deletion while anything expires, looks for a former expiry of its key. One thread.
+ */
+final class CommandApplier implements CommandView.Visitor<RocksDBException> {
+  private static final int METADATA_BYTES = 256;
+  private static final long MAX_TTL_MS = TimeUnit.DAYS.toMillis(365_000); // a thousand years, so that no sum overflows
+
+  private final RocksDB db;
+  private final long term;
+  private final long timeMs;
+  private final long timersMs;
+  private final SessionTable sessions;
+  private final ExpiryIndex expiries;
+  private final ExpiryIndex replies;
+  private final ExpiryIndex timers;
+  private final Arc arc;
+  private final NavigableMap<byte[], Long> watched = new TreeMap<>(Arrays::compareUnsigned); // revisions so far
+  private RangeChecks ranges; // null when no command of the entry has a condition on a range
+  private final RawWriteBatch batch;
+  private long revision;
+  private CommandView current;
+  private byte[] prefix; // of the last command's partition: many commands have the same
+  private int nameAt;
+  private int nameLength = -1;
+  private boolean isOurs; // whether the shard holds that partition
+
+  private CommandApplier(RocksDB db, long term, long timeMs, long timersMs, long revision, SessionTable sessions,
+      ExpiryIndex.All indexes, Arc arc, int bytes) {
+    this.db = db;
+    this.term = term;
+    this.timeMs = timeMs;
+    this.timersMs = timersMs;
+    this.sessions = sessions;
+    this.expiries = indexes.entries();
+    this.replies = indexes.replies();
+    this.timers = indexes.timers();
+    this.arc = arc;
+    this.revision = revision;
+    this.batch = new RawWriteBatch(bytes);
+  }
+
+  /**
+   * Begins an entry.
+   *
+   * @param entry the entry's bytes
+   * @param commands the entry's commands
+   * @param term the entry's term
+   * @param timeMs the log's clock
+   * @param timersMs the time by which timers run
+   * @param revision the last revision that was given
+   * @param sessions the sessions, which have begun the entry
+   * @param indexes what expires, and the timers
+   * @param arc the partitions that the shard holds; null when the shard does not know yet
+   */
+  static CommandApplier begin(RocksDB db, byte[] entry, List<CommandView> commands, long term, long timeMs,
+      long timersMs, long revision, SessionTable sessions, ExpiryIndex.All indexes, Arc arc) throws RocksDBException {
+    CommandApplier stage =
+        new CommandApplier(db, term, timeMs, timersMs, revision, sessions, indexes, arc, entry.length + METADATA_BYTES);
+    for (CommandView command : commands) {
+      if (!command.conditions().isEmpty()) {
+        stage.watch(command);
+      }
+    }
+    return stage;
+  }
+
+  private void watch(CommandView command) throws RocksDBException {
+    usePrefixOf(command);
+    for (Condition condition : command.conditions()) {
+      if (condition.revision() == Condition.UNCHANGED) {
+        ranges = ranges == null ? new RangeChecks() : ranges;
+        continue;
+      }
+      byte[] key = keyOf(condition);
+      if (!watched.containsKey(key)) {
+        byte[] header = new byte[KeyLayout.EXPIRING_HEADER_BYTES]; // the whole value may be large
+        watched.put(key, db.get(key, header) == RocksDB.NOT_FOUND ? Condition.ABSENT : KeyLayout.revision(header));
+      }
+    }
+  }
+
+  private boolean isUnchanged(RangeCondition range) throws RocksDBException {
+    return ranges.isUnchanged(db, KeyLayout.key(prefix, range.from()), KeyLayout.end(prefix, range.to()), range);
+  }
+
+  private byte[] keyOf(Condition condition) {
+    return condition.revision() == Condition.REPLIED ? KeyLayout.reply(prefix, condition.key())
+        : KeyLayout.key(prefix, condition.key());
+  }
+
+  private void usePrefixOf(CommandView command) {
+    byte[] bytes = command.bytes();
+    int at = command.nameAt();
+    int length = command.nameLength();
+    if (!Arrays.equals(bytes, nameAt, nameAt + Math.max(0, nameLength), bytes, at, at + length) || nameLength < 0) {
+      prefix = KeyLayout.prefix(Arrays.copyOfRange(bytes, at, at + length));
+      nameAt = at;
+      nameLength = length;
+      isOurs = arc == null || KeyLayout.isWithin(arc, prefix);
+    }
+  }
+
+  /**
+   * Adds a command's changes if its term and its conditions allow. A write whose result the sessions know is not added:
+   * that result is returned.
+   */
+  CommandResult add(CommandView command) throws RocksDBException {
+    CommandResult before = command.id() == null ? null : sessions.answer(command.id());
+    if (before != null) {
+      return before;
+    }
+    CommandResult outcome = addNew(command);
+    if (command.id() != null) {
+      sessions.add(command.id(), outcome); // refusals too: the same write must not be accepted later
+    }
+    return outcome;
+  }
+
+  private CommandResult addNew(CommandView command) throws RocksDBException {
+    if (command.isMalformed()) {
+      return new CommandResult(CommandResult.Status.MALFORMED, 0);
+    }
+    if (command.term() != 0 && command.term() != term) {
+      return new CommandResult(CommandResult.Status.FENCED, 0);
+    }
+    if (!command.isSupported()) {
+      return new CommandResult(CommandResult.Status.UNSUPPORTED, 0);
+    }
+    usePrefixOf(command);
+    if (!isOurs) {
+      return new CommandResult(CommandResult.Status.MOVED, 0);
+    }
+    for (Condition condition : command.conditions()) {
+      if (condition.revision() == Condition.UNCHANGED) {
+        if (!isUnchanged(RangeCondition.of(condition))) {
+          return new CommandResult(CommandResult.Status.REFUSED, 0);
+        }
+        continue;
+      }
+      long now = watched.get(keyOf(condition));
+      if (!condition.isMetBy(now)) {
+        return new CommandResult(CommandResult.Status.REFUSED, now);
+      }
+    }
+    revision++;
+    current = command;
+    command.forEach(this);
+    return new CommandResult(CommandResult.Status.APPLIED, revision);
+  }
+
+  /**
+   * Removes expired entries, under one revision, and stored replies. Returns that revision, or 0 when no entry was
+   * removed.
+   *
+   * @param level the feature level of the log entry
+   */
+  CommandResult expire(int limit, int level) throws RocksDBException {
+    // A request with a stored reply gets no second turn, so a reply is never replaced and its pointer never stale.
+    replies.remove(db, batch, timeMs, limit, level < FeatureLevel.UNREAD_REPLIES);
+    boolean removed = expiries.remove(db, batch, timeMs, limit, true) > 0;
+    revision += removed ? 1 : 0;
+    return new CommandResult(CommandResult.Status.APPLIED, removed ? revision : 0);
+  }
+
+  /** Returns the last revision given. */
+  long revision() {
+    return revision;
+  }
+
+  /** Returns the changes, including those of the sessions. The caller may add metadata. */
+  RawWriteBatch finish() {
+    sessions.finish(batch);
+    return batch;
+  }
+
+  /** Adds a put of the current command to the batch. */
+  @Override
+  public void put(int key, int keyLength, int value, int valueLength) {
+    batch.beginPut();
+    key(key, keyLength);
+    int at = batch.keyOrValue(KeyLayout.VALUE_HEADER_BYTES + valueLength);
+    KeyLayout.valueHeader(revision, batch.array(), at);
+    System.arraycopy(current.bytes(), value, batch.array(), at + KeyLayout.VALUE_HEADER_BYTES, valueLength);
+    follow(key, keyLength, revision);
+  }
+
+  @Override
+  public void putExpiring(int key, int keyLength, int value, int valueLength, long ttlMs) throws RocksDBException {
+    putExpiring(key, keyLength, value, valueLength, ttlMs, false);
+  }
+
+  @Override
+  public void putLease(int key, int keyLength, int value, int valueLength, long ttlMs) throws RocksDBException {
+    putExpiring(key, keyLength, value, valueLength, ttlMs, true);
+  }
+
+  private void putExpiring(int key, int keyLength, int value, int valueLength, long ttlMs, boolean isLease)
+      throws RocksDBException {
+    long expiresMs = timeMs + Math.min(ttlMs, MAX_TTL_MS);
+    byte[] stored = stored(key, keyLength);
+    expiries.removePointer(db, batch, stored); // so that a key that is written again and again has one pointer
+    expiries.add(batch, stored, expiresMs, isLease);
+    batch.beginPut();
+    key(key, keyLength);
+    int at = batch.keyOrValue(KeyLayout.EXPIRING_HEADER_BYTES + valueLength);
+    KeyLayout.valueHeader(revision, expiresMs, batch.array(), at);
+    System.arraycopy(current.bytes(), value, batch.array(), at + KeyLayout.EXPIRING_HEADER_BYTES, valueLength);
+    follow(key, keyLength, revision);
+  }
+
+  @Override
+  public void storeReply(int requestId, int requestIdLength, int reply, int replyLength, long keepMs) {
+    long expiresMs = timeMs + Math.min(keepMs, MAX_TTL_MS);
+    byte[] stored = KeyLayout.reply(prefix, id(requestId, requestIdLength));
+    replies.add(batch, stored, expiresMs);
+    put(stored, expiresMs, reply, replyLength);
+    if (!watched.isEmpty()) {
+      watched.replace(stored, revision);
+    }
+  }
+
+  @Override
+  public void setTimer(int id, int idLength, int timer, int timerLength, long atMs) throws RocksDBException {
+    long dueMs = atMs < 0 ? timersMs - Math.max(atMs, -MAX_TTL_MS) : atMs;
+    byte[] stored = KeyLayout.timer(prefix, id(id, idLength));
+    timers.removePointer(db, batch, stored);
+    timers.add(batch, stored, dueMs);
+    put(stored, dueMs, timer, timerLength);
+  }
+
+  @Override
+  public void removeTimer(int id, int idLength, long atMs) throws RocksDBException {
+    byte[] stored = KeyLayout.timer(prefix, id(id, idLength));
+    if (atMs == 0) {
+      timers.removePointer(db, batch, stored);
+      batch.delete(stored);
+    } else {
+      timers.remove(db, batch, stored, atMs);
+    }
+  }
+
+  private Buffer id(int from, int length) {
+    return Buffer.buffer(Arrays.copyOfRange(current.bytes(), from, from + length));
+  }
+
+  /** Adds a put of a record with a time to the batch. */
+  private void put(byte[] stored, long expiresMs, int value, int valueLength) {
+    batch.beginPut();
+    int at = batch.keyOrValue(stored.length);
+    System.arraycopy(stored, 0, batch.array(), at, stored.length);
+    at = batch.keyOrValue(KeyLayout.EXPIRING_HEADER_BYTES + valueLength);
+    KeyLayout.valueHeader(revision, expiresMs, batch.array(), at);
+    System.arraycopy(current.bytes(), value, batch.array(), at + KeyLayout.EXPIRING_HEADER_BYTES, valueLength);
+  }
+
+  @Override
+  public void delete(int key, int keyLength) throws RocksDBException {
+    if (expiries.nextMs() != ExpiryIndex.NEVER) {
+      expiries.removePointer(db, batch, stored(key, keyLength));
+    }
+    batch.beginDelete();
+    key(key, keyLength);
+    follow(key, keyLength, Condition.ABSENT);
+  }
+
+  @Override
+  public void clear(int from, int fromLength, int to, int toLength) {
+    byte[] first = stored(from, fromLength);
+    byte[] end = toLength < 0 ? KeyLayout.end(prefix, null) : stored(to, toLength);
+    if (Arrays.compareUnsigned(first, end) >= 0) {
+      return; // crossed ends are an empty range, which RocksDB would refuse
+    }
+    batch.deleteRange(first, end);
+    noteCleared(first, end);
+    for (Map.Entry<byte[], Long> entry : watched.subMap(first, end).entrySet()) {
+      entry.setValue(Condition.ABSENT);
+    }
+  }
+
+  @Override
+  public void drop() {
+    for (byte[] first : KeyLayout.dropped(prefix)) {
+      byte[] end = KeyLayout.afterAll(first);
+      batch.deleteRange(first, end);
+      watched.subMap(first, end).replaceAll((key, now) -> Condition.ABSENT);
+      noteCleared(first, end);
+    }
+  }
+
+  private void noteCleared(byte[] first, byte[] end) {
+    if (ranges != null) {
+      ranges.cleared(first, end);
+    }
+  }
+
+  private void key(int from, int length) {
+    int at = batch.keyOrValue(prefix.length + length);
+    System.arraycopy(prefix, 0, batch.array(), at, prefix.length);
+    System.arraycopy(current.bytes(), from, batch.array(), at + prefix.length, length);
+  }
+
+  private byte[] stored(int from, int length) {
+    byte[] stored = Arrays.copyOf(prefix, prefix.length + length);
+    System.arraycopy(current.bytes(), from, stored, prefix.length, length);
+    return stored;
+  }
+
+  private void follow(int key, int keyLength, long now) {
+    if (!watched.isEmpty()) {
+      watched.replace(stored(key, keyLength), now);
+    }
+    if (ranges != null) {
+      ranges.written(stored(key, keyLength));
+    }
+  }
+}

@@ -1,0 +1,199 @@
+package io.borough.verticles.storage.apply;
+
+import io.borough.error.ErrorCode;
+import io.borough.error.RejectedException;
+import io.borough.impl.command.CommandResult;
+import io.borough.impl.command.CommandResult.Status;
+import io.borough.impl.command.CommandView;
+import io.borough.impl.command.LogEntry;
+import io.borough.impl.message.RaftMessages.Digest;
+import io.borough.impl.topology.Arc;
+import io.borough.impl.topology.FeatureLevel;
+import io.borough.impl.topology.ShardId;
+import io.borough.impl.wire.WireFormatException;
+import io.borough.impl.wire.WireWriter;
+import io.borough.verticles.logging.EscapingLogger;
+import io.borough.verticles.storage.format.AppliedDigestChain;
+import io.borough.verticles.storage.format.AppliedState;
+import io.borough.verticles.storage.format.KeyLayout;
+import io.borough.verticles.storage.rocks.GuardedRocksDb;
+import io.borough.verticles.storage.rocks.RocksSettings;
+import java.util.ArrayList;
+import java.util.List;
+import org.rocksdb.RocksDB;
+import org.rocksdb.RocksDBException;
+import org.rocksdb.WriteBatch;
+import org.rocksdb.WriteOptions;
+import org.slf4j.Logger;
+
+/**
+ * Applies log entries to one database, and holds in memory what the database says of itself: how far it has applied the
+ * log, the partitions that the shard holds, the error of the log's clock, the sessions, what expires, and the timers.
+ *
+ * <p>Threads: one at a time changes it; {@link #applied}, {@link #arc}, {@link #clockLagMs}, {@link #digests},
+ * {@link #nextExpiryMs} and the times of {@link #timers} may be asked from any thread.
+ */
+public final class EntryApplier {
+  private static final Logger LOG = EscapingLogger.of(EntryApplier.class);
+
+  private final WriteOptions writes;
+  private final SessionTable sessions;
+  private final AppliedDigestChain digests = new AppliedDigestChain();
+  private final ExpiryIndex.All indexes;
+  private int format; // of the database
+  private volatile AppliedState applied;
+  private volatile Arc arc; // null when no entry has said it yet
+  private volatile long clockLagMs;
+  private volatile long rangeDeletions;
+  private boolean passedOver; // whether the field applied is ahead of the one on the disk
+
+  private EntryApplier(WriteOptions writes, int format, AppliedState applied, Arc arc, long clockLagMs,
+      SessionTable sessions, ExpiryIndex.All indexes) {
+    this.writes = writes;
+    this.format = format;
+    this.applied = applied;
+    this.arc = arc;
+    this.clockLagMs = clockLagMs;
+    this.sessions = sessions;
+    this.indexes = indexes;
+  }
+
+  /** Reads what a database says of itself. */
+  public static EntryApplier of(GuardedRocksDb database, RocksSettings settings, SessionTable.Bounds bounds) {
+    return new EntryApplier(settings.writes(), database.format(), database.applied(), database.arc(),
+        database.clockLagMs(),
+        database.use("read the sessions", db -> SessionTable.load(db, bounds)),
+        database.use("read what expires", db -> ExpiryIndex.All.load(db, settings.uncached())));
+  }
+
+  /**
+   * Decodes an entry of the log.
+   *
+   * @throws io.borough.error.StorageException {@code CORRUPT_DATA} when it is damaged; {@code STORAGE_FAILED} when a
+   *     later version has written it
+   */
+  public static LogEntry decode(ShardId shard, long index, byte[] entry) {
+    try {
+      LogEntry decoded = LogEntry.of(entry);
+      if (decoded.kind() == LogEntry.MALFORMED || decoded.commands().stream().anyMatch(CommandView::isMalformed)) {
+        LOG.warn("shard {}: entry {} is undamaged, but its leader wrote something into it that no replica can read; "
+            + "every replica refuses that and goes on", shard, index);
+      }
+      return decoded;
+    } catch (WireFormatException e) {
+      throw ErrorCode.CORRUPT_DATA.failure("entry " + index + " of shard " + shard + ": " + e.getMessage(), e);
+    } catch (RejectedException e) { // a later version reads it, and the store is intact until then
+      throw ErrorCode.STORAGE_FAILED.failure("entry " + index + " of shard " + shard + ": " + e.getMessage(), e);
+    }
+  }
+
+  public AppliedState applied() {
+    return applied;
+  }
+
+  /** Returns the partitions that the shard holds; null when no entry has said it yet. */
+  public Arc arc() {
+    return arc;
+  }
+
+  /** Returns how far the log's clock was behind the voters' when an entry last said it, in milliseconds. */
+  public long clockLagMs() {
+    return clockLagMs;
+  }
+
+  /** Returns the digests at the latest indexes at which replicas are compared, by ascending index. */
+  public List<Digest> digests() {
+    return digests.latest();
+  }
+
+  /** Returns how many ranges were deleted since the database was opened. Any thread. */
+  public long rangeDeletions() {
+    return rangeDeletions;
+  }
+
+  public SessionTable sessions() {
+    return sessions;
+  }
+
+  /** Returns when the next entry or stored reply expires, by the log's clock, or {@link ExpiryIndex#NEVER}. */
+  public long nextExpiryMs() {
+    return Math.min(indexes.entries().nextMs(), indexes.replies().nextMs());
+  }
+
+  /** Returns the timers by the time at which they run next. */
+  public ExpiryIndex timers() {
+    return indexes.timers();
+  }
+
+  /**
+   * Applies the entry after the last one: writes its changes, its results that are kept, and its index in one batch.
+   *
+   * @param entry the bytes of {@code decoded}
+   */
+  public List<CommandResult> apply(RocksDB db, byte[] entry, LogEntry decoded, long term, long index)
+      throws RocksDBException {
+    long timeMs = Math.max(applied.timeMs(), decoded.timeMs()); // the log's clock never goes back
+    sessions.begin(index, timeMs);
+    indexes.begin();
+    List<CommandView> commands = decoded.commands();
+    CommandApplier applier = CommandApplier.begin(db, entry, commands, term, timeMs,
+        LogEntry.timersMs(timeMs, clockLagMs), applied.revision(), sessions, indexes, arc);
+    List<CommandResult> outcomes = new ArrayList<>(Math.max(1, commands.size()));
+    for (CommandView command : commands) {
+      outcomes.add(applier.add(command));
+    }
+    switch (decoded.kind()) {
+      case LogEntry.COMMANDS -> { }
+      case LogEntry.EXPIRE -> outcomes.add(applier.expire(decoded.limit(), decoded.level()));
+      case LogEntry.SET_ARC, LogEntry.SET_CLOCK_LAG -> outcomes.add(new CommandResult(Status.APPLIED, 0));
+      case LogEntry.MALFORMED -> outcomes.add(new CommandResult(Status.MALFORMED, 0));
+      default -> outcomes.add(new CommandResult(Status.UNSUPPORTED, 0));
+    }
+    long digest = AppliedDigestChain.next(applied.digest(), index, entry, outcomes);
+    AppliedState next = new AppliedState(term, index, applier.revision(), timeMs, digest);
+    RawWriteBatch changes = applier.finish();
+    changes.put(KeyLayout.APPLIED_KEY, next.toBytes());
+    if (decoded.arc() != null && (arc == null || decoded.arc().epoch() > arc.epoch())) {
+      changes.put(KeyLayout.ARC_KEY, WireWriter.bytesOf(decoded.arc()));
+      arc = decoded.arc(); // before the write: a read checks the arc after it has read, and must not miss a change
+    }
+    if (decoded.kind() == LogEntry.SET_CLOCK_LAG) {
+      changes.put(KeyLayout.CLOCK_LAG_KEY, KeyLayout.int64(decoded.clockLagMs()));
+      clockLagMs = decoded.clockLagMs();
+    }
+    if (format < KeyLayout.FORMAT && decoded.level() >= FeatureLevel.ENTRY_KINDS) {
+      changes.put(KeyLayout.FORMAT_KEY, KeyLayout.format(KeyLayout.FORMAT));
+      format = KeyLayout.FORMAT;
+    }
+    try (WriteBatch batch = changes.toBatch()) {
+      db.write(writes, batch);
+    }
+    rangeDeletions += changes.rangeDeletions();
+    timers().written(db);
+    digests.applied(applied, next);
+    applied = next;
+    passedOver = false;
+    return outcomes;
+  }
+
+  /** Notes, in memory only, that an entry without content was committed. */
+  public void passOver(long term, long index) {
+    applied = new AppliedState(term, index, applied.revision(), applied.timeMs(), applied.digest());
+    passedOver = true;
+  }
+
+  /** Skips so many revisions. Only for a store that is the first copy of a new group: no log says it. */
+  public void leap(RocksDB db, long revisions) throws RocksDBException {
+    applied = new AppliedState(applied.term(), applied.index(), Math.addExact(applied.revision(), revisions),
+        applied.timeMs(), applied.digest());
+    db.put(writes, KeyLayout.APPLIED_KEY, applied.toBytes());
+  }
+
+  /** Writes the index of entries that were passed over since the last write. */
+  public void writePassedOver(RocksDB db) throws RocksDBException {
+    if (passedOver) {
+      db.put(writes, KeyLayout.APPLIED_KEY, applied.toBytes());
+      passedOver = false;
+    }
+  }
+}

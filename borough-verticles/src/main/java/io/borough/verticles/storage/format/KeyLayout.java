@@ -1,0 +1,351 @@
+package io.borough.verticles.storage.format;
+
+import io.borough.error.ErrorCode;
+import io.borough.impl.message.StorageMessages.DueTimer;
+import io.borough.impl.message.StorageMessages.ReadResult;
+import io.borough.impl.topology.Arc;
+import io.borough.impl.topology.PartitionHash;
+import io.borough.verticles.storage.apply.WriteSession;
+import io.vertx.core.buffer.Buffer;
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
+import java.nio.ByteOrder;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.List;
+import java.util.UUID;
+
+/**
+ * What is in a shard's RocksDB, byte by byte. Format {@value #FORMAT}; all numbers big-endian. NAME stands for int64
+ * hash of the partition's name, int16 length of the name, and the name.
+ *
+ * <pre>
+ * 00 | text                           -> metadata: "format" -> int16, "applied" -> {@link AppliedState},
+ *                                     "arc" -> {@link Arc}, "clock lag" -> int64; since format 3
+ * 01 | NAME | key                     -> 01 | int64 revision | value
+ *                                     or 02 | int64 revision | int64 when it expires | value; since format 3
+ * 02 | 16 bytes of a session's id | int64 index -> {@link WriteSession}; since format 2
+ * 03 | NAME | id of a request         -> 02 | int64 revision | int64 when it is forgotten | the stored reply
+ * 04 | NAME | id of a timer           -> 02 | int64 revision | int64 when it runs next | the timer
+ * 05 | NAME | int64 number            reserved: a message to another partition
+ * 06 | NAME | name of a sender        reserved: the number of its last message
+ * 12 | int64 when it expires | NAME | key       -> nothing; since format 3
+ *                                     or 01 when the entry is a lease; since feature level 9
+ * 13 | int64 when it runs next | NAME | id of a timer      -> nothing
+ * 14 | int64 when it is forgotten | NAME | id of a request -> nothing
+ * </pre>
+ *
+ * <p>Spaces 01 to 06 hold the truth. Those of partitions lie in the order of the partitions' hashes, so that a part of
+ * the arc is one range of each. Spaces 12 to 14 lie in the order of time and hold only pointers into the others. A
+ * pointer may be stale, and is checked when its time has come: a range of the truth can be deleted without them.
+ *
+ * <p>A database is written in format {@value #FORMER_FORMAT} until it applies an entry of feature level {@link
+ * io.borough.impl.topology.FeatureLevel#ENTRY_KINDS}. So nodes of the former version can read its snapshots for as long
+ * as the cluster has any.
+ *
+ * <p>RocksDB orders keys as unsigned bytes. So partitions lie in the order of their hashes, each as one range, and the
+ * keys of a partition lie in their own order. Because the name's length comes first, no key belongs to two partitions.
+ */
+public final class KeyLayout {
+  /** The newest format that this program reads, and the one it writes. */
+  public static final int FORMAT = 3;
+  /** The format before there were expiring entries. */
+  public static final int FORMER_FORMAT = 2;
+
+  /** Metadata: the format of everything else. */
+  public static final byte[] FORMAT_KEY = metadata("format");
+  /** Metadata: how far the log has been applied. */
+  public static final byte[] APPLIED_KEY = metadata("applied");
+
+  /** Metadata: the partitions that the shard holds; absent until an entry of the log says them. */
+  public static final byte[] ARC_KEY = metadata("arc");
+
+  /** Metadata: how far the log's clock is behind the voters' clocks; absent until an entry of the log says it. */
+  public static final byte[] CLOCK_LAG_KEY = metadata("clock lag");
+
+  /** The bytes of a stored value before the user's bytes. */
+  public static final int VALUE_HEADER_BYTES = 9;
+  /** The bytes of a stored value that expires before the user's bytes. */
+  public static final int EXPIRING_HEADER_BYTES = 17;
+  /** The bytes that a pointer has more than the key that it points to. */
+  static final int POINTER_BYTES = 8;
+
+  private static final byte METADATA = 0;
+  private static final byte ENTRY = 1;
+  private static final byte SESSION = 2;
+  private static final byte REPLY = 3;
+  private static final byte TIMER = 4;
+  private static final byte EXPIRY = 0x12;
+  private static final byte TIMER_DUE = 0x13;
+  private static final byte REPLY_EXPIRY = 0x14;
+  private static final int SESSION_KEY_BYTES = 25;
+  private static final byte VALUE_FORMAT = 1;
+  private static final byte EXPIRING_FORMAT = 2;
+  private static final int MAX_NAME_BYTES = 0xffff;
+  private static final int NAME_AT = 11;
+  private static final VarHandle INT64 = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
+
+  private KeyLayout() {}
+
+  private static byte[] metadata(String name) {
+    byte[] text = name.getBytes(StandardCharsets.US_ASCII);
+    byte[] key = new byte[1 + text.length];
+    key[0] = METADATA;
+    System.arraycopy(text, 0, key, 1, text.length);
+    return key;
+  }
+
+  /** Returns the stored form of a number of 64 bits. */
+  public static byte[] int64(long number) {
+    byte[] stored = new byte[Long.BYTES];
+    INT64.set(stored, 0, number);
+    return stored;
+  }
+
+  /** Returns the number of a stored form. */
+  public static long int64(byte[] stored) {
+    return (long) INT64.get(stored, 0);
+  }
+
+  /** Returns the stored form of a format's number. */
+  public static byte[] format(int format) {
+    return new byte[] {(byte) (format >>> 8), (byte) format};
+  }
+
+  /**
+   * Returns the prefix of every key of a partition. It is also the partition's first key, that of the empty key.
+   *
+   * @throws io.borough.error.RejectedException {@code NAME_INVALID} when the name is too long
+   */
+  public static byte[] prefix(String partition) {
+    return prefix(partition.getBytes(StandardCharsets.UTF_8));
+  }
+
+  /** Returns the prefix of every key of a partition, whose name is given in UTF-8. */
+  public static byte[] prefix(byte[] name) {
+    if (name.length > MAX_NAME_BYTES) {
+      throw ErrorCode.NAME_INVALID.failure("a partition's name has " + name.length + " bytes");
+    }
+    byte[] prefix = new byte[NAME_AT + name.length];
+    prefix[0] = ENTRY;
+    INT64.set(prefix, 1, PartitionHash.of(name));
+    prefix[9] = (byte) (name.length >>> 8);
+    prefix[10] = (byte) name.length;
+    System.arraycopy(name, 0, prefix, NAME_AT, name.length);
+    return prefix;
+  }
+
+  /** Returns whether the partition of a stored key, or of a prefix, is one of an arc. */
+  public static boolean isWithin(Arc arc, byte[] stored) {
+    return arc.contains((long) INT64.get(stored, 1), stored, NAME_AT, nameLength(stored));
+  }
+
+  /** Returns the first key of the sessions' records. */
+  public static byte[] sessions() {
+    return new byte[] {SESSION};
+  }
+
+  /** Returns the key of a session's record of one log entry. */
+  public static byte[] session(UUID session, long index) {
+    byte[] key = new byte[SESSION_KEY_BYTES];
+    key[0] = SESSION;
+    INT64.set(key, 1, session.getMostSignificantBits());
+    INT64.set(key, 9, session.getLeastSignificantBits());
+    INT64.set(key, 17, index);
+    return key;
+  }
+
+  /** Returns the session in a record's key. */
+  public static UUID session(byte[] key) {
+    if (key.length != SESSION_KEY_BYTES) {
+      throw ErrorCode.CORRUPT_DATA.failure("a session's key has " + key.length + " bytes");
+    }
+    return new UUID((long) INT64.get(key, 1), (long) INT64.get(key, 9));
+  }
+
+  /** Returns the index of the log entry in a record's key. */
+  public static long sessionIndex(byte[] key) {
+    return (long) INT64.get(key, 17);
+  }
+
+  /** Returns the stored key of a partition's key. */
+  public static byte[] key(byte[] prefix, Buffer key) {
+    byte[] stored = Arrays.copyOf(prefix, prefix.length + key.length());
+    key.getBytes(stored, prefix.length);
+    return stored;
+  }
+
+  /** Returns the stored key of the reply of a request to a partition. */
+  public static byte[] reply(byte[] prefix, Buffer requestId) {
+    byte[] stored = key(prefix, requestId);
+    stored[0] = REPLY;
+    return stored;
+  }
+
+  /** Returns the stored key of a partition's timer; with an empty id, the first key that a timer of it may have. */
+  public static byte[] timer(byte[] prefix, Buffer id) {
+    return amongTimers(key(prefix, id));
+  }
+
+  /**
+   * Returns a partition's prefix in the spaces of what is removed with it. Stored replies are not: a request that is
+   * sent again must not take effect a second time, and its reply expires soon.
+   */
+  public static List<byte[]> dropped(byte[] prefix) {
+    return List.of(prefix, amongTimers(prefix));
+  }
+
+  /** Returns the key before the entries of every partition whose hash is a point or comes after it. */
+  public static byte[] from(long point) {
+    byte[] first = new byte[1 + Long.BYTES];
+    first[0] = ENTRY;
+    INT64.set(first, 1, point);
+    return first;
+  }
+
+  /** Returns a key of the entries' space as one of the timers' space. */
+  public static byte[] amongTimers(byte[] key) {
+    byte[] timer = key.clone();
+    timer[0] = TIMER;
+    return timer;
+  }
+
+  /** Returns the name of the partition in a stored key. */
+  public static String partition(byte[] stored) {
+    return new String(stored, NAME_AT, nameLength(stored), StandardCharsets.UTF_8);
+  }
+
+  /** Returns the user's part of a stored key, which follows the partition's name. */
+  public static Buffer userKey(byte[] stored) {
+    int from = NAME_AT + nameLength(stored);
+    return Buffer.buffer(stored.length - from).appendBytes(stored, from, stored.length - from);
+  }
+
+  private static int nameLength(byte[] stored) {
+    return (stored[9] & 0xff) << 8 | stored[10] & 0xff;
+  }
+
+  /**
+   * Returns the stored key at which a range ends: that of {@code to} or, when that is null, the first behind the
+   * partition.
+   */
+  public static byte[] end(byte[] prefix, Buffer to) {
+    return to == null ? afterAll(prefix) : key(prefix, to);
+  }
+
+  /** Returns the first key behind all that begin with the prefix. */
+  public static byte[] afterAll(byte[] prefix) {
+    byte[] end = prefix.clone();
+    int last = end.length - 1;
+    while (end[last] == (byte) 0xff) { // the first byte is 1, so the loop ends there at the latest
+      end[last--] = 0;
+    }
+    end[last]++;
+    return end;
+  }
+
+  /** Returns the key right after this one. */
+  public static byte[] after(byte[] stored) {
+    return Arrays.copyOf(stored, stored.length + 1);
+  }
+
+  /** Writes the header of a stored value. */
+  public static void valueHeader(long revision, byte[] bytes, int at) {
+    bytes[at] = VALUE_FORMAT;
+    INT64.set(bytes, at + 1, revision);
+  }
+
+  /** Writes the header of a stored value that expires. */
+  public static void valueHeader(long revision, long expiresMs, byte[] bytes, int at) {
+    bytes[at] = EXPIRING_FORMAT;
+    INT64.set(bytes, at + 1, revision);
+    INT64.set(bytes, at + 9, expiresMs);
+  }
+
+  /** Returns the revision of a stored value. The value's header is enough. */
+  public static long revision(byte[] stored) {
+    headerBytes(stored);
+    return (long) INT64.get(stored, 1);
+  }
+
+  /** Returns when a stored value expires by the log's clock, or 0 when it does not. The value's header is enough. */
+  public static long expiresMs(byte[] stored) {
+    return headerBytes(stored) == VALUE_HEADER_BYTES ? 0 : (long) INT64.get(stored, 9);
+  }
+
+  private static int headerBytes(byte[] stored) {
+    if (stored.length >= VALUE_HEADER_BYTES && stored[0] == VALUE_FORMAT) {
+      return VALUE_HEADER_BYTES;
+    } else if (stored.length >= EXPIRING_HEADER_BYTES && stored[0] == EXPIRING_FORMAT) {
+      return EXPIRING_HEADER_BYTES;
+    }
+    throw ErrorCode.CORRUPT_DATA.failure("a stored value of " + stored.length + " bytes is of no known format");
+  }
+
+  /** Returns the user's part of a stored value. */
+  public static Buffer userValue(byte[] stored) {
+    int header = headerBytes(stored);
+    return Buffer.buffer(stored.length - header).appendBytes(stored, header, stored.length - header);
+  }
+
+  /** Returns the timer that a pointer names. */
+  public static DueTimer timerOf(byte[] pointer) {
+    byte[] timer = Expiring.TIMERS.pointedTo(pointer);
+    return new DueTimer(partition(timer), userKey(timer), Expiring.TIMERS.pointerMs(pointer));
+  }
+
+  /** The records that expire, each kind with pointers of its own. */
+  public enum Expiring {
+    /** Entries of partitions. */
+    ENTRIES(EXPIRY, ENTRY),
+    /** Stored replies. */
+    REPLIES(REPLY_EXPIRY, REPLY),
+    /** Timers, which do not expire by themselves: their expiry is the time at which they run next. */
+    TIMERS(TIMER_DUE, TIMER);
+
+    private final byte pointers;
+    private final byte records;
+
+    Expiring(byte pointers, byte records) {
+      this.pointers = pointers;
+      this.records = records;
+    }
+
+    /** Returns the key before all pointers to records that expire at that time or later. */
+    public byte[] pointersFrom(long fromMs) {
+      byte[] first = new byte[1 + POINTER_BYTES];
+      first[0] = pointers;
+      INT64.set(first, 1, fromMs);
+      return first;
+    }
+
+    /** Returns the key of the pointer to a record that expires. */
+    public byte[] pointer(long expiresMs, byte[] stored) {
+      byte[] pointer = new byte[stored.length + POINTER_BYTES];
+      pointer[0] = pointers;
+      INT64.set(pointer, 1, expiresMs);
+      System.arraycopy(stored, 1, pointer, 1 + POINTER_BYTES, stored.length - 1);
+      return pointer;
+    }
+
+    /** Returns when the record of a pointer expires, or {@link Long#MAX_VALUE} when the key is no such pointer. */
+    public long pointerMs(byte[] key) {
+      return key.length > POINTER_BYTES && key[0] == pointers ? (long) INT64.get(key, 1) : Long.MAX_VALUE;
+    }
+
+    /** Returns the stored key that a pointer points to. */
+    public byte[] pointedTo(byte[] pointer) {
+      byte[] stored = Arrays.copyOfRange(pointer, POINTER_BYTES, pointer.length);
+      stored[0] = records;
+      return stored;
+    }
+  }
+
+  /** Returns the read result of a stored value, or of an absent one when it is null. */
+  public static ReadResult found(byte[] stored) {
+    if (stored == null) {
+      return new ReadResult(null, 0);
+    }
+    return new ReadResult(userValue(stored), revision(stored), expiresMs(stored));
+  }
+}

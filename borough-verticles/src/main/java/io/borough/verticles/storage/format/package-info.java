@@ -1,0 +1,6 @@
+/**
+ * The format of a shard's store: its keys and values, the applied index, and the digests that replicas compare.
+ *
+ * <p>Thread: any, except where a class says otherwise. Start reading at {@code KeyLayout}.
+ */
+package io.borough.verticles.storage.format;

@@ -1,0 +1,60 @@
+package io.borough.verticles.storage.rocks;
+
+import io.borough.verticles.storage.format.KeyLayout;
+import java.util.Arrays;
+import org.rocksdb.ReadOptions;
+import org.rocksdb.RocksDB;
+import org.rocksdb.RocksIterator;
+import org.rocksdb.Slice;
+import org.rocksdb.Snapshot;
+
+/**
+ * An iterator over a range of stored keys, with the native objects that it needs. Without an upper bound RocksDB looks
+ * for the next key behind a range, and passes over every removed record on its way: millions in a busy store.
+ *
+ * <p>Thread: one at a time.
+ */
+public final class RangeIterator implements AutoCloseable {
+  private final Slice lower;
+  private final Slice upper;
+  private final ReadOptions options;
+  private final RocksIterator keys;
+
+  /**
+   * Opens an iterator without a position.
+   *
+   * @param end the first key behind the range
+   * @param snapshot null for the current state
+   */
+  public RangeIterator(RocksDB db, byte[] first, byte[] end, Snapshot snapshot) {
+    lower = new Slice(first);
+    upper = new Slice(end);
+    options = new ReadOptions().setSnapshot(snapshot).setIterateLowerBound(lower).setIterateUpperBound(upper);
+    keys = db.newIterator(options);
+  }
+
+  /** Opens an iterator over the current state, from a key to the end of its key space. */
+  public static RangeIterator toEndOfSpace(RocksDB db, byte[] first) {
+    return new RangeIterator(db, first, KeyLayout.afterAll(Arrays.copyOf(first, 1)), null);
+  }
+
+  /** Returns RocksDB's iterator at the first key of the range. */
+  public RocksIterator first() {
+    keys.seekToFirst();
+    return keys;
+  }
+
+  /** Returns RocksDB's iterator at the last key of the range. */
+  public RocksIterator last() {
+    keys.seekToLast();
+    return keys;
+  }
+
+  @Override
+  public void close() {
+    keys.close();
+    options.close();
+    upper.close();
+    lower.close();
+  }
+}

@@ -1,0 +1,35 @@
+package io.borough.verticles.storage.rocks;
+
+import io.borough.error.ErrorCode;
+import io.borough.error.Failures;
+import org.rocksdb.RocksDB;
+
+/** Loads RocksDB's native library, once in a process. Thread: any. */
+public final class RocksLibrary {
+  private static final Throwable LIBRARY_FAILURE = loadLibrary(); // one attempt: a second one may block for ever
+
+  private RocksLibrary() {}
+
+  /**
+   * Loads RocksDB's native library, so that a failure is known before anything is opened. Blocks on the disk.
+   *
+   * @throws io.borough.error.RejectedException {@code UNSUPPORTED}; the message says what to set
+   */
+  public static void prepare() {
+    if (LIBRARY_FAILURE != null) {
+      Throwable root = LIBRARY_FAILURE.getCause() == null ? LIBRARY_FAILURE : LIBRARY_FAILURE.getCause();
+      throw ErrorCode.UNSUPPORTED.failure("RocksDB's native library cannot be loaded: " + Failures.messageOf(root)
+          + ". It is unpacked into java.io.tmpdir, which is " + System.getProperty("java.io.tmpdir")
+          + ": set that to a folder which can be written and may hold programs", LIBRARY_FAILURE);
+    }
+  }
+
+  private static Throwable loadLibrary() {
+    try {
+      RocksDB.loadLibrary();
+      return null;
+    } catch (RuntimeException | LinkageError e) {
+      return e;
+    }
+  }
+}
