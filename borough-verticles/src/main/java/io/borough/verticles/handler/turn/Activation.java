@@ -7,6 +7,8 @@ import io.borough.error.ErrorCode;
 import io.borough.impl.async.CallerContext;
 import io.borough.impl.message.MembershipMessages.LeaderHint;
 import io.borough.impl.stream.OutboundStream;
+import io.borough.verticles.handler.turn.view.DeclaredValues;
+import io.borough.verticles.handler.turn.view.ReadView;
 import io.borough.verticles.logging.EscapingLogger;
 import io.vertx.core.Context;
 import io.vertx.core.Future;

@@ -4,6 +4,9 @@ import io.borough.error.BoroughException;
 import io.borough.error.HandlerException;
 import io.borough.error.RejectedException;
 import io.borough.impl.message.RaftMessages.WriteReply;
+import io.borough.verticles.handler.turn.queue.RequestQueue;
+import io.borough.verticles.handler.turn.queue.TurnRequest;
+import io.borough.verticles.handler.turn.view.PartitionViews;
 import io.vertx.core.Future;
 
 /**

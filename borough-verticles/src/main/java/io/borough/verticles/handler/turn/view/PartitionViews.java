@@ -1,0 +1,85 @@
+package io.borough.verticles.handler.turn.view;
+
+import io.borough.Payload;
+import io.borough.impl.client.HandlerHost;
+import io.borough.impl.client.Overlay;
+import io.borough.impl.message.MembershipMessages.LeaderHint;
+import io.borough.impl.message.RaftMessages.TurnBegun;
+import io.borough.verticles.handler.turn.queue.TurnRequest;
+import io.vertx.core.Future;
+
+/**
+ * Makes the views by which actors read and write one partition, with the shard's time and revision.
+ *
+ * <p>Thread: the runner's context.
+ */
+public final class PartitionViews {
+  private final HandlerHost host;
+  private final SendRules rules;
+  private final String name;
+  private final TurnCalls.Outlet outlet;
+  private Future<?> chainWrites = Future.succeededFuture(); // the last write of the current chain of turns
+  private ViewedPartition partition; // null before its first use, which may refuse the name
+  private long clockOffsetMs; // of the shard's time from the monotonic clock, as the last chain found it
+  private long revision; // of the shard; every write to the partition up to it is applied
+
+  public PartitionViews(HandlerHost host, String name, TurnCalls.Outlet outlet, SendRules rules) {
+    this.host = host;
+    this.rules = rules;
+    this.name = name;
+    this.outlet = outlet;
+  }
+
+  /** Takes the time and the revision at which a chain of turns has begun. */
+  public void begun(TurnBegun start) {
+    clockOffsetMs = start.nowMs() - host.clock().nanos() / 1_000_000;
+    revision = start.revision();
+    chainWrites = Future.succeededFuture();
+  }
+
+  /** Takes a turn's write, which the next turns of the chain see before it is applied. */
+  public void proposed(Future<?> write) {
+    chainWrites = write;
+  }
+
+  /** Takes the revision of a turn's write. */
+  public void applied(long written) {
+    revision = Math.max(revision, written);
+  }
+
+  public ReadView ofActivation(LeaderHint leader, TurnRequest request, Overlay pending) {
+    return dated(new ReadView(partition(), leader, null, null, request.message(), pending));
+  }
+
+  /** Returns a view of the applied state. */
+  public ReadView ofRead(LeaderHint leader, TurnRequest request, Payload payload) {
+    ReadView view = dated(
+        new ReadView(partition(), leader, payload, request.inbound(), request.message(), Overlay.NONE));
+    view.connect(outlet, Future.succeededFuture());
+    return view;
+  }
+
+  /** Returns a view with the pending writes of former turns. */
+  public TurnView ofTurn(LeaderHint leader, TurnRequest request, Payload payload, Overlay pending) {
+    return dated(new TurnView(partition(), leader, payload, request.inbound(), request.message(), pending));
+  }
+
+  /** Returns the view of a turn without a caller, which is to be {@link #dated} when its actor is called. */
+  public TurnView ofTrigger(LeaderHint leader, Payload payload, TurnOrigin origin, Overlay pending) {
+    return new TurnView(partition(), leader, payload, origin, pending);
+  }
+
+  public <V extends ReadView> V dated(V view) {
+    view.begin(clockOffsetMs + host.clock().nanos() / 1_000_000, revision);
+    view.connect(outlet, chainWrites);
+    return view;
+  }
+
+  private ViewedPartition partition() {
+    if (partition == null) {
+      partition =
+          new ViewedPartition(host.cluster().callsOf(name), host.cluster(), host.callers(), host.turnWrites(), rules);
+    }
+    return partition;
+  }
+}

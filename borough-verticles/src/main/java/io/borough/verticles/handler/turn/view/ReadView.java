@@ -1,0 +1,298 @@
+package io.borough.verticles.handler.turn.view;
+
+import io.borough.ActorCalls;
+import io.borough.Entry;
+import io.borough.EntryIterator;
+import io.borough.EntryStream;
+import io.borough.Partition;
+import io.borough.Payload;
+import io.borough.ScanOptions;
+import io.borough.TypedReadTurn;
+import io.borough.codec.Codec;
+import io.borough.error.BoroughException;
+import io.borough.error.ErrorCode;
+import io.borough.impl.async.CallerContext;
+import io.borough.impl.client.ClusterClient;
+import io.borough.impl.client.Overlay;
+import io.borough.impl.client.PartitionCalls;
+import io.borough.impl.client.scan.FailedScan;
+import io.borough.impl.client.scan.ScanIterator;
+import io.borough.impl.client.scan.ScanList;
+import io.borough.impl.client.scan.ScanStream;
+import io.borough.impl.message.HandlerMessages.HandlerRequest;
+import io.borough.impl.message.MembershipMessages.LeaderHint;
+import io.borough.impl.transport.Inbound;
+import io.borough.options.RequestOptions;
+import io.vertx.core.Future;
+import io.vertx.core.buffer.Buffer;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+
+/**
+ * A partition as an actor reads it: this node's replica, with the writes of turns that are on their way to it. Its
+ * owner sees to it that nothing else is written to the partition meanwhile, or has the actor read again.
+ *
+ * <p>Thread: the actor's context.
+ */
+public class ReadView extends ReceivedCall implements TurnCalls.Source, ActorCalls.LoadedValues {
+  /** The most turns that wait for one another. */
+  static final int MAX_CHAIN = 32;
+
+  private static final long READ_MS = 10_000; // of one read of this node's own disk
+
+  private final ClusterClient cluster;
+  private final LeaderHint leader;
+  private final PartitionCalls partition;
+  private final Payload payload;
+  private final List<Overlay> writes;
+  private final List<String> chain;
+  private HandlerRequest awaitedBy; // null when no caller waits for this view
+  private boolean holdsPartition = true;
+  private TurnCalls.Outlet outlet;
+  private Future<?> formerWrites;
+  private Set<TurnPages> scans; // the open ones; null before the first
+  private DeclaredValues declared = DeclaredValues.NONE;
+  private long nowMs;
+  private long revision;
+
+  /**
+   * Makes a view.
+   *
+   * @param leader this node's leadership of the partition's shard
+   * @param payload the request, or null while an actor is activated
+   * @param inbound by which the request has come; null without a caller
+   * @param request names the partitions whose turns wait for this one
+   * @param before the writes of former turns that may not be applied yet; not changed
+   */
+  public ReadView(ViewedPartition partition, LeaderHint leader, Payload payload, Inbound<?> inbound,
+      HandlerRequest request, Overlay before) {
+    this(partition, leader, payload, inbound, request, List.of(before));
+  }
+
+  /** Makes a view with several writes, the last ones first. */
+  public ReadView(ViewedPartition partition, LeaderHint leader, Payload payload, Inbound<?> inbound,
+      HandlerRequest request, List<Overlay> writes) {
+    super(partition.callers(), inbound, request);
+    this.chain = request == null ? List.of() : request.chain();
+    this.awaitedBy = request;
+    this.cluster = partition.cluster();
+    this.leader = leader;
+    this.partition = partition.calls();
+    this.payload = payload;
+    this.writes = writes;
+  }
+
+  /** Sets the shard's time and revision, before the actor is called. */
+  final void begin(long shardMs, long shardRevision) {
+    nowMs = shardMs;
+    revision = shardRevision;
+  }
+
+  /**
+   * Sets the way of the calls to other partitions, before the actor is called.
+   *
+   * @param writes completes when the writes of former turns that this view shows are applied
+   */
+  final void connect(TurnCalls.Outlet calls, Future<?> writes) {
+    outlet = calls;
+    formerWrites = writes;
+  }
+
+  /**
+   * Notes that the view is a second actor's, which the partition's queue does not wait for.
+   *
+   * @param caller the request that waits for the view; null for an activation
+   */
+  public final void runBesideTurn(HandlerRequest caller) {
+    holdsPartition = false;
+    awaitedBy = caller;
+  }
+
+  @Override
+  public final boolean holdsPartition() {
+    return holdsPartition;
+  }
+
+  @Override
+  public final HandlerRequest awaitedBy() {
+    return awaitedBy;
+  }
+
+  @Override
+  public final Future<?> formerWrites() {
+    return formerWrites;
+  }
+
+  /** Returns whether calls leave unchecked, as those of other code do: here when the read or activation has ended. */
+  @Override
+  public boolean isSettled() {
+    return hasEnded();
+  }
+
+  /** Sets the values of the actor, before it is called. */
+  public final void use(DeclaredValues values) {
+    declared = values;
+  }
+
+  final DeclaredValues declared() {
+    return declared;
+  }
+
+  @Override
+  public Buffer loaded(Buffer key) {
+    if (hasEnded()) {
+      throw isOver();
+    } else if (!declared.has(key)) {
+      throw new IllegalStateException("the actor of partition " + partition.name() + " has not declared " + key);
+    }
+    return declared.get(key);
+  }
+
+  @Override
+  public Instant now() {
+    return Instant.ofEpochMilli(nowMs);
+  }
+
+  @Override
+  public long revision() {
+    return revision;
+  }
+
+  @Override
+  public final LeaderHint leader() {
+    return leader;
+  }
+
+  @Override
+  public String partition() {
+    return partition.name();
+  }
+
+  @Override
+  public Payload payload() {
+    return payload;
+  }
+
+  @Override
+  public Partition otherPartition(String name) {
+    return cluster.partition(name, new TurnCalls(this, outlet));
+  }
+
+  @Override
+  public Future<Payload> request(String otherPartition, Payload request, RequestOptions options) {
+    List<String> waiting = new ArrayList<>();
+    if (!hasEnded()) { // otherwise nothing waits any more, as when a turn's commit is told to others
+      waiting.addAll(chain);
+      waiting.add(partition.name());
+    }
+    if (waiting.contains(otherPartition) || waiting.size() > MAX_CHAIN) {
+      return Future.failedFuture(ErrorCode.WOULD_DEADLOCK.failure("partition " + otherPartition
+          + " is asked by turns that wait for one another: " + String.join(" -> ", waiting)));
+    }
+    return cluster.request(otherPartition, request, options, waiting, new TurnCalls(this, outlet));
+  }
+
+  @Override
+  public Future<Buffer> get(Buffer key) {
+    BoroughException bad = hasEnded() ? isOver() : partition.limits().ofKey(key);
+    if (bad != null) {
+      return Future.failedFuture(bad);
+    }
+    for (Overlay each : writes) {
+      if (each.decides(key)) {
+        return Future.succeededFuture(each.get(key));
+      }
+    }
+    return partition.readOwnReplica(leader.shard(), List.of(key.copy()), READ_MS)
+        .map(reply -> reply.found().get(0).value());
+  }
+
+  @Override
+  public Future<List<Buffer>> getMany(List<Buffer> keys) {
+    if (hasEnded() || keys == null) {
+      return Future.failedFuture(hasEnded() ? isOver() : ErrorCode.INVALID_ARGUMENT.failure("the keys are null"));
+    }
+    List<Buffer> values = new ArrayList<>(keys.size());
+    List<Buffer> asked = new ArrayList<>(); // of the store
+    List<Integer> places = new ArrayList<>(); // of these keys' values
+    for (Buffer key : keys) {
+      BoroughException bad = partition.limits().ofKey(key);
+      if (bad != null) {
+        return Future.failedFuture(bad);
+      }
+      Overlay deciding = writes.stream().filter(each -> each.decides(key)).findFirst().orElse(null);
+      if (deciding == null) {
+        asked.add(key.copy());
+        places.add(values.size());
+      }
+      values.add(deciding == null ? null : deciding.get(key));
+    }
+    return asked.isEmpty() ? Future.succeededFuture(values)
+        : partition.readOwnReplica(leader.shard(), asked, READ_MS).map(reply -> {
+          for (int i = 0; i < places.size(); i++) {
+            values.set(places.get(i), reply.found().get(i).value());
+          }
+          return values;
+        });
+  }
+
+  @Override
+  public Future<List<Entry>> list(ScanOptions options) {
+    if (hasEnded() || options == null) {
+      return Future.failedFuture(refusedScan());
+    }
+    return ScanList.of(CallerContext.promise(partition.vertx()), this::scan,
+        new ScanOptions(options).setKeys(true).setValues(true), partition.limits());
+  }
+
+  @Override
+  public EntryStream scan(ScanOptions options) {
+    return hasEnded() || options == null ? new FailedScan(refusedScan())
+        : new ScanStream(partition.vertx(), pages(options, false));
+  }
+
+  @Override
+  public EntryIterator iterator(ScanOptions options) {
+    return hasEnded() || options == null ? new FailedScan(refusedScan())
+        : new ScanIterator(partition.vertx(), pages(options, true));
+  }
+
+  private BoroughException refusedScan() {
+    return hasEnded() ? isOver() : ErrorCode.INVALID_ARGUMENT.failure("the options are null");
+  }
+
+  private TurnPages pages(ScanOptions options, boolean hold) {
+    Overlay written = new Overlay(); // a copy, so that the turn may write while it scans
+    for (int i = writes.size() - 1; i >= 0; i--) {
+      written.add(writes.get(i));
+    }
+    if (scans == null) {
+      scans = new HashSet<>();
+    }
+    TurnPages pages = new TurnPages(partition, leader.shard(), new ScanOptions(options), hold, written,
+        () -> hasEnded() ? isOver() : null, scans::remove);
+    scans.add(pages);
+    return pages;
+  }
+
+  /** Ends the read or the turn with its scans: whatever the actor still does with this view fails from now on. */
+  @Override
+  public void end() {
+    super.end();
+    if (scans != null) {
+      List.copyOf(scans).forEach(TurnPages::close);
+    }
+  }
+
+  public final BoroughException isOver() {
+    return ErrorCode.TURN_OVER.failure("the turn of partition " + partition.name() + " has ended");
+  }
+
+  @Override
+  public <K, V> TypedReadTurn<K, V> as(Codec<K> keys, Codec<V> values) {
+    return new TypedReadView<>(this, keys, values);
+  }
+}

@@ -1,0 +1,375 @@
+package io.borough.verticles.handler.turn.view;
+
+import io.borough.DeadLetter;
+import io.borough.KeyRange;
+import io.borough.OutgoingMessage;
+import io.borough.Payload;
+import io.borough.Timer;
+import io.borough.Turn;
+import io.borough.TypedTurn;
+import io.borough.codec.Codec;
+import io.borough.error.BoroughException;
+import io.borough.error.ErrorCode;
+import io.borough.error.Failures;
+import io.borough.error.HandlerException;
+import io.borough.impl.client.BatchClient;
+import io.borough.impl.client.Overlay;
+import io.borough.impl.client.request.StoredTimer;
+import io.borough.impl.command.Command;
+import io.borough.impl.memory.ByteBudget;
+import io.borough.impl.message.HandlerMessages.HandlerRequest;
+import io.borough.impl.message.MembershipMessages.LeaderHint;
+import io.borough.impl.topology.Feature;
+import io.borough.impl.transport.Inbound;
+import io.vertx.core.AsyncResult;
+import io.vertx.core.Handler;
+import io.vertx.core.buffer.Buffer;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.IntSupplier;
+import java.util.function.Supplier;
+
+/**
+ * A partition as a turn sees it: a {@link ReadView} with the writes that the turn has collected so far.
+ *
+ * <p>Thread: the actor's context.
+ */
+public final class TurnView extends ReadView implements Turn {
+  private final BatchClient batch;
+  private final Overlay own;
+  private final TurnOrigin origin;
+  private final SendRules rules;
+  private final IntSupplier featureLevel;
+  private final List<Handler<Long>> commitHandlers = new ArrayList<>();
+  private final ByteBudget.Account account;
+  private final long formerBytes; // the writes of former turns, which stay in memory while this turn is open
+  private long reservedBytes; // guarded by this, because an actor may write on another thread
+  private boolean released;
+  private volatile boolean tookEffect;
+  private TurnOutbox outbox; // null until the turn sends a message
+  private BoroughException refusedUse; // null unless the actor has broken a rule of messages
+  private HandlerException aborted; // null unless the actor has called abort
+
+  /**
+   * Makes the view of a turn.
+   *
+   * @param leader this node's leadership in whose term the turn has begun
+   * @param payload the request
+   * @param inbound by which the request has come
+   * @param request names the partitions whose turns wait for this one
+   * @param before the writes of former turns that may not be applied yet; not changed
+   */
+  TurnView(ViewedPartition partition, LeaderHint leader, Payload payload, Inbound<?> inbound,
+      HandlerRequest request, Overlay before) {
+    this(partition, leader, payload, TurnOrigin.REQUEST, inbound, request, before, new Overlay());
+  }
+
+  /** Makes the view of a turn without a caller. */
+  TurnView(ViewedPartition partition, LeaderHint leader, Payload payload, TurnOrigin origin, Overlay before) {
+    this(partition, leader, payload, origin, null, null, before, new Overlay());
+  }
+
+  private TurnView(ViewedPartition partition, LeaderHint leader, Payload payload, TurnOrigin origin,
+      Inbound<?> inbound, HandlerRequest request, Overlay before, Overlay own) {
+    super(partition, leader, payload, inbound, request, List.of(own, before));
+    this.own = own;
+    this.origin = origin;
+    this.rules = partition.rules();
+    this.featureLevel = partition.calls()::featureLevel;
+    this.batch = new BatchClient(partition.calls());
+    this.account = partition.turnWrites().get();
+    this.formerBytes = before.bytes();
+    if (formerBytes >= ByteBudget.COUNTED_BYTES) {
+      reservedBytes = formerBytes;
+      account.reserve(reservedBytes);
+    }
+  }
+
+  @Override
+  public Turn put(Buffer key, Buffer value) {
+    Buffer ownKey = copy(key);
+    Buffer ownValue = copy(value);
+    check(() -> batch.put(ownKey, ownValue));
+    declared().put(ownKey, ownValue);
+    own.put(ownKey, ownValue);
+    return this;
+  }
+
+  @Override
+  public Turn put(Buffer key, Buffer value, Duration ttl) {
+    Buffer ownKey = copy(key);
+    Buffer ownValue = copy(value);
+    if (declared().has(ownKey)) { // it would not expire in the actor's memory
+      check(() -> batch.refuse(
+          ErrorCode.INVALID_ARGUMENT.failure("the key " + ownKey + " is a declared value, which cannot expire")));
+    }
+    check(() -> batch.put(ownKey, ownValue, ttl));
+    own.put(ownKey, ownValue);
+    return this;
+  }
+
+  @Override
+  public Turn delete(Buffer key) {
+    Buffer ownKey = copy(key);
+    check(() -> batch.delete(ownKey));
+    declared().put(ownKey, null);
+    own.put(ownKey, null);
+    return this;
+  }
+
+  @Override
+  public Turn clear(KeyRange range) {
+    check(() -> batch.clear(range));
+    declared().clear(range);
+    own.clear(range);
+    return this;
+  }
+
+  @Override
+  public Timer timer() {
+    return origin.timer();
+  }
+
+  @Override
+  public String id() {
+    return origin == TurnOrigin.REQUEST ? super.id() : origin.id();
+  }
+
+  @Override
+  public String sender() {
+    return origin.sender();
+  }
+
+  @Override
+  public DeadLetter undelivered() {
+    return origin.undelivered();
+  }
+
+  @Override
+  public OutgoingMessage sendAfter(Duration delay, String receiver, Payload payload) {
+    TurnOutbox.Message message = use(() -> {
+      outbox = outbox == null ? new TurnOutbox() : outbox;
+      TurnOutbox.Message added = outbox.add(delay, receiver, payload);
+      rules.checkMethod(receiver, payload);
+      check(() -> batch.countOther(added.bytes()));
+      return added;
+    });
+    return undo -> use(() -> {
+      int bytes = message.onRefusal(undo);
+      rules.checkMethod(partition(), undo);
+      check(() -> batch.countOther(bytes));
+      return null;
+    });
+  }
+
+  /** Uses a feature of {@link Feature#MESSAGES}. Its refusal fails the turn, and is what the turn's caller gets. */
+  private <T> T use(Supplier<T> write) {
+    if (hasEnded()) {
+      throw isOver();
+    }
+    try {
+      Feature.MESSAGES.require(featureLevel.getAsInt());
+      return write.get();
+    } catch (BoroughException e) {
+      batch.refuse(e);
+      refusedUse = refusedUse == null ? e : refusedUse;
+      throw e;
+    }
+  }
+
+  /** Checks the payload of a timer. A node of an earlier version would call another method than it names. */
+  private Payload ofTimer(Payload given) {
+    return given == null || !given.headers().contains(Timer.CALLS_METHOD) ? given : use(() -> {
+      rules.checkMethod(partition(), given);
+      return given;
+    });
+  }
+
+  @Override
+  public Turn setTimer(String id, Instant due, Payload given) {
+    check(() -> batch.setTimer(id, () -> StoredTimer.at(due), () -> 0, ofTimer(given)));
+    return this;
+  }
+
+  @Override
+  public Turn setTimer(String id, Duration delay, Payload given) {
+    check(() -> batch.setTimer(id, () -> StoredTimer.after(delay), () -> 0, ofTimer(given)));
+    return this;
+  }
+
+  @Override
+  public Turn setPeriodic(String id, Duration every, Payload given) {
+    check(() -> batch.setPeriodic(id, every, ofTimer(given)));
+    return this;
+  }
+
+  @Override
+  public Turn cancelTimer(String id) {
+    check(() -> batch.cancelTimer(id));
+    return this;
+  }
+
+  @Override
+  public Turn onCommit(Handler<Long> handler) {
+    if (hasEnded()) {
+      throw isOver();
+    }
+    commitHandlers.add(Objects.requireNonNull(handler, "handler"));
+    return this;
+  }
+
+  @Override
+  public void abort(HandlerException why) {
+    if (hasEnded()) {
+      throw isOver();
+    }
+    aborted = aborted != null ? aborted : Objects.requireNonNull(why, "why");
+  }
+
+  /** Returns why the actor has aborted the turn, or null. */
+  public HandlerException aborted() {
+    return aborted;
+  }
+
+  public boolean hasCommitHandlers() {
+    return !commitHandlers.isEmpty();
+  }
+
+  /**
+   * Calls the handlers of {@link #onCommit}.
+   *
+   * @param revision the one of the turn's writes, or 0
+   * @param failure takes what a handler throws
+   */
+  public void committed(long revision, Handler<Throwable> failure) {
+    tookEffect = true;
+    for (Handler<Long> handler : commitHandlers) {
+      try {
+        handler.handle(revision);
+      } catch (Throwable thrown) { // user code; the turn has taken effect all the same
+        failure.handle(thrown);
+      }
+    }
+  }
+
+  /** Returns whether the turn has taken effect. One that has failed or timed out may go on, with outdated state. */
+  @Override
+  public boolean isSettled() {
+    return tookEffect;
+  }
+
+  private static Buffer copy(Buffer bytes) {
+    return bytes == null ? null : bytes.copy(); // the actor may change its own buffer before the turn ends
+  }
+
+  private void check(Runnable write) {
+    if (hasEnded()) {
+      throw isOver();
+    }
+    write.run();
+    if (batch.refusal() == null && !reserve(formerBytes + batch.bytes())) {
+      batch.refuse(ByteBudget.exhausted());
+    }
+    if (batch.refusal() != null) {
+      throw batch.refusal();
+    }
+  }
+
+  /** Raises the reservation, or returns false. Reserves all at once, so that a lone turn may exceed its share. */
+  private synchronized boolean reserve(long bytes) {
+    if (bytes - reservedBytes < ByteBudget.COUNTED_BYTES || released) {
+      return true;
+    }
+    account.release(reservedBytes);
+    if (!account.tryReserve(bytes)) {
+      account.reserve(reservedBytes);
+      return false;
+    }
+    reservedBytes = bytes;
+    return true;
+  }
+
+  /** Returns whether a write was refused because the node holds too many bytes. */
+  private boolean isOverloaded() {
+    return batch.refusal() != null && batch.refusal().code() == ErrorCode.OVERLOADED;
+  }
+
+  /** Takes the turn out of the node's budget for good. */
+  private synchronized void releaseMemory() {
+    if (!released && reservedBytes > 0) {
+      account.release(reservedBytes);
+    }
+    released = true;
+  }
+
+  @Override
+  public void end() {
+    releaseMemory(); // the request that carries the writes to the log is counted by itself
+    super.end();
+  }
+
+  @Override
+  public <K, V> TypedTurn<K, V> as(Codec<K> keys, Codec<V> values) {
+    return new Typed<>(this, keys, values);
+  }
+
+  /** Returns whether the turn has written something, or has tried to. */
+  public boolean hasWrites() {
+    return batch.refusal() != null || !batch.isEmpty();
+  }
+
+  /** Returns why a turn has failed, given how its actor has ended; null when it has succeeded. */
+  public BoroughException failureOf(AsyncResult<?> ended) {
+    if (refusedUse != null) {
+      return refusedUse;
+    }
+    return ended.succeeded() ? null : isOverloaded() ? ByteBudget.exhausted() : Failures.of(ended.cause());
+  }
+
+  /**
+   * Returns the turn's writes as one command.
+   *
+   * @param outboxes how many times its usual capacity the partition's outbox has for the turn's messages
+   * @throws io.borough.error.RejectedException when one of the writes was refused
+   */
+  public Command command(int outboxes) {
+    Command written = batch.command();
+    return outbox == null ? written : outbox.addTo(written, (long) outboxes * rules.maxOutbox());
+  }
+
+  /** Adds the turn's writes to those of former turns. */
+  public void addTo(Overlay writes) {
+    writes.add(own);
+  }
+
+  /** A turn with typed keys and values. */
+  private static final class Typed<K, V> extends TypedReadView<K, V> implements TypedTurn<K, V> {
+    private final Turn turn;
+
+    Typed(Turn turn, Codec<K> keys, Codec<V> values) {
+      super(turn, keys, values);
+      this.turn = turn;
+    }
+
+    @Override
+    public TypedTurn<K, V> put(K key, V value) {
+      turn.put(keys.encode(key), values.encode(value));
+      return this;
+    }
+
+    @Override
+    public TypedTurn<K, V> put(K key, V value, Duration ttl) {
+      turn.put(keys.encode(key), values.encode(value), ttl);
+      return this;
+    }
+
+    @Override
+    public TypedTurn<K, V> delete(K key) {
+      turn.delete(keys.encode(key));
+      return this;
+    }
+  }
+}
