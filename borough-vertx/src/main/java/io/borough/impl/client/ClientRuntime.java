@@ -92,11 +92,11 @@ public final class ClientRuntime {
    */
   public Future<Void> open(Vertx vertx, Carrier carrier, String clusterId) {
     return FrameMessenger.open(vertx, carrier, clusterId, options.getStream(), ByteBudget.ofHeap(), ticker())
-        .compose(messenger -> RoutingTable.open(vertx, messenger)
-            .compose(routes -> Membership.open(vertx, messenger)
-                .compose(membership -> MessageStreams.open(vertx, messenger, options.getStream())
-                    .onSuccess(streams -> begin(vertx, messenger, membership, routes, streams))
-                    .recover(failure -> membership.close().transform(closed -> Future.failedFuture(failure)))))
+        .compose(messenger -> Membership.open(vertx, messenger)
+            .compose(membership -> RoutingTable.open(vertx, messenger, membership)
+                .compose(routes -> MessageStreams.open(vertx, messenger, options.getStream())
+                    .onSuccess(streams -> begin(vertx, messenger, membership, routes, streams)))
+                .recover(failure -> membership.close().transform(closed -> Future.failedFuture(failure))))
             .<Void>mapEmpty()
             .recover(failure -> messenger.close().transform(closed -> Future.failedFuture(failure))));
   }

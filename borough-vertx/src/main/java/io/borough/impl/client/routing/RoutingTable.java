@@ -35,7 +35,9 @@ import java.util.concurrent.atomic.AtomicReference;
  * The newest ring and the leader of each shard that this node knows, and the choice of the node to call. A stale leader
  * causes a retry at another node and never a wrong reply, because the receiver of a request checks its own state.
  *
- * <p>Two sources change the leaders: this node's Raft groups, and {@link LeaderHint} messages of other nodes.
+ * <p>Two sources change the leaders: this node's Raft groups, and {@link LeaderHint} messages of other nodes. Only the
+ * groups say that this node leads: it calls handlers for the shards that the table gives it, and their writes fail when
+ * that leadership has ended.
  *
  * <p>Thread: any. Handlers are called on the thread that made the change and must switch to their own context.
  */
@@ -52,17 +54,26 @@ public final class RoutingTable {
     this.ownBusId = ownBusId;
   }
 
-  /** Creates an empty table that stores the {@link LeaderHint} messages sent to this node. */
-  public static Future<RoutingTable> open(Vertx vertx, FrameMessenger messenger) {
+  /** Creates an empty table that stores the {@link LeaderHint} messages that name other nodes. */
+  public static Future<RoutingTable> open(Vertx vertx, FrameMessenger messenger, Membership membership) {
     RoutingTable routes = new RoutingTable(messenger.busId());
     Promise<Void> served = Contexts.promise(vertx.getOrCreateContext());
     messenger.context().runOnContext(
-        start -> messenger.handle(routes.dispatcher()).onComplete(served));
+        start -> messenger.handle(routes.dispatcher(membership)).onComplete(served));
     return served.future().map(routes);
   }
 
-  private MessageDispatcher dispatcher() {
-    return new MessageDispatcher(Service.ROUTING).on(LeaderHint.class, hint -> setLeader(hint.message()));
+  private MessageDispatcher dispatcher(Membership membership) {
+    return new MessageDispatcher(Service.ROUTING).on(LeaderHint.class, hint -> {
+      if (!names(hint.message(), membership.self())) {
+        setLeader(hint.message());
+      }
+    });
+  }
+
+  /** Returns whether a hint names a node. It names no client, which may choose the id of a node. */
+  private static boolean names(LeaderHint hint, NodeAnnouncement node) {
+    return node != null && node.data() && node.node().nodeId().equals(hint.nodeId());
   }
 
   /** Returns the newest known ring, or null. */

@@ -61,4 +61,23 @@ class RoutingTableTest {
       await().until(() -> claim.equals(one.client.routes().leaderOf(SHARD)));
     }
   }
+
+  /** A follower names the former leader until it learns of the next. The former one would call handlers again. */
+  @Test
+  void anotherNodeCannotTellANodeThatItLeads() {
+    LeaderHint ended = new LeaderHint(SHARD, AloneNode.NODE_ID, 7);
+    LeaderHint behindIt = new LeaderHint(ShardId.of(6), nodeId("n2"), 1);
+    try (AloneNode one = new AloneNode(new BoroughOptions());
+        AloneNode other = new AloneNode(new BoroughOptions(), one.vertx, nodeId("n2"))) {
+      await().until(() -> one.client.membership().byNodeId(nodeId("n2")) != null
+          && other.client.membership().byNodeId(AloneNode.NODE_ID) != null);
+      RoutingTable own = one.client.routes();
+      own.setLeader(ended);
+      own.removeLeader(SHARD, ended.nodeId(), ended.term());
+      other.client.messenger().send(one.client.messenger().busId(), ended);
+      other.client.messenger().send(one.client.messenger().busId(), behindIt);
+      await().until(() -> behindIt.equals(own.leaderOf(behindIt.shard())));
+      assertThat(own.leaderOf(SHARD)).isNull();
+    }
+  }
 }
