@@ -37,7 +37,7 @@ import org.apache.ratis.server.RaftConfiguration;
  * <p>Thread: the event loop; Ratis is called on the group's executor.
  */
 final class MembershipChanges {
-  private static final long TRANSFER_MS = 3_000; // writes wait during a transfer
+  static final long TRANSFER_MS = 3_000; // writes wait during a transfer
 
   private final RatisServer server;
   private final HostedGroups groups;

@@ -17,6 +17,9 @@ import org.slf4j.Logger;
  * Gets a voter elected in place of this node, which leads the group. It asks the voter to stand for election as soon as
  * the voter has confirmed the last entry of the log. Entries that are added later may cost the voter the election.
  *
+ * <p>The time limit begins again when the voter stands. The voter is in a later term from then on, so this node's term
+ * is about to end, and a request that began in it would fail.
+ *
  * <p>Ratis has a transfer of its own, which is not used: when the request to the voter fails at once, that leader
  * refuses every write until the next election.
  *
@@ -34,7 +37,7 @@ public final class VoterElection {
   private final Executor later;
   private final CompletableFuture<Void> elected = new CompletableFuture<>();
   private long untilNanos; // set when a worker is free
-  private boolean stands; // the voter has said so
+  private volatile boolean stands; // the voter has said so
 
   private VoterElection(Elections elections, RaftServer.Division division, RaftPeerId voter, long timeoutMs,
       Executor workers) {
@@ -49,6 +52,7 @@ public final class VoterElection {
   /**
    * Gets a voter elected.
    *
+   * @param timeoutMs for the voter to stand, and again for its election; the future completes within three times this
    * @return completes on any thread when this node follows the voter. Fails with {@code UNAVAILABLE} when another one
    *     was elected, perhaps this node again, or when the time is over; this node may then still lead
    */
@@ -56,14 +60,21 @@ public final class VoterElection {
       long timeoutMs, Executor workers) {
     VoterElection election = new VoterElection(elections, division, voter, timeoutMs, workers);
     workers.execute(election::start);
-    CompletableFuture.delayedExecutor(2 * timeoutMs, TimeUnit.MILLISECONDS) // when the workers hang or have ended
-        .execute(election::giveUp);
+    after(2 * timeoutMs, () -> after(election.stands ? timeoutMs : 0, election::giveUp)); // the workers may hang or end
     return election.elected;
   }
 
+  private static void after(long ms, Runnable task) {
+    CompletableFuture.delayedExecutor(ms, TimeUnit.MILLISECONDS).execute(task);
+  }
+
   private void start() {
-    untilNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(timeoutMs);
+    restartTimeLimit();
     poll();
+  }
+
+  private void restartTimeLimit() {
+    untilNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(timeoutMs);
   }
 
   private void poll() {
@@ -89,7 +100,10 @@ public final class VoterElection {
 
   private void ask() {
     try {
-      stands = stands || hasEveryEntry() && elections.electFollower(division, voter);
+      if (!stands && hasEveryEntry() && elections.electFollower(division, voter)) {
+        stands = true;
+        restartTimeLimit();
+      }
     } catch (IOException | RuntimeException e) { // the voter does not answer, or this node leads no longer
       LOG.debug("{} does not ask {} to lead", division.getMemberId(), voter, e);
     }
