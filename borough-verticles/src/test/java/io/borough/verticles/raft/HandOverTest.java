@@ -2,11 +2,16 @@ package io.borough.verticles.raft;
 
 import static io.borough.testing.Futures.await;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.borough.impl.message.Ack;
+import io.borough.impl.message.HandlerMessages.PauseRequests;
 import io.borough.impl.message.RaftMessages.TransferLeader;
+import io.borough.impl.transport.Inbound;
 import io.borough.impl.wire.WireMessage;
 import io.borough.testing.NodeTest;
 import io.vertx.core.Future;
+import io.vertx.core.Promise;
 import java.time.Duration;
 import java.util.List;
 import java.util.UUID;
@@ -44,6 +49,17 @@ class HandOverTest extends ThreeNodes {
     return (local, remote, args) -> await(vertx.timer(ms).map(true));
   }
 
+  /** Leaves the next pause to the test, as if requests were open, and answers the later ones. */
+  private Future<Inbound<PauseRequests>> holdNextPause() {
+    Promise<Inbound<PauseRequests>> held = Promise.promise();
+    a.onPause(pause -> {
+      if (!held.tryComplete(pause)) {
+        pause.reply(new Ack());
+      }
+    });
+    return held.future();
+  }
+
   /** A voter that stands has ended the leader's term, however late it is. */
   @Test
   void aVoterThatStandsAtTheEndOfTheTimeLimitIsAwaited() {
@@ -51,5 +67,33 @@ class HandOverTest extends ThreeNodes {
     CodeInjectionForTesting.put(VOTE, taking(200));
     await(transferTo(b));
     assertThat(a.state().leader()).isEqualTo(b.nodeId());
+  }
+
+  /** The end of the one would end the pause of the other, and their voters would stand against each other. */
+  @Test
+  void aSecondTransferIsRefusedWhileTheFirstWaitsForRequests() {
+    Future<Inbound<PauseRequests>> held = holdNextPause();
+    Future<WireMessage> first = transferTo(b);
+    Inbound<PauseRequests> pause = await(held);
+    assertThatThrownBy(() -> await(transferTo(c))).hasMessageContaining("is being handed over");
+    pause.reply(new Ack());
+    await(first);
+  }
+
+  /** A node that stopped as the leader would leave its shard to an election. */
+  @Test
+  void aStopHandsOverAfterAnOpenTransferHasFailed() {
+    Promise<Void> asked = Promise.promise();
+    CodeInjectionForTesting.put(ELECT, (local, remote, args) -> {
+      if (local.toString().equals(b.row().peerId())) {
+        asked.tryComplete();
+        throw new IllegalStateException("by the test");
+      }
+      return false;
+    });
+    transferTo(b);
+    await(asked.future());
+    await(a.retire());
+    assertThat(a.knownLeader()).isNotEqualTo(a.nodeId());
   }
 }

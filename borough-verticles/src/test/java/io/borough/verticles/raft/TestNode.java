@@ -88,6 +88,7 @@ public final class TestNode implements PeerDirectory {
   private UnaryOperator<ShardStore> wrapping = UnaryOperator.identity();
   private Runnable verifying = () -> { };
   private volatile Consumer<Inbound<FireTimer>> dueTimers = fire -> fire.fail(ErrorCode.NO_HANDLER.failure("none"));
+  private volatile Consumer<Inbound<PauseRequests>> pauses = pause -> pause.reply(new Ack()); // nothing open
   private NodeClock clock = NodeClock.SYSTEM;
   private long minFreeBytes;
   private long snapshotBytesPerSecond;
@@ -134,6 +135,11 @@ public final class TestNode implements PeerDirectory {
     dueTimers = taker;
   }
 
+  /** Has the test answer the pauses of requests. */
+  void onPause(Consumer<Inbound<PauseRequests>> taker) {
+    pauses = taker;
+  }
+
   /** Has it send snapshots no faster than that. */
   TestNode sending(long bytesPerSecond) {
     this.snapshotBytesPerSecond = bytesPerSecond;
@@ -174,7 +180,7 @@ public final class TestNode implements PeerDirectory {
     messenger = bus.node(busId);
     messenger.handle(new MessageDispatcher(Service.HANDLER)
         .on(FireTimer.class, fire -> dueTimers.accept(fire))
-        .on(PauseRequests.class, pause -> pause.reply(new Ack()))); // nothing open
+        .on(PauseRequests.class, pause -> pauses.accept(pause)));
     stores = new RocksStores(new StorageOptions());
     routes = new RoutingTable(busId);
     routes.onLeader(claims::add);

@@ -12,6 +12,7 @@ import io.borough.verticles.raft.server.VoterElection;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.WeakHashMap;
@@ -41,6 +42,8 @@ public final class LeadershipTransfer {
   private final Consumer<HostedGroup> changed;
   /** How many transfers in a row open requests have prevented. Weak, so that a record ends with its group. */
   private final Map<HostedGroup, Integer> failedPauses = new WeakHashMap<>();
+  /** The end of each open transfer. A group has one at a time, because the end of a transfer ends the shard's pause. */
+  private final Map<HostedGroup, Future<Void>> open = new HashMap<>();
 
   /**
    * Creates the transfers of a node.
@@ -60,27 +63,37 @@ public final class LeadershipTransfer {
   /**
    * Transfers a group's leadership. The future completes when the transferee leads.
    *
-   * <p>It fails with {@code UNAVAILABLE} at once when Raft does not reach the transferee, and later when requests or
-   * writes do not end in time, or the transferee does not take over in time. This node then stays the leader.
+   * <p>It fails with {@code UNAVAILABLE} at once when another transfer of the group is open or Raft does not reach the
+   * transferee, and later when requests or writes do not end in time, or the transferee does not take over in time.
+   * This node then stays the leader.
    */
   public Future<Void> to(HostedGroup group, RaftPeer transferee, long timeoutMs) {
-    if (group.isRetiring()) {
+    if (open.containsKey(group)) {
       return Future.failedFuture(ErrorCode.UNAVAILABLE.failure("shard " + group.shard() + " is being handed over"));
     }
     if (!Quorum.hasReplied(group.division(), transferee.getId(), group.division().properties().minRpcTimeoutMs())) {
       return Future.failedFuture(ErrorCode.UNAVAILABLE.failure(
           transferee.getId() + " does not reply to the leader of shard " + group.shard()));
     }
+    Promise<Void> ended = Promise.promise();
+    open.put(group, ended.future());
     return pause(group, pauseMs(failedPauses.getOrDefault(group, 0)))
         .onSuccess(idle -> failedPauses.remove(group))
-        .onFailure(open -> failedPauses.merge(group, 1, Integer::sum))
+        .onFailure(busy -> failedPauses.merge(group, 1, Integer::sum))
         .compose(paused -> drain(group))
         .compose(idle -> transfer(group, transferee, timeoutMs))
-        .onComplete(done -> {
+        .andThen(done -> {
           changed.accept(group); // before the pause ends: a request must not begin in a term that has passed
           group.setRetiring(false);
           pause(group, 0);
+          open.remove(group);
+          ended.complete();
         });
+  }
+
+  /** Completes when the group's open transfer has ended, whatever its outcome; at once when it has none. */
+  public Future<Void> awaitOpen(HostedGroup group) {
+    return open.getOrDefault(group, Future.succeededFuture());
   }
 
   /**

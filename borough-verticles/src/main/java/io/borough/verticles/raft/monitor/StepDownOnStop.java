@@ -61,6 +61,7 @@ public final class StepDownOnStop {
     List<Future<Void>> each = new ArrayList<>();
     groups.stream().filter(group -> !group.isClosed() && group.isMember())
         .forEach(group -> each.add(awaitOthers(group, -1, untilNanos)
+            .compose(answers -> transfers.awaitOpen(group).map(answers))
             .compose(answers -> group.role().ready() ? pass(group, Successors.byAppliedIndex(answers.states()))
                 : Future.succeededFuture())
             .otherwiseEmpty()));
