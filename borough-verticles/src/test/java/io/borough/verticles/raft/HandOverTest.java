@@ -80,6 +80,20 @@ class HandOverTest extends ThreeNodes {
     await(first);
   }
 
+  /** A pause has a time limit, of which open requests may use half. */
+  @Test
+  void thePauseBeginsAgainWhenTheOpenRequestsHaveEnded() {
+    Future<Inbound<PauseRequests>> held = holdNextPause();
+    Future<WireMessage> transfer = transferTo(b);
+    await(held).reply(new Ack());
+    await(transfer);
+    long longestMs = 2_000 + 3 * MembershipChanges.TRANSFER_MS; // of the open writes and the election
+    assertThat(bus.sent(PauseRequests.class)).map(PauseRequests::forMs).satisfiesExactly(
+        first -> assertThat(first).isPositive(),
+        again -> assertThat(again).isGreaterThan(longestMs),
+        end -> assertThat(end).isZero());
+  }
+
   /** A node that stopped as the leader would leave its shard to an election. */
   @Test
   void aStopHandsOverAfterAnOpenTransferHasFailed() {

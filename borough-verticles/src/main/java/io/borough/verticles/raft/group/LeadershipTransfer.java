@@ -134,6 +134,7 @@ public final class LeadershipTransfer {
   }
 
   private Future<Void> drain(HostedGroup group) {
+    pause(group, PAUSE_MS); // again: open requests may have used the time that the writes and the election need
     group.setRetiring(true);
     group.batcher().endTurns(group::refuse); // they have written nothing, and are sent to the next leader
     Promise<Void> idle = Promise.promise();
