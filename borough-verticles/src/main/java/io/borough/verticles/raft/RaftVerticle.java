@@ -193,6 +193,11 @@ public final class RaftVerticle extends VerticleBase implements MetricSource {
     return server.port();
   }
 
+  /** Returns the Ratis server, or null until it has started. Any thread. */
+  RatisServer server() {
+    return server;
+  }
+
   @Override
   public void registerMetrics(MetricRegistrar registrar) {
     List.of(metrics, space, rate, resumer, audit, timers.stats()).forEach(owner -> owner.registerMetrics(registrar));

@@ -5,7 +5,6 @@ import static io.borough.testing.Ids.busId;
 import static io.borough.testing.Ids.nodeId;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.assertj.core.api.Assertions.fail;
 import static org.awaitility.Awaitility.await;
 
 import io.borough.error.BoroughException;
@@ -59,9 +58,9 @@ class ReadIndexBarrierTest {
   static void start() {
     vertx = new WatchedVertx().get();
     bus = new FakeBus(vertx);
-    a = node("a", 1_200).start(); // believes in itself for longer than the others do
-    b = node("b", 800).start();
-    c = node("c", 800).start();
+    a = node("a").start();
+    b = node("b").start();
+    c = node("c").start();
     a.open(GROUP, a);
     await().atMost(PATIENCE).until(a::leads);
     a.grow(GROUP, b, c);
@@ -82,9 +81,8 @@ class ReadIndexBarrierTest {
     await(vertx.close());
   }
 
-  private static TestNode node(String nodeId, long electionTimeoutMs) {
-    return new TestNode(vertx, bus, nodeId, folder.resolve(nodeId),
-        TestNode.options().setElectionTimeoutMs(electionTimeoutMs));
+  private static TestNode node(String nodeId) {
+    return new TestNode(vertx, bus, nodeId, folder.resolve(nodeId), TestNode.options().setElectionTimeoutMs(1_200));
   }
 
   private static TestNode leader(TestNode... nodes) {
@@ -120,21 +118,17 @@ class ReadIndexBarrierTest {
    */
   @Test
   void aDeposedLeaderAnswersNoRead() {
-    for (int attempt = 0; attempt < 5; attempt++) {
-      await(a.put("k", "old"));
-      assertThat(a.get("k")).isEqualTo("old");
+    await(a.put("k", "old"));
+    synchronized (a.division()) { // Ratis steps down under this lock, so a leads however long the election takes
+      assertThat(a.get("k")).as("the lock holds up no read").isEqualTo("old");
       cutOff(a);
-      TestNode leader = await().atMost(PATIENCE).pollInterval(Duration.ofMillis(5)).until(
-          () -> leader(b, c), found -> found != null);
+      TestNode leader = await().atMost(PATIENCE).until(() -> leader(b, c), found -> found != null);
       await(leader.put("k", "new"));
-      if (a.leads()) {
-        assertThatAnswersNoRead(leader);
-        return;
-      }
-      cutOff.clear(); // the election took so long that a has given up by itself, which proves nothing
-      awaitThatALeads();
+      assertThatAnswersNoRead(leader);
+      assertThat(a.leads()).as("there were two leaders throughout").isTrue();
     }
-    fail("there were never two leaders");
+    cutOff.clear();
+    await().atMost(PATIENCE).untilAsserted(() -> assertThat(a.getLocal("k")).isEqualTo("new"));
   }
 
   private void assertThatAnswersNoRead(TestNode leader) {
@@ -145,8 +139,6 @@ class ReadIndexBarrierTest {
     await(Future.join(reads).otherwiseEmpty());
     assertThat(reads).allMatch(Future::failed);
     assertThat(leader.get("k")).isEqualTo("new");
-    cutOff.clear();
-    await().atMost(PATIENCE).untilAsserted(() -> assertThat(a.getLocal("k")).isEqualTo("new"));
   }
 
   /** Silence is no confirmation: a leader that hears nobody must not answer, though nothing says it was deposed. */

@@ -66,6 +66,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
+import org.apache.ratis.server.RaftServer;
 
 /** A node's Raft and storage parts, and the calls that tests make. */
 public final class TestNode implements PeerDirectory {
@@ -318,6 +319,11 @@ public final class TestNode implements PeerDirectory {
 
   public GroupState state() {
     return (GroupState) call(new ReplicaRequest(SHARD));
+  }
+
+  /** Returns Ratis's replica of the only open group. */
+  RaftServer.Division division() {
+    return raft.server().divisions().get(0);
   }
 
   public boolean leads() {
