@@ -22,6 +22,7 @@
     <module>borough-verticles</module>
     <module>borough-verticles/tools</module>
     <module>examples</module>
+    <module>.ci</module>
   </modules>
 
   <properties>
@@ -359,9 +360,6 @@
         <groupId>com.diffplug.spotless</groupId>
         <artifactId>spotless-maven-plugin</artifactId>
       </plugin>
-      <plugin>
-        <artifactId>maven-checkstyle-plugin</artifactId>
-      </plugin>
     </plugins>
 
     <pluginManagement>
@@ -522,38 +520,6 @@
               </goals>
             </execution>
           </executions>
-        </plugin>
-
-        <!-- The rules that need a person: line length, wildcards, missing javadoc. -->
-        <plugin>
-          <artifactId>maven-checkstyle-plugin</artifactId>
-          <version>3.6.0</version>
-          <configuration>
-            <configLocation>${maven.multiModuleProjectDirectory}/.ci/checkstyle.xml</configLocation>
-            <includeTestSourceDirectory>true</includeTestSourceDirectory>
-            <testSourceDirectories>
-              <testSourceDirectory>${project.basedir}/src/test/java</testSourceDirectory>
-              <testSourceDirectory>${project.basedir}/src/jmh/java</testSourceDirectory>
-            </testSourceDirectories>
-            <violationSeverity>warning</violationSeverity>
-            <consoleOutput>true</consoleOutput>
-          </configuration>
-          <executions>
-            <execution>
-              <id>rules</id>
-              <phase>verify</phase>
-              <goals>
-                <goal>check</goal>
-              </goals>
-            </execution>
-          </executions>
-          <dependencies>
-            <dependency>
-              <groupId>com.puppycrawl.tools</groupId>
-              <artifactId>checkstyle</artifactId>
-              <version>${checkstyle.version}</version>
-            </dependency>
-          </dependencies>
         </plugin>
       </plugins>
     </pluginManagement>

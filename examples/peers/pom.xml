@@ -11,6 +11,7 @@
   <name>peers</name>
   <description>Measures Borough beside etcd, RheaKV and Hazelcast's IMap; built on demand only</description>
 
+  <!-- One after the other, with a .mvn folder of their own: the runner starts when the others are built. -->
   <modules>
     <module>harness</module>
     <module>borough</module>
