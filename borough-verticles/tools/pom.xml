@@ -137,6 +137,8 @@
               </arguments>
               <environmentVariables>
                 <JAVA_HOME>${java.home}</JAVA_HOME>
+                <!-- The node lives for seconds, and the archive holds no compiled code. -->
+                <JAVA_OPTS>-XX:TieredStopAtLevel=1</JAVA_OPTS>
               </environmentVariables>
               <successCodes>
                 <successCode>0</successCode>
