@@ -16,6 +16,8 @@
   <properties>
     <module.name>io.borough.verticles</module.name>
     <jmh.folder>${project.build.directory}/jmh</jmh.folder>
+    <!-- One more than elsewhere: these tests start next to no processes, and their nodes mostly wait. -->
+    <tests.forks>4</tests.forks>
   </properties>
 
   <dependencies>
@@ -162,6 +164,13 @@
   </build>
 
   <profiles>
+    <profile>
+      <!-- As in the parent, whose value this module's property would replace. -->
+      <id>quick</id>
+      <properties>
+        <tests.forks>1</tests.forks>
+      </properties>
+    </profile>
     <profile>
       <!-- Runs the benchmarks of src/jmh, once everything is packaged. -->
       <id>jmh</id>

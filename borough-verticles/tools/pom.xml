@@ -70,6 +70,13 @@
 
   <build>
     <plugins>
+      <!-- The long classes of the package cluster start before the short ones of cli, so that the JVMs end together. -->
+      <plugin>
+        <artifactId>maven-surefire-plugin</artifactId>
+        <configuration>
+          <runOrder>reversealphabetical</runOrder>
+        </configuration>
+      </plugin>
       <!-- The distribution lies outside this module's target folder. It is deleted by "clean" and before each assembly,
            because a jar of an earlier version beside the new one would be loaded. -->
       <plugin>
