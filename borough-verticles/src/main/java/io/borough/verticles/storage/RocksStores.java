@@ -18,7 +18,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
-import org.rocksdb.RocksDB;
 
 /**
  * Holds this node's stores in RocksDB, and the objects that they share.

@@ -419,7 +419,7 @@ class SocketAccessTest {
         () -> List.of("127.0.0.1:" + port), null);
     messengers.add(
         await(FrameMessenger.open(vertx, new SocketCarrier((VertxInternal) vertx, config, Ticker.SYSTEM), "c1",
-        new StreamOptions())));
+            new StreamOptions())));
     await(told.future());
   }
 }
