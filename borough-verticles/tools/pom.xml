@@ -70,6 +70,13 @@
 
   <build>
     <plugins>
+      <!-- The long classes of the package cluster start before the short ones of cli, so that the JVMs end together. -->
+      <plugin>
+        <artifactId>maven-surefire-plugin</artifactId>
+        <configuration>
+          <runOrder>reversealphabetical</runOrder>
+        </configuration>
+      </plugin>
       <!-- The distribution lies outside this module's target folder. It is deleted by "clean" and before each assembly,
            because a jar of an earlier version beside the new one would be loaded. -->
       <plugin>
@@ -137,6 +144,8 @@
               </arguments>
               <environmentVariables>
                 <JAVA_HOME>${java.home}</JAVA_HOME>
+                <!-- The node lives for seconds, and the archive holds no compiled code. -->
+                <JAVA_OPTS>-XX:TieredStopAtLevel=1</JAVA_OPTS>
               </environmentVariables>
               <successCodes>
                 <successCode>0</successCode>

@@ -66,6 +66,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
+import org.apache.ratis.server.RaftServer;
 
 /** A node's Raft and storage parts, and the calls that tests make. */
 public final class TestNode implements PeerDirectory {
@@ -88,6 +89,7 @@ public final class TestNode implements PeerDirectory {
   private UnaryOperator<ShardStore> wrapping = UnaryOperator.identity();
   private Runnable verifying = () -> { };
   private volatile Consumer<Inbound<FireTimer>> dueTimers = fire -> fire.fail(ErrorCode.NO_HANDLER.failure("none"));
+  private volatile Consumer<Inbound<PauseRequests>> pauses = pause -> pause.reply(new Ack()); // nothing open
   private NodeClock clock = NodeClock.SYSTEM;
   private long minFreeBytes;
   private long snapshotBytesPerSecond;
@@ -134,6 +136,11 @@ public final class TestNode implements PeerDirectory {
     dueTimers = taker;
   }
 
+  /** Has the test answer the pauses of requests. */
+  void onPause(Consumer<Inbound<PauseRequests>> taker) {
+    pauses = taker;
+  }
+
   /** Has it send snapshots no faster than that. */
   TestNode sending(long bytesPerSecond) {
     this.snapshotBytesPerSecond = bytesPerSecond;
@@ -174,7 +181,7 @@ public final class TestNode implements PeerDirectory {
     messenger = bus.node(busId);
     messenger.handle(new MessageDispatcher(Service.HANDLER)
         .on(FireTimer.class, fire -> dueTimers.accept(fire))
-        .on(PauseRequests.class, pause -> pause.reply(new Ack()))); // nothing open
+        .on(PauseRequests.class, pause -> pauses.accept(pause)));
     stores = new RocksStores(new StorageOptions());
     routes = new RoutingTable(busId);
     routes.onLeader(claims::add);
@@ -312,6 +319,11 @@ public final class TestNode implements PeerDirectory {
 
   public GroupState state() {
     return (GroupState) call(new ReplicaRequest(SHARD));
+  }
+
+  /** Returns Ratis's replica of the only open group. */
+  RaftServer.Division division() {
+    return raft.server().divisions().get(0);
   }
 
   public boolean leads() {
