@@ -126,6 +126,10 @@ class PlainResultsTest {
     return NODE.borough().service(Account.class, name, new RequestOptions().setTimeoutMs(30_000));
   }
 
+  private static String addOverHttp(String partition, long cents) {
+    return NODE.post(partition, "[" + cents + "]", "Borough-Method", "add", "Content-Type", "application/json").body();
+  }
+
   private static DeploymentOptions on(ThreadingModel model) {
     return new DeploymentOptions().setThreadingModel(model);
   }
@@ -200,8 +204,7 @@ class PlainResultsTest {
     assertThat(account("account/bob").history()).containsExactly(30L, 5L);
     assertThat(await(account("account/bob").later())).isEqualTo(35);
     assertThatThrownBy(() -> account("account/bob").add(-36)).isExactlyInstanceOf(HandlerException.class);
-    assertThat(NODE.post("account%2Fbob", "[1]", "Borough-Method", "add").body()).isEqualTo("[36]")
-        .isEqualTo(NODE.post("twin%2Fbob", "[36]", "Borough-Method", "add").body());
+    assertThat(addOverHttp("account%2Fbob", 1)).isEqualTo("[36]").isEqualTo(addOverHttp("twin%2Fbob", 36));
   }
 
   @Test
