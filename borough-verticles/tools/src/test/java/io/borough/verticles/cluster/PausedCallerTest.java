@@ -18,8 +18,10 @@ import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.concurrent.TimeUnit;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A leader whose process is paused in the middle of a turn. {@code TurnCallsTest} is the small version. */
@@ -45,6 +47,7 @@ class PausedCallerTest {
   }
 
   @Test
+  @Timeout(value = 8, unit = TimeUnit.MINUTES)
   void theTurnOfALeaderThatResumesAfterAnElectionCreditsNobody() {
     try (ForkedCluster cluster = new ForkedCluster(folder, "--actor", "bank/*=" + Bank.class.getName()).start(3)) {
       Borough client = cluster.client(new BoroughOptions());
