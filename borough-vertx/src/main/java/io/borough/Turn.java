@@ -206,8 +206,8 @@ public interface Turn extends ReadTurn {
   }
 
   /**
-   * Sends a message a time after this turn; otherwise as {@link #send(String, Payload)}. It takes its place in the order
-   * of messages when that time has come, by the clock of timers. It cannot be cancelled, as a timer can.
+   * Sends a message a time after this turn; otherwise as {@link #send(String, Payload)}. It takes its place among
+   * the messages when that time has come, by the clock of timers. It cannot be cancelled, as a timer can.
    *
    * @param delay 0 or more
    * @param partition the receiver

@@ -154,8 +154,8 @@ public final class ActorOptions extends DeploymentOptions {
 
   /**
    * Sets how many messages of a partition may be delayed, on their way, or dead letters. A turn whose messages do not
-   * fit fails with {@code OVERLOADED}. The turn of a message may fill the outbox to twice this number, and refusals that
-   * go back to three times, so that two partitions with full outboxes still take each other's messages.
+   * fit fails with {@code OVERLOADED}. The turn of a message may fill the outbox to twice this number, and refusals to
+   * three times, so that two partitions with full outboxes still take each other's messages.
    *
    * @param messages 1 to 1,000,000
    * @return this

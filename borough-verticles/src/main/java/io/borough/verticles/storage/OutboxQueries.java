@@ -51,7 +51,8 @@ final class OutboxQueries {
       List<Batch> batches = new ArrayList<>();
       long bytes = 0;
       for (ReceiverCursors receiver : request.receivers()) {
-        BatchReader reader = new BatchReader(db, request, Math.min(request.maxBatchBytes(), request.maxBytes() - bytes));
+        long maxBytes = Math.min(request.maxBatchBytes(), request.maxBytes() - bytes);
+        BatchReader reader = new BatchReader(db, request, maxBytes);
         batches.add(reader.read(receiver));
         bytes += reader.bytes;
       }

@@ -28,7 +28,6 @@ import io.vertx.core.AsyncResult;
 import io.vertx.core.Future;
 import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
-import java.util.List;
 
 /**
  * The turn of a message. Its write has the receiver's new mark for the sender, and the former mark as its condition. So
@@ -42,7 +41,7 @@ import java.util.List;
  * <p>Thread: the context of the partition's actor.
  */
 final class MessageTurn implements TriggeredTurn, TurnOrigin {
-  /** The turn of a message may fill its outbox further than others, so that two full outboxes still empty each other. */
+  /** A message's turn may fill its outbox further than others, so that two full outboxes still empty each other. */
   private static final int OUTBOXES = 2;
 
   /** Likewise, a refusal may fill it further than the turn of a message. */
@@ -155,9 +154,9 @@ final class MessageTurn implements TriggeredTurn, TurnOrigin {
       return;
     }
     long most = (long) OUTBOXES_WITH_REFUSALS * options.getMaxOutbox() - 1;
-    changes = new Command(name, 0, mayWait ? List.of(new OutboxCondition.HoldsAtMost(most).toCondition()) : List.of(),
-        List.of(new OutboxChange.Send(message.sender(), stored.with(new Refusal(message.number(), why, null)).toBuffer(),
-            0)));
+    StoredMessage returned = stored.with(new Refusal(message.number(), why, null));
+    changes = Command.of(name, new OutboxChange.Send(message.sender(), returned.toBuffer(), 0))
+        .with(mayWait ? new OutboxCondition.HoldsAtMost(most).toCondition() : null);
   }
 
   @Override

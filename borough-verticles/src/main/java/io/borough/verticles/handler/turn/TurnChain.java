@@ -187,7 +187,7 @@ final class TurnChain {
   }
 
   /**
-   * Proposes the changes of a message's turn, as {@link #write} does, if the sender's mark is as {@link #markOf} had it.
+   * Proposes the changes of a message's turn, as {@link #write} does, if the mark is as {@link #markOf} had it.
    *
    * @param view null when the changes are not those of an actor
    */

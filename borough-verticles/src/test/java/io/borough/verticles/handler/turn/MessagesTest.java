@@ -214,7 +214,8 @@ class MessagesTest {
     int shard = await(node.partition("box/first").info()).shard();
     while (senders.size() < 2_200) {
       List<String> names = IntStream.range(0, 500).mapToObj(i -> name("box")).toList();
-      List<String> ofShard = names.stream().filter(each -> await(node.partition(each).info()).shard() == shard).toList();
+      List<String> ofShard =
+          names.stream().filter(each -> await(node.partition(each).info()).shard() == shard).toList();
       await(Future.all(ofShard.stream().map(each -> send(each, to, each)).toList()));
       senders.addAll(ofShard);
     }

@@ -110,7 +110,7 @@ public final class MessageBatch {
     return turnEnded();
   }
 
-  /** The reply is no failure even without any outcome: the sender decides when to deliver again, with a new deadline. */
+  /** The reply is no failure even without any outcome: the sender delivers again, with a new deadline. */
   private boolean turnEnded() {
     if (--open > 0) {
       return false;
