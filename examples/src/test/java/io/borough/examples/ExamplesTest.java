@@ -22,6 +22,9 @@ import io.borough.examples.limiter.Limiter;
 import io.borough.examples.limiter.LimiterExample;
 import io.borough.examples.notes.Notes;
 import io.borough.examples.notes.NotesActor;
+import io.borough.examples.transfer.Account;
+import io.borough.examples.transfer.AccountActor;
+import io.borough.examples.transfer.TransferExample;
 import io.borough.examples.upload.UploadExample;
 import io.borough.examples.upload.UploadVerticle;
 import io.borough.options.BoroughOptions;
@@ -141,6 +144,28 @@ class ExamplesTest {
     Page<Long, String> first = notes.newest(null, 1);
     assertThat(first.values()).containsExactly("call Bob");
     assertThat(notes.newest(first.cursor(), 1).values()).containsExactly("buy tea");
+  }
+
+  @Test
+  void aTransferArrivesOrComesBack() {
+    assertThat(TransferExample.run(borough).await()).isEqualTo(Map.of("ada", 70L, "bob", 130L));
+    Account ada = borough.service(Account.class, "account/ada");
+    Map.of(71L, "NO_FUNDS", -1L, "BAD_AMOUNT").forEach((cents, reason) ->
+        assertThatThrownBy(() -> ada.transfer("bob", cents).await())
+            .isInstanceOfSatisfying(HandlerException.class, e -> assertThat(e.reason()).isEqualTo(reason)));
+    assertThat(ada.balance().await()).isEqualTo(70);
+  }
+
+  /** Accounts that called each other in their turns would wait for one another. */
+  @Test
+  void tenTransfersEachWayBetweenTwoAccountsAllComplete() {
+    borough.deployService("account/*", Account.class, AccountActor::new, new DeploymentOptions()).await();
+    Account x = borough.service(Account.class, "account/x");
+    Account y = borough.service(Account.class, "account/y");
+    Future.all(x.open(10_000), y.open(10_000)).await();
+    Future.all(Stream.generate(() -> Future.all(x.transfer("y", 1), y.transfer("x", 100))).limit(10).toList()).await();
+    Polling.until(x::balance, cents -> cents == 10_990).await();
+    Polling.until(y::balance, cents -> cents == 9_010).await();
   }
 
   /** A refusal that ended the actor would fill the bucket again. */

@@ -1,0 +1,2 @@
+/** Messages between partitions: accounts whose transfers neither lose nor make money. */
+package io.borough.examples.transfer;
