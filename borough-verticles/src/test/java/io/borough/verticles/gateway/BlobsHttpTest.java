@@ -198,7 +198,7 @@ class BlobsHttpTest {
   void whatABlobDoesNotHaveIsRefusedAndNotOverlooked() {
     assertThat(put(FILES + "x", bytes(1), "If-None-Match: *").code()).isEqualTo("INVALID_ARGUMENT");
     assertThat(ask("DELETE", FILES + "x", "If-Match: \"1\"").code()).isEqualTo("INVALID_ARGUMENT");
-    assertThat(put(FILES + "x?ttlMs=5", bytes(1)).code()).isEqualTo("INVALID_ARGUMENT");
+    assertThat(put(FILES + "x?ttl=5", bytes(1)).code()).isEqualTo("INVALID_ARGUMENT");
     assertThat(ask("GET", FILES + "x").status()).isEqualTo(404);
     Partition partition = node.partition("values");
     await(partition.put(Buffer.buffer("k"), Buffer.buffer("no blob")));
