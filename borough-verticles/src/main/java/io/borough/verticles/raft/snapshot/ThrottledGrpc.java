@@ -91,6 +91,7 @@ public final class ThrottledGrpc implements RpcType {
     private final SnapshotRateLimiter rate;
     private final SnapshotResumer resumer;
     private final HeldBack heldBack;
+    private final UUID groupId;
     private final FollowerPosition position;
     private final SnapshotStore snapshots;
     private final LongSupplier firstNeeded = this::firstNeeded;
@@ -106,6 +107,7 @@ public final class ThrottledGrpc implements RpcType {
       this.rate = rate;
       this.resumer = resumer;
       this.heldBack = heldBack;
+      this.groupId = server.getMemberId().getGroupId().getUuid();
       this.position = new FollowerPosition(follower.getName(), server.properties().minRpcTimeoutMs(), Ticker.SYSTEM);
       this.snapshots = (SnapshotStore) server.getStateMachine().getStateMachineStorage();
     }
@@ -206,7 +208,7 @@ public final class ThrottledGrpc implements RpcType {
 
     /** A new replica is never held back: adding it must fail, so that another node is chosen. */
     private boolean isHeldBack() {
-      return heldBack.test(getServer().getGroup().getGroupId().getUuid(), getFollowerId().toString())
+      return heldBack.test(groupId, getFollowerId().toString())
           && !getLeaderState().isFollowerBootstrapping(getFollower());
     }
 
@@ -229,8 +231,7 @@ public final class ThrottledGrpc implements RpcType {
       }
       if (begun == null) {
         if (hasReplied()) { // otherwise a dead follower would take turns from living ones
-          transfer = resumer.begin(getServer().getGroup().getGroupId().getUuid(), getFollowerId().toString(),
-              snapshots, this::notifyLogAppender);
+          transfer = resumer.begin(groupId, getFollowerId().toString(), snapshots, this::notifyLogAppender);
         }
         return null;
       }
