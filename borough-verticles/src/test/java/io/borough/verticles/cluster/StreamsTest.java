@@ -200,6 +200,9 @@ class StreamsTest {
   /** Without credit from the last reader back to the source, a paused reader costs as many bytes as the source has. */
   @Test
   void aReaderThatDoesNotReadHoldsTheSource() {
+    record Paused(ByteSource source, ReadStream<Buffer> body, AtomicLong got) {}
+
+    List<Paused> streams = new ArrayList<>();
     for (Borough node : cluster.nodes()) {
       ByteSource source = new ByteSource(vertx, 1_000_000_000, 16_384);
       Payload reply = await(node.request(name(), Payload.of(null).stream("body", source)));
@@ -207,13 +210,16 @@ class StreamsTest {
       AtomicLong got = new AtomicLong();
       body.handler(buffer -> got.addAndGet(buffer.length()));
       Awaitility.await().until(() -> got.get() > 1_000_000);
-      body.pause();
-      Awaitility.await().during(Duration.ofSeconds(1)).until(source::isPaused);
-      assertThat(source.given() - got.get()).as("bytes under way").isLessThan(4_000_000);
-      body.resume();
-      long before = got.get();
-      Awaitility.await().until(() -> got.get() > before + 1_000_000);
-      source.end();
+      streams.add(new Paused(source, body.pause(), got));
+    }
+    Awaitility.await().during(Duration.ofSeconds(1))
+        .until(() -> streams.stream().allMatch(each -> each.source.isPaused()));
+    for (Paused each : streams) {
+      assertThat(each.source.given() - each.got.get()).as("bytes under way").isLessThan(4_000_000);
+      each.body.resume();
+      long before = each.got.get();
+      Awaitility.await().until(() -> each.got.get() > before + 1_000_000);
+      each.source.end();
     }
   }
 }

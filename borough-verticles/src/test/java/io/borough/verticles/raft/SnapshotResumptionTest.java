@@ -25,6 +25,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.IntStream;
 import org.apache.ratis.proto.RaftProtos.FileChunkProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto.SnapshotChunkProto;
@@ -127,10 +128,9 @@ class SnapshotResumptionTest {
     await().atMost(PATIENCE).ignoreExceptions().untilAsserted(() ->
         assertThat(b.getLocal("k" + (rounds - 1) + "-19")).hasSizeGreaterThan(1_000));
     for (int round = 0; round < rounds; round++) {
-      for (int i = 0; i < 20; i++) {
-        String key = "k" + round + "-" + i;
-        assertThat(b.getLocal(key)).as(key).isNotNull().isEqualTo(a.getLocal(key));
-      }
+      String prefix = "k" + round + "-";
+      List<String> keys = IntStream.range(0, 20).mapToObj(i -> prefix + i).toList();
+      assertThat(b.getLocal(keys)).as(prefix).hasSameSizeAs(keys).doesNotContainNull().isEqualTo(a.getLocal(keys));
     }
   }
 

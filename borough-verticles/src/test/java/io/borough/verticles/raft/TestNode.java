@@ -355,6 +355,13 @@ public final class TestNode implements PeerDirectory {
     return text(await(read(key, true, CALL_MS)));
   }
 
+  /** Returns the values that this node's replica has of some keys, by one read; null for an absent key. */
+  List<Buffer> getLocal(List<String> keys) {
+    ReadRequest read = new ReadRequest(SHARD, true, PARTITION, keys.stream().map(Buffer::buffer).toList());
+    return await(messenger.<ReadReply>request(busId, read, CALL_MS)).found().stream().map(each -> each.value())
+        .toList();
+  }
+
   static String text(ReadReply reply) {
     Buffer value = reply.found().get(0).value();
     return value == null ? null : value.toString();
