@@ -12,7 +12,6 @@ import io.borough.Partition;
 import io.borough.ScanOptions;
 import io.borough.error.ErrorCode;
 import io.borough.options.Role;
-import io.borough.options.Transport;
 import io.borough.testing.NodeTest;
 import io.borough.verticles.kit.ByteSource;
 import io.borough.verticles.kit.LocalCluster;
@@ -48,7 +47,7 @@ class BlobUploadsTest {
   static void start(@TempDir Path folder, Vertx shared) {
     vertx = shared;
     cluster = new LocalCluster(folder);
-    node = cluster.add(cluster.options(0).setTransport(Transport.SOCKETS).setShards(1));
+    node = cluster.add(cluster.options(0).setShards(1));
     cluster.awaitSettled();
   }
 
@@ -58,8 +57,7 @@ class BlobUploadsTest {
   }
 
   private static Borough client() {
-    return cluster.add(
-        cluster.options(1).setTransport(Transport.SOCKETS).setRole(Role.CLIENT).setRequestTimeoutMs(TIMEOUT_MS));
+    return cluster.add(cluster.options(1).setRole(Role.CLIENT).setRequestTimeoutMs(TIMEOUT_MS));
   }
 
   private static List<Entry> keys(String partition) {

@@ -28,7 +28,7 @@ class BlockedNodeTest {
   /** Raft's threads go on, so that the other voters would keep it as the leader for as long as it is blocked. */
   @Test
   void aBlockedNodeLeadsNothing() throws InterruptedException {
-    try (LocalCluster cluster = new LocalCluster(folder.resolve("cluster")).start(3)) {
+    try (LocalCluster cluster = new LocalCluster(folder.resolve("cluster")).onDefaultTransport().start(3)) {
       Borough node = cluster.node(0);
       Borough other = cluster.node(1);
       Awaitility.await().until(() -> await(other.ring()).shards().stream()

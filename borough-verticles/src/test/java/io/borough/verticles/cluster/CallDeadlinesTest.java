@@ -12,7 +12,6 @@ import io.borough.error.ErrorCode;
 import io.borough.error.UnavailableException;
 import io.borough.options.BoroughOptions;
 import io.borough.options.Role;
-import io.borough.options.Transport;
 import io.borough.testing.NodeTest;
 import io.borough.verticles.kit.LocalCluster;
 import io.vertx.core.Future;
@@ -38,9 +37,9 @@ class CallDeadlinesTest {
   @BeforeAll
   static void start(@TempDir Path folder) {
     cluster = new LocalCluster(folder);
-    patient = cluster.add(cluster.options(0).setTransport(Transport.SOCKETS).setShards(1));
+    patient = cluster.add(cluster.options(0).setShards(1));
     cluster.awaitSettled();
-    BoroughOptions client = cluster.options(1).setTransport(Transport.SOCKETS).setRole(Role.CLIENT);
+    BoroughOptions client = cluster.options(1).setRole(Role.CLIENT);
     hurried = cluster.add(client.setRequestTimeoutMs(DEADLINE_MS));
   }
 

@@ -39,7 +39,7 @@ class CertificateChangeTest {
   void renewedCertificatesFailNoOperation() throws Exception {
     Certificates authority = new Certificates(folder.resolve("ca"));
     List<SecurityOptions> files = new ArrayList<>();
-    LocalCluster cluster = new LocalCluster(folder.resolve("cluster"));
+    LocalCluster cluster = new LocalCluster(folder.resolve("cluster")).onDefaultTransport();
     Vertx probe = Vertx.vertx();
     try {
       for (int i = 0; i < NODES; i++) {

@@ -49,7 +49,7 @@ class ClonedNodeTest {
   @Test
   void aCloneIsRefusedAndTheNodeThatRunsServesOn() throws IOException {
     Path copied = folder.resolve("clone");
-    try (LocalCluster cluster = new LocalCluster(folder.resolve("nodes"))) {
+    try (LocalCluster cluster = new LocalCluster(folder.resolve("nodes")).withShards(1)) {
       cluster.start(2);
       Borough first = cluster.node(0);
       await(first.partition("p").put(KEY, Buffer.buffer("1")));

@@ -52,7 +52,7 @@ class PartitionOperationsTest {
   private static final AtomicInteger NAMES = new AtomicInteger();
 
   @RegisterExtension
-  private static LocalCluster cluster = LocalCluster.ofThree().onSockets();
+  private static LocalCluster cluster = LocalCluster.ofThree();
 
   private static String name() {
     return "partition-" + NAMES.incrementAndGet();

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.borough.Borough;
 import io.borough.options.BoroughOptions;
-import io.borough.options.Transport;
 import io.borough.testing.NodeTest;
 import io.borough.verticles.kit.HttpApi;
 import io.borough.verticles.kit.LocalCluster;
@@ -34,7 +33,7 @@ class ReadinessTest {
   private volatile boolean forwarding = true;
 
   private static BoroughOptions options(LocalCluster cluster, int index) {
-    return cluster.options(index).setTransport(Transport.SOCKETS).setShards(1).setHttpPort(0);
+    return cluster.options(index).setShards(1).setHttpPort(0);
   }
 
   /** Returns a port whose new connections lead to another port while {@link #forwarding}. */

@@ -36,7 +36,7 @@ class StockVertxTest {
 
   @BeforeAll
   static void start() {
-    cluster = new LocalCluster(folder).start(1);
+    cluster = new LocalCluster(folder).onDefaultTransport().withShards(1).start(1);
     cluster.node(0).requestHandler(request -> Future.succeededFuture(
         Payload.of(request.payload().<JsonObject>body().put("partition", request.partition().name()))));
     application = await(join());

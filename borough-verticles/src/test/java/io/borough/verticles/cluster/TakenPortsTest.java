@@ -116,7 +116,7 @@ class TakenPortsTest {
     assumeTrue(Files.exists(EPHEMERAL_PORTS));
     int firstEphemeral = Integer.parseInt(Files.readAllLines(EPHEMERAL_PORTS).get(0).split("\\s+")[0]);
     assumeTrue(firstEphemeral >= 32_768, "the default of Linux");
-    try (LocalCluster cluster = new LocalCluster(folder.resolve("cluster"))) {
+    try (LocalCluster cluster = new LocalCluster(folder.resolve("cluster")).onDefaultTransport()) {
       Borough node = cluster.add(cluster.options(0).setShards(1).setHttpPort(0));
       assertThat(portsOf(node)).hasSize(4).allMatch(port -> port < firstEphemeral);
     }

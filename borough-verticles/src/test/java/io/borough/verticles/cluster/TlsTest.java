@@ -37,7 +37,7 @@ class TlsTest {
   @Test
   void nodesWithTheClustersCertificateServe() throws Exception {
     SecurityOptions certificate = Certificates.selfSigned(folder, "cluster");
-    LocalCluster cluster = new LocalCluster(folder.resolve("cluster"));
+    LocalCluster cluster = new LocalCluster(folder.resolve("cluster")).onDefaultTransport().withShards(1);
     try {
       for (int i = 0; i < 2; i++) {
         cluster.add(cluster.options(i).setSecurity(certificate));
@@ -90,7 +90,7 @@ class TlsTest {
   @Test
   void aNodeWithAnotherCertificateIsLeftOut() throws Exception {
     SecurityOptions certificate = Certificates.selfSigned(folder, "cluster");
-    LocalCluster cluster = new LocalCluster(folder.resolve("cluster"));
+    LocalCluster cluster = new LocalCluster(folder.resolve("cluster")).onDefaultTransport().withShards(1);
     try {
       cluster.add(cluster.options(0).setSecurity(certificate));
       BoroughOptions strange = cluster.options(1).setSecurity(Certificates.selfSigned(folder, "stranger"))

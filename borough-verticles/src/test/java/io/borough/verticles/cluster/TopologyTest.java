@@ -171,6 +171,7 @@ class TopologyTest {
   @LongTest
   @Timeout(value = 8, unit = TimeUnit.MINUTES)
   void fourteenNodesComeAndGoWhileAClientWritesAndReads() throws Exception {
+    cluster.onDefaultTransport();
     comeAndGo(MANY_NODES);
   }
 
@@ -209,6 +210,7 @@ class TopologyTest {
   /** With the last node everything would be gone; a folder that has left must not come back as if it had not. */
   @Test
   void theLastNodeStaysAndALeaverDoesNotComeBack() throws Exception {
+    cluster.onDefaultTransport().withShards(1);
     cluster.add(options(0));
     BoroughOptions second = options(1);
     Borough leaver = cluster.add(second);

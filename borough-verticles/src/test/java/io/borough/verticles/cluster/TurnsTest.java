@@ -49,7 +49,7 @@ class TurnsTest {
   private static final AtomicInteger NAMES = new AtomicInteger();
 
   @RegisterExtension
-  private static LocalCluster cluster = LocalCluster.ofThree().onSockets();
+  private static LocalCluster cluster = LocalCluster.ofThree();
 
   private static volatile Promise<Void> held = Promise.promise();
   private static volatile Promise<Void> holding = Promise.promise(); // completed by the turn that waits for held

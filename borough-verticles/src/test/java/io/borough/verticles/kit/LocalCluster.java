@@ -6,6 +6,7 @@ import io.borough.Borough;
 import io.borough.info.NodeState;
 import io.borough.info.RingInfo;
 import io.borough.options.BoroughOptions;
+import io.borough.options.PlacementOptions;
 import io.borough.options.Transport;
 import io.borough.verticles.raft.LogWorkers;
 import io.vertx.core.Future;
@@ -24,11 +25,17 @@ import org.junit.jupiter.api.extension.AfterAllCallback;
 import org.junit.jupiter.api.extension.BeforeAllCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
 
-/** Several nodes in this JVM, each with its own Vert.x, ports and data folder. Thread: the test's. */
+/**
+ * Several nodes in this JVM, each with its own Vert.x, ports and data folder.
+ *
+ * <p>Their options differ from a user's where that saves time: sockets connect them, a write does not wait for the
+ * disk, and all shards may move at once. A test that is about one of these sets it. Thread: the test's.
+ */
 public final class LocalCluster implements BeforeAllCallback, AfterAllCallback, AutoCloseable {
   private final Path folder;
   private final List<Borough> nodes = new ArrayList<>();
-  private Transport transport = BoroughOptions.DEFAULT_TRANSPORT;
+  private Transport transport = Transport.SOCKETS;
+  private int shards = BoroughOptions.DEFAULT_SHARDS;
 
   static {
     LogWorkers.pollEvery(100);
@@ -51,9 +58,15 @@ public final class LocalCluster implements BeforeAllCallback, AfterAllCallback, 
     }
   }
 
-  /** Connects the nodes by sockets, which start faster than Hazelcast: for tests that are not about the event bus. */
-  public LocalCluster onSockets() {
-    transport = Transport.SOCKETS;
+  /** Gives the nodes a user's default transport: the event bus over Hazelcast, unless they have certificates. */
+  public LocalCluster onDefaultTransport() {
+    transport = BoroughOptions.DEFAULT_TRANSPORT;
+    return this;
+  }
+
+  /** Sets the number of shards. Each one is a Raft group to open, move and close on every node. */
+  public LocalCluster withShards(int count) {
+    shards = count;
     return this;
   }
 
@@ -70,7 +83,8 @@ public final class LocalCluster implements BeforeAllCallback, AfterAllCallback, 
   /** Options of a node that joins the first, or founds when it is the first. */
   public BoroughOptions options(int index) {
     BoroughOptions options = new BoroughOptions().setDataDir(folder.resolve("node-" + index).toString());
-    options.setTransport(transport).getPlacement().setTickMs(100);
+    options.setTransport(transport).setShards(shards).getRaft().setFsync(false);
+    options.getPlacement().setTickMs(100).setMaxMovesPerNode(PlacementOptions.DEFAULT_MAX_MOVES_PER_CLUSTER);
     if (!nodes.isEmpty()) {
       RingInfo ring = await(nodes.get(0).ring());
       options.setBase(ring.nodes().stream().map(node -> node.host() + ":" + node.port()).toList());

@@ -107,11 +107,8 @@ class NewLeaderTest {
   void aCommitHandlerIsCalledThoughFollowersPauseWhileTheWriteIsOnItsWay() {
     List<Long> commits = new CopyOnWriteArrayList<>();
     CompletableFuture<Void> resumed = new CompletableFuture<>();
-    try (LocalCluster cluster = new LocalCluster(folder.resolve("cluster"))) {
-      for (int i = 0; i < 3; i++) {
-        cluster.add(cluster.options(i).setShards(1));
-      }
-      cluster.awaitSettled();
+    try (LocalCluster cluster = new LocalCluster(folder.resolve("cluster")).withShards(1)) {
+      cluster.start(3);
       for (int i = 0; i < 3; i++) {
         await(cluster.node(i).deployActor("p", () -> new PausingActor(commits, resumed), new ActorOptions()));
       }

@@ -91,7 +91,7 @@ class RoomTest {
     vertx = Vertx.vertx();
     sockets = vertx.createWebSocketClient();
     http = vertx.createHttpClient();
-    cluster = new LocalCluster(folder).onSockets().start(3);
+    cluster = new LocalCluster(folder).start(3);
     ports = cluster.nodes().stream().map(node -> RoomServer.run(vertx, node, 0).await().actualPort()).toList();
   }
 

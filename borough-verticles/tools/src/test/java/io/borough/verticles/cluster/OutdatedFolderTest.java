@@ -51,8 +51,8 @@ class OutdatedFolderTest {
 
   @Test
   void aSnapshotOfAnEarlierLifeIsRefusedOrStoppedAndTheNewestFolderServes() throws Exception {
-    try (LocalCluster cluster = new LocalCluster(folder.resolve("nodes"))) {
-      cluster.start(2).awaitSettled();
+    try (LocalCluster cluster = new LocalCluster(folder.resolve("nodes")).withShards(2)) {
+      cluster.start(2);
       BoroughOptions witness = cluster.options(0);
       BoroughOptions original = cluster.options(1);
       Path data = Path.of(original.getDataDir());

@@ -69,6 +69,7 @@ class FullDiskTest {
         for (Path disk : disks) {
           BoroughOptions options = cluster.options(0).setShards(1).setDataDir(disk.resolve("data").toString());
           options.getStorage().setMinFreeBytes(64 << 20);
+          options.getRaft().setFsync(true); // a full disk may show only when the log is synced
           cluster.add(options);
         }
         cluster.awaitSettled();
