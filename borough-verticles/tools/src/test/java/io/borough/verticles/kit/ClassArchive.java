@@ -1,14 +1,15 @@
 package io.borough.verticles.kit;
 
-import io.borough.verticles.cli.BoroughCommand;
+import io.borough.options.BoroughOptions;
 import java.io.File;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.UncheckedIOException;
-import java.net.URI;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -17,21 +18,23 @@ import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.spi.ToolProvider;
 import java.util.stream.Stream;
+import org.awaitility.Awaitility;
+import org.rocksdb.RocksDB;
+import org.rocksdb.util.Environment;
 
 /**
- * The classes that a node loads, in a file that the JVMs of forked nodes map into memory.
+ * The classes that a node loads, in a file that the JVMs of forked nodes map into memory, and RocksDB's native library
+ * beside it, as a distribution has them.
  *
- * <p>It halves the processor time that a node takes to start. Made once a build below {@code target}, by the first test
- * that forks a node; where it cannot be made, nodes start without it. Thread: any, and any process.
+ * <p>They halve the processor time that a node takes to start. Made once a build below {@code target}, by the first
+ * test that forks a node; where they cannot be made, nodes start without them. Thread: any, and any process.
  *
  * @see <a href="https://docs.oracle.com/en/java/javase/17/vm/class-data-sharing.html">Class data sharing</a>
  */
 final class ClassArchive {
-  private static final Path FOLDER = Path.of("target", "class-archive");
   private static final long MAKE_SECONDS = 120;
-  private static final Path OWN_CLASSES = ownClasses(); // a folder in this module's tests, and a jar in others'
-  private static final String NAME = name();
-  private static final Path OWN_JAR = FOLDER.resolve(NAME + ".jar").toAbsolutePath();
+  private static final Path ARCHIVES = Path.of("target", "class-archive").toAbsolutePath();
+  private static final Path FOLDER = ARCHIVES.resolve(name());
   private static final List<String> FLAGS = makeFlags();
 
   private ClassArchive() {}
@@ -43,18 +46,10 @@ final class ClassArchive {
 
   /** Returns this JVM's class path, its jars first: an archive holds classes from jars only. */
   static String classPath() {
-    List<String> parts = new ArrayList<>(jars());
+    List<String> parts = new ArrayList<>(all().filter(ClassArchive::isJar).toList());
+    mainFolders().map(ClassArchive::jarOf).filter(Files::exists).forEach(jar -> parts.add(jar.toString()));
     all().filter(part -> !isJar(part)).forEach(parts::add);
     return String.join(File.pathSeparator, parts);
-  }
-
-  private static Path ownClasses() {
-    return Path.of(URI.create(BoroughCommand.class.getProtectionDomain().getCodeSource().getLocation().toString()));
-  }
-
-  private static List<String> jars() {
-    Stream<String> own = Stream.of(OWN_JAR).filter(Files::exists).map(Path::toString);
-    return Stream.concat(all().filter(ClassArchive::isJar), own).toList();
   }
 
   private static Stream<String> all() {
@@ -65,11 +60,20 @@ final class ClassArchive {
     return part.endsWith(".jar");
   }
 
+  /** Returns the main classes of the modules that are not packaged yet. */
+  private static Stream<Path> mainFolders() {
+    return all().map(Path::of).filter(part -> part.endsWith("classes") && Files.isDirectory(part.resolve("io")));
+  }
+
+  private static Path jarOf(Path classes) {
+    return FOLDER.resolve(mainFolders().toList().indexOf(classes) + ".jar");
+  }
+
   private static List<String> makeFlags() {
-    Path archive = FOLDER.resolve(NAME + ".jsa").toAbsolutePath();
+    Path archive = FOLDER.resolve("classes.jsa");
     try {
-      Files.createDirectories(FOLDER);
-      try (FileChannel channel = FileChannel.open(FOLDER.resolve("lock"),
+      Files.createDirectories(ARCHIVES);
+      try (FileChannel channel = FileChannel.open(ARCHIVES.resolve("lock"),
           StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
         channel.lock(); // until the channel is closed: a module's tests run in several JVMs
         if (!Files.exists(archive)) {
@@ -77,7 +81,8 @@ final class ClassArchive {
         }
       }
       // The JVM would say on stdout, which is for the node's line, that it cannot use an archive.
-      return List.of("-Xlog:disable", "-Xlog:all=warning:stderr", "-XX:SharedArchiveFile=" + archive);
+      return List.of("-Xlog:disable", "-Xlog:all=warning:stderr", "-XX:SharedArchiveFile=" + archive,
+          "-Djava.library.path=" + FOLDER);
     } catch (IOException | RuntimeException e) {
       System.out.println("nodes start without a class archive: " + e.getMessage());
       return List.of();
@@ -87,51 +92,52 @@ final class ClassArchive {
   /** A JVM takes an archive only of its own kind, and of the same jars. */
   private static String name() {
     String kind = System.getProperty("java.vm.version")
-        + all().map(part -> part + (isJar(part) ? new File(part).lastModified() : 0)).toList();
-    try (Stream<Path> own = Files.walk(OWN_CLASSES)) {
-      kind += own.filter(file -> file.toString().endsWith(".class"))
+        + all().map(part -> part + (isJar(part) ? new File(part).lastModified() : 0)).toList()
+        + mainFolders().map(ClassArchive::sumOfModificationTimes).toList();
+    return UUID.nameUUIDFromBytes(kind.getBytes(StandardCharsets.UTF_8)).toString();
+  }
+
+  private static long sumOfModificationTimes(Path classes) {
+    try (Stream<Path> files = Files.walk(classes)) {
+      return files.filter(file -> file.toString().endsWith(".class"))
           .mapToLong(file -> file.toFile().lastModified()).sum();
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
-    return UUID.nameUUIDFromBytes(kind.getBytes(StandardCharsets.UTF_8)).toString();
   }
 
-  /** Has a node that serves list its classes, and another JVM write them. */
   private static void make(Path archive) throws IOException {
-    Path folder = Files.createTempDirectory(FOLDER, "node-").toAbsolutePath();
-    if (Files.isDirectory(OWN_CLASSES) && !Files.exists(OWN_JAR)) { // no resources: those of the tests come first
+    for (File other : ARCHIVES.toFile().listFiles(file -> file.isDirectory() && !file.toPath().equals(FOLDER))) {
+      LocalCluster.delete(other.toPath()); // of classes that have changed since
+    }
+    Files.createDirectories(FOLDER);
+    for (Path classes : mainFolders().filter(each -> !Files.exists(jarOf(each))).toList()) {
       ToolProvider.findFirst("jar").orElseThrow().run(System.out, System.err, "--create", "--no-compress",
-          "--file=" + OWN_JAR, "-C", OWN_CLASSES.toString(), "io");
+          "--file=" + jarOf(classes), "-C", classes.toString(), "io"); // no resources: those of the tests come first
     }
-    Path list = folder.resolve("classes.txt");
-    try (ForkedNode node = new ForkedNode(folder, List.of("-Xmx256m"), List.of("--http-port", "0")).archived(
-        List.of("-XX:DumpLoadedClassList=" + list))) {
-      node.launch().awaitReady().api().put("p", "k", "v");
-      node.api().get("p", "k");
-      node.api().ring();
-      node.stop();
+    String name = Environment.getJniLibraryFileName("rocksdb");
+    try (InputStream library = RocksDB.class.getResourceAsStream("/" + name)) {
+      Files.copy(library, FOLDER.resolve(name), StandardCopyOption.REPLACE_EXISTING);
     }
-    Path made = folder.resolve("made.jsa");
-    List<String> command = new ArrayList<>(ForkedNode.java());
-    command.addAll(List.of("-Xmx256m", "-XX:+UseSerialGC", "-Xshare:dump", "-XX:SharedClassListFile=" + list,
-        "-XX:SharedArchiveFile=" + made, "-cp", String.join(File.pathSeparator, jars())));
-    Path log = FOLDER.resolve("dump.log");
-    Process process = new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(log.toFile()).start();
-    try {
-      if (!process.waitFor(MAKE_SECONDS, TimeUnit.SECONDS) || process.exitValue() != 0) {
-        throw new IllegalStateException("see " + log);
-      }
-    } catch (InterruptedException e) {
-      throw new IllegalStateException(e);
-    } finally {
-      process.destroyForcibly();
-    }
-    for (File other : FOLDER.toFile().listFiles(
-        (in, name) -> name.matches(".*\\.(jsa|jar)") && !name.startsWith(NAME))) {
-      other.delete(); // of jars that are no more; one that is in use stays where the system wants it so
-    }
+    Path made = FOLDER.resolve("made.jsa");
+    exercise(List.of("-XX:ArchiveClassesAtExit=" + made));
     Files.move(made, archive);
-    LocalCluster.delete(folder);
+  }
+
+  /**
+   * Runs a node that writes the archive when it ends. It joins a node of this JVM, since a node that is alone loads
+   * none of the classes that replicate.
+   */
+  private static void exercise(List<String> flags) throws IOException {
+    Path folder = Files.createTempDirectory(FOLDER, "nodes-");
+    try (LocalCluster cluster = new LocalCluster(folder);
+        ForkedNode node = new ForkedNode(folder, List.of("-Xmx256m"), List.of("--http-port", "0")).archived(flags)) {
+      cluster.add(cluster.options(0).setTransport(BoroughOptions.DEFAULT_TRANSPORT).setShards(1));
+      HttpApi api = node.launch("--base", cluster.options(1).getBase().get(0)).awaitReady().api();
+      Awaitility.await().pollInSameThread().atMost(MAKE_SECONDS, TimeUnit.SECONDS).until(() -> api.ring().isSettled());
+      api.put("p", "k", "v");
+      api.get("p", "k");
+      node.stop(MAKE_SECONDS);
+    }
   }
 }

@@ -299,14 +299,22 @@ public final class ForkedNode implements AutoCloseable {
 
   /** SIGTERM; answers the exit code. */
   public int stop() {
+    return stop(STOP_SECONDS);
+  }
+
+  int stop(long seconds) {
     process.destroy();
-    return await();
+    return await(seconds);
   }
 
   /** Waits for its end; answers the exit code. */
   public int await() {
+    return await(STOP_SECONDS);
+  }
+
+  private int await(long seconds) {
     try {
-      if (!process.waitFor(STOP_SECONDS, TimeUnit.SECONDS)) {
+      if (!process.waitFor(seconds, TimeUnit.SECONDS)) {
         process.destroyForcibly();
         throw new IllegalStateException("the node did not end in time, see\n" + errors());
       }
