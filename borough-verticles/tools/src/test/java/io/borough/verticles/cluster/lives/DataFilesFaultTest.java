@@ -1,5 +1,6 @@
 package io.borough.verticles.cluster.lives;
 
+import io.borough.options.Transport;
 import io.borough.testing.LongTest;
 import io.borough.testing.ProcessTest;
 import java.nio.file.Path;
@@ -33,7 +34,7 @@ class DataFilesFaultTest {
   void start() {
     System.out.println("-Dborough.livesSeed=" + seed);
     disks = new Disks(folder);
-    cluster = disks.newCluster();
+    cluster = disks.newCluster(Transport.BUS);
     run("join:0,join:1,join:2,settle,fill,write");
   }
 

@@ -1,5 +1,6 @@
 package io.borough.verticles.cluster.lives;
 
+import io.borough.options.Transport;
 import io.borough.verticles.kit.PowerCutDisk;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -30,8 +31,8 @@ final class Disks implements AutoCloseable {
   }
 
   /** Returns a cluster without nodes. The one before it is closed. */
-  LivingCluster newCluster() {
-    return new LivingCluster(folder.resolve("cluster-" + clusters++), disks);
+  LivingCluster newCluster(Transport transport) {
+    return new LivingCluster(folder.resolve("cluster-" + clusters++), disks, transport);
   }
 
   @Override

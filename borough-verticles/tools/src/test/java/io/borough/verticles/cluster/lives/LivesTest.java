@@ -1,5 +1,6 @@
 package io.borough.verticles.cluster.lives;
 
+import io.borough.options.Transport;
 import io.borough.testing.LongTest;
 import io.borough.testing.ProcessTest;
 import java.nio.file.Path;
@@ -18,13 +19,21 @@ import org.junit.jupiter.api.io.TempDir;
  * of whole copies runs.
  *
  * <p>A sequence that fails is shortened and printed; {@code -Dborough.lives=join:0:0,kill:0:5} runs it again. Other
- * system properties: {@code borough.livesSeed}, for the first sequence; {@code borough.livesMinutes}, for the long
- * test; {@code borough.livesTries}, how many shorter sequences are tried. The short test begins with the same seed in
- * every build, so that a build does not fail by chance; the long one searches.
+ * system properties: {@code borough.livesSeed}, for the first sequence of the long test; {@code borough.livesMinutes},
+ * for its length; {@code borough.livesTries}, how many shorter sequences are tried. The short test runs the same steps
+ * in every build, on sockets; the long one searches, on the event bus.
  */
 @ProcessTest
 class LivesTest {
-  private static final long SHORT_SECONDS = 60;
+  /** Each kind of step, in a cluster of one node that grows to three and shrinks to two. */
+  static final String EACH_KIND = """
+      join:0, settle, write:0:7875, kill_all:0:223, copy:0, flip_in_copy:0:6726, start_and_kill:0:1200, start:0,
+      clone:0:0, fill:0:1, power:0:9336, tear:0:6517, ports:0, copy:0, start:0,
+      join:1, join:2, settle, full:1:0, write:0:3600, free:1,
+      stop:0:2615, old_copy:0, flip:0:6726, write:0:4485, settle,
+      kill:2:7, wipe:2, settle, leave:2, power_all:0:5, swap:0""";
+
+  private static final String GIVEN = System.getProperty("borough.lives");
   private static final long LONG_MINUTES = Long.getLong("borough.livesMinutes", 10);
   private static final int SHRINKING_TRIES = Integer.getInteger("borough.livesTries", 30);
   private static final int[] SIZES = {1, 3, 1, 2}; // of the clusters, one after the other
@@ -58,10 +67,10 @@ class LivesTest {
   }
 
   /** Runs a sequence until the time is over, and then lets the cluster come to rest. */
-  private static void run(List<Step> steps, long seconds) {
+  private static void run(List<Step> steps, Transport transport, long seconds) {
     long begun = System.nanoTime();
     List<Step> done = new ArrayList<>();
-    try (LivingCluster cluster = disks.newCluster()) {
+    try (LivingCluster cluster = disks.newCluster(transport)) {
       try {
         for (Step step : steps) {
           if (System.nanoTime() - begun < TimeUnit.SECONDS.toNanos(seconds)) {
@@ -77,21 +86,21 @@ class LivesTest {
     }
   }
 
-  private static void runOrShrink(List<Step> steps, long seconds) {
+  private static void runOrShrink(List<Step> steps, Transport transport, long seconds) {
     try {
-      run(steps, seconds);
+      run(steps, transport, seconds);
     } catch (FailedSequence e) {
       System.out.println("fails: " + e.getMessage());
       FailedSequence[] last = {e};
-      Shrinker.shrink(e.steps, shorter -> fails(shorter, last), SHRINKING_TRIES);
+      Shrinker.shrink(e.steps, shorter -> fails(shorter, transport, last), SHRINKING_TRIES);
       throw last[0];
     }
   }
 
-  private static boolean fails(List<Step> steps, FailedSequence[] last) {
+  private static boolean fails(List<Step> steps, Transport transport, FailedSequence[] last) {
     System.out.println("without some steps: " + Step.toString(steps));
     try {
-      run(steps, Long.MAX_VALUE);
+      run(steps, transport, Long.MAX_VALUE);
       return false;
     } catch (FailedSequence e) {
       System.out.println("fails, too: " + e.getCause());
@@ -105,33 +114,33 @@ class LivesTest {
     return StepGenerator.generate(seed, nodes, Math.min(MAX_STEPS, LENGTHS[nodes]));
   }
 
-  private static void runFor(long seconds, long firstSeed) {
-    String given = System.getProperty("borough.lives");
-    if (given != null) {
-      run(Step.parse(given), Long.MAX_VALUE);
-      return;
-    }
-    long begun = System.nanoTime();
-    long seed = Long.getLong("borough.livesSeed", firstSeed);
-    long left = seconds;
-    while (left > 0) {
-      System.out.println("-Dborough.livesSeed=" + seed);
-      runOrShrink(sequenceOf(seed), left);
-      seed++;
-      left = seconds - TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - begun);
-    }
-  }
-
   @Test
   @Timeout(value = 20, unit = TimeUnit.MINUTES)
-  void everyAcknowledgedWriteOutlivesSomeSequencesOfLives() {
-    runFor(SHORT_SECONDS, 0);
+  void everyAcknowledgedWriteOutlivesEachKindOfStep() {
+    if (GIVEN != null) {
+      run(Step.parse(GIVEN), Transport.SOCKETS, Long.MAX_VALUE);
+    } else {
+      runOrShrink(Step.parse(EACH_KIND), Transport.SOCKETS, Long.MAX_VALUE);
+    }
   }
 
   @Test
   @LongTest
   @Timeout(value = 12, unit = TimeUnit.HOURS)
   void everyAcknowledgedWriteOutlivesManySequencesOfLives() {
-    runFor(TimeUnit.MINUTES.toSeconds(LONG_MINUTES), System.currentTimeMillis());
+    if (GIVEN != null) {
+      run(Step.parse(GIVEN), Transport.BUS, Long.MAX_VALUE);
+      return;
+    }
+    long begun = System.nanoTime();
+    long seed = Long.getLong("borough.livesSeed", System.currentTimeMillis());
+    long seconds = TimeUnit.MINUTES.toSeconds(LONG_MINUTES);
+    long left = seconds;
+    while (left > 0) {
+      System.out.println("-Dborough.livesSeed=" + seed);
+      runOrShrink(sequenceOf(seed), Transport.BUS, left);
+      seed++;
+      left = seconds - TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - begun);
+    }
   }
 }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.borough.info.NodeState;
 import io.borough.info.RingInfo;
+import io.borough.options.Transport;
 import io.borough.verticles.kit.ForkedNode;
 import io.borough.verticles.kit.HttpApi;
 import io.borough.verticles.kit.LocalCluster;
@@ -31,7 +32,7 @@ final class LivingCluster implements AutoCloseable {
        "raft": {"electionTimeoutMs": 500, "snapshotLogBytes": 1048576, "segmentBytes": 1048576,
                 "maxEntryBytes": 524288, "preserveLogEntries": 0},
        "storage": {"writeBufferBytes": 1048576, "minFreeBytes": 16777216},
-       "placement": {"tickMs": 100}}""";
+       "placement": {"tickMs": 100}, "transport": "%s"}""";
 
   private static final long MIN_FREE_BYTES = 16 << 20;
   private static final int FILL_VALUES = 40;
@@ -54,11 +55,12 @@ final class LivingCluster implements AutoCloseable {
    *
    * @param disks one for each node; what they hold is deleted
    */
-  LivingCluster(Path folder, List<Machine.Disk> disks) {
+  LivingCluster(Path folder, List<Machine.Disk> disks, Transport transport) {
     this.folder = folder;
     this.disks = disks;
     try {
-      options = Files.writeString(Files.createDirectories(folder).resolve("options.json"), OPTIONS);
+      options = Files.writeString(Files.createDirectories(folder).resolve("options.json"),
+          OPTIONS.formatted(transport));
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

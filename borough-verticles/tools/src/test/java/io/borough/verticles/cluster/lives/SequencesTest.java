@@ -48,6 +48,13 @@ class SequencesTest {
     }
   }
 
+  /** A step that the model does not allow would be skipped without a word. */
+  @Test
+  void theSequenceOfEveryBuildRunsEachKindOfStep() {
+    after(LivesTest.EACH_KIND);
+    assertThat(steps(LivesTest.EACH_KIND)).map(Step::kind).contains(StepKind.values());
+  }
+
   @Test
   void aMajorityOfWholeCopiesMustServe() {
     assertThat(after("join:0").mustServe()).isTrue();
