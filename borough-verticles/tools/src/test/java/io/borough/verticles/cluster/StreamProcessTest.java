@@ -26,22 +26,28 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Streams with a process of a small heap at the other end, which is read slowly, reads nothing, or is killed. */
 @ProcessTest
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class StreamProcessTest {
   private static final long ENDLESS = 1L << 50;
   private static final int CHUNK = 16 * 1024;
   private static final long BOUND = 8L << 20; // windows, sockets and all: far below the heap, let alone what could flow
 
   @TempDir
-  private Path folder;
+  private static Path folder;
 
-  private ForkedNode node;
+  private static ForkedNode node; // serves the tests until one of them kills it
+
   private Borough client;
   private Vertx vertx;
 
@@ -67,8 +73,10 @@ class StreamProcessTest {
 
   @BeforeEach
   void start() throws Exception {
-    node = new ForkedNode(Files.createDirectories(folder.resolve("node")), List.of("-Xmx96m"),
-        List.of("--http-port", "0", "--handler", Endless.class.getName())).launch().awaitReady();
+    if (node == null || !node.isAlive()) {
+      node = new ForkedNode(Files.createTempDirectory(folder, "node"), List.of("-Xmx96m"),
+          List.of("--http-port", "0", "--handler", Endless.class.getName())).launch().awaitReady();
+    }
     vertx = Vertx.vertx();
     client = Borough.create(new BoroughOptions().setRole(Role.CLIENT).setBase(List.of(node.address())));
     await(client.start());
@@ -78,8 +86,12 @@ class StreamProcessTest {
   void stop() {
     await(client.stop());
     await(vertx.close());
-    node.close();
     node.assertNoThreadWasBlocked();
+  }
+
+  @AfterAll
+  static void stopNode() {
+    node.close();
     LocalCluster.delete(folder);
   }
 
@@ -116,6 +128,7 @@ class StreamProcessTest {
 
   /** Without bounds the giver's heap of 96 MB would be full within a second. */
   @Test
+  @Order(0)
   void aReaderThatStopsReadingCostsTheGiverBoundedBytes() {
     aReaderThatStopsCostsBoundedBytes(30);
   }
