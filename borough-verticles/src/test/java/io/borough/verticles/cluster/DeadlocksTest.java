@@ -58,7 +58,7 @@ class DeadlocksTest {
   private static final String NOTHING = script(turn -> Future.succeededFuture());
 
   @RegisterExtension
-  private static LocalCluster three = LocalCluster.ofThree().onSockets();
+  private static LocalCluster three = LocalCluster.ofThree();
 
   private static LocalCluster one;
 
@@ -140,7 +140,7 @@ class DeadlocksTest {
 
   @BeforeAll
   static void start(@TempDir Path folder) {
-    one = new LocalCluster(folder).onSockets();
+    one = new LocalCluster(folder);
     one.add(one.options(0).setShards(2).setHttpPort(0));
     for (Borough node : List.of(one.node(0), three.node(0), three.node(1), three.node(2))) {
       await(node.deployActor("p/*", Scripted::new, new DeploymentOptions().setInstances(2)));

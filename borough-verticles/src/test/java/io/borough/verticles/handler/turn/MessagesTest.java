@@ -140,7 +140,7 @@ class MessagesTest {
 
   @BeforeAll
   static void start() {
-    cluster = new LocalCluster(folder.resolve("cluster")).onSockets();
+    cluster = new LocalCluster(folder.resolve("cluster"));
     node = cluster.add(cluster.options(0).setShards(3));
     cluster.awaitSettled();
     await(node.deployActor("box/*", Mailbox::new, new ActorOptions()));
