@@ -177,6 +177,33 @@ public interface Borough {
   }
 
   /**
+   * Returns the outboxes that hold a message or a dead letter, also those of dropped partitions, in the order of their
+   * names' hashes. Each shard is read linearizably, one after the other. Fails also with {@code UNSUPPORTED} while a
+   * node of an earlier version is in the cluster.
+   *
+   * @param prefix the beginning of the partitions' names; empty for all
+   * @param after the partition behind which to begin; null for the first ones
+   * @param limit how many at most, 1 to 1,000
+   * @return the next outboxes, fewer than the limit only when there are no more
+   */
+  default Future<List<OutboxSummary>> outboxes(String prefix, String after, int limit) {
+    return Unimplemented.future(this, "outboxes");
+  }
+
+  /**
+   * Returns those of the {@link #outboxes} that {@link OutboxSummary#needsAttention() need attention}. Outboxes that
+   * hold only delayed messages add nothing to the cost.
+   *
+   * @param prefix the beginning of the partitions' names; empty for all
+   * @param after the partition behind which to begin; null for the first ones
+   * @param limit how many at most, 1 to 1,000
+   * @return the next outboxes, fewer than the limit only when there are no more
+   */
+  default Future<List<OutboxSummary>> outboxesNeedingAttention(String prefix, String after, int limit) {
+    return Unimplemented.future(this, "outboxesNeedingAttention");
+  }
+
+  /**
    * Sends a request to the handler on the node that leads a partition's shard, with the default {@link RequestOptions}.
    *
    * @param partition the partition's name

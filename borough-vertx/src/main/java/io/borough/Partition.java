@@ -397,6 +397,61 @@ public interface Partition {
   }
 
   /**
+   * Returns {@link Turn#send(String, Payload) messages} that wait in the partition's outbox; linearizable. The queued
+   * ones come before the delayed ones, and those for one receiver stand together, by their numbers.
+   *
+   * <p>A page is of one moment, so an empty first page means an empty outbox, apart from {@link #deadLetters}. A
+   * message stays listed for a moment after it has taken effect. Fails also with {@code UNSUPPORTED} while a node of an
+   * earlier version is in the cluster, as the methods for dead letters do.
+   *
+   * @param after the {@link OutboxMessage#cursor()} of the message behind which to begin; null for the first ones
+   * @param limit how many at most, 1 to 1,000
+   * @return the next messages: fewer than the limit when they have more than a megabyte together. {@link
+   *     Listing#isCut(List)} tells whether more follow
+   */
+  default Future<List<OutboxMessage>> outbox(String after, int limit) {
+    return Unimplemented.future(this, "outbox");
+  }
+
+  /**
+   * Returns the refused messages that the partition keeps for an operator, by their numbers; linearizable. A body that
+   * this node cannot decode is a {@link Buffer}.
+   *
+   * @param after the number behind which to begin; 0 for the first ones
+   * @param limit how many at most, 1 to 1,000
+   * @return the next letters: fewer than the limit when they have more than a megabyte together. {@link
+   *     Listing#isCut(List)} tells whether more follow
+   */
+  default Future<List<DeadLetter>> deadLetters(long after, int limit) {
+    return Unimplemented.future(this, "deadLetters");
+  }
+
+  /**
+   * Removes a dead letter and sends its message again, as one write. The message gets a new number, behind those that
+   * wait for the same receiver. If it is refused again, the refusal comes back as the first one did.
+   *
+   * <p>Fails also with {@link io.borough.error.RejectedException} {@code NOT_FOUND} when the partition has no such
+   * letter. So a letter is sent once, however many callers retry it.
+   *
+   * @param number the {@link DeadLetter#number()}
+   * @return the revision of the write, greater than every one before it in this partition
+   */
+  default Future<Long> retryDeadLetter(long number) {
+    return Unimplemented.future(this, "retryDeadLetter");
+  }
+
+  /**
+   * Removes a dead letter for good; no turn runs. Fails also with {@link io.borough.error.RejectedException} {@code
+   * NOT_FOUND} when the partition has no such letter.
+   *
+   * @param number the {@link DeadLetter#number()}
+   * @return the revision of the write, greater than every one before it in this partition
+   */
+  default Future<Long> dropDeadLetter(long number) {
+    return Unimplemented.future(this, "dropDeadLetter");
+  }
+
+  /**
    * Reads a range as a stream, in key order.
    *
    * <p>The scan begins when a handler is set. It sees the partition as it was then: every write acknowledged before,

@@ -4,6 +4,9 @@ import io.borough.error.ErrorCode;
 import io.borough.error.StorageException;
 import io.borough.impl.client.routing.RoutingTable;
 import io.borough.impl.message.DeadlockMessages.HeldWriteRequest;
+import io.borough.impl.message.OutboxListMessages.DeadLettersRequest;
+import io.borough.impl.message.OutboxListMessages.OutboxRequest;
+import io.borough.impl.message.OutboxListMessages.OutboxesRequest;
 import io.borough.impl.message.RaftMessages.BeginTurn;
 import io.borough.impl.message.RaftMessages.ChangeGroup;
 import io.borough.impl.message.RaftMessages.CloseGroup;
@@ -289,6 +292,9 @@ public final class RaftVerticle extends VerticleBase implements MetricSource {
           .on(ConfirmReads.class, reads::confirm)
           .on(TimersRequest.class, reads::listTimers)
           .on(PartitionsRequest.class, reads::listPartitions)
+          .on(OutboxRequest.class, list -> reads.listOutbox(list, list.message().shard()))
+          .on(DeadLettersRequest.class, list -> reads.listOutbox(list, list.message().shard()))
+          .on(OutboxesRequest.class, list -> reads.listOutbox(list, list.message().shard()))
           .on(ConfirmTerms.class, reads::confirmTerms)
           .on(DiskFull.class, fullDisks::note)
           .on(PreVoteRequest.class, deadLeaders::preVote)

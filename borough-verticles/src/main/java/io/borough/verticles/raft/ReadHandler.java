@@ -79,6 +79,11 @@ final class ReadHandler {
     read(message, message.message().shard(), false);
   }
 
+  /** Passes on a read of a shard's outboxes. */
+  void listOutbox(Inbound<?> message, ShardId shard) {
+    read(message, shard, false);
+  }
+
   private void read(Inbound<?> message, ShardId shard, boolean local) {
     HostedGroup group = groups.held(message, shard); // the barrier asks once for many reads whether this node leads
     if (group == null) {

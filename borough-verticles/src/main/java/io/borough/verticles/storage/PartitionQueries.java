@@ -5,6 +5,7 @@ import io.borough.impl.async.Ticker;
 import io.borough.impl.message.StorageMessages.PartitionsPage;
 import io.borough.impl.message.StorageMessages.PartitionsRequest;
 import io.borough.impl.topology.Arc;
+import io.borough.impl.topology.ShardId;
 import io.borough.verticles.storage.format.KeyLayout;
 import io.borough.verticles.storage.rocks.RangeIterator;
 import java.util.ArrayList;
@@ -28,11 +29,7 @@ final class PartitionQueries {
 
   /** Returns the next names, at least one that was examined, and as many as can be found by a time. */
   static PartitionsPage list(RocksStore store, PartitionsRequest request, long untilNanos, Ticker ticker) {
-    Arc arc = store.arc();
-    if (arc != null && (Long.compareUnsigned(request.point(), arc.first()) < 0
-        || Long.compareUnsigned(request.point(), arc.last()) > 0)) {
-      throw ErrorCode.PARTITION_MOVED.failure("these partitions do not belong to shard " + request.shard());
-    }
+    Arc arc = arcWith(store, request.shard(), request.point());
     return store.onCurrent(current -> current.use("list partitions", db -> list(db, arc, request, untilNanos, ticker)));
   }
 
@@ -63,8 +60,17 @@ final class PartitionQueries {
     return new PartitionsPage(request.shard(), names, last, end);
   }
 
+  /** Returns a store's arc, or null while it has none. Throws {@code PARTITION_MOVED} for a hash outside it. */
+  static Arc arcWith(RocksStore store, ShardId shard, long point) {
+    Arc arc = store.arc();
+    if (arc != null && (Long.compareUnsigned(point, arc.first()) < 0 || Long.compareUnsigned(point, arc.last()) > 0)) {
+      throw ErrorCode.PARTITION_MOVED.failure("these partitions do not belong to shard " + shard);
+    }
+    return arc;
+  }
+
   /** Returns the first key from one on in the same space, or null. */
-  private static byte[] next(RocksIterator keys, byte[] from) throws RocksDBException {
+  static byte[] next(RocksIterator keys, byte[] from) throws RocksDBException {
     if (keys.isValid() && Arrays.compareUnsigned(keys.key(), from) < 0) {
       keys.seek(from);
     }
@@ -73,7 +79,7 @@ final class PartitionQueries {
   }
 
   /** Returns the key whose partition comes first. */
-  private static byte[] first(byte[] entry, byte[] timer) {
+  static byte[] first(byte[] entry, byte[] timer) {
     if (entry == null || timer == null) {
       return entry == null ? timer : entry;
     }

@@ -4,6 +4,9 @@ import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.error.Failures;
 import io.borough.impl.message.Ack;
+import io.borough.impl.message.OutboxListMessages.DeadLettersRequest;
+import io.borough.impl.message.OutboxListMessages.OutboxRequest;
+import io.borough.impl.message.OutboxListMessages.OutboxesRequest;
 import io.borough.impl.message.OutboxMessages.BatchesRequest;
 import io.borough.impl.message.OutboxMessages.DueMessagesRequest;
 import io.borough.impl.message.OutboxMessages.MarksRequest;
@@ -119,6 +122,9 @@ public final class StorageVerticle extends VerticleBase {
         .onForwarded(ScanOpen.class, byScanner(requests::openScan))
         .onForwarded(TimersRequest.class, byScanner(requests::timers))
         .onForwarded(PartitionsRequest.class, byScanner(requests::partitions))
+        .onForwarded(OutboxRequest.class, byScanner(requests::outbox))
+        .onForwarded(DeadLettersRequest.class, byScanner(requests::deadLetters))
+        .onForwarded(OutboxesRequest.class, byScanner(requests::outboxes))
         .on(ScanNext.class, byScanner(requests::nextPage))
         .on(ScanClose.class, this::closeScan)
         .on(SizeRequest.class, byReader(requests::size))

@@ -6,6 +6,9 @@ import io.borough.error.Failures;
 import io.borough.error.UnavailableException;
 import io.borough.impl.memory.ByteBudget;
 import io.borough.impl.message.Ack;
+import io.borough.impl.message.OutboxListMessages.DeadLettersRequest;
+import io.borough.impl.message.OutboxListMessages.OutboxRequest;
+import io.borough.impl.message.OutboxListMessages.OutboxesRequest;
 import io.borough.impl.message.OutboxMessages.BatchesRequest;
 import io.borough.impl.message.OutboxMessages.DueMessagesRequest;
 import io.borough.impl.message.OutboxMessages.MarksRequest;
@@ -176,6 +179,24 @@ final class StoreQueries {
       store.ensureHeld(KeyLayout.prefix(request.partition()));
       return page;
     });
+  }
+
+  void outbox(Inbound<OutboxRequest> inbound) {
+    answer(inbound, request -> {
+      ensureRoom(inbound);
+      return OutboxPages.messages(store(request.shard()), request);
+    });
+  }
+
+  void deadLetters(Inbound<DeadLettersRequest> inbound) {
+    answer(inbound, request -> {
+      ensureRoom(inbound);
+      return OutboxPages.deadLetters(store(request.shard()), request);
+    });
+  }
+
+  void outboxes(Inbound<OutboxesRequest> inbound) {
+    answer(inbound, request -> OutboxSummaries.list(store(request.shard()), request, inbound.ticker()));
   }
 
   /** Opens a scan and answers with its first page. */

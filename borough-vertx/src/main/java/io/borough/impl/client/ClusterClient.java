@@ -1,5 +1,6 @@
 package io.borough.impl.client;
 
+import io.borough.OutboxSummary;
 import io.borough.Partition;
 import io.borough.Payload;
 import io.borough.error.BoroughException;
@@ -72,6 +73,20 @@ public final class ClusterClient {
    */
   public Future<List<String>> partitions(String prefix, String after, int limit, long timeoutMs) {
     return PartitionNames.list(state, prefix, after, limit, timeoutMs);
+  }
+
+  /** Returns the next outboxes within the default time. */
+  public Future<List<OutboxSummary>> outboxes(String prefix, boolean all, String after, int limit) {
+    return outboxes(prefix, all, after, limit, defaultTimeoutMs);
+  }
+
+  /**
+   * Returns the next outboxes: see {@link io.borough.Borough#outboxes}.
+   *
+   * @param all false for those alone that need attention
+   */
+  public Future<List<OutboxSummary>> outboxes(String prefix, boolean all, String after, int limit, long timeoutMs) {
+    return new OutboxSearch(state, prefix, all, limit, timeoutMs).after(after);
   }
 
   /** Sends a request to a partition's handler. */

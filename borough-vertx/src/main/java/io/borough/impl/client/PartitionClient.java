@@ -1,10 +1,12 @@
 package io.borough.impl.client;
 
 import io.borough.BlobStream;
+import io.borough.DeadLetter;
 import io.borough.Entry;
 import io.borough.EntryIterator;
 import io.borough.EntryStream;
 import io.borough.KeyRange;
+import io.borough.OutboxMessage;
 import io.borough.Partition;
 import io.borough.Payload;
 import io.borough.ScanOptions;
@@ -201,6 +203,26 @@ final class PartitionClient implements Partition {
   @Override
   public Future<List<Timer>> timers(String after, int limit) {
     return new TimerClient(calls).list(after, limit);
+  }
+
+  @Override
+  public Future<List<OutboxMessage>> outbox(String after, int limit) {
+    return new OutboxClient(calls).messages(after, limit);
+  }
+
+  @Override
+  public Future<List<DeadLetter>> deadLetters(long after, int limit) {
+    return new OutboxClient(calls).deadLetters(after, limit);
+  }
+
+  @Override
+  public Future<Long> retryDeadLetter(long number) {
+    return new OutboxClient(calls).endDeadLetter(number, true);
+  }
+
+  @Override
+  public Future<Long> dropDeadLetter(long number) {
+    return new OutboxClient(calls).endDeadLetter(number, false);
   }
 
   private <T> Future<T> isNull(String what) {

@@ -84,9 +84,13 @@ final class PartitionNames extends PullStream<String, ReadStream<String>> {
       return new PartitionsRequest(shard, from.point(), from.after(), prefix, limit);
     }, RetryPolicy.READ, timeoutMs).map(answer -> {
       PartitionsPage page = answer.reply();
-      return new Page(page.names(), page.last() != null ? Position.after(page.last())
-          : behind(page.end() != null ? page.end() : endOf(page.shard(), node.parts().routes().ring())));
+      return new Page(page.names(), next(node, page.shard(), page.last(), page.end()));
     });
+  }
+
+  /** Returns where the page behind a {@link PartitionsPage} begins, or null when it was the last. */
+  static Position next(ClientState node, ShardId shard, String last, Long end) {
+    return last != null ? Position.after(last) : behind(end != null ? end : endOf(shard, node.parts().routes().ring()));
   }
 
   /**

@@ -17,6 +17,12 @@ import io.borough.impl.message.HandlerMessages.RepeatedRequest;
 import io.borough.impl.message.HandlerMessages.TimerFired;
 import io.borough.impl.message.MembershipMessages.LeaderHint;
 import io.borough.impl.message.MembershipMessages.NodeAnnouncement;
+import io.borough.impl.message.OutboxListMessages.DeadLettersPage;
+import io.borough.impl.message.OutboxListMessages.DeadLettersRequest;
+import io.borough.impl.message.OutboxListMessages.OutboxPage;
+import io.borough.impl.message.OutboxListMessages.OutboxRequest;
+import io.borough.impl.message.OutboxListMessages.OutboxesPage;
+import io.borough.impl.message.OutboxListMessages.OutboxesRequest;
 import io.borough.impl.message.OutboxMessages.Batches;
 import io.borough.impl.message.OutboxMessages.BatchesRequest;
 import io.borough.impl.message.OutboxMessages.Deliver;
@@ -180,6 +186,13 @@ public enum MessageType {
   WITHDRAW_CALLS(102, WithdrawCalls.class, Service.HANDLER, Sender.NODE),
   HELD_WRITE_REQUEST(103, HeldWriteRequest.class, Service.RAFT, Sender.SELF),
   HELD_WRITE_REPLY(104, HeldWriteReply.class, null, Sender.SELF),
+
+  OUTBOX_REQUEST(136, OutboxRequest.class, Service.RAFT, Sender.CLUSTER),
+  OUTBOX_PAGE(137, OutboxPage.class, null, Sender.NODE),
+  DEAD_LETTERS_REQUEST(138, DeadLettersRequest.class, Service.RAFT, Sender.CLUSTER),
+  DEAD_LETTERS_PAGE(139, DeadLettersPage.class, null, Sender.NODE),
+  OUTBOXES_REQUEST(140, OutboxesRequest.class, Service.RAFT, Sender.CLUSTER),
+  OUTBOXES_PAGE(141, OutboxesPage.class, null, Sender.NODE),
 
   DELIVER(110, Deliver.class, Service.HANDLER, Sender.NODE),
   DELIVERED(111, Delivered.class, null, Sender.NODE),

@@ -1,6 +1,7 @@
 package io.borough.impl.node;
 
 import io.borough.Borough;
+import io.borough.OutboxSummary;
 import io.borough.Partition;
 import io.borough.Payload;
 import io.borough.Subscription;
@@ -13,6 +14,7 @@ import io.borough.options.RequestOptions;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.streams.ReadStream;
+import java.util.List;
 import java.util.Objects;
 import java.util.function.Function;
 
@@ -37,6 +39,16 @@ public abstract class AbstractNode implements Borough {
   @Override
   public final ReadStream<String> partitions(String prefix) {
     return client.cluster().partitions(prefix);
+  }
+
+  @Override
+  public final Future<List<OutboxSummary>> outboxes(String prefix, String after, int limit) {
+    return client.cluster().outboxes(prefix, true, after, limit);
+  }
+
+  @Override
+  public final Future<List<OutboxSummary>> outboxesNeedingAttention(String prefix, String after, int limit) {
+    return client.cluster().outboxes(prefix, false, after, limit);
   }
 
   @Override

@@ -1,5 +1,6 @@
 package io.borough.verticles.storage.format;
 
+import io.borough.impl.message.OutboxMessages.DeliveryFailure;
 import io.borough.impl.message.OutboxMessages.QueueName;
 import io.borough.impl.wire.WireReader;
 import io.borough.impl.wire.WireWriter;
@@ -33,9 +34,9 @@ public final class OutboxLayout {
 
   public static final byte MESSAGE = 5;
   static final byte MARK = 6;
-  static final byte DEAD_LETTER = 7;
+  public static final byte DEAD_LETTER = 7;
   public static final byte DELAYED = KeyLayout.DELAYED_MESSAGE;
-  static final byte COUNT = 9;
+  public static final byte COUNT = 9;
   public static final byte QUEUE = 10;
 
   private OutboxLayout() {}
@@ -51,6 +52,12 @@ public final class OutboxLayout {
     public static Queue of(byte[] stored) {
       WireReader wire = new WireReader(KeyLayout.userValue(stored));
       return new Queue(wire.int64(), wire.int64(), KeyLayout.expiresMs(stored), wire.buffer());
+    }
+
+    /** Returns why the last turn of a message has failed, or null. */
+    public DeliveryFailure failureOf(long number) {
+      DeliveryFailure stored = failure.length() == 0 ? null : DeliveryFailure.of(failure);
+      return stored != null && stored.number() == number ? stored : null;
     }
 
     public byte[] toValue(long revision) {
@@ -113,9 +120,14 @@ public final class OutboxLayout {
   }
 
   public static byte[] count(byte[] prefix) {
-    byte[] key = prefix.clone();
-    key[0] = COUNT;
-    return key;
+    return inSpace(COUNT, prefix);
+  }
+
+  /** Returns the same key, or beginning of keys, in another space. */
+  public static byte[] inSpace(byte space, byte[] key) {
+    byte[] moved = key.clone();
+    moved[0] = space;
+    return moved;
   }
 
   /** Returns the value of a record with a time. */

@@ -2,6 +2,8 @@ package io.borough.impl.client.request;
 
 import io.borough.DeadLetter;
 import io.borough.Payload;
+import io.borough.codec.BodyCodec;
+import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.error.HandlerException;
 import io.borough.impl.message.HandlerMessages.HandlerRefusal;
@@ -33,6 +35,12 @@ public record StoredMessage(PayloadParts payload, PayloadParts onRefusal, Refusa
   public record Refusal(long number, HandlerRefusal why, String undoFailure) {
     public Buffer toBuffer() {
       return write(new WireWriter().int8(VERSION)).toBuffer();
+    }
+
+    /** Returns what the receiver's actor has thrown. */
+    public HandlerException toException() {
+      return why.toException() instanceof HandlerException own ? own
+          : HandlerException.received(why.status(), why.reason(), why.text(), null);
     }
 
     private WireWriter write(WireWriter wire) {
@@ -77,6 +85,15 @@ public record StoredMessage(PayloadParts payload, PayloadParts onRefusal, Refusa
     return new PayloadStreams(null, null, 0).receive(parts);
   }
 
+  /** Decodes a payload for a list, which one message must not break: a body that cannot be decoded stays bytes. */
+  public static Payload decodeOrKeep(PayloadParts parts) {
+    try {
+      return decode(parts);
+    } catch (BoroughException e) {
+      return decode(new PayloadParts(BodyCodec.KIND_BUFFER, "", parts.body(), parts.headers(), parts.streams()));
+    }
+  }
+
   /** Returns the same message with a refusal, or without one. */
   public StoredMessage with(Refusal other) {
     return new StoredMessage(payload, onRefusal, other);
@@ -88,10 +105,7 @@ public record StoredMessage(PayloadParts payload, PayloadParts onRefusal, Refusa
    * @param receiver the partition that has refused it
    */
   public DeadLetter toDeadLetter(String receiver) {
-    HandlerRefusal why = refusal.why();
-    HandlerException cause = why.toException() instanceof HandlerException own ? own
-        : HandlerException.received(why.status(), why.reason(), why.text(), null);
-    return new DeadLetter(refusal.number(), receiver, decode(payload), cause, refusal.undoFailure());
+    return new DeadLetter(refusal.number(), receiver, decode(payload), refusal.toException(), refusal.undoFailure());
   }
 
   public Buffer toBuffer() {

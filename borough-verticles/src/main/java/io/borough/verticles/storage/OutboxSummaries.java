@@ -1,0 +1,122 @@
+package io.borough.verticles.storage;
+
+import static io.borough.verticles.storage.format.OutboxLayout.DEAD_LETTER;
+
+import io.borough.OutboxMessage;
+import io.borough.OutboxSummary;
+import io.borough.impl.async.Ticker;
+import io.borough.impl.message.OutboxListMessages.ListedOutbox;
+import io.borough.impl.message.OutboxListMessages.OutboxesPage;
+import io.borough.impl.message.OutboxListMessages.OutboxesRequest;
+import io.borough.impl.message.OutboxMessages.DeliveryFailure;
+import io.borough.impl.topology.Arc;
+import io.borough.verticles.storage.format.KeyLayout;
+import io.borough.verticles.storage.format.OutboxLayout;
+import io.borough.verticles.storage.format.OutboxLayout.Queue;
+import io.borough.verticles.storage.rocks.RangeIterator;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.BooleanSupplier;
+import org.rocksdb.RocksDB;
+import org.rocksdb.RocksDBException;
+import org.rocksdb.RocksIterator;
+
+/** Finds the outboxes of a store, and measures how long their queues have waited. Any thread. */
+final class OutboxSummaries {
+  private static final int MAX_LISTED = 1_000;
+  private static final long MAX_NANOS = 100_000_000; // for one page: its caller waits 1.5 s at most
+
+  private OutboxSummaries() {}
+
+  /** The ages of the first messages of some queues. */
+  private static final class Ages {
+    private final long nowMs;
+    private int stuck;
+    private long oldestMs;
+
+    Ages(long nowMs) {
+      this.nowMs = nowMs;
+    }
+
+    void add(RocksDB db, byte[] key, Queue queue) throws RocksDBException {
+      try (RangeIterator range = new RangeIterator(db, OutboxLayout.message(OutboxLayout.MESSAGE, key, queue.first()),
+          OutboxLayout.message(OutboxLayout.MESSAGE, key, queue.last() + 1), null)) {
+        RocksIterator first = range.first();
+        first.status(); // throws after a failure, which looks like the end
+        if (first.isValid()) { // otherwise the queue's messages have arrived meanwhile
+          long ageMs = nowMs - KeyLayout.expiresMs(first.value());
+          DeliveryFailure failure = queue.failureOf(OutboxLayout.number(first.key()));
+          oldestMs = Math.max(oldestMs, ageMs);
+          if (ageMs >= OutboxMessage.STUCK_AGE.toMillis()
+              || failure != null && failure.failures() >= OutboxMessage.STUCK_FAILURES) {
+            stuck++;
+          }
+        }
+      }
+    }
+  }
+
+  /** Returns the next outboxes; perhaps none, although there are more. */
+  static OutboxesPage list(RocksStore store, OutboxesRequest request, Ticker ticker) {
+    Arc arc = PartitionQueries.arcWith(store, request.shard(), request.point());
+    long untilNanos = ticker.nanos() + MAX_NANOS;
+    return store.onCurrent(current -> current.use("list outboxes",
+        db -> list(db, arc, request, () -> ticker.nanos() - untilNanos >= 0)));
+  }
+
+  private static OutboxesPage list(RocksDB db, Arc arc, OutboxesRequest request, BooleanSupplier isLate)
+      throws RocksDBException {
+    Long end = arc == null ? null : arc.last();
+    byte[] from = request.after() == null ? KeyLayout.from(request.point())
+        : KeyLayout.afterAll(KeyLayout.prefix(request.after()));
+    byte space = request.all() ? OutboxLayout.COUNT : OutboxLayout.QUEUE;
+    List<ListedOutbox> found = new ArrayList<>();
+    String last;
+    try (RangeIterator ofMessages = RangeIterator.toEndOfSpace(db, OutboxLayout.inSpace(space, from));
+        RangeIterator ofLetters = RangeIterator.toEndOfSpace(db, OutboxLayout.inSpace(DEAD_LETTER, from))) {
+      RocksIterator messages = ofMessages.first();
+      RocksIterator letters = ofLetters.first();
+      do {
+        byte[] next = PartitionQueries.first(PartitionQueries.next(messages, OutboxLayout.inSpace(space, from)),
+            PartitionQueries.next(letters, OutboxLayout.inSpace(DEAD_LETTER, from)));
+        if (next == null) {
+          return new OutboxesPage(request.shard(), found, null, end);
+        }
+        last = KeyLayout.partition(next);
+        if (last.startsWith(request.prefix()) && (arc == null || KeyLayout.isWithin(arc, next))) {
+          ListedOutbox outbox = summary(db, last, request.nowMs());
+          if (request.all() || outbox.deadLetters() > 0 || outbox.stuckQueues() > 0) {
+            found.add(outbox);
+          }
+        }
+        from = KeyLayout.afterAll(KeyLayout.prefix(last));
+      } while (found.size() < Math.min(request.limit(), MAX_LISTED) && !isLate.getAsBoolean());
+    }
+    return new OutboxesPage(request.shard(), found, last, end);
+  }
+
+  private static ListedOutbox summary(RocksDB db, String partition, long nowMs) throws RocksDBException {
+    byte[] prefix = KeyLayout.prefix(partition);
+    Ages ages = new Ages(nowMs);
+    int dead = 0;
+    try (RangeIterator ofQueues = within(db, OutboxLayout.inSpace(OutboxLayout.QUEUE, prefix));
+        RangeIterator ofLetters = within(db, OutboxLayout.inSpace(DEAD_LETTER, prefix))) {
+      RocksIterator queues = ofQueues.first();
+      for (; queues.isValid(); queues.next()) {
+        ages.add(db, queues.key(), Queue.of(queues.value()));
+      }
+      queues.status();
+      RocksIterator letters = ofLetters.first();
+      for (; letters.isValid() && dead < OutboxSummary.MAX_COUNTED; letters.next()) {
+        dead++;
+      }
+      letters.status();
+    }
+    long size = OutboxLayout.numberOf(db.get(OutboxLayout.count(prefix)));
+    return new ListedOutbox(partition, size, dead, ages.stuck, ages.oldestMs);
+  }
+
+  private static RangeIterator within(RocksDB db, byte[] prefix) {
+    return new RangeIterator(db, prefix, KeyLayout.afterAll(prefix), null);
+  }
+}
