@@ -30,22 +30,21 @@ final class Declarations {
     this.actor = actor;
   }
 
-  <T> Value<T> value(CharSequence name, Codec<T> codec, T initial) {
+  <T> Value<T> value(String name, Codec<T> codec, T initial) {
     Declaration declared = declare("value", name, "");
     requireCodec(name, codec);
     valueKeys.add(declared.key());
     return new Value<>(declared, codec, initial == null ? null : declared.encode(codec, initial, "value").copy());
   }
 
-  <K, V> Table<K, V> table(CharSequence name, Codec<K> keys, Codec<V> values) {
+  <K, V> Table<K, V> table(String name, Codec<K> keys, Codec<V> values) {
     Declaration declared = declare("table", name, "/");
     requireCodec(name, keys);
     requireCodec(name, values);
     return new Table<>(declared, keys, values);
   }
 
-  private Declaration declare(String kind, CharSequence given, String separator) {
-    String name = given == null ? null : given.toString();
+  private Declaration declare(String kind, String name, String separator) {
     if (closed) {
       throw new IllegalStateException("the " + kind + " " + name + " is declared after its actor's activation has"
           + " begun: declare it in a field's initializer or in the constructor");
@@ -59,23 +58,23 @@ final class Declarations {
     return new Declaration(actor, "the " + kind + " " + name, Buffer.buffer(":" + name + separator), null);
   }
 
-  private static void requireCodec(CharSequence name, Codec<?> codec) {
+  private static void requireCodec(String name, Codec<?> codec) {
     if (codec == null) {
       throw Declaration.invalid("the declaration of " + name + " has null for a class or a codec", null);
     }
   }
 
   /** Returns the codec of keys of a class; null for null. */
-  static <K> Codec<K> keysOf(CharSequence name, Class<K> type) {
+  static <K> Codec<K> keysOf(String name, Class<K> type) {
     return codecOf(name, type, Codec::ordered);
   }
 
   /** Returns the codec of values of a class; null for null. */
-  static <V> Codec<V> valuesOf(CharSequence name, Class<V> type) {
+  static <V> Codec<V> valuesOf(String name, Class<V> type) {
     return codecOf(name, type, StateCodecs::of);
   }
 
-  private static <T> Codec<T> codecOf(CharSequence name, Class<T> type, Function<Class<T>, Codec<T>> codecs) {
+  private static <T> Codec<T> codecOf(String name, Class<T> type, Function<Class<T>, Codec<T>> codecs) {
     try {
       return type == null ? null : codecs.apply(type);
     } catch (IllegalArgumentException e) {

@@ -23,7 +23,7 @@ public abstract class PartitionActor {
   /** For subclasses. */
   protected PartitionActor() {}
 
-  // A name is a CharSequence, so that a subclass's own value(String, ...) or table(String, ...) is just an overload.
+  // The names are long on purpose: an inherited method hides those of the same name in a subclass's outer class.
 
   /**
    * Declares a durable value, which is stored as JSON and loaded before {@link #activate}. Call it in the initializer
@@ -37,12 +37,12 @@ public abstract class PartitionActor {
    * @throws io.borough.error.RejectedException {@code INVALID_ARGUMENT} for another name or class
    * @throws IllegalStateException when the actor's activation has begun
    */
-  protected final <T> Value<T> value(CharSequence name, Class<T> type, T initial) {
+  protected final <T> Value<T> declareValue(String name, Class<T> type, T initial) {
     return declarations().value(name, Declarations.valuesOf(name, type), initial);
   }
 
   /**
-   * Declares a value with a codec; otherwise as {@link #value(CharSequence, Class, Object)}.
+   * Declares a value with a codec; otherwise as {@link #declareValue(String, Class, Object)}.
    *
    * @param name of the value
    * @param codec of the value
@@ -50,12 +50,12 @@ public abstract class PartitionActor {
    * @param <T> the value's type
    * @return the value, for a final field
    */
-  protected final <T> Value<T> value(CharSequence name, Codec<T> codec, T initial) {
+  protected final <T> Value<T> declareValue(String name, Codec<T> codec, T initial) {
     return declarations().value(name, codec, initial);
   }
 
   /**
-   * Declares a durable, ordered table; otherwise as {@link #value(CharSequence, Class, Object)}.
+   * Declares a durable, ordered table; otherwise as {@link #declareValue(String, Class, Object)}.
    *
    * @param name of the table
    * @param keys a class that {@link Codec#ordered} takes
@@ -64,12 +64,12 @@ public abstract class PartitionActor {
    * @param <V> the values' type
    * @return the table, for a final field
    */
-  protected final <K, V> Table<K, V> table(CharSequence name, Class<K> keys, Class<V> values) {
+  protected final <K, V> Table<K, V> declareTable(String name, Class<K> keys, Class<V> values) {
     return declarations().table(name, Declarations.keysOf(name, keys), Declarations.valuesOf(name, values));
   }
 
   /**
-   * Declares a table, as {@link #table(CharSequence, Class, Class)} does.
+   * Declares a table, as {@link #declareTable(String, Class, Class)} does.
    *
    * @param name of the table
    * @param keys their class
@@ -78,12 +78,12 @@ public abstract class PartitionActor {
    * @param <V> the values' type
    * @return the table, for a final field
    */
-  protected final <K, V> Table<K, V> table(CharSequence name, Class<K> keys, Codec<V> values) {
+  protected final <K, V> Table<K, V> declareTable(String name, Class<K> keys, Codec<V> values) {
     return declarations().table(name, Declarations.keysOf(name, keys), values);
   }
 
   /**
-   * Declares a table, as {@link #table(CharSequence, Class, Class)} does.
+   * Declares a table, as {@link #declareTable(String, Class, Class)} does.
    *
    * @param name of the table
    * @param keys their codec, whose bytes decide the order of the rows
@@ -92,12 +92,12 @@ public abstract class PartitionActor {
    * @param <V> the values' type
    * @return the table, for a final field
    */
-  protected final <K, V> Table<K, V> table(CharSequence name, Codec<K> keys, Class<V> values) {
+  protected final <K, V> Table<K, V> declareTable(String name, Codec<K> keys, Class<V> values) {
     return declarations().table(name, keys, Declarations.valuesOf(name, values));
   }
 
   /**
-   * Declares a table, as {@link #table(CharSequence, Class, Class)} does.
+   * Declares a table, as {@link #declareTable(String, Class, Class)} does.
    *
    * @param name of the table
    * @param keys their codec, whose bytes decide the order of the rows
@@ -106,7 +106,7 @@ public abstract class PartitionActor {
    * @param <V> the values' type
    * @return the table, for a final field
    */
-  protected final <K, V> Table<K, V> table(CharSequence name, Codec<K> keys, Codec<V> values) {
+  protected final <K, V> Table<K, V> declareTable(String name, Codec<K> keys, Codec<V> values) {
     return declarations().table(name, keys, values);
   }
 

@@ -7,10 +7,10 @@ import java.time.Duration;
 import java.util.function.UnaryOperator;
 
 /**
- * A durable, ordered map in an actor's partition, declared by {@link PartitionActor#table(CharSequence, Class, Class)}.
+ * A durable, ordered map in an actor's partition: see {@link PartitionActor#declareTable(String, Class, Class)}.
  *
  * <pre>{@code
- * private final Table<Long, Message> messages = table("messages", Long.class, Message.class);
+ * private final Table<Long, Message> messages = declareTable("messages", Long.class, Message.class);
  *
  * messages.put(17L, message);
  * messages.reversed().page(cursor, 50);

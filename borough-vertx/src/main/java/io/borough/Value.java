@@ -5,10 +5,10 @@ import io.vertx.core.buffer.Buffer;
 import java.util.function.UnaryOperator;
 
 /**
- * One durable value of an actor's partition, declared by {@link PartitionActor#value(CharSequence, Class, Object)}.
+ * One durable value of an actor's partition, declared by {@link PartitionActor#declareValue(String, Class, Object)}.
  *
  * <pre>{@code
- * private final Value<Long> balance = value("balance", Long.class, 0L);
+ * private final Value<Long> balance = declareValue("balance", Long.class, 0L);
  *
  * balance.set(balance.get() + cents);
  * }</pre>

@@ -15,8 +15,8 @@ import java.util.TreeMap;
 public final class CartActor extends ServiceActor implements Cart {
   private static final int MAX_PRODUCTS = 100;
 
-  private final Value<Content> content = value("content", Content.class, new Content(Map.of()));
-  private final Table<String, Order> orders = table("orders", String.class, Order.class);
+  private final Value<Content> content = declareValue("content", Content.class, new Content(Map.of()));
+  private final Table<String, Order> orders = declareTable("orders", String.class, Order.class);
 
   @Override
   public Future<Content> add(Item item) {

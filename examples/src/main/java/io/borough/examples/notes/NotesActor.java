@@ -13,8 +13,8 @@ import io.vertx.core.ThreadingModel;
 // snippet: notes
 /** A notebook in its partition. */
 public final class NotesActor extends ServiceActor implements Notes {
-  private final Value<Long> last = value("last", Long.class, 0L);
-  private final Table<Long, String> notes = table("notes", Long.class, String.class);
+  private final Value<Long> last = declareValue("last", Long.class, 0L);
+  private final Table<Long, String> notes = declareTable("notes", Long.class, String.class);
 
   /** Deploys the notebooks on a data node. */
   public static Future<String> deploy(Borough borough) {

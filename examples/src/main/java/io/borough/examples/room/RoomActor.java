@@ -19,11 +19,11 @@ public final class RoomActor extends ServiceActor implements Room {
   private static final int MAX_MEMBERS = 10_000;
 
   // snippet: room-state
-  private final Value<Long> last = value("last", Long.class, 0L); // the number of the newest message
-  private final Value<Long> digest = value("digest", Long.class, 0L); // the number of the newest digest
-  private final Table<Long, Message> messages = table("messages", Long.class, Message.class);
-  private final Table<String, Boolean> here = table("here", String.class, Boolean.class); // rows that expire
-  private final Table<String, Long> read = table("read", String.class, Long.class);
+  private final Value<Long> last = declareValue("last", Long.class, 0L); // the number of the newest message
+  private final Value<Long> digest = declareValue("digest", Long.class, 0L); // the number of the newest digest
+  private final Table<Long, Message> messages = declareTable("messages", Long.class, Message.class);
+  private final Table<String, Boolean> here = declareTable("here", String.class, Boolean.class); // rows that expire
+  private final Table<String, Long> read = declareTable("read", String.class, Long.class);
   // end
   private final Subscribers<Message> readers = new Subscribers<>();
 

@@ -10,7 +10,7 @@ public final class AccountActor extends ServiceActor implements Account {
   private static final long MAX_CENTS = 100_000_000; // of one payment
 
   // snippet: transfer
-  private final Value<Long> balance = value("balance", Long.class, null); // null until the account is opened
+  private final Value<Long> balance = declareValue("balance", Long.class, null); // null until the account is opened
 
   @Override
   public Future<Void> transfer(String to, long cents) {

@@ -72,12 +72,12 @@ class DeclaredStateTest {
 
   /** Runs the script that a request or a timer names. */
   private static final class Scripted extends PartitionActor {
-    final Value<Long> count = value("n", Long.class, 7L);
-    final Value<String> note = value("note", String.class, null);
-    final Value<List<Item>> items = value("items", Codec.generic(new TypeReference<List<Item>>() {}), List.of());
-    final Value<Buffer> bytes = value("bytes", Codec.buffer(), Buffer.buffer("a"));
-    final Table<Long, String> rows = table("r", Long.class, String.class);
-    final Table<String, Item> others = table("r2", String.class, Item.class);
+    final Value<Long> count = declareValue("n", Long.class, 7L);
+    final Value<String> note = declareValue("note", String.class, null);
+    final Value<List<Item>> items = declareValue("items", Codec.generic(new TypeReference<List<Item>>() {}), List.of());
+    final Value<Buffer> bytes = declareValue("bytes", Codec.buffer(), Buffer.buffer("a"));
+    final Table<Long, String> rows = declareTable("r", Long.class, String.class);
+    final Table<String, Item> others = declareTable("r2", String.class, Item.class);
     long activatedWith;
 
     @Override
@@ -103,7 +103,7 @@ class DeclaredStateTest {
     }
 
     void declareLate() {
-      value("late", Long.class, 0L);
+      declareValue("late", Long.class, 0L);
     }
   }
 
@@ -361,7 +361,7 @@ class DeclaredStateTest {
   }
 
   private static final class HistoryActor extends ServiceActor implements History {
-    private final Table<Long, Item> items = table("items", Long.class, Item.class);
+    private final Table<Long, Item> items = declareTable("items", Long.class, Item.class);
 
     @Override
     public Future<Void> add(long number) {
@@ -399,11 +399,11 @@ class DeclaredStateTest {
     }
 
     void declare(String valueName, Class<?> type) {
-      value(valueName, type, null);
+      declareValue(valueName, type, null);
     }
 
-    void declareTable(String tableName, Class<?> keys) {
-      table(tableName, keys, String.class);
+    void declareKeys(String tableName, Class<?> keys) {
+      declareTable(tableName, keys, String.class);
     }
   }
 
@@ -411,30 +411,13 @@ class DeclaredStateTest {
   void aBadDeclarationIsRefusedAndNamed() {
     Plain actor = new Plain();
     actor.declare("a", Long.class);
-    assertThatThrownBy(() -> actor.declareTable("a", Long.class)).hasMessageContaining("the name a twice");
+    assertThatThrownBy(() -> actor.declareKeys("a", Long.class)).hasMessageContaining("the name a twice");
     assertThatThrownBy(() -> actor.declare("a/b", Long.class)).hasMessageContaining("is not a/b");
     assertThatThrownBy(() -> actor.declare(null, Long.class)).hasMessageContaining("is not null");
     assertThatThrownBy(() -> actor.declare("b", null)).hasMessageContaining("has null for a class");
     assertThatThrownBy(() -> actor.declare("c", List.class)).hasMessageContaining("Codec.generic");
     assertThatThrownBy(() -> actor.declare("d", Runnable.class)).hasMessageContaining("cannot be read from JSON");
-    assertThatThrownBy(() -> actor.declareTable("e", Object.class)).hasMessageContaining("has no order");
-  }
-
-  /** Compiles only while the names of PartitionActor's methods are free for a subclass's own. */
-  private static final class WithOwnMethods extends Plain {
-    private <T> T value(String key, Class<T> type, T otherwise) {
-      return otherwise;
-    }
-
-    static <K, V> String table(String key, Class<K> keys, Class<V> values) {
-      return key;
-    }
-  }
-
-  @Test
-  void aSubclassKeepsItsOwnMethodsOfTheSameNames() {
-    assertThat(new WithOwnMethods().value("a", Long.class, 3L)).isEqualTo(3);
-    assertThat(WithOwnMethods.table("a", Long.class, Long.class)).isEqualTo("a");
+    assertThatThrownBy(() -> actor.declareKeys("e", Object.class)).hasMessageContaining("has no order");
   }
 
   @Test

@@ -56,8 +56,8 @@ class PlainResultsTest {
   }
 
   private static final class AccountActor extends ServiceActor implements Runnable, Account {
-    private final Value<Long> balance = value("balance", Long.class, 0L);
-    private final Table<Long, Long> history = table("history", Long.class, Long.class);
+    private final Value<Long> balance = declareValue("balance", Long.class, 0L);
+    private final Table<Long, Long> history = declareTable("history", Long.class, Long.class);
     private long entries;
 
     @Override
@@ -99,7 +99,7 @@ class PlainResultsTest {
   }
 
   private static final class TwinActor extends ServiceActor implements Twin {
-    private final Value<Long> balance = value("balance", Long.class, 0L);
+    private final Value<Long> balance = declareValue("balance", Long.class, 0L);
 
     @Override
     public Future<Long> add(long cents) {
