@@ -41,6 +41,7 @@ final class BenchNode {
     words.addAll(List.of("--handler", BenchVerticle.class.getName()));
     words.addAll(List.of("--actor", BenchCounter.PATTERN + "=" + BenchCounter.class.getName()));
     words.addAll(List.of("--actor", BenchTimers.PATTERN + "=" + BenchTimers.class.getName()));
+    words.addAll(List.of("--actor", BenchAccount.PATTERN + "=" + BenchAccount.class.getName()));
     words.addAll(flags);
     ProcessBuilder builder = new ProcessBuilder(words)
         .redirectError(ProcessBuilder.Redirect.to(folder.resolve("stderr.log").toFile()));

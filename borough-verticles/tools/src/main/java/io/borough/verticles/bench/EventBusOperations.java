@@ -29,12 +29,14 @@ final class EventBusOperations {
   private final Workload workload;
   private final Buffer value;
   private final SplittableRandom random = Workload.random();
+  private final Transfers transfers;
   private int nextScan;
 
   EventBusOperations(Borough borough, Workload workload) {
     this.borough = borough;
     this.workload = workload;
     this.value = workload.value();
+    this.transfers = new Transfers(borough);
   }
 
   LoadGenerator.Step of(Operation operation) {
@@ -49,6 +51,8 @@ final class EventBusOperations {
       case READTURN -> this::readTurn;
       case CAS -> this::compareAndPut;
       case TIMER -> this::timer;
+      case SEND -> units -> transfer(random.nextInt(workload.partitions()), units);
+      case FANIN -> units -> transfer(workload.partitions(), units);
       case STREAM -> this::stream;
       case SCAN -> this::scan;
       case LOCALGET -> throw new IllegalArgumentException(operation + " runs on the nodes");
@@ -120,6 +124,12 @@ final class EventBusOperations {
     return borough.request(BenchTimers.partition(random.nextInt(workload.partitions())), Payload.of(null))
         .compose(reply -> reply.stream(BenchTimers.STREAM).collect(Collectors.counting()))
         .onSuccess(ended -> units.accept(1));
+  }
+
+  private Future<?> transfer(int to, LongConsumer units) {
+    int from = random.nextInt(workload.partitions());
+    return transfers.transfer(from == to ? (to + 1) % workload.partitions() : from, to)
+        .onSuccess(credited -> units.accept(1));
   }
 
   private Future<?> stream(LongConsumer units) {

@@ -22,6 +22,10 @@ public enum Operation {
   CAS("operations"),
   /** Sets a timer for now by a turn, and waits until the timer's own turn has taken effect. */
   TIMER("operations"),
+  /** Transfers between two accounts by a message, and waits until the receiver's turn has taken effect. */
+  SEND("operations"),
+  /** Transfers likewise, always to the same account. */
+  FANIN("operations"),
   /** Streams bytes to a handler that reads them all. */
   STREAM("bytes"),
   /** Reads a whole partition in order. */
