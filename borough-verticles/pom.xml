@@ -37,10 +37,6 @@
       <groupId>io.vertx</groupId>
       <artifactId>vertx-auth-jwt</artifactId>
     </dependency>
-    <dependency>
-      <groupId>io.vertx</groupId>
-      <artifactId>vertx-health-check</artifactId>
-    </dependency>
     <!-- An application whose Vert.x has these metrics brings it. -->
     <dependency>
       <groupId>io.vertx</groupId>

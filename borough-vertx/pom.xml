@@ -32,6 +32,17 @@
       <artifactId>jackson-databind</artifactId>
       <scope>provided</scope> <!-- only services, records and Codec.of(Class) need it where the application runs -->
     </dependency>
+    <!-- Only io.borough.web needs these two, and an application that uses it brings them. -->
+    <dependency>
+      <groupId>io.vertx</groupId>
+      <artifactId>vertx-web</artifactId>
+      <scope>provided</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.vertx</groupId>
+      <artifactId>vertx-health-check</artifactId>
+      <scope>provided</scope>
+    </dependency>
     <dependency>
       <groupId>org.bouncycastle</groupId>
       <artifactId>bcpkix-jdk18on</artifactId>

@@ -3,6 +3,8 @@ package io.borough;
 import io.borough.error.RejectedException;
 import io.borough.impl.client.ServiceSupplier;
 import io.borough.impl.node.BoroughFactory;
+import io.borough.impl.node.SharedNode;
+import io.borough.info.Health;
 import io.borough.info.RingInfo;
 import io.borough.options.BoroughOptions;
 import io.borough.options.RequestOptions;
@@ -10,6 +12,7 @@ import io.vertx.core.DeploymentOptions;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
 import io.vertx.core.Vertx;
+import io.vertx.core.json.JsonObject;
 import io.vertx.core.streams.ReadStream;
 import java.util.List;
 import java.util.function.Function;
@@ -32,10 +35,14 @@ import java.util.function.Supplier;
  */
 public interface Borough {
   /**
-   * Makes a node on a clustered Vert.x. Does no I/O. Stopping the node leaves {@code vertx} open; closing {@code
-   * vertx} stops the node first, as {@link #stop()} does.
+   * Makes a node on the application's Vert.x. Does no I/O. Stopping the node leaves {@code vertx} open; closing {@code
+   * vertx} undeploys the application's verticles and then stops the node, as {@link #stop()} says.
    *
-   * @param vertx a clustered Vert.x, whose cluster manager connects the nodes
+   * <p>On a Vert.x that is not clustered the nodes connect by sockets: {@code port} is this node's, and {@code base}
+   * names those of others. Nodes of one cluster name on the same Vert.x find each other without {@code base}. On a
+   * clustered Vert.x they use its event bus. {@link BoroughOptions#setTransport} chooses otherwise.
+   *
+   * @param vertx the application's Vert.x, clustered or not
    * @param options the node's settings; copied
    * @return a node that was not started
    * @throws IllegalArgumentException when two options do not fit each other; the message names them
@@ -47,26 +54,83 @@ public interface Borough {
   }
 
   /**
-   * Makes a node that makes its own clustered Vert.x when it starts, and closes it when it stops. Does no I/O.
+   * Makes a node that makes its own Vert.x when it starts, and closes it when it stops. Does no I/O.
    *
    * @param options the node's settings; copied
    * @return a node that was not started
    * @throws IllegalArgumentException when two options do not fit each other; the message names them
    * @throws io.borough.error.RejectedException {@code PROVIDER_MISSING} when borough-verticles is not on the class
-   *     path; {@code UNSUPPORTED} with a Vert.x before 5.1 or a Jackson before 2.16
+   *     path, or Hazelcast is not and the transport is the event bus; {@code UNSUPPORTED} with a Vert.x before 5.1 or a
+   *     Jackson before 2.16
    */
   static Borough create(BoroughOptions options) {
     return BoroughFactory.create(options);
   }
 
   /**
+   * Returns the one shared node of a Vert.x, so that every instance of a verticle may run the same code. The first call
+   * makes the node as {@link #create(Vertx, BoroughOptions)} does. Does no I/O.
+   *
+   * <ul>
+   *   <li>Every instance may call {@link #start(Supplier)}. The first call starts the node, and the others complete or
+   *       fail with that start.
+   *   <li>A deployment that repeats an earlier one gets the earlier one's result and deploys nothing. It repeats it
+   *       when it has the same pattern, equal options, and a supplier or function of the same class, as lambdas have
+   *       that stand at the same place in the source. So only the first instance's lambda is used, by all threads. Any
+   *       other deployment of a pattern that is taken fails with {@code INVALID_ARGUMENT}.
+   *   <li>The node and its deployments belong to the Vert.x. They stay when a verticle is undeployed, and end when the
+   *       Vert.x is closed. {@link #stop()} stops the node for all instances, so a verticle does not call it.
+   * </ul>
+   *
+   * @param vertx the application's Vert.x
+   * @param options the node's settings; copied
+   * @return the same object at every call, also after it was stopped
+   * @throws io.borough.error.RejectedException {@code INVALID_OPTION} when the options differ from those of the first
+   *     call, or do not fit each other; otherwise as {@link #create(Vertx, BoroughOptions)}
+   */
+  static Borough shared(Vertx vertx, BoroughOptions options) {
+    return SharedNode.of(vertx, options);
+  }
+
+  /**
+   * Returns the shared node as {@link #shared(Vertx, BoroughOptions)} does, with the options in an application's
+   * configuration: a verticle's {@code config()}, or what vertx-config retrieves.
+   *
+   * <p>The options are the fields of the object {@code borough}, then keys such as {@code borough.raft.fsync}, then
+   * keys such as {@code BOROUGH_RAFT_FSYNC}; the last one counts. All other keys are the application's. A configuration
+   * that has none of the three is itself read as the options, if it names any. Numbers and flags may be text, a text
+   * may be a whole number, and a list may be text with commas. A variable or a system property that names no option is
+   * logged as a warning.
+   *
+   * @param vertx the application's Vert.x
+   * @param config the configuration; not kept
+   * @return the same object at every call
+   * @throws io.borough.error.RejectedException {@code INVALID_OPTION} also when an option is unknown, of another type
+   *     or out of range; the message begins with its name
+   */
+  static Borough shared(Vertx vertx, JsonObject config) {
+    return SharedNode.of(vertx, config);
+  }
+
+  /**
+   * Returns the shared node that {@link #shared(Vertx, BoroughOptions)} has made.
+   *
+   * @param vertx the application's Vert.x
+   * @return the node, which may not have started yet
+   * @throws io.borough.error.BoroughException {@code NOT_STARTED} when the Vert.x has no shared node
+   */
+  static Borough shared(Vertx vertx) {
+    return SharedNode.of(vertx);
+  }
+
+  /**
    * Starts the node: it founds a cluster, joins a cluster, or restarts with the data in its folder.
    *
-   * <p>With an empty data folder and no {@code base}, the node waits until every node of its Vert.x cluster has
-   * announced itself; then it joins the cluster of those nodes, or founds one when there is none. With an empty data
-   * folder and a {@code base}, it joins the cluster of the nodes named there. It founds a cluster only when all nodes
-   * with the same {@code base} are empty and it is the first of them. With data in its folder it keeps its node id and
-   * its place in the cluster.
+   * <p>With an empty data folder and no {@code base}, the node waits until every node of its Vert.x, or of its
+   * Vert.x cluster, has announced itself; then it joins their cluster, or founds one when there is none. With an empty
+   * data folder and a {@code base}, it joins the cluster of the nodes named there. It founds a cluster only when all
+   * nodes with the same {@code base} are empty and it is the first of them. With data in its folder it keeps its node
+   * id and its place in the cluster.
    *
    * <p>Completes when the node is UP in the ring and serves calls. Fails when that takes longer than {@code
    * startTimeoutMs}, or at once with {@link io.borough.error.RejectedException}: {@code INVALID_OPTION}, {@code
@@ -132,10 +196,14 @@ public interface Borough {
    * Stops the node. It keeps its data and its place in the ring and may be started again.
    *
    * <p>First waits up to 5 s for open requests to its handlers, then takes up to 9 s to transfer the leadership of its
-   * shards to other nodes. {@link Vertx#close()} of a Vert.x that the node was given does the same and waits for it,
-   * before Vert.x undeploys a verticle or leaves the cluster; after that this method has nothing left to do, and {@link
-   * #start()} fails with {@code STOPPED}. Undeploying the verticle that started the node does not stop the node, but
-   * undeploys the handlers that the verticle has deployed: stop the node before.
+   * shards to other nodes.
+   *
+   * <p>{@link Vertx#close()} of a Vert.x that the node was given first undeploys the application's verticles, which can
+   * use the node in their {@code stop()}, and waits up to 35 s for them. It then stops the node, and then undeploys the
+   * node's handlers and actors. After that this method has nothing left to do, and {@link #start()} fails with {@code
+   * STOPPED}. {@link Vertx#undeploy} of the verticle that started the node does not stop the node. Unless the node is
+   * {@linkplain #shared(Vertx, BoroughOptions) shared} it undeploys the handlers that the verticle has deployed: stop
+   * the node before.
    *
    * <p>Open calls fail: reads with {@code STOPPED}, writes that were already sent with {@code CONNECTION_LOST}.
    *
@@ -428,6 +496,19 @@ public interface Borough {
    * @return this node's newest ring; fails with {@code NO_RING} when the node has not learned a ring yet
    */
   Future<RingInfo> ring();
+
+  /**
+   * Checks whether this node should be sent requests. The answer is that of the gateway's {@code /health/ready}, also
+   * on a node without a gateway. A CLIENT is ready when it has started and knows a leader for every shard.
+   *
+   * <p>A node that has not started, has stopped or is stopping is not ready; it is stopping from the moment at which
+   * its Vert.x begins to close. {@code io.borough.web.BoroughHealth} registers the answer with vertx-health-check.
+   *
+   * @return the result of each check, within two seconds; does not fail
+   */
+  default Future<Health> readiness() {
+    return Unimplemented.future(this, "readiness");
+  }
 
   /**
    * Sets a handler for failures that no call reports, such as a replica that stopped because its disk failed, or

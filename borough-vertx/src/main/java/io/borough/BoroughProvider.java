@@ -10,7 +10,7 @@ import io.vertx.core.Vertx;
  */
 public interface BoroughProvider {
   /**
-   * Makes a node on a clustered Vert.x that the caller owns. Does no I/O.
+   * Makes a node on a Vert.x that the caller owns. Does no I/O.
    *
    * @param vertx the caller's Vert.x, which stays open when the node stops
    * @param options validated, and a copy that belongs to the node
@@ -19,7 +19,7 @@ public interface BoroughProvider {
   Borough create(Vertx vertx, BoroughOptions options);
 
   /**
-   * Makes a node that creates, owns and closes its own clustered Vert.x. Does no I/O.
+   * Makes a node that creates, owns and closes its own Vert.x. Does no I/O.
    *
    * @param options validated, and a copy that belongs to the node
    * @return a node that was not started

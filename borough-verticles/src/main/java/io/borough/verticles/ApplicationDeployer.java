@@ -7,6 +7,7 @@ import io.borough.error.ErrorCode;
 import io.borough.error.Failures;
 import io.borough.impl.async.CallerContext;
 import io.borough.impl.client.HandlerHost;
+import io.borough.impl.node.NodeVerticle;
 import io.borough.options.ActorOptions;
 import io.borough.options.BoroughOptions;
 import io.borough.verticles.bus.SeparateEventLoops;
@@ -18,6 +19,7 @@ import io.borough.verticles.handler.HandlerVerticle;
 import io.vertx.core.Deployable;
 import io.vertx.core.DeploymentOptions;
 import io.vertx.core.Future;
+import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -34,6 +36,7 @@ final class ApplicationDeployer {
   private final HandlerHost host;
   private final HandlerPool handlers; // those without a pattern
   private final DeploymentRegistry registry;
+  private volatile boolean shared;
 
   ApplicationDeployer(BoroughOptions options, Vertx given, Supplier<Vertx> ownVertx, HandlerHost host,
       HandlerPool handlers, DeploymentRegistry registry) {
@@ -104,9 +107,25 @@ final class ApplicationDeployer {
   /** Deploys verticles that run code of the user, on a Vert.x of the node's own with threads of their own. */
   private Future<String> deployVerticles(Supplier<Deployable> verticle, DeploymentOptions deploymentOptions) {
     Vertx vertx = given != null ? given : ownVertx.get();
-    Future<String> deployed = SeparateEventLoops.forHandlers(() -> vertx.deployVerticle(
-        verticle, given != null ? deploymentOptions : withOwnWorkers(deploymentOptions)));
+    Supplier<Future<String>> deploy = () -> SeparateEventLoops.forHandlers(() -> vertx.deployVerticle(
+        () -> new NodeVerticle(verticle.get()), given != null ? deploymentOptions : withOwnWorkers(deploymentOptions)));
+    Future<String> deployed = shared ? withoutParent(deploy) : deploy.get();
     return CallerContext.returning(deployed.recover(cause -> refused(Failures.of(cause))));
+  }
+
+  /** Deploys from a context that belongs to no verticle: a deployment is a child of the verticle that makes it. */
+  private Future<String> withoutParent(Supplier<Future<String>> deploy) {
+    Promise<Void> moved = Promise.promise();
+    Future<String> deployed = moved.future().compose(now -> deploy.get());
+    if (!CallerContext.runLater(CallerContext.ofNode(given), moved::complete)) {
+      moved.fail(ErrorCode.STOPPED.failure("the node's Vert.x was closed"));
+    }
+    return deployed;
+  }
+
+  /** From now on deployments belong to the Vert.x, and not to the verticle that makes them. */
+  void share() {
+    shared = true;
   }
 
   /** Returns the options with a worker pool for handlers unless they name one: the event bus needs the default one. */

@@ -6,6 +6,7 @@ import io.borough.Payload;
 import io.borough.ReadTurn;
 import io.borough.Request;
 import io.borough.RequestVerticle;
+import io.borough.ServiceActor;
 import io.borough.Turn;
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
@@ -14,9 +15,11 @@ import io.borough.impl.async.CallerContext;
 import io.borough.impl.async.NodeClock;
 import io.borough.impl.async.Ticker;
 import io.borough.impl.client.ClientRuntime;
+import io.borough.impl.client.ServiceSupplier;
 import io.borough.impl.node.AbstractNode;
 import io.borough.impl.node.NodeLifecycle;
 import io.borough.impl.topology.NodeId;
+import io.borough.info.Health;
 import io.borough.options.BoroughOptions;
 import io.borough.verticles.handler.DeploymentRegistry;
 import io.borough.verticles.handler.HandlerPool;
@@ -54,6 +57,7 @@ final class DataNode extends AbstractNode {
   private LeaveRequester leaving; // guarded by this; null while the node is not leaving
   private volatile boolean hasLeft; // this node has left its ring permanently
   private volatile NodeId nodeId;
+  private volatile SharedDeployments shared; // null unless this is the shared node of its Vert.x
 
   /**
    * Creates a node; {@link #start} starts it.
@@ -89,6 +93,17 @@ final class DataNode extends AbstractNode {
     return new NodeBootstrap(options, given, names, client,
         new NodeBootstrap.Application(handlers, registry, deployments),
         new NodeEvents(id -> nodeId = id, this::left, this::stop, this::report));
+  }
+
+  @Override
+  protected void share() {
+    shared = new SharedDeployments(given);
+    deployer.share();
+  }
+
+  @Override
+  public Future<Health> readiness() {
+    return CallerContext.returning(life.running().map(NodeLifecycle.Run::readiness).orElseGet(this::notRunning));
   }
 
   @Override
@@ -199,26 +214,47 @@ final class DataNode extends AbstractNode {
 
   @Override
   public Future<String> deploy(Supplier<? extends RequestVerticle> handler, DeploymentOptions deploymentOptions) {
-    return deployer.deployHandlers(handler, deploymentOptions);
+    return once("", handler, deploymentOptions, () -> deployer.deployHandlers(handler, deploymentOptions));
   }
 
   @Override
   public Future<String> deploy(String partitions, Supplier<? extends RequestVerticle> handler,
       DeploymentOptions deploymentOptions) {
-    return deployer.deployHandlers(partitions, handler, deploymentOptions);
+    return once(partitions, handler, deploymentOptions,
+        () -> deployer.deployHandlers(partitions, handler, deploymentOptions));
   }
 
   @Override
   public Borough turns(String partitions, Function<Turn, Future<Payload>> turn,
       Function<ReadTurn, Future<Payload>> read) {
-    registry.addFunctions(partitions, turn, read);
+    if (shared == null || turn == null) {
+      registry.addFunctions(partitions, turn, read);
+    } else {
+      shared.register(partitions, turn.getClass(), () -> registry.addFunctions(partitions, turn, read));
+    }
     return this;
   }
 
   @Override
   public Future<String> deployActor(String partitions, Supplier<? extends PartitionActor> actor,
       DeploymentOptions deploymentOptions) {
-    return deployer.deployActors(partitions, actor, deploymentOptions);
+    Supplier<Future<String>> deploy = () -> deployer.deployActors(partitions, actor, deploymentOptions);
+    return actor instanceof ServiceSupplier ? deploy.get() // deployService knows the application's supplier
+        : once(partitions, actor, deploymentOptions, deploy);
+  }
+
+  @Override
+  public <A extends ServiceActor> Future<String> deployService(String partitions, Class<? super A> service,
+      Supplier<A> actor, DeploymentOptions deploymentOptions) {
+    return once(partitions, actor, deploymentOptions,
+        () -> super.deployService(partitions, service, actor, deploymentOptions));
+  }
+
+  /** Deploys, unless this node is shared and another instance of the calling verticle has made the same deployment. */
+  private Future<String> once(String name, Supplier<?> code, DeploymentOptions deploymentOptions,
+      Supplier<Future<String>> deploy) {
+    return shared == null || code == null || deploymentOptions == null ? deploy.get()
+        : shared.deploy(name, code.getClass(), deploymentOptions, deploy);
   }
 
   @Override

@@ -5,8 +5,10 @@ import io.borough.BoroughProvider;
 import io.borough.impl.async.NodeClock;
 import io.borough.impl.async.Ticker;
 import io.borough.impl.node.ClientNode;
+import io.borough.impl.transport.socket.SocketConfig;
 import io.borough.options.BoroughOptions;
 import io.borough.options.Role;
+import io.borough.verticles.bus.HazelcastLibrary;
 import io.borough.verticles.bus.OwnVertx;
 import io.borough.verticles.net.HostResolver;
 import io.vertx.core.Vertx;
@@ -20,6 +22,9 @@ public final class NodeProvider implements BoroughProvider {
 
   @Override
   public Borough create(BoroughOptions options) {
+    if (!SocketConfig.isWanted(options, true)) {
+      HazelcastLibrary.require();
+    }
     return options.getRole() == Role.CLIENT ? new ClientNode(new OwnVertx(options), options)
         : new DataNode(null, options);
   }

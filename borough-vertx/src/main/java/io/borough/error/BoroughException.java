@@ -1,6 +1,9 @@
 package io.borough.error;
 
 import io.vertx.core.VertxException;
+import io.vertx.core.json.JsonObject;
+import java.util.Base64;
+import java.util.Map;
 import java.util.Objects;
 
 /**
@@ -42,6 +45,45 @@ public abstract sealed class BoroughException extends VertxException
    */
   public final ErrorCode code() {
     return code;
+  }
+
+  /**
+   * Returns the status with which the gateway answers this failure. The class does not decide it: a turn that throws
+   * is a {@link RejectedException}, because nothing was written, and has the status 500.
+   *
+   * @return {@link HandlerException#status()} for a handler's refusal, otherwise {@link ErrorCode#httpStatus()}
+   */
+  public final int httpStatus() {
+    return this instanceof HandlerException refusal ? refusal.status() : code.httpStatus();
+  }
+
+  /**
+   * Returns the headers with which the gateway answers this failure.
+   *
+   * @return {@code retry-after} for {@code OVERLOADED}, and {@code etag} with the current revision for {@code
+   *     REVISION_MISMATCH} when the key exists; otherwise an empty map
+   */
+  public final Map<String, String> httpHeaders() {
+    if (this instanceof RejectedException rejected && rejected.currentRevision().orElse(0) > 0) {
+      return Map.of("etag", "\"" + rejected.currentRevision().getAsLong() + "\"");
+    }
+    return code == ErrorCode.OVERLOADED ? Map.of("retry-after", "1") : Map.of();
+  }
+
+  /**
+   * Returns the body with which the gateway answers this failure.
+   *
+   * @return a new object with {@code code}, {@code number} and {@code message}, and {@code storedBody} in Base64 when
+   *     the failure has {@linkplain RejectedException#storedBody() one}
+   */
+  public JsonObject toJson() {
+    JsonObject json = new JsonObject().put("code", code.name()).put("number", code.number())
+        .put("message", getMessage());
+    if (this instanceof RejectedException rejected) {
+      rejected.storedBody()
+          .ifPresent(body -> json.put("storedBody", Base64.getEncoder().encodeToString(body.getBytes())));
+    }
+    return json;
   }
 
   /** Returns the class, the code with its number or a refusal's status and reason, and the message, for a log line. */

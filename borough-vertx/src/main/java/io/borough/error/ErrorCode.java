@@ -8,7 +8,7 @@ import java.util.Objects;
  * What went wrong. The hundreds digit is the family, which decides what the caller may do next.
  *
  * <p>The numbers travel between nodes of different versions and to HTTP clients: a number is never changed and never
- * reused. On the gateway, a code's HTTP status is:
+ * reused. A code's {@linkplain #httpStatus() HTTP status} is:
  *
  * <table>
  *   <caption>Codes and HTTP statuses</caption>
@@ -227,6 +227,35 @@ public enum ErrorCode {
    */
   public int number() {
     return number;
+  }
+
+  /**
+   * Returns the status with which the gateway answers this code. {@link BoroughException#httpStatus()} also knows the
+   * status that a handler has chosen.
+   *
+   * @return 400 to 599, as in the table above
+   */
+  public int httpStatus() {
+    return switch (this) {
+      case UNAUTHORIZED -> 401;
+      case FORBIDDEN, ORIGIN_REFUSED -> 403;
+      case NOT_FOUND, NO_SUCH_ROUTE -> 404;
+      case METHOD_NOT_ALLOWED -> 405;
+      case REVISION_MISMATCH -> 412;
+      case VALUE_TOO_LARGE, BATCH_TOO_LARGE, PAYLOAD_TOO_LARGE -> 413;
+      case CONTENT_TYPE_REFUSED -> 415;
+      case HOST_REFUSED -> 421; // Misdirected Request; 403 would suggest missing credentials
+      case OVERLOADED -> 429;
+      case HANDLER_FAILED, TURN_FAILED, ACTIVATION_FAILED -> 500;
+      case NO_HANDLER, UNSUPPORTED -> 501;
+      case READ_TIMEOUT -> 504;
+      default -> switch (number / 100) {
+        case 1 -> 400;
+        case 2 -> 503;
+        case 3 -> 504;
+        default -> 500; // 4xx: a disk failed, possibly after the write was logged
+      };
+    };
   }
 
   /**

@@ -157,6 +157,7 @@ public final class HandlerException extends BoroughException {
    * @return {@code code} (the {@link #reason()}), {@code number} (that of {@link #code()}), {@code status}, {@code
    *     message}, and {@code body} unless it is null
    */
+  @Override
   public JsonObject toJson() {
     JsonObject json = new JsonObject().put("code", reason).put("number", code().number()).put("status", status)
         .put("message", getMessage());

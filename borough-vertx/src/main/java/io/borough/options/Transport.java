@@ -3,7 +3,10 @@ package io.borough.options;
 /** What carries the messages between the nodes of a cluster. It must be the same on every node. */
 public enum Transport {
   /**
-   * {@link #SOCKETS} for a node with certificates that makes its own Vert.x, otherwise {@link #BUS}. A node that
+   * On the application's Vert.x: {@link #BUS} when it is clustered, otherwise {@link #SOCKETS}, by which the nodes on
+   * that same Vert.x also find each other without {@code base}.
+   *
+   * <p>On a Vert.x that the node makes: {@link #SOCKETS} with certificates, otherwise {@link #BUS}. There a node that
    * belongs to a cluster and used the event bus before goes on with it, so that a cluster can be upgraded node by node.
    */
   AUTO,

@@ -22,10 +22,16 @@ public record BusAddresses(int port, int busPort) {
       return new BusAddresses(0, 0);
     }
     int busPort = manager.getNodeInfo() == null ? 0 : manager.getNodeInfo().port();
-    HazelcastInstance hazelcast =
-        manager instanceof HazelcastClusterManager known ? known.getHazelcastInstance() : null;
-    int port = hazelcast == null ? 0 : hazelcast.getCluster().getLocalMember().getAddress().getPort();
-    return new BusAddresses(port, busPort);
+    return new BusAddresses(HazelcastLibrary.isPresent() ? HazelcastPort.of(manager) : 0, busPort);
+  }
+
+  /** Alone knows Hazelcast, so that {@link BusAddresses} works without it. */
+  private static final class HazelcastPort {
+    static int of(ClusterManager manager) {
+      HazelcastInstance hazelcast =
+          manager instanceof HazelcastClusterManager known ? known.getHazelcastInstance() : null;
+      return hazelcast == null ? 0 : hazelcast.getCluster().getLocalMember().getAddress().getPort();
+    }
   }
 
   /** Returns whether a clustered Vert.x is a member of its cluster now; true for one that is not clustered. */

@@ -69,6 +69,7 @@ public final class GatewayVerticle extends VerticleBase {
   private HttpServer server;
   private OpenExchanges exchanges;
   private volatile List<String> routes = List.of();
+  private volatile HealthProbes probes;
   private boolean reloading;
   private volatile int port = -1;
 
@@ -171,7 +172,8 @@ public final class GatewayVerticle extends VerticleBase {
         new RequestRoute(vertx, node, bodies, whole, options.getMaxBatchBytes()),
         new ListRoutes(node),
         new BlobRoutes(vertx, node, bodies, uploads, streams));
-    OperatorRoutes operators = new OperatorRoutes(vertx, node, metrics, new HealthProbes(vertx, node, access), bodies);
+    probes = new HealthProbes(node, access::hasKeys);
+    OperatorRoutes operators = new OperatorRoutes(vertx, node, metrics, probes, bodies);
     routes = Stream.concat(partitions.names(), operators.names()).toList();
     CrossSiteGuard guard = new CrossSiteGuard(
         List.of(options.getHost(), options.getAdvertisedHost()), options.getHttpHosts(), options.getHttpCors());
@@ -205,6 +207,11 @@ public final class GatewayVerticle extends VerticleBase {
    */
   public int port() {
     return port;
+  }
+
+  /** Returns the probes that the gateway serves, after the start. Any thread. */
+  public HealthProbes probes() {
+    return probes;
   }
 
   /** Returns the method and the pattern of every route, after the start. Any thread. */

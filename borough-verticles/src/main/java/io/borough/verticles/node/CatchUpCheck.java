@@ -30,7 +30,7 @@ import java.util.concurrent.TimeUnit;
  * <p>A replica that falls behind later does not count. Under overload the followers of every node do, and no gateway
  * would be ready.
  *
- * <p>Thread: the gateway's event loop. Bound: one round of questions at a time.
+ * <p>Thread: the messenger's event loop. Bound: one round of questions at a time.
  */
 final class CatchUpCheck {
   /** 1,000 ms: under load a follower always lacks the last entries. Less than a probe's timeout. */

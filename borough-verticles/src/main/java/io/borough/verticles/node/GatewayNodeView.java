@@ -4,6 +4,7 @@ import io.borough.Entry;
 import io.borough.Partition;
 import io.borough.Payload;
 import io.borough.error.ErrorCode;
+import io.borough.impl.async.CallerContext;
 import io.borough.impl.async.Ticker;
 import io.borough.impl.client.ClusterClient;
 import io.borough.impl.client.routing.RoutingTable;
@@ -21,10 +22,13 @@ import io.borough.verticles.gateway.route.GatewayNode;
 import io.borough.verticles.metrics.MetricSource;
 import io.borough.verticles.ring.RingVerticle;
 import io.micrometer.core.instrument.MeterRegistry;
+import io.vertx.core.Context;
 import io.vertx.core.Future;
+import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 /** The operations of a data node that its gateway needs. Any thread may call. */
@@ -35,13 +39,20 @@ final class GatewayNodeView implements GatewayNode {
   private final ClusterClient cluster;
   private final Network network;
   private final Supplier<RingVerticle> ring;
+  private final BooleanSupplier stopping;
   private final Supplier<String> blockedLoop;
   private final MetricSource metrics;
   private final MeterRegistry applicationRegistry;
   private final CatchUpCheck catchUp;
 
-  /** The parts of the node's network, which is open for as long as the gateway is. */
-  record Network(Vertx vertx, Messenger messenger, Membership membership, RoutingTable routes, ByteBudget budget) {}
+  /**
+   * The parts of the node's network, which is open for as long as the gateway is.
+   *
+   * @param context the messenger's
+   * @param clusteredBus whether the node's messages travel on a clustered event bus
+   */
+  record Network(Vertx vertx, Context context, Messenger messenger, Membership membership, RoutingTable routes,
+      ByteBudget budget, boolean clusteredBus) {}
 
   /**
    * Creates the view of one node.
@@ -52,11 +63,12 @@ final class GatewayNodeView implements GatewayNode {
    * @param applicationRegistry may be null
    */
   GatewayNodeView(NodeId nodeId, ClusterClient cluster, Network network, Supplier<RingVerticle> ring,
-      Supplier<String> blockedLoop, MetricSource metrics, MeterRegistry applicationRegistry) {
+      BooleanSupplier stopping, Supplier<String> blockedLoop, MetricSource metrics, MeterRegistry applicationRegistry) {
     this.nodeId = nodeId;
     this.cluster = cluster;
     this.network = network;
     this.ring = ring;
+    this.stopping = stopping;
     this.blockedLoop = blockedLoop;
     this.metrics = metrics;
     this.applicationRegistry = applicationRegistry;
@@ -131,8 +143,13 @@ final class GatewayNodeView implements GatewayNode {
   }
 
   @Override
+  public boolean stopping() {
+    return stopping.getAsBoolean();
+  }
+
+  @Override
   public boolean onBus() {
-    return BusAddresses.isMember(network.vertx());
+    return !network.clusteredBus() || BusAddresses.isMember(network.vertx());
   }
 
   @Override
@@ -154,7 +171,11 @@ final class GatewayNodeView implements GatewayNode {
 
   @Override
   public Future<Void> caughtUp() {
-    return ready() ? catchUp.check() : Future.failedFuture(ErrorCode.UNAVAILABLE.failure("the node has not joined"));
+    Promise<Void> checked = CallerContext.promise(network.vertx());
+    if (!ready() || !CallerContext.run(network.context(), () -> catchUp.check().onComplete(checked))) {
+      checked.fail(ErrorCode.UNAVAILABLE.failure("the node has not joined"));
+    }
+    return checked.future();
   }
 
   @Override

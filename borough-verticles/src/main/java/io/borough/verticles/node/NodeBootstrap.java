@@ -13,11 +13,14 @@ import io.borough.impl.topology.FeatureLevel;
 import io.borough.impl.topology.HostAndPort;
 import io.borough.impl.topology.NodeId;
 import io.borough.impl.topology.RingNode;
+import io.borough.info.Health;
 import io.borough.info.NodeState;
 import io.borough.options.BoroughOptions;
+import io.borough.options.Transport;
 import io.borough.verticles.access.PortGuards;
 import io.borough.verticles.bus.SeparateEventLoops;
 import io.borough.verticles.gateway.GatewayVerticle;
+import io.borough.verticles.gateway.route.HealthProbes;
 import io.borough.verticles.handler.DeploymentRegistry;
 import io.borough.verticles.handler.EventBusBridgeVerticle;
 import io.borough.verticles.handler.HandlerPool;
@@ -89,7 +92,7 @@ public final class NodeBootstrap implements NodeLifecycle.Run {
       NodeHome home, NodeNetwork.Opened network, PartDeployer parts, RocksStores stores, RaftVerticle raft) {}
 
   /** A node that takes requests. Its gateway has bound {@code httpPort}, unless that is {@link #NO_GATEWAY}. */
-  private record Front(Data data, RequestDispatcherVerticle dispatcher, int httpPort) {
+  private record Front(Data data, RequestDispatcherVerticle dispatcher, int httpPort, HealthProbes probes) {
     /** Returns the ports that the node has bound. */
     NodeRecord.Ports ports() {
       NodeRecord.Ports transport = data.network().ports();
@@ -115,7 +118,7 @@ public final class NodeBootstrap implements NodeLifecycle.Run {
     this.application = application;
     this.events = events;
     this.guards = new PortGuards(client.ticker());
-    this.closeHook = given == null ? null : new VertxCloseHook(given);
+    this.closeHook = given == null ? null : VertxCloseHook.of(given);
     this.openFailures = new OpenFailures(options.getPlacement().getReplaceAfterMs(), client.ticker());
   }
 
@@ -147,7 +150,7 @@ public final class NodeBootstrap implements NodeLifecycle.Run {
   }
 
   private Future<NodeHome> openHome() {
-    return DedicatedThread.run("start", () -> NodeHome.open(options, given == null, names, resources));
+    return DedicatedThread.run("start", () -> NodeHome.open(options, given, names, resources));
   }
 
   private Future<NodeNetwork.Opened> openNetwork(NodeHome home) {
@@ -215,24 +218,36 @@ public final class NodeBootstrap implements NodeLifecycle.Run {
               List.of(data.raft(), data.stores(), dispatcher, guards, openFailures),
               client.routes()::featureLevel, client.budget(), client.streams(), data.home().certificates());
           resources.add(gauges.publish(given, nodeId));
-          return options.getHttpPort() < 0 ? Future.succeededFuture(NO_GATEWAY) : deployGateway(data, gauges);
-        })
-        .map(httpPort -> new Front(data, dispatcher, httpPort));
+          GatewayNodeView view = viewOf(data, gauges);
+          return options.getHttpPort() < 0
+              ? Future.succeededFuture(new Front(data, dispatcher, NO_GATEWAY, new HealthProbes(view, () -> true)))
+              : deployGateway(data, view).map(gateway -> new Front(data, dispatcher, gateway.port(), gateway.probes()));
+        });
   }
 
-  /** Deploys the gateway, and returns the port that it has bound. */
-  private Future<Integer> deployGateway(Data data, NodeGauges gauges) {
+  private GatewayNodeView viewOf(Data data, NodeGauges gauges) {
+    GatewayNodeView.Network network = new GatewayNodeView.Network(client.vertx(), client.messengerContext(),
+        client.messenger(), client.membership(), client.routes(), client.budget(),
+        data.network().ports().busPort() > 0);
+    return new GatewayNodeView(data.home().nodeId(), client.cluster(), network, this::ringOrNull,
+        () -> retiring.get() || closeHook != null && closeHook.isClosing(), data.parts()::blockedLoop, gauges,
+        ApplicationRegistry.of(given));
+  }
+
+  @Override
+  public Future<Health> readiness() {
+    Member joining = member;
+    return joining == null ? null : joining.front().probes().readiness();
+  }
+
+  private Future<GatewayVerticle> deployGateway(Data data, GatewayNodeView view) {
     NodeHome home = data.home();
     return new FreePorts(home.host().bound()).bind(options.getHttpPort(), data.network().ports().httpPort(), port -> {
-      GatewayNodeView.Network network = new GatewayNodeView.Network(
-          client.vertx(), client.messenger(), client.membership(), client.routes(), client.budget());
-      GatewayNodeView view = new GatewayNodeView(home.nodeId(), client.cluster(), network,
-          this::ringOrNull, data.parts()::blockedLoop, gauges, ApplicationRegistry.of(given));
       GatewayVerticle gateway = new GatewayVerticle(
           view, new BoroughOptions(options).setHttpPort(port), home.host().boundText(), home.certificates());
       return data.parts().deploy(gateway).map(deployed -> {
         guards.bind(gateway.port(), guards.gateway());
-        return gateway.port();
+        return gateway;
       });
     });
   }
@@ -270,8 +285,9 @@ public final class NodeBootstrap implements NodeLifecycle.Run {
   private RingNode rowOf(NodeHome home, NodeRecord.Ports bound) {
     NodeRecord record = home.folder().node();
     boolean ownsVertx = given == null;
+    boolean bindsPort = ownsVertx || home.transport().isSockets() && home.transport().port() > 0;
     return new RingNode(record.nodeId(), record.incarnation(), home.host().advertised(),
-        ownsVertx ? advertised(options.getAdvertisedPort(), bound.port()) : bound.port(),
+        bindsPort ? advertised(options.getAdvertisedPort(), bound.port()) : bound.port(),
         ownsVertx ? advertised(options.getAdvertisedBusPort(), bound.busPort()) : bound.busPort(),
         advertised(options.getAdvertisedRaftPort(), bound.raftPort()),
         bound.httpPort() == NO_GATEWAY ? NO_GATEWAY : advertised(options.getAdvertisedHttpPort(), bound.httpPort()),
@@ -292,7 +308,8 @@ public final class NodeBootstrap implements NodeLifecycle.Run {
   private Future<Void> readyUnlessWithoutSeeds(Member joining) {
     Future<Void> ready = joining.ring().ready();
     Data data = joining.front().data();
-    if (given != null || data.home().folder().node().hasCluster() || options.getBase().isEmpty()) {
+    boolean probes = given == null || data.home().transport().isSockets() && options.getTransport() == Transport.AUTO;
+    if (!probes || data.home().folder().node().hasCluster() || options.getBase().isEmpty()) {
       return ready;
     }
     Promise<Void> first = Promise.promise();

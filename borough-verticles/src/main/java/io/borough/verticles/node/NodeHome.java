@@ -1,10 +1,15 @@
 package io.borough.verticles.node;
 
+import io.borough.error.ErrorCode;
 import io.borough.impl.node.ResourceStack;
+import io.borough.impl.node.TransportChoice;
+import io.borough.impl.node.UnusedOptions;
 import io.borough.impl.security.NodeCertificates;
 import io.borough.impl.topology.NodeId;
 import io.borough.options.BoroughOptions;
 import io.borough.verticles.access.AccessControl;
+import io.borough.verticles.bus.BusAddresses;
+import io.borough.verticles.logging.EscapingLogger;
 import io.borough.verticles.net.DedicatedThread;
 import io.borough.verticles.net.FreePorts;
 import io.borough.verticles.net.HostAddress;
@@ -14,22 +19,26 @@ import io.borough.verticles.ring.DataFolder;
 import io.borough.verticles.storage.rocks.RocksLibrary;
 import io.netty.util.internal.PlatformDependent;
 import io.vertx.core.Future;
+import io.vertx.core.Vertx;
 import java.nio.file.Path;
+import org.slf4j.Logger;
 
 /**
  * What a node has on its machine before it talks to others: the result of the first step of its start.
  *
  * @param certificates null without
  */
-record NodeHome(DataFolder folder, HostAddress host, NodeCertificates certificates) {
+record NodeHome(DataFolder folder, HostAddress host, NodeCertificates certificates, TransportChoice transport) {
+  private static final Logger LOG = EscapingLogger.of(NodeHome.class);
+
   /**
    * Checks the machine and the options, and then opens the data folder, so that a start with a wrong option leaves no
    * files. Blocks.
    *
-   * @param ownsVertx whether the node makes its Vert.x, and therefore binds the ports of its transport
+   * @param given the application's Vert.x, or null for one of the node's own
    * @param resources get what is to be closed when the node stops
    */
-  static NodeHome open(BoroughOptions options, boolean ownsVertx, HostResolver names, ResourceStack resources) {
+  static NodeHome open(BoroughOptions options, Vertx given, HostResolver names, ResourceStack resources) {
     RatisVersion.check();
     MachineCheck.check(options.getStorage());
     NodeCertificates certificates = openCertificates(options, resources);
@@ -42,9 +51,11 @@ record NodeHome(DataFolder folder, HostAddress host, NodeCertificates certificat
     }
     Path path = Path.of(options.getDataDir());
     boolean isNew = !DataFolder.isKnown(path); // opening a known folder first shows whether another process uses it
+    TransportChoice transport = TransportChoice.of(given, options, resources);
+    checkUnused(options, given, transport, isNew);
     if (isNew) {
       MachineCheck.checkShards(options, PlatformDependent.maxDirectMemory());
-      checkPorts(options, ownsVertx, host);
+      checkPorts(options, given == null, transport, host);
     }
     DataFolder folder = DataFolder.open(path, options.getClusterName());
     resources.add(() -> DedicatedThread.run("close", () -> {
@@ -52,9 +63,28 @@ record NodeHome(DataFolder folder, HostAddress host, NodeCertificates certificat
       return null;
     }));
     if (!isNew) {
-      checkPorts(options, ownsVertx, host);
+      checkPorts(options, given == null, transport, host);
     }
-    return new NodeHome(folder, host, certificates);
+    return new NodeHome(folder, host, certificates, transport);
+  }
+
+  /**
+   * Refuses the options that a new node cannot use on a Vert.x that is not clustered. A node that has a folder starts
+   * with a warning, so that its data stays available, and so does a node on a clustered Vert.x.
+   */
+  private static void checkUnused(BoroughOptions options, Vertx given, TransportChoice transport, boolean isNew) {
+    if (given == null) {
+      return; // the folder has a say in the transport
+    }
+    BusAddresses bus = BusAddresses.of(given);
+    String unused = transport.isSockets() ? UnusedOptions.onSockets(options)
+        : given.isClustered() ? UnusedOptions.onClusteredBus(options, bus.port(), bus.busPort())
+        : UnusedOptions.onLocalBus(options);
+    if (unused != null && isNew && !given.isClustered()) {
+      throw ErrorCode.INVALID_OPTION.failure(unused);
+    } else if (unused != null) {
+      LOG.warn("{}", unused);
+    }
   }
 
   private static NodeCertificates openCertificates(BoroughOptions options, ResourceStack resources) {
@@ -68,10 +98,13 @@ record NodeHome(DataFolder folder, HostAddress host, NodeCertificates certificat
     return certificates;
   }
 
-  private static void checkPorts(BoroughOptions options, boolean ownsVertx, HostAddress host) {
+  private static void checkPorts(BoroughOptions options, boolean ownsVertx, TransportChoice transport,
+      HostAddress host) {
     FreePorts free = new FreePorts(host.bound()); // fails before the slower parts start
+    if (ownsVertx || transport.isSockets()) {
+      free.check("port", transport.port());
+    }
     if (ownsVertx) {
-      free.check("port", options.getPort());
       free.check("busPort", options.getBusPort());
     }
     free.check("raftPort", options.getRaftPort());

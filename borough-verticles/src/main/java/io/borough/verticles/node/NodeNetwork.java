@@ -3,6 +3,8 @@ package io.borough.verticles.node;
 import io.borough.impl.async.Ticker;
 import io.borough.impl.node.OwnPlainVertx;
 import io.borough.impl.node.ResourceStack;
+import io.borough.impl.node.TransportChoice;
+import io.borough.impl.node.UnusedOptions;
 import io.borough.impl.security.NodeCertificates;
 import io.borough.impl.topology.HostAndPort;
 import io.borough.impl.transport.bus.BusCarrier;
@@ -14,6 +16,7 @@ import io.borough.options.BoroughOptions;
 import io.borough.options.Transport;
 import io.borough.verticles.access.PortGuards;
 import io.borough.verticles.bus.BusAddresses;
+import io.borough.verticles.bus.HazelcastLibrary;
 import io.borough.verticles.bus.NodeTransport;
 import io.borough.verticles.bus.OwnVertx;
 import io.borough.verticles.logging.EscapingLogger;
@@ -49,6 +52,7 @@ final class NodeNetwork {
   private final DataFolder folder;
   private final HostAddress host;
   private final NodeCertificates certificates;
+  private final TransportChoice transport;
   private final PortGuards guards;
   private final ResourceStack closers;
   private final Ticker ticker;
@@ -81,6 +85,7 @@ final class NodeNetwork {
     this.folder = home.folder();
     this.host = home.host();
     this.certificates = home.certificates();
+    this.transport = home.transport();
     this.guards = guards;
     this.closers = closers;
   }
@@ -91,14 +96,20 @@ final class NodeNetwork {
   }
 
   private boolean usesSockets() {
-    if (!SocketConfig.isWanted(options, given == null)) {
+    if (!transport.isSockets()) {
       return false;
     }
     boolean usedBus = folder.node().hasCluster() && folder.node().ports().busPort() > 0;
-    if (usedBus && options.getTransport() == Transport.AUTO) {
+    if (usedBus && options.getTransport() == Transport.AUTO && given != null) {
+      LOG.warn("This node's cluster has used a clustered event bus so far. This Vert.x is not clustered, so the node"
+          + " uses sockets, and reaches only nodes that use them too");
+    } else if (usedBus && options.getTransport() == Transport.AUTO) {
       LOG.warn("This node goes on with the event bus, which its cluster has used so far. Sockets are better protected"
           + " by certificates: to use them, stop all nodes and start them with transport set to SOCKETS");
       return false;
+    }
+    if (given == null && UnusedOptions.onSockets(options) != null) {
+      LOG.warn("{}", UnusedOptions.onSockets(options));
     }
     return true;
   }
@@ -110,6 +121,7 @@ final class NodeNetwork {
       return openOnBus(given,
           new NodeRecord.Ports(addresses.port(), addresses.busPort(), before.raftPort(), before.httpPort()));
     }
+    HazelcastLibrary.require();
     BoroughOptions resolved = new BoroughOptions(options) // so that no name is looked up twice with two answers
         .setHost(host.boundText()).setAdvertisedHost(host.ipText());
     if (certificates != null) {
@@ -128,15 +140,18 @@ final class NodeNetwork {
 
   private Future<Opened> openSockets() {
     NodeRecord.Ports before = folder.node().ports();
+    int advertisedPort = transport.port() == 0 ? 0 : options.getAdvertisedPort();
     OwnPlainVertx own = new OwnPlainVertx(new NodeTransport(guards));
     return (given == null ? own.open() : Future.succeededFuture(given)).compose(vertx -> {
       closers.add(own::close); // closes nothing when a Vert.x was given
-      return new FreePorts(host.bound()).bind(options.getPort(), before.port(), port -> {
+      return new FreePorts(host.bound()).bind(transport.port(), before.port(), port -> {
         SocketCarrier carrier = new SocketCarrier(vertx,
             new SocketConfig(options.getClusterName(), true, host.boundText(), port,
-                new HostAndPort(host.ip(), options.getAdvertisedPort()), this::resolvedPeers, certificates), ticker);
+                new HostAndPort(host.ip(), advertisedPort), this::resolvedPeers, transport::siblingAddresses,
+                certificates), ticker);
         return openMessenger.apply(vertx, carrier).map(opened -> {
           guards.bind(carrier.port(), guards.sockets());
+          transport.listensAt(host.bound(), carrier.port());
           return carrier;
         });
       }).map(carrier -> new Opened(vertx,
@@ -150,6 +165,7 @@ final class NodeNetwork {
     if (folder.ring() != null) {
       folder.ring().nodes().stream()
           .filter(node -> !node.nodeId().equals(folder.node().nodeId()) && node.state() != NodeState.LEFT)
+          .filter(node -> node.port() > 0) // a node on a local event bus has none
           .forEach(node -> peers.add(node.address()));
     }
     return new ArrayList<>(peers);
@@ -159,6 +175,7 @@ final class NodeNetwork {
   private List<String> resolvedPeers() {
     Set<String> peers = new LinkedHashSet<>(peers());
     peers.addAll(ringAddresses.get());
+    peers.addAll(transport.siblingAddresses());
     return SeedAddresses.of(List.copyOf(peers), names.ofNodesLike(host.ip())).found();
   }
 }

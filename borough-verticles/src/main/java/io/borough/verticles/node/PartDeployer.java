@@ -1,5 +1,6 @@
 package io.borough.verticles.node;
 
+import io.borough.impl.node.NodeVerticle;
 import io.borough.impl.node.ResourceStack;
 import io.vertx.core.Context;
 import io.vertx.core.Deployable;
@@ -48,7 +49,8 @@ final class PartDeployer {
         return part.undeploy(context);
       }
     };
-    return vertx.deployVerticle(watched, new DeploymentOptions().setWorkerPoolName(WORKERS)).map(id -> {
+    DeploymentOptions options = new DeploymentOptions().setWorkerPoolName(WORKERS);
+    return vertx.deployVerticle(new NodeVerticle(watched), options).map(id -> {
       resources.addDeployed(vertx, id);
       return null;
     });

@@ -11,6 +11,7 @@ import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.info.NodeInfo;
 import io.borough.options.BoroughOptions;
+import io.borough.options.Transport;
 import io.borough.testing.NodeTest;
 import io.borough.verticles.bus.OwnVertx;
 import io.borough.verticles.kit.HttpApi;
@@ -46,7 +47,7 @@ class OneNameTest {
 
   private BoroughOptions options(String node) {
     BoroughOptions options = new BoroughOptions().setClusterName(NAME).setShards(2).setHttpPort(0)
-        .setDataDir(folder.resolve(node).toString());
+        .setTransport(Transport.BUS).setDataDir(folder.resolve(node).toString());
     options.getPlacement().setTickMs(100);
     return options;
   }

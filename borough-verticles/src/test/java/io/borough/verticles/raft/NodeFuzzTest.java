@@ -17,6 +17,7 @@ import io.borough.impl.topology.RingNode;
 import io.borough.impl.transport.peer.FrameMessenger;
 import io.borough.info.NodeState;
 import io.borough.options.BoroughOptions;
+import io.borough.options.Transport;
 import io.borough.testing.LongTest;
 import io.borough.testing.NodeTest;
 import io.borough.testing.Trials;
@@ -51,7 +52,8 @@ class NodeFuzzTest {
   void aNodeServesOnWhateverItIsAsked(@TempDir Path folder) {
     List<Throwable> escaped = new CopyOnWriteArrayList<>();
     Vertx vertx = new WatchedVertx().get().exceptionHandler(escaped::add);
-    BoroughOptions options = new BoroughOptions().setDataDir(folder.toString()).setShards(1);
+    BoroughOptions options = new BoroughOptions().setDataDir(folder.toString()).setShards(1)
+        .setTransport(Transport.BUS);
     Borough node = Borough.create(vertx, options).turns("*", turn -> {
       turn.put(KEY, KEY);
       return Future.succeededFuture();

@@ -171,9 +171,20 @@ class ArchitectureTest {
     classes().that().resideInAPackage("io.borough..").and().resideOutsideOfPackage("io.borough.verticles..")
         .and().resideOutsideOfPackage("io.borough.examples..")
         .should().onlyDependOnClassesThat().resideInAnyPackage("io.borough", "io.borough.options", "io.borough.error",
-            "io.borough.codec", "io.borough.info", "io.borough.impl..", "java..", "javax..", "io.vertx..",
-            "io.netty..", "com.fasterxml.jackson..")
+            "io.borough.codec", "io.borough.info", "io.borough.web", "io.borough.impl..", "java..", "javax..",
+            "io.vertx..", "io.netty..", "com.fasterxml.jackson..")
         .check(classes);
+  }
+
+  /** An application brings these libraries only if it uses the class that needs one. */
+  @Test
+  void onlyOneClassEachNeedsVertxWebAndVertxHealthCheck() {
+    noClasses().that().resideOutsideOfPackage("io.borough.examples..").and().doNotHaveSimpleName("BoroughWeb")
+        .should().dependOnClassesThat().resideInAPackage("io.vertx.ext.web..").check(classes);
+    noClasses().that().resideOutsideOfPackage("io.borough.examples..").and().doNotHaveSimpleName("BoroughHealth")
+        .should().dependOnClassesThat().resideInAPackage("io.vertx.ext.healthchecks..").check(classes);
+    noClasses().that().resideOutsideOfPackages("io.borough.examples..", "io.borough.web")
+        .should().dependOnClassesThat().resideInAPackage("io.borough.web").check(classes);
   }
 
   /** The API's own streams are package-private, so their base is no part of it. */

@@ -8,6 +8,7 @@ import io.vertx.core.Handler;
 import io.vertx.core.Promise;
 import io.vertx.core.Timer;
 import io.vertx.core.Vertx;
+import io.vertx.core.internal.CloseFuture;
 import io.vertx.core.internal.ContextInternal;
 import io.vertx.core.internal.VertxInternal;
 import java.util.concurrent.TimeUnit;
@@ -26,6 +27,14 @@ public final class Contexts {
   /** Returns a new context on an event loop. It belongs to no verticle. */
   static Context create(Vertx vertx) {
     return ((VertxInternal) vertx).createEventLoopContext();
+  }
+
+  /**
+   * Returns a new context on an event loop whose servers and clients stay open when Vert.x begins to close, which is
+   * before the node stops. Their owner closes them.
+   */
+  public static Context createLasting(Vertx vertx) {
+    return ((VertxInternal) vertx).contextBuilder().withCloseFuture(new CloseFuture()).build();
   }
 
   /** Returns a promise whose future calls its listeners on the context. */

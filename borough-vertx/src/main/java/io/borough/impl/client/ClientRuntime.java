@@ -101,12 +101,13 @@ public final class ClientRuntime {
             .recover(failure -> messenger.close().transform(closed -> Future.failedFuture(failure))));
   }
 
-  /** Returns host:port of the nodes in the ring that have not left it; empty while the ring is not known. */
+  /** Returns host:port of the nodes in the ring that have a port and have not left; empty without a ring. */
   public List<String> ringAddresses() {
     ClientState.Parts now = state.partsOrNull();
     Ring ring = now == null ? null : now.routes().ring();
     return ring == null ? List.of()
-        : ring.nodes().stream().filter(node -> node.state() != NodeState.LEFT).map(RingNode::address).toList();
+        : ring.nodes().stream().filter(node -> node.state() != NodeState.LEFT && node.port() > 0)
+            .map(RingNode::address).toList();
   }
 
   private void begin(

@@ -9,6 +9,7 @@ import io.borough.Turn;
 import io.borough.impl.async.CallerContext;
 import io.borough.impl.client.ClientRuntime;
 import io.borough.impl.client.request.FollowingStream;
+import io.borough.info.Health;
 import io.borough.info.RingInfo;
 import io.borough.options.RequestOptions;
 import io.vertx.core.Context;
@@ -29,6 +30,17 @@ public abstract class AbstractNode implements Borough {
   /** Makes a node that sends its calls through this client. */
   protected AbstractNode(ClientRuntime client) {
     this.client = client;
+  }
+
+  /** Makes this node the shared one of its Vert.x. Called once, before the application gets the node. */
+  protected void share() {
+    // a node without deployments is shared as it is
+  }
+
+  /** Returns the readiness of a node that does not run, or is stopping. */
+  protected final Future<Health> notRunning() {
+    Health.Check joined = new Health.Check(Health.JOINED, "the node is not running");
+    return Future.succeededFuture(new Health(nodeId(), List.of(joined)));
   }
 
   @Override

@@ -15,13 +15,17 @@ import io.borough.impl.async.Ticker;
 import io.borough.impl.client.ClientRuntime;
 import io.borough.impl.message.MembershipMessages.NodeAnnouncement;
 import io.borough.impl.security.NodeCertificates;
+import io.borough.impl.text.EscapingLog;
+import io.borough.impl.topology.HostAndPort;
 import io.borough.impl.topology.NodeId;
 import io.borough.impl.topology.RingNode;
 import io.borough.impl.transport.bus.BusCarrier;
 import io.borough.impl.transport.frame.Carrier;
 import io.borough.impl.transport.socket.SocketCarrier;
 import io.borough.impl.transport.socket.SocketConfig;
+import io.borough.info.Health;
 import io.borough.info.NodeState;
+import io.borough.info.ShardInfo;
 import io.borough.options.BoroughOptions;
 import io.vertx.core.DeploymentOptions;
 import io.vertx.core.Future;
@@ -43,6 +47,8 @@ import java.util.function.Supplier;
  * Thread: any.
  */
 public final class ClientNode extends AbstractNode {
+  private static final EscapingLog LOG = new EscapingLog(ClientNode.class);
+
   private final VertxSource source;
   private final BoroughOptions options;
   private final ClientRuntime client;
@@ -113,6 +119,11 @@ public final class ClientNode extends AbstractNode {
     return life.stop();
   }
 
+  @Override
+  public Future<Health> readiness() {
+    return life.running().map(NodeLifecycle.Run::readiness).orElseGet(this::notRunning);
+  }
+
   /** The parts that run from a start to a stop. */
   private final class Following implements NodeLifecycle.Run {
     private final ResourceStack closers = new ResourceStack();
@@ -144,7 +155,7 @@ public final class ClientNode extends AbstractNode {
         if (source.isOwn()) {
           return Future.succeededFuture(vertx);
         }
-        closeHook = new VertxCloseHook(vertx);
+        closeHook = VertxCloseHook.of(vertx);
         return closeHook.open(closers, ClientNode.this::stop).map(vertx);
       });
     }
@@ -157,26 +168,34 @@ public final class ClientNode extends AbstractNode {
     }
 
     private Future<Carrier> openCarrier(Vertx vertx) {
-      if (!SocketConfig.isWanted(options, source.isOwn())) {
+      TransportChoice transport = TransportChoice.of(source.isOwn() ? null : vertx, options, closers);
+      String unused = source.isOwn() ? null : UnusedOptions.ofClient(options, transport.isSockets());
+      if (unused != null) {
+        LOG.warn(unused);
+      }
+      if (!transport.isSockets()) {
         return Future.succeededFuture(new BusCarrier(vertx, options.getClusterName()));
       }
       return vertx.executeBlocking(() -> {
-        NodeCertificates certificates = NodeCertificates.open(options);
+        NodeCertificates certificates =
+            NodeCertificates.open(new BoroughOptions(options).setSecurity(transport.clientSecurity()));
         if (certificates != null) {
           closers.add(() -> {
             certificates.close();
             return Future.succeededFuture();
           });
         }
-        return new SocketCarrier(vertx, new SocketConfig(options.getClusterName(), false,
-            options.getHost(), SocketConfig.NO_PORT, this::peers, certificates), client.ticker());
+        return new SocketCarrier(vertx, new SocketConfig(options.getClusterName(), false, options.getHost(),
+            SocketConfig.NO_PORT, new HostAndPort(options.getHost(), 0), () -> peers(transport),
+            transport::siblingAddresses, certificates), client.ticker());
       });
     }
 
     /** Returns the addresses of the data nodes that this client knows. Blocks on DNS. */
-    private Set<String> peers() {
+    private Set<String> peers(TransportChoice transport) {
       Set<String> addresses = RingFollower.addressesOf(options.getBase());
       addresses.addAll(client.ringAddresses());
+      addresses.addAll(transport.siblingAddresses());
       return addresses;
     }
 
@@ -186,10 +205,23 @@ public final class ClientNode extends AbstractNode {
       RingFollower next = new RingFollower(client.messenger(), client.membership(), client.routes(),
           new NodeAnnouncement(client.messenger().busId(), false, self, "", options.getBase(), true));
       follower = next;
-      return vertx.deployVerticle(next).map(id -> {
+      return vertx.deployVerticle(new NodeVerticle(next)).map(id -> {
         closers.addDeployed(vertx, id);
         return next;
       });
+    }
+
+    @Override
+    public Future<Health> readiness() {
+      if (closeHook != null && closeHook.isClosing()) {
+        return null;
+      }
+      return ring().map(known -> {
+        List<Integer> leaderless = known.shards().stream().filter(shard -> shard.leader() == null)
+            .map(ShardInfo::shard).toList();
+        return new Health(nodeId(), List.of(new Health.Check(Health.JOINED, null),
+            new Health.Check("quorum", leaderless.isEmpty() ? null : "shards " + leaderless + " have no leader")));
+      }).recover(noRing -> notRunning());
     }
 
     @Override

@@ -1,7 +1,9 @@
 package io.borough.impl.node;
 
 import io.borough.impl.async.CallerContext;
+import io.borough.info.Health;
 import io.vertx.core.Future;
+import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
@@ -25,6 +27,11 @@ public final class NodeLifecycle {
      * repeatedly.
      */
     Future<Void> stop();
+
+    /** Does what {@link io.borough.Borough#readiness()} says; returns null while the node has nothing to check. */
+    default Future<Health> readiness() {
+      return null;
+    }
   }
 
   /** Makes the lifecycle of a node that was not started. */
@@ -57,6 +64,11 @@ public final class NodeLifecycle {
       started = null;
     }
     return CallerContext.returning(stopped);
+  }
+
+  /** Returns the run of a node that was started and has neither failed nor been stopped. */
+  public synchronized Optional<Run> running() {
+    return isBegun() ? Optional.of(run) : Optional.empty();
   }
 
   /** Returns whether the node was started and has neither failed nor been stopped. */

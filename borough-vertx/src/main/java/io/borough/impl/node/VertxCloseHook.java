@@ -3,50 +3,130 @@ package io.borough.impl.node;
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.error.Failures;
-import io.vertx.core.Closeable;
+import io.borough.impl.text.EscapingLog;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.internal.VertxInternal;
+import io.vertx.core.internal.deployment.DeploymentContext;
+import io.vertx.core.shareddata.Shareable;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /**
- * Stops a node when the application closes the Vert.x on which the node runs.
+ * When the application closes its Vert.x: undeploys the application's verticles, then stops the nodes on that Vert.x,
+ * and then undeploys their handlers and actors.
  *
- * <p>{@code Vertx.close()} first runs all close hooks and waits for them, then undeploys all top-level verticles at
- * once, then closes the event bus and leaves the cluster. So only in a hook does everything still run that a node needs
- * to transfer its leaderships. Vert.x's public API has no close hooks. Thread: any.
+ * <p>{@code Vertx.close()} first runs all close hooks at once and waits for them without a limit, then undeploys all
+ * top-level verticles at once, then closes the event bus and leaves the cluster. So only in a hook does everything
+ * still run that a node needs, and only a hook can give the verticles an order. Vert.x's public API has no close hooks,
+ * and does not say which verticle is whose child. Thread: any.
  */
-public final class VertxCloseHook {
-  private final VertxInternal vertx;
+public final class VertxCloseHook implements Shareable {
+  private static final EscapingLog LOG = new EscapingLog(VertxCloseHook.class);
 
-  /** Makes the hook of a Vert.x that the application made. */
-  public VertxCloseHook(Vertx vertx) {
+  /** 35 s: {@code HttpServer.shutdown()} takes up to 30 s, and Vert.x's launcher waits two minutes for everything. */
+  private static final long APPLICATION_MS = 35_000;
+
+  private final VertxInternal vertx;
+  private final List<Supplier<Future<Void>>> stops = new ArrayList<>(); // guarded by this; one for each running node
+  private boolean hooked; // guarded by this
+  private volatile long applicationMs = APPLICATION_MS;
+
+  private VertxCloseHook(Vertx vertx) {
     this.vertx = (VertxInternal) vertx;
   }
 
+  /** Returns the hook of a Vert.x that the application made. All nodes on it have the same one. */
+  public static VertxCloseHook of(Vertx vertx) {
+    return PerVertx.get(vertx, VertxCloseHook.class, () -> new VertxCloseHook(vertx));
+  }
+
+  /** Sets how long the nodes wait for the application's verticles to stop; for tests. */
+  public void setApplicationMs(long applicationMs) {
+    this.applicationMs = applicationMs;
+  }
+
   /**
-   * Sets the hook. {@code closers} remove it after everything else that they close.
+   * Adds a node. {@code closers} remove it after everything else that they close.
    *
    * @param stop stops the node; called on an event loop, also when the node is stopping already
    * @return fails with {@code STOPPED} when the Vert.x is closed or being closed
    */
   public Future<Void> open(ResourceStack closers, Supplier<Future<Void>> stop) {
-    // Not on the closing thread: it holds the lock of the Vert.x, for which a start on another thread may wait.
-    Closeable hook = done -> vertx.createEventLoopContext().runOnContext(closing -> stop.get().onComplete(done));
-    if (!vertx.closeFuture().add(hook)) {
+    if (!add(stop)) {
       return Future.failedFuture(closed(null));
     }
     closers.add(() -> {
-      vertx.removeCloseHook(hook);
+      remove(stop);
       return Future.succeededFuture();
     });
     return Future.succeededFuture();
   }
 
+  private synchronized boolean add(Supplier<Future<Void>> stop) {
+    // Not on the closing thread: it holds the lock of the Vert.x, for which a start on another thread may wait.
+    hooked = hooked || vertx.closeFuture()
+        .add(done -> vertx.createEventLoopContext().runOnContext(closing -> close().onComplete(done)));
+    return !isClosing() && stops.add(stop);
+  }
+
+  private synchronized void remove(Supplier<Future<Void>> stop) {
+    stops.remove(stop);
+  }
+
+  private synchronized List<Supplier<Future<Void>>> stops() {
+    return List.copyOf(stops);
+  }
+
+  /** Returns whether the application has begun to close the Vert.x. */
+  public boolean isClosing() {
+    return vertx.closeFuture().isClosed();
+  }
+
+  private Future<Void> close() {
+    if (stops().isEmpty()) {
+      return Future.succeededFuture();
+    }
+    Collection<DeploymentContext> all = vertx.deploymentManager().deployments();
+    List<DeploymentContext> ofNodes = all.stream().filter(VertxCloseHook::isOfANode).toList();
+    List<DeploymentContext> ofApplication = all.stream().filter(each -> !isOfANode(each)).toList();
+    List<DeploymentContext> detached = new ArrayList<>();
+    for (DeploymentContext parent : ofApplication) { // which would otherwise take its handlers and actors with it
+      for (DeploymentContext child : ofNodes) {
+        if (parent.removeChild(child)) {
+          detached.add(child);
+        }
+      }
+    }
+    return undeploy(ofApplication.stream().filter(each -> !each.isChild()).toList())
+        .timeout(applicationMs, TimeUnit.MILLISECONDS)
+        .onFailure(late -> LOG.warn("The application's verticles have not stopped within " + applicationMs
+            + " ms after Vert.x began to close; the node stops now"))
+        .transform(undeployed -> Future.join(stops().stream().map(Supplier::get).toList()))
+        .transform(stopped -> undeploy(detached)); // Vert.x leaves a child to its parent
+  }
+
+  private static boolean isOfANode(DeploymentContext deployed) {
+    return deployed.deployment().instances().stream().anyMatch(NodeVerticle.class::isInstance);
+  }
+
+  /** Undeploys verticles at the same time. A failure is logged, as Vert.x would log it. */
+  private Future<Void> undeploy(List<DeploymentContext> deployments) {
+    List<Future<Void>> undeployed = deployments.stream()
+        .filter(each -> vertx.deploymentIDs().contains(each.id()))
+        .map(each -> vertx.deploymentManager().undeploy(each.id())
+            .onFailure(cause -> LOG.warn(each.deployment().identifier() + " did not stop cleanly", cause)))
+        .toList();
+    return Future.join(undeployed).transform(ended -> Future.succeededFuture());
+  }
+
   /** Returns the failure of a start. When the Vert.x is being closed, an internal failure becomes {@code STOPPED}. */
   public BoroughException failure(Throwable cause) {
     BoroughException failure = Failures.of(cause);
-    return failure.code() == ErrorCode.INTERNAL && vertx.closeFuture().isClosed() ? closed(cause) : failure;
+    return failure.code() == ErrorCode.INTERNAL && isClosing() ? closed(cause) : failure;
   }
 
   private static BoroughException closed(Throwable cause) {

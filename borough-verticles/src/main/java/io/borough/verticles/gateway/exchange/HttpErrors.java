@@ -3,19 +3,15 @@ package io.borough.verticles.gateway.exchange;
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.error.Failures;
-import io.borough.error.HandlerException;
-import io.borough.error.RejectedException;
 import io.borough.verticles.gateway.syntax.RequestHeaders;
 import io.borough.verticles.logging.EscapingLogger;
 import io.vertx.core.Future;
 import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.http.HttpServerResponse;
-import io.vertx.core.json.JsonObject;
-import java.util.Base64;
 import org.slf4j.Logger;
 
-/** Turns failures into error responses, and defines the HTTP status of each error code. */
+/** Turns failures into error responses. */
 public final class HttpErrors {
   /**
    * Why a token is refused. It does not say which, so that an unauthenticated peer learns nothing of the tokens and
@@ -25,47 +21,8 @@ public final class HttpErrors {
 
   private static final String BEARER = "Bearer";
   private static final Logger LOG = EscapingLogger.of(HttpErrors.class);
-  private static final String RETRY_AFTER_S = "1";
 
   private HttpErrors() {}
-
-  /** Returns the HTTP status of an error code. */
-  static int statusOf(ErrorCode code) {
-    return switch (code) {
-      case UNAUTHORIZED -> 401;
-      case FORBIDDEN, ORIGIN_REFUSED -> 403;
-      case NOT_FOUND, NO_SUCH_ROUTE -> 404;
-      case METHOD_NOT_ALLOWED -> 405;
-      case REVISION_MISMATCH -> 412;
-      case VALUE_TOO_LARGE, BATCH_TOO_LARGE, PAYLOAD_TOO_LARGE -> 413;
-      case CONTENT_TYPE_REFUSED -> 415;
-      case HOST_REFUSED -> 421; // Misdirected Request; 403 would suggest missing credentials
-      case OVERLOADED -> 429;
-      case HANDLER_FAILED, TURN_FAILED, ACTIVATION_FAILED -> 500;
-      case NO_HANDLER, UNSUPPORTED -> 501;
-      case READ_TIMEOUT -> 504;
-      default -> switch (code.number() / 100) {
-        case 1 -> 400;
-        case 2 -> 503;
-        case 3 -> 504;
-        default -> 500; // 4xx: a disk failed, possibly after the write was logged
-      };
-    };
-  }
-
-  /** Returns the body of an error response. */
-  public static JsonObject json(BoroughException failure) {
-    if (failure instanceof HandlerException refusal) {
-      return refusal.toJson();
-    }
-    JsonObject json = new JsonObject().put("code", failure.code().name()).put("number", failure.code().number())
-        .put("message", failure.getMessage());
-    if (failure instanceof RejectedException rejected) {
-      rejected.storedBody()
-          .ifPresent(body -> json.put("storedBody", Base64.getEncoder().encodeToString(body.getBytes())));
-    }
-    return json;
-  }
 
   /**
    * Sends an error response, unless a response was started or the client has disconnected.
@@ -82,8 +39,8 @@ public final class HttpErrors {
     }
     HttpServerResponse response = request.response();
     response.headers().clear(); // they belong to the response that failed
+    failure.httpHeaders().forEach(response::putHeader);
     switch (failure.code()) {
-      case OVERLOADED -> response.putHeader(HttpHeaders.RETRY_AFTER, RETRY_AFTER_S);
       case UNAUTHORIZED -> challenge(request, "invalid_token", INVALID_TOKEN);
       case FORBIDDEN -> challenge(request, "insufficient_scope", "the token's roles or prefixes do not allow this");
       case CONTENT_TYPE_REFUSED -> {
@@ -91,11 +48,9 @@ public final class HttpErrors {
           response.putHeader(HttpHeaders.ACCEPT_ENCODING, HttpHeaders.IDENTITY);
         }
       }
-      case REVISION_MISMATCH -> putCurrent(response, failure);
       default -> { }
     }
-    return HttpResponses.send(request, failure instanceof HandlerException refusal ? refusal.status()
-        : statusOf(failure.code()), HttpResponses.JSON, json(failure).toBuffer());
+    return HttpResponses.send(request, failure.httpStatus(), HttpResponses.JSON, failure.toJson().toBuffer());
   }
 
   /** Returns whether a request has credentials of the scheme {@code Bearer}. */
@@ -115,13 +70,7 @@ public final class HttpErrors {
     if (HttpResponses.isOpen(request.response())) {
       request.response().putHeader(HttpHeaders.ALLOW, allowed);
       BoroughException failure = ErrorCode.METHOD_NOT_ALLOWED.failure("this path allows " + allowed);
-      HttpResponses.json(request, 405, json(failure).toBuffer());
-    }
-  }
-
-  private static void putCurrent(HttpServerResponse response, BoroughException failure) {
-    if (failure instanceof RejectedException rejected && rejected.currentRevision().orElse(0) > 0) {
-      response.putHeader(HttpHeaders.ETAG, Preconditions.EntityTags.of(rejected.currentRevision().getAsLong()));
+      HttpResponses.json(request, 405, failure.toJson().toBuffer());
     }
   }
 }

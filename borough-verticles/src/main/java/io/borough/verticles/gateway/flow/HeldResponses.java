@@ -99,7 +99,7 @@ public final class HeldResponses {
 
   /** Sends the failure of a request as {@link #sendReply} sends a reply: a handler may give its failure a body. */
   public void sendFailure(HttpExchange exchange, Throwable cause) {
-    hold(exchange, HttpErrors.json(Failures.of(cause)).toBuffer().length(),
+    hold(exchange, Failures.of(cause).toJson().toBuffer().length(),
         () -> HttpErrors.send(exchange.request(), cause), ByteBudget::dropped);
   }
 

@@ -133,6 +133,11 @@ public interface GatewayNode {
    */
   boolean ready();
 
+  /** Returns whether this node, or the application's Vert.x, has begun to stop. */
+  default boolean stopping() {
+    return false;
+  }
+
   /**
    * Returns an event loop of the node that has run no task for two election timeouts.
    *

@@ -25,14 +25,14 @@ class HttpErrorsTest {
       "HOST_REFUSED,421", "ORIGIN_REFUSED,403", "CONTENT_TYPE_REFUSED,415", "READ_TIMEOUT,504", "TIMEOUT,504",
       "LEADERSHIP_LOST,504", "CONNECTION_LOST,504", "INTERNAL,504"})
   void aCodeHasItsStatus(ErrorCode code, int status) {
-    assertThat(HttpErrors.statusOf(code)).isEqualTo(status);
+    assertThat(code.httpStatus()).isEqualTo(status);
   }
 
   /** Operators look codes up in the page's table. */
   @ParameterizedTest
   @EnumSource(ErrorCode.class)
   void theStatusIsThatOfThePage(ErrorCode code) throws IOException {
-    String row = "| " + code.number() + " | `" + code + "` | " + HttpErrors.statusOf(code) + " |";
+    String row = "| " + code.number() + " | `" + code + "` | " + code.httpStatus() + " |";
     assertThat(Files.readString(Path.of("..", "docs", "errors.md"))).contains(row);
   }
 
@@ -40,7 +40,7 @@ class HttpErrorsTest {
   @ParameterizedTest
   @EnumSource(ErrorCode.class)
   void onlyWhatSurelyDidNotHappenIs503(ErrorCode code) {
-    if (HttpErrors.statusOf(code) == 503) {
+    if (code.httpStatus() == 503) {
       assertThat(code.number()).isBetween(200, 299);
     }
   }
@@ -48,13 +48,13 @@ class HttpErrorsTest {
   /** A client must not take a handler's OVERLOADED for the node's. */
   @Test
   void aHandlersFailureHasItsOwnCodeAndANumberOfItsKind() {
-    assertThat(HttpErrors.json(new HandlerException(429, "OVERLOADED", "later")))
+    assertThat(new HandlerException(429, "OVERLOADED", "later").toJson())
         .isEqualTo(new JsonObject("{\"code\":\"OVERLOADED\",\"number\":500,\"status\":429,\"message\":\"later\"}"));
   }
 
   @Test
   void theBodyHasCodeNumberAndMessage() {
-    assertThat(HttpErrors.json(ErrorCode.NO_QUORUM.failure("shard 2")))
+    assertThat(ErrorCode.NO_QUORUM.failure("shard 2").toJson())
         .isEqualTo(new JsonObject("{\"code\":\"NO_QUORUM\",\"number\":203,\"message\":\"shard 2\"}"));
   }
 }

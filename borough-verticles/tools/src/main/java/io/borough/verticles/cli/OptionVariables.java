@@ -1,14 +1,15 @@
 package io.borough.verticles.cli;
 
+import static io.borough.impl.node.ApplicationConfig.flatten;
+
+import io.borough.impl.node.ApplicationConfig;
 import io.borough.options.BoroughOptions;
 import io.borough.verticles.access.AccessRole;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.function.BiPredicate;
 
@@ -17,7 +18,6 @@ import java.util.function.BiPredicate;
  * BOROUGH_RAFT_AUDIT_MS}. Those of {@code security} may leave that word out: {@code BOROUGH_HTTP_TOKEN}.
  */
 final class OptionVariables {
-  private static final String SECURITY = "security.";
   private static final Map<String, Object> DEFAULTS = flatten(new BoroughOptions().toJson());
 
   private final Map<String, Setting> settings = new LinkedHashMap<>(); // by the option's name
@@ -52,12 +52,7 @@ final class OptionVariables {
 
   /** Returns the variables of an option, whose name has a dot when it is nested. */
   static List<String> variablesOf(String option) {
-    List<String> variables = new ArrayList<>(List.of(EnvironmentDefaults.PREFIX
-        + option.replaceAll("([A-Z])", "_$1").replace('.', '_').toUpperCase(Locale.ROOT)));
-    if (option.startsWith(SECURITY)) {
-      variables.addAll(variablesOf(option.substring(SECURITY.length())));
-    }
-    return variables;
+    return ApplicationConfig.variablesOf(option);
   }
 
   /** {@code BOROUGH_ROLE} is also the variable of {@code borough token new --role}. */
@@ -103,18 +98,5 @@ final class OptionVariables {
   private static CommandException contradiction(String one, String other, String option) {
     return new CommandException(ExitCodes.NODE_REFUSED,
         one + " and " + other + " give " + option + " different values: unset one of them, or make it empty");
-  }
-
-  /** Returns the values of options by their names with dots. */
-  private static Map<String, Object> flatten(JsonObject json) {
-    Map<String, Object> values = new LinkedHashMap<>();
-    for (Map.Entry<String, Object> field : json) {
-      if (field.getValue() instanceof JsonObject nested) {
-        flatten(nested).forEach((name, value) -> values.put(field.getKey() + "." + name, value));
-      } else {
-        values.put(field.getKey(), field.getValue());
-      }
-    }
-    return values;
   }
 }

@@ -1,7 +1,6 @@
 package io.borough.impl.transport.peer;
 
 import io.borough.error.ErrorCode;
-import io.borough.impl.async.CallerContext;
 import io.borough.impl.async.Contexts;
 import io.borough.impl.async.EventLoopMailbox;
 import io.borough.impl.async.Ticker;
@@ -66,7 +65,7 @@ final class PeerConnections {
       StreamOptions options, ByteBudget budget, Consumer<List<Inbound<?>>> inboxes) {
     this.vertx = vertx;
     this.ticker = pending.ticker();
-    this.context = CallerContext.ofNode(vertx);
+    this.context = Contexts.createLasting(vertx);
     this.carrier = carrier;
     this.busId = busId;
     this.cluster = cluster;

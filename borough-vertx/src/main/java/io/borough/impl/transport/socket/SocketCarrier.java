@@ -26,6 +26,7 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import javax.net.ssl.SSLPeerUnverifiedException;
 
 /**
@@ -281,11 +282,15 @@ public final class SocketCarrier implements Carrier {
 
     @Override
     public Future<List<String>> missing(Function<String, Integer> counted) {
-      return Future.succeededFuture(peers.there().stream()
+      List<SocketPeer> there = peers.there();
+      Stream<String> unconnected = config.awaited().get().stream()
+          .filter(awaited -> there.stream().noneMatch(peer -> peer.addresses().contains(awaited)))
+          .map(awaited -> "the node at " + awaited + ", which is not connected yet");
+      Stream<String> silent = there.stream()
           .filter(peer -> counted.apply(peer.identity().busId().instance()) == 0)
           .map(peer -> (peer.identity().isNode() ? "the node at " + peer.address() : "a client")
-              + ", which has not said who it is")
-          .toList());
+              + ", which has not said who it is");
+      return Future.succeededFuture(Stream.concat(unconnected, silent).toList());
     }
 
     @Override

@@ -21,10 +21,12 @@ import java.util.function.Supplier;
  * @param advertised where other nodes reach this one; its port is 0 for the port that is bound
  * @param peers returns host:port of the nodes to connect to, of which this node may be one; called once a second on a
  *     worker, so it may block
+ * @param awaited returns host:port of those peers that are known to run; the carrier counts them as missing until they
+ *     are connected. Must not block
  * @param certificates for TLS, in which both ends authenticate; null for plain TCP without authentication
  */
 public record SocketConfig(String clusterName, boolean isNode, String host, int port, HostAndPort advertised,
-    Supplier<? extends Collection<String>> peers, NodeCertificates certificates) {
+    Supplier<? extends Collection<String>> peers, Supplier<List<String>> awaited, NodeCertificates certificates) {
   /** The port of a node that binds none. */
   public static final int NO_PORT = -1;
 
@@ -32,6 +34,12 @@ public record SocketConfig(String clusterName, boolean isNode, String host, int 
   static final String PROTOCOL = "borough/" + SocketHello.VERSION;
 
   private static final Set<String> TLS = Set.of("TLSv1.3");
+
+  /** Makes the settings of a node that awaits no peer. */
+  public SocketConfig(String clusterName, boolean isNode, String host, int port, HostAndPort advertised,
+      Supplier<? extends Collection<String>> peers, NodeCertificates certificates) {
+    this(clusterName, isNode, host, port, advertised, peers, List::of, certificates);
+  }
 
   /** Makes the settings of a node that is reached where it binds, or of a client. */
   public SocketConfig(String clusterName, boolean isNode, String host, int port,
@@ -45,7 +53,8 @@ public record SocketConfig(String clusterName, boolean isNode, String host, int 
   }
 
   /**
-   * Returns whether a node uses sockets of its own rather than the event bus.
+   * Returns whether a node uses sockets of its own rather than the event bus, unless the application gives it a
+   * Vert.x that is not clustered.
    *
    * @param hasOwnVertx whether the node makes its own Vert.x
    */

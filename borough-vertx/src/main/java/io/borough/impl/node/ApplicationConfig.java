@@ -1,0 +1,134 @@
+package io.borough.impl.node;
+
+import io.borough.error.ErrorCode;
+import io.borough.impl.text.EscapingLog;
+import io.borough.options.BoroughOptions;
+import io.vertx.core.json.JsonArray;
+import io.vertx.core.json.JsonObject;
+import java.math.BigInteger;
+import java.util.Arrays;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+
+/**
+ * Reads a node's options from an application's configuration, such as the one that vertx-config merges from files,
+ * system properties and the environment. {@link io.borough.Borough#shared(io.vertx.core.Vertx, JsonObject)} has the
+ * rules. Thread: any.
+ */
+public final class ApplicationConfig {
+  private static final EscapingLog LOG = new EscapingLog(ApplicationConfig.class);
+  private static final String SECTION = "borough";
+  private static final String SECURITY = "security.";
+  private static final String OF_KUBERNETES = "\\w+_(SERVICE_\\w+|PORT_[0-9]+_\\w+)"; // for a service named borough
+  private static final Map<String, Object> DEFAULTS = flatten(new BoroughOptions().toJson());
+
+  private ApplicationConfig() {}
+
+  /**
+   * Returns the options of a configuration, which are not validated against each other.
+   *
+   * @throws io.borough.error.RejectedException {@code INVALID_OPTION}; the message begins with the option
+   */
+  static BoroughOptions read(JsonObject config) {
+    Map<String, Object> values = new LinkedHashMap<>();
+    Object section = config.getValue(SECTION);
+    if (section instanceof JsonObject fields) {
+      values.putAll(flatten(fields));
+    } else if (section != null) {
+      throw ErrorCode.INVALID_OPTION.failure(SECTION + ": must be an object");
+    }
+    for (String key : config.fieldNames()) {
+      String option = key.startsWith(SECTION + ".") ? key.substring(SECTION.length() + 1) : null;
+      if (option != null && (isOption(option) || System.getProperty(key) == null)) {
+        values.put(option, config.getValue(key));
+      } else if (option != null || isUnknownVariable(key, config.getValue(key))) { // perhaps meant for another program
+        LOG.warn(key + ": there is no such option, and the node does not use it");
+      }
+    }
+    for (String option : DEFAULTS.keySet()) {
+      variablesOf(option).stream().map(config::getValue).filter(ApplicationConfig::isSet).findFirst()
+          .ifPresent(value -> values.put(option, value));
+    }
+    if (section != null || !values.isEmpty()) {
+      requireNoMisplacedFolder(config, values);
+      return options(values, "");
+    }
+    if (config.fieldNames().stream().noneMatch(ApplicationConfig::isOption)) {
+      LOG.warn("The configuration has no object \"" + SECTION + "\" and no option, so the node has the defaults");
+      return new BoroughOptions();
+    }
+    return options(flatten(config), ". If this is the application's whole configuration, put the node's options into"
+        + " its object \"" + SECTION + "\"");
+  }
+
+  /** Returns whether a name is that of an option, or of an object of options such as {@code raft}. */
+  private static boolean isOption(String name) {
+    return DEFAULTS.keySet().stream().anyMatch(option -> option.equals(name) || option.startsWith(name + "."));
+  }
+
+  private static boolean isUnknownVariable(String key, Object value) {
+    return key.startsWith("BOROUGH_") && isSet(value) && !key.matches(OF_KUBERNETES)
+        && DEFAULTS.keySet().stream().noneMatch(option -> variablesOf(option).contains(key));
+  }
+
+  /** A node that starts from the default folder instead of the intended one looks as if its data were lost. */
+  private static void requireNoMisplacedFolder(JsonObject config, Map<String, Object> values) {
+    if (config.containsKey("dataDir") && !values.containsKey("dataDir")) {
+      throw ErrorCode.INVALID_OPTION.failure("dataDir: stands outside the object \"" + SECTION + "\", and so is not the"
+          + " node's, which has other options of its own. Set " + SECTION + ".dataDir");
+    }
+  }
+
+  /** Kubernetes sets BOROUGH_PORT to {@code tcp://...} in every container beside a service with the name borough. */
+  private static boolean isSet(Object value) {
+    return value != null && !value.toString().matches("\\s*|(tcp|udp|sctp)://.*");
+  }
+
+  private static BoroughOptions options(Map<String, Object> values, String advice) {
+    JsonObject json = new JsonObject();
+    values.forEach((option, value) -> json.put(option, typed(DEFAULTS.get(option), value)));
+    try {
+      return new BoroughOptions(json);
+    } catch (IllegalArgumentException e) {
+      throw ErrorCode.INVALID_OPTION.failure(e.getMessage() + advice, e);
+    }
+  }
+
+  /** Properties and variables have no types, and vertx-config guesses them. Options read numbers and flags as text. */
+  private static Object typed(Object initial, Object value) {
+    if (initial instanceof JsonArray && value instanceof String text) {
+      return new JsonArray(Arrays.stream(text.split(",")).filter(each -> !each.isBlank()).toList());
+    }
+    boolean isWhole = value instanceof BigInteger || value instanceof Long || value instanceof Integer;
+    return initial instanceof String && isWhole ? value.toString() : value;
+  }
+
+  /** Returns the environment variables of an option, whose name has a dot when it is nested. */
+  public static List<String> variablesOf(String option) {
+    String variable = "BOROUGH_" + option.replaceAll("([A-Z])", "_$1").replace('.', '_').toUpperCase(Locale.ROOT);
+    return option.startsWith(SECURITY) ? List.of(variable, variablesOf(option.substring(SECURITY.length())).get(0))
+        : List.of(variable);
+  }
+
+  /** Returns the values of options by their names with dots. */
+  public static Map<String, Object> flatten(JsonObject json) {
+    Map<String, Object> values = new LinkedHashMap<>();
+    for (Map.Entry<String, Object> field : json) {
+      if (field.getValue() instanceof JsonObject nested) {
+        flatten(nested).forEach((name, value) -> put(values, field.getKey() + "." + name, value));
+      } else {
+        put(values, field.getKey(), field.getValue());
+      }
+    }
+    return values;
+  }
+
+  private static void put(Map<String, Object> values, String option, Object value) {
+    Object other = value == null ? null : values.put(option, value);
+    if (other != null && !other.equals(value)) {
+      throw ErrorCode.INVALID_OPTION.failure(option + ": is given twice, with different values");
+    }
+  }
+}
