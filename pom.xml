@@ -96,6 +96,8 @@
     <archunit.version>1.5.0</archunit.version>
     <snakeyaml.version>2.5</snakeyaml.version>
     <checkstyle.version>10.26.1</checkstyle.version>
+    <logback.version>1.6.10</logback.version>
+    <log4j.version>2.26.1</log4j.version>
     <jmh.version>1.37</jmh.version>
     <jmh.skipCompile>false</jmh.skipCompile>
     <!-- Not classfile: the gRPC inside Ratis names annotations that are not on the class path. -->

@@ -9,6 +9,7 @@ import io.borough.impl.node.ClientNode.VertxSource;
 import io.borough.impl.security.NodeCertificates;
 import io.borough.options.BoroughOptions;
 import io.borough.verticles.access.PortGuards;
+import io.borough.verticles.logging.LibraryLogs;
 import io.borough.verticles.net.DedicatedThread;
 import io.borough.verticles.net.FreePorts;
 import io.borough.verticles.net.HostAddress;
@@ -79,7 +80,7 @@ public final class OwnVertx implements VertxSource {
   }
 
   private Future<Vertx> open(int portBefore, int busPortBefore, List<String> peers, int attempts) {
-    return DedicatedThread.run("ports", () -> choosePorts(portBefore, busPortBefore))
+    return DedicatedThread.run("ports", () -> prepare(portBefore, busPortBefore))
         .compose(ports -> start(ports, peers).recover(failure -> {
           if (attempts == 1 || !maySucceedLater(failure)) {
             return Future.failedFuture(failure);
@@ -89,6 +90,12 @@ public final class OwnVertx implements VertxSource {
               ? open(0, 0, peers, attempts - 1)
               : open(portBefore, busPortBefore, peers, attempts - 1);
         }));
+  }
+
+  private Ports prepare(int portBefore, int busPortBefore) {
+    LibraryLogs.NETTY.quiet();
+    LibraryLogs.HAZELCAST.quiet();
+    return choosePorts(portBefore, busPortBefore);
   }
 
   private Ports choosePorts(int portBefore, int busPortBefore) {

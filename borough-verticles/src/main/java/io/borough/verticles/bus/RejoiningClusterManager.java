@@ -11,6 +11,7 @@ import io.borough.verticles.logging.EscapingLogger;
 import io.vertx.core.Completable;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
+import io.vertx.core.Handler;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.core.shareddata.AsyncMap;
@@ -86,7 +87,23 @@ final class RejoiningClusterManager implements ClusterManager {
   public void init(Vertx vertx) {
     this.vertx = vertx;
     connecting = CallerContext.ofNode(vertx);
+    connecting.exceptionHandler(this::uncaught);
     now.init(vertx);
+  }
+
+  /**
+   * Takes what is thrown on the context of the bus's outgoing connections. When a write to a node that has ended fails,
+   * Vert.x 5.1 passes the failure to the sender, and then throws as if it had done so twice.
+   */
+  private void uncaught(Throwable thrown) {
+    Handler<Throwable> application = vertx.exceptionHandler();
+    if (thrown instanceof IllegalStateException && "Promise already completed".equals(thrown.getMessage())) {
+      LOG.debug("A message to another node was not written");
+    } else if (application != null) {
+      application.handle(thrown);
+    } else {
+      LOG.error("A connection of the event bus has failed unexpectedly", thrown);
+    }
   }
 
   @Override

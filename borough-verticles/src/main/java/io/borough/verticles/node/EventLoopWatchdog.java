@@ -89,6 +89,7 @@ final class EventLoopWatchdog implements AutoCloseable {
     private volatile Thread thread = Thread.currentThread(); // the loop's own from its first task on
     private volatile ProcessorQueue queue = ProcessorQueue.unknown(); // as well
     private int missed;
+    private boolean reported; // the present silence
     private long askedNanos;
     private long waitedMs; // by the loop's thread until it was asked
 
@@ -105,10 +106,11 @@ final class EventLoopWatchdog implements AutoCloseable {
         }
         return;
       }
-      if (missed >= LOOKS / 2) {
+      if (reported) {
         LOG.warn("Event loop {} of this node responds again", thread.getName());
       }
       missed = 0;
+      reported = false;
       waitedMs = queue.waitedMs();
       askedNanos = System.nanoTime();
       ran = false;
@@ -129,9 +131,11 @@ final class EventLoopWatchdog implements AutoCloseable {
       long silentMs = (System.nanoTime() - askedNanos) / 1_000_000;
       long queuedMs = queue.waitedMs() - waitedMs;
       if (queuedMs > silentMs / 2) {
+        reported = true;
         LOG.warn("Event loop {} of this node has waited for a processor for {} of the last {} ms: this machine has too "
             + "much to do", thread.getName(), queuedMs, silentMs);
       } else if (missed == LOOKS) {
+        reported = true;
         LOG.error("Event loop {} of this node is blocked, and the node can serve no shard", thread.getName(),
             placeOf(thread));
       }

@@ -25,6 +25,7 @@ import io.borough.verticles.handler.DeploymentRegistry;
 import io.borough.verticles.handler.EventBusBridgeVerticle;
 import io.borough.verticles.handler.HandlerPool;
 import io.borough.verticles.handler.RequestDispatcherVerticle;
+import io.borough.verticles.logging.LibraryLogs;
 import io.borough.verticles.metrics.ApplicationRegistry;
 import io.borough.verticles.net.DedicatedThread;
 import io.borough.verticles.net.FreePorts;
@@ -150,7 +151,13 @@ public final class NodeBootstrap implements NodeLifecycle.Run {
   }
 
   private Future<NodeHome> openHome() {
-    return DedicatedThread.run("start", () -> NodeHome.open(options, given, names, resources));
+    return DedicatedThread.run("start", () -> {
+      LibraryLogs.RATIS.quiet();
+      if (given == null) {
+        LibraryLogs.NETTY.quiet();
+      }
+      return NodeHome.open(options, given, names, resources);
+    });
   }
 
   private Future<NodeNetwork.Opened> openNetwork(NodeHome home) {

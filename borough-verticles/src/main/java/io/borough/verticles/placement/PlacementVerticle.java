@@ -255,7 +255,7 @@ public final class PlacementVerticle extends VerticleBase {
 
   private void begin(RingShard row, String what, Future<?> step) {
     busy.add(row.shard());
-    LOG.debug("Shard {} at epoch {}: {}", row.shard(), row.epoch(), what);
+    LOG.trace("Shard {} at epoch {}: {}", row.shard(), row.epoch(), what);
     step.onComplete(done -> {
       busy.remove(row.shard());
       if (done.failed()) {
@@ -315,7 +315,7 @@ public final class PlacementVerticle extends VerticleBase {
         transferBackoff.succeeded(ticker.nanos());
         return;
       }
-      LOG.debug("Shard {}: node {} is too far behind to lead", row.shard(), nodeId);
+      LOG.trace("Shard {}: node {} is too far behind to lead", row.shard(), nodeId);
       transferBackoff.putOff(ticker.nanos());
       if (row.move() != null && nodeId.equals(row.move().add())) {
         moveFailures.doesNotFollow(row);

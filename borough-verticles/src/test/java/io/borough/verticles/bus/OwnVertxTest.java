@@ -16,13 +16,21 @@ import io.borough.options.SecurityOptions;
 import io.borough.testing.NodeTest;
 import io.borough.verticles.access.PortGuards;
 import io.borough.verticles.net.FreePorts;
+import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.core.spi.cluster.NodeInfo;
+import io.vertx.core.spi.cluster.RegistrationInfo;
+import io.vertx.spi.cluster.hazelcast.impl.HazelcastNodeInfo;
 import java.lang.management.ManagementFactory;
 import java.lang.management.ThreadInfo;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 
@@ -104,6 +112,38 @@ class OwnVertxTest {
     infos.put(nodeId, info);
     assertThat(await(found.future())).isEqualTo(manager.getNodeInfo());
     await(vertx.close());
+  }
+
+  /** Vert.x throws "Promise already completed" for each such message, after it has failed the sender. */
+  @Test
+  void aMessageToANodeThatEndsFailsOnlyItsSender() throws Exception {
+    RejoiningClusterManager manager = HazelcastVertx.manager("opens",
+        BusEndpoint.of(HOST, new FreePorts(HOST).choose("port", 0, 0)), List::of);
+    Vertx vertx = await(HazelcastVertx.start(manager, BusEndpoint.of(HOST, 0), new BoroughOptions(),
+        new PortGuards(Ticker.SYSTEM)));
+    List<Throwable> uncaught = new CopyOnWriteArrayList<>();
+    vertx.exceptionHandler(uncaught::add);
+    try (ServerSocket other = new ServerSocket(0, 1, InetAddress.getByName(HOST))) {
+      other.setSoTimeout(30_000);
+      manager.current().getHazelcastInstance().getMap("__vertx.nodeInfo")
+          .put("other", new HazelcastNodeInfo(new NodeInfo(HOST, other.getLocalPort(), null)));
+      Promise<Void> registered = Promise.promise();
+      manager.addRegistration("far", new RegistrationInfo("other", 0, false), registered);
+      await(registered.future());
+
+      Future<Void> written = vertx.eventBus().sender("far").write(new byte[32 << 20]); // more than TCP's buffers
+      try (Socket accepted = other.accept()) {
+        assertThat(accepted.getInputStream().read()).isNotNegative();
+      }
+
+      Awaitility.await().atMost(30, TimeUnit.SECONDS).until(written::failed);
+      Promise<NodeInfo> later = Promise.promise();
+      manager.getNodeInfo("other", later); // runs on the connection's event loop, after the failed write
+      await(later.future());
+      assertThat(uncaught).isEmpty();
+    } finally {
+      await(vertx.close());
+    }
   }
 
   private static boolean waitsFor(Object monitor, Thread thread) {

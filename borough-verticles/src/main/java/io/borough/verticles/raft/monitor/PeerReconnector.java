@@ -2,6 +2,7 @@ package io.borough.verticles.raft.monitor;
 
 import io.borough.impl.async.Ticker;
 import io.borough.impl.topology.BusId;
+import io.borough.verticles.logging.EscapingLogger;
 import io.borough.verticles.raft.group.HostedGroup;
 import io.borough.verticles.raft.peer.PeerDirectory;
 import io.borough.verticles.raft.read.Quorum;
@@ -18,6 +19,7 @@ import java.util.function.Predicate;
 import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
+import org.slf4j.Logger;
 
 /**
  * Replaces the Raft connections to peers that have stopped replying or have restarted.
@@ -31,10 +33,16 @@ import org.apache.ratis.protocol.RaftPeerId;
  * <p><b>Restarted peers.</b> While a peer is down, gRPC waits up to two minutes between its attempts to connect. A
  * candidate that needs the vote of a peer which is back would lose every election until then.
  *
+ * <p>A follower that stays silent while its node runs is logged, since Ratis's warnings of each request are switched
+ * off.
+ *
  * <p>Thread: the event loop. Bounds: one record for each peer of this node's groups; for each peer one replacement a
  * second, one when a leader is found, and one for each restart.
  */
 public final class PeerReconnector implements GroupMonitor {
+  static final long REPORT_SECONDS = 30; // longer than a node that has restarted needs to open its replicas
+
+  private static final Logger LOG = EscapingLogger.of(PeerReconnector.class);
   private static final long AGAIN_NANOS = TimeUnit.SECONDS.toNanos(1);
   private static final BusId NONE = new BusId("none"); // of a peer that was down at the first poll
 
@@ -45,6 +53,7 @@ public final class PeerReconnector implements GroupMonitor {
   private final Ticker ticker;
   private final Map<RaftPeerId, Long> replaced = new HashMap<>(); // when a silent peer's connections were replaced last
   private final Map<HostedGroup, Long> leaderless = new HashMap<>(); // since when a replica has known no leader
+  private final Map<RaftPeerId, Long> silentSince = new HashMap<>(); // of running followers, or their last report
   private final Map<RaftPeerId, BusId> processes = new HashMap<>(); // the last process of each peer
 
   /**
@@ -82,6 +91,12 @@ public final class PeerReconnector implements GroupMonitor {
     }
     pauses.keySet().removeIf(peer -> receivesSnapshot.test(peer.toString())
         || led.stream().anyMatch(group -> Quorum.hasReplied(group.division(), peer, silentMs)));
+    List<RaftPeerId> silentFollowers = pauses.keySet().stream().filter(peer -> led.stream()
+        .anyMatch(group -> group.peers().stream().anyMatch(voter -> voter.getId().equals(peer)))).toList();
+    for (RaftPeerId peer : dueForReport(silentFollowers, now)) {
+      LOG.warn("Peer {} has not answered Raft for {} s, although its node runs. Check its disk, and that this node can"
+          + " reach its raftPort", peer, REPORT_SECONDS);
+    }
     replaced.keySet().retainAll(pauses.keySet());
     pauses.forEach((peer, pause) -> {
       Long last = replaced.get(peer);
@@ -90,6 +105,17 @@ public final class PeerReconnector implements GroupMonitor {
         reconnect.accept(peer);
       }
     });
+  }
+
+  /** Returns those of the silent followers that have run and been silent for another {@link #REPORT_SECONDS}. */
+  List<RaftPeerId> dueForReport(List<RaftPeerId> silent, long now) {
+    List<RaftPeerId> running = silent.stream().filter(peer -> peers.busIdOf(peer.toString()) != null).toList();
+    silentSince.keySet().retainAll(running);
+    running.forEach(peer -> silentSince.putIfAbsent(peer, now));
+    List<RaftPeerId> due = running.stream()
+        .filter(peer -> now - silentSince.get(peer) >= TimeUnit.SECONDS.toNanos(REPORT_SECONDS)).toList();
+    due.forEach(peer -> silentSince.put(peer, now));
+    return due;
   }
 
   /** Returns the time between two replacements that a replica wants for silent voters; empty when it wants none. */

@@ -66,14 +66,17 @@ public final class RatisServer implements AutoCloseable {
   private final RaftServer server;
   private final ReplicaFolders folders;
   private final Map<RaftGroupId, StateMachine> prepared;
+  private final OpenReplicasOnly openOnly;
   private final GroupClosings closings = new GroupClosings(MAX_CLOSING_MS);
   private final ClientId clientId = ClientId.randomId();
   private final AtomicLong callIds = new AtomicLong();
 
-  private RatisServer(RaftServer server, ReplicaFolders folders, Map<RaftGroupId, StateMachine> prepared) {
+  private RatisServer(RaftServer server, ReplicaFolders folders, Map<RaftGroupId, StateMachine> prepared,
+      OpenReplicasOnly openOnly) {
     this.server = server;
     this.folders = folders;
     this.prepared = prepared;
+    this.openOnly = openOnly;
   }
 
   /**
@@ -118,20 +121,21 @@ public final class RatisServer implements AutoCloseable {
         });
     DurableVotes votes = new DurableVotes(group -> health(built.get(), group).syncVote());
     SerializedRequests serialized = new SerializedRequests(group -> built.get().getDivision(group));
+    OpenReplicasOnly openOnly = new OpenReplicasOnly(group -> built.get().getDivision(group));
     RaftServer server = null;
     try {
       server = RaftServer.newBuilder().setThreadGroup(RatisPatches.THREADS)
           .setServerId(RaftPeerId.valueOf(setup.peerId()))
           .setProperties(properties)
           .setParameters(parameters(
-              setup, List.of(serialized, votes, peersOnly), rate, resumer, heldBack))
+              setup, List.of(openOnly, serialized, votes, peersOnly), rate, resumer, heldBack))
           .setStateMachineRegistry(group -> stateMachineOf(prepared, group))
           .build();
       built.set(server);
       RatisPatches.openGroupsInParallel(server);
       RaftServerConfigKeys.setStorageDir(properties, List.of(folder.toFile())); // Ratis reads this for each group
       server.start();
-      return new RatisServer(server, folders, prepared);
+      return new RatisServer(server, folders, prepared, openOnly);
     } catch (IOException | RuntimeException e) {
       closeQuietly(server);
       throw startFailure(setup.host(), setup.raftPort(), e);
@@ -344,6 +348,7 @@ public final class RatisServer implements AutoCloseable {
   /** Applies what is committed, closes every group, and then the server. */
   @Override
   public void close() {
+    openOnly.close();
     closeQuietly(server);
   }
 

@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.junit.jupiter.api.Test;
@@ -59,5 +60,21 @@ class PeerReconnectorTest {
     live.put("a", busId("a1"));
     poll("a");
     assertThat(reconnected).isEmpty();
+  }
+
+  /** Ratis's own warnings are switched off, so this line alone tells of a Raft port that cannot be reached. */
+  @Test
+  void aFollowerIsReportedWhileItRunsAndStaysSilent() {
+    long period = TimeUnit.SECONDS.toNanos(PeerReconnector.REPORT_SECONDS);
+    RaftPeerId running = RaftPeerId.valueOf("a");
+    List<RaftPeerId> silent = List.of(running, RaftPeerId.valueOf("stopped"));
+    live.put("a", busId("a1"));
+    assertThat(peers.dueForReport(silent, 0)).isEmpty();
+    assertThat(peers.dueForReport(silent, period - 1)).isEmpty();
+    assertThat(peers.dueForReport(silent, period)).containsExactly(running);
+    assertThat(peers.dueForReport(silent, period + 1)).isEmpty();
+    assertThat(peers.dueForReport(List.of(), period + 2)).isEmpty(); // it has replied
+    assertThat(peers.dueForReport(silent, 2 * period)).isEmpty();
+    assertThat(peers.dueForReport(silent, 3 * period)).containsExactly(running);
   }
 }

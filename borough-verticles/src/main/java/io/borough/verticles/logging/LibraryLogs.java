@@ -1,0 +1,115 @@
+package io.borough.verticles.logging;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
+
+/**
+ * Gives the loggers of a node's libraries default levels, at which they report faults and not their routine. A logger
+ * is left alone when the application has set a level for it or for a package above it, and none is made to log more
+ * than the root logger does.
+ *
+ * <p>Thread: any that may read a file of the class path.
+ *
+ * @see "docs/monitoring.md"
+ */
+public enum LibraryLogs {
+  /**
+   * Ratis, with its own copies of gRPC and Netty. Its transport warns of each request and each connection that a
+   * stopping or starting peer does not take; {@code PeerReconnector} reports a peer that runs and stays silent.
+   */
+  RATIS(
+      new Default("org.apache.ratis", Level.WARN),
+      new Default("org.apache.ratis.grpc.server.GrpcLogAppender", Level.ERROR),
+      new Default("org.apache.ratis.grpc.server.GrpcServerProtocolService", Level.ERROR),
+      new Default("org.apache.ratis.grpc.GrpcUtil", Level.ERROR)),
+
+  /** The Netty of a Vert.x that Borough creates, which lists its settings at DEBUG, Logback's default level. */
+  NETTY(new Default("io.netty", Level.INFO)),
+
+  /**
+   * The Hazelcast and the clustered event bus that Borough creates. Hazelcast takes a logger factory only for the
+   * whole JVM. The bus warns with a stack trace of each attempt to connect to a node that has stopped.
+   */
+  HAZELCAST(
+      new Default("com.hazelcast", Level.WARN),
+      new Default("io.vertx.core.eventbus.impl.clustered.ClusteredEventBus", Level.ERROR));
+
+  /** The system property that leaves all levels as they are when it is {@code false}. */
+  static final String PROPERTY = "borough.quietLibraries";
+
+  private static final Logger LOG = EscapingLogger.of(LibraryLogs.class);
+
+  private final List<Default> defaults;
+  private final AtomicBoolean advised = new AtomicBoolean();
+
+  /** The level of a logger for which the application has set none. */
+  private record Default(String logger, Level level) {
+    /** Returns whether a logger writes more than this level allows. */
+    boolean isExceededBy(Logger other) {
+      return switch (level) {
+        case ERROR -> other.isWarnEnabled();
+        case WARN -> other.isInfoEnabled();
+        default -> other.isDebugEnabled();
+      };
+    }
+  }
+
+  LibraryLogs(Default... defaults) {
+    this.defaults = List.of(defaults);
+  }
+
+  /**
+   * Sets the levels. Call it before the library's first class is used, since a logger of slf4j-simple keeps the level
+   * that it was created with. Where the levels cannot be set, logs one line that says which to set.
+   */
+  public void quiet() {
+    if ("false".equalsIgnoreCase(System.getProperty(PROPERTY))) {
+      return;
+    }
+    Optional<LogBackend> backend = LogBackend.of(LoggerFactory.getILoggerFactory());
+    if (backend.isEmpty()) {
+      advise(LoggerFactory.getILoggerFactory().getClass().getName() + " is not known");
+      return;
+    }
+    try {
+      setLevels(backend.get(), defaults);
+    } catch (ReflectiveOperationException | IOException | RuntimeException | LinkageError e) { // another version
+      advise(e.toString());
+    }
+  }
+
+  private static synchronized void setLevels(LogBackend backend, List<Default> defaults)
+      throws ReflectiveOperationException, IOException {
+    Logger root = LoggerFactory.getLogger(Logger.ROOT_LOGGER_NAME);
+    List<Default> missing = new ArrayList<>(); // found first: a level that is set here looks like the application's
+    for (Default each : defaults) {
+      if (each.isExceededBy(root) && !isConfigured(backend, each.logger())) {
+        missing.add(each);
+      }
+    }
+    for (Default each : missing) {
+      backend.setLevel(each.logger(), each.level());
+    }
+  }
+
+  private static boolean isConfigured(LogBackend backend, String logger)
+      throws ReflectiveOperationException, IOException {
+    int dot = logger.lastIndexOf('.');
+    return backend.hasLevel(logger) || dot > 0 && isConfigured(backend, logger.substring(0, dot));
+  }
+
+  private void advise(String why) {
+    Default first = defaults.get(0);
+    if (first.isExceededBy(LoggerFactory.getLogger(first.logger())) && advised.compareAndSet(false, true)) {
+      LOG.info("Borough cannot set the levels of its libraries' loggers ({}). For a quiet log set {}", why,
+          defaults.stream().map(each -> each.logger() + "=" + each.level()).collect(Collectors.joining(", ")));
+    }
+  }
+}
