@@ -35,10 +35,11 @@ public enum LibraryLogs {
 
   /**
    * The Hazelcast and the clustered event bus that Borough creates. Hazelcast takes a logger factory only for the
-   * whole JVM. The bus warns with a stack trace of each attempt to connect to a node that has stopped.
+   * whole JVM. Both warn with a stack trace of each attempt to reach a node that has stopped.
    */
   HAZELCAST(
       new Default("com.hazelcast", Level.WARN),
+      new Default("com.hazelcast.spi.impl.operationservice", Level.ERROR),
       new Default("io.vertx.core.eventbus.impl.clustered.ClusteredEventBus", Level.ERROR));
 
   /** The system property that leaves all levels as they are when it is {@code false}. */

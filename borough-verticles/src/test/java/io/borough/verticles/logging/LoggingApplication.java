@@ -73,7 +73,7 @@ final class LoggingApplication {
   /** Starts a node, and waits until it has its replicas. */
   private void add() throws Exception {
     BoroughOptions next = new BoroughOptions().setDataDir(folder.resolve("node-" + nodes.size()).toString())
-        .setHost("127.0.0.1").setTransport(transport)
+        .setHost("127.0.0.1").setTransport(transport).setShards(2)
         .setPlacement(new PlacementOptions().setTickMs(100));
     if (nodes.isEmpty()) {
       next.setPort(freePort());

@@ -84,7 +84,7 @@ class ArchitectureTest {
   /** Any argument of a log line may hold a user's text, which could forge a line. */
   @Test
   void everyLogEscapesItsText() {
-    noClasses().that().haveNameNotMatching(".*\\.(EscapingLogger|EscapingLog)")
+    noClasses().that().haveNameNotMatching(".*\\.(EscapingLogger|EscapingLog|LibraryLogs)") // which reads levels
         .should().dependOnClassesThat().haveSimpleName("LoggerFactory").check(classes);
   }
 
