@@ -41,4 +41,11 @@ class HandlerExceptionTest {
     failure.body().put("max", 2);
     assertThat(failure.body()).isEqualTo(new JsonObject().put("max", 100));
   }
+
+  /** The number of its code, 500, would be taken for the status. */
+  @Test
+  void itIsPrintedWithItsOwnStatusAndReason() {
+    assertThat(new HandlerException(402, "NO_FUNDS", "nothing left").toString())
+        .endsWith("HANDLER_REFUSED, 402 NO_FUNDS: nothing left");
+  }
 }
