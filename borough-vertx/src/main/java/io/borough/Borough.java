@@ -6,6 +6,7 @@ import io.borough.impl.node.BoroughFactory;
 import io.borough.info.RingInfo;
 import io.borough.options.BoroughOptions;
 import io.borough.options.RequestOptions;
+import io.borough.options.TaskOptions;
 import io.vertx.core.DeploymentOptions;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
@@ -318,6 +319,33 @@ public interface Borough {
   default Borough turns(String partitions, Function<Turn, Future<Payload>> turn,
       Function<ReadTurn, Future<Payload>> read) {
     throw Unimplemented.failure(this, "turns");
+  }
+
+  /**
+   * Registers the function of the durable tasks of a name, which turns start by {@link Turn#startTask}. To be called on
+   * every data node, before or after it has started, and before the actors that start such tasks are deployed.
+   *
+   * <pre>{@code
+   * borough.task("charge", new TaskOptions(), task -> payments.charge(task.id(), task.payload()));
+   * }</pre>
+   *
+   * <p>The function runs on the node that leads the task's partition, beside the partition's turns. It is called <b>at
+   * least once</b>, always with the same {@link Task#id}, and after a change of leaders two attempts may overlap.
+   *
+   * <p>Its result ends the task, and so does a {@link io.borough.error.HandlerException} that it has made, as a final
+   * refusal. After any other failure, and after its time limit, it is called again as the options say. A node that has
+   * no function of a name leaves such tasks waiting.
+   *
+   * @param name 1 to 64 ASCII letters, digits, '_', '.' or '-'
+   * @param options the limits, which are copied
+   * @param function called on an event loop of the node; must not block. Its result has a body of at most 64 KiB and no
+   *     streams, or the task ends with {@value TaskResult#UNUSABLE_RESULT}. A future of null is a result without a body
+   * @return this
+   * @throws io.borough.error.RejectedException {@code INVALID_ARGUMENT} when an argument is null or the name is
+   *     malformed or taken, {@code UNSUPPORTED} on a CLIENT
+   */
+  default Borough task(String name, TaskOptions options, Function<Task, Future<Payload>> function) {
+    throw Unimplemented.failure(this, "task");
   }
 
   /**

@@ -331,8 +331,8 @@ public interface Partition {
   Future<Long> clear(KeyRange range);
 
   /**
-   * Removes all that belongs to the partition, as one write: its entries and its timers. The cost does not depend on
-   * how much there is. The partition may be used again at once.
+   * Removes all that belongs to the partition, as one write: its entries, its timers and its tasks, which are
+   * {@link #cancelTask cancelled}. The cost grows only with the tasks. The partition may be used again at once.
    *
    * <p>The stored replies of its turns stay until they expire, mostly after ten minutes: a request that is sent again
    * gets its reply, and does not bring the partition back.
@@ -372,6 +372,28 @@ public interface Partition {
    */
   default Future<Long> setPeriodic(String id, Duration every, Payload payload) {
     return Unimplemented.future(this, "setPeriodic");
+  }
+
+  /**
+   * Returns {@link Turn#startTask tasks} of the partition, in the order of their keys as bytes; linearizable. Fails
+   * with {@code UNSUPPORTED} below feature level 10.
+   *
+   * @param after the key behind which to begin; null for the first ones
+   * @param limit how many at most, 1 to 1,000
+   * @return the next tasks. {@link Listing#isCut(List)} tells whether more follow
+   */
+  default Future<List<TaskInfo>> tasks(String after, int limit) {
+    return Unimplemented.future(this, "tasks");
+  }
+
+  /**
+   * Cancels a task of the partition, as {@link Turn#cancelTask} does; absent is no error. No turn tells the actor.
+   *
+   * @param key 1 to 64 bytes of UTF-8
+   * @return the revision of the write, greater than every one before it in this partition
+   */
+  default Future<Long> cancelTask(String key) {
+    return Unimplemented.future(this, "cancelTask");
   }
 
   /**

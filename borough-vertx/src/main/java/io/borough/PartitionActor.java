@@ -226,6 +226,21 @@ public abstract class PartitionActor {
   }
 
   /**
+   * Runs when a {@link Turn#startTask task} of the partition has its result or its final failure. It is a turn, whose
+   * writes go into one entry of the log together with the removal of the task. So the result takes effect once.
+   *
+   * <p>When this turn fails, also by a {@link HandlerException}, the result is stored and the task's function is not
+   * called again. The turn is tried again as a {@link #timer timer's} is, and never abandoned. By default it fails.
+   *
+   * @param turn the partition, with the result's payload. It may start a task with the same key
+   * @param result how the task has ended
+   * @return completes when the turn has ended
+   */
+  public Future<Void> taskEnded(Turn turn, TaskResult result) {
+    return Future.failedFuture(getClass().getName() + " does not override taskEnded()");
+  }
+
+  /**
    * Tells the actor that it gets no more calls. It is not called when the node's process ends, so that nothing that
    * matters may depend on it.
    *

@@ -133,6 +133,22 @@ public abstract class ServiceActor extends PartitionActor {
     return leaveDeadLetter();
   }
 
+  /**
+   * Runs when a task of the partition has ended, as {@link PartitionActor#taskEnded} says. By default it fails.
+   *
+   * @param result how the task has ended; {@link #turn()} is its turn
+   * @return completes when the turn has ended
+   */
+  protected Future<Void> taskEnded(TaskResult result) {
+    return Future.failedFuture(getClass().getName() + " does not override taskEnded()");
+  }
+
+  /** Calls {@link #taskEnded(TaskResult)}. */
+  @Override
+  public final Future<Void> taskEnded(Turn turn, TaskResult result) {
+    return ServiceCallContext.call(this, turn, () -> taskEnded(result));
+  }
+
   private ServiceInterface served() {
     if (service == null) {
       service = ServiceInterface.ofActor(getClass()).checkThreads(Vertx.currentContext().threadingModel());

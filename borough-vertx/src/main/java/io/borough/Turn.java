@@ -248,6 +248,43 @@ public interface Turn extends ReadTurn {
   Turn cancelTimer(String id);
 
   /**
+   * Starts a durable task when the turn succeeds, in place of the partition's task with the same key. The task calls
+   * its {@link Borough#task function} outside of any turn, <b>at least once</b>. Its result or final failure runs a
+   * turn of this partition, {@link PartitionActor#taskEnded}, which <b>takes effect once</b>.
+   *
+   * <p>The turn fails with {@code OVERLOADED}, and writes nothing, when the partition would have {@link
+   * io.borough.options.ActorOptions#setMaxTasks too many} tasks.
+   *
+   * @param key 1 to 64 bytes of UTF-8
+   * @param name of a function that this node has
+   * @param input a body of at most 64 KiB and no streams; null for none
+   * @return this
+   * @throws io.borough.error.RejectedException {@code INVALID_ARGUMENT}, {@code PAYLOAD_TOO_LARGE}, {@code
+   *     BATCH_TOO_LARGE} beyond 1,024 tasks or {@code maxBatchBytes} in one turn, {@code UNSUPPORTED} below feature
+   *     level 10, or {@code TURN_OVER}. The turn then fails with that code, even if the actor catches the exception
+   */
+  default Turn startTask(String key, String name, Payload input) {
+    throw Unimplemented.failure(this, "startTask");
+  }
+
+  /**
+   * Cancels a task when the turn succeeds; absent is no error. Its result runs no turn. An attempt that is running or
+   * about to begin is not stopped, and may have its effect outside.
+   *
+   * @param key 1 to 64 bytes of UTF-8
+   * @return this
+   * @throws io.borough.error.RejectedException as {@link #startTask} does
+   */
+  default Turn cancelTask(String key) {
+    throw Unimplemented.failure(this, "cancelTask");
+  }
+
+  /** {@return the end of the task that runs this turn, whose payload is the turn's; null in any other turn} */
+  default TaskResult taskResult() {
+    return null;
+  }
+
+  /**
    * Calls a handler when the turn has taken effect: the place to tell others of it, such as the readers of an
    * earlier reply's stream. The handler is called <b>at most once</b>, and never for a turn that has not taken effect.
    * What must happen in any case needs a {@link #send(String, Payload) message} or a timer.

@@ -6,6 +6,7 @@ import io.borough.Payload;
 import io.borough.ReadTurn;
 import io.borough.Request;
 import io.borough.RequestVerticle;
+import io.borough.Task;
 import io.borough.Turn;
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
@@ -18,6 +19,7 @@ import io.borough.impl.node.AbstractNode;
 import io.borough.impl.node.NodeLifecycle;
 import io.borough.impl.topology.NodeId;
 import io.borough.options.BoroughOptions;
+import io.borough.options.TaskOptions;
 import io.borough.verticles.handler.DeploymentRegistry;
 import io.borough.verticles.handler.HandlerPool;
 import io.borough.verticles.net.HostResolver;
@@ -212,6 +214,12 @@ final class DataNode extends AbstractNode {
   public Borough turns(String partitions, Function<Turn, Future<Payload>> turn,
       Function<ReadTurn, Future<Payload>> read) {
     registry.addFunctions(partitions, turn, read);
+    return this;
+  }
+
+  @Override
+  public Borough task(String name, TaskOptions taskOptions, Function<Task, Future<Payload>> function) {
+    registry.tasks().add(name, taskOptions, function);
     return this;
   }
 

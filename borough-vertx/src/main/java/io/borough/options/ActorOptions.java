@@ -31,8 +31,11 @@ public final class ActorOptions extends DeploymentOptions {
 
   /** 1,000 attempts, which take about a week: time enough to deploy a fix. */
   public static final int DEFAULT_MAX_MESSAGE_ATTEMPTS = 1_000;
+  /** 10,000 tasks. */
+  public static final int DEFAULT_MAX_TASKS = 10_000;
 
   private static final int MOST_OUTBOX = 1_000_000;
+  private static final int MOST_TASKS = 100_000; // a drop reads each task of its partition
   private static final long DAY_MS = 86_400_000;
 
   private long idleMs = DEFAULT_IDLE_MS;
@@ -42,6 +45,7 @@ public final class ActorOptions extends DeploymentOptions {
   private long readWaitMs = DEFAULT_READ_WAIT_MS;
   private int maxOutbox = DEFAULT_MAX_OUTBOX;
   private int maxMessageAttempts = DEFAULT_MAX_MESSAGE_ATTEMPTS;
+  private int maxTasks = DEFAULT_MAX_TASKS;
 
   /** Makes the default options. */
   public ActorOptions() {}
@@ -61,6 +65,7 @@ public final class ActorOptions extends DeploymentOptions {
       readWaitMs = actors.readWaitMs;
       maxOutbox = actors.maxOutbox;
       maxMessageAttempts = actors.maxMessageAttempts;
+      maxTasks = actors.maxTasks;
     }
   }
 
@@ -182,7 +187,24 @@ public final class ActorOptions extends DeploymentOptions {
     return this;
   }
 
-  private static long within(String option, long value, long most) {
+  /** {@return the most tasks that a partition has} */
+  public int getMaxTasks() {
+    return maxTasks;
+  }
+
+  /**
+   * Sets how many {@link io.borough.Turn#startTask tasks} a partition may have, until the turns of their results have
+   * taken effect. A turn whose tasks do not fit fails with {@code OVERLOADED}.
+   *
+   * @param tasks 1 to 100,000
+   * @return this
+   */
+  public ActorOptions setMaxTasks(int tasks) {
+    maxTasks = (int) within("maxTasks", tasks, MOST_TASKS);
+    return this;
+  }
+
+  static long within(String option, long value, long most) {
     if (value < 1 || value > most) {
       throw Failures.received(ErrorCode.INVALID_OPTION.failure(option + ": " + value + " is not within 1 to " + most));
     }

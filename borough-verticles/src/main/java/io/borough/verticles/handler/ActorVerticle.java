@@ -32,7 +32,7 @@ public final class ActorVerticle extends VerticleBase {
   @Override
   public Future<?> start() {
     runner = new TurnRunner(host, context, registry.metrics(), actors.actor(), true, options, maxOpen,
-        registry::methodsOf);
+        registry.rulesOf(options));
     actors.add(runner);
     return Future.succeededFuture();
   }

@@ -4,6 +4,7 @@ import io.borough.DeadLetter;
 import io.borough.PartitionActor;
 import io.borough.Payload;
 import io.borough.ReadTurn;
+import io.borough.TaskResult;
 import io.borough.Timer;
 import io.borough.Turn;
 import io.borough.error.ErrorCode;
@@ -12,11 +13,13 @@ import io.borough.impl.async.Ticker;
 import io.borough.impl.client.ServiceSupplier;
 import io.borough.impl.topology.NamePattern;
 import io.borough.impl.topology.ShardId;
+import io.borough.options.ActorOptions;
 import io.borough.verticles.handler.Deployment.Actors;
 import io.borough.verticles.handler.Deployment.Functions;
 import io.borough.verticles.handler.Deployment.Handlers;
 import io.borough.verticles.handler.turn.TurnMetrics;
 import io.borough.verticles.handler.turn.TurnRunner;
+import io.borough.verticles.handler.turn.view.SendRules;
 import io.vertx.core.Future;
 import java.util.List;
 import java.util.Map;
@@ -33,6 +36,7 @@ public final class DeploymentRegistry {
   private static final long SETTLED_MS = 30_000; // an application has deployed its actors by then
 
   private final TurnMetrics metrics;
+  private final TaskRegistry tasks = new TaskRegistry();
   private final Map<String, Deployment> deployments = new ConcurrentSkipListMap<>();
   private final Functions missing = new Functions("", Missing::new, false);
   private volatile BiConsumer<List<String>, List<String>> listener = (turns, handlers) -> { };
@@ -84,6 +88,11 @@ public final class DeploymentRegistry {
 
       @Override
       public Future<Void> timer(Turn next, Timer timer) {
+        return turn.apply(next).mapEmpty();
+      }
+
+      @Override
+      public Future<Void> taskEnded(Turn next, TaskResult result) {
         return turn.apply(next).mapEmpty();
       }
     };
@@ -165,8 +174,18 @@ public final class DeploymentRegistry {
     return pattern == null ? null : deployments.get(pattern);
   }
 
+  /** Returns the functions of durable tasks. */
+  public TaskRegistry tasks() {
+    return tasks;
+  }
+
+  /** Returns what the turns of actors with these options must keep to. */
+  SendRules rulesOf(ActorOptions options) {
+    return new SendRules(options.getMaxOutbox(), options.getMaxTasks(), tasks::has, this::methodsOf);
+  }
+
   /** Returns the methods of a partition's typed service, or null when this node does not know of one. */
-  Set<String> methodsOf(String partition) {
+  private Set<String> methodsOf(String partition) {
     return find(partition) instanceof Actors actors && actors.actor() instanceof ServiceSupplier service
         ? service.methods() : null;
   }
@@ -202,6 +221,11 @@ public final class DeploymentRegistry {
     @Override
     public Future<Payload> turn(Turn turn) {
       return timer(turn, null).mapEmpty();
+    }
+
+    @Override
+    public Future<Void> taskEnded(Turn turn, TaskResult result) {
+      return timer(turn, null);
     }
 
     @Override

@@ -18,6 +18,7 @@ import io.borough.impl.message.HandlerMessages.RepeatedRequest;
 import io.borough.impl.message.MembershipMessages.LeaderHint;
 import io.borough.impl.message.OutboxMessages.Deliver;
 import io.borough.impl.message.Service;
+import io.borough.impl.message.TaskMessages.EndTask;
 import io.borough.impl.topology.NodeId;
 import io.borough.impl.topology.ShardId;
 import io.borough.impl.transport.Inbound;
@@ -106,6 +107,7 @@ public final class RequestDispatcherVerticle extends VerticleBase implements Met
         .on(RepeatedRequest.class, inbound -> askActor(inbound, inbound.message().request(), false))
         .on(ReadTurnRequest.class, inbound -> askActor(inbound, inbound.message().request(), true))
         .on(FireTimer.class, this::fireTimer)
+        .on(EndTask.class, this::endTask)
         .on(WaitProbe.class, this::probe)
         .on(WithdrawCalls.class, this::withdraw)
         .on(Deliver.class, this::deliver)
@@ -270,6 +272,11 @@ public final class RequestDispatcherVerticle extends VerticleBase implements Met
     }
   }
 
+  private void endTask(Inbound<EndTask> inbound) {
+    trigger(inbound, inbound.message().shard(), inbound.message().task().partition(),
+        leader -> TurnRequest.ofTask(inbound, leader));
+  }
+
   /** Runs turns that have no caller. */
   private void trigger(Inbound<?> inbound, ShardId shard, String partition, Function<LeaderHint, TurnRequest> first) {
     LeaderHint leader = leadership(inbound, shard);
@@ -324,7 +331,7 @@ public final class RequestDispatcherVerticle extends VerticleBase implements Met
 
   private TurnRunner newRunner(Functions functions) {
     return new TurnRunner(host, functionContext.get(), registry.metrics(), functions.actor(), functions.keepsIdle(),
-        new ActorOptions(), maxOpen, registry::methodsOf);
+        new ActorOptions(), maxOpen, registry.rulesOf(new ActorOptions()));
   }
 
   /** Returns this node's leadership of a request's shard, or fails the request and returns null. */

@@ -22,6 +22,8 @@ import io.borough.verticles.handler.DeploymentRegistry;
 import io.borough.verticles.handler.EventBusBridgeVerticle;
 import io.borough.verticles.handler.HandlerPool;
 import io.borough.verticles.handler.RequestDispatcherVerticle;
+import io.borough.verticles.handler.TaskCaller;
+import io.borough.verticles.handler.TaskRegistry;
 import io.borough.verticles.metrics.ApplicationRegistry;
 import io.borough.verticles.net.DedicatedThread;
 import io.borough.verticles.net.FreePorts;
@@ -33,6 +35,7 @@ import io.borough.verticles.placement.PlacementVerticle;
 import io.borough.verticles.raft.RaftVerticle;
 import io.borough.verticles.raft.outbox.Courier;
 import io.borough.verticles.raft.server.RaftConfig;
+import io.borough.verticles.raft.task.TaskFunctions;
 import io.borough.verticles.ring.BaseNames;
 import io.borough.verticles.ring.DataFolder;
 import io.borough.verticles.ring.NodeRecord;
@@ -40,6 +43,7 @@ import io.borough.verticles.ring.RingVerticle;
 import io.borough.verticles.storage.RocksStores;
 import io.borough.verticles.storage.StorageVerticle;
 import io.borough.verticles.storage.rocks.ReadBounds;
+import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
@@ -179,7 +183,7 @@ public final class NodeBootstrap implements NodeLifecycle.Run {
     return parts.deploy(new StorageVerticle(client.messenger(), stores, options.getStorage(), reads))
         .compose(deployed -> free.bind(options.getRaftPort(), network.ports().raftPort(), port -> {
           RaftVerticle raft = new RaftVerticle(raftConfig(home, port), client.messenger(), stores, peers,
-              client.routes(), Courier.of(client.router()));
+              client.routes(), Courier.of(client.router()), taskFunctions(network.vertx()));
           leading = raft;
           return parts.deploy(raft).map(new Data(home, network, parts, stores, raft));
         }));
@@ -200,12 +204,23 @@ public final class NodeBootstrap implements NodeLifecycle.Run {
     }
   }
 
+  private TaskFunctions taskFunctions(Vertx vertx) {
+    TaskRegistry tasks = application.registry().tasks();
+    return new TaskFunctions(tasks::optionsOf,
+        new TaskCaller(tasks, () -> functionContext(vertx), options.getMaxBatchBytes())::call);
+  }
+
+  /** Creates a context for a function of the application, on another event loop than the node's own. */
+  private static Context functionContext(Vertx vertx) {
+    return SeparateEventLoops.forHandlers(() -> CallerContext.ofNode(vertx));
+  }
+
   /** Deploys the request handlers and the gateway. */
   private Future<Front> deployFront(Data data) {
     NodeId nodeId = data.home().nodeId();
     RequestDispatcherVerticle dispatcher = new RequestDispatcherVerticle(client.handlerHost(), client.membership(),
         client.routes(), nodeId, application.handlers(), application.registry(), options.getMaxRequestsInFlight(),
-        () -> SeparateEventLoops.forHandlers(() -> CallerContext.ofNode(data.network().vertx())));
+        () -> functionContext(data.network().vertx()));
     application.registry().onChange(client.membership()::setPatterns);
     return data.parts().deploy(dispatcher)
         .compose(deployed -> data.parts().deploy(new EventBusBridgeVerticle(options.getClusterName(), client::request,

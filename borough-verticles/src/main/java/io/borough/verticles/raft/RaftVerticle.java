@@ -30,6 +30,7 @@ import io.borough.impl.message.StorageMessages.PartitionsRequest;
 import io.borough.impl.message.StorageMessages.ReadRequest;
 import io.borough.impl.message.StorageMessages.ScanOpen;
 import io.borough.impl.message.StorageMessages.TimersRequest;
+import io.borough.impl.message.TaskMessages.TasksRequest;
 import io.borough.impl.transport.MessageDispatcher;
 import io.borough.impl.transport.Messenger;
 import io.borough.options.RaftOptions;
@@ -62,6 +63,8 @@ import io.borough.verticles.raft.server.RatisServer;
 import io.borough.verticles.raft.server.RatisThreads;
 import io.borough.verticles.raft.snapshot.SnapshotRateLimiter;
 import io.borough.verticles.raft.snapshot.SnapshotResumer;
+import io.borough.verticles.raft.task.TaskDriver;
+import io.borough.verticles.raft.task.TaskFunctions;
 import io.borough.verticles.raft.time.ClockLagProposer;
 import io.borough.verticles.raft.time.ExpiryDriver;
 import io.borough.verticles.raft.time.TimerDriver;
@@ -111,6 +114,7 @@ public final class RaftVerticle extends VerticleBase implements MetricSource {
   private final ClockLagProposer lags;
   private final TimerDriver timers;
   private final OutboxDriver outboxes;
+  private final TaskDriver tasks;
   private final RaftMetrics metrics = new RaftMetrics();
 
   private volatile RatisServer server; // null until it has started
@@ -128,9 +132,10 @@ public final class RaftVerticle extends VerticleBase implements MetricSource {
    * @param peers finds the nodes of voters
    * @param routes receives the leaders of this node's groups
    * @param courier delivers the messages of turns
+   * @param functions run the tasks of turns
    */
   public RaftVerticle(RaftConfig setup, Messenger messenger, ShardStores stores, PeerDirectory peers,
-      RoutingTable routes, Courier courier) {
+      RoutingTable routes, Courier courier, TaskFunctions functions) {
     this.setup = setup;
     this.messenger = messenger;
     this.stores = stores;
@@ -151,6 +156,8 @@ public final class RaftVerticle extends VerticleBase implements MetricSource {
     this.timers = new TimerDriver((ms, task) -> vertx.setTimer(ms, timer -> runUnlessStopped(task)),
         new TimerDriver.OwnServices(messenger), watchMs(), setup.ticker());
     this.outboxes = new OutboxDriver(messenger, routes, courier,
+        (ms, task) -> vertx.setTimer(ms, timer -> runUnlessStopped(task)), eventLoop, watchMs());
+    this.tasks = new TaskDriver(messenger, functions,
         (ms, task) -> vertx.setTimer(ms, timer -> runUnlessStopped(task)), eventLoop, watchMs());
   }
 
@@ -210,7 +217,7 @@ public final class RaftVerticle extends VerticleBase implements MetricSource {
 
   @Override
   public void registerMetrics(MetricRegistrar registrar) {
-    List.of(metrics, space, rate, resumer, audit, timers.stats(), outboxes)
+    List.of(metrics, space, rate, resumer, audit, timers.stats(), outboxes, tasks)
         .forEach(owner -> owner.registerMetrics(registrar));
   }
 
@@ -295,6 +302,7 @@ public final class RaftVerticle extends VerticleBase implements MetricSource {
           .on(OutboxRequest.class, list -> reads.listOutbox(list, list.message().shard()))
           .on(DeadLettersRequest.class, list -> reads.listOutbox(list, list.message().shard()))
           .on(OutboxesRequest.class, list -> reads.listOutbox(list, list.message().shard()))
+          .on(TasksRequest.class, request -> tasks.list(request, groups))
           .on(ConfirmTerms.class, reads::confirmTerms)
           .on(DiskFull.class, fullDisks::note)
           .on(PreVoteRequest.class, deadLeaders::preVote)
@@ -339,6 +347,7 @@ public final class RaftVerticle extends VerticleBase implements MetricSource {
               timers::poll)),
           timers::measure,
           open -> outboxes.measure(),
+          open -> tasks.measure(),
           new IsolatedLeaders(messenger, peers, transfers, electionTimeoutMs),
           new PeerReconnector(peers, this::reconnect, rate::isSendingTo, electionTimeoutMs, setup.ticker()),
           new HangingLogs(vertx, server.elections(), workers, electionTimeoutMs, setup.ticker()),
@@ -367,6 +376,7 @@ public final class RaftVerticle extends VerticleBase implements MetricSource {
     void stop() {
       deadlines.stop();
       outboxes.stop();
+      tasks.stop();
       writes.stop();
       reads.barrier().stop();
     }
@@ -384,6 +394,7 @@ public final class RaftVerticle extends VerticleBase implements MetricSource {
         reads.barrier().closed(group);
       }
       outboxes.poll(group);
+      tasks.poll(group);
     }
 
     @Override
@@ -406,6 +417,7 @@ public final class RaftVerticle extends VerticleBase implements MetricSource {
     @Override
     public void removed(HostedGroup group) {
       outboxes.remove(group);
+      tasks.remove(group);
       writes.removed(group);
       reads.barrier().closed(group);
     }

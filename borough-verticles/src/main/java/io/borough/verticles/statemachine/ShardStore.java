@@ -4,6 +4,7 @@ import io.borough.error.StorageException;
 import io.borough.impl.command.CommandResult;
 import io.borough.impl.message.OutboxMessages.QueueName;
 import io.borough.impl.message.RaftMessages.Digest;
+import io.borough.impl.message.TaskMessages.TaskPosition;
 import io.borough.impl.topology.Arc;
 import java.nio.file.Path;
 import java.util.List;
@@ -102,6 +103,16 @@ public interface ShardStore {
    *     grown; with none when the messages are delayed. It must neither block nor throw. Null for none
    */
   void onMessages(Consumer<List<QueueName>> listener);
+
+  /** Returns the totals of the queues that have tasks, by the names of the queues. Any thread. */
+  Map<String, TaskTotals> taskTotals();
+
+  /**
+   * Sets who is told of tasks that join a queue, as {@link #onMessages} does for messages.
+   *
+   * @param listener called with the first new position of each queue that has grown. Null for none
+   */
+  void onTasks(Consumer<Map<String, TaskPosition>> listener);
 
   /** Returns the digests at the latest indexes at which replicas are compared, by ascending index. */
   List<Digest> digests();

@@ -10,12 +10,14 @@ import io.borough.impl.message.OutboxMessages.QueueName;
 import io.borough.impl.message.RaftMessages.Digest;
 import io.borough.impl.message.StorageMessages.ReadResult;
 import io.borough.impl.message.StorageMessages.ScanOpen;
+import io.borough.impl.message.TaskMessages.TaskPosition;
 import io.borough.impl.topology.Arc;
 import io.borough.impl.topology.BusId;
 import io.borough.impl.topology.ShardId;
 import io.borough.verticles.logging.EscapingLogger;
 import io.borough.verticles.statemachine.OutboxTotals;
 import io.borough.verticles.statemachine.ShardStore;
+import io.borough.verticles.statemachine.TaskTotals;
 import io.borough.verticles.storage.apply.EntryApplier;
 import io.borough.verticles.storage.apply.ExpiryIndex;
 import io.borough.verticles.storage.apply.SessionTable;
@@ -66,6 +68,7 @@ final class RocksStore implements ShardStore {
   private volatile BoroughException failure; // once set, nothing is applied or read any more
   private volatile Predicate<StorageException> stopsReplica = failed -> false;
   private volatile Consumer<List<QueueName>> onMessages; // null for none
+  private volatile Consumer<Map<String, TaskPosition>> onTasks; // null for none
   private boolean closed;
 
   private RocksStore(ShardId shard, StoreFolder folder, RocksSettings settings, SessionTable.Bounds sessionBounds,
@@ -120,8 +123,8 @@ final class RocksStore implements ShardStore {
         return List.of();
       }
       LogEntry decoded = EntryApplier.decode(shard, index, entry); // before any command is applied: one may be damaged
-      List<CommandResult> outcomes = database.use(
-          "apply entry " + index, db -> entries.apply(db, entry, decoded, term, index, this::messagesAdded));
+      List<CommandResult> outcomes = database.use("apply entry " + index,
+          db -> entries.apply(db, entry, decoded, term, index, this::messagesAdded, this::tasksAdded));
       done = true;
       buffers.applied(entry.length);
       return outcomes;
@@ -238,6 +241,23 @@ final class RocksStore implements ShardStore {
     Consumer<List<QueueName>> listener = onMessages;
     if (listener != null) {
       listener.accept(grown);
+    }
+  }
+
+  @Override
+  public Map<String, TaskTotals> taskTotals() {
+    return entries.taskTotals();
+  }
+
+  @Override
+  public void onTasks(Consumer<Map<String, TaskPosition>> listener) {
+    onTasks = listener;
+  }
+
+  private void tasksAdded(Map<String, TaskPosition> added) {
+    Consumer<Map<String, TaskPosition>> listener = onTasks;
+    if (listener != null) {
+      listener.accept(added);
     }
   }
 

@@ -24,6 +24,9 @@ import io.borough.impl.message.StorageMessages.SizeRequest;
 import io.borough.impl.message.StorageMessages.StoredReplyRequest;
 import io.borough.impl.message.StorageMessages.StoredTimerRequest;
 import io.borough.impl.message.StorageMessages.TimersRequest;
+import io.borough.impl.message.TaskMessages.DueTasksRequest;
+import io.borough.impl.message.TaskMessages.FindTask;
+import io.borough.impl.message.TaskMessages.StoredTasksRequest;
 import io.borough.impl.topology.BusId;
 import io.borough.impl.topology.ShardId;
 import io.borough.impl.transport.Inbound;
@@ -135,6 +138,9 @@ public final class StorageVerticle extends VerticleBase {
         .on(BatchesRequest.class, byReader(requests::batches))
         .on(QueuesRequest.class, byReader(requests::queues))
         .on(DueMessagesRequest.class, byReader(requests::dueMessages))
+        .on(DueTasksRequest.class, byReader(requests::dueTasks))
+        .on(FindTask.class, byReader(requests::findTask))
+        .on(StoredTasksRequest.class, byScanner(requests::storedTasks))
         .on(PropertyRequest.class, byReader(requests::property))
         .on(CompactRequest.class, this::compact)
         .onBatchEnd(this::readGathered);

@@ -30,6 +30,9 @@ import io.borough.impl.message.StorageMessages.SizeRequest;
 import io.borough.impl.message.StorageMessages.StoredReplyRequest;
 import io.borough.impl.message.StorageMessages.StoredTimerRequest;
 import io.borough.impl.message.StorageMessages.TimersRequest;
+import io.borough.impl.message.TaskMessages.DueTasksRequest;
+import io.borough.impl.message.TaskMessages.FindTask;
+import io.borough.impl.message.TaskMessages.StoredTasksRequest;
 import io.borough.impl.topology.ShardId;
 import io.borough.impl.transport.Inbound;
 import io.borough.impl.wire.WireMessage;
@@ -159,6 +162,18 @@ final class StoreQueries {
 
   void dueMessages(Inbound<DueMessagesRequest> inbound) {
     answer(inbound, request -> OutboxQueries.due(store(request.shard()), request));
+  }
+
+  void dueTasks(Inbound<DueTasksRequest> inbound) {
+    answer(inbound, request -> TaskQueries.due(store(request.shard()), request));
+  }
+
+  void findTask(Inbound<FindTask> inbound) {
+    answer(inbound, request -> TaskQueries.find(store(request.shard()), request));
+  }
+
+  void storedTasks(Inbound<StoredTasksRequest> inbound) {
+    answer(inbound, asked -> TaskQueries.list(store(asked.request().shard()), asked.request()));
   }
 
   void dueTimers(Inbound<DueTimersRequest> inbound) {

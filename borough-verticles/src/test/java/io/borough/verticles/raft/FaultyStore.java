@@ -5,9 +5,11 @@ import io.borough.error.StorageException;
 import io.borough.impl.command.CommandResult;
 import io.borough.impl.message.OutboxMessages.QueueName;
 import io.borough.impl.message.RaftMessages.Digest;
+import io.borough.impl.message.TaskMessages.TaskPosition;
 import io.borough.impl.topology.Arc;
 import io.borough.verticles.statemachine.OutboxTotals;
 import io.borough.verticles.statemachine.ShardStore;
+import io.borough.verticles.statemachine.TaskTotals;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -43,6 +45,16 @@ public record FaultyStore(ShardStore store, BooleanSupplier failing, UnaryOperat
   @Override
   public OutboxTotals outboxTotals() {
     return store.outboxTotals();
+  }
+
+  @Override
+  public Map<String, TaskTotals> taskTotals() {
+    return store.taskTotals();
+  }
+
+  @Override
+  public void onTasks(Consumer<Map<String, TaskPosition>> listener) {
+    store.onTasks(listener);
   }
 
   @Override

@@ -49,6 +49,7 @@ import io.borough.verticles.access.MessageRefusals;
 import io.borough.verticles.raft.peer.PeerAddressRegistry;
 import io.borough.verticles.raft.peer.PeerDirectory;
 import io.borough.verticles.raft.server.RaftConfig;
+import io.borough.verticles.raft.task.TaskFunctions;
 import io.borough.verticles.statemachine.ShardStore;
 import io.borough.verticles.statemachine.ShardStores;
 import io.borough.verticles.storage.RocksStores;
@@ -189,7 +190,8 @@ public final class TestNode implements PeerDirectory {
         new RaftConfig(nodeId, peerId(nodeId), "127.0.0.1", port, folder, options, minFreeBytes,
             snapshotBytesPerSecond, certificates, () -> FeatureLevel.NEWEST, messenger.ticker(), clock, handshakes,
             refusals),
-        messenger, wrapped(), this, routes, (receiver, messages) -> Future.failedFuture("no turns run here"));
+        messenger, wrapped(), this, routes, (receiver, messages) -> Future.failedFuture("no turns run here"),
+        new TaskFunctions(name -> null, (task, leads) -> Future.failedFuture("no tasks run here")));
     try {
       storageId = await(vertx.deployVerticle(new StorageVerticle(messenger, stores, new StorageOptions(),
           new ReadBounds(1 << 22, 24))));

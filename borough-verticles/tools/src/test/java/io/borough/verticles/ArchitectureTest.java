@@ -216,8 +216,8 @@ class ArchitectureTest {
   /** In each part a package imports only those that are named after it, so that the part can be read from its end. */
   @Test
   void thePackagesOfEachPartImportDownwards() {
-    assertOrder("verticles.raft", "", ".monitor", ".outbox", ".group", ".server", ".write", ".time", ".peer",
-        ".folder");
+    assertOrder("verticles.raft", "", ".monitor", ".outbox", ".task", ".group", ".server", ".write", ".time",
+        ".peer", ".folder");
     assertOrder("verticles.handler", "", ".turn", ".turn.view", ".turn.queue", ".turn.reply", ".deadlock");
     assertOrder("verticles.storage", "", ".apply", ".compaction", ".rocks", ".format");
     assertOrder("verticles.gateway", "", ".route", ".flow", ".exchange", ".syntax");

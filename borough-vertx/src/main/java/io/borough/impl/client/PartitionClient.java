@@ -10,6 +10,7 @@ import io.borough.OutboxMessage;
 import io.borough.Partition;
 import io.borough.Payload;
 import io.borough.ScanOptions;
+import io.borough.TaskInfo;
 import io.borough.Timer;
 import io.borough.Transaction;
 import io.borough.TypedPartition;
@@ -193,6 +194,16 @@ final class PartitionClient implements Partition {
   @Override
   public Future<Long> setPeriodic(String id, Duration every, Payload payload) {
     return new TimerClient(calls).setPeriodic(id, every, payload);
+  }
+
+  @Override
+  public Future<List<TaskInfo>> tasks(String after, int limit) {
+    return new TaskClient(calls).list(after, limit);
+  }
+
+  @Override
+  public Future<Long> cancelTask(String key) {
+    return new TaskClient(calls).cancel(key);
   }
 
   @Override

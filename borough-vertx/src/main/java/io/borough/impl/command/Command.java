@@ -18,7 +18,7 @@ import java.util.List;
  * the mutations, each behind its kind (1). Texts, keys and values have their length before them (4), lists their count.
  * The kinds of mutations: 1 put, 2 delete, 3 clear, 4 put with a time to live, 6 set a timer, 7 remove a timer, 10
  * store the reply of a turn, 11 drop the partition, 12 put a lease. Kinds 8, 9 and 13 to 17 are
- * those of {@link OutboxChange}. Reserved: 5 add to a number.
+ * those of {@link OutboxChange}, and 20 to 23 those of {@link TaskChange}. Reserved: 5 add to a number.
  *
  * @param partition the name
  * @param term when not 0, the Raft term in which alone the command counts: a handler's writes end with its leadership
@@ -123,6 +123,8 @@ public record Command(String partition, long term, List<Condition> conditions, L
         length += clear.from().length() + (clear.to() == null ? 0 : clear.to().length());
       } else if (mutation instanceof OutboxChange change) {
         length += change.roughBytes();
+      } else if (mutation instanceof TaskChange change) {
+        length += change.roughBytes();
       }
     }
     return Math.toIntExact(length);
@@ -148,6 +150,8 @@ public record Command(String partition, long term, List<Condition> conditions, L
     } else if (mutation instanceof Mutation.Clear clear) {
       wire.int8(CLEAR).bytes(clear.from()).nullableBytes(clear.to());
     } else if (mutation instanceof OutboxChange change) {
+      change.writeTo(wire);
+    } else if (mutation instanceof TaskChange change) {
       change.writeTo(wire);
     }
   }
@@ -195,7 +199,7 @@ public record Command(String partition, long term, List<Condition> conditions, L
    *
    * @param key of an entry; the id of a request for {@link #REPLIED}; a {@link RangeCondition} for {@link #UNCHANGED}
    * @param revision the one the key must have, {@link #ABSENT}, {@link #PRESENT}, {@link #REPLIED}, {@link
-   *     #UNCHANGED}, or the kind of an {@link OutboxCondition}, whose fields are the key
+   *     #UNCHANGED}, or the kind of an {@link OutboxCondition} or a {@link TaskCondition}, whose fields are the key
    */
   public record Condition(Buffer key, long revision) {
     /** The key must not exist. */
@@ -215,7 +219,8 @@ public record Command(String partition, long term, List<Condition> conditions, L
 
   /** One change of a partition's entries. */
   public sealed interface Mutation permits Mutation.Put, Mutation.PutExpiring, Mutation.PutLease, Mutation.StoreReply,
-      Mutation.SetTimer, Mutation.RemoveTimer, Mutation.Drop, Mutation.Delete, Mutation.Clear, OutboxChange {
+      Mutation.SetTimer, Mutation.RemoveTimer, Mutation.Drop, Mutation.Delete, Mutation.Clear, OutboxChange,
+      TaskChange {
     /** Writes a value. */
     record Put(Buffer key, Buffer value) implements Mutation {}
 
@@ -258,7 +263,7 @@ public record Command(String partition, long term, List<Condition> conditions, L
      */
     record RemoveTimer(Buffer id, long atMs) implements Mutation {}
 
-    /** Removes what the partition has: entries and timers. Its messages stay, and replies until they expire. */
+    /** Removes what the partition has: entries, timers, tasks. Its messages stay, and replies until they expire. */
     record Drop() implements Mutation {}
 
     /** Deletes a key; absent is no error. */

@@ -30,7 +30,9 @@ public record CommandResult(Status status, long revision, Buffer payload) {
     /** No replica can read it, although its entry is as the leader wrote it; nothing changed. */
     MALFORMED,
     /** Its partition's outbox has no capacity for its messages; nothing changed. */
-    OUTBOX_FULL
+    OUTBOX_FULL,
+    /** Its partition has no capacity for its tasks; nothing changed. */
+    TASKS_FULL
   }
 
   /** A result without a payload. */

@@ -31,6 +31,7 @@ public final class CommandView {
   private final int end;
   private boolean malformed;
   private int numbered; // the messages that its mutations may number
+  private int numberedTasks; // likewise the changes of tasks
 
   /**
    * Reads a command.
@@ -144,6 +145,9 @@ public final class CommandView {
       } else if (OutboxCondition.isOne(condition)) {
         level = Math.max(level, FeatureLevel.MESSAGES);
         OutboxCondition.of(condition);
+      } else if (TaskCondition.isOne(condition)) {
+        level = Math.max(level, FeatureLevel.MESSAGES);
+        TaskCondition.of(condition);
       }
     }
     if (entries > RangeCondition.MAX_ENTRIES) {
@@ -185,7 +189,8 @@ public final class CommandView {
         }
       }
       default -> {
-        return OutboxChange.isKind(kind) && checkOutbox(OutboxChange.read(kind, wire));
+        return OutboxChange.isKind(kind) && checkOutbox(OutboxChange.read(kind, wire))
+            || TaskChange.isKind(kind) && checkTask(TaskChange.read(kind, wire));
       }
     }
     return true;
@@ -194,6 +199,14 @@ public final class CommandView {
   private boolean checkOutbox(OutboxChange change) {
     if (change.numbersMessage() && ++numbered > OutboxChange.MAX_MESSAGES) {
       throw new WireFormatException("more than " + OutboxChange.MAX_MESSAGES + " messages");
+    }
+    level = Math.max(level, FeatureLevel.MESSAGES);
+    return true;
+  }
+
+  private boolean checkTask(TaskChange change) {
+    if (!(change instanceof TaskChange.Cancel) && ++numberedTasks > TaskChange.MAX_NUMBERED) {
+      throw new WireFormatException("more than " + TaskChange.MAX_NUMBERED + " tasks");
     }
     level = Math.max(level, FeatureLevel.MESSAGES);
     return true;
@@ -283,6 +296,9 @@ public final class CommandView {
       } else if (OutboxChange.isKind(kind)) {
         visitor.outbox(OutboxChange.read(kind, wire));
         continue;
+      } else if (TaskChange.isKind(kind)) {
+        visitor.task(TaskChange.read(kind, wire));
+        continue;
       }
       int keyLength = wire.int32();
       int key = wire.position();
@@ -352,6 +368,11 @@ public final class CommandView {
     /** Visits a change that concerns messages. By default refuses a command that has one. */
     default void outbox(OutboxChange change) throws E {
       throw new UnsupportedOperationException("a command that changes an outbox");
+    }
+
+    /** Visits a change of a task. By default refuses a command that has one. */
+    default void task(TaskChange change) throws E {
+      throw new UnsupportedOperationException("a command that changes a task");
     }
 
     /** See {@link Mutation.Delete}. */

@@ -93,6 +93,16 @@ import io.borough.impl.message.StreamMessages.StreamCredit;
 import io.borough.impl.message.StreamMessages.StreamData;
 import io.borough.impl.message.StreamMessages.StreamEnd;
 import io.borough.impl.message.StreamMessages.StreamReset;
+import io.borough.impl.message.TaskMessages.DueTasks;
+import io.borough.impl.message.TaskMessages.DueTasksRequest;
+import io.borough.impl.message.TaskMessages.EndTask;
+import io.borough.impl.message.TaskMessages.FindTask;
+import io.borough.impl.message.TaskMessages.FoundTask;
+import io.borough.impl.message.TaskMessages.StoredTasks;
+import io.borough.impl.message.TaskMessages.StoredTasksRequest;
+import io.borough.impl.message.TaskMessages.TaskTurnEnded;
+import io.borough.impl.message.TaskMessages.TasksPage;
+import io.borough.impl.message.TaskMessages.TasksRequest;
 import io.borough.impl.wire.RecordCodec;
 import io.borough.impl.wire.WireFormatException;
 import io.borough.impl.wire.WireMessage;
@@ -203,7 +213,17 @@ public enum MessageType {
   QUEUES_REQUEST(116, QueuesRequest.class, Service.STORAGE, Sender.SELF),
   QUEUES(117, Queues.class, null, Sender.SELF),
   DUE_MESSAGES_REQUEST(118, DueMessagesRequest.class, Service.STORAGE, Sender.SELF),
-  DUE_MESSAGES(119, DueMessages.class, null, Sender.SELF);
+  DUE_MESSAGES(119, DueMessages.class, null, Sender.SELF),
+  DUE_TASKS_REQUEST(120, DueTasksRequest.class, Service.STORAGE, Sender.SELF),
+  DUE_TASKS(121, DueTasks.class, null, Sender.SELF),
+  END_TASK(122, EndTask.class, Service.HANDLER, Sender.SELF),
+  TASK_TURN_ENDED(123, TaskTurnEnded.class, null, Sender.SELF),
+  FIND_TASK(124, FindTask.class, Service.STORAGE, Sender.SELF),
+  FOUND_TASK(125, FoundTask.class, null, Sender.SELF),
+  TASKS_REQUEST(126, TasksRequest.class, Service.RAFT, Sender.CLUSTER),
+  TASKS_PAGE(127, TasksPage.class, null, Sender.NODE),
+  STORED_TASKS_REQUEST(128, StoredTasksRequest.class, Service.STORAGE, Sender.SELF),
+  STORED_TASKS(129, StoredTasks.class, null, Sender.SELF);
 
   /**
    * The senders that a node accepts a message from, be it a request or a reply. Whether a sender is a client is known

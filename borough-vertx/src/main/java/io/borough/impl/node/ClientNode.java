@@ -6,6 +6,7 @@ import io.borough.Payload;
 import io.borough.ReadTurn;
 import io.borough.Request;
 import io.borough.RequestVerticle;
+import io.borough.Task;
 import io.borough.Turn;
 import io.borough.error.ErrorCode;
 import io.borough.error.Failures;
@@ -23,6 +24,7 @@ import io.borough.impl.transport.socket.SocketCarrier;
 import io.borough.impl.transport.socket.SocketConfig;
 import io.borough.info.NodeState;
 import io.borough.options.BoroughOptions;
+import io.borough.options.TaskOptions;
 import io.vertx.core.DeploymentOptions;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
@@ -253,6 +255,11 @@ public final class ClientNode extends AbstractNode {
   public Borough turns(String partitions, Function<Turn, Future<Payload>> turn,
       Function<ReadTurn, Future<Payload>> read) {
     throw Failures.received(ErrorCode.UNSUPPORTED.failure("a CLIENT node leads no shard, so it has no turns"));
+  }
+
+  @Override
+  public Borough task(String name, TaskOptions taskOptions, Function<Task, Future<Payload>> function) {
+    throw Failures.received(ErrorCode.UNSUPPORTED.failure("a CLIENT node leads no shard, so it runs no tasks"));
   }
 
   @Override

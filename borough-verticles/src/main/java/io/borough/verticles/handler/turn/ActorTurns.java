@@ -11,6 +11,7 @@ import io.borough.impl.message.HandlerMessages.PayloadParts;
 import io.borough.impl.message.MembershipMessages.LeaderHint;
 import io.borough.impl.message.RaftMessages.WriteReply;
 import io.borough.verticles.handler.deadlock.DeadlockDetector;
+import io.borough.verticles.handler.turn.queue.EndedTask;
 import io.borough.verticles.handler.turn.queue.MessageBatch;
 import io.borough.verticles.handler.turn.queue.RequestQueue;
 import io.borough.verticles.handler.turn.queue.TakenRequests;
@@ -319,6 +320,7 @@ final class ActorTurns {
 
   private TriggeredTurn turnOf(ActorCall call, Trigger trigger) {
     return trigger instanceof TimerBatch.Item timer ? new TimerTurn(call, timer)
+        : trigger instanceof EndedTask task ? new TaskTurn(call, task.inbound())
         : new MessageTurn(call, (MessageBatch.Item) trigger, shared.options());
   }
 

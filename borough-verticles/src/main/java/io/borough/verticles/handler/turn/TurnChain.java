@@ -15,6 +15,7 @@ import io.borough.impl.command.Command.Mutation.StoreReply;
 import io.borough.impl.command.OutboxChange;
 import io.borough.impl.command.OutboxChange.SetMark;
 import io.borough.impl.command.OutboxCondition.MarkIs;
+import io.borough.impl.command.TaskChange;
 import io.borough.impl.message.MembershipMessages.LeaderHint;
 import io.borough.impl.message.OutboxMessages.Marks;
 import io.borough.impl.message.OutboxMessages.MarksRequest;
@@ -30,6 +31,8 @@ import io.borough.impl.message.StorageMessages.ReadRequest;
 import io.borough.impl.message.StorageMessages.ReadResult;
 import io.borough.impl.message.StorageMessages.StoredReplyRequest;
 import io.borough.impl.message.StorageMessages.StoredTimerRequest;
+import io.borough.impl.message.TaskMessages.FindTask;
+import io.borough.impl.message.TaskMessages.FoundTask;
 import io.borough.impl.wire.WireMessage;
 import io.borough.verticles.handler.turn.queue.TurnRequest;
 import io.borough.verticles.handler.turn.reply.StoredReply;
@@ -76,11 +79,12 @@ final class TurnChain {
   private final Overlay pending = new Overlay();
   private final Map<Buffer, Written> replies = new HashMap<>(); // of the turns that have written, by request
   private final Set<Buffer> changedTimers = new HashSet<>(); // the ids that these turns have set or removed
+  private final Set<String> changedTasks = new HashSet<>(); // likewise the keys of tasks
   private final Map<String, Long> marks = new HashMap<>(); // as they are after the chain's writes, by sender
   private int writes;
   private Condition link; // holds when the last write is applied
   private Future<WriteReply> lastWrite = Future.succeededFuture();
-  private long otherBytes; // of the replies, timers and messages that are written
+  private long otherBytes; // of the replies, timers, messages and tasks that are written
 
   private record Written(StoreReply reply, Future<WriteReply> applied) {}
 
@@ -229,6 +233,9 @@ final class TurnChain {
         changedTimers.add(remove.id());
       } else if (change instanceof OutboxChange.Send send) {
         otherBytes += send.message().length();
+      } else if (change instanceof TaskChange task) {
+        changedTasks.add(task.key());
+        otherBytes += task.roughBytes();
       }
     }
     if (view != null) {
@@ -265,6 +272,16 @@ final class TurnChain {
     List<DueTimer> stored = timers.stream().takeWhile(this::isStored).toList();
     return TurnChain.<ReadReply>ask(replicas, request, new StoredTimerRequest(leader.shard(), partition, stored))
         .map(ReadReply::found);
+  }
+
+  /** Returns whether no write that is on its way changes the task with this key. */
+  boolean isTaskStored(String key) {
+    return lastWrite.succeeded() || !changedTasks.contains(key);
+  }
+
+  /** Reads a task of which {@link #isTaskStored} holds. */
+  Future<FoundTask> storedTask(String key, TurnRequest request) {
+    return ask(replicas, request, new FindTask(leader.shard(), partition, key));
   }
 
   /**

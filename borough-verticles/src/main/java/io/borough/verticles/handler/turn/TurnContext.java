@@ -17,7 +17,6 @@ import io.borough.verticles.handler.turn.view.PartitionViews;
 import io.borough.verticles.handler.turn.view.SendRules;
 import io.borough.verticles.handler.turn.view.TurnCalls;
 import io.vertx.core.Context;
-import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
@@ -42,11 +41,9 @@ record TurnContext(Context context, Supplier<? extends PartitionActor> actors, A
    * Creates the shared parts of a runner without requests.
    *
    * @param maxOpen the most requests that may wait or be open
-   * @param methods as {@link SendRules} has them
    */
   static TurnContext of(HandlerHost host, Context context, Supplier<? extends PartitionActor> actors,
-      ActorOptions options, TurnMetrics metrics, int maxOpen, Function<String, Set<String>> methods) {
-    SendRules rules = new SendRules(options.getMaxOutbox(), methods);
+      ActorOptions options, TurnMetrics metrics, int maxOpen, SendRules rules) {
     LocalReplicas replicas = new LocalReplicas(host.messenger());
     RequestSlots slots = new RequestSlots(maxOpen);
     ReplyMemory replies = new ReplyMemory(host.budget(), host.ticker());

@@ -16,11 +16,11 @@ import io.borough.verticles.handler.deadlock.BlockedRequests;
 import io.borough.verticles.handler.turn.queue.RequestSlots;
 import io.borough.verticles.handler.turn.queue.TakenRequests;
 import io.borough.verticles.handler.turn.queue.TurnRequest;
+import io.borough.verticles.handler.turn.view.SendRules;
 import io.vertx.core.Context;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -56,12 +56,12 @@ public final class TurnRunner {
    * @param actors creates an actor
    * @param keepsIdle whether an actor without requests is kept for later ones
    * @param maxOpen the most requests that may wait or be open
-   * @param methods returns the methods of the service that this node has for a partition, or null when it knows none
+   * @param rules for the messages, timers and tasks of turns
    */
   public TurnRunner(HandlerHost host, Context context, TurnMetrics metrics,
       Supplier<? extends PartitionActor> actors, boolean keepsIdle, ActorOptions options, int maxOpen,
-      Function<String, Set<String>> methods) {
-    this.shared = TurnContext.of(host, context, actors, options, metrics, maxOpen, methods);
+      SendRules rules) {
+    this.shared = TurnContext.of(host, context, actors, options, metrics, maxOpen, rules);
     this.leaders = host.leaders();
     this.keepsIdle = keepsIdle;
   }

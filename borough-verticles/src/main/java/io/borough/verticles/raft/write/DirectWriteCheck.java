@@ -4,6 +4,7 @@ import io.borough.error.ErrorCode;
 import io.borough.impl.client.request.StoredTimer;
 import io.borough.impl.command.CommandView;
 import io.borough.impl.command.OutboxChange;
+import io.borough.impl.command.TaskChange;
 import io.borough.impl.topology.FeatureLevel;
 import io.vertx.core.buffer.Buffer;
 
@@ -35,6 +36,13 @@ record DirectWriteCheck(byte[] bytes, int maxTimerBytes) implements CommandView.
   public void outbox(OutboxChange change) {
     if (!(change instanceof OutboxChange.EndDeadLetter)) {
       throw ErrorCode.FORBIDDEN.failure("only turns and leaders write messages and their marks");
+    }
+  }
+
+  @Override
+  public void task(TaskChange change) {
+    if (!(change instanceof TaskChange.Cancel)) {
+      throw ErrorCode.FORBIDDEN.failure("only turns start tasks, and only leaders store their outcomes");
     }
   }
 

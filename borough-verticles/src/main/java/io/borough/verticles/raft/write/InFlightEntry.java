@@ -157,6 +157,8 @@ public final class InFlightEntry implements Message {
       case MALFORMED -> write.fail(malformed());
       case OUTBOX_FULL -> write.fail(ErrorCode.OVERLOADED.failure("the partition's outbox is full of messages that"
           + " have not arrived, or of dead letters (maxOutbox); nothing was written"));
+      case TASKS_FULL -> write.fail(ErrorCode.OVERLOADED.failure(
+          "the partition would have too many tasks (maxTasks); nothing was written"));
       default -> write.fail(ErrorCode.INTERNAL.failure("a result of status " + outcome.status()));
     }
   }

@@ -3,6 +3,7 @@ package io.borough.verticles.raft.write;
 import io.borough.error.BoroughException;
 import io.borough.impl.command.CommandView;
 import io.borough.impl.command.OutboxChange;
+import io.borough.impl.command.TaskChange;
 
 /** Tells the writes that only remove, which a full disk still takes. Thread: any, with an instance for each command. */
 public final class RemovalCheck implements CommandView.Visitor<RuntimeException> {
@@ -48,6 +49,11 @@ public final class RemovalCheck implements CommandView.Visitor<RuntimeException>
   public void outbox(OutboxChange change) {
     stores |= !(change instanceof OutboxChange.RemoveArrived
         || change instanceof OutboxChange.EndDeadLetter end && !end.retry());
+  }
+
+  @Override
+  public void task(TaskChange change) {
+    stores |= !(change instanceof TaskChange.Cancel);
   }
 
   @Override

@@ -6,8 +6,11 @@ import io.borough.impl.command.CommandView;
 import io.borough.impl.command.OutboxChange;
 import io.borough.impl.command.OutboxCondition;
 import io.borough.impl.command.RangeCondition;
+import io.borough.impl.command.TaskChange;
+import io.borough.impl.command.TaskCondition;
 import io.borough.impl.topology.Arc;
 import io.borough.impl.topology.FeatureLevel;
+import io.borough.verticles.statemachine.TaskTotals;
 import io.borough.verticles.storage.format.KeyLayout;
 import io.vertx.core.buffer.Buffer;
 import java.util.Arrays;
@@ -41,10 +44,12 @@ final class CommandApplier implements CommandView.Visitor<RocksDBException> {
   private final ExpiryIndex replies;
   private final ExpiryIndex timers;
   private final ExpiryIndex delayedMessages;
+  private final Map<String, TaskTotals> taskTotals;
   private final Arc arc;
   private final NavigableMap<byte[], Long> watched = new TreeMap<>(Arrays::compareUnsigned); // revisions so far
   private RangeChecks ranges; // null when no command of the entry has a condition on a range
   private OutboxApplier outboxes; // null when no command of the entry concerns messages
+  private TaskApplier tasks; // null when no command of the entry concerns tasks
   private final RawWriteBatch batch;
   private long revision;
   private CommandView current;
@@ -54,7 +59,7 @@ final class CommandApplier implements CommandView.Visitor<RocksDBException> {
   private boolean isOurs; // whether the shard holds that partition
 
   private CommandApplier(RocksDB db, long term, long timeMs, long timersMs, long revision, SessionTable sessions,
-      ExpiryIndex.All indexes, Arc arc, int bytes) {
+      ExpiryIndex.All indexes, Map<String, TaskTotals> taskTotals, Arc arc, int bytes) {
     this.db = db;
     this.term = term;
     this.timeMs = timeMs;
@@ -64,6 +69,7 @@ final class CommandApplier implements CommandView.Visitor<RocksDBException> {
     this.replies = indexes.replies();
     this.timers = indexes.timers();
     this.delayedMessages = indexes.messages();
+    this.taskTotals = taskTotals;
     this.arc = arc;
     this.revision = revision;
     this.batch = new RawWriteBatch(bytes);
@@ -80,12 +86,14 @@ final class CommandApplier implements CommandView.Visitor<RocksDBException> {
    * @param revision the last revision that was given
    * @param sessions the sessions, which have begun the entry
    * @param indexes what expires, and the timers
+   * @param taskTotals how many tasks each queue has
    * @param arc the partitions that the shard holds; null when the shard does not know yet
    */
   static CommandApplier begin(RocksDB db, byte[] entry, List<CommandView> commands, long term, long timeMs,
-      long timersMs, long revision, SessionTable sessions, ExpiryIndex.All indexes, Arc arc) throws RocksDBException {
-    CommandApplier stage =
-        new CommandApplier(db, term, timeMs, timersMs, revision, sessions, indexes, arc, entry.length + METADATA_BYTES);
+      long timersMs, long revision, SessionTable sessions, ExpiryIndex.All indexes, Map<String, TaskTotals> taskTotals,
+      Arc arc) throws RocksDBException {
+    CommandApplier stage = new CommandApplier(db, term, timeMs, timersMs, revision, sessions, indexes, taskTotals, arc,
+        entry.length + METADATA_BYTES);
     for (CommandView command : commands) {
       if (!command.conditions().isEmpty()) {
         stage.watch(command);
@@ -100,7 +108,7 @@ final class CommandApplier implements CommandView.Visitor<RocksDBException> {
       if (condition.revision() == Condition.UNCHANGED) {
         ranges = ranges == null ? new RangeChecks() : ranges;
         continue;
-      } else if (OutboxCondition.isOne(condition)) {
+      } else if (OutboxCondition.isOne(condition) || TaskCondition.isOne(condition)) {
         continue;
       }
       byte[] key = keyOf(condition);
@@ -168,8 +176,10 @@ final class CommandApplier implements CommandView.Visitor<RocksDBException> {
           return new CommandResult(CommandResult.Status.REFUSED, 0);
         }
         continue;
-      } else if (OutboxCondition.isOne(condition)) {
-        CommandResult.Status refusal = outboxes().refusal(prefix, OutboxCondition.of(condition));
+      } else if (OutboxCondition.isOne(condition) || TaskCondition.isOne(condition)) {
+        CommandResult.Status refusal = OutboxCondition.isOne(condition)
+            ? outboxes().refusal(prefix, OutboxCondition.of(condition))
+            : tasks().refusal(prefix, TaskCondition.of(condition));
         if (refusal != null) {
           return new CommandResult(refusal, 0);
         }
@@ -211,6 +221,9 @@ final class CommandApplier implements CommandView.Visitor<RocksDBException> {
     if (outboxes != null) {
       outboxes.finish();
     }
+    if (tasks != null) {
+      tasks.finish();
+    }
     return batch;
   }
 
@@ -229,6 +242,23 @@ final class CommandApplier implements CommandView.Visitor<RocksDBException> {
   @Override
   public void outbox(OutboxChange change) throws RocksDBException {
     outboxes().apply(prefix, revision, change);
+  }
+
+  /** Returns what the entry has done to tasks, or null when it does not concern them. */
+  TaskApplier changedTasks() {
+    return tasks;
+  }
+
+  private TaskApplier tasks() {
+    if (tasks == null) {
+      tasks = new TaskApplier(db, batch, taskTotals, timersMs);
+    }
+    return tasks;
+  }
+
+  @Override
+  public void task(TaskChange change) throws RocksDBException {
+    tasks().apply(prefix, revision, change);
   }
 
   /** Adds a put of the current command to the batch. */
@@ -336,7 +366,10 @@ final class CommandApplier implements CommandView.Visitor<RocksDBException> {
   }
 
   @Override
-  public void drop() {
+  public void drop() throws RocksDBException {
+    if (tasks != null || !taskTotals.isEmpty()) {
+      tasks().drop(prefix, revision);
+    }
     for (byte[] first : KeyLayout.dropped(prefix)) {
       byte[] end = KeyLayout.afterAll(first);
       batch.deleteRange(first, end);

@@ -8,6 +8,7 @@ import io.borough.impl.command.CommandView;
 import io.borough.impl.command.LogEntry;
 import io.borough.impl.message.OutboxMessages.QueueName;
 import io.borough.impl.message.RaftMessages.Digest;
+import io.borough.impl.message.TaskMessages.TaskPosition;
 import io.borough.impl.topology.Arc;
 import io.borough.impl.topology.FeatureLevel;
 import io.borough.impl.topology.ShardId;
@@ -15,6 +16,7 @@ import io.borough.impl.wire.WireFormatException;
 import io.borough.impl.wire.WireWriter;
 import io.borough.verticles.logging.EscapingLogger;
 import io.borough.verticles.statemachine.OutboxTotals;
+import io.borough.verticles.statemachine.TaskTotals;
 import io.borough.verticles.storage.format.AppliedDigestChain;
 import io.borough.verticles.storage.format.AppliedState;
 import io.borough.verticles.storage.format.KeyLayout;
@@ -23,6 +25,7 @@ import io.borough.verticles.storage.rocks.GuardedRocksDb;
 import io.borough.verticles.storage.rocks.RocksSettings;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Consumer;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
@@ -50,10 +53,11 @@ public final class EntryApplier {
   private volatile long clockLagMs;
   private volatile long rangeDeletions;
   private volatile OutboxTotals outboxTotals;
+  private volatile Map<String, TaskTotals> taskTotals;
   private boolean passedOver; // whether the field applied is ahead of the one on the disk
 
   private EntryApplier(WriteOptions writes, int format, AppliedState applied, Arc arc, long clockLagMs,
-      SessionTable sessions, ExpiryIndex.All indexes, OutboxTotals outboxTotals) {
+      SessionTable sessions, ExpiryIndex.All indexes, OutboxTotals outboxTotals, Map<String, TaskTotals> taskTotals) {
     this.writes = writes;
     this.format = format;
     this.applied = applied;
@@ -62,6 +66,7 @@ public final class EntryApplier {
     this.sessions = sessions;
     this.indexes = indexes;
     this.outboxTotals = outboxTotals;
+    this.taskTotals = taskTotals;
   }
 
   /** Reads what a database says of itself. */
@@ -70,7 +75,8 @@ public final class EntryApplier {
         database.clockLagMs(),
         database.use("read the sessions", db -> SessionTable.load(db, bounds)),
         database.use("read what expires", db -> ExpiryIndex.All.load(db, settings.uncached())),
-        database.use("count messages", db -> OutboxLayout.totalsOf(db.get(OutboxLayout.TOTALS_KEY))));
+        database.use("count messages", db -> OutboxLayout.totalsOf(db.get(OutboxLayout.TOTALS_KEY))),
+        database.use("count tasks", TaskApplier::readTotals));
   }
 
   /**
@@ -142,20 +148,26 @@ public final class EntryApplier {
     return outboxTotals;
   }
 
+  /** Returns how many tasks each queue has. Any thread. */
+  public Map<String, TaskTotals> taskTotals() {
+    return taskTotals;
+  }
+
   /**
    * Applies the entry after the last one: writes its changes, its results that are kept, and its index in one batch.
    *
    * @param entry the bytes of {@code decoded}
    * @param onMessages called after the write, if the entry has added messages, with the queues that have grown
+   * @param onTasks called after the write, if the entry has queued tasks, with the first new position of each queue
    */
   public List<CommandResult> apply(RocksDB db, byte[] entry, LogEntry decoded, long term, long index,
-      Consumer<List<QueueName>> onMessages) throws RocksDBException {
+      Consumer<List<QueueName>> onMessages, Consumer<Map<String, TaskPosition>> onTasks) throws RocksDBException {
     long timeMs = Math.max(applied.timeMs(), decoded.timeMs()); // the log's clock never goes back
     sessions.begin(index, timeMs);
     indexes.begin();
     List<CommandView> commands = decoded.commands();
     CommandApplier applier = CommandApplier.begin(db, entry, commands, term, timeMs,
-        LogEntry.timersMs(timeMs, clockLagMs), applied.revision(), sessions, indexes, arc);
+        LogEntry.timersMs(timeMs, clockLagMs), applied.revision(), sessions, indexes, taskTotals, arc);
     List<CommandResult> outcomes = new ArrayList<>(Math.max(1, commands.size()));
     for (CommandView command : commands) {
       outcomes.add(applier.add(command));
@@ -193,6 +205,13 @@ public final class EntryApplier {
     passedOver = false;
     if (applier.changedOutboxes() != null) {
       outboxesWritten(db, applier.changedOutboxes(), onMessages);
+    }
+    TaskApplier tasks = applier.changedTasks();
+    if (tasks != null) {
+      taskTotals = tasks.totals();
+      if (!tasks.added().isEmpty()) {
+        onTasks.accept(tasks.added());
+      }
     }
     return outcomes;
   }

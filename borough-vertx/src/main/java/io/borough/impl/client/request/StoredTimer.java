@@ -168,8 +168,13 @@ public record StoredTimer(long dueMs, long everyMs, int failures, String lastFai
 
   /** Returns the pause after a failed turn that had so many failures before it. */
   public static long pauseMs(int failures) {
-    long pauseMs = BACKOFF.delayMs(failures);
-    return pauseMs - ThreadLocalRandom.current().nextLong(pauseMs / 4); // so that many do not come back at once
+    return pauseMs(BACKOFF, failures);
+  }
+
+  /** Returns such a pause of another backoff. It is shorter by chance, so that many do not come back at once. */
+  public static long pauseMs(Backoff backoff, int failures) {
+    long pauseMs = backoff.delayMs(failures);
+    return pauseMs - ThreadLocalRandom.current().nextLong(Math.max(1, pauseMs / 4));
   }
 
   /** Returns as much of a failure's message as is stored. */

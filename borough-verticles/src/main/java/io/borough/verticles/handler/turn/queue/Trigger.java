@@ -3,8 +3,10 @@ package io.borough.verticles.handler.turn.queue;
 import io.borough.error.BoroughException;
 
 /**
- * What a turn without a caller runs for: a timer or a message, which comes in a batch with one reply. Its failure is
- * stored and it comes again, so its turn may fail but is never dropped. Thread: the runner's context.
+ * What a turn without a caller runs for: a timer, a message or the outcome of a task, which comes in a batch with one
+ * reply. Its failure is stored and it comes again, so its turn may fail but is never dropped.
+ *
+ * <p>Thread: the runner's context.
  */
 public interface Trigger {
   /** Ends the turn without an outcome. Returns whether its batch has its reply now. */

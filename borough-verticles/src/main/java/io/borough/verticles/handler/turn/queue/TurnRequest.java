@@ -8,6 +8,7 @@ import io.borough.impl.message.HandlerMessages.HandlerRequest;
 import io.borough.impl.message.HandlerMessages.PayloadParts;
 import io.borough.impl.message.MembershipMessages.LeaderHint;
 import io.borough.impl.message.OutboxMessages.Deliver;
+import io.borough.impl.message.TaskMessages.EndTask;
 import io.borough.impl.transport.Inbound;
 import io.vertx.core.buffer.Buffer;
 import java.util.List;
@@ -44,6 +45,11 @@ public record TurnRequest(Inbound<?> inbound, HandlerRequest message, LeaderHint
   /** Returns the first of the messages of a delivery. */
   public static TurnRequest ofMessages(Inbound<Deliver> inbound, LeaderHint leader) {
     return of(inbound, leader, inbound.message().receiver(), new MessageBatch.Item(new MessageBatch(inbound), 0));
+  }
+
+  /** Returns the outcome of a task. */
+  public static TurnRequest ofTask(Inbound<EndTask> inbound, LeaderHint leader) {
+    return of(inbound, leader, inbound.message().task().partition(), new EndedTask(inbound));
   }
 
   private static TurnRequest of(Inbound<?> inbound, LeaderHint leader, String partition, Trigger first) {

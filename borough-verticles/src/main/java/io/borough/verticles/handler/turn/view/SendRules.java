@@ -2,17 +2,30 @@ package io.borough.verticles.handler.turn.view;
 
 import io.borough.Payload;
 import io.borough.ServiceActor;
+import io.borough.error.ErrorCode;
 import io.borough.error.HandlerException;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.function.Predicate;
 
 /**
- * What the messages and timers of a runner's turns must keep to.
+ * What the messages, timers and tasks of a runner's turns must keep to.
  *
  * @param maxOutbox the most messages of a partition's outbox
+ * @param maxTasks the most tasks of a partition
+ * @param taskNames tells whether this node has a function for the tasks of a name
  * @param methods returns the methods of the service that this node has for a partition, or null when it knows none
  */
-public record SendRules(int maxOutbox, Function<String, Set<String>> methods) {
+public record SendRules(int maxOutbox, int maxTasks, Predicate<String> taskNames,
+    Function<String, Set<String>> methods) {
+  /** Throws {@code INVALID_ARGUMENT} unless this node has a function for the tasks of a name. */
+  void checkTask(String name) {
+    if (name == null || !taskNames.test(name)) {
+      throw ErrorCode.INVALID_ARGUMENT.failure("this node has no function for tasks named \"" + name
+          + "\": register one by Borough.task");
+    }
+  }
+
   /** Throws what the partition's service would answer if a payload names a method that the service lacks. */
   void checkMethod(String partition, Payload payload) {
     Set<String> known = methods.apply(partition);

@@ -1,6 +1,7 @@
 package io.borough.verticles.handler.turn.view;
 
 import io.borough.DeadLetter;
+import io.borough.TaskResult;
 import io.borough.Timer;
 
 /** What an actor is told about a turn without a caller. Each method is that of {@link io.borough.Turn}. */
@@ -13,6 +14,10 @@ public interface TurnOrigin {
   }
 
   default Timer timer() {
+    return null;
+  }
+
+  default TaskResult taskResult() {
     return null;
   }
 

@@ -4,6 +4,7 @@ import io.borough.DeadLetter;
 import io.borough.KeyRange;
 import io.borough.OutgoingMessage;
 import io.borough.Payload;
+import io.borough.TaskResult;
 import io.borough.Timer;
 import io.borough.Turn;
 import io.borough.TypedTurn;
@@ -15,7 +16,9 @@ import io.borough.error.HandlerException;
 import io.borough.impl.client.BatchClient;
 import io.borough.impl.client.Overlay;
 import io.borough.impl.client.request.StoredTimer;
+import io.borough.impl.client.request.TaskRules;
 import io.borough.impl.command.Command;
+import io.borough.impl.command.TaskChange;
 import io.borough.impl.memory.ByteBudget;
 import io.borough.impl.message.HandlerMessages.HandlerRequest;
 import io.borough.impl.message.MembershipMessages.LeaderHint;
@@ -50,7 +53,8 @@ public final class TurnView extends ReadView implements Turn {
   private boolean released;
   private volatile boolean tookEffect;
   private TurnOutbox outbox; // null until the turn sends a message
-  private BoroughException refusedUse; // null unless the actor has broken a rule of messages
+  private TurnTasks tasks; // null until the turn changes a task
+  private BoroughException refusedUse; // null unless the actor has broken a rule of messages or tasks
   private HandlerException aborted; // null unless the actor has called abort
 
   /**
@@ -77,6 +81,7 @@ public final class TurnView extends ReadView implements Turn {
     super(partition, leader, payload, inbound, request, List.of(own, before));
     this.own = own;
     this.origin = origin;
+    this.tasks = origin.taskResult() == null ? null : new TurnTasks(origin.taskResult().key());
     this.rules = partition.rules();
     this.featureLevel = partition.calls()::featureLevel;
     this.batch = new BatchClient(partition.calls());
@@ -163,6 +168,31 @@ public final class TurnView extends ReadView implements Turn {
       check(() -> batch.countOther(bytes));
       return null;
     });
+  }
+
+  @Override
+  public TaskResult taskResult() {
+    return origin.taskResult();
+  }
+
+  @Override
+  public Turn startTask(String key, String name, Payload input) {
+    return use(() -> {
+      rules.checkTask(name);
+      return change(new TaskChange.Start(key, name, TaskRules.encodeInput(input)));
+    });
+  }
+
+  @Override
+  public Turn cancelTask(String key) {
+    return use(() -> change(new TaskChange.Cancel(key)));
+  }
+
+  private Turn change(TaskChange change) {
+    tasks = tasks == null ? new TurnTasks(null) : tasks;
+    int bytes = tasks.add(change);
+    check(() -> batch.countOther(bytes));
+    return this;
   }
 
   /** Uses a feature of {@link Feature#MESSAGES}. Its refusal fails the turn, and is what the turn's caller gets. */
@@ -336,7 +366,7 @@ public final class TurnView extends ReadView implements Turn {
    * @throws io.borough.error.RejectedException when one of the writes was refused
    */
   public Command command(int outboxes) {
-    Command written = batch.command();
+    Command written = tasks == null ? batch.command() : tasks.addTo(batch.command(), rules.maxTasks());
     return outbox == null ? written : outbox.addTo(written, (long) outboxes * rules.maxOutbox());
   }
 

@@ -1,0 +1,135 @@
+package io.borough.verticles.handler.turn;
+
+import io.borough.TaskResult;
+import io.borough.error.BoroughException;
+import io.borough.error.ErrorCode;
+import io.borough.error.Failures;
+import io.borough.impl.client.request.StoredTimer;
+import io.borough.impl.client.request.TaskOutcome;
+import io.borough.impl.command.Command;
+import io.borough.impl.command.TaskCondition;
+import io.borough.impl.message.RaftMessages.WriteReply;
+import io.borough.impl.message.TaskMessages.EndTask;
+import io.borough.impl.message.TaskMessages.StoredTask;
+import io.borough.impl.message.TaskMessages.TaskTurnEnded;
+import io.borough.impl.transport.Inbound;
+import io.borough.verticles.handler.turn.queue.RequestQueue;
+import io.borough.verticles.handler.turn.queue.TurnRequest;
+import io.borough.verticles.handler.turn.view.PartitionViews;
+import io.borough.verticles.handler.turn.view.TurnOrigin;
+import io.borough.verticles.handler.turn.view.TurnView;
+import io.vertx.core.Future;
+import io.vertx.core.buffer.Buffer;
+
+/**
+ * The turn of a task's outcome. Its write removes the task, and has as its condition that the task is the one that has
+ * ended. So the outcome takes effect once, and never for a task that was cancelled or started again.
+ *
+ * <p>A turn that fails writes nothing. The shard's leader stores the outcome and the failure, and asks again later.
+ *
+ * <p>Thread: the context of the partition's actor.
+ */
+final class TaskTurn implements TriggeredTurn, TurnOrigin {
+  private final ActorCall call;
+  private final Inbound<EndTask> inbound;
+  private final StoredTask task;
+  private Buffer outcome; // null when the task has changed since it was read
+  private TaskResult result; // null until the actor is called
+  private TurnView view; // likewise
+  private Command changes; // null before the actor has succeeded
+
+  TaskTurn(ActorCall call, Inbound<EndTask> inbound) {
+    this.call = call;
+    this.inbound = inbound;
+    this.task = inbound.message().task();
+  }
+
+  @Override
+  public boolean mayFollow(TurnChain chain) {
+    return chain.isTaskStored(task.key());
+  }
+
+  @Override
+  public Future<Boolean> begin(TurnChain chain) {
+    return chain.storedTask(task.key(), call.request()).map(found -> {
+      if (isCurrent(found.task())) {
+        outcome = found.task().ended() ? found.outcome() : inbound.message().outcome();
+      }
+      return outcome != null;
+    });
+  }
+
+  /** Returns whether the store has the task, and no further failure of this turn, whose pause would be cut short. */
+  private boolean isCurrent(StoredTask stored) {
+    return stored != null && stored.started() == task.started()
+        && (!stored.ended() || stored.failures() == (task.ended() ? task.failures() : 0));
+  }
+
+  @Override
+  public Future<Void> run(Activation active, TurnChain chain, PartitionViews views) {
+    try {
+      result = TaskOutcome.of(outcome).toResult(task);
+    } catch (RuntimeException e) { // of a type that this node does not know, for example
+      throw ErrorCode.TURN_FAILED.failure("the task's result cannot be read: " + Failures.messageOf(e), e);
+    }
+    view = views.ofTrigger(chain.leader(), result.payload(), this, chain.pending());
+    return call.runTurn(() -> active.call(views.dated(view), actor -> actor.taskEnded(view, result)))
+        .transform(done -> {
+          view.end();
+          BoroughException failure = view.aborted() != null ? view.aborted() : view.failureOf(done);
+          if (failure != null) {
+            return Future.failedFuture(failure);
+          }
+          changes = view.command(1).with(new TaskCondition.IsStarted(task.key(), task.started()).toCondition());
+          return Future.succeededFuture();
+        });
+  }
+
+  @Override
+  public TurnRequest following() {
+    return null;
+  }
+
+  @Override
+  public Future<WriteReply> write(TurnChain chain, long nextMs) {
+    return changes == null ? chain.writeNothing(call, nextMs) : chain.writeUnasked(call, view, changes, nextMs);
+  }
+
+  @Override
+  public void end(long revision) {
+    if (view == null) {
+      reply(new TaskTurnEnded(false, null));
+    } else {
+      call.committed(view, revision, () -> reply(new TaskTurnEnded(true, null)));
+    }
+  }
+
+  @Override
+  public boolean hasCalledActor() {
+    return view != null;
+  }
+
+  @Override
+  public void fail(BoroughException failure, RequestQueue queue) {
+    if (TriggeredTurn.isOfTurn(failure) || hasCalledActor() && failure.code() == ErrorCode.OVERLOADED) {
+      reply(new TaskTurnEnded(false, StoredTimer.shortened(Failures.messageOf(failure))));
+    } else {
+      call.fail(failure);
+    }
+  }
+
+  private void reply(TaskTurnEnded ended) {
+    inbound.reply(ended);
+    call.ended(true);
+  }
+
+  @Override
+  public String id() {
+    return result.id();
+  }
+
+  @Override
+  public TaskResult taskResult() {
+    return result;
+  }
+}

@@ -1,0 +1,55 @@
+package io.borough.verticles.handler.turn.view;
+
+import io.borough.error.BoroughException;
+import io.borough.error.ErrorCode;
+import io.borough.impl.client.request.TaskRules;
+import io.borough.impl.command.Command;
+import io.borough.impl.command.TaskChange;
+import io.borough.impl.command.TaskCondition;
+import io.borough.impl.wire.WireReader;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/** The tasks that one turn starts and cancels. Its methods throw the coded failures of bad input. One thread. */
+final class TurnTasks {
+  private final Map<String, TaskChange> changes = new LinkedHashMap<>(); // the last one of each key
+  private int starts; // among these changes
+
+  /**
+   * Begins without changes of the actor's.
+   *
+   * @param ended the key of the task whose outcome runs the turn, which the turn removes; or null
+   */
+  TurnTasks(String ended) {
+    if (ended != null) {
+      changes.put(ended, new TaskChange.Cancel(ended));
+    }
+  }
+
+  /** Adds a change in place of a former one of the same key, and returns its bytes. */
+  int add(TaskChange change) {
+    BoroughException bad = TaskRules.refusalOfKey(change.key());
+    if (bad != null) {
+      throw bad;
+    }
+    TaskChange former = changes.put(change.key(), change);
+    starts += (change instanceof TaskChange.Start ? 1 : 0) - (former instanceof TaskChange.Start ? 1 : 0);
+    if (starts > TaskChange.MAX_NUMBERED || changes.size() > WireReader.MAX_ITEMS) {
+      throw ErrorCode.BATCH_TOO_LARGE.failure("a turn starts at most " + TaskChange.MAX_NUMBERED
+          + " tasks, and changes at most " + WireReader.MAX_ITEMS);
+    }
+    return change.roughBytes() + 2 * change.key().length(); // the condition has the key too
+  }
+
+  /**
+   * Returns a command with the changes behind its mutations.
+   *
+   * @param capacity how many tasks the partition may have afterwards, if the turn starts any
+   */
+  Command addTo(Command command, int capacity) {
+    Command.Condition fit =
+        starts == 0 ? null : new TaskCondition.Fit(capacity - starts, List.copyOf(changes.keySet())).toCondition();
+    return command.with(fit).withLast(List.copyOf(changes.values()));
+  }
+}

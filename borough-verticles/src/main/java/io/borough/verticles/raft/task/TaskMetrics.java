@@ -1,0 +1,68 @@
+package io.borough.verticles.raft.task;
+
+import io.borough.impl.text.LogLimiter;
+import io.borough.verticles.metrics.MetricRegistrar;
+import io.borough.verticles.metrics.MetricSource;
+import java.time.Duration;
+import java.util.concurrent.TimeUnit;
+
+/** What is known of the tasks of the shards that a node leads. Thread: the event loop writes; any may read. */
+final class TaskMetrics implements MetricSource {
+  private final LogLimiter warnings = new LogLimiter(1, Duration.ofSeconds(1), 10);
+  private volatile Gauges gauges = Gauges.NONE;
+  private volatile long running;
+  private volatile long ended;
+  private volatile long failures;
+
+  /** What the stores and the cursors say at one moment. */
+  record Gauges(long waiting, long stuck, long withoutFunction, long lateMs) {
+    static final Gauges NONE = new Gauges(0, 0, 0, 0);
+
+    Gauges plus(Gauges other) {
+      return new Gauges(waiting + other.waiting, stuck + other.stuck, withoutFunction + other.withoutFunction,
+          Math.max(lateMs, other.lateMs));
+    }
+  }
+
+  @Override
+  public void registerMetrics(MetricRegistrar metrics) {
+    metrics.register("borough.tasks.running", "Attempts of tasks whose functions have not ended", () -> running);
+    metrics.register("borough.tasks.waiting", "Tasks that wait for a slot, a retry, a function or their result's turn",
+        () -> gauges.waiting());
+    metrics.register("borough.tasks.late.seconds", "For how long the oldest task has waited for a slot",
+        () -> TimeUnit.MILLISECONDS.toSeconds(gauges.lateMs()));
+    metrics.register("borough.tasks.stuck", "Tasks whose attempts or turns have failed ten times, or more often",
+        () -> gauges.stuck());
+    metrics.register("borough.tasks.unregistered", "Tasks of names that this node has no function for",
+        () -> gauges.withoutFunction());
+    metrics.register("borough.tasks.ended.total", "Results of tasks whose turns have taken effect", () -> ended);
+    metrics.register("borough.tasks.failures.total", "Failed attempts of tasks, and failed turns of their results",
+        () -> failures);
+  }
+
+  void set(Gauges next) {
+    gauges = next;
+  }
+
+  void attemptBegun() {
+    running = running + 1;
+  }
+
+  void attemptEnded() {
+    running = running - 1;
+  }
+
+  /** Counts a failed attempt. Returns whether it may be logged as a warning: an outage outside fails thousands. */
+  boolean attemptFailed() {
+    failures = failures + 1;
+    return warnings.allows();
+  }
+
+  void turnEnded(boolean tookEffect) {
+    ended = ended + (tookEffect ? 1 : 0);
+  }
+
+  void turnFailed() {
+    failures = failures + 1;
+  }
+}

@@ -1,0 +1,16 @@
+package io.borough;
+
+/**
+ * One attempt of a durable task, as its {@link Borough#task function} gets it. A turn has started the task by {@link
+ * Turn#startTask}.
+ *
+ * @param id the idempotency key for the outside world: 64 hexadecimal digits that no other task in the cluster has. It
+ *     is the same in every attempt on every node, and a task that is started again with the same key has a new one
+ * @param partition the partition whose turn has started the task
+ * @param key distinguishes the task from the other tasks of its partition, and from no others
+ * @param name the name of the function
+ * @param payload the input; never null
+ * @param attempt 1, plus the failures that are stored. An attempt that ends with its node's leadership is not counted,
+ *     so a first attempt may have been made before
+ */
+public record Task(String id, String partition, String key, String name, Payload payload, int attempt) {}

@@ -1,0 +1,110 @@
+package io.borough.options;
+
+/**
+ * The limits of the durable tasks of one name on one node, for {@link io.borough.Borough#task}.
+ *
+ * <p>Not thread-safe; the node keeps a copy. A setter refuses a value out of its range with {@code INVALID_OPTION}.
+ */
+public final class TaskOptions {
+  /** 64 attempts at once, which few services outside mind. */
+  public static final int DEFAULT_MAX_RUNNING = 64;
+  /** 1,000 attempts, which take about a week: time enough to deploy a fix. */
+  public static final int DEFAULT_MAX_ATTEMPTS = 1_000;
+  /** Half a minute, as for a turn. */
+  public static final long DEFAULT_TIMEOUT_MS = 30_000;
+  /** A second, as for a timer. */
+  public static final long DEFAULT_FIRST_PAUSE_MS = 1_000;
+  /** Ten minutes: the longest pause between two attempts. */
+  public static final long MAX_PAUSE_MS = 600_000;
+
+  private static final int MOST_RUNNING = 10_000;
+  private static final long DAY_MS = 86_400_000;
+
+  private int maxRunning = DEFAULT_MAX_RUNNING;
+  private int maxAttempts = DEFAULT_MAX_ATTEMPTS;
+  private long timeoutMs = DEFAULT_TIMEOUT_MS;
+  private long firstPauseMs = DEFAULT_FIRST_PAUSE_MS;
+
+  /** Makes the default options. */
+  public TaskOptions() {}
+
+  /**
+   * Makes a copy.
+   *
+   * @param other the options to copy
+   */
+  public TaskOptions(TaskOptions other) {
+    maxRunning = other.maxRunning;
+    maxAttempts = other.maxAttempts;
+    timeoutMs = other.timeoutMs;
+    firstPauseMs = other.firstPauseMs;
+  }
+
+  /** {@return how many attempts run on the node at once} */
+  public int getMaxRunning() {
+    return maxRunning;
+  }
+
+  /**
+   * Sets how many attempts run on the node at once. Each holds its input or its result in memory; the other tasks wait
+   * on the disk.
+   *
+   * @param count 1 to 10,000
+   * @return this
+   */
+  public TaskOptions setMaxRunning(int count) {
+    maxRunning = (int) ActorOptions.within("maxRunning", count, MOST_RUNNING);
+    return this;
+  }
+
+  /** {@return after how many failed attempts a task ends} */
+  public int getMaxAttempts() {
+    return maxAttempts;
+  }
+
+  /**
+   * Sets after how many failed attempts a task ends, with the reason {@value io.borough.TaskResult#TOO_MANY_FAILURES}.
+   * An attempt that ends with its node's leadership is not counted, so even 1 does not mean "at most once".
+   *
+   * @param count 1 or more
+   * @return this
+   */
+  public TaskOptions setMaxAttempts(int count) {
+    maxAttempts = (int) ActorOptions.within("maxAttempts", count, Integer.MAX_VALUE);
+    return this;
+  }
+
+  /** {@return the most milliseconds of an attempt} */
+  public long getTimeoutMs() {
+    return timeoutMs;
+  }
+
+  /**
+   * Sets after how long an attempt counts as failed. Its slot is free then and its result is ignored, but the function
+   * is not interrupted: give its calls a shorter time limit of their own.
+   *
+   * @param ms 1 to a day
+   * @return this
+   */
+  public TaskOptions setTimeoutMs(long ms) {
+    timeoutMs = ActorOptions.within("timeoutMs", ms, DAY_MS);
+    return this;
+  }
+
+  /** {@return the milliseconds between the first failure and the next attempt} */
+  public long getFirstPauseMs() {
+    return firstPauseMs;
+  }
+
+  /**
+   * Sets the pause after the first failure. Further pauses double up to ten minutes, and each is up to a quarter
+   * shorter by chance.
+   *
+   * @param ms 1 to ten minutes
+   * @return this
+   */
+  public TaskOptions setFirstPauseMs(long ms) {
+    firstPauseMs = ActorOptions.within("firstPauseMs", ms, MAX_PAUSE_MS);
+    return this;
+  }
+}
