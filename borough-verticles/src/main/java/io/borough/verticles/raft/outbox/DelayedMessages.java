@@ -1,12 +1,16 @@
 package io.borough.verticles.raft.outbox;
 
+import io.borough.impl.command.Command;
 import io.borough.impl.command.OutboxChange;
 import io.borough.impl.message.OutboxMessages.DueMessage;
 import io.borough.impl.message.OutboxMessages.DueMessages;
 import io.borough.impl.message.OutboxMessages.DueMessagesRequest;
 import io.borough.verticles.statemachine.ShardStore;
 import io.vertx.core.Future;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 
 /**
  * Moves the delayed messages of a shard into their queues when they are due, the oldest first. Their time is that of
@@ -50,7 +54,7 @@ final class DelayedMessages {
   private void release(long nowMs) {
     releasing = true;
     led.<DueMessages>ask(new DueMessagesRequest(led.shard(), nowMs, ROUND))
-        .compose(due -> Future.join(due.messages().stream().map(this::release).toList()).map(due.messages()))
+        .compose(due -> Future.join(release(due.messages())).map(due.messages()))
         .onComplete(done -> {
           releasing = false;
           if (done.succeeded() && !done.result().isEmpty()) { // otherwise at the next poll
@@ -59,8 +63,11 @@ final class DelayedMessages {
         });
   }
 
-  private Future<Void> release(DueMessage due) {
-    return led.write(due.queue().sender(),
-        List.of(new OutboxChange.Release(due.queue().receiver(), due.number(), due.dueMs())));
+  /** A sender's messages share one write: a later one must not pass one whose own write was refused. */
+  private List<Future<Void>> release(List<DueMessage> due) {
+    Map<String, List<Command.Mutation>> bySender = new LinkedHashMap<>();
+    due.forEach(each -> bySender.computeIfAbsent(each.queue().sender(), sender -> new ArrayList<>())
+        .add(new OutboxChange.Release(each.queue().receiver(), each.number(), each.dueMs())));
+    return bySender.entrySet().stream().map(sender -> led.write(sender.getKey(), sender.getValue())).toList();
   }
 }
