@@ -96,6 +96,7 @@ public final class StoreVerifier {
         applied = stored == null ? AppliedState.NOTHING : AppliedState.read(stored);
         format = formatOf(db.get(KeyLayout.FORMAT_KEY), folder);
         entries = verifyEntries(db, folder, applied);
+        new OutboxVerifier(db, applied.revision()).verify();
       } catch (RocksDBException | BoroughException e) {
         add(folder, e);
       }

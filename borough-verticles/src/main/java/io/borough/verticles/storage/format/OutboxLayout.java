@@ -33,7 +33,7 @@ public final class OutboxLayout {
   public static final byte[] TOTALS_KEY = KeyLayout.metadata("outbox");
 
   public static final byte MESSAGE = 5;
-  static final byte MARK = 6;
+  public static final byte MARK = 6;
   public static final byte DEAD_LETTER = 7;
   public static final byte DELAYED = KeyLayout.DELAYED_MESSAGE;
   public static final byte COUNT = 9;

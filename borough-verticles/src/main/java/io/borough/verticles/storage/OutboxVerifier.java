@@ -1,0 +1,129 @@
+package io.borough.verticles.storage;
+
+import io.borough.error.ErrorCode;
+import io.borough.error.Failures;
+import io.borough.impl.client.request.StoredMessage;
+import io.borough.impl.command.OutboxChange;
+import io.borough.verticles.statemachine.OutboxTotals;
+import io.borough.verticles.storage.format.KeyLayout;
+import io.borough.verticles.storage.format.KeyLayout.Expiring;
+import io.borough.verticles.storage.format.OutboxLayout;
+import io.borough.verticles.storage.format.OutboxLayout.Letter;
+import io.borough.verticles.storage.format.OutboxLayout.Queue;
+import io.borough.verticles.storage.rocks.RangeIterator;
+import io.vertx.core.buffer.Buffer;
+import java.util.Arrays;
+import org.rocksdb.RocksDB;
+import org.rocksdb.RocksDBException;
+import org.rocksdb.RocksIterator;
+
+/**
+ * Checks the records of {@link OutboxLayout} in a database that nobody writes: that each can be read, that delivery
+ * finds each message, and that the counts equal the records. One thread; blocks on the disk.
+ */
+final class OutboxVerifier {
+  private final RocksDB db;
+  private final long revision;
+  private long queued;
+  private long delayed;
+  private long dead;
+  private long counted; // by the partitions' counts
+
+  /**
+   * Creates a verifier.
+   *
+   * @param revision the last that the database has given
+   */
+  OutboxVerifier(RocksDB db, long revision) {
+    this.db = db;
+    this.revision = revision;
+  }
+
+  /** Throws {@code CORRUPT_DATA} with the first problem. */
+  void verify() throws RocksDBException {
+    try (RangeIterator range =
+        new RangeIterator(db, new byte[] {OutboxLayout.MESSAGE}, new byte[] {OutboxLayout.QUEUE + 1}, null)) {
+      RocksIterator records = range.first();
+      for (; records.isValid(); records.next()) {
+        verify(records.key(), records.value());
+      }
+      records.status(); // throws after a failure, which looks like the end
+      OutboxTotals totals = OutboxLayout.totalsOf(db.get(OutboxLayout.TOTALS_KEY));
+      OutboxTotals found = new OutboxTotals(queued, delayed, dead);
+      require(totals.equals(found), "the shard counts " + totals + ", and has " + found);
+      require(counted == queued + delayed + dead, "a partition's messages are not counted");
+    } catch (IndexOutOfBoundsException | IllegalArgumentException e) {
+      throw ErrorCode.CORRUPT_DATA.failure("a record of an outbox cannot be read: " + Failures.messageOf(e), e);
+    }
+  }
+
+  private void verify(byte[] key, byte[] value) throws RocksDBException {
+    String partition = KeyLayout.partition(key);
+    byte[] prefix = OutboxLayout.inSpace(key[0], KeyLayout.prefix(partition));
+    require(Arrays.equals(key, 0, prefix.length, prefix, 0, prefix.length), "a key of an outbox has a wrong hash");
+    require(KeyLayout.revision(value) <= revision, "an outbox has a record of a future revision: " + partition);
+    switch (key[0]) {
+      case OutboxLayout.MESSAGE -> {
+        queued++;
+        long number = message(key, KeyLayout.userValue(value));
+        byte[] stored = db.get(OutboxLayout.queue(prefix, OutboxLayout.queueName(key).receiver()));
+        Queue queue = stored == null ? null : Queue.of(stored);
+        require(queue != null && number >= queue.first() && number <= queue.last(),
+            "message " + number + " is in no queue: " + partition);
+      }
+      case OutboxLayout.DELAYED -> {
+        delayed++;
+        long number = message(key, KeyLayout.userValue(value));
+        require(db.get(Expiring.MESSAGES.pointer(KeyLayout.expiresMs(value), key)) != null,
+            "delayed message " + number + " would never be due: " + partition);
+      }
+      case OutboxLayout.DEAD_LETTER -> {
+        dead++;
+        Letter letter = Letter.of(value);
+        require(message(key, letter.message()) == StoredMessage.Refusal.of(letter.refusal()).number(),
+            "a dead letter has two numbers: " + partition);
+      }
+      case OutboxLayout.QUEUE -> {
+        Queue queue = Queue.of(value);
+        queue.failureOf(queue.first());
+        require(db.get(OutboxLayout.message(OutboxLayout.MESSAGE, key, queue.last())) != null,
+            "a queue lacks its last message: " + partition);
+      }
+      case OutboxLayout.COUNT -> {
+        long records = count(OutboxLayout.MESSAGE, prefix) + count(OutboxLayout.DELAYED, prefix)
+            + count(OutboxLayout.DEAD_LETTER, prefix);
+        require(records > 0 && records == OutboxLayout.numberOf(value),
+            "an outbox counts " + OutboxLayout.numberOf(value) + " messages, and has " + records + ": " + partition);
+        counted += records;
+      }
+      default -> require(OutboxLayout.numberOf(value) > 0, "a mark has no number: " + partition);
+    }
+  }
+
+  /** Reads a message and returns its number, which later messages must not get again. */
+  private long message(byte[] key, Buffer stored) {
+    StoredMessage.of(stored);
+    long number = OutboxLayout.number(key);
+    require(number / OutboxChange.MAX_MESSAGES <= revision, "message " + number + " is of a future revision");
+    return number;
+  }
+
+  private long count(byte space, byte[] prefix) throws RocksDBException {
+    byte[] first = OutboxLayout.inSpace(space, prefix);
+    long count = 0;
+    try (RangeIterator range = new RangeIterator(db, first, KeyLayout.afterAll(first), null)) {
+      RocksIterator records = range.first();
+      for (; records.isValid(); records.next()) {
+        count++;
+      }
+      records.status();
+    }
+    return count;
+  }
+
+  private static void require(boolean holds, String problem) {
+    if (!holds) {
+      throw ErrorCode.CORRUPT_DATA.failure(problem);
+    }
+  }
+}
