@@ -50,7 +50,7 @@ public enum ErrorCode {
   PAYLOAD_TOO_LARGE(105),
   /** A partition's name is not UTF-8 of 1 to 512 bytes. */
   NAME_INVALID(106),
-  /** There is no such key, node or shard. */
+  /** There is no such key, node, shard or dead letter. */
   NOT_FOUND(107),
   /** The gateway has no such path. */
   NO_SUCH_ROUTE(108),

@@ -12,7 +12,7 @@ public enum AccessRole {
   CALLER,
   /** Sees nodes, shards and metrics, as every role does, and nothing else. */
   MONITOR,
-  /** Changes the cluster. */
+  /** Changes the cluster, and retries or drops dead letters without seeing their content. */
   OPERATOR;
 
   /** Returns the role's name as files, claims and flags have it. */

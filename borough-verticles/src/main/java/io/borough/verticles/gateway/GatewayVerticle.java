@@ -25,6 +25,7 @@ import io.borough.verticles.gateway.route.HealthProbes;
 import io.borough.verticles.gateway.route.ListRoutes;
 import io.borough.verticles.gateway.route.MultiGetRoute;
 import io.borough.verticles.gateway.route.OperatorRoutes;
+import io.borough.verticles.gateway.route.OutboxRoutes;
 import io.borough.verticles.gateway.route.PartitionRoutes;
 import io.borough.verticles.gateway.route.RequestRoute;
 import io.borough.verticles.gateway.route.ScanRoute;
@@ -170,6 +171,7 @@ public final class GatewayVerticle extends VerticleBase {
         new MultiGetRoute(node, bodies, reads, json, whole),
         new RequestRoute(vertx, node, bodies, whole, options.getMaxBatchBytes()),
         new ListRoutes(node),
+        new OutboxRoutes(node),
         new BlobRoutes(vertx, node, bodies, uploads, streams));
     OperatorRoutes operators = new OperatorRoutes(vertx, node, metrics, new HealthProbes(vertx, node, access), bodies);
     routes = Stream.concat(partitions.names(), operators.names()).toList();

@@ -1,6 +1,7 @@
 package io.borough.verticles.node;
 
 import io.borough.Entry;
+import io.borough.OutboxSummary;
 import io.borough.Partition;
 import io.borough.Payload;
 import io.borough.error.ErrorCode;
@@ -72,6 +73,11 @@ final class GatewayNodeView implements GatewayNode {
   @Override
   public Future<List<String>> partitions(String prefix, String after, int limit, long timeoutMs) {
     return cluster.partitions(prefix, after, limit, timeoutMs);
+  }
+
+  @Override
+  public Future<List<OutboxSummary>> outboxes(String prefix, boolean all, String after, int limit, long timeoutMs) {
+    return cluster.outboxes(prefix, all, after, limit, timeoutMs);
   }
 
   @Override

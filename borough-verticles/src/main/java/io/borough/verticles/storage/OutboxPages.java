@@ -21,7 +21,7 @@ import org.rocksdb.RocksDBException;
 import org.rocksdb.RocksIterator;
 import org.rocksdb.Snapshot;
 
-/** Reads one page of a partition's messages or dead letters for a caller. Any thread, with an instance for each page. */
+/** Reads one page of a partition's messages or dead letters. Any thread, with an instance for each page. */
 final class OutboxPages {
   private static final int MAX_ITEMS = 1_000;
   private static final int PAGE_BYTES = 1 << 20;

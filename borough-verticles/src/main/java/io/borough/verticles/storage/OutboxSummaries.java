@@ -8,7 +8,10 @@ import io.borough.impl.async.Ticker;
 import io.borough.impl.message.OutboxListMessages.ListedOutbox;
 import io.borough.impl.message.OutboxListMessages.OutboxesPage;
 import io.borough.impl.message.OutboxListMessages.OutboxesRequest;
+import io.borough.impl.message.OutboxListMessages.QueueAges;
+import io.borough.impl.message.OutboxListMessages.QueueAgesRequest;
 import io.borough.impl.message.OutboxMessages.DeliveryFailure;
+import io.borough.impl.message.OutboxMessages.QueueName;
 import io.borough.impl.topology.Arc;
 import io.borough.verticles.storage.format.KeyLayout;
 import io.borough.verticles.storage.format.OutboxLayout;
@@ -54,6 +57,27 @@ final class OutboxSummaries {
         }
       }
     }
+  }
+
+  /** Returns the ages of the next queues of any partitions. */
+  static QueueAges ages(RocksStore store, QueueAgesRequest request) {
+    QueueName after = request.after();
+    byte[] first = after == null ? new byte[] {OutboxLayout.QUEUE}
+        : KeyLayout.after(OutboxLayout.queue(KeyLayout.prefix(after.sender()), after.receiver()));
+    return store.onCurrent(current -> current.use("read the ages of messages", db -> {
+      Ages ages = new Ages(request.nowMs());
+      try (RangeIterator range = RangeIterator.toEndOfSpace(db, first)) {
+        RocksIterator queues = range.first();
+        for (int read = 1; queues.isValid(); read++, queues.next()) {
+          ages.add(db, queues.key(), Queue.of(queues.value()));
+          if (read >= request.limit()) {
+            return new QueueAges(ages.stuck, ages.oldestMs, OutboxLayout.queueName(queues.key()));
+          }
+        }
+        queues.status();
+      }
+      return new QueueAges(ages.stuck, ages.oldestMs, null);
+    }));
   }
 
   /** Returns the next outboxes; perhaps none, although there are more. */

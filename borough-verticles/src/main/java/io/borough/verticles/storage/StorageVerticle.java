@@ -7,6 +7,7 @@ import io.borough.impl.message.Ack;
 import io.borough.impl.message.OutboxListMessages.DeadLettersRequest;
 import io.borough.impl.message.OutboxListMessages.OutboxRequest;
 import io.borough.impl.message.OutboxListMessages.OutboxesRequest;
+import io.borough.impl.message.OutboxListMessages.QueueAgesRequest;
 import io.borough.impl.message.OutboxMessages.BatchesRequest;
 import io.borough.impl.message.OutboxMessages.DueMessagesRequest;
 import io.borough.impl.message.OutboxMessages.MarksRequest;
@@ -128,6 +129,7 @@ public final class StorageVerticle extends VerticleBase {
         .onForwarded(OutboxRequest.class, byScanner(requests::outbox))
         .onForwarded(DeadLettersRequest.class, byScanner(requests::deadLetters))
         .onForwarded(OutboxesRequest.class, byScanner(requests::outboxes))
+        .on(QueueAgesRequest.class, byScanner(requests::queueAges))
         .on(ScanNext.class, byScanner(requests::nextPage))
         .on(ScanClose.class, this::closeScan)
         .on(SizeRequest.class, byReader(requests::size))

@@ -9,6 +9,7 @@ import io.borough.impl.message.Ack;
 import io.borough.impl.message.OutboxListMessages.DeadLettersRequest;
 import io.borough.impl.message.OutboxListMessages.OutboxRequest;
 import io.borough.impl.message.OutboxListMessages.OutboxesRequest;
+import io.borough.impl.message.OutboxListMessages.QueueAgesRequest;
 import io.borough.impl.message.OutboxMessages.BatchesRequest;
 import io.borough.impl.message.OutboxMessages.DueMessagesRequest;
 import io.borough.impl.message.OutboxMessages.MarksRequest;
@@ -208,6 +209,10 @@ final class StoreQueries {
       ensureRoom(inbound);
       return OutboxPages.deadLetters(store(request.shard()), request);
     });
+  }
+
+  void queueAges(Inbound<QueueAgesRequest> inbound) {
+    answer(inbound, request -> OutboxSummaries.ages(store(request.shard()), request));
   }
 
   void outboxes(Inbound<OutboxesRequest> inbound) {

@@ -48,6 +48,11 @@ class HeededHeadersTest {
       read("GET", "/partitions"), read("HEAD", "/partitions"),
       read("GET", "/partitions/{p}"), read("HEAD", "/partitions/{p}"), write("DELETE", "/partitions/{p}", null, 204),
       read("GET", "/partitions/{p}/timers"), read("HEAD", "/partitions/{p}/timers"),
+      read("GET", "/outboxes"), read("HEAD", "/outboxes"),
+      read("GET", "/partitions/{p}/outbox"), read("HEAD", "/partitions/{p}/outbox"),
+      read("GET", "/partitions/{p}/dead-letters"), read("HEAD", "/partitions/{p}/dead-letters"),
+      write("DELETE", "/partitions/{p}/dead-letters/{number}", null, 404), // of a letter that does not exist
+      write("POST", "/partitions/{p}/dead-letters/{number}/retry", null, 404),
       write("POST", "/partitions/{p}/requests", "{\"n\":1}", 200),
       read("GET", "/ring"), read("HEAD", "/ring"), read("GET", "/nodes"), read("HEAD", "/nodes"),
       read("GET", "/shards"), read("HEAD", "/shards"), read("GET", "/nodes/{node}"), read("HEAD", "/nodes/{node}"),
@@ -107,7 +112,7 @@ class HeededHeadersTest {
           + "Cookie: a=b\r\nTE: trailers\r\nPrefer: respond-async\r\nPriority: u=0\r\nVia: 1.1 proxy\r\n"
           + "X-Forwarded-For: 127.0.0.2\r\nX-Forwarded-For: 127.0.0.3\r\nX-Request-Id: 7", s -> SERVED),
       new Addition("a query", s -> s.send("?dryRun=true", s.body),
-          s -> s.pattern.startsWith("/partitions") ? 400 : s.refusedIfWrites()),
+          s -> s.pattern.matches("/partitions.*|/outboxes") ? 400 : s.refusedIfWrites()),
       new Addition("a deadline", s -> s.send("?timeoutMs=30000", s.body), s -> SERVED),
       new Addition("a body", s -> s.send("", s.body != null ? s.body : "{\"prefix\":\"YQ==\"}"),
           s -> s.body != null ? SERVED : 400),
@@ -154,7 +159,7 @@ class HeededHeadersTest {
     }
 
     String target() {
-      return pattern.replace("{p}", "p").replace("{key}", isEntry() ? "k" : "b")
+      return pattern.replace("{p}", "p").replace("{key}", isEntry() ? "k" : "b").replace("{number}", "7")
           .replace("{node}", writes ? "nobody" : node.nodeId());
     }
 

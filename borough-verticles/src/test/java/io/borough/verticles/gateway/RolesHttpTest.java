@@ -76,6 +76,11 @@ class RolesHttpTest {
       "GET, /partitions, reader writer",
       "DELETE, /partitions/p, writer",
       "GET, /partitions/p/timers, reader writer",
+      "GET, /outboxes, reader writer operator",
+      "GET, /partitions/p/outbox, reader writer operator",
+      "GET, /partitions/p/dead-letters, reader writer operator",
+      "DELETE, /partitions/p/dead-letters/7, operator",
+      "POST, /partitions/p/dead-letters/7/retry, operator",
       "GET, /ring, reader writer caller monitor operator",
       "GET, /nodes, reader writer caller monitor operator",
       "GET, /nodes/node-1, reader writer caller monitor operator",
@@ -96,13 +101,15 @@ class RolesHttpTest {
       assertThat(status("GET", "/partitions/" + open, cartToken)).as(open).isNotEqualTo(403);
     }
     for (String closed : List.of("cart", "Cart%2F1", "p", "%2Fcart%2F1", "p%2Fcart%2F")) {
-      for (String route : List.of("/blobs/k", "/entries/k", "/entries", "")) {
+      for (String route : List.of("/blobs/k", "/entries/k", "/entries", "/outbox", "/dead-letters", "")) {
         assertThat(status("GET", "/partitions/" + closed + route, cartToken)).as(closed + route).isEqualTo(403);
       }
       assertThat(status("POST", "/partitions/" + closed + "/requests", cartToken)).as(closed).isEqualTo(403);
     }
     assertThat(status("GET", "/partitions?prefix=cart/1", cartToken)).isEqualTo(200);
     assertThat(status("GET", "/partitions?prefix=car", cartToken)).isEqualTo(403);
+    assertThat(status("GET", "/outboxes?prefix=cart/", cartToken)).isNotEqualTo(403);
+    assertThat(status("GET", "/outboxes", cartToken)).isEqualTo(403);
     assertThat(Stream.of("/ring", "/metrics").map(path -> status("GET", path, cartToken))).containsOnly(200);
   }
 

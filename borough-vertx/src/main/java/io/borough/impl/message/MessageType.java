@@ -23,6 +23,8 @@ import io.borough.impl.message.OutboxListMessages.OutboxPage;
 import io.borough.impl.message.OutboxListMessages.OutboxRequest;
 import io.borough.impl.message.OutboxListMessages.OutboxesPage;
 import io.borough.impl.message.OutboxListMessages.OutboxesRequest;
+import io.borough.impl.message.OutboxListMessages.QueueAges;
+import io.borough.impl.message.OutboxListMessages.QueueAgesRequest;
 import io.borough.impl.message.OutboxMessages.Batches;
 import io.borough.impl.message.OutboxMessages.BatchesRequest;
 import io.borough.impl.message.OutboxMessages.Deliver;
@@ -203,6 +205,8 @@ public enum MessageType {
   DEAD_LETTERS_PAGE(139, DeadLettersPage.class, null, Sender.NODE),
   OUTBOXES_REQUEST(140, OutboxesRequest.class, Service.RAFT, Sender.CLUSTER),
   OUTBOXES_PAGE(141, OutboxesPage.class, null, Sender.NODE),
+  QUEUE_AGES_REQUEST(142, QueueAgesRequest.class, Service.STORAGE, Sender.SELF),
+  QUEUE_AGES(143, QueueAges.class, null, Sender.SELF),
 
   DELIVER(110, Deliver.class, Service.HANDLER, Sender.NODE),
   DELIVERED(111, Delivered.class, null, Sender.NODE),

@@ -1,6 +1,7 @@
 package io.borough.impl.message;
 
 import io.borough.impl.message.OutboxMessages.DeliveryFailure;
+import io.borough.impl.message.OutboxMessages.QueueName;
 import io.borough.impl.topology.PartitionHash;
 import io.borough.impl.topology.ShardId;
 import io.borough.impl.wire.RecordCodec.Nullable;
@@ -97,4 +98,19 @@ public sealed interface OutboxListMessages extends RecordMessage {
   /** Outboxes of a shard; {@code last} and {@code end} are those of a {@link StorageMessages.PartitionsPage}. */
   record OutboxesPage(ShardId shard, List<ListedOutbox> outboxes, @Nullable String last, @Nullable Long end)
       implements OutboxListMessages {}
+
+  /**
+   * Asks the own store how long some of its queues have waited; answered with {@link QueueAges}.
+   *
+   * @param after the last queue of the page before, or null
+   */
+  record QueueAgesRequest(ShardId shard, @Nullable QueueName after, long nowMs, int limit)
+      implements OutboxListMessages {}
+
+  /**
+   * What the first messages of some queues have in sum.
+   *
+   * @param last the queue behind which there may be more, or null
+   */
+  record QueueAges(long stuck, long oldestAgeMs, @Nullable QueueName last) implements OutboxListMessages {}
 }

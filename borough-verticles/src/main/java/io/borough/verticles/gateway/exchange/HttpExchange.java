@@ -104,6 +104,11 @@ public final class HttpExchange {
     isOperatorCall = needed == Permission.OPERATE;
   }
 
+  /** Returns whether the client has a further permission for the request's partition. */
+  public boolean allows(Permission further) {
+    return client.allows(further, partition);
+  }
+
   /** Returns the name of the partition that the request is about, or null. */
   public String partition() {
     return partition;

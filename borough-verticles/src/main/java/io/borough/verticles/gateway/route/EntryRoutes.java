@@ -151,7 +151,7 @@ public final class EntryRoutes {
         .onFailure(exchange::fail);
   }
 
-  private static void written(HttpExchange exchange, long revision) {
+  static void written(HttpExchange exchange, long revision) {
     if (exchange.isOpen()) {
       exchange.response().putHeader(HttpResponses.REVISION, Long.toString(revision));
       HttpResponses.empty(exchange.request(), 204);

@@ -1,6 +1,7 @@
 package io.borough.verticles.gateway.route;
 
 import io.borough.Entry;
+import io.borough.OutboxSummary;
 import io.borough.Partition;
 import io.borough.Payload;
 import io.borough.error.ErrorCode;
@@ -44,6 +45,16 @@ public interface GatewayNode {
    * @return the next names, fewer than the limit only when there are no more
    */
   Future<List<String>> partitions(String prefix, String after, int limit, long timeoutMs);
+
+  /**
+   * Lists outboxes, like {@link io.borough.Borough#outboxes} does.
+   *
+   * @param all false for those alone that need attention
+   * @return the next outboxes; {@code UNSUPPORTED} by default
+   */
+  default Future<List<OutboxSummary>> outboxes(String prefix, boolean all, String after, int limit, long timeoutMs) {
+    return Future.failedFuture(ErrorCode.UNSUPPORTED.failure("this node does not list outboxes"));
+  }
 
   /**
    * Reads many entries from one snapshot: {@link Partition#getMany(List)} with the revisions.

@@ -12,7 +12,7 @@ import java.util.function.Function;
 
 /** Lists the partitions, and the timers of one. */
 public final class ListRoutes {
-  private static final int MAX_LIMIT = 1_000;
+  static final int MAX_LIMIT = 1_000;
 
   private final GatewayNode node;
 
@@ -37,7 +37,8 @@ public final class ListRoutes {
         node.partition(target.partition(), exchange.remainingMs()).timers(after, limit), ListRoutes::json);
   }
 
-  private static <T> void answer(HttpExchange exchange, Future<List<T>> list, Function<List<T>, JsonArray> json) {
+  /** Responds with a list, and a header that says whether it was cut. */
+  static <T> void answer(HttpExchange exchange, Future<List<T>> list, Function<List<T>, JsonArray> json) {
     list.onSuccess(all -> {
       if (exchange.isOpen()) {
         exchange.response().putHeader(HttpResponses.MORE, Boolean.toString(Listing.isCut(all)));

@@ -14,7 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** The router for paths below {@code /partitions}: maps paths and methods to their routes. */
+/** The router for paths below {@code /partitions}, and {@code /outboxes}: maps paths and methods to routes. */
 public final class PartitionRoutes {
   private static final int PARTITION = 1;
   private static final int KIND = 2;
@@ -30,9 +30,14 @@ public final class PartitionRoutes {
   private final Route<Target> requests;
   private final Route<Target> timers;
   private final Route<Target> blob;
+  private final Route<Target> outboxes;
+  private final Route<Target> outbox;
+  private final Route<Target> letters;
+  private final Route<Target> letter;
+  private final Route<Target> retry;
 
   public PartitionRoutes(BodyReader bodies, EntryRoutes entries, ScanRoute scans, BatchRoute batches,
-      MultiGetRoute manyReads, RequestRoute handlers, ListRoutes lists, BlobRoutes blobs) {
+      MultiGetRoute manyReads, RequestRoute handlers, ListRoutes lists, OutboxRoutes messages, BlobRoutes blobs) {
     this.bodies = bodies;
     entry = route("/partitions/{p}/entries/{key}")
         .onGet(Permission.READ, Heeds.reading(Part.ENTITY_TAGS), entries::get)
@@ -56,6 +61,13 @@ public final class PartitionRoutes {
     timers = route("/partitions/{p}/timers").onGet(Permission.READ, Heeds.reading(), lists::timers);
     requests = route("/partitions/{p}/requests").on(HttpMethod.POST, Permission.CALL,
         Heeds.writing(Part.BODY, Part.REQUEST_ID, Part.HANDLER_HEADERS), handlers::request);
+    outboxes = route("/outboxes").onGet(Permission.INSPECT, Heeds.reading(), messages::outboxes);
+    outbox = route("/partitions/{p}/outbox").onGet(Permission.INSPECT, Heeds.reading(), messages::outbox);
+    letters = route("/partitions/{p}/dead-letters").onGet(Permission.INSPECT, Heeds.reading(), messages::deadLetters);
+    letter = route("/partitions/{p}/dead-letters/{number}")
+        .on(HttpMethod.DELETE, Permission.OPERATE, Heeds.writing(), messages::drop);
+    retry = route("/partitions/{p}/dead-letters/{number}/retry")
+        .on(HttpMethod.POST, Permission.OPERATE, Heeds.writing(), messages::retry);
   }
 
   private Route<Target> route(String pattern) {
@@ -88,9 +100,15 @@ public final class PartitionRoutes {
 
   private Route<Target> routeOf(RawPath path) {
     if (path.size() == PARTITION) {
-      return all;
+      return path.is(0, "outboxes") ? outboxes : all;
     } else if (path.size() == PARTITION + 1) {
       return info;
+    } else if (path.is(KIND, "outbox") && path.size() == KIND + 1) {
+      return outbox;
+    } else if (path.is(KIND, "dead-letters") && path.size() <= KEY + 1) {
+      return path.size() == KIND + 1 ? letters : letter;
+    } else if (path.is(KIND, "dead-letters") && path.size() == KEY + 2 && path.is(KEY + 1, "retry")) {
+      return retry;
     }
     Route<Target> kind = path.is(KIND, "entries") ? range : path.is(KIND, "batch") ? batch
         : path.is(KIND, "reads") ? reads : path.is(KIND, "requests") ? requests

@@ -103,6 +103,17 @@ public final class QueryParameters {
     return flag("more", false);
   }
 
+  /** Returns whether a list of outboxes has those too that need no attention. */
+  public boolean all() {
+    return flag("all", false);
+  }
+
+  /** Returns the number behind which a list begins; 0 for its beginning. */
+  public long afterNumber() {
+    String text = text("after");
+    return text == null ? 0 : wholeNumber("after", text);
+  }
+
   /** Returns the beginning of the names in a list; empty for all. */
   public String prefix() {
     String text = text("prefix");

@@ -17,6 +17,7 @@ import io.borough.impl.message.OutboxMessages.DeliveryFailure;
 import io.borough.impl.message.OutboxMessages.QueuedMessage;
 import io.borough.impl.message.RaftMessages.WriteReply;
 import io.borough.impl.stream.Digests;
+import io.borough.impl.text.LogLimiter;
 import io.borough.options.ActorOptions;
 import io.borough.verticles.handler.turn.queue.MessageBatch;
 import io.borough.verticles.handler.turn.queue.RequestQueue;
@@ -24,10 +25,13 @@ import io.borough.verticles.handler.turn.queue.TurnRequest;
 import io.borough.verticles.handler.turn.view.PartitionViews;
 import io.borough.verticles.handler.turn.view.TurnOrigin;
 import io.borough.verticles.handler.turn.view.TurnView;
+import io.borough.verticles.logging.EscapingLogger;
 import io.vertx.core.AsyncResult;
 import io.vertx.core.Future;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.HexFormat;
+import org.slf4j.Logger;
 
 /**
  * The turn of a message. Its write has the receiver's new mark for the sender, and the former mark as its condition. So
@@ -48,6 +52,8 @@ final class MessageTurn implements TriggeredTurn, TurnOrigin {
   private static final int OUTBOXES_WITH_REFUSALS = 3;
 
   private static final int ID_DIGEST_BYTES = 24;
+  private static final Logger LOG = EscapingLogger.of(MessageTurn.class);
+  private static final LogLimiter DEAD_LETTER_LINES = new LogLimiter(10, Duration.ofMinutes(1));
 
   private final ActorCall call;
   private final ActorOptions options;
@@ -181,7 +187,19 @@ final class MessageTurn implements TriggeredTurn, TurnOrigin {
     if (view != null) {
       call.committed(view, revision, stores);
     } else {
+      if (!isRepeated() && isReturned()) {
+        warnOfDeadLetter();
+      }
       stores.run();
+    }
+  }
+
+  private void warnOfDeadLetter() {
+    long omitted = DEAD_LETTER_LINES.tryAcquire();
+    if (omitted != LogLimiter.NO_LINE) {
+      LOG.warn("Partition {} keeps dead letter {}: {} has refused the message with {}, and no turn has undone it{}",
+          name, stored.refusal().number(), message.sender(), stored.refusal().why().reason(),
+          omitted == 0 ? "" : " (" + omitted + " such lines were omitted)");
     }
   }
 

@@ -71,6 +71,7 @@ public final class OutboxDriver implements MetricSource {
   public void measure() {
     metrics.set(shards.keySet().stream().map(group -> group.stateMachine().store().outboxTotals())
         .reduce(OutboxTotals.NONE, OutboxTotals::plus));
+    metrics.setAges(shards.values().stream().map(ShardOutbox::ages).toList());
   }
 
   @Override

@@ -1,13 +1,17 @@
 package io.borough.verticles.raft.outbox;
 
+import io.borough.impl.message.OutboxListMessages.QueueAges;
 import io.borough.impl.message.OutboxMessages.Delivered;
 import io.borough.verticles.metrics.MetricRegistrar;
 import io.borough.verticles.metrics.MetricSource;
 import io.borough.verticles.statemachine.OutboxTotals;
+import java.util.List;
 
 /** What is known of the messages of the shards that a node leads. Thread: the event loop writes; any may read. */
 final class OutboxMetrics implements MetricSource {
   private volatile OutboxTotals totals = OutboxTotals.NONE;
+  private volatile long stuck;
+  private volatile long oldestAgeMs;
   private volatile long arrived;
   private volatile long failures;
 
@@ -16,12 +20,19 @@ final class OutboxMetrics implements MetricSource {
     metrics.register("borough.messages.queued", "Messages that wait in outboxes", () -> totals.queued());
     metrics.register("borough.messages.delayed", "Messages whose delay has not passed", () -> totals.delayed());
     metrics.register("borough.messages.dead", "Dead letters, which wait for an operator", () -> totals.dead());
+    metrics.register("borough.messages.stuck", "Queues whose first message is stuck", () -> stuck);
+    metrics.register("borough.messages.oldest.seconds", "Age of the oldest queued message", () -> oldestAgeMs / 1_000);
     metrics.register("borough.messages.arrived.total", "Messages that their receivers have taken", () -> arrived);
     metrics.register("borough.messages.failures.total", "Turns of messages that have failed", () -> failures);
   }
 
   void set(OutboxTotals now) {
     totals = now;
+  }
+
+  void setAges(List<QueueAges> ofShards) {
+    stuck = ofShards.stream().mapToLong(QueueAges::stuck).sum();
+    oldestAgeMs = ofShards.stream().mapToLong(QueueAges::oldestAgeMs).max().orElse(0);
   }
 
   void delivered(Delivered outcome) {

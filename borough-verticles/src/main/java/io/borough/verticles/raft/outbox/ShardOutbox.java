@@ -2,6 +2,7 @@ package io.borough.verticles.raft.outbox;
 
 import io.borough.impl.async.Backoff;
 import io.borough.impl.memory.MemoryPlan;
+import io.borough.impl.message.OutboxListMessages.QueueAges;
 import io.borough.impl.message.OutboxMessages.Batch;
 import io.borough.impl.message.OutboxMessages.Batches;
 import io.borough.impl.message.OutboxMessages.BatchesRequest;
@@ -35,6 +36,7 @@ final class ShardOutbox {
   private final QueueSweep sweep;
   private final OutcomeWriter outcomes;
   private final DelayedMessages delayed;
+  private final QueueSurvey survey;
   private long freeBytes = MemoryPlan.ofJvm().deliveryBytes();
   private boolean reading;
 
@@ -45,11 +47,17 @@ final class ShardOutbox {
     this.sweep = new QueueSweep(led, active, this::proceed);
     this.outcomes = new OutcomeWriter(led, active, this::poll);
     this.delayed = new DelayedMessages(led, pollMs);
+    this.survey = new QueueSurvey(led);
     led.store().onMessages(grown -> eventLoop.execute(() -> added(grown))); // before the first sweep reads
   }
 
   long term() {
     return led.term();
+  }
+
+  /** Returns how long the queues have waited, as of some seconds ago. */
+  QueueAges ages() {
+    return survey.measure();
   }
 
   void end() {

@@ -76,6 +76,7 @@ public final class BoroughCommand {
         .addSubcommand(new RequestCommand())
         .addSubcommand(new ListCommands.Timers())
         .addSubcommand(new ListCommands.AllPartitions())
+        .addSubcommand(new OutboxCommand())
         .addSubcommand(new ListCommands.Drop())
         .addSubcommand(new ClusterCommands.Ring())
         .addSubcommand(new ClusterCommands.Nodes())

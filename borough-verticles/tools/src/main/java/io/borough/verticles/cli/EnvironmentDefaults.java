@@ -18,6 +18,7 @@ import picocli.CommandLine.ParameterException;
  * {@code BOROUGH_HTTP_PORT}. An empty variable is none.
  *
  * <p>Flags without a value, such as {@code --yes}, have no variable: what confirms a step must be typed for that step.
+ * Nor have those that turn a list into a write.
  *
  * @param environment the environment variables
  */
@@ -36,7 +37,7 @@ record EnvironmentDefaults(Map<String, String> environment) implements IDefaultV
 
   @Override
   public String defaultValue(ArgSpec argument) {
-    if (!(argument instanceof OptionSpec option) || option.arity().max() == 0) {
+    if (!(argument instanceof OptionSpec option) || !hasVariable(option)) {
       return null;
     }
     String value = valueOf(variableOf(option.longestName()));
@@ -50,6 +51,10 @@ record EnvironmentDefaults(Map<String, String> environment) implements IDefaultV
     String trimmed = option.type() == String.class ? value.replaceFirst("[\r\n]+\\z", "") // a key may end with a blank
         : value.strip();
     return trimmed.isEmpty() ? null : trimmed;
+  }
+
+  private static boolean hasVariable(OptionSpec option) {
+    return option.arity().max() > 0 && !Set.of("--retry", "--drop").contains(option.longestName());
   }
 
   /** Refuses a reference to what is not set, for which picocli would write "null", or leave the flag out. */
@@ -85,7 +90,7 @@ record EnvironmentDefaults(Map<String, String> environment) implements IDefaultV
   }
 
   private static void addVariablesOfFlags(CommandLine command, Set<String> variables) {
-    command.getCommandSpec().options().stream().filter(option -> option.arity().max() > 0)
+    command.getCommandSpec().options().stream().filter(EnvironmentDefaults::hasVariable)
         .forEach(option -> variables.add(variableOf(option.longestName())));
     command.getSubcommands().values().forEach(subcommand -> addVariablesOfFlags(subcommand, variables));
   }

@@ -1,0 +1,137 @@
+package io.borough.verticles.gateway.route;
+
+import io.borough.DeadLetter;
+import io.borough.Listing;
+import io.borough.OutboxMessage;
+import io.borough.OutboxSummary;
+import io.borough.Partition;
+import io.borough.Payload;
+import io.borough.codec.BodyCodec;
+import io.borough.error.ErrorCode;
+import io.borough.error.HandlerException;
+import io.borough.verticles.access.Permission;
+import io.borough.verticles.gateway.exchange.HttpExchange;
+import io.vertx.core.Future;
+import io.vertx.core.json.JsonArray;
+import io.vertx.core.json.JsonObject;
+import java.util.Base64;
+import java.util.List;
+import java.util.function.BiFunction;
+import java.util.function.Function;
+
+/**
+ * Lists outboxes and dead letters, and retries or drops a letter. The numbers of messages are JSON strings, because
+ * they may exceed 2^53. A client that may not read the partition gets no payloads and no texts of failures.
+ */
+public final class OutboxRoutes {
+  private final GatewayNode node;
+
+  public OutboxRoutes(GatewayNode node) {
+    this.node = node;
+  }
+
+  void outboxes(HttpExchange exchange, PartitionRoutes.Target target) {
+    String after = target.parameters().text("after");
+    boolean all = target.parameters().all();
+    int limit = target.parameters().limit(ListRoutes.MAX_LIMIT);
+    target.parameters().end();
+    answer(exchange, node.outboxes(target.partition(), all, after, limit, exchange.remainingMs())
+        .map(found -> new Listing<>(found, found.size() == limit)), OutboxRoutes::json);
+  }
+
+  void outbox(HttpExchange exchange, PartitionRoutes.Target target) {
+    String after = target.parameters().text("after");
+    int limit = target.parameters().limit(ListRoutes.MAX_LIMIT);
+    target.parameters().end();
+    boolean mayRead = exchange.allows(Permission.READ);
+    answer(exchange, partition(exchange, target).outbox(after, limit), message -> json(message, mayRead));
+  }
+
+  void deadLetters(HttpExchange exchange, PartitionRoutes.Target target) {
+    long after = target.parameters().afterNumber();
+    int limit = target.parameters().limit(ListRoutes.MAX_LIMIT);
+    target.parameters().end();
+    boolean mayRead = exchange.allows(Permission.READ);
+    answer(exchange, partition(exchange, target).deadLetters(after, limit), letter -> json(letter, mayRead));
+  }
+
+  void retry(HttpExchange exchange, PartitionRoutes.Target target) {
+    end(exchange, target, Partition::retryDeadLetter);
+  }
+
+  void drop(HttpExchange exchange, PartitionRoutes.Target target) {
+    end(exchange, target, Partition::dropDeadLetter);
+  }
+
+  private void end(HttpExchange exchange, PartitionRoutes.Target target,
+      BiFunction<Partition, Long, Future<Long>> write) {
+    target.parameters().end();
+    String digits = target.key().toString();
+    if (!digits.matches("[0-9]{1,19}") || Long.parseUnsignedLong(digits) < 0) {
+      throw ErrorCode.INVALID_ARGUMENT.failure("the path has no number of a dead letter");
+    }
+    exchange.mayWrite();
+    write.apply(partition(exchange, target), Long.parseLong(digits))
+        .onSuccess(revision -> EntryRoutes.written(exchange, revision))
+        .onFailure(exchange::fail);
+  }
+
+  private Partition partition(HttpExchange exchange, PartitionRoutes.Target target) {
+    return node.partition(target.partition(), exchange.remainingMs());
+  }
+
+  private static <T> void answer(HttpExchange exchange, Future<List<T>> list, Function<T, JsonObject> json) {
+    ListRoutes.<JsonObject>answer(exchange, list.map(all -> Listing.map(all, json)), JsonArray::new);
+  }
+
+  private static JsonObject json(OutboxSummary outbox) {
+    return new JsonObject().put("partition", outbox.partition()).put("size", outbox.size())
+        .put("deadLetters", outbox.deadLetters()).put("stuckQueues", outbox.stuckQueues())
+        .put("oldestMs", outbox.oldest().toMillis());
+  }
+
+  private static JsonObject json(OutboxMessage message, boolean mayRead) {
+    JsonObject shown = new JsonObject().put("number", Long.toString(message.number()))
+        .put("receiver", message.receiver()).put("cursor", message.cursor());
+    if (message.due() != null) {
+      shown.put("due", message.due().toString());
+    } else {
+      shown.put("ageMs", message.age().toMillis()).put("stuck", message.isStuck());
+    }
+    if (message.refusal() != null) {
+      shown.put("refusal", json(message.refusal(), mayRead));
+    }
+    if (message.failures() > 0) {
+      shown.put("failures", message.failures()).put("next", message.next().toString());
+    }
+    if (message.failures() > 0 && mayRead) {
+      shown.put("lastFailure", message.lastFailure());
+    }
+    return mayRead ? shown.put("message", json(message.message())) : shown;
+  }
+
+  private static JsonObject json(DeadLetter letter, boolean mayRead) {
+    JsonObject shown = new JsonObject().put("number", Long.toString(letter.number()))
+        .put("receiver", letter.receiver()).put("refusal", json(letter.refusal(), mayRead));
+    return mayRead ? shown.put("undoFailure", letter.undoFailure()).put("message", json(letter.message())) : shown;
+  }
+
+  private static JsonObject json(HandlerException refusal, boolean mayRead) {
+    JsonObject shown = new JsonObject().put("status", refusal.status()).put("reason", refusal.reason());
+    return mayRead ? shown.put("text", refusal.getMessage()) : shown;
+  }
+
+  /** JSON stays text: its tree could take thirty times the memory, and its numbers would be rounded by clients. */
+  private static JsonObject json(Payload payload) {
+    JsonObject headers = new JsonObject();
+    payload.headers().names().forEach(name -> headers.put(name, String.join(", ", payload.headers().getAll(name))));
+    JsonObject shown = new JsonObject().put("headers", headers);
+    BodyCodec.Encoded body = BodyCodec.encode(payload.rawBody());
+    return switch (body.kind()) {
+      case BodyCodec.KIND_NULL -> shown;
+      case BodyCodec.KIND_BUFFER, BodyCodec.KIND_TYPED ->
+          shown.put("base64", Base64.getEncoder().encodeToString(body.bytes().getBytes()));
+      default -> shown.put("text", body.bytes().toString());
+    };
+  }
+}
