@@ -106,7 +106,8 @@ class BusClientsTest {
         }
       }
     }
-    assertThat(read).isEqualTo(allowed).doesNotContain(MessageType.JOIN_REQUEST, MessageType.RING_CHANGED);
+    assertThat(read).isEqualTo(allowed).doesNotContain(MessageType.JOIN_REQUEST, MessageType.RING_CHANGED,
+        MessageType.DELIVER);
 
     NodeAnnouncement sample = (NodeAnnouncement) MessageSamples.of(MessageType.NODE_ANNOUNCEMENT);
     client.carrier().announcements().publish(announcement(sample, true, 10).toPublishedBytes());

@@ -10,12 +10,14 @@ import io.borough.impl.command.Command.Mutation;
 import io.borough.impl.topology.Arc;
 import io.borough.impl.topology.FeatureLevel;
 import io.borough.impl.wire.WireFormatException;
+import io.borough.impl.wire.WireReader;
 import io.borough.testing.UnitTest;
 import io.vertx.core.buffer.Buffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
 import java.util.UUID;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -82,6 +84,38 @@ class LogFormatTest {
     assertThat(lease.toBytes()).isEqualTo(bytes);
     assertThat(read(bytes)).isEqualTo(lease);
     assertThat(CommandView.checked(bytes).level()).isEqualTo(9);
+  }
+
+  @Test
+  void theChangesOfOutboxesAreTheseBytes() {
+    Buffer message = Buffer.buffer("m");
+    Map.of(new OutboxChange.Send("r", message, 258), "08 00000001 72 00000001 6d 0000000000000102",
+        new OutboxChange.RemoveArrived("r", 258), "09 00000001 72 0000000000000102",
+        new OutboxChange.SetMark("s", 258), "0d 00000001 73 0000000000000102",
+        new OutboxChange.NoteFailure("r", 258, KEY, 7), "0e 00000001 72 0000000000000102 00000001 6b 0000000000000007",
+        new OutboxChange.Release("r", 258, 7), "0f 00000001 72 0000000000000102 0000000000000007",
+        new OutboxChange.AddDeadLetter(258, "r", message, KEY),
+        "10 0000000000000102 00000001 72 00000001 6d 00000001 6b",
+        new OutboxChange.EndDeadLetter(258, true), "11 0000000000000102 01").forEach((change, encoded) -> {
+          byte[] bytes = hex("01 00 00000001 70 00000000 00000001" + encoded);
+          assertThat(Command.of("p", change).toBytes()).isEqualTo(bytes);
+          WireReader wire = new WireReader(hex(encoded));
+          assertThat(OutboxChange.read(wire.int8(), wire)).isEqualTo(change);
+          assertThat(CommandView.checked(bytes).level()).isEqualTo(10);
+        });
+  }
+
+  @Test
+  void theConditionsOnOutboxesAreTheseBytes() {
+    Map.of(new OutboxCondition.MarkIs("s", 258), "0000000d 00000001 73 0000000000000102 fffffffffffffffc",
+        new OutboxCondition.HoldsAtMost(258), "00000008 0000000000000102 fffffffffffffffb",
+        new OutboxCondition.HasDeadLetter(258), "00000008 0000000000000102 fffffffffffffffa")
+        .forEach((condition, encoded) -> {
+          byte[] bytes = hex("01 00 00000001 70 00000001" + encoded + "00000000");
+          assertThat(new Command("p", 0, List.of(condition.toCondition()), List.of()).toBytes()).isEqualTo(bytes);
+          assertThat(CommandView.checked(bytes).conditions()).map(OutboxCondition::of).containsExactly(condition);
+          assertThat(CommandView.checked(bytes).level()).isEqualTo(10);
+        });
   }
 
   @Test
@@ -200,7 +234,7 @@ class LogFormatTest {
   /** A replica that refused what others of a later version apply would differ from them. */
   @Test
   void anEntryOfALaterLevelIsNotRead() {
-    for (String later : List.of("04", "03 00 0a 0000000000000000 00000000", "03 09 0a 0000000000000000")) {
+    for (String later : List.of("04", "03 00 0b 0000000000000000 00000000", "03 09 0a 0000000000000000")) {
       assertThatThrownBy(() -> LogEntry.of(hex(later))).as(later).isInstanceOfSatisfying(RejectedException.class,
           e -> assertThat(e.code()).isEqualTo(ErrorCode.FORMAT_TOO_NEW));
     }

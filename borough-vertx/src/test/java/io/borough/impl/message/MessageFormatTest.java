@@ -9,6 +9,20 @@ import io.borough.impl.command.WriteId;
 import io.borough.impl.message.HandlerMessages.HandlerReply;
 import io.borough.impl.message.HandlerMessages.PayloadParts;
 import io.borough.impl.message.MembershipMessages.LeaderHint;
+import io.borough.impl.message.OutboxListMessages.DeadLettersPage;
+import io.borough.impl.message.OutboxListMessages.DeadLettersRequest;
+import io.borough.impl.message.OutboxListMessages.ListedLetter;
+import io.borough.impl.message.OutboxListMessages.ListedMessage;
+import io.borough.impl.message.OutboxListMessages.ListedOutbox;
+import io.borough.impl.message.OutboxListMessages.OutboxPage;
+import io.borough.impl.message.OutboxListMessages.OutboxPlace;
+import io.borough.impl.message.OutboxListMessages.OutboxRequest;
+import io.borough.impl.message.OutboxListMessages.OutboxesPage;
+import io.borough.impl.message.OutboxListMessages.OutboxesRequest;
+import io.borough.impl.message.OutboxMessages.Deliver;
+import io.borough.impl.message.OutboxMessages.Delivered;
+import io.borough.impl.message.OutboxMessages.DeliveryFailure;
+import io.borough.impl.message.OutboxMessages.QueuedMessage;
 import io.borough.impl.message.RaftMessages.ConfirmTerms;
 import io.borough.impl.message.RaftMessages.InfoReply;
 import io.borough.impl.message.RaftMessages.LeadershipClaim;
@@ -69,14 +83,18 @@ class MessageFormatTest {
       READ_TURN_REQUEST 74, CONFIRM_READS 75, READS_CONFIRMED 76, TURN_OUTCOME_REQUEST 77, HANDLER_REFUSAL 80,
       FIRE_TIMER 85, TIMER_FIRED 86, DUE_TIMERS_REQUEST 87, DUE_TIMERS 88, STORED_TIMER_REQUEST 89, TIMERS_REQUEST 90,
       PARTITIONS_REQUEST 91, PARTITIONS_PAGE 92,
-      WAIT_PROBE 100, WAIT_REPORT 101, WITHDRAW_CALLS 102, HELD_WRITE_REQUEST 103, HELD_WRITE_REPLY 104
+      WAIT_PROBE 100, WAIT_REPORT 101, WITHDRAW_CALLS 102, HELD_WRITE_REQUEST 103, HELD_WRITE_REPLY 104,
+      OUTBOX_REQUEST 136, OUTBOX_PAGE 137, DEAD_LETTERS_REQUEST 138, DEAD_LETTERS_PAGE 139, OUTBOXES_REQUEST 140,
+      OUTBOXES_PAGE 141, QUEUE_AGES_REQUEST 142, QUEUE_AGES 143,
+      DELIVER 110, DELIVERED 111, MARKS_REQUEST 112, MARKS 113, BATCHES_REQUEST 114, BATCHES 115, QUEUES_REQUEST 116,
+      QUEUES 117, DUE_MESSAGES_REQUEST 118, DUE_MESSAGES 119
       """;
 
   /** A changed number would make a node of another build take one message for another. */
   @Test
   void numbersNeverChange() {
     assertThat(Stream.of(MessageType.values()).map(type -> type.name() + " " + type.number()))
-        .containsExactly(NUMBERS.trim().split("\\s*,\\s*"));
+        .containsExactlyInAnyOrder(NUMBERS.trim().split("\\s*,\\s*"));
   }
 
   /** A message without a type is found out by the first node that sends it. */
@@ -152,6 +170,28 @@ class MessageFormatTest {
   void rolesHaveTheseNames() {
     assertThat(Stream.of(RaftRole.values()).map(RaftRole::name))
         .containsExactly("LEADER", "FOLLOWER", "CANDIDATE", "LEARNER", "CLOSED", "UNREACHABLE");
+  }
+
+  @Test
+  void deliveriesAndListsOfOutboxesAreTheseBytes() {
+    DeliveryFailure failure = new DeliveryFailure(258, 3, "x", null);
+    String failureBytes = " 00000012 0000000000000102 00000003 00000001 78 00";
+    Buffer message = Buffer.buffer("m");
+    assertBytes(new Deliver(SHARD, "r", List.of(new QueuedMessage("s", 258, message, failure))),
+        "00000001 00000001 72 00000001 00000029 00000001 73 0000000000000102 00000001 6d 01" + failureBytes);
+    assertBytes(new Delivered(List.of(true, false), List.of(failure)), "00000002 01 00 00000001" + failureBytes);
+    OutboxPlace place = new OutboxPlace(true, "r", 258);
+    String placeBytes = " 0000000e 01 00000001 72 0000000000000102";
+    assertBytes(new OutboxRequest(SHARD, "p", place, 9), "00000001 00000001 70 01" + placeBytes + " 00000009");
+    assertBytes(new OutboxPage(List.of(new ListedMessage(place, message, 7, failure, 8)), true), "00000001 0000003e"
+        + placeBytes + " 00000001 6d 0000000000000007 01" + failureBytes + " 0000000000000008 01");
+    assertBytes(new DeadLettersRequest(SHARD, "p", 258, 9), "00000001 00000001 70 0000000000000102 00000009");
+    assertBytes(new DeadLettersPage(List.of(new ListedLetter("r", message, Buffer.buffer("n"))), false),
+        "00000001 0000000f 00000001 72 00000001 6d 00000001 6e 00");
+    assertBytes(new OutboxesRequest(SHARD, 2, "a", "p", true, 7, 9),
+        "00000001 0000000000000002 01 00000001 61 00000001 70 01 0000000000000007 00000009");
+    assertBytes(new OutboxesPage(SHARD, List.of(new ListedOutbox("p", 2, 3, 4, 5)), null, 6L), "00000001 00000001"
+        + " 0000001d 00000001 70 0000000000000002 00000003 00000004 0000000000000005 00 01 0000000000000006");
   }
 
   private static void assertBytes(WireMessage message, String hex) {

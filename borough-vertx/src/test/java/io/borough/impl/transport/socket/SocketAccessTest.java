@@ -199,7 +199,8 @@ class SocketAccessTest {
     await().until(() -> audited.size() >= expected && read.size() == allowed.size());
     assertThat(read).isEqualTo(allowed);
     assertThat(audited).hasSize(expected).containsOnly(client.busId().text());
-    assertThat(allowed).doesNotContain(MessageType.JOIN_REQUEST, MessageType.RING_CHANGED, MessageType.LEADER_HINT);
+    assertThat(allowed).doesNotContain(MessageType.JOIN_REQUEST, MessageType.RING_CHANGED, MessageType.LEADER_HINT,
+        MessageType.DELIVER);
   }
 
   /** Returns the senders of what a node refuses from now on. */

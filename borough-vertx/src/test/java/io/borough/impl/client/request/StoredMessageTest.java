@@ -1,0 +1,59 @@
+package io.borough.impl.client.request;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.borough.impl.message.HandlerMessages.HandlerRefusal;
+import io.borough.impl.message.HandlerMessages.PayloadHeader;
+import io.borough.impl.message.HandlerMessages.PayloadParts;
+import io.borough.impl.message.OutboxMessages.DeliveryFailure;
+import io.borough.testing.UnitTest;
+import io.vertx.core.buffer.Buffer;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+
+/** Outboxes are read for ever: these bytes must be read by every later version, and be written by this one. */
+@UnitTest
+class StoredMessageTest {
+  private static final HandlerRefusal WHY = new HandlerRefusal(409, "N", "t", "{}");
+  private static final String WHY_BYTES = " 00000199 00000001 4e 00000001 74";
+  private static final String REFUSAL_BYTES = " 0000000000000102" + WHY_BYTES + " 00000002 7b7d";
+  private static final PayloadParts PAYLOAD =
+      new PayloadParts(2, "", Buffer.buffer("m"), List.of(new PayloadHeader("h", "v")), List.of());
+  private static final String PAYLOAD_BYTES =
+      " 00000002 00000000 00000001 6d 00000001 00000001 68 00000001 76 00000000";
+
+  private static Buffer hex(String text) {
+    return Buffer.buffer(HexFormat.of().parseHex(text.replace(" ", "")));
+  }
+
+  @Test
+  void aMessageIsTheseBytes() {
+    Map.of(new StoredMessage(PAYLOAD, null, null), "01" + PAYLOAD_BYTES + " 00 00",
+        new StoredMessage(PAYLOAD, PAYLOAD, new StoredMessage.Refusal(258, WHY, null)),
+        "01" + PAYLOAD_BYTES + " 01" + PAYLOAD_BYTES + " 01" + REFUSAL_BYTES + " ffffffff")
+        .forEach((message, bytes) -> {
+          assertThat(message.toBuffer()).isEqualTo(hex(bytes));
+          assertThat(StoredMessage.of(hex(bytes))).isEqualTo(message);
+        });
+  }
+
+  @Test
+  void theRefusalOfADeadLetterIsTheseBytes() {
+    StoredMessage.Refusal refusal = new StoredMessage.Refusal(258, WHY, "u");
+    Buffer bytes = hex("01" + REFUSAL_BYTES + " 00000001 75");
+
+    assertThat(refusal.toBuffer()).isEqualTo(bytes);
+    assertThat(StoredMessage.Refusal.of(bytes)).isEqualTo(refusal);
+  }
+
+  @Test
+  void aFailureIsTheseBytes() {
+    DeliveryFailure failure = new DeliveryFailure(258, 3, "x", WHY);
+    Buffer bytes = hex("0000000000000102 00000003 00000001 78 01 00000015" + WHY_BYTES + " 01 00000002 7b7d");
+
+    assertThat(failure.toBuffer()).isEqualTo(bytes);
+    assertThat(DeliveryFailure.of(bytes)).isEqualTo(failure);
+  }
+}
