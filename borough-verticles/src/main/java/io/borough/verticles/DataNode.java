@@ -7,6 +7,7 @@ import io.borough.ReadTurn;
 import io.borough.Request;
 import io.borough.RequestVerticle;
 import io.borough.ServiceActor;
+import io.borough.Task;
 import io.borough.Turn;
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
@@ -21,6 +22,7 @@ import io.borough.impl.node.NodeLifecycle;
 import io.borough.impl.topology.NodeId;
 import io.borough.info.Health;
 import io.borough.options.BoroughOptions;
+import io.borough.options.TaskOptions;
 import io.borough.verticles.handler.DeploymentRegistry;
 import io.borough.verticles.handler.HandlerPool;
 import io.borough.verticles.net.HostResolver;
@@ -232,6 +234,12 @@ final class DataNode extends AbstractNode {
     } else {
       shared.register(partitions, turn.getClass(), () -> registry.addFunctions(partitions, turn, read));
     }
+    return this;
+  }
+
+  @Override
+  public Borough task(String name, TaskOptions taskOptions, Function<Task, Future<Payload>> function) {
+    registry.tasks().add(name, taskOptions, function);
     return this;
   }
 

@@ -7,6 +7,7 @@ import io.borough.impl.message.Ack;
 import io.borough.impl.message.OutboxListMessages.DeadLettersRequest;
 import io.borough.impl.message.OutboxListMessages.OutboxRequest;
 import io.borough.impl.message.OutboxListMessages.OutboxesRequest;
+import io.borough.impl.message.OutboxListMessages.QueueAgesRequest;
 import io.borough.impl.message.OutboxMessages.BatchesRequest;
 import io.borough.impl.message.OutboxMessages.DueMessagesRequest;
 import io.borough.impl.message.OutboxMessages.MarksRequest;
@@ -24,6 +25,9 @@ import io.borough.impl.message.StorageMessages.SizeRequest;
 import io.borough.impl.message.StorageMessages.StoredReplyRequest;
 import io.borough.impl.message.StorageMessages.StoredTimerRequest;
 import io.borough.impl.message.StorageMessages.TimersRequest;
+import io.borough.impl.message.TaskMessages.DueTasksRequest;
+import io.borough.impl.message.TaskMessages.FindTask;
+import io.borough.impl.message.TaskMessages.StoredTasksRequest;
 import io.borough.impl.topology.BusId;
 import io.borough.impl.topology.ShardId;
 import io.borough.impl.transport.Inbound;
@@ -125,6 +129,7 @@ public final class StorageVerticle extends VerticleBase {
         .onForwarded(OutboxRequest.class, byScanner(requests::outbox))
         .onForwarded(DeadLettersRequest.class, byScanner(requests::deadLetters))
         .onForwarded(OutboxesRequest.class, byScanner(requests::outboxes))
+        .on(QueueAgesRequest.class, byScanner(requests::queueAges))
         .on(ScanNext.class, byScanner(requests::nextPage))
         .on(ScanClose.class, this::closeScan)
         .on(SizeRequest.class, byReader(requests::size))
@@ -135,6 +140,9 @@ public final class StorageVerticle extends VerticleBase {
         .on(BatchesRequest.class, byReader(requests::batches))
         .on(QueuesRequest.class, byReader(requests::queues))
         .on(DueMessagesRequest.class, byReader(requests::dueMessages))
+        .on(DueTasksRequest.class, byReader(requests::dueTasks))
+        .on(FindTask.class, byReader(requests::findTask))
+        .on(StoredTasksRequest.class, byScanner(requests::storedTasks))
         .on(PropertyRequest.class, byReader(requests::property))
         .on(CompactRequest.class, this::compact)
         .onBatchEnd(this::readGathered);

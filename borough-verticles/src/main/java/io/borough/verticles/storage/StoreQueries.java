@@ -9,6 +9,7 @@ import io.borough.impl.message.Ack;
 import io.borough.impl.message.OutboxListMessages.DeadLettersRequest;
 import io.borough.impl.message.OutboxListMessages.OutboxRequest;
 import io.borough.impl.message.OutboxListMessages.OutboxesRequest;
+import io.borough.impl.message.OutboxListMessages.QueueAgesRequest;
 import io.borough.impl.message.OutboxMessages.BatchesRequest;
 import io.borough.impl.message.OutboxMessages.DueMessagesRequest;
 import io.borough.impl.message.OutboxMessages.MarksRequest;
@@ -30,6 +31,9 @@ import io.borough.impl.message.StorageMessages.SizeRequest;
 import io.borough.impl.message.StorageMessages.StoredReplyRequest;
 import io.borough.impl.message.StorageMessages.StoredTimerRequest;
 import io.borough.impl.message.StorageMessages.TimersRequest;
+import io.borough.impl.message.TaskMessages.DueTasksRequest;
+import io.borough.impl.message.TaskMessages.FindTask;
+import io.borough.impl.message.TaskMessages.StoredTasksRequest;
 import io.borough.impl.topology.ShardId;
 import io.borough.impl.transport.Inbound;
 import io.borough.impl.wire.WireMessage;
@@ -161,6 +165,18 @@ final class StoreQueries {
     answer(inbound, request -> OutboxQueries.due(store(request.shard()), request));
   }
 
+  void dueTasks(Inbound<DueTasksRequest> inbound) {
+    answer(inbound, request -> TaskQueries.due(store(request.shard()), request));
+  }
+
+  void findTask(Inbound<FindTask> inbound) {
+    answer(inbound, request -> TaskQueries.find(store(request.shard()), request));
+  }
+
+  void storedTasks(Inbound<StoredTasksRequest> inbound) {
+    answer(inbound, asked -> TaskQueries.list(store(asked.request().shard()), asked.request()));
+  }
+
   void dueTimers(Inbound<DueTimersRequest> inbound) {
     answer(inbound, request -> TimerQueries.due(store(request.shard()), request));
   }
@@ -193,6 +209,10 @@ final class StoreQueries {
       ensureRoom(inbound);
       return OutboxPages.deadLetters(store(request.shard()), request);
     });
+  }
+
+  void queueAges(Inbound<QueueAgesRequest> inbound) {
+    answer(inbound, request -> OutboxSummaries.ages(store(request.shard()), request));
   }
 
   void outboxes(Inbound<OutboxesRequest> inbound) {
