@@ -76,7 +76,10 @@ public enum ErrorCode {
   FORMAT_TOO_NEW(118),
   /** The node has left the cluster for good; it cannot be started from its data folder again. */
   NODE_LEFT(119),
-  /** A node with role DATA needs borough-verticles on its class path. */
+  /**
+   * A node with role DATA needs borough-verticles on its class path, and one that creates a clustered Vert.x needs
+   * Hazelcast.
+   */
   PROVIDER_MISSING(120),
   /** An iterator was asked for an entry while an earlier call was open. */
   ITERATOR_BUSY(121),

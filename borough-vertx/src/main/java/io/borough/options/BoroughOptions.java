@@ -332,13 +332,14 @@ public final class BoroughOptions extends AbstractOptions<BoroughOptions> implem
     return set(ADVERTISED_HTTP_PORT, advertisedHttpPort);
   }
 
-  /** {@return the port of the cluster (Hazelcast), which {@code base} of other nodes names; 0 to 65,535} */
+  /** {@return the port of the sockets or of Hazelcast, which {@code base} of other nodes names; 0 to 65,535} */
   public int getPort() {
     return get(PORT);
   }
 
   /**
-   * Sets the port of the cluster (Hazelcast), which {@code base} of other nodes names.
+   * Sets the port of the sockets or of Hazelcast, which {@code base} of other nodes names. On the event bus of the
+   * application's Vert.x the node binds none.
    *
    * @param port 0 to 65,535; 0 by default; 0 for any free port
    * @return this
@@ -411,13 +412,13 @@ public final class BoroughOptions extends AbstractOptions<BoroughOptions> implem
   /**
    * Sets the addresses at which the node looks for other nodes when it starts. It joins only the cluster of a node that
    * is named here. With an empty list and an empty data folder it founds a cluster, or joins the only one on its Vert.x
-   * cluster.
+   * or its Vert.x cluster.
    *
    * <p>A name stands for each of its addresses. It is resolved each time that the node looks for other nodes, so
    * it may become resolvable after the node has started.
    *
    * @param base host:port of up to 1,024 nodes, the host being a name or an address and the port their {@code port}
-   *     (on a Vert.x of the application's own: the port of its Hazelcast), 1 to 65,535; copied
+   *     (on the application's clustered Vert.x: the port of its Hazelcast), 1 to 65,535; copied
    * @return this
    * @throws IllegalArgumentException when an address is malformed or there are too many
    */

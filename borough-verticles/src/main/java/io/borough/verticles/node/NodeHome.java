@@ -7,6 +7,7 @@ import io.borough.impl.node.UnusedOptions;
 import io.borough.impl.security.NodeCertificates;
 import io.borough.impl.topology.NodeId;
 import io.borough.options.BoroughOptions;
+import io.borough.options.Transport;
 import io.borough.verticles.access.AccessControl;
 import io.borough.verticles.bus.BusAddresses;
 import io.borough.verticles.logging.EscapingLogger;
@@ -70,7 +71,8 @@ record NodeHome(DataFolder folder, HostAddress host, NodeCertificates certificat
 
   /**
    * Refuses the options that a new node cannot use on a Vert.x that is not clustered. A node that has a folder starts
-   * with a warning, so that its data stays available, and so does a node on a clustered Vert.x.
+   * with a warning, so that its data stays available. So does a node on a clustered Vert.x, and one that was told to
+   * use sockets, for which the options say that they are not used.
    */
   private static void checkUnused(BoroughOptions options, Vertx given, TransportChoice transport, boolean isNew) {
     if (given == null) {
@@ -80,7 +82,7 @@ record NodeHome(DataFolder folder, HostAddress host, NodeCertificates certificat
     String unused = transport.isSockets() ? UnusedOptions.onSockets(options)
         : given.isClustered() ? UnusedOptions.onClusteredBus(options, bus.port(), bus.busPort())
         : UnusedOptions.onLocalBus(options);
-    if (unused != null && isNew && !given.isClustered()) {
+    if (unused != null && isNew && !given.isClustered() && options.getTransport() != Transport.SOCKETS) {
       throw ErrorCode.INVALID_OPTION.failure(unused);
     } else if (unused != null) {
       LOG.warn("{}", unused);

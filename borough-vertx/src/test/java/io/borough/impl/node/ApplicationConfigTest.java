@@ -1,0 +1,69 @@
+package io.borough.impl.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.borough.error.BoroughException;
+import io.borough.error.ErrorCode;
+import io.borough.options.BoroughOptions;
+import io.borough.testing.UnitTest;
+import io.vertx.core.json.JsonObject;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+@UnitTest
+class ApplicationConfigTest {
+  private static BoroughOptions read(String json) {
+    return ApplicationConfig.read(new JsonObject(json.replace('\'', '"')));
+  }
+
+  @Test
+  void theKeysOfTheApplicationAreNotTheNodes() {
+    BoroughOptions options = read("{'port': 8080, 'PATH': '/bin', 'borough': {'shards': 5}}");
+    assertThat(options.toJson()).isEqualTo(new BoroughOptions().setShards(5).toJson());
+    assertThat(read("{'PATH': '/bin', 'http.port': 1}").toJson()).isEqualTo(new BoroughOptions().toJson());
+  }
+
+  @Test
+  void anObjectOfOptionsAloneIsReadAsItIs() {
+    assertThat(read("{'port': 7001, 'raft': {'fsync': false}}").getPort()).isEqualTo(7001);
+  }
+
+  @Test
+  void aVariableReplacesAPropertyAndThatReplacesTheObject() {
+    BoroughOptions options = read("{'BOROUGH_PORT': 3, 'borough.port': 2, 'borough.shards': 2, 'BOROUGH_ZONE': '',"
+        + " 'borough.raft.fsync': true, 'borough': {'port': 1, 'shards': 1, 'zone': 'a', 'raft': {'fsync': false}}}");
+    assertThat(options.getPort()).isEqualTo(3);
+    assertThat(options.getShards()).isEqualTo(2);
+    assertThat(options.getZone()).isEqualTo("a");
+    assertThat(options.getRaft().isFsync()).isTrue();
+  }
+
+  @Test
+  void valuesWhoseTypeWasGuessedOrLostAreRead() {
+    BoroughOptions options = read("{'BOROUGH_BASE': 'a:1, b:2', 'BOROUGH_ZONE': 7, 'BOROUGH_SHARDS': '4',"
+        + " 'BOROUGH_INSECURE': 'true', 'borough.startTimeoutMs': '90s', 'BOROUGH_PORT': 'tcp://127.0.0.1:1'}");
+    assertThat(options.getBase()).containsExactly("a:1", "b:2");
+    assertThat(options.getZone()).isEqualTo("7");
+    assertThat(options.getShards()).isEqualTo(4);
+    assertThat(options.getSecurity().isInsecure()).isTrue();
+    assertThat(options.getStartTimeoutMs()).isEqualTo(90_000);
+    assertThat(options.getPort()).isZero();
+  }
+
+  @ParameterizedTest
+  @CsvSource(delimiter = '|', quoteCharacter = '"', value = {
+      "{'borough': {'prot': 1}} | prot: there is no such option",
+      "{'borough.prot': 1} | prot: there is no such option",
+      "{'borough': 'x'} | borough: must be an object",
+      "{'BOROUGH_PORT': 'high'} | port: must be a whole number",
+      "{'BOROUGH_ZONE': 1.10} | zone: must be text",
+      "{'borough': {'raft.fsync': true, 'raft': {'fsync': false}}} | raft.fsync: is given twice",
+      "{'port': 8080, 'PATH': '/bin'} | into its object",
+      "{'dataDir': 'data', 'BOROUGH_PORT': 1} | Set borough.dataDir"})
+  void whatIsWrongOrAmbiguousIsRefused(String json, String words) {
+    assertThatThrownBy(() -> read(json)).hasMessageContaining(words).isInstanceOfSatisfying(BoroughException.class,
+        failure -> assertThat(failure.code()).isEqualTo(ErrorCode.INVALID_OPTION));
+  }
+}

@@ -1,0 +1,67 @@
+package io.borough.examples.embedding;
+
+import io.borough.Borough;
+import io.borough.examples.transfer.Account;
+import io.borough.examples.transfer.AccountActor;
+import io.borough.options.ActorOptions;
+import io.borough.web.BoroughHealth;
+import io.borough.web.BoroughWeb;
+import io.vertx.config.ConfigRetriever;
+import io.vertx.core.Future;
+import io.vertx.core.VerticleBase;
+import io.vertx.core.http.HttpServer;
+import io.vertx.core.json.JsonObject;
+import io.vertx.ext.healthchecks.HealthChecks;
+import io.vertx.ext.web.Router;
+import io.vertx.ext.web.RoutingContext;
+import io.vertx.ext.web.handler.BodyHandler;
+import io.vertx.ext.web.healthchecks.HealthCheckHandler;
+import java.util.concurrent.TimeUnit;
+
+// snippet: main-verticle
+/** Serves accounts over HTTP. Any number of its instances share one node. */
+public final class MainVerticle extends VerticleBase {
+  private Borough borough;
+  private HttpServer server;
+
+  @Override
+  public Future<?> start() {
+    ConfigRetriever retriever = ConfigRetriever.create(vertx);
+    return retriever.getConfig().eventually(retriever::close).compose(config -> {
+      borough = Borough.shared(vertx, config);
+      server = vertx.createHttpServer().requestHandler(router());
+      return borough
+          .start(() -> borough.deployService("account/*", Account.class, AccountActor::new, new ActorOptions()))
+          .compose(started ->
+              server.listen(config.getInteger("http.port", 8080), config.getString("http.host", "127.0.0.1")));
+    });
+  }
+
+  private Router router() {
+    Router router = Router.router(vertx);
+    router.route().handler(BodyHandler.create(false).setBodyLimit(1_024));
+    router.put("/accounts/:name").respond(routing -> account(routing).open(cents(routing)));
+    router.post("/accounts/:name/credits").respond(routing -> account(routing).credit(cents(routing)));
+    router.get("/accounts/:name").respond(routing -> account(routing).balance().map(n -> JsonObject.of("cents", n)));
+
+    HealthChecks checks = BoroughHealth.register(HealthChecks.create(vertx), borough);
+    router.get("/ready").handler(HealthCheckHandler.createWithHealthChecks(checks));
+    router.route().failureHandler(BoroughWeb.failureHandler());
+    return router;
+  }
+
+  private Account account(RoutingContext routing) {
+    return borough.service(Account.class, "account/" + routing.pathParam("name"));
+  }
+
+  private static long cents(RoutingContext routing) {
+    String body = String.valueOf(routing.body().asString());
+    return body.matches("[0-9]{1,18}") ? Long.parseLong(body) : 0; // the account refuses 0 with the status 400
+  }
+
+  @Override
+  public Future<?> stop() {
+    return server.shutdown(10, TimeUnit.SECONDS); // open requests finish, and the node still serves them
+  }
+}
+// end
