@@ -33,6 +33,7 @@ import io.vertx.core.Future;
 import io.vertx.core.Handler;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
+import io.vertx.core.json.JsonObject;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Function;
@@ -229,10 +230,16 @@ final class DataNode extends AbstractNode {
   @Override
   public Borough turns(String partitions, Function<Turn, Future<Payload>> turn,
       Function<ReadTurn, Future<Payload>> read) {
-    if (shared == null || turn == null) {
-      registry.addFunctions(partitions, turn, read);
+    JsonObject reads = JsonObject.of("read", read == null ? "" : read.getClass().getName());
+    return registerOnce(partitions, turn, reads, () -> registry.addFunctions(partitions, turn, read));
+  }
+
+  /** Registers a function, unless this node is shared and has the same one from another instance of the caller. */
+  private Borough registerOnce(String name, Function<?, ?> code, JsonObject settings, Runnable register) {
+    if (shared == null || code == null) {
+      register.run();
     } else {
-      shared.register(partitions, turn.getClass(), () -> registry.addFunctions(partitions, turn, read));
+      shared.register(name, code.getClass(), settings, register);
     }
     return this;
   }

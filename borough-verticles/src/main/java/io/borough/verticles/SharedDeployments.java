@@ -49,8 +49,8 @@ final class SharedDeployments {
   }
 
   /** Registers a function, which stays for the node's life, unless the same one is registered. */
-  synchronized void register(String name, Class<?> code, Runnable register) {
-    Key key = new Key(name, code, null);
+  synchronized void register(String name, Class<?> code, JsonObject options, Runnable register) {
+    Key key = new Key(name, code, options);
     if (!functions.contains(key)) {
       register.run();
       functions.add(key);

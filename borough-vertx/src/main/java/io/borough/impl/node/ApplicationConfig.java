@@ -20,6 +20,7 @@ import java.util.Map;
 public final class ApplicationConfig {
   private static final EscapingLog LOG = new EscapingLog(ApplicationConfig.class);
   private static final String SECTION = "borough";
+  private static final String QUIET_LIBRARIES = "borough.quietLibraries"; // a system property, and no option
   private static final String SECURITY = "security.";
   private static final String OF_KUBERNETES = "\\w+_(SERVICE_\\w+|PORT_[0-9]+_\\w+)"; // for a service named borough
   private static final Map<String, Object> DEFAULTS = flatten(new BoroughOptions().toJson());
@@ -40,6 +41,9 @@ public final class ApplicationConfig {
       throw ErrorCode.INVALID_OPTION.failure(SECTION + ": must be an object");
     }
     for (String key : config.fieldNames()) {
+      if (key.equals(QUIET_LIBRARIES)) {
+        continue;
+      }
       String option = key.startsWith(SECTION + ".") ? key.substring(SECTION.length() + 1) : null;
       if (option != null && (isOption(option) || System.getProperty(key) == null)) {
         values.put(option, config.getValue(key));
