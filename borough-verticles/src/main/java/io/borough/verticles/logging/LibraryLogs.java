@@ -45,6 +45,13 @@ public enum LibraryLogs {
   /** The system property that leaves all levels as they are when it is {@code false}. */
   static final String PROPERTY = "borough.quietLibraries";
 
+  /**
+   * gRPC logs through java.util.logging with every backend. Its server warns with a stack trace of each reply to a
+   * stream that a stopping peer has closed.
+   */
+  private static final Default GRPC_SERVER =
+      new Default("org.apache.ratis.thirdparty.io.grpc.netty.NettyServerHandler", Level.ERROR);
+
   private static final Logger LOG = EscapingLogger.of(LibraryLogs.class);
 
   private final List<Default> defaults;
@@ -75,14 +82,25 @@ public enum LibraryLogs {
       return;
     }
     Optional<LogBackend> backend = LogBackend.of(LoggerFactory.getILoggerFactory());
-    if (backend.isEmpty()) {
-      advise(LoggerFactory.getILoggerFactory().getClass().getName() + " is not known");
-      return;
-    }
     try {
-      setLevels(backend.get(), defaults);
+      if (this == RATIS) {
+        quietGrpc();
+      }
+      if (backend.isPresent()) {
+        setLevels(backend.get(), defaults);
+      } else {
+        advise(LoggerFactory.getILoggerFactory().getClass().getName() + " is not known");
+      }
     } catch (ReflectiveOperationException | IOException | RuntimeException | LinkageError e) { // another version
       advise(e.toString());
+    }
+  }
+
+  private static synchronized void quietGrpc() throws ReflectiveOperationException, IOException {
+    LogBackend backend = new LogBackend.JavaLogging();
+    if (java.util.logging.Logger.getLogger("").isLoggable(java.util.logging.Level.WARNING)
+        && !isConfigured(backend, GRPC_SERVER.logger())) {
+      backend.setLevel(GRPC_SERVER.logger(), GRPC_SERVER.level());
     }
   }
 

@@ -47,6 +47,7 @@ import io.borough.verticles.ring.RingVerticle;
 import io.borough.verticles.storage.RocksStores;
 import io.borough.verticles.storage.StorageVerticle;
 import io.borough.verticles.storage.rocks.ReadBounds;
+import io.netty.buffer.ByteBufAllocator;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -160,6 +161,8 @@ public final class NodeBootstrap implements NodeLifecycle.Run {
       if (given == null) {
         LibraryLogs.NETTY.quiet();
       }
+      // Netty's first buffer loads the flight recorder's metadata, which would block an event loop of a busy machine.
+      ByteBufAllocator.DEFAULT.directBuffer(1).release();
       return NodeHome.open(options, given, names, resources);
     });
   }

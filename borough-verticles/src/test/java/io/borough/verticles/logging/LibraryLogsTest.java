@@ -79,6 +79,7 @@ class LibraryLogsTest {
     assertThat(log.get("start")).contains("founds cluster").doesNotContain("cannot set the levels");
     assertThat(log.get("restarts")).doesNotContain("\tat ", "ERROR", "SEVERE");
     assertQuiet(log, RATIS, GRPC);
+    assertThat(log.get("probe")).contains("gRPC has failed").doesNotContain("a stream was closed");
     assertThat(log.get("probe")).as("a Hazelcast is the application's").contains("info of " + HAZELCAST);
   }
 
@@ -98,6 +99,7 @@ class LibraryLogsTest {
     Map<String, String> log = run(backend, List.of("-Dlog4j2.level=INFO"), Transport.SOCKETS, "start", "probe");
 
     assertShort(log, "start");
+    assertThat(log.get("probe")).contains("gRPC has failed").doesNotContain("a stream was closed");
     assertQuiet(log, RATIS, GRPC);
   }
 

@@ -27,7 +27,7 @@ import org.slf4j.LoggerFactory;
 final class LoggingApplication {
   static final String STEP = "== ";
   static final String RATIS = "org.apache.ratis.server.raftlog.segmented.SegmentedRaftLogWorker";
-  static final String GRPC = "org.apache.ratis.thirdparty.io.grpc.netty.NettyServerHandler";
+  static final String GRPC = "org.apache.ratis.thirdparty.io.grpc.internal.ServerImpl";
   static final String HAZELCAST = "com.hazelcast.instance.impl.Node";
   static final String OWN = "com.example.Shop";
 
@@ -128,6 +128,10 @@ final class LoggingApplication {
       logger.warn("warning of {}", name);
       logger.error("error of {}", name);
     }
+    java.util.logging.Logger grpc =
+        java.util.logging.Logger.getLogger("org.apache.ratis.thirdparty.io.grpc.netty.NettyServerHandler");
+    grpc.warning("a stream was closed");
+    grpc.severe("gRPC has failed");
   }
 
   private static void until(BooleanSupplier condition) throws InterruptedException {
