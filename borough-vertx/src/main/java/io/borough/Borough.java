@@ -75,10 +75,11 @@ public interface Borough {
    * <ul>
    *   <li>Every instance may call {@link #start(Supplier)}. The first call starts the node, and the others complete or
    *       fail with that start.
-   *   <li>A deployment that repeats an earlier one gets the earlier one's result and deploys nothing. It repeats it
-   *       when it has the same pattern, equal options, and a supplier or function of the same class, as lambdas have
-   *       that stand at the same place in the source. So only the first instance's lambda is used, by all threads. Any
-   *       other deployment of a pattern that is taken fails with {@code INVALID_ARGUMENT}.
+   *   <li>A deployment, or a call of {@link #turns} or {@link #task}, that repeats an earlier one gets its result and
+   *       changes nothing. It repeats it when it has the same pattern or name, equal options, and a supplier or
+   *       function of the same class, as lambdas have that stand at the same place in the source. So only the first
+   *       instance's lambda is used, by all threads. Any other deployment of a pattern that is taken fails with {@code
+   *       INVALID_ARGUMENT}.
    *   <li>The node and its deployments belong to the Vert.x. They stay when a verticle is undeployed, and end when the
    *       Vert.x is closed. {@link #stop()} stops the node for all instances, so a verticle does not call it.
    * </ul>

@@ -246,8 +246,10 @@ final class DataNode extends AbstractNode {
 
   @Override
   public Borough task(String name, TaskOptions taskOptions, Function<Task, Future<Payload>> function) {
-    registry.tasks().add(name, taskOptions, function);
-    return this;
+    JsonObject settings = taskOptions == null ? null : JsonObject.of(
+        "maxRunning", taskOptions.getMaxRunning(), "maxAttempts", taskOptions.getMaxAttempts(),
+        "timeoutMs", taskOptions.getTimeoutMs(), "firstPauseMs", taskOptions.getFirstPauseMs());
+    return registerOnce(name, function, settings, () -> registry.tasks().add(name, taskOptions, function));
   }
 
   @Override

@@ -16,6 +16,7 @@ import io.borough.info.Health;
 import io.borough.options.ActorOptions;
 import io.borough.options.BoroughOptions;
 import io.borough.options.RequestOptions;
+import io.borough.options.TaskOptions;
 import io.borough.testing.NodeTest;
 import io.borough.verticles.kit.HttpApi;
 import io.vertx.core.DeploymentOptions;
@@ -76,10 +77,15 @@ class SharedNodeTest {
       Borough node = Borough.shared(vertx, config());
       NODES.add(node);
       node.turns("turn/*", turn -> Future.succeededFuture(Payload.of("turn")));
+      registerTask(node, new TaskOptions());
       return node.start(() -> Future.all(deployGreeters(node, "service/*"),
           node.deploy(Counted::new, new DeploymentOptions()),
           node.deploy("handler/*", Counted::new, new DeploymentOptions())));
     }
+  }
+
+  private static void registerTask(Borough node, TaskOptions options) {
+    node.task("mail", options, task -> Future.succeededFuture());
   }
 
   private static Future<String> deployGreeters(Borough node, String pattern) {
@@ -129,6 +135,8 @@ class SharedNodeTest {
     assertThat(failureCode(borough.deployService("service/*", Greeter.class, GreeterActor::new, new ActorOptions())))
         .isEqualTo(ErrorCode.INVALID_ARGUMENT);
     assertRefused(() -> borough.turns("turn/*", turn -> null), ErrorCode.INVALID_ARGUMENT, "already");
+    assertRefused(() -> registerTask(borough, new TaskOptions().setMaxRunning(1)), ErrorCode.INVALID_ARGUMENT,
+        "already");
   }
 
   @Test
