@@ -21,6 +21,7 @@
     <module>borough-vertx</module>
     <module>borough-verticles</module>
     <module>borough-verticles/tools</module>
+    <module>borough-verticles/junit5</module>
     <module>examples</module>
     <module>.ci</module>
   </modules>
@@ -199,6 +200,11 @@
       <dependency>
         <groupId>io.borough</groupId>
         <artifactId>borough-tools</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.borough</groupId>
+        <artifactId>borough-junit5</artifactId>
         <version>${project.version}</version>
       </dependency>
 

@@ -68,6 +68,11 @@
     </dependency>
     <dependency>
       <groupId>io.borough</groupId>
+      <artifactId>borough-junit5</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.borough</groupId>
       <artifactId>borough-vertx</artifactId>
       <type>test-jar</type>
       <scope>test</scope>

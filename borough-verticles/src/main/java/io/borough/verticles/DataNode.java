@@ -60,6 +60,7 @@ final class DataNode extends AbstractNode {
   private LeaveRequester leaving; // guarded by this; null while the node is not leaving
   private volatile boolean hasLeft; // this node has left its ring permanently
   private volatile NodeId nodeId;
+  private volatile NodeBootstrap parts; // of the last start; null before the first
   private volatile SharedDeployments shared; // null unless this is the shared node of its Vert.x
 
   /**
@@ -93,9 +94,18 @@ final class DataNode extends AbstractNode {
   }
 
   private NodeBootstrap bootstrap(Supplier<Future<?>> deployments) {
-    return new NodeBootstrap(options, given, names, client,
+    parts = new NodeBootstrap(options, given, names, client,
         new NodeBootstrap.Application(handlers, registry, deployments),
         new NodeEvents(id -> nodeId = id, this::left, this::stop, this::report));
+    return parts;
+  }
+
+  NodeBootstrap parts() {
+    return parts;
+  }
+
+  DeploymentRegistry registry() {
+    return registry;
   }
 
   @Override

@@ -31,7 +31,7 @@ public final class ActorVerticle extends VerticleBase {
 
   @Override
   public Future<?> start() {
-    runner = new TurnRunner(host, context, registry.metrics(), actors.actor(), true, options, maxOpen,
+    runner = new TurnRunner(host, context, registry.metrics(), registry.wrapped(actors.actor()), true, options, maxOpen,
         registry.rulesOf(options));
     actors.add(runner);
     return Future.succeededFuture();

@@ -30,6 +30,7 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 
 /** The handlers, actors and functions that are deployed on this node, by the patterns of partitions. Thread: any. */
 public final class DeploymentRegistry {
@@ -41,6 +42,7 @@ public final class DeploymentRegistry {
   private final Functions missing = new Functions("", Missing::new, false);
   private volatile BiConsumer<List<String>, List<String>> listener = (turns, handlers) -> { };
   private final Ticker ticker;
+  private volatile UnaryOperator<Supplier<? extends PartitionActor>> wrapper = UnaryOperator.identity();
   private volatile long changedNanos;
 
   /** Creates an empty registry. */
@@ -150,6 +152,16 @@ public final class DeploymentRegistry {
   /** Returns what all actors have done. */
   public TurnMetrics metrics() {
     return metrics;
+  }
+
+  /** Replaces the actors of all later deployments by what a function makes of them, for tests. */
+  public void wrapActors(UnaryOperator<Supplier<? extends PartitionActor>> next) {
+    wrapper = next;
+  }
+
+  /** Returns the actors that run in place of an application's, which are the same ones outside of tests. */
+  Supplier<? extends PartitionActor> wrapped(Supplier<? extends PartitionActor> actors) {
+    return wrapper.apply(actors);
   }
 
   /** Sets the listener that receives the patterns of turns and those of handlers, at once and whenever they change. */

@@ -330,8 +330,8 @@ public final class RequestDispatcherVerticle extends VerticleBase implements Met
   }
 
   private TurnRunner newRunner(Functions functions) {
-    return new TurnRunner(host, functionContext.get(), registry.metrics(), functions.actor(), functions.keepsIdle(),
-        new ActorOptions(), maxOpen, registry.rulesOf(new ActorOptions()));
+    return new TurnRunner(host, functionContext.get(), registry.metrics(), registry.wrapped(functions.actor()),
+        functions.keepsIdle(), new ActorOptions(), maxOpen, registry.rulesOf(new ActorOptions()));
   }
 
   /** Returns this node's leadership of a request's shard, or fails the request and returns null. */

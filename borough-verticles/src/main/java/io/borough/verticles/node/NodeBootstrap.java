@@ -346,6 +346,16 @@ public final class NodeBootstrap implements NodeLifecycle.Run {
     return first.future();
   }
 
+  /** Returns the node's Raft verticle, or null until the start has created it. */
+  public RaftVerticle raft() {
+    return leading;
+  }
+
+  /** Makes {@link #stop} close the parts without finishing open requests or transferring leaderships. */
+  public void skipRetirement() {
+    retiring.set(true);
+  }
+
   private void stopOutdated(BoroughException failure) {
     retiring.set(true); // no other node takes a leadership from this one
     events.failed().accept(failure);

@@ -215,6 +215,11 @@ public final class RaftVerticle extends VerticleBase implements MetricSource {
     return server;
   }
 
+  /** Returns what a test controls this node's groups by. Known once the verticle is deployed. Any thread. */
+  public RaftControl control() {
+    return new RaftControl(context, server, running.groups);
+  }
+
   @Override
   public void registerMetrics(MetricRegistrar registrar) {
     List.of(metrics, space, rate, resumer, audit, timers.stats(), outboxes, tasks)

@@ -9,6 +9,8 @@ import io.borough.Turn;
 import io.borough.impl.async.CallerContext;
 import io.borough.impl.client.ClientRuntime;
 import io.borough.impl.client.request.FollowingStream;
+import io.borough.impl.client.routing.RequestRouter;
+import io.borough.impl.transport.peer.FrameMessenger;
 import io.borough.info.Health;
 import io.borough.info.RingInfo;
 import io.borough.options.RequestOptions;
@@ -90,5 +92,15 @@ public abstract class AbstractNode implements Borough {
   @Override
   public final Future<RingInfo> ring() {
     return client.cluster().ring();
+  }
+
+  /** Returns the messenger of the running node, for the test kit. */
+  public final FrameMessenger messenger() {
+    return (FrameMessenger) client.messenger();
+  }
+
+  /** Returns the router of the running node, for the test kit. */
+  public final RequestRouter router() {
+    return client.router();
   }
 }

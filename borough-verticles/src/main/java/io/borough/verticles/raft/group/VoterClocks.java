@@ -65,10 +65,10 @@ public final class VoterClocks {
     askedNanos.put(peer, nanos);
     long sentMs = node.nanos() / MS;
     messenger.<TermsConfirmed>request(busId, new ConfirmTerms(List.of()), TIMEOUT_MS).onComplete(reply -> {
-      if (reply.failed()) {
+      long gotMs = node.nanos() / MS;
+      if (reply.failed() || gotMs - sentMs > TIMEOUT_MS) { // a pause, or a test that has advanced the clock
         askedNanos.remove(peer, nanos);
       } else if (reply.result().nowMs() > 0) { // nodes of the former version do not say it
-        long gotMs = node.nanos() / MS;
         distances.put(peer, reply.result().nowMs() - (sentMs + (gotMs - sentMs) / 2));
       }
     });

@@ -37,6 +37,17 @@ public record Elections(RaftServer server) {
     }
   }
 
+  /** Makes this node stand for election at once in a new group. Does nothing when the group has had an election. */
+  public void electFirst(RaftServer.Division division) {
+    try {
+      if (division.getInfo().getCurrentTerm() == 0) {
+        elect(division, server.getId());
+      }
+    } catch (IOException | RuntimeException e) {
+      LOG.debug("{} elects after its timeout", division.getMemberId(), e);
+    }
+  }
+
   /**
    * Makes a group elect another leader at once, with this node as the candidate. Does nothing when the group follows
    * another leader by now.

@@ -165,6 +165,11 @@ public final class RequestRouter {
     return routes;
   }
 
+  /** Returns how many reads, writes and requests to turns have not completed. */
+  public int openCalls() {
+    return asking.size();
+  }
+
   /** Returns how many calls wait for their next attempt. */
   int waiting() {
     return waiting.size();

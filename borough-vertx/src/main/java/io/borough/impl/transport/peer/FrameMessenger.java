@@ -277,6 +277,15 @@ public final class FrameMessenger implements Messenger {
   }
 
   /**
+   * Discards replies to this node's calls, for tests. Such a call fails with {@code CONNECTION_LOST}.
+   *
+   * @param which called with each reply, on the thread that received it
+   */
+  public void loseReplies(Predicate<WireMessage> which) {
+    pending.loseReplies(which);
+  }
+
+  /**
    * Calls back on the current context with the bus id of a node from which the first frame arrives, also after the node
    * was dropped.
    */

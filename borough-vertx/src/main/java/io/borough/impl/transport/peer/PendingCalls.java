@@ -39,6 +39,7 @@ public final class PendingCalls {
   private final AtomicLong lastId = new AtomicLong();
   private final Map<Long, Call> calls = new ConcurrentHashMap<>();
   private volatile BiConsumer<BusId, WireMessage> lateReply = (from, reply) -> { };
+  private volatile Predicate<WireMessage> lostReplies; // null unless a test loses replies
 
   /**
    * Makes the calls of a node.
@@ -83,6 +84,10 @@ public final class PendingCalls {
 
   void onLateReply(BiConsumer<BusId, WireMessage> handler) {
     lateReply = handler;
+  }
+
+  void loseReplies(Predicate<WireMessage> which) {
+    lostReplies = which;
   }
 
   /** Handles a reply whose call has ended. */
@@ -207,7 +212,11 @@ public final class PendingCalls {
     public void reply(WireMessage reply) {
       bytes.end(); // a reply that has waited does not count against itself
       int size = ByteBudget.costOf(reply);
-      if (size > 0 && (reply instanceof HandlerReply || reply instanceof HandlerRefusal) && account.isOverdrawn()) {
+      Predicate<WireMessage> lost = lostReplies;
+      if (lost != null && isPending() && lost.test(reply)) {
+        fail(ErrorCode.CONNECTION_LOST.failure("the test has lost the reply from " + busId));
+      } else if (size > 0 && (reply instanceof HandlerReply || reply instanceof HandlerRefusal)
+          && account.isOverdrawn()) {
         fail(ByteBudget.dropped()); // and the reply is late then, which resets its streams
       } else if (size >= LARGE_READ_BYTES && message instanceof ReadRequest read
           && !read.shard().equals(ShardId.SYSTEM) && account.isOverdrawn()) {

@@ -85,6 +85,43 @@ public class ReadView extends ReceivedCall implements TurnCalls.Source, ActorCal
     this.writes = writes;
   }
 
+  /** Creates a view with the call, the time and the revision of another one. */
+  ReadView(ReadView model, Payload payload, List<Overlay> writes) {
+    super(model);
+    this.chain = model.chain;
+    this.awaitedBy = model.awaitedBy;
+    this.holdsPartition = model.holdsPartition;
+    this.cluster = model.cluster;
+    this.leader = model.leader;
+    this.partition = model.partition;
+    this.payload = payload;
+    this.writes = writes;
+    begin(model.nowMs, model.revision);
+    connect(model.outlet, model.formerWrites);
+  }
+
+  /**
+   * Returns a second view of the same call, as it was before the actor was called, for the test kit. Its writes are
+   * never proposed. The caller ends it.
+   */
+  public ReadView duplicate(Payload given) {
+    return new ReadView(this, given, writes);
+  }
+
+  /** Returns a view from which a second actor is activated for a {@link #duplicate}. The caller ends it. */
+  public final ReadView duplicateForActivation() {
+    return new ReadView(this, null, List.of(writesBefore()));
+  }
+
+  /** Returns the writes of former turns that may not be applied yet. */
+  final Overlay writesBefore() {
+    return writes.get(writes.size() - 1);
+  }
+
+  final PartitionCalls calls() {
+    return partition;
+  }
+
   /** Sets the shard's time and revision, before the actor is called. */
   final void begin(long shardMs, long shardRevision) {
     nowMs = shardMs;

@@ -39,6 +39,11 @@ public class ReceivedCall implements Call {
     this.request = request;
   }
 
+  /** Creates a call with the caller of another one, which ends separately. */
+  ReceivedCall(ReceivedCall model) {
+    this(model.callers, model.inbound, model.request);
+  }
+
   @Override
   public String id() {
     if (inbound == null || request.requestId().length() == 0) {

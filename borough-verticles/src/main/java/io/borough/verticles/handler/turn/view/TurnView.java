@@ -93,6 +93,23 @@ public final class TurnView extends ReadView implements Turn {
     }
   }
 
+  private TurnView(TurnView model, Payload payload, Overlay own) {
+    super(model, payload, List.of(own, model.writesBefore()));
+    this.own = own;
+    this.origin = model.origin;
+    this.rules = model.rules;
+    this.featureLevel = model.featureLevel;
+    this.batch = new BatchClient(model.calls());
+    this.account = model.account;
+    this.tasks = origin.taskResult() == null ? null : new TurnTasks(origin.taskResult().key());
+    this.formerBytes = 0; // the model has reserved them
+  }
+
+  @Override
+  public TurnView duplicate(Payload given) {
+    return new TurnView(this, given, new Overlay());
+  }
+
   @Override
   public Turn put(Buffer key, Buffer value) {
     Buffer ownKey = copy(key);

@@ -1,0 +1,147 @@
+package io.borough.junit5;
+
+import io.borough.Borough;
+import io.borough.OutboxMessage;
+import io.borough.OutboxSummary;
+import io.borough.impl.message.StorageMessages.DueTimer;
+import io.borough.impl.message.StorageMessages.DueTimers;
+import io.borough.impl.message.StorageMessages.DueTimersRequest;
+import io.borough.impl.topology.RingShard;
+import io.borough.impl.topology.ShardId;
+import io.borough.impl.transport.Messenger;
+import io.borough.junit5.Leaders.Leader;
+import io.borough.verticles.raft.RaftControl.Led;
+import io.borough.verticles.statemachine.ShardStore;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/** One wait for the work that a cluster does by itself: expiry, timers and messages. Thread: the test's. */
+final class Backlog {
+  private static final long MARGIN_MS = 50; // the leaders know each other's clocks only to within a round trip
+  private static final int QUIET_POLLS = 10;
+  private static final int MAX_LISTED = 1_000;
+  private static final int MAX_NAMED = 10;
+
+  private final Leaders leaders;
+  private final Borough client;
+  private final Waiter waiter;
+  private final long horizonMs;
+  private final boolean awaitsRetries;
+  private final Map<ShardId, Long> expiryHorizonsMs = new HashMap<>(); // by the clock of each shard's log
+  private Map<ShardId, Long> quietIndexes = Map.of(); // the applied indexes at the last poll that found nothing
+  private int quietPolls;
+
+  /**
+   * Prepares a wait.
+   *
+   * @param nowMs the cluster's time; what becomes due later is not awaited
+   * @param awaitsRetries whether failed work is awaited although its next attempt is not due, and so are shards
+   *     without a majority
+   */
+  Backlog(Leaders leaders, Borough client, Waiter waiter, long nowMs, boolean awaitsRetries) {
+    this.leaders = leaders;
+    this.client = client;
+    this.waiter = waiter;
+    this.horizonMs = nowMs + MARGIN_MS;
+    this.awaitsRetries = awaitsRetries;
+  }
+
+  /**
+   * Describes what is left. The shards are asked one after the other, so a message may pass from one that is asked
+   * later to one that was asked already. Therefore nothing is left only when a second poll finds the same logs; under
+   * continuous writes, when several polls in a row find nothing.
+   */
+  List<String> poll() {
+    Map<ShardId, Leader> found = leaders.find();
+    Map<ShardId, Long> indexes = new HashMap<>();
+    found.forEach((shard, leader) -> indexes.put(shard, leader.shard().appliedIndex()));
+    List<String> left = describe(found);
+    quietPolls = left.isEmpty() ? quietPolls + 1 : 0;
+    boolean unchanged = quietPolls > 1 && indexes.equals(quietIndexes);
+    quietIndexes = indexes;
+    return !left.isEmpty() ? left.stream().limit(MAX_NAMED).toList()
+        : unchanged || quietPolls >= QUIET_POLLS ? List.of() : List.of("the shards are still being written to");
+  }
+
+  private List<String> describe(Map<ShardId, Leader> found) {
+    List<String> left = new ArrayList<>();
+    boolean allServe = true;
+    boolean hasMessages = false;
+    for (RingShard row : leaders.ring().shards()) {
+      Leader leader = leaders.hasMajority(row) ? found.get(row.shard()) : null;
+      allServe &= leader != null;
+      if (leader == null && (awaitsRetries || leaders.hasMajority(row))) {
+        left.add(leaders.leaderless(row.shard()));
+      } else if (leader != null && !row.shard().isSystem()) {
+        describeDue(leader, left);
+        hasMessages |= leader.shard().store().outboxTotals().queued() > 0;
+      }
+    }
+    if (hasMessages && allServe) {
+      describeMessages(left);
+    }
+    return left;
+  }
+
+  private void describeDue(Leader leader, List<String> left) {
+    Led led = leader.shard();
+    ShardStore store = led.store();
+    if (led.clockMs() == 0 || led.timersMs() < horizonMs - 2 * MARGIN_MS) {
+      left.add("the clock of shard " + led.shard() + " is behind");
+      return;
+    }
+    long expiryMs = expiryHorizonsMs.computeIfAbsent(led.shard(), shard -> led.clockMs() + MARGIN_MS);
+    if (store.nextExpiryMs() <= expiryMs) {
+      left.add("shard " + led.shard() + " has expired entries");
+    }
+    if (store.nextMessageMs() <= horizonMs) {
+      left.add("shard " + led.shard() + " has delayed messages that are due");
+    }
+    if (store.nextTimerMs() <= horizonMs) {
+      Messenger messenger = leader.node().messenger();
+      DueTimers due = waiter.result("listing timers", messenger.request(messenger.busId(),
+          new DueTimersRequest(led.shard(), DueTimer.firstAt(0), horizonMs, MAX_NAMED, false),
+          waiter.timeout().toMillis()));
+      due.timers().forEach(timer -> left.add("the timer " + timer.id() + " of " + timer.partition() + " has not run"));
+    }
+  }
+
+  private void describeMessages(List<String> left) {
+    List<OutboxSummary> page;
+    String after = null;
+    do {
+      page = waiter.result("listing outboxes", client.outboxes("", after, MAX_LISTED));
+      for (int i = 0; i < page.size() && left.size() < MAX_NAMED; i++) {
+        after = page.get(i).partition();
+        describeOutbox(after, left);
+      }
+    } while (page.size() == MAX_LISTED && left.size() < MAX_NAMED);
+  }
+
+  /** Describes the first message for each receiver: the later ones wait for it. */
+  private void describeOutbox(String sender, List<String> left) {
+    Set<String> receivers = new HashSet<>();
+    List<OutboxMessage> page;
+    String after = null;
+    do {
+      page = waiter.result("listing messages", client.partition(sender).outbox(after, MAX_LISTED));
+      for (OutboxMessage message : page) {
+        after = message.cursor();
+        if (message.due() == null && receivers.add(message.receiver()) && isAwaited(message.next())) {
+          left.add("a message from " + sender + " to " + message.receiver() + (message.failures() == 0
+              ? " has not arrived; is its receiver deployed?"
+              : " has failed " + message.failures() + " times, last with: " + message.lastFailure()));
+        }
+      }
+    } while (!page.isEmpty() && left.isEmpty());
+  }
+
+  private boolean isAwaited(Instant nextAttempt) {
+    return awaitsRetries || nextAttempt == null || nextAttempt.toEpochMilli() <= horizonMs;
+  }
+}

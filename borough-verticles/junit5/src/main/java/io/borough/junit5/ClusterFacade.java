@@ -1,0 +1,78 @@
+package io.borough.junit5;
+
+import io.borough.Borough;
+import io.borough.error.ErrorCode;
+import io.borough.impl.async.CallerContext;
+import io.vertx.core.Future;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Method;
+import java.lang.reflect.Proxy;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.junit.platform.commons.support.ReflectionSupport;
+
+/**
+ * The {@link Borough} that a test gets: a client for calls, which passes deployments on to all data nodes and remembers
+ * them for restarts. Thread: any.
+ */
+final class ClusterFacade implements InvocationHandler {
+  private static final Set<String> DEPLOYING =
+      Set.of("deploy", "deployActor", "deployService", "requestHandler", "turns", "task");
+  private static final Set<String> LIFECYCLE = Set.of("start", "stop", "join", "leave");
+
+  private final Borough client;
+  private final List<TestNode> nodes;
+  private final List<Deployment> deployments = new CopyOnWriteArrayList<>();
+
+  /** A call that has deployed something. */
+  private record Deployment(Method method, Object[] arguments) {
+    Future<?> on(Borough node) {
+      return call(node, method, arguments) instanceof Future<?> deployed ? deployed : Future.succeededFuture();
+    }
+  }
+
+  ClusterFacade(Borough client, List<TestNode> nodes) {
+    this.client = client;
+    this.nodes = nodes;
+  }
+
+  Borough asBorough() {
+    return (Borough) Proxy.newProxyInstance(Borough.class.getClassLoader(), new Class<?>[] {Borough.class}, this);
+  }
+
+  /** Repeats all deployments on a node that starts. */
+  Future<?> redeploy(Borough node) {
+    return Future.all(deployments.stream().map(deployment -> deployment.on(node)).toList());
+  }
+
+  @Override
+  public Object invoke(Object facade, Method method, Object[] arguments) {
+    if (method.getName().equals("equals")) {
+      return facade == arguments[0];
+    } else if (LIFECYCLE.contains(method.getName())) {
+      return Future.failedFuture(ErrorCode.UNSUPPORTED.failure(
+          method.getName() + ": the test kit starts and stops its nodes; use the methods of TestNode"));
+    } else if (DEPLOYING.contains(method.getName())) {
+      Future<?> deployed = deploy(new Deployment(method, arguments));
+      return method.getReturnType() == Borough.class ? facade : deployed;
+    }
+    Object result = call(client, method, arguments);
+    return result == client ? facade : result;
+  }
+
+  /** Completes with the result of the first running node, when all have deployed. */
+  private Future<?> deploy(Deployment deployment) {
+    List<Future<?>> results = new ArrayList<>();
+    nodes.stream().filter(node -> !node.isDown()).forEach(node -> results.add(deployment.on(node.borough())));
+    deployments.add(deployment);
+    return CallerContext.returning(Future.join(results)
+        .andThen(all -> deployments.removeIf(each -> all.failed() && each == deployment))
+        .map(all -> results.isEmpty() ? null : results.get(0).result()));
+  }
+
+  private static Object call(Borough target, Method method, Object[] arguments) {
+    return ReflectionSupport.invokeMethod(method, target, arguments);
+  }
+}

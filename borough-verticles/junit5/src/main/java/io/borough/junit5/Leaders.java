@@ -1,0 +1,120 @@
+package io.borough.junit5;
+
+import io.borough.impl.client.routing.RoutingTable;
+import io.borough.impl.message.Ack;
+import io.borough.impl.message.MembershipMessages.LeaderHint;
+import io.borough.impl.message.RaftMessages.TransferLeader;
+import io.borough.impl.topology.Ring;
+import io.borough.impl.topology.RingShard;
+import io.borough.impl.topology.ShardId;
+import io.borough.impl.transport.Messenger;
+import io.borough.verticles.raft.RaftControl.Led;
+import io.vertx.core.Future;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
+
+/** Finds and moves the leaders of a cluster's shards, by asking the reachable nodes themselves. Thread: the test's. */
+final class Leaders {
+  private final List<TestNode> nodes;
+  private final Supplier<Ring> ring;
+  private final Waiter waiter;
+
+  /** A shard's leader, and its view of the shard. */
+  record Leader(TestNode node, Led shard) {}
+
+  Leaders(List<TestNode> nodes, Supplier<Ring> ring, Waiter waiter) {
+    this.nodes = nodes;
+    this.ring = ring;
+    this.waiter = waiter;
+  }
+
+  Ring ring() {
+    return ring.get();
+  }
+
+  /** Returns the leaders that serve now. */
+  Map<ShardId, Leader> find() {
+    Map<ShardId, Leader> leaders = new HashMap<>();
+    for (TestNode node : nodes) {
+      if (node.isReachable()) {
+        for (Led led : waiter.result("asking " + node + " for its shards", node.controlled().raft().led())) {
+          leaders.merge(led.shard(), new Leader(node, led),
+              (one, other) -> one.shard().term() > other.shard().term() ? one : other);
+        }
+      }
+    }
+    return leaders;
+  }
+
+  /** Waits until a shard has a leader, and returns it. */
+  Leader await(ShardId shard) {
+    AtomicReference<Leader> found = new AtomicReference<>();
+    waiter.until("a leader", () -> {
+      found.set(find().get(shard));
+      return found.get() == null ? List.of(leaderless(shard)) : List.of();
+    });
+    return found.get();
+  }
+
+  String leaderless(ShardId shard) {
+    RingShard row = ring().shard(shard);
+    return "shard " + shard + " has no leader; " + reachable(row).size() + " of its " + row.replicas().size()
+        + " replicas are reachable";
+  }
+
+  /** Returns the reachable nodes that hold a shard, the preferred leader first. */
+  List<TestNode> reachable(RingShard row) {
+    return row.replicas().stream().flatMap(id -> nodes.stream().filter(node -> node.id().equals(id)))
+        .filter(TestNode::isReachable).toList();
+  }
+
+  boolean hasMajority(RingShard row) {
+    return 2 * reachable(row).size() > row.replicas().size();
+  }
+
+  /** Asks a leader to transfer its leadership. */
+  Future<Ack> transfer(Leader leader, TestNode to) {
+    Messenger messenger = leader.node().messenger();
+    return messenger.request(messenger.busId(), new TransferLeader(leader.shard().shard(), to.id()),
+        waiter.timeout().toMillis());
+  }
+
+  /**
+   * Returns what keeps the shards that have a majority from being settled. Returns leaderships to their preferred
+   * nodes, which the nodes themselves do at a slow pace.
+   *
+   * @param routes those of the client and of the reachable nodes, which must know the leaders
+   */
+  List<String> settle(List<RoutingTable> routes) {
+    Map<ShardId, Leader> leaders = find();
+    List<String> obstacles = new ArrayList<>();
+    List<Future<Ack>> transfers = new ArrayList<>();
+    for (RingShard row : ring().shards().stream().filter(this::hasMajority).toList()) {
+      Leader leader = leaders.get(row.shard());
+      TestNode preferred = reachable(row).get(0);
+      if (leader == null) {
+        obstacles.add(leaderless(row.shard()));
+      } else if (row.move() != null) {
+        obstacles.add("a replica of shard " + row.shard() + " is being moved");
+      } else if (leader.node() != preferred && preferred.id().equals(row.replicas().get(0))) {
+        obstacles.add(leader.node() + " leads shard " + row.shard() + " in place of " + preferred);
+        transfers.add(transfer(leader, preferred));
+      } else if (!leader.shard().knowsTime()) {
+        obstacles.add("the leader of shard " + row.shard() + " does not know the clocks of its followers");
+      } else if (!routes.stream().allMatch(table -> knows(table, leader))) {
+        obstacles.add("not all nodes know the leader of shard " + row.shard());
+      }
+    }
+    waiter.result("the transfer of leaderships", Future.join(transfers).otherwiseEmpty()); // the next poll tries again
+    return obstacles;
+  }
+
+  private static boolean knows(RoutingTable routes, Leader leader) {
+    LeaderHint hint = routes.leaderOf(leader.shard().shard());
+    return hint != null && hint.term() == leader.shard().term();
+  }
+}

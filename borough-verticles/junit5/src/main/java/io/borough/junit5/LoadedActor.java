@@ -1,0 +1,52 @@
+package io.borough.junit5;
+
+import io.borough.ActorCalls;
+import io.borough.PartitionActor;
+import io.borough.impl.async.Contexts;
+import io.borough.verticles.handler.turn.view.DeclaredValues;
+import io.borough.verticles.handler.turn.view.ReadView;
+import io.vertx.core.Context;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import io.vertx.core.buffer.Buffer;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.Function;
+
+/** An application's actor with its declared values, which a {@link StrictActor} calls. Thread: the actor's context. */
+final class LoadedActor {
+  private final PartitionActor actor;
+  private final Context context;
+  private DeclaredValues values = DeclaredValues.NONE;
+
+  LoadedActor(PartitionActor actor, Context context) {
+    this.actor = actor;
+    this.context = context;
+  }
+
+  PartitionActor actor() {
+    return actor;
+  }
+
+  /** Loads the declared values, and then activates the actor. */
+  Future<Void> activate(ReadView state) {
+    List<Buffer> keys = ActorCalls.valueKeys(actor);
+    return state.getMany(keys).compose(stored -> {
+      values = new DeclaredValues(keys, stored);
+      return call(state, called -> called.activate(state));
+    });
+  }
+
+  /** Calls the actor in a task of its context, so that it may await, and inherits nothing from the former call. */
+  <T> Future<T> call(ReadView view, Function<PartitionActor, Future<T>> method) {
+    Promise<T> ended = Contexts.promise(context);
+    context.runOnContext(now -> Future.succeededFuture().compose(begun -> {
+      if (view.hasEnded()) {
+        throw view.isOver();
+      }
+      view.use(values);
+      return Objects.requireNonNull(ActorCalls.call(actor, view, method), "the actor returned a null future");
+    }).onComplete(ended));
+    return ended.future();
+  }
+}

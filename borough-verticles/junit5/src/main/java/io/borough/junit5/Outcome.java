@@ -1,0 +1,100 @@
+package io.borough.junit5;
+
+import io.borough.Payload;
+import io.borough.codec.BodyCodec;
+import io.borough.error.BoroughException;
+import io.borough.error.HandlerException;
+import io.borough.impl.client.request.StoredMessage;
+import io.borough.impl.client.request.StoredTimer;
+import io.borough.impl.command.Command.Mutation;
+import io.borough.impl.command.OutboxChange;
+import io.borough.verticles.handler.turn.reply.Refusals;
+import io.borough.verticles.handler.turn.view.ReadView;
+import io.borough.verticles.handler.turn.view.TurnView;
+import io.vertx.core.AsyncResult;
+import io.vertx.core.buffer.Buffer;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.HexFormat;
+import java.util.List;
+
+/**
+ * What one run of a turn or read has produced, in a form that can be compared.
+ *
+ * @param result the reply, the refusal or the failure, as text
+ * @param writes empty when the run has failed
+ * @param failed whether the run has failed in another way than by a refusal
+ */
+record Outcome(String result, List<Mutation> writes, boolean failed) {
+  private static final int MAX_CHARACTERS = 300;
+
+  /** Describes a run whose actor has just ended. */
+  static Outcome of(ReadView view, AsyncResult<?> ended) {
+    TurnView turn = view instanceof TurnView writing ? writing : null;
+    Throwable failure = turn != null && turn.aborted() != null ? turn.aborted() : ended.cause();
+    if (Refusals.isAnswer(failure) && failure instanceof HandlerException refusal) {
+      return new Outcome("the refusal " + refusal.reason() + " (" + refusal.getMessage() + ")", List.of(), false);
+    } else if (failure != null) {
+      return failed(failure);
+    }
+    try {
+      return new Outcome(ended.result() instanceof Payload reply ? describe(reply) : "no reply",
+          turn == null ? List.of() : turn.command(1).mutations(), false);
+    } catch (BoroughException e) { // the node refuses the reply or the writes too
+      return failed(e);
+    }
+  }
+
+  static Outcome failed(Throwable failure) {
+    return new Outcome("the failure " + failure, List.of(), true);
+  }
+
+  private static String describe(Payload reply) {
+    Buffer body = BodyCodec.encode(reply.rawBody()).bytes();
+    List<String> headers = reply.headers().entries().stream()
+        .filter(header -> !header.getKey().equalsIgnoreCase("content-type"))
+        .map(header -> header.getKey() + ": " + header.getValue()).toList();
+    return (body.length() == 0 ? "an empty reply" : "the reply " + text(body))
+        + (headers.isEmpty() ? "" : " with the headers " + headers)
+        + (reply.streamNames().isEmpty() ? "" : " with the streams " + reply.streamNames());
+  }
+
+  /** Returns how another outcome differs from this one, or null when it does not. */
+  String differenceTo(Outcome other) {
+    if (failed && other.failed) { // both write nothing, and their messages may name anything
+      return null;
+    } else if (!result.equals(other.result)) {
+      return shortened(result) + ", against " + shortened(other.result);
+    }
+    for (int i = 0; i < Math.max(writes.size(), other.writes.size()); i++) {
+      if (i >= writes.size() || i >= other.writes.size() || !writes.get(i).equals(other.writes.get(i))) {
+        return shortened(describeWrite(i)) + ", against " + shortened(other.describeWrite(i));
+      }
+    }
+    return null;
+  }
+
+  private String describeWrite(int index) {
+    Mutation write = index < writes.size() ? writes.get(index) : null;
+    if (write instanceof Mutation.Put put) {
+      return "the write " + text(put.key()) + " = " + text(put.value());
+    } else if (write instanceof OutboxChange.Send send) {
+      return "the message " + text(StoredMessage.of(send.message()).payload().body()) + " to " + send.receiver();
+    } else if (write instanceof Mutation.SetTimer set) {
+      return "the timer " + set.id() + (set.atMs() < 0 ? " in " + Duration.ofMillis(-set.atMs())
+          : " at " + Instant.ofEpochMilli(set.atMs())) + " with " + text(StoredTimer.of(set.timer()).payload().body());
+    }
+    return write == null ? "no further write" : "the write " + write;
+  }
+
+  /** Returns printable bytes as they are, and others as hexadecimal digits. */
+  private static String text(Buffer bytes) {
+    String text = bytes.toString();
+    return Buffer.buffer(text).equals(bytes) && text.chars().noneMatch(Character::isISOControl) ? text
+        : "0x" + HexFormat.of().formatHex(bytes.getBytes());
+  }
+
+  private static String shortened(String text) {
+    return text.length() > MAX_CHARACTERS ? text.substring(0, MAX_CHARACTERS) + "..." : text;
+  }
+}

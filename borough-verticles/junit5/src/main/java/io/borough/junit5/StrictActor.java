@@ -1,0 +1,201 @@
+package io.borough.junit5;
+
+import io.borough.Deactivation;
+import io.borough.DeadLetter;
+import io.borough.PartitionActor;
+import io.borough.Payload;
+import io.borough.ReadTurn;
+import io.borough.ServiceActor;
+import io.borough.TaskResult;
+import io.borough.Timer;
+import io.borough.Turn;
+import io.borough.impl.client.request.PayloadStreams;
+import io.borough.impl.message.HandlerMessages.PayloadParts;
+import io.borough.impl.message.RaftMessages.ConfirmReads;
+import io.borough.impl.message.RaftMessages.ReadsConfirmed;
+import io.borough.impl.transport.Messenger;
+import io.borough.verticles.handler.turn.view.ReadView;
+import io.borough.verticles.logging.EscapingLogger;
+import io.vertx.core.Context;
+import io.vertx.core.Future;
+import io.vertx.core.Vertx;
+import io.vertx.core.buffer.Buffer;
+import java.util.List;
+import java.util.function.BiFunction;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+
+/**
+ * Runs each call twice. The first run is a rehearsal, on an actor that is rebuilt from the store and whose writes and
+ * commit handlers are discarded. The second run counts, on an actor that is kept as in production.
+ *
+ * <p>When the two differ, a second rehearsal tells why. If it differs from the first too, the call depends on something
+ * outside of its partition. Otherwise the kept actor knows something that is not stored.
+ *
+ * <p>Thread: the actor's context.
+ */
+final class StrictActor extends PartitionActor {
+  private static final Logger LOG = EscapingLogger.of(StrictActor.class);
+  private static final long CONFIRM_MS = 5_000;
+
+  private final Supplier<? extends PartitionActor> actors;
+  private final Supplier<Messenger> node;
+  private final StrictMode mode;
+  private final Context context = Vertx.currentContext();
+  private final LoadedActor kept;
+  private Future<Long> directWrite; // the last one before the activation; null when the partition is not checked
+
+  /** A method of actors, called with a view. */
+  private interface Invocation<T> extends BiFunction<PartitionActor, ReadView, Future<T>> {}
+
+  /**
+   * A run whose writes were discarded.
+   *
+   * @param unstored the fields in which the rebuilt actor differed from the kept one before the run
+   * @param changed the fields that the run has changed
+   */
+  private record Rehearsal(Outcome outcome, List<String> unstored, List<String> changed) {}
+
+  StrictActor(Supplier<? extends PartitionActor> actors, Supplier<Messenger> node, StrictMode mode) {
+    this.actors = actors;
+    this.node = node;
+    this.mode = mode;
+    this.kept = new LoadedActor(actors.get(), context);
+  }
+
+  @Override
+  public Future<Void> activate(ReadTurn state) {
+    ReadView view = (ReadView) state;
+    if (!mode.checks(state.partition())) {
+      return kept.activate(view);
+    }
+    directWrite = lastDirectWrite(view);
+    return directWrite.transform(known -> kept.activate(view));
+  }
+
+  @Override
+  public Future<Payload> turn(Turn turn) {
+    return run("turn", turn, (actor, view) -> actor.turn((Turn) view));
+  }
+
+  @Override
+  public Future<Payload> read(ReadTurn read) {
+    return run("read", read, PartitionActor::read);
+  }
+
+  @Override
+  public Future<Void> timer(Turn turn, Timer timer) {
+    return run("turn of the timer " + timer.id(), turn, (actor, view) -> actor.timer((Turn) view, timer));
+  }
+
+  @Override
+  public Future<Void> undelivered(Turn turn, DeadLetter letter) {
+    return run("turn of an undelivered message", turn, (actor, view) -> actor.undelivered((Turn) view, letter));
+  }
+
+  @Override
+  public Future<Void> taskEnded(Turn turn, TaskResult result) {
+    return run("turn of the task " + result.key(), turn, (actor, view) -> actor.taskEnded((Turn) view, result));
+  }
+
+  @Override
+  public void deactivate(Deactivation why) {
+    kept.actor().deactivate(why);
+  }
+
+  private <T> Future<T> run(String kind, ReadTurn call, Invocation<T> method) {
+    ReadView view = (ReadView) call;
+    Payload payload = view.payload();
+    if (directWrite == null || payload != null && !payload.streamNames().isEmpty()) { // a stream is read only once
+      return kept.call(view, actor -> method.apply(actor, view));
+    }
+    Supplier<Payload> payloads = payload == null ? () -> null : copiesOf(payload);
+    String service = payload == null ? null : payload.headers().get(ServiceActor.METHOD);
+    String subject = "The " + kind + (service == null ? "" : " " + service) + " of " + view.partition();
+    Supplier<Future<Rehearsal>> rehearsal = () -> rehearse(view, payloads.get(), method);
+    return rehearsal.get().compose(first -> {
+      if (!(view instanceof Turn) && !first.changed().isEmpty()) {
+        mode.add(subject + " changes " + fields(first.changed()) + ". Reads run beside each other and store nothing:"
+            + " make the method a turn, or declare the field transient if it is a cache.");
+      }
+      return kept.call(view, actor -> method.apply(actor, view)).transform(ended ->
+          compare(subject, view, first, Outcome.of(view, ended), rehearsal).transform(compared ->
+              ended.succeeded() ? Future.succeededFuture(ended.result()) : Future.failedFuture(ended.cause())));
+    });
+  }
+
+  /** Returns copies of a payload as it is now, because an actor may change the one that it gets. */
+  private static Supplier<Payload> copiesOf(Payload payload) {
+    PayloadStreams codec = new PayloadStreams(null, null, Integer.MAX_VALUE);
+    PayloadParts parts = codec.encode(payload);
+    Buffer body = parts.body().copy();
+    return () -> codec.receive(
+        new PayloadParts(parts.kind(), parts.typeName(), body.copy(), parts.headers(), List.of()));
+  }
+
+  /** Runs a call on a rebuilt actor. The future succeeds also when the actor fails. */
+  private <T> Future<Rehearsal> rehearse(ReadView real, Payload payload, Invocation<T> method) {
+    ReadView state = real.duplicateForActivation();
+    ReadView view = real.duplicate(payload);
+    return Future.succeededFuture().map(begun -> new LoadedActor(actors.get(), context))
+        .compose(rebuilt -> rebuilt.activate(state).compose(activated -> {
+          state.end();
+          FieldSnapshot before = new FieldSnapshot(rebuilt.actor(), kept.actor());
+          List<String> unstored = before.differingFrom(new FieldSnapshot(kept.actor(), rebuilt.actor()));
+          return rebuilt.call(view, actor -> method.apply(actor, view)).transform(ended -> Future.succeededFuture(
+              new Rehearsal(Outcome.of(view, ended), unstored,
+                  before.differingFrom(new FieldSnapshot(rebuilt.actor(), kept.actor())))));
+        }).andThen(ended -> discard(rebuilt.actor())))
+        .otherwise(failure -> new Rehearsal(Outcome.failed(failure), List.of(), List.of()))
+        .andThen(ended -> {
+          state.end();
+          view.end();
+        });
+  }
+
+  private void discard(PartitionActor rebuilt) {
+    try {
+      if (rebuilt != kept.actor()) { // a supplier may return one object
+        rebuilt.deactivate(Deactivation.IDLE);
+      }
+    } catch (RuntimeException e) {
+      LOG.warn("an actor failed when it was deactivated", e);
+    }
+  }
+
+  /** Reports a difference between two runs, unless a fault explains it. */
+  private Future<?> compare(String subject, ReadView view, Rehearsal first, Outcome real,
+      Supplier<Future<Rehearsal>> rehearsal) {
+    String difference = first.outcome().differenceTo(real);
+    if (difference == null || view.hasEnded()) {
+      return Future.succeededFuture();
+    }
+    return rehearsal.get().compose(second -> lastDirectWrite(view).andThen(now -> {
+      if (now.failed() || !now.result().equals(directWrite.result()) || view.hasEnded()) {
+        return; // the kept actor is outdated, which the node finds too
+      }
+      boolean repeatable = first.outcome().differenceTo(second.outcome()) == null;
+      if (repeatable && !first.unstored().isEmpty()) {
+        mode.add(subject + " depends on " + fields(first.unstored()) + ", which a fail-over loses: a rebuilt actor"
+            + " has " + difference + ". Store the state by declareValue or declareTable, or load it in activate.");
+      } else if (!first.outcome().failed() && !real.failed()) { // a call to another node may fail in one run alone
+        mode.add(subject + " has a side effect, or depends on something outside of its partition: two runs have "
+            + difference + ". A turn may run twice. Move effects into a message, a task or onCommit, give calls an id,"
+            + " and use now() and id() in place of the system's time and random numbers.");
+      }
+    }));
+  }
+
+  /** Confirms that this node still leads, and returns the number of the partition's last write from outside. */
+  private Future<Long> lastDirectWrite(ReadView view) {
+    return Future.succeededFuture().map(begun -> node.get())
+        .compose(messenger -> messenger.<ReadsConfirmed>request(messenger.busId(),
+            new ConfirmReads(view.leader().shard(), view.leader().term(), List.of(view.partition())), CONFIRM_MS))
+        .map(confirmed -> confirmed.directWrites().get(0));
+  }
+
+  private String fields(List<String> names) {
+    return (names.size() == 1 ? "the field " : "the fields ") + String.join(", ", names) + " of "
+        + kept.actor().getClass().getName();
+  }
+}

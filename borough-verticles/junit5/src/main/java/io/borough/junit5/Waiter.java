@@ -1,0 +1,88 @@
+package io.borough.junit5;
+
+import io.borough.error.UnavailableException;
+import io.borough.error.UnknownOutcomeException;
+import io.borough.impl.text.Escapes;
+import io.vertx.core.Context;
+import io.vertx.core.Future;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+
+/** Blocks the test's thread for a bounded time. A wait that ends without its result throws an AssertionError. */
+record Waiter(Duration timeout) {
+  private static final long POLL_MS = 5;
+
+  /** Throws on a thread that the cluster may need in order to make progress. */
+  static void requireTestThread() {
+    if (Context.isOnEventLoopThread()) {
+      throw new IllegalStateException("this method of the test kit blocks: call it on the test's thread");
+    }
+  }
+
+  /** Returns the result of a future. Its failure is thrown as it is, unless it is a checked exception. */
+  <T> T result(String what, Future<T> future) {
+    requireTestThread();
+    try {
+      return future.toCompletionStage().toCompletableFuture().get(timeout.toMillis(), TimeUnit.MILLISECONDS);
+    } catch (ExecutionException e) {
+      throw e.getCause() instanceof RuntimeException unchecked ? unchecked
+          : new IllegalStateException(what + " has failed", e.getCause());
+    } catch (TimeoutException e) {
+      throw new AssertionError(what + " has not ended within " + timeout.toMillis() + " ms", e);
+    } catch (InterruptedException e) {
+      throw interrupted(what, e);
+    }
+  }
+
+  /**
+   * Polls until nothing stands in the way.
+   *
+   * @param obstacles describes what is still missing. A failed call to the cluster counts as an obstacle
+   */
+  void until(String what, Supplier<List<String>> obstacles) {
+    requireTestThread();
+    long beginNanos = System.nanoTime();
+    for (List<String> left = poll(obstacles); !left.isEmpty(); left = poll(obstacles)) {
+      if (System.nanoTime() - beginNanos > timeout.toNanos()) {
+        throw new AssertionError("Waited " + timeout.toMillis() + " ms for " + what + ", but:\n  "
+            + left.stream().map(Escapes::line).collect(Collectors.joining("\n  ")));
+      }
+      sleep(what);
+    }
+  }
+
+  /** Polls until a condition holds or the time has passed, which is no failure. */
+  void atMost(BooleanSupplier condition) {
+    long beginNanos = System.nanoTime();
+    while (!condition.getAsBoolean() && System.nanoTime() - beginNanos < timeout.toNanos()) {
+      sleep("a wait");
+    }
+  }
+
+  private static List<String> poll(Supplier<List<String>> obstacles) {
+    try {
+      return obstacles.get();
+    } catch (UnavailableException | UnknownOutcomeException e) {
+      return List.of(e.toString());
+    }
+  }
+
+  private static void sleep(String what) {
+    try {
+      Thread.sleep(POLL_MS);
+    } catch (InterruptedException e) {
+      throw interrupted(what, e);
+    }
+  }
+
+  private static IllegalStateException interrupted(String what, InterruptedException cause) {
+    Thread.currentThread().interrupt();
+    return new IllegalStateException(what + " was interrupted", cause);
+  }
+}

@@ -1,0 +1,193 @@
+package io.borough.junit5;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.borough.Borough;
+import io.borough.Partition;
+import io.borough.Payload;
+import io.borough.error.UnavailableException;
+import io.borough.error.UnknownOutcomeException;
+import io.borough.info.NodeState;
+import io.borough.info.RingInfo;
+import io.borough.options.BoroughOptions;
+import io.borough.options.Consistency;
+import io.borough.options.ReadOptions;
+import io.borough.options.RequestOptions;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import io.vertx.core.Vertx;
+import io.vertx.core.buffer.Buffer;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Test;
+
+/** Each fault on one cluster of three nodes. The strict mode must not mistake a fault for a mistake of the actor. */
+@NodeTest
+@BoroughTest(nodes = 3, strict = true)
+class FaultsTest {
+  private static final Buffer KEY = Buffer.buffer("key");
+  private static final Map<Integer, AtomicInteger> TICKS = new ConcurrentHashMap<>(); // of each node's Vert.x
+
+  private final BoroughCluster cluster;
+  private final Borough borough;
+
+  FaultsTest(BoroughCluster cluster, Borough borough) {
+    this.cluster = cluster;
+    this.borough = borough;
+  }
+
+  @Configure
+  static void configure(BoroughOptions options) {
+    options.setRequestTimeoutMs(60_000);
+  }
+
+  @Deploy
+  static Future<?> deploy(Borough node, Vertx vertx, TestNode self) {
+    vertx.setPeriodic(10, tick -> TICKS.computeIfAbsent(self.index(), index -> new AtomicInteger()).incrementAndGet());
+    return Counter.deploy(node);
+  }
+
+  @Test
+  void aTestBeginsWithThreeReplicasOfEachShard() {
+    RingInfo ring = borough.ring().await();
+
+    assertThat(ring.nodes()).hasSize(3).allMatch(node -> node.state() == NodeState.UP);
+    assertThat(ring.shards()).hasSize(4).allMatch(shard -> shard.replicas().size() == 3 && shard.leader() != null);
+    assertThat(cluster.nodes()).allMatch(TestNode::isReachable);
+  }
+
+  @Test
+  void aCrashedNodeIsReplacedAndReturnsWithItsDeployments() {
+    borough.turns("echo", turn -> Future.succeededFuture(turn.payload()));
+    Counter counter = Counter.of(borough, "crash");
+    counter.add(1).await();
+
+    TestNode crashed = cluster.leaderOf("counter/crash").crash();
+
+    assertThat(counter.add(1).await()).isEqualTo(2);
+    assertThat(cluster.leaderOf("counter/crash")).isNotSameAs(crashed);
+    assertThatThrownBy(crashed::pause).isInstanceOf(IllegalStateException.class).hasMessageContaining("is down");
+    crashed.restart();
+    assertThat(counter.add(1).await()).isEqualTo(3);
+    assertThatThrownBy(() -> crashed.borough().turns("echo", turn -> null)).hasMessageContaining("already");
+  }
+
+  /** A node that stopped gracefully would wait for this request, and its reply would arrive. */
+  @Test
+  void aCrashFinishesNoRequest() {
+    Promise<Void> begun = Promise.promise();
+    borough.requestHandler(request -> {
+      begun.complete();
+      return Vertx.currentContext().owner().timer(4_000).map(Payload.of("finished"));
+    });
+    Future<Payload> open = borough.request("slow", Payload.of(null), new RequestOptions().setTimeoutMs(60_000));
+    begun.future().await();
+
+    cluster.leaderOf("slow").crash();
+
+    assertThatThrownBy(open::await).isInstanceOf(UnknownOutcomeException.class);
+  }
+
+  @Test
+  void aPausedLeaderStandsStillAndKeepsItsTermUntilItResumes() {
+    Counter counter = Counter.of(borough, "pause");
+    counter.add(1).await();
+
+    TestNode paused = cluster.leaderOf("counter/pause").pause();
+    int ticks = TICKS.get(paused.index()).get();
+    Future<Long> late = Counter.of(paused.borough(), "pause").count();
+
+    assertThat(counter.add(1).await()).isEqualTo(2);
+    assertThat(cluster.leaderOf("counter/pause")).isNotSameAs(paused);
+    assertThat(TICKS.get(paused.index())).hasValue(ticks);
+    assertThat(late.isComplete()).isFalse();
+    paused.resume();
+    assertThat(late.await()).as("not the count of the former leader's actor").isEqualTo(2);
+    Awaitility.await().until(() -> TICKS.get(paused.index()).get() > ticks);
+  }
+
+  /** If Raft's connections were left, the isolated leader would keep leading, or would receive the new value. */
+  @Test
+  void anIsolatedLeaderRunsOnAndReceivesNothingUntilItIsHealed() {
+    borough.partition("cut").put(KEY, Buffer.buffer("old")).await();
+    TestNode isolated = cluster.leaderOf("cut").isolate();
+    Partition alone = isolated.borough().partition("cut");
+    ReadOptions local = new ReadOptions().setConsistency(Consistency.LOCAL);
+
+    borough.partition("cut").put(KEY, Buffer.buffer("new")).await();
+
+    assertThat(cluster.leaderOf("cut")).isNotSameAs(isolated);
+    assertThat(alone.get(KEY, local).await()).hasToString("old");
+    assertThatThrownBy(() -> alone.get(KEY, new ReadOptions().setTimeoutMs(300)).await())
+        .isInstanceOf(UnavailableException.class);
+    isolated.heal();
+    Awaitility.await().atMost(Duration.ofSeconds(60))
+        .until(() -> alone.get(KEY, local).await().toString().equals("new"));
+  }
+
+  @Test
+  void aDeposedLeadersActorIsReplaced() {
+    Counter counter = Counter.of(borough, "depose");
+    counter.add(1).await();
+    TestNode former = cluster.leaderOf("counter/depose");
+    long term = borough.partition("counter/depose").info().await().term();
+
+    assertThat(cluster.deposeLeaderOf("counter/depose")).isNotSameAs(former);
+
+    assertThat(counter.add(1).await()).isEqualTo(2);
+    assertThat(borough.partition("counter/depose").info().await().term()).isGreaterThan(term);
+  }
+
+  @Test
+  void aCallWhoseReplyIsLostTakesEffectOnce() {
+    Future<Void> ofTurn = cluster.loseNextReply();
+    assertThat(Counter.of(borough, "lost").add(1).await()).isEqualTo(1);
+    assertThat(ofTurn.succeeded()).isTrue();
+
+    Future<Void> ofWrite = cluster.loseNextReply();
+    borough.partition("lost").compareAndPut(KEY, KEY, 0).await();
+    assertThat(ofWrite.succeeded()).isTrue();
+    assertThat(cluster.report()).contains("lose a reply");
+  }
+
+  @Test
+  void aDayPassesWhileAllNodesAreDown(TestClock clock) {
+    Counter counter = Counter.of(borough, "outage");
+    counter.addAfter(Duration.ofHours(1), 7).await();
+    cluster.nodes().forEach(TestNode::crash);
+
+    clock.advance(Duration.ofDays(1));
+    cluster.nodes().forEach(TestNode::restart);
+    cluster.awaitDrained();
+
+    assertThat(counter.count().await()).isEqualTo(7);
+  }
+
+  @Test
+  void theNextLeaderContinuesFromTheAdvancedClock(TestClock clock) {
+    Counter counter = Counter.of(borough, "later");
+    counter.addAfter(Duration.ofDays(2), 7).await();
+    clock.advance(Duration.ofDays(1));
+    cluster.leaderOf("counter/later").crash();
+    Instant before = clock.now();
+
+    assertThat(counter.now().await()).isBetween(before.minusSeconds(1), clock.now().plusSeconds(1));
+    assertThat(counter.count().await()).isZero();
+    clock.advance(Duration.ofDays(1));
+    assertThat(counter.count().await()).isEqualTo(7);
+  }
+
+  @Test
+  void drainingFollowsMessagesFromShardToShard() {
+    Counter.of(borough, "first").relay(12).await();
+
+    cluster.awaitDrained();
+
+    assertThat(Counter.of(borough, "hop-0").count().await()).isEqualTo(1);
+  }
+}

@@ -1,0 +1,221 @@
+package io.borough.junit5;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.borough.Borough;
+import io.borough.ReadTurn;
+import io.borough.ServiceActor;
+import io.borough.Shared;
+import io.borough.Value;
+import io.borough.options.RequestOptions;
+import io.vertx.core.DeploymentOptions;
+import io.vertx.core.Future;
+import io.vertx.core.buffer.Buffer;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+/** Planted mistakes, and honest code that looks like them. */
+@NodeTest
+@BoroughTest(strict = true, lenient = "shop/lenient*")
+class StrictModeTest {
+  private static final AtomicLong OUTSIDE = new AtomicLong();
+  private static final AtomicLong COMMITS = new AtomicLong();
+  private static final RequestOptions PATIENT = new RequestOptions().setTimeoutMs(60_000);
+
+  private final Borough borough;
+  private final BoroughCluster cluster;
+
+  public interface Shop {
+    Future<Long> ticketFromOutside();
+
+    Future<Void> storeTicketFromOutside();
+
+    Future<Long> callWithoutId();
+
+    Future<Long> callWithId();
+
+    Future<Void> visit(String name);
+
+    Future<Long> sell();
+
+    @Shared
+    Future<Integer> visitors();
+
+    @Shared
+    Future<Void> look();
+
+    @Shared
+    Future<Long> sold();
+  }
+
+  static final class ShopActor extends ServiceActor implements Shop {
+    private static final Buffer SOLD = Buffer.buffer("sold");
+
+    private final Value<Long> ticket = declareValue("ticket", Long.class, 0L);
+    private final AtomicLong commits;
+    private final List<String> visitors = new ArrayList<>(); // not stored
+    private final Map<String, Integer> looks = new HashMap<>(); // changed by a read
+    private long sold; // stored, and loaded by activate
+    private transient Long cached;
+
+    ShopActor(AtomicLong commits) {
+      this.commits = commits;
+    }
+
+    @Override
+    public Future<Void> activate(ReadTurn state) {
+      return state.get(SOLD).onSuccess(stored -> sold = stored == null ? 0 : stored.getLong(0)).mapEmpty();
+    }
+
+    @Override
+    public Future<Long> ticketFromOutside() {
+      return Future.succeededFuture(OUTSIDE.incrementAndGet());
+    }
+
+    @Override
+    public Future<Void> storeTicketFromOutside() {
+      ticket.set(OUTSIDE.incrementAndGet());
+      return Future.succeededFuture();
+    }
+
+    @Override
+    public Future<Long> callWithoutId() {
+      return turn().service(Counter.class, "counter/without-id", PATIENT).add(1);
+    }
+
+    @Override
+    public Future<Long> callWithId() {
+      return turn().service(Counter.class, "counter/with-id", new RequestOptions(PATIENT).setRequestId(turn().id()))
+          .add(1);
+    }
+
+    @Override
+    public Future<Void> visit(String name) {
+      visitors.add(name);
+      return Future.succeededFuture();
+    }
+
+    @Override
+    public Future<Long> sell() {
+      cached = null;
+      turn().put(SOLD, Buffer.buffer().appendLong(++sold)).onCommit(revision -> commits.incrementAndGet());
+      return Future.succeededFuture(sold);
+    }
+
+    @Override
+    public Future<Integer> visitors() {
+      return Future.succeededFuture(visitors.size());
+    }
+
+    @Override
+    public Future<Void> look() {
+      looks.merge("window", 1, Integer::sum);
+      return Future.succeededFuture();
+    }
+
+    @Override
+    public Future<Long> sold() {
+      cached = cached == null ? sold : cached;
+      return Future.succeededFuture(cached);
+    }
+  }
+
+  StrictModeTest(Borough borough, BoroughCluster cluster) {
+    this.borough = borough;
+    this.cluster = cluster;
+  }
+
+  @Deploy
+  static Future<?> deploy(Borough node) {
+    return Future.all(Counter.deploy(node),
+        node.deployService("shop/*", Shop.class, () -> new ShopActor(COMMITS), new DeploymentOptions()));
+  }
+
+  private Shop shop(String name) {
+    return borough.service(Shop.class, "shop/" + name, PATIENT);
+  }
+
+  private void assertFound(String... parts) {
+    assertThat(cluster.takeFindings()).singleElement().asString().contains(parts);
+  }
+
+  @Test
+  void aCounterOutsideIsFoundInAReplyAndInAWrite() {
+    shop("reply").ticketFromOutside().await();
+    assertFound("The turn ticketFromOutside of shop/reply has a side effect", "the reply ", "onCommit");
+
+    shop("write").storeTicketFromOutside().await();
+    assertFound("has a side effect", "the write :ticket = ");
+  }
+
+  @Test
+  void aCallIsFoundUnlessItHasAnId() {
+    shop("calls").callWithoutId().await();
+    assertFound("has a side effect", "the reply [1], against the reply [2]", "give calls an id");
+
+    assertThat(shop("calls").callWithId().await()).isEqualTo(1);
+  }
+
+  @Test
+  void anUnstoredFieldIsNamed() {
+    shop("field").visit("ada").await();
+    shop("field").visitors().await();
+
+    assertFound("depends on the field visitors of " + ShopActor.class.getName(), "the reply [0], against the reply [1]",
+        "declareValue");
+  }
+
+  @Test
+  void aFieldThatAReadChangesIsNamed() {
+    shop("read").look().await();
+
+    assertFound("The read look of shop/read changes the field looks of", "make the method a turn");
+  }
+
+  @Test
+  void aLenientPartitionRunsOnce() {
+    long before = OUTSIDE.get();
+
+    assertThat(shop("lenient").ticketFromOutside().await()).isEqualTo(before + 1);
+  }
+
+  /** The rebuilt actor must see the writes of the pipelined turns before it, which are not in the store yet. */
+  @Test
+  void pipelinedTurnsWithStoredFieldsAndACachePass() {
+    Shop shop = shop("honest");
+    long before = COMMITS.get();
+
+    Future.all(Stream.generate(() -> Future.all(shop.sell(), shop.sold())).limit(30).toList()).await();
+
+    assertThat(shop.sold().await()).isEqualTo(30);
+    assertThat(COMMITS.get() - before).isEqualTo(30);
+  }
+
+  /** The kept actor's field is outdated then, which is no mistake of the actor's. */
+  @Test
+  void aWriteFromOutsidePasses() {
+    shop("direct").sell().await();
+    borough.partition("shop/direct").put(ShopActor.SOLD, Buffer.buffer().appendLong(7)).await();
+
+    assertThat(shop("direct").sold().await()).isEqualTo(7);
+  }
+
+  @Test
+  void messagesRefusalsAndTimersPassAndTakeEffectOnce(TestClock clock) {
+    Counter counter = Counter.of(borough, "sender");
+    counter.addAfter(Duration.ofHours(1), 1).await();
+    counter.sendAfter(Duration.ZERO, "counter/receiver", 5).await();
+    counter.sendAfter(Duration.ofHours(1), "counter/receiver", -1).await();
+
+    clock.advance(Duration.ofHours(1));
+
+    assertThat(counter.count().await()).isEqualTo(1_001);
+    assertThat(Counter.of(borough, "receiver").count().await()).isEqualTo(5);
+  }
+}

@@ -1,0 +1,115 @@
+package io.borough.junit5;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.borough.Borough;
+import io.borough.Partition;
+import io.borough.Payload;
+import io.borough.options.BoroughOptions;
+import io.borough.options.RequestOptions;
+import io.vertx.core.Context;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import io.vertx.core.Vertx;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.junit5.VertxExtension;
+import io.vertx.junit5.VertxTestContext;
+import java.time.Duration;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+
+/** Time on one node, beside the extension of Vert.x. */
+@NodeTest
+@BoroughTest
+@ExtendWith(VertxExtension.class)
+class TestClockTest {
+  private static final Buffer KEY = Buffer.buffer("key");
+  private static final Duration HOUR = Duration.ofHours(1);
+
+  @Configure
+  static void configure(BoroughOptions options) {
+    options.setRequestTimeoutMs(60_000);
+  }
+
+  @Deploy
+  static Future<?> deploy(Borough node) {
+    return Counter.deploy(node);
+  }
+
+  @Test
+  void timersMessagesAndTimesToLiveEndAtTheirTimeAndNotBefore(Borough borough, TestClock clock) {
+    Counter counter = Counter.of(borough, "due");
+    Partition values = borough.partition("values");
+    counter.addAfter(HOUR, 1).await();
+    counter.sendAfter(HOUR, "counter/due", 10).await();
+    values.put(KEY, KEY, HOUR).await();
+
+    clock.advance(Duration.ofMinutes(55));
+    assertThat(counter.count().await()).isZero();
+    assertThat(values.get(KEY).await()).isEqualTo(KEY);
+
+    clock.advance(Duration.ofMinutes(5));
+    assertThat(counter.count().await()).isEqualTo(11);
+    assertThat(values.get(KEY).await()).isNull();
+    assertThat(values.put(KEY, KEY).await()).as("with a new session").isPositive();
+  }
+
+  @Test
+  void aPeriodicTimerRunsOnceInEachStep(Borough borough, TestClock clock) {
+    Counter counter = Counter.of(borough, "steps");
+    counter.addEvery(HOUR).await();
+
+    clock.advance(Duration.ofHours(3), HOUR);
+    assertThat(counter.count().await()).isEqualTo(3);
+    clock.advance(Duration.ofHours(3));
+    assertThat(counter.count().await()).isEqualTo(4);
+    borough.partition("counter/steps").cancelTimer("tick").await();
+  }
+
+  @Test
+  void aFailingMessageIsNamedAndItsPauseFollowsTheClock(Borough borough, BoroughCluster cluster, TestClock clock) {
+    Counter.of(borough, "early").sendAddFrom("counter/late", clock.now().plus(Duration.ofDays(1))).await();
+    clock.advance(HOUR.multipliedBy(5), HOUR); // now the pause is longer than this test
+
+    assertThatThrownBy(() -> cluster.awaitDrained(Duration.ofMillis(100))).isInstanceOf(AssertionError.class)
+        .hasMessageContainingAll("from counter/early to counter/late", "it is too early");
+
+    clock.advance(Duration.ofDays(1));
+    assertThat(Counter.of(borough, "late").count().await()).isEqualTo(1);
+  }
+
+  @Test
+  void anOpenRequestSurvivesADay(Borough borough, TestClock clock) {
+    Promise<Payload> reply = Promise.promise();
+    borough.turns("open", turn -> reply.future().onSuccess(answer -> turn.put(KEY, KEY)));
+    Future<Payload> open = borough.request("open", Payload.of(null), new RequestOptions().setTimeoutMs(60_000));
+
+    clock.advance(Duration.ofDays(1));
+    reply.complete(Payload.of("answer"));
+
+    assertThat(open.await().<String>body()).isEqualTo("answer");
+  }
+
+  @Test
+  void aCallReturnsToTheTestsVertxWhereTheKitRefusesToBlock(Vertx vertx, VertxTestContext test, Borough borough,
+      TestClock clock) {
+    Context context = vertx.getOrCreateContext();
+    context.runOnContext(begin -> Counter.of(borough, "vertx").add(1).onComplete(test.succeeding(count ->
+        test.verify(() -> {
+          assertThat(Vertx.currentContext()).isSameAs(context);
+          assertThatThrownBy(() -> clock.advance(HOUR)).hasMessageContaining("on the test's thread");
+          test.completeNow();
+        }))));
+  }
+
+  @Test
+  void whatCannotBeDoneIsRefused(Borough borough, BoroughCluster cluster, TestClock clock) {
+    assertThatThrownBy(() -> clock.advance(HOUR.negated())).isInstanceOf(IllegalArgumentException.class);
+    assertThatThrownBy(() -> clock.advance(Duration.ofDays(40_000))).isInstanceOf(IllegalArgumentException.class);
+    assertThatThrownBy(() -> clock.advance(HOUR, Duration.ZERO)).isInstanceOf(IllegalArgumentException.class);
+    assertThatThrownBy(() -> cluster.deposeLeaderOf("any")).hasMessageContaining("nodes = 3");
+    assertThatThrownBy(() -> cluster.node(0).heal()).hasMessageContaining("is not isolated");
+    assertThatThrownBy(() -> borough.stop().await()).hasMessageContaining("TestNode");
+  }
+}
