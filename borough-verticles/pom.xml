@@ -37,6 +37,11 @@
       <groupId>io.vertx</groupId>
       <artifactId>vertx-auth-jwt</artifactId>
     </dependency>
+    <!-- Not used here: applications of earlier releases compile against it through this artifact. -->
+    <dependency>
+      <groupId>io.vertx</groupId>
+      <artifactId>vertx-health-check</artifactId>
+    </dependency>
     <!-- An application whose Vert.x has these metrics brings it. -->
     <dependency>
       <groupId>io.vertx</groupId>

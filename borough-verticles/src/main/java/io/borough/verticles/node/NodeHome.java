@@ -1,13 +1,11 @@
 package io.borough.verticles.node;
 
-import io.borough.error.ErrorCode;
 import io.borough.impl.node.ResourceStack;
 import io.borough.impl.node.TransportChoice;
 import io.borough.impl.node.UnusedOptions;
 import io.borough.impl.security.NodeCertificates;
 import io.borough.impl.topology.NodeId;
 import io.borough.options.BoroughOptions;
-import io.borough.options.Transport;
 import io.borough.verticles.access.AccessControl;
 import io.borough.verticles.bus.BusAddresses;
 import io.borough.verticles.logging.EscapingLogger;
@@ -53,7 +51,7 @@ record NodeHome(DataFolder folder, HostAddress host, NodeCertificates certificat
     Path path = Path.of(options.getDataDir());
     boolean isNew = !DataFolder.isKnown(path); // opening a known folder first shows whether another process uses it
     TransportChoice transport = TransportChoice.of(given, options, resources);
-    checkUnused(options, given, transport, isNew);
+    warnOfUnused(options, given, transport);
     if (isNew) {
       MachineCheck.checkShards(options, PlatformDependent.maxDirectMemory());
       checkPorts(options, given == null, transport, host);
@@ -69,12 +67,8 @@ record NodeHome(DataFolder folder, HostAddress host, NodeCertificates certificat
     return new NodeHome(folder, host, certificates, transport);
   }
 
-  /**
-   * Refuses the options that a new node cannot use on a Vert.x that is not clustered. A node that has a folder starts
-   * with a warning, so that its data stays available. So does a node on a clustered Vert.x, and one that was told to
-   * use sockets, for which the options say that they are not used.
-   */
-  private static void checkUnused(BoroughOptions options, Vertx given, TransportChoice transport, boolean isNew) {
+  /** Warns of the options that the transport cannot use. Programs of earlier releases set them, and must start. */
+  private static void warnOfUnused(BoroughOptions options, Vertx given, TransportChoice transport) {
     if (given == null) {
       return; // the folder has a say in the transport
     }
@@ -82,9 +76,7 @@ record NodeHome(DataFolder folder, HostAddress host, NodeCertificates certificat
     String unused = transport.isSockets() ? UnusedOptions.onSockets(options)
         : given.isClustered() ? UnusedOptions.onClusteredBus(options, bus.port(), bus.busPort())
         : UnusedOptions.onLocalBus(options);
-    if (unused != null && isNew && !given.isClustered() && options.getTransport() != Transport.SOCKETS) {
-      throw ErrorCode.INVALID_OPTION.failure(unused);
-    } else if (unused != null) {
+    if (unused != null) {
       LOG.warn("{}", unused);
     }
   }

@@ -11,6 +11,7 @@ import io.borough.Request;
 import io.borough.RequestVerticle;
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
+import io.borough.impl.node.UnusedOptions;
 import io.borough.impl.node.VertxCloseHook;
 import io.borough.info.Health;
 import io.borough.info.NodeInfo;
@@ -138,7 +139,7 @@ class PlainVertxTest {
 
     int port = freePort();
     Borough a = Borough.create(vertx, options("a").setPort(port));
-    Borough b = Borough.create(vertx, options("b").setBusPort(freePort())); // a node with data only warns of that
+    Borough b = Borough.create(vertx, options("b").setBusPort(freePort())); // the node only warns of that
     List.of(a, b).forEach(node -> node.requestHandler(request -> Future.succeededFuture(Payload.of("echo"))));
     await(Future.all(a.start(), b.start()));
     Vertx other = plain();
@@ -184,11 +185,15 @@ class PlainVertxTest {
   }
 
   @Test
-  void optionsThatANewNodeCannotUseAreRefusedAndLeaveNoFolder() {
+  void theWarningOfAnUnusedOptionSaysWhatToSet() {
+    assertThat(UnusedOptions.onSockets(options("n").setBusPort(7_000))).contains("busPort: not used", "set port");
+    assertThat(UnusedOptions.onLocalBus(options("n").setPort(7_000).setBase(List.of("127.0.0.1:1"))))
+        .contains("port, base: not used", "AUTO");
+  }
+
+  @Test
+  void addressesThatANewNodeCannotUseAreRefusedAndLeaveNoFolder() {
     Vertx vertx = plain();
-    assertRefused(vertx, options("n").setBusPort(freePort()), "busPort: not used", "set port");
-    assertRefused(vertx, options("n").setTransport(Transport.BUS).setPort(freePort()).setBase(List.of("127.0.0.1:1")),
-        "port, base: not used", "AUTO");
     assertRefused(vertx, options("n").setHost("0.0.0.0").setAdvertisedHost("127.0.0.1"), "host", "security.insecure");
 
     int taken = await(vertx.createNetServer().connectHandler(socket -> { }).listen(freePort(), "127.0.0.1"))
