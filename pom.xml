@@ -35,21 +35,21 @@
     <borough.home>${borough.home.parent}/borough</borough.home>
     <borough.home.parent>${maven.multiModuleProjectDirectory}/borough-verticles/target</borough.home.parent>
 
-    <!-- What runs. Vert.x 5.1 is published unevenly: not every artifact has every patch release. -->
-    <vertx.version>5.1.6</vertx.version>
-    <vertx.hazelcast.version>5.1.5</vertx.hazelcast.version>
-    <vertx.config.version>5.1.1</vertx.config.version>
-    <vertx.health.version>5.1.1</vertx.health.version>
-    <vertx.codegen.version>5.1.1</vertx.codegen.version>
-    <!-- The version that vertx-micrometer-metrics is built with. -->
-    <micrometer.version>1.16.6</micrometer.version>
+    <!-- What runs. Vert.x is published unevenly: this is the newest release that has every module used here. It
+         chooses Netty and Jackson, since an application gets their other halves through vertx-core. It also chooses
+         Hazelcast, which must stay 5.6: members of different minor versions do not join, so no upgrade could roll. -->
+    <vertx.version>5.2.3</vertx.version>
+    <!-- The version that vertx-micrometer-metrics brings to an application: the registry must be of the same. -->
+    <micrometer.version>1.17.2</micrometer.version>
+    <!-- Check each row of docs/ratis.md with another version. -->
     <ratis.version>3.3.0</ratis.version>
     <ratis.thirdparty.version>1.1.0</ratis.thirdparty.version>
     <bouncycastle.version>1.87</bouncycastle.version>
+    <!-- A node sends its tables to nodes of the release before: RocksSettings fixes their format. -->
     <rocksdb.version>11.8.1</rocksdb.version>
     <picocli.version>4.7.7</picocli.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
-    <slf4j.version>2.0.18</slf4j.version>
+    <slf4j.version>2.0.20</slf4j.version>
 
     <!-- What a JVM that runs a node is given: here only. The launcher is filled in from it, and tests that fork a node
          find it, with single blanks between, in the system property borough.jvmFlags. -->
@@ -90,13 +90,14 @@
          one of them can take seconds, in which the nodes of a test lose their leaders. -->
     <tests.jvmFlags>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Xms1g -XX:MetaspaceSize=256m</tests.jvmFlags>
 
-    <!-- What tests. JUnit 5.14 is the line of vertx-junit5. -->
-    <junit.version>5.14.4</junit.version>
+    <!-- What tests. JUnit 5.14 is the line of vertx-junit5, and so of borough-junit5. -->
+    <junit.version>5.14.5</junit.version>
     <assertj.version>3.27.7</assertj.version>
-    <awaitility.version>4.3.0</awaitility.version>
-    <archunit.version>1.5.0</archunit.version>
-    <snakeyaml.version>2.5</snakeyaml.version>
-    <checkstyle.version>10.26.1</checkstyle.version>
+    <awaitility.version>4.4.0</awaitility.version>
+    <archunit.version>1.5.1</archunit.version>
+    <snakeyaml.version>2.7</snakeyaml.version>
+    <!-- The last that runs on Java 17. -->
+    <checkstyle.version>12.3.1</checkstyle.version>
     <logback.version>1.6.10</logback.version>
     <log4j.version>2.26.1</log4j.version>
     <jmh.version>1.37</jmh.version>
@@ -119,41 +120,6 @@
             <artifactId>*</artifactId>
           </exclusion>
         </exclusions>
-      </dependency>
-      <dependency>
-        <groupId>io.vertx</groupId>
-        <artifactId>vertx-hazelcast</artifactId>
-        <version>${vertx.hazelcast.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>io.vertx</groupId>
-        <artifactId>vertx-health-check</artifactId>
-        <version>${vertx.health.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>io.vertx</groupId>
-        <artifactId>vertx-config</artifactId>
-        <version>${vertx.config.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>io.vertx</groupId>
-        <artifactId>vertx-codegen</artifactId>
-        <version>${vertx.codegen.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>io.vertx</groupId>
-        <artifactId>vertx-codegen-api</artifactId>
-        <version>${vertx.codegen.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>io.vertx</groupId>
-        <artifactId>vertx-codegen-json</artifactId>
-        <version>${vertx.codegen.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>io.vertx</groupId>
-        <artifactId>vertx-codegen-processor</artifactId>
-        <version>${vertx.codegen.version}</version>
       </dependency>
       <dependency>
         <groupId>org.slf4j</groupId>
@@ -378,32 +344,32 @@
         </plugin>
         <plugin>
           <artifactId>maven-install-plugin</artifactId>
-          <version>3.1.4</version>
+          <version>3.2.0</version>
         </plugin>
         <plugin>
           <artifactId>maven-deploy-plugin</artifactId>
-          <version>3.1.4</version>
+          <version>3.2.0</version>
         </plugin>
         <plugin>
           <artifactId>maven-site-plugin</artifactId>
-          <version>3.21.0</version>
+          <version>3.22.0</version>
         </plugin>
         <plugin>
           <artifactId>maven-resources-plugin</artifactId>
-          <version>3.3.1</version>
+          <version>3.5.0</version>
         </plugin>
         <plugin>
           <artifactId>maven-dependency-plugin</artifactId>
-          <version>3.9.0</version>
+          <version>3.11.0</version>
         </plugin>
         <plugin>
           <artifactId>maven-assembly-plugin</artifactId>
-          <version>3.7.1</version>
+          <version>3.8.0</version>
         </plugin>
         <plugin>
           <groupId>org.codehaus.mojo</groupId>
           <artifactId>exec-maven-plugin</artifactId>
-          <version>3.6.4</version>
+          <version>3.6.4</version> <!-- the last that runs on Maven 3.8 -->
         </plugin>
         <plugin>
           <artifactId>maven-antrun-plugin</artifactId>
@@ -438,7 +404,7 @@
 
         <plugin>
           <artifactId>maven-compiler-plugin</artifactId>
-          <version>3.14.1</version>
+          <version>3.16.0</version>
           <configuration>
             <parameters>true</parameters>
             <proc>none</proc>
@@ -452,7 +418,7 @@
 
         <plugin>
           <artifactId>maven-jar-plugin</artifactId>
-          <version>3.4.2</version>
+          <version>3.5.1</version>
           <configuration>
             <archive>
               <manifest>
@@ -467,7 +433,7 @@
 
         <plugin>
           <artifactId>maven-surefire-plugin</artifactId>
-          <version>3.5.4</version>
+          <version>3.6.1</version>
           <configuration>
             <argLine>${borough.jvmFlags} ${borough.jvmFlags.thisJava} ${tests.jvmFlags} -Xmx1g</argLine>
             <forkCount>${tests.forks}</forkCount>

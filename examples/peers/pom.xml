@@ -35,8 +35,8 @@
     <!-- The one that Borough comes with. -->
     <hazelcast.version>5.6.0</hazelcast.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
-    <slf4j.version>2.0.18</slf4j.version>
-    <junit.version>5.14.4</junit.version>
+    <slf4j.version>2.0.20</slf4j.version>
+    <junit.version>5.14.5</junit.version>
   </properties>
 
   <dependencyManagement>

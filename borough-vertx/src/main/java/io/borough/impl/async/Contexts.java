@@ -88,6 +88,7 @@ public final class Contexts {
   }
 
   /** Runs a hook when the context's verticle is undeployed or, without a verticle, when its Vert.x begins to close. */
+  @SuppressWarnings("deprecation") // Vert.x 5.1, which an application may bring, lacks the replacement
   public static void addCloseHook(Context context, Closeable hook) {
     ((ContextInternal) context).addCloseHook(hook);
   }
