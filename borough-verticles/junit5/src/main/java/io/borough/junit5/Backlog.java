@@ -6,9 +6,15 @@ import io.borough.OutboxSummary;
 import io.borough.impl.message.StorageMessages.DueTimer;
 import io.borough.impl.message.StorageMessages.DueTimers;
 import io.borough.impl.message.StorageMessages.DueTimersRequest;
+import io.borough.impl.message.TaskMessages;
+import io.borough.impl.message.TaskMessages.DueTasks;
+import io.borough.impl.message.TaskMessages.DueTasksRequest;
+import io.borough.impl.message.TaskMessages.StoredTask;
+import io.borough.impl.message.TaskMessages.TaskPosition;
 import io.borough.impl.topology.RingShard;
 import io.borough.impl.topology.ShardId;
 import io.borough.impl.transport.Messenger;
+import io.borough.impl.wire.WireMessage;
 import io.borough.junit5.Leaders.Leader;
 import io.borough.verticles.raft.RaftControl.Led;
 import io.borough.verticles.statemachine.ShardStore;
@@ -20,7 +26,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/** One wait for the work that a cluster does by itself: expiry, timers and messages. Thread: the test's. */
+/** One wait for the work that a cluster does by itself: expiry, timers, messages and tasks. */
 final class Backlog {
   private static final long MARGIN_MS = 50; // the leaders know each other's clocks only to within a round trip
   private static final int QUIET_POLLS = 10;
@@ -31,6 +37,7 @@ final class Backlog {
   private final Borough client;
   private final Waiter waiter;
   private final long horizonMs;
+  private final long tasksFromMs;
   private final boolean awaitsRetries;
   private final Map<ShardId, Long> expiryHorizonsMs = new HashMap<>(); // by the clock of each shard's log
   private Map<ShardId, Long> quietIndexes = Map.of(); // the applied indexes at the last poll that found nothing
@@ -40,14 +47,16 @@ final class Backlog {
    * Prepares a wait.
    *
    * @param nowMs the cluster's time; what becomes due later is not awaited
+   * @param tasksFromMs attempts of tasks that were due before this time are not awaited
    * @param awaitsRetries whether failed work is awaited although its next attempt is not due, and so are shards
    *     without a majority
    */
-  Backlog(Leaders leaders, Borough client, Waiter waiter, long nowMs, boolean awaitsRetries) {
+  Backlog(Leaders leaders, Borough client, Waiter waiter, long nowMs, long tasksFromMs, boolean awaitsRetries) {
     this.leaders = leaders;
     this.client = client;
     this.waiter = waiter;
     this.horizonMs = nowMs + MARGIN_MS;
+    this.tasksFromMs = tasksFromMs;
     this.awaitsRetries = awaitsRetries;
   }
 
@@ -79,6 +88,7 @@ final class Backlog {
         left.add(leaders.leaderless(row.shard()));
       } else if (leader != null && !row.shard().isSystem()) {
         describeDue(leader, left);
+        describeTasks(leader, left);
         hasMessages |= leader.shard().store().outboxTotals().queued() > 0;
       }
     }
@@ -103,12 +113,34 @@ final class Backlog {
       left.add("shard " + led.shard() + " has delayed messages that are due");
     }
     if (store.nextTimerMs() <= horizonMs) {
-      Messenger messenger = leader.node().messenger();
-      DueTimers due = waiter.result("listing timers", messenger.request(messenger.busId(),
-          new DueTimersRequest(led.shard(), DueTimer.firstAt(0), horizonMs, MAX_NAMED, false),
-          waiter.timeout().toMillis()));
+      DueTimers due = ask(leader, new DueTimersRequest(led.shard(), DueTimer.firstAt(0), horizonMs, MAX_NAMED, false));
       due.timers().forEach(timer -> left.add("the timer " + timer.id() + " of " + timer.partition() + " has not run"));
     }
+  }
+
+  private void describeTasks(Leader leader, List<String> left) {
+    for (String queue : leader.shard().store().taskTotals().keySet()) {
+      TaskPosition from = new TaskPosition(queue.equals(TaskMessages.OUTCOMES) ? 0 : tasksFromMs, 0);
+      DueTasks due = ask(leader, new DueTasksRequest(leader.shard().shard(), queue, from,
+          awaitsRetries ? ShardStore.NEVER - 1 : horizonMs, MAX_NAMED));
+      due.tasks().forEach(each -> left.add(describe(each.task())));
+    }
+  }
+
+  private static String describe(StoredTask task) {
+    return "the " + (task.ended() ? "result of the " : "") + "task " + task.key() + " (" + task.name() + ") of "
+        + task.partition()
+        + (task.failures() == 0 ? " is running or waiting" : failed(task.failures(), task.lastFailure()));
+  }
+
+  private static String failed(int failures, String lastFailure) {
+    return " has failed " + (failures == 1 ? "once" : failures + " times") + ", last with: " + lastFailure;
+  }
+
+  private <R extends WireMessage> R ask(Leader leader, WireMessage request) {
+    Messenger messenger = leader.node().messenger();
+    return waiter.result("a question to " + leader.node(),
+        messenger.<R>request(messenger.busId(), request, waiter.timeout().toMillis()));
   }
 
   private void describeMessages(List<String> left) {
@@ -134,8 +166,7 @@ final class Backlog {
         after = message.cursor();
         if (message.due() == null && receivers.add(message.receiver()) && isAwaited(message.next())) {
           left.add("a message from " + sender + " to " + message.receiver() + (message.failures() == 0
-              ? " has not arrived; is its receiver deployed?"
-              : " has failed " + message.failures() + " times, last with: " + message.lastFailure()));
+              ? " has not arrived; is its receiver deployed?" : failed(message.failures(), message.lastFailure())));
         }
       }
     } while (!page.isEmpty() && left.isEmpty());

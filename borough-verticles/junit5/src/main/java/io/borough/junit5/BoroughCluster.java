@@ -44,7 +44,7 @@ import java.util.stream.Stream;
  * what is missing. Thread: the test's; the methods that inject a fault or wait block.
  */
 public final class BoroughCluster {
-  private static final Waiter FOR_OPEN_CALLS = new Waiter(Duration.ofSeconds(2));
+  private static final Waiter BEFORE_A_JUMP = new Waiter(Duration.ofSeconds(2));
 
   private final ClusterPlan plan;
   private final Waiter waiter;
@@ -206,8 +206,7 @@ public final class BoroughCluster {
    * @param timeout after which an {@link AssertionError} names what is stuck, and its last failure
    */
   public void awaitDrained(Duration timeout) {
-    Backlog backlog = new Backlog(leaders, client, waiter, clock.now().toEpochMilli(), true);
-    new Waiter(timeout).until("messages and tasks to drain", backlog::poll);
+    new Waiter(timeout).until("messages and tasks to drain", backlog(0, true)::poll);
   }
 
   /**
@@ -360,13 +359,26 @@ public final class BoroughCluster {
     journal.add(fault);
   }
 
-  /** Gives open calls time to end: a jump of the clock evicts what recognises their retries. */
-  void awaitOpenCalls() {
-    FOR_OPEN_CALLS.atMost(() -> callers().stream().allMatch(node -> node.router().openCalls() == 0));
+  /**
+   * Lets the work of the present end before a jump of the clock, which also evicts what recognises a call's retries.
+   * Calls and tasks may be waiting for the test, and so get a short time only.
+   */
+  void prepareJump() {
+    Backlog all = backlog(0, false);
+    boolean isIdle = BEFORE_A_JUMP.atMost(() ->
+        callers().stream().allMatch(node -> node.router().openCalls() == 0) ? all.poll() : List.of("open calls"));
+    if (!isIdle) {
+      awaitDue(Long.MAX_VALUE);
+    }
   }
 
-  void awaitDue() {
-    waiter.until("what is due to run", new Backlog(leaders, client, waiter, clock.now().toEpochMilli(), false)::poll);
+  /** Waits for what is due, but not for attempts of tasks that were due before a time. */
+  void awaitDue(long tasksFromMs) {
+    waiter.until("what is due to run", backlog(tasksFromMs, false)::poll);
+  }
+
+  private Backlog backlog(long tasksFromMs, boolean awaitsRetries) {
+    return new Backlog(leaders, client, waiter, clock.now().toEpochMilli(), tasksFromMs, awaitsRetries);
   }
 
   /** Returns all nodes to service for the next test. */

@@ -117,10 +117,12 @@ final class Network {
 
     /** Closes the ports and all connections of the node, as the operating system does when a process ends. */
     Future<Void> close() {
-      return change(() -> {
-        open = false;
-        cutOff = false;
-      }).compose(changed -> onLoop(() -> Future.join(sockets.close(), raft.close())));
+      // The ports close first, because the peers connect again as soon as a connection ends.
+      return setCutOff(true).compose(cut -> onLoop(() -> Future.join(sockets.close(), raft.close())))
+          .transform(closed -> change(() -> {
+            open = false;
+            cutOff = false;
+          }));
     }
   }
 

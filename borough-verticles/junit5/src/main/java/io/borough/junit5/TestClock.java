@@ -8,7 +8,7 @@ import java.util.concurrent.TimeUnit;
 /**
  * The time of a {@link BoroughCluster}: the machine's, plus what the test has skipped. It keeps running by itself.
  *
- * <p>Timers, delayed messages, the pauses between their attempts, times to live and a turn's {@code now()} follow this
+ * <p>Timers, delayed messages, the pauses after failed attempts, times to live and a turn's {@code now()} follow this
  * clock on all nodes. Deadlines, elections and the eviction of idle actors do not. <b>Nor do the timers of Vert.x,
  * {@code System.currentTimeMillis()} and {@code Instant.now()}.</b>
  *
@@ -31,10 +31,11 @@ public final class TestClock {
 
   /**
    * Skips time in one jump, as if all nodes had slept. Returns when what has become due has run: entries have expired,
-   * timers have had their turns, and messages have arrived. Work that fails has had one attempt. Shards without a
-   * majority catch up when they have one again.
+   * timers have had their turns, and messages and tasks have ended. Work that fails has had an attempt. Shards without
+   * a majority catch up when they have one again.
    *
-   * <p>Open calls get two seconds to end before the jump. Those that stay open continue after it.
+   * <p>Work that is due already ends before the jump. Open calls and running tasks get two seconds for that. Those that
+   * stay open continue after the jump, and are not awaited.
    *
    * @param duration 0 or more, rounded up to milliseconds; a cluster skips at most a hundred years
    * @throws AssertionError when due work does not end in time; the message names it
@@ -70,9 +71,10 @@ public final class TestClock {
   }
 
   private void jump(Duration duration) {
-    cluster.awaitOpenCalls();
+    cluster.prepareJump();
+    long fromMs = now().toEpochMilli();
     skippedMs += duration.plusNanos(999_999).toMillis();
-    cluster.awaitDue();
+    cluster.awaitDue(fromMs);
   }
 
   /** Returns the clock of the nodes. Both of its times jump, because a log follows the time of day only slowly. */

@@ -10,7 +10,6 @@ import java.util.List;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
@@ -46,23 +45,27 @@ record Waiter(Duration timeout) {
    * @param obstacles describes what is still missing. A failed call to the cluster counts as an obstacle
    */
   void until(String what, Supplier<List<String>> obstacles) {
-    requireTestThread();
-    long beginNanos = System.nanoTime();
-    for (List<String> left = poll(obstacles); !left.isEmpty(); left = poll(obstacles)) {
-      if (System.nanoTime() - beginNanos > timeout.toNanos()) {
-        throw new AssertionError("Waited " + timeout.toMillis() + " ms for " + what + ", but:\n  "
-            + left.stream().map(Escapes::line).collect(Collectors.joining("\n  ")));
-      }
-      sleep(what);
+    List<String> left = pollWhileAny(what, obstacles);
+    if (!left.isEmpty()) {
+      throw new AssertionError("Waited " + timeout.toMillis() + " ms for " + what + ", but:\n  "
+          + left.stream().map(Escapes::line).collect(Collectors.joining("\n  ")));
     }
   }
 
-  /** Polls until a condition holds or the time has passed, which is no failure. */
-  void atMost(BooleanSupplier condition) {
+  /** Polls as {@link #until} does, but returns false when the time has passed. */
+  boolean atMost(Supplier<List<String>> obstacles) {
+    return pollWhileAny("a wait", obstacles).isEmpty();
+  }
+
+  private List<String> pollWhileAny(String what, Supplier<List<String>> obstacles) {
+    requireTestThread();
     long beginNanos = System.nanoTime();
-    while (!condition.getAsBoolean() && System.nanoTime() - beginNanos < timeout.toNanos()) {
-      sleep("a wait");
+    List<String> left = poll(obstacles);
+    while (!left.isEmpty() && System.nanoTime() - beginNanos < timeout.toNanos()) {
+      sleep(what);
+      left = poll(obstacles);
     }
+    return left;
   }
 
   private static List<String> poll(Supplier<List<String>> obstacles) {

@@ -3,11 +3,13 @@ package io.borough.junit5;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.borough.Borough;
+import io.borough.Payload;
 import io.borough.ReadTurn;
 import io.borough.ServiceActor;
 import io.borough.Shared;
 import io.borough.Value;
 import io.borough.options.RequestOptions;
+import io.borough.options.TaskOptions;
 import io.vertx.core.DeploymentOptions;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
@@ -204,6 +206,21 @@ class StrictModeTest {
     borough.partition("shop/direct").put(ShopActor.SOLD, Buffer.buffer().appendLong(7)).await();
 
     assertThat(shop("direct").sold().await()).isEqualTo(7);
+  }
+
+  @Test
+  void aTaskPassesAndRunsOnce() {
+    AtomicLong calls = new AtomicLong();
+    borough.task("count", new TaskOptions(), task -> Future.succeededFuture(Payload.of("" + calls.incrementAndGet())));
+    borough.turns("worker", turn -> Future.succeededFuture(turn.taskResult() == null
+        ? turn.startTask("one", "count", null) : turn.put(ShopActor.SOLD, Buffer.buffer(turn.payload().<String>body())))
+        .mapEmpty());
+
+    borough.request("worker", Payload.of(null), PATIENT).await();
+    cluster.awaitDrained();
+
+    assertThat(borough.partition("worker").get(ShopActor.SOLD).await()).hasToString("1");
+    assertThat(calls).hasValue(1);
   }
 
   @Test

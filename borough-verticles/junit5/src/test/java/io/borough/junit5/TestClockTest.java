@@ -8,6 +8,7 @@ import io.borough.Partition;
 import io.borough.Payload;
 import io.borough.options.BoroughOptions;
 import io.borough.options.RequestOptions;
+import io.borough.options.TaskOptions;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -16,6 +17,7 @@ import io.vertx.core.buffer.Buffer;
 import io.vertx.junit5.VertxExtension;
 import io.vertx.junit5.VertxTestContext;
 import java.time.Duration;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
@@ -80,8 +82,33 @@ class TestClockTest {
   }
 
   @Test
-  void anOpenRequestSurvivesADay(Borough borough, TestClock clock) {
+  void aFailingTaskIsNamedAndItsPauseFollowsTheClock(Borough borough, BoroughCluster cluster, TestClock clock) {
+    AtomicBoolean down = new AtomicBoolean(true);
+    borough.task("charge", new TaskOptions().setFirstPauseMs(60_000), task ->
+        down.get() ? Future.failedFuture("the bank is down") : Future.succeededFuture(Payload.of("paid")));
+    startTask(borough, "order", "charge");
+    clock.advance(HOUR);
+
+    assertThatThrownBy(() -> cluster.awaitDrained(Duration.ofMillis(100))).isInstanceOf(AssertionError.class)
+        .hasMessageContainingAll("task one (charge) of order", "the bank is down");
+
+    down.set(false);
+    clock.advance(HOUR);
+    assertThat(borough.partition("order").get(KEY).await()).isEqualTo(KEY);
+  }
+
+  /** Starts a task whose result writes {@link #KEY}. */
+  private static void startTask(Borough borough, String partition, String name) {
+    borough.turns(partition, turn -> Future.succeededFuture(
+        turn.taskResult() == null ? turn.startTask("one", name, null) : turn.put(KEY, KEY)).mapEmpty());
+    borough.request(partition, Payload.of(null), new RequestOptions().setTimeoutMs(60_000)).await();
+  }
+
+  @Test
+  void anOpenRequestAndARunningTaskSurviveADay(Borough borough, BoroughCluster cluster, TestClock clock) {
     Promise<Payload> reply = Promise.promise();
+    borough.task("slow", new TaskOptions().setTimeoutMs(60_000), task -> reply.future());
+    startTask(borough, "starter", "slow");
     borough.turns("open", turn -> reply.future().onSuccess(answer -> turn.put(KEY, KEY)));
     Future<Payload> open = borough.request("open", Payload.of(null), new RequestOptions().setTimeoutMs(60_000));
 
@@ -89,6 +116,8 @@ class TestClockTest {
     reply.complete(Payload.of("answer"));
 
     assertThat(open.await().<String>body()).isEqualTo("answer");
+    cluster.awaitDrained();
+    assertThat(borough.partition("starter").get(KEY).await()).isEqualTo(KEY);
   }
 
   @Test
