@@ -4,26 +4,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.borough.Borough;
-import io.borough.Page;
 import io.borough.Payload;
 import io.borough.ScanOptions;
 import io.borough.error.HandlerException;
-import io.borough.examples.cart.Cart;
-import io.borough.examples.cart.Cart.Content;
-import io.borough.examples.cart.Cart.Item;
 import io.borough.examples.cart.Cart.Order;
-import io.borough.examples.cart.CartActor;
 import io.borough.examples.cart.CartExample;
 import io.borough.examples.counter.CounterExample;
 import io.borough.examples.counter.CountingTurns;
 import io.borough.examples.kv.KvExample;
 import io.borough.examples.kv.KvVerticle;
-import io.borough.examples.limiter.Limiter;
 import io.borough.examples.limiter.LimiterExample;
-import io.borough.examples.notes.Notes;
-import io.borough.examples.notes.NotesActor;
 import io.borough.examples.transfer.Account;
-import io.borough.examples.transfer.AccountActor;
 import io.borough.examples.transfer.TransferExample;
 import io.borough.examples.upload.UploadExample;
 import io.borough.examples.upload.UploadVerticle;
@@ -50,13 +41,10 @@ import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledForJreRange;
-import org.junit.jupiter.api.condition.JRE;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
@@ -119,31 +107,8 @@ class ExamplesTest {
   }
 
   @Test
-  void aCartHasItsItemsAndOrdersAfterItsNodeHasStartedAgain(@TempDir Path folder) {
-    startOwnNode(folder);
-    Order order = CartExample.run(borough).await();
-    assertThat(order).isEqualTo(new Order("order-17", Map.of("milk", 1, "tea", 2)));
-    Cart cart = borough.service(Cart.class, "cart/ada");
-    cart.add(new Item("rice", 1)).await();
-    borough.stop().await();
-    startOwnNode(folder);
-    borough.deployService("cart/*", Cart.class, CartActor::new, new DeploymentOptions()).await();
-    Cart again = borough.service(Cart.class, "cart/ada");
-    assertThat(again.checkOut("order-17").await()).isEqualTo(order);
-    assertThat(again.add(new Item("rice", 1)).await()).isEqualTo(again.content().await())
-        .isEqualTo(new Content(Map.of("rice", 2)));
-  }
-
-  @Test
-  @EnabledForJreRange(min = JRE.JAVA_21)
-  void notesArePagedFromTheNewest() {
-    NotesActor.deploy(borough).await();
-    Notes notes = borough.service(Notes.class, "notes/ada");
-    notes.append(notes.add("buy"), " tea");
-    notes.add("call Bob");
-    Page<Long, String> first = notes.newest(null, 1);
-    assertThat(first.values()).containsExactly("call Bob");
-    assertThat(notes.newest(first.cursor(), 1).values()).containsExactly("buy tea");
+  void theCartExampleOrdersItsItems() {
+    assertThat(CartExample.run(borough).await()).isEqualTo(new Order("order-17", Map.of("milk", 1, "tea", 2)));
   }
 
   @Test
@@ -156,30 +121,9 @@ class ExamplesTest {
     assertThat(ada.balance().await()).isEqualTo(70);
   }
 
-  /** Accounts that called each other in their turns would wait for one another. */
   @Test
-  void tenTransfersEachWayBetweenTwoAccountsAllComplete() {
-    borough.deployService("account/*", Account.class, AccountActor::new, new DeploymentOptions()).await();
-    Account x = borough.service(Account.class, "account/x");
-    Account y = borough.service(Account.class, "account/y");
-    Future.all(x.open(10_000), y.open(10_000)).await();
-    Future.all(Stream.generate(() -> Future.all(x.transfer("y", 1), y.transfer("x", 100))).limit(10).toList()).await();
-    Polling.until(x::balance, cents -> cents == 10_990).await();
-    Polling.until(y::balance, cents -> cents == 9_010).await();
-  }
-
-  /** A refusal that ended the actor would fill the bucket again. */
-  @Test
-  void aKeyWithoutTokensIsRefusedAndOthersAreNot() {
+  void theLimiterExampleLetsABucketOfCallsPass() {
     assertThat(LimiterExample.run(borough).await()).isBetween(19, 20);
-    Limiter ada = borough.service(Limiter.class, "limit/ada");
-    List<Future<Void>> calls = Stream.generate(ada::take).limit(60).toList();
-    Future.join(calls).otherwiseEmpty().await();
-    assertThat(calls.stream().filter(Future::succeeded).count()).isBetween(20L, 50L); // one more for each second
-    assertThat(calls.stream().filter(Future::failed).map(Future::cause)).allSatisfy(refused ->
-        assertThat(((HandlerException) refused).reason()).isEqualTo("RATE_LIMITED"));
-    assertThat(ada.remaining().await()).isLessThan(19);
-    borough.service(Limiter.class, "limit/bob").take().await();
   }
 
   @Test

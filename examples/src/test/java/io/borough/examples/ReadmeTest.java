@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 @UnitTest
 class ReadmeTest {
   private static final Path README = Path.of("..", "README.md");
-  private static final Path SOURCES = Path.of("src", "main", "java");
+  private static final Path SOURCES = Path.of("src");
   private static final Pattern REGION =
       Pattern.compile("(?ms)^ *// snippet: (\\S+)\\R(.*?)^ *// end$");
   private static final Pattern SNIPPET =
@@ -34,7 +34,7 @@ class ReadmeTest {
   private static final Path DOCS = Path.of("..", "docs");
   private static final List<Path> GUIDES = List.of(README, DOCS.resolve("getting-started.md"),
       DOCS.resolve("partitions.md"), DOCS.resolve("handlers.md"), DOCS.resolve("actors.md"), DOCS.resolve("state.md"),
-      DOCS.resolve("messages.md"), DOCS.resolve("embedding.md"));
+      DOCS.resolve("messages.md"), DOCS.resolve("embedding.md"), DOCS.resolve("testing.md"));
   private static final Path CLI = Path.of(
       "..", "borough-verticles", "tools", "src", "main", "java", "io", "borough", "verticles", "cli");
   private static final Pattern COMMAND = Pattern.compile("(?m)(?:^|/|\\$ |`)borough ([a-z]+)");

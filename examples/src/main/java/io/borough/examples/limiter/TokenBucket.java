@@ -11,13 +11,12 @@ public final class TokenBucket extends ServiceActor implements Limiter {
   private static final double TOKENS_PER_SECOND = 1;
 
   private double tokens = SIZE;
-  private long filledAt = System.nanoTime();
+  private long filledMs;
 
   @Override
   public Future<Void> take() {
-    long now = System.nanoTime();
-    tokens = tokensAt(now);
-    filledAt = now;
+    tokens = tokensNow();
+    filledMs = turn().now().toEpochMilli();
     if (tokens < 1) {
       throw new HandlerException(429, "RATE_LIMITED", "one call a second is allowed"); // the fields stay as they are
     }
@@ -27,11 +26,12 @@ public final class TokenBucket extends ServiceActor implements Limiter {
 
   @Override
   public Future<Integer> remaining() { // shared: it reads the fields, and changes none
-    return Future.succeededFuture((int) tokensAt(System.nanoTime()));
+    return Future.succeededFuture((int) tokensNow());
   }
 
-  private double tokensAt(long nanos) {
-    return Math.min(SIZE, tokens + (nanos - filledAt) / 1e9 * TOKENS_PER_SECOND);
+  private double tokensNow() {
+    long passedMs = Math.max(0, state().now().toEpochMilli() - filledMs);
+    return Math.min(SIZE, tokens + passedMs / 1e3 * TOKENS_PER_SECOND);
   }
 }
 // end

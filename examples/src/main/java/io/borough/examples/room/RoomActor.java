@@ -35,7 +35,7 @@ public final class RoomActor extends ServiceActor implements Room {
 
   @Override
   public Future<Message> say(Draft draft) {
-    Message message = new Message(last.update(number -> number + 1), System.currentTimeMillis(), draft);
+    Message message = new Message(last.update(number -> number + 1), turn().now().toEpochMilli(), draft);
     messages.put(message.number(), message);
     turn().onCommit(revision -> readers.publish(message)); // not before it is certain
     if (message.number() == digest.get() + 1) { // a later message must not put the timer off

@@ -3,9 +3,12 @@ package io.borough.examples.room;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.borough.Borough;
-import io.borough.Partition;
+import io.borough.junit5.BoroughCluster;
+import io.borough.junit5.BoroughTest;
+import io.borough.junit5.Deploy;
+import io.borough.junit5.TestClock;
+import io.borough.junit5.TestNode;
 import io.borough.testing.NodeTest;
-import io.borough.verticles.kit.LocalCluster;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
@@ -16,8 +19,7 @@ import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.WebSocketClient;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
-import java.nio.file.Path;
-import java.time.Instant;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
@@ -30,19 +32,16 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /** Users of a room, each with a WebSocket to another node. */
 @NodeTest
+@BoroughTest(nodes = 3, strict = true)
 class RoomTest {
-  @TempDir
-  private static Path folder;
+  private static final Map<Integer, Integer> PORTS = new ConcurrentHashMap<>(); // by node
 
   private static Vertx vertx;
   private static WebSocketClient sockets; // fields, because Vert.x closes a client that nothing refers to
   private static HttpClient http;
-  private static LocalCluster cluster;
-  private static List<Integer> ports;
 
   /** A browser with its WebSocket. */
   private static final class User {
@@ -59,7 +58,7 @@ class RoomTest {
           answers.put(frame.getString("id"), frame);
         }
       });
-      socket.connect(ports.get(node), "127.0.0.1", "/rooms/" + room + "/" + name + "/0").await();
+      socket.connect(PORTS.get(node), "127.0.0.1", "/rooms/" + room + "/" + name + "/0").await();
     }
 
     void call(String what, String id, JsonObject call) {
@@ -91,37 +90,37 @@ class RoomTest {
     vertx = Vertx.vertx();
     sockets = vertx.createWebSocketClient();
     http = vertx.createHttpClient();
-    cluster = new LocalCluster(folder).start(3);
-    ports = cluster.nodes().stream().map(node -> RoomServer.run(vertx, node, 0).await().actualPort()).toList();
   }
+
+  // snippet: test-server
+  @Deploy
+  static Future<?> deploy(Borough borough, Vertx ofNode, TestNode node) {
+    return RoomServer.run(ofNode, borough, 0).onSuccess(server -> PORTS.put(node.index(), server.actualPort()));
+  }
+  // end
 
   @AfterAll
   static void stop() {
     vertx.close().await();
-    cluster.close();
   }
 
   /** One whose stream ended with the room's actor would be deaf; one that asked again from the start hears twice. */
   @Test
-  void everybodyHearsEveryMessageOnceAndInOrderWhileTheRoomMoves() {
-    Borough leader = cluster.node(2);
-    String room = IntStream.range(0, 1_000).mapToObj(i -> "r" + i)
-        .filter(name -> leader.nodeId().equals(cluster.node(0).partition("room/" + name).info().await().leader()))
-        .findFirst().orElseThrow();
-    User ada = new User(0, room, "ada");
-    User bob = new User(1, room, "bob");
+  void everybodyHearsEveryMessageOnceAndInOrderWhileTheRoomMoves(BoroughCluster cluster, TestClock clock) {
+    TestNode leader = cluster.leaderOf("room/hall");
+    User ada = new User((leader.index() + 1) % 3, "hall", "ada");
+    User bob = new User((leader.index() + 2) % 3, "hall", "bob");
+
     ada.say(0, 10);
     bob.say(0, 10);
     ada.awaitMessages(20);
-    Future<Void> stopped = leader.stop();
-    ada.say(10, 20);
+    ada.say(10, 15);
     bob.say(10, 20);
-    stopped.await();
+    leader.crash();
+    ada.say(14, 20); // 14 again
     bob.awaitMessages(40);
-    Partition partition = cluster.node(0).partition("room/" + room);
-    partition.setTimer("digest", Instant.now(), null).await(); // a direct write, which ends the actor
-    ada.awaitMessages(41);
-    ada.say(19, 30); // 19 again
+    clock.advance(Duration.ofDays(1));
+    ada.say(20, 30);
     bob.say(20, 30);
     ada.awaitMessages(61);
     bob.awaitMessages(61);
@@ -138,14 +137,14 @@ class RoomTest {
   }
 
   @Test
-  void aRoomHasMembersPagesAndFiles() {
-    User ada = new User(0, "tea", "ada");
+  void aRoomHasMembersPagesAndFiles(BoroughCluster cluster) {
+    User ada = new User(cluster.leaderOf("room/tea").index(), "tea", "ada");
     Buffer file = Buffer.buffer(new byte[100_000]).appendString("end");
-    String name = http.request(HttpMethod.POST, ports.get(0), "127.0.0.1", "/files")
+    String name = http.request(HttpMethod.POST, PORTS.get(0), "127.0.0.1", "/files")
         .compose(request -> request.send(file)).compose(HttpClientResponse::body).await().toString();
-    assertThat(http.request(HttpMethod.GET, ports.get(1), "127.0.0.1", "/" + name)
+    assertThat(http.request(HttpMethod.GET, PORTS.get(1), "127.0.0.1", "/" + name)
         .compose(request -> request.send()).compose(HttpClientResponse::body).await()).isEqualTo(file);
-    assertThat(http.request(HttpMethod.GET, ports.get(1), "127.0.0.1", "/none")
+    assertThat(http.request(HttpMethod.GET, PORTS.get(1), "127.0.0.1", "/none")
         .compose(request -> request.send()).await().statusCode()).isEqualTo(404);
 
     ada.call("say", "a", new JsonObject().put("text", "look").put("file", name));

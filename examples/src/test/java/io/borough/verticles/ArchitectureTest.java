@@ -25,6 +25,7 @@ import io.borough.impl.async.NodeClock;
 import io.borough.impl.async.Ticker;
 import io.borough.impl.client.ClientRuntime;
 import io.borough.impl.stream.PullStream;
+import io.borough.junit5.BoroughTest;
 import io.borough.testing.UnitTest;
 import io.borough.verticles.bus.OwnVertx;
 import io.borough.verticles.cli.BoroughCommand;
@@ -40,17 +41,18 @@ import org.junit.jupiter.api.Test;
 class ArchitectureTest {
   private static final List<String> VERTICLE_PACKAGES =
       List.of("ring", "raft", "storage", "placement", "handler", "gateway");
-  private static final String[] TOOLS = {"..cli..", "..bench..", "..offline..", "io.borough.examples.."};
+  private static final String[] TOOLS = {"..cli..", "..bench..", "..offline..", "io.borough.junit5"};
 
   private static JavaClasses classes;
 
   @BeforeAll
   static void load() {
     classes = new ClassFileImporter().withImportOption(new ImportOption.DoNotIncludeTests())
-        .withImportOption(location -> !location.contains("-tests.jar")).importPackages("io.borough");
+        .withImportOption(location -> !location.contains("-tests.jar") && !location.contains("/io/borough/examples/"))
+        .importPackages("io.borough");
     assertThat(classes.size()).as("the modules are on the class path").isGreaterThan(150);
-    assertThat(List.of(Borough.class, OwnVertx.class, BoroughCommand.class)).as("a class of each module")
-        .allMatch(classes::contain);
+    assertThat(List.of(Borough.class, OwnVertx.class, BoroughCommand.class, BoroughTest.class))
+        .as("a class of each module").allMatch(classes::contain);
   }
 
   /** Verticles meet in messages; an import between them would be a way round the bus. */
@@ -62,6 +64,15 @@ class ArchitectureTest {
       noClasses().that().resideInAPackage("io.borough.verticles." + one + "..")
           .should().dependOnClassesThat().resideInAnyPackage(others).check(classes);
     }
+  }
+
+  @Test
+  void theTestKitNeedsNoToolsAndNoNodeNeedsTheTestKit() {
+    noClasses().that().resideInAPackage("io.borough.junit5")
+        .should().dependOnClassesThat().resideInAnyPackage("..cli..", "..bench..", "io.borough.verticles.offline..",
+            "io.borough.testing..", "io.borough.verticles.kit..").check(classes);
+    noClasses().that().resideOutsideOfPackage("io.borough.junit5")
+        .should().dependOnClassesThat().resideInAnyPackage("io.borough.junit5", "org.junit..").check(classes);
   }
 
   @Test
@@ -169,7 +180,7 @@ class ArchitectureTest {
   @Test
   void theClientSideNeedsVertxCoreAlone() {
     classes().that().resideInAPackage("io.borough..").and().resideOutsideOfPackage("io.borough.verticles..")
-        .and().resideOutsideOfPackage("io.borough.examples..")
+        .and().resideOutsideOfPackage("io.borough.junit5")
         .should().onlyDependOnClassesThat().resideInAnyPackage("io.borough", "io.borough.options", "io.borough.error",
             "io.borough.codec", "io.borough.info", "io.borough.web", "io.borough.impl..", "java..", "javax..",
             "io.vertx..", "io.netty..", "com.fasterxml.jackson..")

@@ -1,0 +1,78 @@
+package io.borough.examples.cart;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.borough.Borough;
+import io.borough.examples.cart.Cart.Item;
+import io.borough.junit5.BoroughCluster;
+import io.borough.junit5.BoroughTest;
+import io.borough.junit5.Deploy;
+import io.borough.junit5.TestClock;
+import io.borough.junit5.TestNode;
+import io.borough.testing.NodeTest;
+import io.vertx.core.DeploymentOptions;
+import io.vertx.core.Future;
+import java.time.Duration;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+
+@NodeTest
+// snippet: test-cart
+@BoroughTest(nodes = 3, strict = true)
+class CartTest {
+  @Deploy
+  static Future<?> deploy(Borough node) {
+    return node.deployService("cart/*", Cart.class, CartActor::new, new DeploymentOptions());
+  }
+
+  @Test
+  void aCartSurvivesItsLeader(Borough borough, BoroughCluster cluster) {
+    Cart cart = borough.service(Cart.class, "cart/ada");
+    cart.add(new Item("tea", 2)).await();
+
+    cluster.leaderOf("cart/ada").crash();
+
+    assertThat(cart.checkOut("order-17").await().items()).isEqualTo(Map.of("tea", 2));
+  }
+  // end
+
+  // snippet: test-clock
+  @Test
+  void aCartIsEmptiedADayAfterItsLastItem(Borough borough, TestClock clock) {
+    Cart cart = borough.service(Cart.class, "cart/bob");
+    cart.add(new Item("tea", 2)).await();
+
+    clock.advance(Duration.ofHours(23));
+    assertThat(cart.content().await().items()).hasSize(1);
+
+    clock.advance(Duration.ofHours(1));
+    assertThat(cart.content().await().items()).isEmpty();
+  }
+  // end
+
+  // snippet: test-lost-reply
+  @Test
+  void anItemIsAddedOnceWhenItsReplyIsLost(Borough borough, BoroughCluster cluster) {
+    Future<Void> lost = cluster.loseNextReply();
+
+    Cart.Content content = borough.service(Cart.class, "cart/cy").add(new Item("tea", 2)).await();
+
+    assertThat(lost.succeeded()).isTrue();
+    assertThat(content.items()).isEqualTo(Map.of("tea", 2));
+  }
+  // end
+
+  @Test
+  void anOrderIsReturnedAgainAfterAllNodesHaveCrashed(Borough borough, BoroughCluster cluster) {
+    Cart cart = borough.service(Cart.class, "cart/di");
+    cart.add(new Item("tea", 2)).await();
+    Cart.Order order = cart.checkOut("order-17").await();
+    cart.add(new Item("rice", 1)).await();
+
+    cluster.nodes().forEach(TestNode::crash);
+    cluster.nodes().forEach(TestNode::restart);
+
+    assertThat(cart.checkOut("order-17").await()).isEqualTo(order);
+    assertThat(cart.add(new Item("rice", 1)).await().items()).isEqualTo(Map.of("rice", 2));
+  }
+}

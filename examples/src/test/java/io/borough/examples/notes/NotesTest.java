@@ -1,0 +1,34 @@
+package io.borough.examples.notes;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.borough.Borough;
+import io.borough.Page;
+import io.borough.junit5.BoroughCluster;
+import io.borough.junit5.BoroughTest;
+import io.borough.junit5.TestClock;
+import io.borough.testing.NodeTest;
+import java.time.Duration;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledForJreRange;
+import org.junit.jupiter.api.condition.JRE;
+
+@NodeTest
+@EnabledForJreRange(min = JRE.JAVA_21)
+@BoroughTest(nodes = 3, strict = true)
+class NotesTest {
+  @Test
+  void notesArePagedFromTheNewestAfterAFailOverAndADay(Borough borough, BoroughCluster cluster, TestClock clock) {
+    NotesActor.deploy(borough).await();
+    Notes notes = borough.service(Notes.class, "notes/ada");
+    notes.append(notes.add("buy"), " tea");
+    notes.add("call Bob");
+    Page<Long, String> first = notes.newest(null, 1);
+
+    cluster.leaderOf("notes/ada").crash();
+    clock.advance(Duration.ofDays(1));
+
+    assertThat(first.values()).containsExactly("call Bob");
+    assertThat(notes.newest(first.cursor(), 1).values()).containsExactly("buy tea");
+  }
+}

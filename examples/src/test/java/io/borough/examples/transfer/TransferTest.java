@@ -1,0 +1,51 @@
+package io.borough.examples.transfer;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.borough.Borough;
+import io.borough.junit5.BoroughCluster;
+import io.borough.junit5.BoroughTest;
+import io.borough.junit5.Deploy;
+import io.borough.junit5.TestClock;
+import io.borough.testing.NodeTest;
+import io.vertx.core.DeploymentOptions;
+import io.vertx.core.Future;
+import java.time.Duration;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+@NodeTest
+@BoroughTest(nodes = 3, strict = true)
+class TransferTest {
+  @Deploy
+  static Future<?> deploy(Borough node) {
+    return node.deployService("account/*", Account.class, AccountActor::new, new DeploymentOptions());
+  }
+
+  // snippet: test-drain
+  @Test
+  void transfersInBothDirectionsSurviveACrash(Borough borough, BoroughCluster cluster) {
+    Account x = borough.service(Account.class, "account/x");
+    Account y = borough.service(Account.class, "account/y");
+    Future.all(x.open(10_000), y.open(10_000)).await();
+    Future.all(Stream.generate(() -> Future.all(x.transfer("y", 1), y.transfer("x", 100))).limit(10).toList()).await();
+
+    cluster.leaderOf("account/x").crash();
+    cluster.awaitDrained();
+
+    assertThat(List.of(x.balance().await(), y.balance().await())).containsExactly(10_990L, 9_010L);
+  }
+  // end
+
+  @Test
+  void aRefusedTransferHasComeBackOnceADayLater(Borough borough, TestClock clock) {
+    Account ada = borough.service(Account.class, "account/ada");
+    ada.open(100).await();
+    ada.transfer("nobody", 30).await();
+
+    clock.advance(Duration.ofDays(1));
+
+    assertThat(ada.balance().await()).isEqualTo(100);
+  }
+}
