@@ -83,6 +83,17 @@
       <type>test-jar</type>
       <scope>test</scope>
     </dependency>
+    <!-- Vert.x uses this tracer only when its options ask for tracing, so other tests run without it. -->
+    <dependency>
+      <groupId>io.vertx</groupId>
+      <artifactId>vertx-opentelemetry</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.opentelemetry</groupId>
+      <artifactId>opentelemetry-sdk-testing</artifactId>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 
   <build>

@@ -1,5 +1,6 @@
 package io.borough;
 
+import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import java.util.List;
@@ -46,5 +47,36 @@ public final class ActorCalls {
   public static <T> Future<T> call(PartitionActor actor, ReadTurn turn, Function<PartitionActor, Future<T>> method) {
     return actor.declaresState() ? ServiceCallContext.call(actor, turn, () -> method.apply(actor))
         : method.apply(actor);
+  }
+
+  /**
+   * Lets the call of a turn keep the locals of a context.
+   *
+   * @param context a duplicate that was made for this turn alone, and on which the actor will be called
+   * @param turn what the actor will be given
+   */
+  public static void shareLocals(Context context, ReadTurn turn) {
+    ServiceCallContext.shareLocals(context, turn);
+  }
+
+  /**
+   * Tells whether an actor serves a method.
+   *
+   * @param actor any actor
+   * @param method a name that a caller has sent
+   * @return false unless the actor is a service whose interface has a method of that name
+   */
+  public static boolean hasMethod(PartitionActor actor, String method) {
+    return actor instanceof ServiceActor service && service.serves(method);
+  }
+
+  /**
+   * Tells whether a name is that of a method.
+   *
+   * @param method a name that a caller has sent
+   * @return whether an interface that this process has used as a service has a method of that name
+   */
+  public static boolean isMethodOfAnyService(String method) {
+    return ServiceInterface.isMethodOfAny(method);
   }
 }

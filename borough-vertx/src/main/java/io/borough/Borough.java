@@ -520,6 +520,45 @@ public interface Borough {
   }
 
   /**
+   * Adds an interceptor for the requests that this node sends: those of {@link #request} and {@link #service}, of its
+   * turns, of its gateway and of its address on the event bus. Messages, timers and the methods of {@link Partition} do
+   * not pass it.
+   *
+   * <p>The interceptor that was added first is called first, on the caller's thread, and sees the outcome last. It is
+   * called once for a request, however often that is attempted, and its time counts towards the request's timeout. A
+   * {@link io.borough.error.HandlerException} before the request is sent refuses it. Any other failure of an
+   * interceptor is {@code INTERNAL}, and a request that has failed by itself keeps its own failure.
+   *
+   * @param interceptor applies to later requests, also after a restart. Add it before the node starts. On a shared
+   *     node, one that another instance of the calling verticle has added is not added again
+   * @return this
+   * @throws io.borough.error.RejectedException {@code INVALID_ARGUMENT} when it is null
+   */
+  default Borough interceptOutgoing(Interceptor<Invocation> interceptor) {
+    throw Unimplemented.failure(this, "interceptOutgoing");
+  }
+
+  /**
+   * Adds an interceptor for the calls that run on this node: request handlers, reads, every kind of turn, attempts of
+   * tasks, and requests with an id of the application's that get their stored reply. Any node may lead a partition, so
+   * every data node needs the same interceptors. An actor's {@link PartitionActor#activate activation} precedes them.
+   *
+   * <p>The interceptor that was added first is called first, and sees the outcome last. It runs on the context of the
+   * actor or handler and within the time of the call; a turn's partition waits for it. Its failure counts as one of the
+   * actor or handler: a {@link io.borough.error.HandlerException} refuses the request or message, and a turn writes
+   * nothing. An actor that has not been called stays active.
+   *
+   * @param interceptor applies to later calls, also after a restart. Add it before the node starts. On a shared node,
+   *     one that another instance of the calling verticle has added is not added again
+   * @return this
+   * @throws io.borough.error.RejectedException {@code INVALID_ARGUMENT} when it is null; {@code UNSUPPORTED} on a
+   *     client, which runs no calls
+   */
+  default Borough interceptIncoming(Interceptor<? super Invocation.Incoming> interceptor) {
+    throw Unimplemented.failure(this, "interceptIncoming");
+  }
+
+  /**
    * Returns the nodes of the cluster, and which of them hold and lead which shards, as far as this node knows.
    *
    * @return this node's newest ring; fails with {@code NO_RING} when the node has not learned a ring yet

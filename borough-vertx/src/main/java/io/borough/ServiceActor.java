@@ -1,5 +1,6 @@
 package io.borough;
 
+import io.borough.error.RejectedException;
 import io.vertx.core.Future;
 import io.vertx.core.ThreadingModel;
 import io.vertx.core.Vertx;
@@ -55,7 +56,7 @@ public abstract class ServiceActor extends PartitionActor {
    *
    * @param actor the actor's class
    * @return the interface
-   * @throws io.borough.error.RejectedException {@code INVALID_ARGUMENT} when there is none that can be a service, or
+   * @throws RejectedException {@code INVALID_ARGUMENT} when there is none that can be a service, or
    *     more than one, or when Jackson cannot read an argument or a result
    */
   public static Class<?> serviceOf(Class<? extends ServiceActor> actor) {
@@ -68,7 +69,7 @@ public abstract class ServiceActor extends PartitionActor {
    * @param actor the actor's class
    * @return {@code VIRTUAL_THREAD} when a method of its {@link #serviceOf interface} returns no future, and otherwise
    *     {@code EVENT_LOOP}
-   * @throws io.borough.error.RejectedException as {@link #serviceOf} does, also when this Java lacks the virtual
+   * @throws RejectedException as {@link #serviceOf} does, also when this Java lacks the virtual
    *     threads that the interface needs
    */
   public static ThreadingModel threadingModelOf(Class<? extends ServiceActor> actor) {
@@ -154,6 +155,14 @@ public abstract class ServiceActor extends PartitionActor {
       service = ServiceInterface.ofActor(getClass()).checkThreads(Vertx.currentContext().threadingModel());
     }
     return service;
+  }
+
+  final boolean serves(String method) {
+    try {
+      return served().hasMethod(method);
+    } catch (RejectedException e) { // the class cannot be a service, which the call itself reports
+      return false;
+    }
   }
 
   /** Calls the method that the request names. */

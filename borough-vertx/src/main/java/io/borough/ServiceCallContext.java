@@ -4,6 +4,7 @@ import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.ThreadingModel;
 import io.vertx.core.internal.ContextInternal;
+import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 
@@ -21,7 +22,8 @@ final class ServiceCallContext {
     if (actor.declaresState() && turnOf(actor) == turn) {
       return method.get(); // the node has made the call's context
     }
-    ContextInternal context = ContextInternal.current().duplicate();
+    ContextInternal current = ContextInternal.current();
+    ContextInternal context = current.duplicate(sharesLocals(current, turn));
     ContextInternal.LOCAL_MAP.get(context, ConcurrentHashMap::new).put(actor, turn);
     ContextInternal before = context.beginDispatch();
     try {
@@ -29,6 +31,16 @@ final class ServiceCallContext {
     } finally {
       context.endDispatch(before);
     }
+  }
+
+  /** Marks a context as made for a turn, so that the turn's call copies its locals, such as a tracer's span. */
+  static void shareLocals(Context context, ReadTurn turn) {
+    ContextInternal.LOCAL_MAP.get(context, ConcurrentHashMap::new).put(turn, turn);
+  }
+
+  private static boolean sharesLocals(Context context, ReadTurn turn) {
+    Map<?, ?> locals = ContextInternal.LOCAL_MAP.get(context);
+    return locals != null && locals.containsKey(turn);
   }
 
   /** Returns the turn of the actor's call that the current context belongs to, or null when there is none. */

@@ -52,6 +52,7 @@ final class ServiceInterface {
     }
   };
 
+  private static final Set<String> ALL_METHODS = ConcurrentHashMap.newKeySet(); // the names of all interfaces
   private static final String METHOD_WRITES = "METHOD_WRITES"; // callers of every version know it
 
   private static final List<String> PLATFORM = List.of("java.", "javax.", "jakarta.", "io.vertx.");
@@ -99,6 +100,7 @@ final class ServiceInterface {
     if (operations.isEmpty()) {
       throw refused("has no methods");
     }
+    ALL_METHODS.addAll(operations.keySet());
   }
 
   /**
@@ -139,6 +141,14 @@ final class ServiceInterface {
           + " one, or run on Java 21 or later and deploy the service with ThreadingModel.VIRTUAL_THREAD");
     }
     return this;
+  }
+
+  boolean hasMethod(String name) {
+    return operations.containsKey(name);
+  }
+
+  static boolean isMethodOfAny(String name) {
+    return ALL_METHODS.contains(name);
   }
 
   Set<String> methodNames() {

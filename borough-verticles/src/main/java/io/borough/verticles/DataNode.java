@@ -1,6 +1,8 @@
 package io.borough.verticles;
 
 import io.borough.Borough;
+import io.borough.Interceptor;
+import io.borough.Invocation;
 import io.borough.PartitionActor;
 import io.borough.Payload;
 import io.borough.ReadTurn;
@@ -117,6 +119,12 @@ final class DataNode extends AbstractNode {
   @Override
   public Future<Health> readiness() {
     return CallerContext.returning(life.running().map(NodeLifecycle.Run::readiness).orElseGet(this::notRunning));
+  }
+
+  @Override
+  public Borough interceptIncoming(Interceptor<? super Invocation.Incoming> interceptor) {
+    interceptors().addIncoming(interceptor);
+    return this;
   }
 
   @Override

@@ -91,6 +91,9 @@ public final class BoroughOptions extends AbstractOptions<BoroughOptions> implem
 
   private static final int ENTRY_FRAME_BYTES = 64 * Checks.KIB; // what frames a batch in the log, many times over
 
+  /** Off: a tracer that lies on the class path for another purpose costs the node nothing. */
+  public static final boolean DEFAULT_TRACING = false;
+
   private static final OptionSchema SCHEMA = new OptionSchema();
   private static final Option<String> HOST =
       SCHEMA.text("host", DEFAULT_HOST, host -> Checks.host("host", host));
@@ -135,6 +138,7 @@ public final class BoroughOptions extends AbstractOptions<BoroughOptions> implem
       SCHEMA.int32("maxValueBytes", DEFAULT_MAX_VALUE_BYTES, 1, 16 * Checks.MIB);
   private static final Option<Integer> MAX_BATCH_BYTES =
       SCHEMA.int32("maxBatchBytes", DEFAULT_MAX_BATCH_BYTES, Checks.KIB, 16 * Checks.MIB);
+  private static final Option<Boolean> TRACING = SCHEMA.flag("tracing", DEFAULT_TRACING);
   private static final Option<RaftOptions> RAFT = SCHEMA.nested("raft", RaftOptions::new, RaftOptions::new);
   private static final Option<StorageOptions> STORAGE =
       SCHEMA.nested("storage", StorageOptions::new, StorageOptions::new);
@@ -807,5 +811,21 @@ public final class BoroughOptions extends AbstractOptions<BoroughOptions> implem
    */
   public BoroughOptions setPlacement(PlacementOptions placement) {
     return set(PLACEMENT, placement);
+  }
+
+  /** {@return whether a Vert.x that the node makes gets the tracer of the class path; false by default} */
+  public boolean isTracing() {
+    return get(TRACING);
+  }
+
+  /**
+   * Sets whether a Vert.x that the node makes gets the tracer of the class path, such as that of vertx-opentelemetry,
+   * which uses {@code GlobalOpenTelemetry}. The tracer of an application's Vert.x is used with either value.
+   *
+   * @param tracing with true, the start fails with {@code INVALID_OPTION} when the node's Vert.x has no tracer
+   * @return this
+   */
+  public BoroughOptions setTracing(boolean tracing) {
+    return set(TRACING, tracing);
   }
 }

@@ -19,7 +19,8 @@ import org.junit.platform.commons.support.ReflectionSupport;
  */
 final class ClusterFacade implements InvocationHandler {
   private static final Set<String> DEPLOYING =
-      Set.of("deploy", "deployActor", "deployService", "requestHandler", "turns", "task");
+      Set.of("deploy", "deployActor", "deployService", "requestHandler", "turns", "task", "interceptIncoming",
+          "interceptOutgoing");
   private static final Set<String> LIFECYCLE = Set.of("start", "stop", "join", "leave");
 
   private final Borough client;
@@ -55,6 +56,9 @@ final class ClusterFacade implements InvocationHandler {
       return Future.failedFuture(ErrorCode.UNSUPPORTED.failure(
           method.getName() + ": the test kit starts and stops its nodes; use the methods of TestNode"));
     } else if (DEPLOYING.contains(method.getName())) {
+      if (method.getName().equals("interceptOutgoing")) { // the test's own calls leave from the client
+        call(client, method, arguments);
+      }
       Future<?> deployed = deploy(new Deployment(method, arguments));
       return method.getReturnType() == Borough.class ? facade : deployed;
     }

@@ -40,7 +40,7 @@ final class LoadedActor {
   /** Calls the actor in a task of its context, so that it may await, and inherits nothing from the former call. */
   <T> Future<T> call(ReadView view, Function<PartitionActor, Future<T>> method) {
     Promise<T> ended = Contexts.promise(context);
-    context.runOnContext(now -> Future.succeededFuture().compose(begun -> {
+    view.contextOr(context).runOnContext(now -> Future.succeededFuture().compose(begun -> {
       if (view.hasEnded()) {
         throw view.isOver();
       }

@@ -18,6 +18,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -234,5 +235,27 @@ class StrictModeTest {
 
     assertThat(counter.count().await()).isEqualTo(1_001);
     assertThat(Counter.of(borough, "receiver").count().await()).isEqualTo(5);
+  }
+
+  /** The header is a part of the stored message, which both runs must write alike. */
+  @Test
+  void aHeaderThatInterceptorsPassOnPasses() {
+    List<String> users = new CopyOnWriteArrayList<>();
+    borough.interceptOutgoing((call, next) -> {
+      if (call.partition().equals("counter/ada")) {
+        call.headers().set("user", "ada");
+      }
+      return next.proceed();
+    }).interceptIncoming((call, next) -> {
+      if (call.passOn("user").partition().equals("counter/of-ada")) {
+        users.add(call.headers().get("user"));
+      }
+      return next.proceed();
+    });
+    Counter.of(borough, "ada").sendAfter(Duration.ZERO, "counter/of-ada", 5).await();
+    cluster.awaitDrained();
+
+    assertThat(users).containsOnly("ada");
+    assertThat(cluster.takeFindings()).isEmpty();
   }
 }

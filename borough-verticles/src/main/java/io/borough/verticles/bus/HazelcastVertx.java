@@ -21,6 +21,7 @@ import io.vertx.core.eventbus.EventBusOptions;
 import io.vertx.core.file.FileSystemOptions;
 import io.vertx.core.http.ClientAuth;
 import io.vertx.core.spi.cluster.ClusterManager;
+import io.vertx.core.tracing.TracingOptions;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
@@ -51,7 +52,8 @@ final class HazelcastVertx {
         .setClassPathResolvingEnabled(false).setFileCachingEnabled(false);
     return Vertx.builder()
         .with(new VertxOptions().setEventBusOptions(eventBus(bus, security))
-            .setEventLoopPoolSize(EVENT_LOOPS).setFileSystemOptions(files))
+            .setEventLoopPoolSize(EVENT_LOOPS).setFileSystemOptions(files)
+            .setTracingOptions(options.isTracing() ? new TracingOptions() : null))
         .withTransport(new BusTransport(
             bus.bound().getPort(), options.getClusterName(), security.getNodeNames(), guards))
         .withClusterManager(manager)

@@ -1,5 +1,6 @@
 package io.borough.verticles.handler;
 
+import io.borough.Invocation.Kind;
 import io.borough.Partition;
 import io.borough.Payload;
 import io.borough.Request;
@@ -11,6 +12,8 @@ import io.borough.error.RejectedException;
 import io.borough.impl.client.Callers;
 import io.borough.impl.client.ClusterClient;
 import io.borough.impl.client.request.PayloadStreams;
+import io.borough.impl.intercept.CallTarget;
+import io.borough.impl.intercept.ServedCall;
 import io.borough.impl.membership.Membership;
 import io.borough.impl.memory.ByteBudget;
 import io.borough.impl.message.HandlerMessages.HandlerReply;
@@ -24,6 +27,7 @@ import io.borough.verticles.handler.turn.view.ReceivedCall;
 import io.vertx.core.AsyncResult;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
+import io.vertx.core.MultiMap;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Function;
 import java.util.function.IntSupplier;
@@ -152,11 +156,30 @@ final class HandlerRunner {
     }
     if (payload != null) {
       LocalRequest local = new LocalRequest(cluster, callers, request.inbound(), leader, payload);
-      request.instance().call(local).onComplete(reply -> {
+      call(request, local).onComplete(reply -> {
         local.end();
         completed(request, reply);
       });
     }
+  }
+
+  /** Calls the handler, within a span and through the interceptors if the node has any. */
+  private Future<Payload> call(OpenRequest request, Request local) {
+    HandlerPool.Instance handler = request.instance();
+    if (!ServedCall.isObserved(handler.context(), cluster.interceptors())) {
+      return handler.call(local);
+    }
+    MultiMap headers = local.payload().headers();
+    CallTarget target =
+        CallTarget.of(Kind.REQUEST, request.partition(), cluster.patternOf(request.partition()), headers);
+    ServedCall served =
+        new ServedCall(handler.context(), cluster.interceptors(), target, headers, ServedCall.Origin.CALLER);
+    request.observe(served);
+    return served.run(() -> handler.call(local), request::isEnded, unused -> {
+      if (unused != null) {
+        request.streams().discard(unused);
+      }
+    });
   }
 
   /** Runs on the thread that completes the handler's future. */
@@ -188,6 +211,7 @@ final class HandlerRunner {
     try {
       HandlerReply reply = new HandlerReply(streams.send(payload));
       request.forecast().replied(reply.heldBytes(), budget);
+      request.report(null);
       request.inbound().reply(reply);
       streams.abandonAfterSent(); // resets unread streams of the request after the reply was sent
     } catch (RuntimeException e) { // the caller must receive a failure
@@ -204,12 +228,14 @@ final class HandlerRunner {
    */
   private static void fail(OpenRequest request, Throwable cause) {
     if (Refusals.isAnswer(cause)) {
+      request.report((HandlerException) cause);
       Refusals.send(request.inbound(), request.message(), (HandlerException) cause, ErrorCode.HANDLER_FAILED);
-    } else if (Refusals.isOwnRejection(cause)) {
-      request.inbound().fail((RejectedException) cause);
-    } else {
-      request.inbound().fail(ErrorCode.HANDLER_FAILED.failure(Failures.messageOf(cause), cause));
+      return;
     }
+    BoroughException failure = Refusals.isOwnRejection(cause) ? (RejectedException) cause
+        : ErrorCode.HANDLER_FAILED.failure(Failures.messageOf(cause), cause);
+    request.report(failure);
+    request.inbound().fail(failure);
   }
 
   /** The request that a handler receives. Belongs to the handler's context. */

@@ -3,6 +3,7 @@ package io.borough.verticles.handler;
 import io.borough.Payload;
 import io.borough.error.BoroughException;
 import io.borough.impl.client.request.PayloadStreams;
+import io.borough.impl.intercept.ServedCall;
 import io.borough.impl.message.HandlerMessages.HandlerRequest;
 import io.borough.impl.transport.Inbound;
 import io.borough.verticles.handler.turn.reply.ReplyForecast;
@@ -23,6 +24,7 @@ final class OpenRequest {
   private final Inbound<HandlerRequest> inbound;
   private final PayloadStreams streams;
   private final AtomicReference<State> state = new AtomicReference<>(State.WAITING);
+  private volatile ServedCall served; // null without a tracer and interceptors
 
   private enum State {
     /** Waits for the handler's context. */
@@ -73,6 +75,18 @@ final class OpenRequest {
     return message().partition();
   }
 
+  /** Sets the call that is told the request's outcome. */
+  void observe(ServedCall call) {
+    served = call;
+  }
+
+  /** Tells the tracer and the interceptors the outcome: a failure, or null. */
+  void report(BoroughException failure) {
+    if (served != null) {
+      served.end(failure);
+    }
+  }
+
   boolean isEnded() {
     return state.get() == State.ENDED;
   }
@@ -97,6 +111,7 @@ final class OpenRequest {
   Overdue endOverdue(BoroughException late) {
     State before = setEnded();
     if (before == State.CALLED) {
+      report(late);
       streams.abandon(late);
     }
     return before == State.ENDED ? Overdue.ENDED : before == State.CALLED ? Overdue.CALLED : Overdue.WAITING;

@@ -331,7 +331,7 @@ public final class RequestDispatcherVerticle extends VerticleBase implements Met
 
   private TurnRunner newRunner(Functions functions) {
     return new TurnRunner(host, functionContext.get(), registry.metrics(), registry.wrapped(functions.actor()),
-        functions.keepsIdle(), new ActorOptions(), maxOpen, registry.rulesOf(new ActorOptions()));
+        functions.keepsIdle(), new ActorOptions(), maxOpen, registry.rulesOf(new ActorOptions()), functions.pattern());
   }
 
   /** Returns this node's leadership of a request's shard, or fails the request and returns null. */

@@ -1,14 +1,19 @@
 package io.borough.verticles.handler;
 
+import io.borough.Invocation.Kind;
 import io.borough.Payload;
 import io.borough.Task;
 import io.borough.TaskResult;
+import io.borough.error.ErrorCode;
 import io.borough.error.Failures;
 import io.borough.error.HandlerException;
 import io.borough.impl.async.CallerContext;
 import io.borough.impl.async.Contexts;
+import io.borough.impl.client.ClusterClient;
 import io.borough.impl.client.request.TaskOutcome;
 import io.borough.impl.client.request.TaskRules;
+import io.borough.impl.intercept.CallTarget;
+import io.borough.impl.intercept.ServedCall;
 import io.borough.impl.message.HandlerMessages.HandlerRefusal;
 import io.borough.impl.message.TaskMessages.DueTask;
 import io.borough.impl.message.TaskMessages.StoredTask;
@@ -37,6 +42,7 @@ public final class TaskCaller {
   private static final int MAX_OUTCOME_BYTES = 256 * 1_024; // more than a body and headers; bounds a refusal
 
   private final TaskRegistry registry;
+  private final ClusterClient cluster;
   private final Supplier<Context> functionContext;
   private final int maxOutcomeBytes;
   private final Map<String, Context> contexts = new HashMap<>();
@@ -47,7 +53,9 @@ public final class TaskCaller {
    * @param functionContext creates the context of a function
    * @param maxBatchBytes the size of a write, which an outcome must not exceed
    */
-  public TaskCaller(TaskRegistry registry, Supplier<Context> functionContext, int maxBatchBytes) {
+  public TaskCaller(TaskRegistry registry, ClusterClient cluster, Supplier<Context> functionContext,
+      int maxBatchBytes) {
+    this.cluster = cluster;
     this.registry = registry;
     this.functionContext = functionContext;
     this.maxOutcomeBytes = Math.min(MAX_OUTCOME_BYTES, maxBatchBytes);
@@ -70,7 +78,7 @@ public final class TaskCaller {
       if (ended.future().isComplete() || !leads.getAsBoolean()) {
         ended.tryFail("the node does not lead the task's partition");
       } else {
-        attempt(due, ended);
+        attempt(due, ended, leads);
       }
     });
     if (!taken) {
@@ -79,32 +87,57 @@ public final class TaskCaller {
     return ended.future().andThen(done -> own.owner().cancelTimer(timer));
   }
 
-  private void attempt(DueTask due, Promise<Buffer> ended) {
+  private void attempt(DueTask due, Promise<Buffer> ended, BooleanSupplier leads) {
     StoredTask stored = due.task();
     Future<Payload> result;
     try {
-      result = Objects.requireNonNull(registry.functionOf(stored.name()).apply(new Task(TaskRules.idOf(stored),
-          stored.partition(), stored.key(), stored.name(), TaskRules.decodeInput(due.input()), stored.failures() + 1)),
-          "the function returned a null future");
-    } catch (Throwable thrown) { // user code; any failure is stored with the task
+      Task task = new Task(TaskRules.idOf(stored), stored.partition(), stored.key(), stored.name(),
+          TaskRules.decodeInput(due.input()), stored.failures() + 1);
+      result = ServedCall.isObserved(Vertx.currentContext(), cluster.interceptors())
+          ? callObserved(task, ended.future(), leads) : callFunction(task);
+    } catch (Throwable thrown) { // the codec of the input's type is user code
       result = Future.failedFuture(thrown);
     }
     result.onComplete(done -> {
       if (done.succeeded() || Refusals.isAnswer(done.cause())) {
-        ended.tryComplete(encode(stored, done));
+        ended.tryComplete(encode(due, done));
       } else {
         ended.tryFail(done.cause());
       }
     });
   }
 
+  private Future<Payload> callFunction(Task task) {
+    try {
+      return Objects.requireNonNull(registry.functionOf(task.name()).apply(task),
+          "the function returned a null future");
+    } catch (Throwable thrown) { // user code; any failure is stored with the task
+      return Future.failedFuture(thrown);
+    }
+  }
+
+  /** Calls the function within a span, and through the interceptors. */
+  private Future<Payload> callObserved(Task task, Future<Buffer> ended, BooleanSupplier leads) {
+    CallTarget target =
+        new CallTarget(Kind.TASK, task.partition(), cluster.patternOf(task.partition()), task.name(), true);
+    ServedCall served = new ServedCall(Vertx.currentContext(), cluster.interceptors(), target,
+        task.payload().headers(), ServedCall.Origin.CALLER);
+    ended.onFailure(cause -> served.end(ErrorCode.TIMEOUT.failure(Failures.messageOf(cause)))); // unless it has ended
+    return served.run(() -> callFunction(task), () -> ended.isComplete() || !leads.getAsBoolean(), unused -> { })
+        .andThen(done -> served.end(done.succeeded() ? null
+            : Refusals.isAnswer(done.cause()) ? (HandlerException) done.cause()
+            : ErrorCode.HANDLER_FAILED.failure(Failures.messageOf(done.cause()), done.cause())));
+  }
+
   /** Encodes a result or a refusal. One that cannot be stored ends the task too: the function has had its effect. */
-  private Buffer encode(StoredTask task, AsyncResult<Payload> done) {
+  private Buffer encode(DueTask due, AsyncResult<Payload> done) {
+    StoredTask task = due.task();
     int attempts = task.failures() + 1;
     String problem;
     try {
       Buffer encoded = (done.succeeded() ? TaskOutcome.ofResult(attempts, done.result())
-          : new TaskOutcome(attempts, null, HandlerRefusal.of((HandlerException) done.cause()))).toBuffer();
+          : new TaskOutcome(attempts, null, HandlerRefusal.of((HandlerException) done.cause())))
+          .inheriting(due.input()).toBuffer();
       if (encoded.length() <= maxOutcomeBytes) {
         return encoded;
       }
@@ -113,6 +146,6 @@ public final class TaskCaller {
       problem = Failures.messageOf(thrown);
     }
     LOG.warn("the result of task {} of partition {} is unusable: {}", task.key(), task.partition(), problem);
-    return TaskOutcome.ofFailure(attempts, TaskResult.UNUSABLE_RESULT, problem).toBuffer();
+    return TaskOutcome.ofFailure(attempts, TaskResult.UNUSABLE_RESULT, problem).inheriting(due.input()).toBuffer();
   }
 }

@@ -13,4 +13,7 @@ public interface MetricRegistrar {
    * @param value returns the current value, possibly stale; called on any thread
    */
   void register(String name, String description, LongSupplier value);
+
+  /** Registers timers. A registrar that takes only numbers leaves them out. */
+  default void register(TimerFamily<?> timers) {}
 }

@@ -7,7 +7,9 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Tags;
 import io.micrometer.core.instrument.Timer;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.function.LongSupplier;
 import java.util.function.ToDoubleFunction;
@@ -15,7 +17,7 @@ import java.util.function.ToDoubleFunction;
 /**
  * The meters of one node in one registry, which others may use too: {@link #close} removes these meters and no others.
  *
- * <p>Thread: any, but one at a time. The values are read by whoever reads the registry.
+ * <p>Thread: any. The values are read by whoever reads the registry.
  */
 public final class NodeMeters implements MetricRegistrar {
   private static final Duration[] BUCKETS = {
@@ -26,6 +28,8 @@ public final class NodeMeters implements MetricRegistrar {
   private final MeterRegistry registry;
   private final Tags tags;
   private final Map<Meter, Object> meters = new HashMap<>(); // with their owners, to which a registry refers weakly
+  private final List<TimerFamily<?>> families = new ArrayList<>();
+  private boolean closed;
 
   private NodeMeters(MeterRegistry registry, Tags tags) {
     this.registry = registry;
@@ -50,27 +54,39 @@ public final class NodeMeters implements MetricRegistrar {
     publish(name, description, value, LongSupplier::getAsLong);
   }
 
+  @Override
+  public synchronized void register(TimerFamily<?> timers) {
+    families.add(timers);
+    timers.showIn(this);
+  }
+
   /**
    * Publishes a number.
    *
    * @param name a Micrometer name; one that ends in {@code .total} is a counter
    * @param value returns the current value, possibly stale; called on any thread
    */
-  public <T> void publish(String name, String description, T owner, ToDoubleFunction<T> value) {
+  public synchronized <T> void publish(String name, String description, T owner, ToDoubleFunction<T> value) {
     meters.put(name.endsWith(".total")
         ? FunctionCounter.builder(name, owner, value).description(description).tags(tags).register(registry)
         : Gauge.builder(name, owner, value).description(description).tags(tags).register(registry), owner);
   }
 
-  public Timer timer(String name, String description, Tags more) {
+  /** Returns a timer with a histogram. After {@link #close} it is in no registry. */
+  public synchronized Timer timer(String name, String description, Tags more) {
     Timer timer = Timer.builder(name).description(description).tags(tags.and(more)).serviceLevelObjectives(BUCKETS)
         .register(registry);
     meters.put(timer, timer);
+    if (closed) {
+      close();
+    }
     return timer;
   }
 
   /** Removes the meters. */
-  public void close() {
+  public synchronized void close() {
+    closed = true;
+    families.forEach(timers -> timers.hideIn(this));
     meters.keySet().forEach(registry::remove);
     meters.clear();
   }

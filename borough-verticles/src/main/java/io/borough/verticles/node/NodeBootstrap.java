@@ -220,7 +220,7 @@ public final class NodeBootstrap implements NodeLifecycle.Run {
   private TaskFunctions taskFunctions(Vertx vertx) {
     TaskRegistry tasks = application.registry().tasks();
     return new TaskFunctions(tasks::optionsOf,
-        new TaskCaller(tasks, () -> functionContext(vertx), options.getMaxBatchBytes())::call);
+        new TaskCaller(tasks, client.cluster(), () -> functionContext(vertx), options.getMaxBatchBytes())::call);
   }
 
   /** Creates a context for a function of the application, on another event loop than the node's own. */

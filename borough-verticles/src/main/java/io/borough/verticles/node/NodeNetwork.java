@@ -141,7 +141,7 @@ final class NodeNetwork {
   private Future<Opened> openSockets() {
     NodeRecord.Ports before = folder.node().ports();
     int advertisedPort = transport.port() == 0 ? 0 : options.getAdvertisedPort();
-    OwnPlainVertx own = new OwnPlainVertx(new NodeTransport(guards));
+    OwnPlainVertx own = new OwnPlainVertx(new NodeTransport(guards)).withTracing(options.isTracing());
     return (given == null ? own.open() : Future.succeededFuture(given)).compose(vertx -> {
       closers.add(own::close); // closes nothing when a Vert.x was given
       return new FreePorts(host.bound()).bind(transport.port(), before.port(), port -> {

@@ -88,6 +88,8 @@ class ApplicationMetricsTest {
       for (String name : List.of("turns", "turns.replayed", "actors.activated")) {
         assertThat(registry.get("borough." + name + ".total").tag("node", firstId).functionCounter().count()).isOne();
       }
+      assertThat(registry.get("borough.turns.duration").tags("node", firstId, "pattern", "counter", "outcome", "ok")
+          .timer().count()).isOne();
       for (String name : List.of("turns.waiting", "timers.due", "timers.stuck", "streams.sending")) {
         assertThat(nodesOf("borough." + name)).hasSize(2);
       }

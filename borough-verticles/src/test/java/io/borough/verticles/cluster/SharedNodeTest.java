@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.borough.Borough;
+import io.borough.Interceptor;
+import io.borough.Invocation;
 import io.borough.Payload;
 import io.borough.Request;
 import io.borough.RequestVerticle;
@@ -26,9 +28,11 @@ import io.vertx.core.Vertx;
 import io.vertx.core.json.JsonObject;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
@@ -41,6 +45,7 @@ import org.junit.jupiter.api.io.TempDir;
 class SharedNodeTest {
   private static final RequestOptions PATIENT = new RequestOptions().setTimeoutMs(30_000);
   private static final Set<Borough> NODES = ConcurrentHashMap.newKeySet();
+  private static final AtomicReference<List<String>> MARKS = new AtomicReference<>();
   private static final AtomicInteger HANDLERS = new AtomicInteger();
 
   private static Vertx vertx;
@@ -78,10 +83,24 @@ class SharedNodeTest {
       NODES.add(node);
       node.turns("turn/*", turn -> Future.succeededFuture(Payload.of("turn")));
       registerTask(node, new TaskOptions());
+      if (context.getInstanceCount() > 1) {
+        node.interceptOutgoing(marking("a")).interceptOutgoing(marking("b"));
+        node.interceptIncoming(marking("c")).interceptIncoming((call, next) -> {
+          MARKS.set(call.headers().getAll("mark"));
+          return next.proceed();
+        });
+      }
       return node.start(() -> Future.all(deployGreeters(node, "service/*"),
           node.deploy(Counted::new, new DeploymentOptions()),
           node.deploy("handler/*", Counted::new, new DeploymentOptions())));
     }
+  }
+
+  private static Interceptor<Invocation> marking(String mark) {
+    return (call, next) -> {
+      call.headers().add("mark", mark);
+      return next.proceed();
+    };
   }
 
   private static void registerTask(Borough node, TaskOptions options) {
@@ -128,6 +147,13 @@ class SharedNodeTest {
     assertThat(ask("handler/1")).isEqualTo("handler");
     assertThat(ask("other")).isEqualTo("handler");
     assertThat(await(borough.service(Greeter.class, "service/1", PATIENT).greet())).isEqualTo("service");
+  }
+
+  @Test
+  void theInterceptorsThatEveryInstanceAddsRunOnceEach() {
+    ask("turn/marked");
+
+    assertThat(MARKS.get()).containsExactly("a", "b", "c");
   }
 
   @Test

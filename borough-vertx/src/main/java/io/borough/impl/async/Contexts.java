@@ -11,7 +11,9 @@ import io.vertx.core.Vertx;
 import io.vertx.core.internal.CloseFuture;
 import io.vertx.core.internal.ContextInternal;
 import io.vertx.core.internal.VertxInternal;
+import io.vertx.core.spi.tracing.VertxTracer;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 
 /**
  * The operations on a context that only Vert.x's internal interfaces offer, so that other classes hold a plain
@@ -106,5 +108,30 @@ public final class Contexts {
   /** Returns the context's event loop, which it may share with other contexts. */
   public static EventLoop eventLoop(Context context) {
     return ((ContextInternal) context).nettyEventLoop();
+  }
+
+  /** Returns a duplicate of a context: it runs its tasks as the context does, and has empty locals of its own. */
+  public static Context duplicate(Context context) {
+    return ((ContextInternal) context).duplicate();
+  }
+
+  /** Calls code at once with the context as the current one, and lets pass what it throws. Thread: the context's. */
+  public static <T> T call(Context context, Supplier<T> code) {
+    ContextInternal before = ((ContextInternal) context).beginDispatch();
+    try {
+      return code.get();
+    } finally {
+      ((ContextInternal) context).endDispatch(before);
+    }
+  }
+
+  /** Returns the tracer of a context's Vert.x; null when it has none, or the context is null. */
+  public static VertxTracer<?, ?> tracer(Context context) {
+    return context == null ? null : ((ContextInternal) context).tracer();
+  }
+
+  /** Returns whether a Vert.x has a tracer. */
+  public static boolean hasTracer(Vertx vertx) {
+    return ((VertxInternal) vertx).tracer() != null;
   }
 }

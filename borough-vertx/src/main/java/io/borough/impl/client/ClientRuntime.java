@@ -3,6 +3,7 @@ package io.borough.impl.client;
 import io.borough.Partition;
 import io.borough.Payload;
 import io.borough.error.ErrorCode;
+import io.borough.impl.async.Contexts;
 import io.borough.impl.async.NodeClock;
 import io.borough.impl.async.Ticker;
 import io.borough.impl.client.request.RequestClient;
@@ -91,6 +92,10 @@ public final class ClientRuntime {
    * @param clusterId the id of the cluster that the node belongs to, or empty while it has none
    */
   public Future<Void> open(Vertx vertx, Carrier carrier, String clusterId) {
+    if (options.isTracing() && !Contexts.hasTracer(vertx)) {
+      return Future.failedFuture(ErrorCode.INVALID_OPTION.failure("tracing: the node's Vert.x has no tracer. Put"
+          + " vertx-opentelemetry on the class path, and build a Vert.x of the application's with its tracer"));
+    }
     return FrameMessenger.open(vertx, carrier, clusterId, options.getStream(), ByteBudget.ofHeap(), ticker())
         .compose(messenger -> Membership.open(vertx, messenger)
             .compose(membership -> RoutingTable.open(vertx, messenger, membership)

@@ -77,6 +77,12 @@ final class ClientState {
     return now;
   }
 
+  /** Returns the pattern that a partition has in the cluster; null when it has none, or the node does not run. */
+  String patternOf(String partition) {
+    Parts now = parts;
+    return now == null ? null : now.membership().patternOf(partition);
+  }
+
   /** Returns a failed future, which is on the caller's context while the node runs. */
   <T> Future<T> failed(BoroughException failure) {
     Parts now = parts;

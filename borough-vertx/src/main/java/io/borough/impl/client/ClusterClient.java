@@ -1,5 +1,6 @@
 package io.borough.impl.client;
 
+import io.borough.Invocation.Kind;
 import io.borough.OutboxSummary;
 import io.borough.Partition;
 import io.borough.Payload;
@@ -7,13 +8,19 @@ import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.error.Failures;
 import io.borough.impl.async.CallerContext;
+import io.borough.impl.async.Deadline;
 import io.borough.impl.client.request.CallOrigin;
 import io.borough.impl.client.request.SizeLimits;
+import io.borough.impl.intercept.CallTarget;
+import io.borough.impl.intercept.Interceptors;
+import io.borough.impl.intercept.PayloadCopies;
+import io.borough.impl.intercept.SentRequest;
 import io.borough.impl.message.MembershipMessages.LeaderHint;
 import io.borough.impl.topology.Ring;
 import io.borough.info.RingInfo;
 import io.borough.options.RequestOptions;
 import io.vertx.core.Future;
+import io.vertx.core.MultiMap;
 import io.vertx.core.streams.ReadStream;
 import java.util.List;
 import java.util.Objects;
@@ -29,6 +36,7 @@ public final class ClusterClient {
   private final ClientState state;
   private final SizeLimits limits;
   private final long defaultTimeoutMs;
+  private final Interceptors interceptors = new Interceptors();
 
   ClusterClient(ClientState state, SizeLimits limits, long defaultTimeoutMs) {
     this.state = state;
@@ -111,10 +119,40 @@ public final class ClusterClient {
       return state.failed(ErrorCode.NAME_INVALID.failure(e.getMessage()));
     }
     try {
-      return state.parts().requests().request(partition, payload, requestOptions, chain, origin);
+      return SentRequest.isObserved(interceptors) ? requestObserved(partition, payload, requestOptions, chain, origin)
+          : state.parts().requests().request(partition, payload, requestOptions, chain, origin);
     } catch (RuntimeException e) {
       return state.failed(Failures.of(e));
     }
+  }
+
+  /** Sends a request within a span, and through the interceptors. */
+  private Future<Payload> requestObserved(String partition, Payload payload, RequestOptions given, List<String> chain,
+      CallOrigin origin) {
+    ClientState.Parts parts = state.parts();
+    Payload own = payload == null ? Payload.of(null) : PayloadCopies.of(payload);
+    given.getHeaders().forEach(header -> own.headers().set(header.getKey(), header.getValue()));
+    RequestOptions options = new RequestOptions(given).setHeaders(MultiMap.caseInsensitiveMultiMap());
+    CallTarget target =
+        CallTarget.of(options.isRead() ? Kind.READ : Kind.REQUEST, partition, patternOf(partition), own.headers());
+    Deadline deadline = Deadline.after(state.ticker(), options.getTimeoutMs());
+    return new SentRequest(parts.vertx(), target, own).send(interceptors, deadline, timeoutMs -> {
+      try {
+        return state.parts().requests().request(partition, own, options.setTimeoutMs(timeoutMs), chain, origin);
+      } catch (RuntimeException e) {
+        return state.failed(Failures.of(e));
+      }
+    });
+  }
+
+  /** Returns the node's interceptors. */
+  public Interceptors interceptors() {
+    return interceptors;
+  }
+
+  /** Returns the pattern that a partition has in the cluster; null when it has none, or the node does not run. */
+  public String patternOf(String partition) {
+    return state.patternOf(partition);
   }
 
   /** Returns the ring as operators see it. */

@@ -2,6 +2,8 @@ package io.borough.impl.client;
 
 import io.borough.Entry;
 import io.borough.EntryStream;
+import io.borough.Invocation.Kind;
+import io.borough.Payload;
 import io.borough.ScanOptions;
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
@@ -16,6 +18,7 @@ import io.borough.impl.client.scan.FailedScan;
 import io.borough.impl.client.scan.ScanPages;
 import io.borough.impl.client.scan.ScanStream;
 import io.borough.impl.command.Command;
+import io.borough.impl.intercept.CallTarget;
 import io.borough.impl.message.MembershipMessages.LeaderHint;
 import io.borough.impl.message.RaftMessages.WriteReply;
 import io.borough.impl.message.RaftMessages.WriteRequest;
@@ -28,6 +31,7 @@ import io.borough.impl.topology.ShardId;
 import io.borough.impl.transport.Messenger;
 import io.borough.impl.wire.WireMessage;
 import io.vertx.core.Future;
+import io.vertx.core.MultiMap;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import java.util.ArrayList;
@@ -226,5 +230,11 @@ public final class PartitionCalls {
   /** Returns a failed future, which is on the caller's context while the node runs. */
   <T> Future<T> failed(BoroughException failure) {
     return node.failed(failure);
+  }
+
+  /** Describes the later turn of a partition for which a payload, which may be null, is stored. */
+  public CallTarget targetOf(Kind kind, String receiver, Payload payload) {
+    return CallTarget.of(kind, receiver, node.patternOf(receiver),
+        payload == null ? MultiMap.caseInsensitiveMultiMap() : payload.headers());
   }
 }

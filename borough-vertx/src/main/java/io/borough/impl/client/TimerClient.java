@@ -1,15 +1,20 @@
 package io.borough.impl.client;
 
+import io.borough.Invocation.Kind;
 import io.borough.Listing;
 import io.borough.Payload;
 import io.borough.Timer;
 import io.borough.error.BoroughException;
+import io.borough.impl.async.Contexts;
 import io.borough.impl.client.request.StoredTimer;
 import io.borough.impl.client.routing.RetryPolicy;
+import io.borough.impl.intercept.StoredTrace;
 import io.borough.impl.message.StorageMessages.ScanPage;
 import io.borough.impl.message.StorageMessages.TimersRequest;
 import io.borough.impl.topology.Feature;
+import io.vertx.core.Context;
 import io.vertx.core.Future;
+import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import java.time.Duration;
 import java.time.Instant;
@@ -24,7 +29,14 @@ final class TimerClient {
   }
 
   Future<Long> set(String id, Instant due, Payload payload) {
-    return new BatchClient(partition).setTimer(id, () -> StoredTimer.at(due), () -> 0, payload).write();
+    return new BatchClient(partition).setTimer(id, () -> StoredTimer.at(due), () -> 0, traced(payload)).write();
+  }
+
+  /** Returns the payload with the trace of the caller's context, if that has one. */
+  private Payload traced(Payload payload) {
+    Context context = Vertx.currentContext();
+    return Contexts.tracer(context) == null ? payload
+        : StoredTrace.begin(context, partition.targetOf(Kind.TIMER, partition.name(), payload), 0).apply(payload);
   }
 
   Future<Long> setPeriodic(String id, Duration every, Payload payload) {

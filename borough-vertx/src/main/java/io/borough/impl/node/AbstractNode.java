@@ -1,6 +1,8 @@
 package io.borough.impl.node;
 
 import io.borough.Borough;
+import io.borough.Interceptor;
+import io.borough.Invocation;
 import io.borough.OutboxSummary;
 import io.borough.Partition;
 import io.borough.Payload;
@@ -10,6 +12,7 @@ import io.borough.impl.async.CallerContext;
 import io.borough.impl.client.ClientRuntime;
 import io.borough.impl.client.request.FollowingStream;
 import io.borough.impl.client.routing.RequestRouter;
+import io.borough.impl.intercept.Interceptors;
 import io.borough.impl.transport.peer.FrameMessenger;
 import io.borough.info.Health;
 import io.borough.info.RingInfo;
@@ -102,5 +105,16 @@ public abstract class AbstractNode implements Borough {
   /** Returns the router of the running node, for the test kit. */
   public final RequestRouter router() {
     return client.router();
+  }
+
+  @Override
+  public final Borough interceptOutgoing(Interceptor<Invocation> interceptor) {
+    interceptors().addOutgoing(interceptor);
+    return this;
+  }
+
+  /** Returns the node's interceptors. */
+  protected final Interceptors interceptors() {
+    return client.cluster().interceptors();
   }
 }

@@ -32,7 +32,7 @@ public final class BoroughFactory {
     LibraryVersions.check();
     BoroughOptions own = new BoroughOptions(options).validate();
     if (own.getRole() == Role.CLIENT && SocketConfig.isWanted(own, true)) {
-      return new ClientNode(new OwnPlainVertx(), own);
+      return new ClientNode(new OwnPlainVertx().withTracing(own.isTracing()), own);
     }
     return provider("a node that makes its own Vert.x").create(own);
   }

@@ -1,6 +1,8 @@
 package io.borough.impl.node;
 
 import io.borough.Borough;
+import io.borough.Interceptor;
+import io.borough.Invocation;
 import io.borough.PartitionActor;
 import io.borough.Payload;
 import io.borough.ReadTurn;
@@ -307,5 +309,10 @@ public final class ClientNode extends AbstractNode {
   @Override
   public Borough exceptionHandler(Handler<Throwable> handler) {
     return this; // a client has no part that fails by itself
+  }
+
+  @Override
+  public Borough interceptIncoming(Interceptor<? super Invocation.Incoming> interceptor) {
+    throw Failures.received(ErrorCode.UNSUPPORTED.failure("interceptIncoming: a client runs no calls"));
   }
 }

@@ -5,6 +5,7 @@ import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.VertxOptions;
 import io.vertx.core.file.FileSystemOptions;
+import io.vertx.core.tracing.TracingOptions;
 import io.vertx.core.transport.Transport;
 
 /**
@@ -17,6 +18,7 @@ public final class OwnPlainVertx implements VertxSource {
   private static final int EVENT_LOOPS = Math.max(1, Runtime.getRuntime().availableProcessors() / 2);
 
   private final Transport transport;
+  private boolean tracing;
   private volatile Vertx opened;
 
   /** Creates a closed Vert.x with Vert.x's own transport. */
@@ -29,12 +31,19 @@ public final class OwnPlainVertx implements VertxSource {
     this.transport = transport;
   }
 
+  /** Sets, before the Vert.x is opened, whether it gets the tracer of the class path. */
+  public OwnPlainVertx withTracing(boolean wanted) {
+    tracing = wanted;
+    return this;
+  }
+
   @Override
   public Future<Vertx> open() {
     FileSystemOptions files = new FileSystemOptions() // otherwise Vert.x creates a folder for files of the class path
         .setClassPathResolvingEnabled(false).setFileCachingEnabled(false);
     opened = Vertx.builder()
-        .with(new VertxOptions().setEventLoopPoolSize(EVENT_LOOPS).setFileSystemOptions(files))
+        .with(new VertxOptions().setEventLoopPoolSize(EVENT_LOOPS).setFileSystemOptions(files)
+            .setTracingOptions(tracing ? new TracingOptions() : null))
         .withTransport(transport)
         .build();
     return Future.succeededFuture(opened);

@@ -49,6 +49,7 @@ public final class SharedNode implements Shareable {
       options = values;
       if (node instanceof AbstractNode own) {
         own.share();
+        own.interceptors().share();
       }
     }
     List<String> different = values.keySet().stream().filter(name -> !values.get(name).equals(options.get(name)))

@@ -9,7 +9,9 @@ import io.borough.verticles.access.Grant;
 import io.borough.verticles.access.Permission;
 import io.borough.verticles.gateway.syntax.BodyDigests;
 import io.borough.verticles.gateway.syntax.RequestHeaders;
+import io.vertx.core.Context;
 import io.vertx.core.Future;
+import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.http.HttpServerResponse;
@@ -37,6 +39,7 @@ public final class HttpExchange {
 
   private final OpenExchanges exchanges;
   private final HttpServerRequest request;
+  private final Context context = Vertx.currentContext();
   private final Ticker ticker;
   private final long startNanos;
   private long deadlineNanos;
@@ -299,5 +302,10 @@ public final class HttpExchange {
         task.run();
       }
     }
+  }
+
+  /** Returns the context that the server has made for this request. */
+  public Context context() {
+    return context;
   }
 }

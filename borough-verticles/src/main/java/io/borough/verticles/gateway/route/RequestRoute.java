@@ -2,6 +2,7 @@ package io.borough.verticles.gateway.route;
 
 import io.borough.Payload;
 import io.borough.error.ErrorCode;
+import io.borough.impl.async.Contexts;
 import io.borough.impl.client.request.RequestIds;
 import io.borough.options.RequestOptions;
 import io.borough.verticles.gateway.exchange.HttpExchange;
@@ -19,6 +20,7 @@ import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpServerRequest;
+import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -37,6 +39,9 @@ public final class RequestRoute {
   static final String REQUEST_ID = "Idempotency-Key";
 
   static final String READ = "Borough-Read";
+
+  /** The headers of W3C Trace Context. They reach the partition's node also when this one has no tracer. */
+  private static final List<String> TRACE_HEADERS = List.of("traceparent", "tracestate");
 
   /** 1 MiB: longer JSON and text are only streamed. */
   private static final int MAX_WHOLE_BYTES = 1_024 * 1_024;
@@ -132,13 +137,15 @@ public final class RequestRoute {
   private Future<Void> send(HttpExchange exchange, PartitionRoutes.Target target, Payload payload,
       RequestBodyStream body, boolean read) {
     copyHeaders(exchange.request().headers(), payload.headers());
+    TRACE_HEADERS.forEach(name -> payload.headers().add(name, exchange.request().headers().getAll(name)));
     exchange.mayWrite();
     exchange.onEnd(body::abandon);
     Context context = context();
     RequestOptions options = new RequestOptions().setTimeoutMs(exchange.remainingMs())
         .setRequestId(requestId(exchange.request()))
         .setRead(read);
-    return node.request(target.partition(), payload, options)
+    // A body that has waited for memory goes on in the context of another request, which has another span.
+    return Contexts.call(exchange.context(), () -> node.request(target.partition(), payload, options))
         .map(reply -> {
           new ReplyResponse(context, exchange, body, responses).begin(reply);
           return null;

@@ -65,6 +65,10 @@ final class Activation {
     return actor == other;
   }
 
+  boolean hasMethod(String name) {
+    return ActorCalls.hasMethod(actor, name);
+  }
+
   /** Loads the values that the actor has declared, and then activates it. */
   Future<Void> activate(ReadView state) {
     List<Buffer> keys = ActorCalls.valueKeys(actor);

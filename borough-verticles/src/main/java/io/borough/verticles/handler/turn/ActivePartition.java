@@ -325,6 +325,7 @@ final class ActivePartition implements RequestSlots.Queue, BlockedRequests {
           confirm(call, reply, reader.activation());
         } else {
           call.discard(reply);
+          call.superseded();
           unanswered--;
           defer(request);
         }
@@ -380,6 +381,7 @@ final class ActivePartition implements RequestSlots.Queue, BlockedRequests {
       } else {
         reader.end(ActorEnd.WRITTEN_DIRECTLY);
         call.discard(reply);
+        call.superseded();
         runAgain(request);
       }
       unanswered--; // not before, because its reply may have streams, which keep the actor

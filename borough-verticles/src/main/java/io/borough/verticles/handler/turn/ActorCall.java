@@ -56,6 +56,7 @@ final class ActorCall {
   private final Context context;
   private final TurnRequest request;
   private final PayloadStreams streams;
+  private final TurnObserver observer;
   private final List<StreamHasher> hashers = new ArrayList<>(0); // at most one for each stream of the request
   private PayloadParts replyParts; // without streams; null until the actor has replied
   private long turnBegunNanos;
@@ -66,11 +67,16 @@ final class ActorCall {
     this.shared = shared;
     this.context = shared.context();
     this.request = request;
+    this.observer = new TurnObserver(shared);
     this.streams = shared.streams().apply(request.inbound().from());
   }
 
   TurnRequest request() {
     return request;
+  }
+
+  TurnObserver observer() {
+    return observer;
   }
 
   /** Returns what the caller has sent, with its streams. */
@@ -90,6 +96,15 @@ final class ActorCall {
   /** Returns what the turn has read of the streams of a named request that came without their digests. */
   List<StreamDigest> streamsRead() {
     return hashers.stream().map(StreamHasher::finish).toList();
+  }
+
+  /** Completes when the interceptors let the request have its stored reply. */
+  Future<Void> admitReplay() {
+    Supplier<Future<Void>> interceptors = observer.beginReplay(request.message());
+    return interceptors == null ? Future.succeededFuture() : run(interceptors).recover(cause -> Future.failedFuture(
+        cause instanceof BoroughException known && known.code() == ErrorCode.TURN_FAILED
+            ? ErrorCode.INTERNAL.failure("a request with this id has taken effect, and an interceptor failed", cause)
+            : cause));
   }
 
   /** Sends a stored reply, if the request's streams are those of its request. Other turns do not wait for them. */
@@ -176,13 +191,26 @@ final class ActorCall {
     }
   }
 
-  /** Calls the actor for a turn, as {@link #run} does, and counts it. */
-  <T> Future<T> runTurn(Supplier<Future<T>> call) {
+  /** Activates an actor, as {@link #run} calls one. */
+  Future<Void> runActivation(ReadView state, Supplier<Future<Void>> call) {
+    return observer.activate(request.message(), state, call, this::run);
+  }
+
+  private <T> Supplier<Future<T>> observed(Activation actor, ReadView view, Supplier<Future<T>> call) {
+    return observer.begin(actor, view, call, unused -> {
+      if (unused instanceof Payload reply) {
+        CallerContext.run(context, () -> streams.discard(reply));
+      }
+    });
+  }
+
+  /** Calls the actor for a turn through the interceptors, as {@link #run} does, and counts it. */
+  <T> Future<T> runTurn(Activation actor, TurnView view, Supplier<Future<T>> call) {
     TurnMetrics metrics = shared.metrics();
     TurnMetrics.Open turn = metrics.begun();
     inTurn = true;
     turnBegunNanos = shared.ticker().nanos();
-    return run(call, true).onComplete(done -> {
+    return run(observed(actor, view, call), true).onComplete(done -> {
       inTurn = false;
       metrics.ended(turn);
       if (done.failed() && !(done.cause() instanceof HandlerException)) {
@@ -214,7 +242,7 @@ final class ActorCall {
       view.runBesideTurn(request.message());
     }
     shared.metrics().read();
-    return run(() -> reader.call(view, actor -> actor.read(view)))
+    return run(observed(reader, view, () -> reader.call(view, actor -> actor.read(view))))
         .onComplete(ended -> view.end()).map(this::encodeAtOnce);
   }
 
@@ -312,6 +340,7 @@ final class ActorCall {
   }
 
   void reply(WireMessage reply) {
+    observer.end(null);
     request.inbound().reply(reply);
     streams.abandonAfterSent();
     shared.requests().answered(request);
@@ -323,6 +352,7 @@ final class ActorCall {
    * @param batchIsAnswered whether it was the last open turn of its batch
    */
   void ended(boolean batchIsAnswered) {
+    observer.end(null);
     if (batchIsAnswered) {
       shared.requests().answered(request);
     }
@@ -347,7 +377,8 @@ final class ActorCall {
   }
 
   private void callCommitHandlers(TurnView view, long revision) {
-    view.committed(revision, cause -> LOG.warn("a commit handler of partition {} failed", view.partition(), cause));
+    observer.afterCommit(() -> view.committed(revision,
+        cause -> LOG.warn("a commit handler of partition {} failed", view.partition(), cause)));
   }
 
   /** Ends a read with the actor's reply or failure. */
@@ -365,7 +396,13 @@ final class ActorCall {
     fail(failure);
   }
 
+  /** Notes that the reply of a read is not used, because the read runs again. */
+  void superseded() {
+    observer.end(ErrorCode.UNAVAILABLE.failure("the partition has changed during the read, which runs again"));
+  }
+
   void fail(BoroughException failure) {
+    observer.end(failure);
     streams.abandon();
     shared.requests().fail(request, failure);
   }

@@ -168,7 +168,7 @@ final class ActorTurns {
     }
     ReadView state = views.ofActivation(chain.leader(), call.request(), chain.pending());
     TurnChain begun = chain; // on a virtual thread the chain may end before the actor is called
-    return call.run(() -> {
+    return call.runActivation(state, () -> {
       PartitionActor actor = shared.actors().get();
       if (state.hasEnded()) { // the supplier has awaited past the deadline, and another actor may be active by now
         return Future.<Void>succeededFuture();
@@ -207,7 +207,7 @@ final class ActorTurns {
       return Future.failedFuture(ByteBudget.dropped()); // not OVERLOADED: the turn has taken effect
     }
     call.hold(bytes);
-    return confirmed(call).onSuccess(ended -> call.replay(known));
+    return call.admitReplay().compose(admitted -> confirmed(call)).onSuccess(ended -> call.replay(known));
   }
 
   /** Calls the actor for a read while no direct write is let through. */
@@ -223,7 +223,7 @@ final class ActorTurns {
       return Future.failedFuture(TurnRequest.late());
     }
     TurnView view = views.ofTurn(chain.leader(), call.request(), call.receive(), chain.pending());
-    return call.runTurn(() -> active.call(view, actor -> actor.turn(view))).transform(reply -> {
+    return call.runTurn(active, view, () -> active.call(view, actor -> actor.turn(view))).transform(reply -> {
       view.end();
       try {
         if (view.aborted() != null) {
@@ -244,7 +244,7 @@ final class ActorTurns {
         HandlerReply unwritten = new HandlerReply(parts);
         return confirmed(call).onSuccess(ended -> call.committed(view, 0, () -> call.reply(unwritten)));
       } catch (BoroughException refusal) { // it tells what the turn has read, so that it has to be current too
-        if (!(refusal instanceof HandlerException) || view.hasWrites()) {
+        if (!call.observer().hasSparedActor() && (!(refusal instanceof HandlerException) || view.hasWrites())) {
           end(ActorEnd.FAILED); // its fields may have changed before it failed
         }
         return confirmed(call).compose(ended -> Future.failedFuture(refusal));
@@ -270,7 +270,7 @@ final class ActorTurns {
     long nextMs = nextMs();
     Future<WriteReply> applied = writing.write(call, view, StoredReply.of(request.message(), call.streamsRead(),
         reply, request.inbound().remainingMs()), nextMs);
-    sent(writing, nextMs, applied, done -> {
+    sent(writing, nextMs, call.observer().committing(applied), done -> {
       if (done.succeeded()) {
         long revision = done.result().revision();
         call.committed(view, revision, () -> call.reply(StoredReply.written(reply, revision)));
@@ -339,7 +339,7 @@ final class ActorTurns {
         })
         .recover(cause -> {
           endChain();
-          failed(turn, Failures.of(cause));
+          failed(call, turn, Failures.of(cause));
           return Future.succeededFuture();
         });
   }
@@ -352,17 +352,18 @@ final class ActorTurns {
       queue.add(following);
     }
     long nextMs = nextMs();
-    sent(writing, nextMs, turn.write(writing, nextMs), applied -> {
+    sent(writing, nextMs, call.observer().committing(turn.write(writing, nextMs)), applied -> {
       if (applied.succeeded()) {
         turn.end(applied.result().revision());
       } else {
-        failed(turn, TurnChain.failureOf(name, applied.cause()));
+        failed(call, turn, TurnChain.failureOf(name, applied.cause()));
       }
     });
   }
 
-  private void failed(TriggeredTurn turn, BoroughException failure) {
-    if (turn.hasCalledActor()) {
+  private void failed(ActorCall call, TriggeredTurn turn, BoroughException failure) {
+    call.observer().end(failure);
+    if (turn.hasCalledActor() && !call.observer().hasSparedActor()) {
       end(ActorEnd.FAILED); // the actor's fields may have changed before it failed
     }
     turn.fail(failure, queue);

@@ -1,6 +1,7 @@
 package io.borough.verticles.handler.turn;
 
 import io.borough.DeadLetter;
+import io.borough.Invocation.Kind;
 import io.borough.Payload;
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
@@ -121,7 +122,7 @@ final class MessageTurn implements TriggeredTurn, TurnOrigin {
     }
     TurnView turn = views.ofTrigger(chain.leader(), payload, this, chain.pending());
     calledActor = true;
-    return call.runTurn(() -> active.call(views.dated(turn),
+    return call.runTurn(active, turn, () -> active.call(views.dated(turn),
             actor -> letter == null ? actor.turn(turn) : actor.undelivered(turn, letter).<Payload>mapEmpty()))
         .transform(reply -> {
           turn.end();
@@ -140,6 +141,7 @@ final class MessageTurn implements TriggeredTurn, TurnOrigin {
       if (turn.hasWrites() || turn.aborted() != null) {
         active.end(ActorEnd.FAILED); // its fields may have changed before it refused
       }
+      call.observer().refused(refusal);
       refuse(HandlerRefusal.of(refusal), true);
     } else {
       throw failure;
@@ -233,6 +235,16 @@ final class MessageTurn implements TriggeredTurn, TurnOrigin {
   public String id() {
     byte[] digest = Digests.sha256().digest(message.sender().getBytes(StandardCharsets.UTF_8));
     return HexFormat.of().formatHex(digest, 0, ID_DIGEST_BYTES) + HexFormat.of().toHexDigits(message.number());
+  }
+
+  @Override
+  public Kind kind() {
+    return isReturned() ? Kind.REFUSAL : Kind.MESSAGE;
+  }
+
+  @Override
+  public String methodOf(Payload payload) {
+    return isReturned() && stored.onRefusal() == null ? null : TurnOrigin.super.methodOf(payload);
   }
 
   @Override

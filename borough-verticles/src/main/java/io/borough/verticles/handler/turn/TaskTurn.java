@@ -1,6 +1,9 @@
 package io.borough.verticles.handler.turn;
 
+import io.borough.Invocation.Kind;
+import io.borough.Payload;
 import io.borough.TaskResult;
+import io.borough.Timer;
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.error.Failures;
@@ -73,7 +76,7 @@ final class TaskTurn implements TriggeredTurn, TurnOrigin {
       throw ErrorCode.TURN_FAILED.failure("the task's result cannot be read: " + Failures.messageOf(e), e);
     }
     view = views.ofTrigger(chain.leader(), result.payload(), this, chain.pending());
-    return call.runTurn(() -> active.call(views.dated(view), actor -> actor.taskEnded(view, result)))
+    return call.runTurn(active, view, () -> active.call(views.dated(view), actor -> actor.taskEnded(view, result)))
         .transform(done -> {
           view.end();
           BoroughException failure = view.aborted() != null ? view.aborted() : view.failureOf(done);
@@ -126,6 +129,21 @@ final class TaskTurn implements TriggeredTurn, TurnOrigin {
   @Override
   public String id() {
     return result.id();
+  }
+
+  @Override
+  public Kind kind() {
+    return Kind.TASK_RESULT;
+  }
+
+  @Override
+  public String methodOf(Payload payload) {
+    return task.name();
+  }
+
+  @Override
+  public boolean continuesTrace() {
+    return !task.ended() || task.failures() < Timer.STUCK_FAILURES; // this turn is tried again for ever
   }
 
   @Override

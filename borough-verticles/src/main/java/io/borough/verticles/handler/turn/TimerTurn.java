@@ -1,5 +1,7 @@
 package io.borough.verticles.handler.turn;
 
+import io.borough.Invocation.Kind;
+import io.borough.Payload;
 import io.borough.Timer;
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
@@ -85,7 +87,7 @@ final class TimerTurn implements TriggeredTurn, TurnOrigin {
     }
     view = views.ofTrigger(chain.leader(), timer.payload(), this, chain.pending());
     Mutation succeeded = stored.succeeded(due.id(), due.atMs(), batched.batch().nowMs());
-    return call.runTurn(() -> active.call(views.dated(view), actor -> actor.timer(view, timer)))
+    return call.runTurn(active, view, () -> active.call(views.dated(view), actor -> actor.timer(view, timer)))
         .onComplete(done -> view.end())
         .map(done -> {
           if (view.aborted() != null) {
@@ -99,6 +101,21 @@ final class TimerTurn implements TriggeredTurn, TurnOrigin {
   @Override
   public Timer timer() {
     return timer;
+  }
+
+  @Override
+  public Kind kind() {
+    return Kind.TIMER;
+  }
+
+  @Override
+  public String methodOf(Payload payload) {
+    return payload.headers().contains(Timer.CALLS_METHOD) ? TurnOrigin.super.methodOf(payload) : null;
+  }
+
+  @Override
+  public boolean continuesTrace() {
+    return timer.every() == null && !timer.isStuck(); // either would add spans to one trace for ever
   }
 
   @Override

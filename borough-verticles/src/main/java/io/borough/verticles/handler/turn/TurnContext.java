@@ -5,6 +5,7 @@ import io.borough.impl.async.NodeClock;
 import io.borough.impl.async.Ticker;
 import io.borough.impl.client.HandlerHost;
 import io.borough.impl.client.request.PayloadStreams;
+import io.borough.impl.intercept.Interceptors;
 import io.borough.impl.memory.ByteBudget;
 import io.borough.impl.topology.BusId;
 import io.borough.options.ActorOptions;
@@ -30,12 +31,14 @@ import java.util.function.Supplier;
  * @param budget returns the node's budget
  * @param streams creates the streams of a request from a peer, and of its reply
  * @param views creates the source of a partition's views
+ * @param pattern under which the actors are deployed
  */
 record TurnContext(Context context, Supplier<? extends PartitionActor> actors, ActorOptions options,
     int maxActorStreams, TurnMetrics metrics, Supplier<ByteBudget> budget, Function<BusId, PayloadStreams> streams,
     Function<String, PartitionViews> views, LocalReplicas replicas, RequestSlots slots, TakenRequests requests,
     ReplyMemory replies, ReadConfirmer confirmer, CallDeadlines deadlines, FailedActivations failedActivations,
-    CurrentTerms currentTerms, DeadlockDetector deadlocks, Ticker ticker, NodeClock clock) {
+    CurrentTerms currentTerms, DeadlockDetector deadlocks, Ticker ticker, NodeClock clock, String pattern,
+    Interceptors interceptors, SendRules rules) {
 
   /**
    * Creates the shared parts of a runner without requests.
@@ -43,7 +46,7 @@ record TurnContext(Context context, Supplier<? extends PartitionActor> actors, A
    * @param maxOpen the most requests that may wait or be open
    */
   static TurnContext of(HandlerHost host, Context context, Supplier<? extends PartitionActor> actors,
-      ActorOptions options, TurnMetrics metrics, int maxOpen, SendRules rules) {
+      ActorOptions options, TurnMetrics metrics, int maxOpen, SendRules rules, String pattern) {
     LocalReplicas replicas = new LocalReplicas(host.messenger());
     RequestSlots slots = new RequestSlots(maxOpen);
     ReplyMemory replies = new ReplyMemory(host.budget(), host.ticker());
@@ -54,6 +57,7 @@ record TurnContext(Context context, Supplier<? extends PartitionActor> actors, A
     return new TurnContext(context, actors, options, maxActorStreams, metrics, host.budget(),
         host.callers()::payloadStreams, name -> new PartitionViews(host, name, outlet, rules), replicas, slots,
         new TakenRequests(slots, replies), replies, new ReadConfirmer(replicas, context), new CallDeadlines(),
-        new FailedActivations(host.ticker()), new CurrentTerms(), deadlocks, host.ticker(), host.clock());
+        new FailedActivations(host.ticker()), new CurrentTerms(), deadlocks, host.ticker(), host.clock(), pattern,
+        host.cluster().interceptors(), rules);
   }
 }

@@ -1,9 +1,14 @@
 package io.borough.verticles.handler.turn;
 
+import io.borough.Invocation.Kind;
+import io.borough.error.BoroughException;
+import io.borough.error.HandlerException;
 import io.borough.impl.async.Ticker;
+import io.borough.impl.intercept.CallTarget;
 import io.borough.verticles.handler.deadlock.DeadlockMetrics;
 import io.borough.verticles.metrics.MetricRegistrar;
 import io.borough.verticles.metrics.MetricSource;
+import io.borough.verticles.metrics.TimerFamily;
 import java.util.EnumMap;
 import java.util.Map;
 import java.util.Set;
@@ -22,9 +27,18 @@ public final class TurnMetrics implements MetricSource {
   private final LongAdder waiting = new LongAdder();
   private final LongAdder activations = new LongAdder();
   private final DeadlockMetrics deadlocks = new DeadlockMetrics();
+  private final TimerFamily<Labels> latencies = new TimerFamily<>("borough.turns.duration",
+      "Turns and reads, from the call of the actor until the outcome is known");
   private final AtomicLong actors = new AtomicLong();
   private final Map<ActorEnd, LongAdder> ends = new EnumMap<>(ActorEnd.class);
   private final Set<Open> open = ConcurrentHashMap.newKeySet(); // at most one for each active partition
+
+  private record Labels(String pattern, String method, Kind kind, String outcome) implements TimerFamily.Labels {
+    @Override
+    public String[] namesAndValues() {
+      return new String[] {"pattern", pattern, "method", method, "kind", CallTarget.label(kind), "outcome", outcome};
+    }
+  }
 
   /** A turn whose future has not completed. Equal to itself alone. */
   static final class Open {
@@ -52,6 +66,17 @@ public final class TurnMetrics implements MetricSource {
 
   void ended(Open turn) {
     open.remove(turn);
+  }
+
+  boolean measuresLatency() {
+    return latencies.isShown();
+  }
+
+  /** Records the latency of a turn or read, which has ended with a failure or null. */
+  void measured(CallTarget target, BoroughException failure, long nanos) {
+    String method = target.known() ? target.method() : target.method() == null ? "(none)" : "(other)";
+    String outcome = failure == null ? "ok" : failure instanceof HandlerException ? "refused" : "failed";
+    latencies.record(new Labels(target.pattern(), method, target.kind(), outcome), nanos);
   }
 
   DeadlockMetrics deadlocks() {
@@ -87,6 +112,7 @@ public final class TurnMetrics implements MetricSource {
   @Override
   public void registerMetrics(MetricRegistrar metrics) {
     deadlocks.registerMetrics(metrics);
+    metrics.register(latencies);
     metrics.register("borough.turns.total", "Times that actors were called for a turn", turns::sum);
     metrics.register("borough.turns.failed.total", "Turns that failed, but for those that actors refused",
         failures::sum);

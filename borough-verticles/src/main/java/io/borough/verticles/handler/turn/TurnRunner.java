@@ -57,11 +57,12 @@ public final class TurnRunner {
    * @param keepsIdle whether an actor without requests is kept for later ones
    * @param maxOpen the most requests that may wait or be open
    * @param rules for the messages, timers and tasks of turns
+   * @param pattern under which the actors are deployed
    */
   public TurnRunner(HandlerHost host, Context context, TurnMetrics metrics,
       Supplier<? extends PartitionActor> actors, boolean keepsIdle, ActorOptions options, int maxOpen,
-      SendRules rules) {
-    this.shared = TurnContext.of(host, context, actors, options, metrics, maxOpen, rules);
+      SendRules rules, String pattern) {
+    this.shared = TurnContext.of(host, context, actors, options, metrics, maxOpen, rules, pattern);
     this.leaders = host.leaders();
     this.keepsIdle = keepsIdle;
   }

@@ -96,7 +96,7 @@ final class TaskAttempts implements TaskSlots.Taker {
     functions.caller().apply(due, led::isCurrent).transform(done -> {
       metrics.attemptEnded();
       return !led.isCurrent() ? Future.succeededFuture()
-          : done.succeeded() ? outcomes.add(task, done.result()) : failed(task, done.cause());
+          : done.succeeded() ? outcomes.add(task, done.result()) : failed(due, done.cause());
     }).onComplete(stored -> {
       open.remove(task.position());
       if (cursor.isReading()) {
@@ -106,13 +106,15 @@ final class TaskAttempts implements TaskSlots.Taker {
     });
   }
 
-  private Future<Void> failed(StoredTask task, Throwable cause) {
+  private Future<Void> failed(DueTask due, Throwable cause) {
+    StoredTask task = due.task();
     int failures = task.failures() + 1;
     String text = StoredTimer.shortened(Failures.messageOf(cause));
     LOG.atLevel(metrics.attemptFailed() ? Level.WARN : Level.DEBUG).setCause(cause)
         .log("attempt {} of task {} ({}) of partition {} failed", failures, task.key(), task.name(), task.partition());
     if (failures >= options.getMaxAttempts()) {
-      return outcomes.add(task, TaskOutcome.ofFailure(failures, TaskResult.TOO_MANY_FAILURES, text).toBuffer());
+      return outcomes.add(task,
+          TaskOutcome.ofFailure(failures, TaskResult.TOO_MANY_FAILURES, text).inheriting(due.input()).toBuffer());
     }
     long pauseMs =
         StoredTimer.pauseMs(new Backoff(options.getFirstPauseMs(), TaskOptions.MAX_PAUSE_MS), task.failures());

@@ -8,6 +8,7 @@ import io.borough.impl.async.CallerContext;
 import io.borough.impl.async.Deadline;
 import io.borough.impl.client.routing.RequestRouter;
 import io.borough.impl.client.routing.RetryPolicy;
+import io.borough.impl.intercept.PayloadCopies;
 import io.borough.impl.message.HandlerMessages.HandlerRefusal;
 import io.borough.impl.message.HandlerMessages.HandlerReply;
 import io.borough.impl.message.HandlerMessages.HandlerRequest;
@@ -23,7 +24,6 @@ import io.borough.impl.topology.ShardId;
 import io.borough.impl.wire.WireMessage;
 import io.borough.options.RequestOptions;
 import io.vertx.core.Future;
-import io.vertx.core.MultiMap;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.streams.ReadStream;
@@ -130,11 +130,9 @@ public final class RequestClient {
     if (options.getHeaders().isEmpty()) {
       return payload;
     }
-    MultiMap headers = MultiMap.caseInsensitiveMultiMap().addAll(payload.headers());
-    options.getHeaders().forEach(header -> headers.set(header.getKey(), header.getValue()));
-    Map<String, ReadStream<Buffer>> streams = new LinkedHashMap<>();
-    payload.streamNames().forEach(name -> streams.put(name, payload.stream(name)));
-    return Payload.received(payload.rawBody(), headers, streams);
+    Payload copy = PayloadCopies.of(payload);
+    options.getHeaders().forEach(header -> copy.headers().set(header.getKey(), header.getValue()));
+    return copy;
   }
 
   /**

@@ -3,22 +3,32 @@ package io.borough.impl.client.request;
 import io.borough.Payload;
 import io.borough.TaskResult;
 import io.borough.error.HandlerException;
+import io.borough.impl.intercept.ServedCall;
 import io.borough.impl.message.HandlerMessages.HandlerRefusal;
+import io.borough.impl.message.HandlerMessages.PayloadHeader;
 import io.borough.impl.message.HandlerMessages.PayloadParts;
 import io.borough.impl.message.TaskMessages.StoredTask;
 import io.borough.impl.wire.WireReader;
 import io.borough.impl.wire.WireWriter;
 import io.vertx.core.buffer.Buffer;
+import java.util.List;
 
 /**
  * The result or the final failure of a task. Encoded: the format (1 byte), the attempts (4), whether it is a failure
- * (1), then the result or the failure's fields; texts and the payload as in messages between nodes.
+ * (1), then the result or the failure's fields; texts and the payload as in messages between nodes. A list of the
+ * inherited headers follows if there are any.
  *
  * @param result null after a failure
  * @param failure null after success
+ * @param inherited those headers of the task's input that carry its trace, or that interceptors have passed on
  */
-public record TaskOutcome(int attempts, PayloadParts result, HandlerRefusal failure) {
+public record TaskOutcome(int attempts, PayloadParts result, HandlerRefusal failure, List<PayloadHeader> inherited) {
   private static final int VERSION = 1;
+
+  /** Makes an outcome that inherits no headers. */
+  public TaskOutcome(int attempts, PayloadParts result, HandlerRefusal failure) {
+    this(attempts, result, failure, List.of());
+  }
 
   /** Returns the outcome of a function that has returned a payload, or null. Fails as an input does. */
   public static TaskOutcome ofResult(int attempts, Payload result) {
@@ -30,11 +40,23 @@ public record TaskOutcome(int attempts, PayloadParts result, HandlerRefusal fail
     return new TaskOutcome(attempts, null, new HandlerRefusal(500, reason, StoredTimer.shortened(text), null));
   }
 
+  /** Returns the outcome with the headers that it inherits from the task's encoded input. */
+  public TaskOutcome inheriting(Buffer input) {
+    List<PayloadHeader> headers = TaskRules.partsOfInput(input).headers();
+    List<String> names = headers.stream().filter(header -> header.name().equals(ServedCall.INHERITED))
+        .map(PayloadHeader::value).toList();
+    return new TaskOutcome(attempts, result, failure,
+        headers.stream().filter(header -> names.stream().anyMatch(header.name()::equalsIgnoreCase)).toList());
+  }
+
   public Buffer toBuffer() {
     WireWriter wire = new WireWriter().int8(VERSION).int32(attempts).bool(failure != null);
-    return (failure == null ? wire.message(result)
-        : wire.int32(failure.status()).text(failure.reason()).text(failure.text()).nullableText(failure.body()))
-        .toBuffer();
+    if (failure == null) {
+      wire.message(result);
+    } else {
+      wire.int32(failure.status()).text(failure.reason()).text(failure.text()).nullableText(failure.body());
+    }
+    return (inherited.isEmpty() ? wire : wire.list(inherited, WireWriter::message)).toBuffer();
   }
 
   /** Reads an encoded outcome. */
@@ -42,15 +64,18 @@ public record TaskOutcome(int attempts, PayloadParts result, HandlerRefusal fail
     WireReader wire = new WireReader(stored);
     wire.version(VERSION);
     int attempts = wire.int32();
-    return wire.bool()
-        ? new TaskOutcome(attempts, null,
-            new HandlerRefusal(wire.int32(), wire.text(), wire.text(), wire.nullableText()))
-        : new TaskOutcome(attempts, PayloadParts.readFrom(wire), null);
+    HandlerRefusal failure =
+        wire.bool() ? new HandlerRefusal(wire.int32(), wire.text(), wire.text(), wire.nullableText()) : null;
+    PayloadParts result = failure == null ? PayloadParts.readFrom(wire) : null;
+    return new TaskOutcome(attempts, result, failure,
+        wire.remaining() == 0 ? List.of() : wire.list(each -> new PayloadHeader(each.text(), each.text())));
   }
 
   /** Returns the outcome for the application. Throws when this node does not know the type of the result's body. */
   public TaskResult toResult(StoredTask task) {
     Payload payload = result == null ? Payload.of(null) : new PayloadStreams(null, null, 0).receive(result);
+    inherited.forEach(header -> payload.headers().remove(header.name()));
+    inherited.forEach(header -> payload.headers().add(header.name(), header.value()));
     HandlerException cause = failure == null ? null : failure.toException() instanceof HandlerException own ? own
         : HandlerException.received(failure.status(), failure.reason(), failure.text(), null);
     return new TaskResult(TaskRules.idOf(task), task.key(), task.name(), payload, cause, attempts);

@@ -70,9 +70,13 @@ public final class TaskRules {
 
   /** Decodes an input. Throws when this node does not know the type of its body. */
   public static Payload decodeInput(Buffer stored) {
+    return new PayloadStreams(null, null, 0).receive(partsOfInput(stored));
+  }
+
+  static PayloadParts partsOfInput(Buffer stored) {
     WireReader wire = new WireReader(stored);
     wire.version(INPUT_VERSION);
-    return new PayloadStreams(null, null, 0).receive(PayloadParts.readFrom(wire));
+    return PayloadParts.readFrom(wire);
   }
 
   static PayloadParts partsOf(Payload given, String role) {

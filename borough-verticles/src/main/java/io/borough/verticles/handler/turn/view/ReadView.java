@@ -4,6 +4,7 @@ import io.borough.ActorCalls;
 import io.borough.Entry;
 import io.borough.EntryIterator;
 import io.borough.EntryStream;
+import io.borough.Invocation.Kind;
 import io.borough.Partition;
 import io.borough.Payload;
 import io.borough.ScanOptions;
@@ -19,10 +20,13 @@ import io.borough.impl.client.scan.FailedScan;
 import io.borough.impl.client.scan.ScanIterator;
 import io.borough.impl.client.scan.ScanList;
 import io.borough.impl.client.scan.ScanStream;
+import io.borough.impl.intercept.CallTarget;
+import io.borough.impl.intercept.ServedCall;
 import io.borough.impl.message.HandlerMessages.HandlerRequest;
 import io.borough.impl.message.MembershipMessages.LeaderHint;
 import io.borough.impl.transport.Inbound;
 import io.borough.options.RequestOptions;
+import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import java.time.Instant;
@@ -30,6 +34,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.UnaryOperator;
 
 /**
  * A partition as an actor reads it: this node's replica, with the writes of turns that are on their way to it. Its
@@ -55,6 +60,8 @@ public class ReadView extends ReceivedCall implements TurnCalls.Source, ActorCal
   private Future<?> formerWrites;
   private Set<TurnPages> scans; // the open ones; null before the first
   private DeclaredValues declared = DeclaredValues.NONE;
+  private ServedCall served; // null without a tracer and interceptors
+  private int stored; // the payloads that were given the headers of served
   private long nowMs;
   private long revision;
 
@@ -89,6 +96,7 @@ public class ReadView extends ReceivedCall implements TurnCalls.Source, ActorCal
   ReadView(ReadView model, Payload payload, List<Overlay> writes) {
     super(model);
     this.chain = model.chain;
+    this.served = model.served;
     this.awaitedBy = model.awaitedBy;
     this.holdsPartition = model.holdsPartition;
     this.cluster = model.cluster;
@@ -174,6 +182,39 @@ public class ReadView extends ReceivedCall implements TurnCalls.Source, ActorCal
     declared = values;
   }
 
+  /** Returns what has caused the call. */
+  public TurnOrigin origin() {
+    return TurnOrigin.READ;
+  }
+
+  /** Sets the call whose trace and headers go with what the view sends, before the actor is called. */
+  public final void observe(ServedCall call) {
+    served = call;
+  }
+
+  /** Returns the context that has the call's span, or the actor's when the call has none of its own. */
+  public final Context contextOr(Context ofActor) {
+    return served == null ? ofActor : served.context();
+  }
+
+  /** Returns a payload, which may be null, with the headers that interceptors pass on. */
+  final Payload withPassedOn(Payload given) {
+    return served == null ? given : served.withPassedOn(given);
+  }
+
+  /** Records that a payload is stored for a partition's later turn, and returns what adds this call's headers. */
+  final UnaryOperator<Payload> storing(Kind kind, String receiver, Payload given) {
+    return served == null || receiver == null || hasEnded() ? UnaryOperator.identity()
+        : served.storing(partition.targetOf(kind, receiver, given), stored++);
+  }
+
+  /** Records that a task is started, and returns its input with this call's headers. */
+  final Payload startingTask(String name, Payload input) {
+    return served == null ? input
+        : served.startingTask(new CallTarget(Kind.TASK, partition.name(), served.pattern(), name, true), stored++,
+            input);
+  }
+
   final DeclaredValues declared() {
     return declared;
   }
@@ -229,7 +270,7 @@ public class ReadView extends ReceivedCall implements TurnCalls.Source, ActorCal
       return Future.failedFuture(ErrorCode.WOULD_DEADLOCK.failure("partition " + otherPartition
           + " is asked by turns that wait for one another: " + String.join(" -> ", waiting)));
     }
-    return cluster.request(otherPartition, request, options, waiting, new TurnCalls(this, outlet));
+    return cluster.request(otherPartition, withPassedOn(request), options, waiting, new TurnCalls(this, outlet));
   }
 
   @Override

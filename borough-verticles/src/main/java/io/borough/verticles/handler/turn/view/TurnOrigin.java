@@ -1,13 +1,38 @@
 package io.borough.verticles.handler.turn.view;
 
 import io.borough.DeadLetter;
+import io.borough.Invocation.Kind;
+import io.borough.Payload;
+import io.borough.ServiceActor;
 import io.borough.TaskResult;
 import io.borough.Timer;
 
-/** What an actor is told about a turn without a caller. Each method is that of {@link io.borough.Turn}. */
+/** What an actor is told about a turn without a caller. Most methods are those of {@link io.borough.Turn}. */
 public interface TurnOrigin {
   /** The origin of a request's turn. */
   TurnOrigin REQUEST = new TurnOrigin() {};
+
+  /** The origin of a read. */
+  TurnOrigin READ = new TurnOrigin() {
+    @Override
+    public Kind kind() {
+      return Kind.READ;
+    }
+  };
+
+  default Kind kind() {
+    return Kind.REQUEST;
+  }
+
+  /** Returns the method of a service that the turn's payload calls, or null. */
+  default String methodOf(Payload payload) {
+    return payload.headers().get(ServiceActor.METHOD);
+  }
+
+  /** Returns whether the turn belongs to the trace that its payload names. */
+  default boolean continuesTrace() {
+    return true;
+  }
 
   default String id() {
     return null;

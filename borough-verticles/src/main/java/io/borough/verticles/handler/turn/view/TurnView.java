@@ -1,6 +1,7 @@
 package io.borough.verticles.handler.turn.view;
 
 import io.borough.DeadLetter;
+import io.borough.Invocation.Kind;
 import io.borough.KeyRange;
 import io.borough.OutgoingMessage;
 import io.borough.Payload;
@@ -34,6 +35,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.function.IntSupplier;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 
 /**
  * A partition as a turn sees it: a {@link ReadView} with the writes that the turn has collected so far.
@@ -151,6 +153,11 @@ public final class TurnView extends ReadView implements Turn {
   }
 
   @Override
+  public TurnOrigin origin() {
+    return origin;
+  }
+
+  @Override
   public Timer timer() {
     return origin.timer();
   }
@@ -172,15 +179,16 @@ public final class TurnView extends ReadView implements Turn {
 
   @Override
   public OutgoingMessage sendAfter(Duration delay, String receiver, Payload payload) {
+    UnaryOperator<Payload> carried = storing(Kind.MESSAGE, receiver, payload);
     TurnOutbox.Message message = use(() -> {
       outbox = outbox == null ? new TurnOutbox() : outbox;
-      TurnOutbox.Message added = outbox.add(delay, receiver, payload);
+      TurnOutbox.Message added = outbox.add(delay, receiver, payload == null ? null : carried.apply(payload));
       rules.checkMethod(receiver, payload);
       check(() -> batch.countOther(added.bytes()));
       return added;
     });
     return undo -> use(() -> {
-      int bytes = message.onRefusal(undo);
+      int bytes = message.onRefusal(undo == null ? null : carried.apply(undo));
       rules.checkMethod(partition(), undo);
       check(() -> batch.countOther(bytes));
       return null;
@@ -196,7 +204,7 @@ public final class TurnView extends ReadView implements Turn {
   public Turn startTask(String key, String name, Payload input) {
     return use(() -> {
       rules.checkTask(name);
-      return change(new TaskChange.Start(key, name, TaskRules.encodeInput(input)));
+      return change(new TaskChange.Start(key, name, TaskRules.encodeInput(startingTask(name, input))));
     });
   }
 
@@ -235,21 +243,25 @@ public final class TurnView extends ReadView implements Turn {
     });
   }
 
+  private Payload ofSingleTimer(Payload given) {
+    return storing(Kind.TIMER, partition(), ofTimer(given)).apply(given);
+  }
+
   @Override
   public Turn setTimer(String id, Instant due, Payload given) {
-    check(() -> batch.setTimer(id, () -> StoredTimer.at(due), () -> 0, ofTimer(given)));
+    check(() -> batch.setTimer(id, () -> StoredTimer.at(due), () -> 0, ofSingleTimer(given)));
     return this;
   }
 
   @Override
   public Turn setTimer(String id, Duration delay, Payload given) {
-    check(() -> batch.setTimer(id, () -> StoredTimer.after(delay), () -> 0, ofTimer(given)));
+    check(() -> batch.setTimer(id, () -> StoredTimer.after(delay), () -> 0, ofSingleTimer(given)));
     return this;
   }
 
   @Override
   public Turn setPeriodic(String id, Duration every, Payload given) {
-    check(() -> batch.setPeriodic(id, every, ofTimer(given)));
+    check(() -> batch.setPeriodic(id, every, withPassedOn(ofTimer(given))));
     return this;
   }
 

@@ -1,0 +1,153 @@
+package io.borough.verticles.handler.turn;
+
+import io.borough.ActorCalls;
+import io.borough.Invocation.Kind;
+import io.borough.Payload;
+import io.borough.error.BoroughException;
+import io.borough.impl.async.Contexts;
+import io.borough.impl.intercept.CallTarget;
+import io.borough.impl.intercept.ServedCall;
+import io.borough.impl.message.HandlerMessages.HandlerRequest;
+import io.borough.verticles.handler.turn.view.ReadView;
+import io.borough.verticles.handler.turn.view.TurnOrigin;
+import io.vertx.core.Future;
+import io.vertx.core.MultiMap;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+/**
+ * What others learn of one turn or read: its latency, and, if the node has a tracer or interceptors, its {@link
+ * ServedCall}. It lasts from the call of the actor until the outcome is known, and so includes the commit.
+ *
+ * <p>Thread: the runner's context.
+ */
+final class TurnObserver {
+  private final TurnContext shared;
+  private CallTarget measured; // null unless the latency is being measured
+  private long begunNanos;
+  private ServedCall served; // null without a tracer and interceptors
+  private BoroughException refusal; // of a message, whose turn then ends by a write that succeeds
+
+  TurnObserver(TurnContext shared) {
+    this.shared = shared;
+  }
+
+  /**
+   * Begins to observe the call of an actor.
+   *
+   * @param discard takes a result of the actor that an interceptor has failed after
+   * @return what is to be called in the place of {@code code}
+   */
+  <T> Supplier<Future<T>> begin(Activation actor, ReadView view, Supplier<Future<T>> code, Consumer<T> discard) {
+    boolean observed = ServedCall.isObserved(shared.context(), shared.interceptors());
+    if (!observed && !shared.metrics().measuresLatency()) {
+      return code;
+    }
+    TurnOrigin origin = view.origin();
+    Payload payload = view.payload();
+    String method = origin.methodOf(payload);
+    measured = new CallTarget(origin.kind(), view.partition(), shared.pattern(), method,
+        origin.kind() == Kind.TASK_RESULT || method != null && isServed(method, actor, view.partition()));
+    begunNanos = shared.ticker().nanos();
+    if (!observed) {
+      return code;
+    }
+    ServedCall call = new ServedCall(shared.context(), shared.interceptors(), measured, payload.headers(),
+        new ServedCall.Origin(origin.sender(), origin.continuesTrace(), false));
+    served = call;
+    ActorCalls.shareLocals(call.context(), view);
+    view.observe(call);
+    return () -> call.run(code, view::hasEnded, discard);
+  }
+
+  /** The actor knows its methods unless the test kit has wrapped it; the deployment, unless it has only its class. */
+  private boolean isServed(String method, Activation actor, String partition) {
+    if (actor.hasMethod(method)) {
+      return true;
+    }
+    Set<String> deployed = shared.rules().methods().apply(partition);
+    return deployed != null && deployed.contains(method);
+  }
+
+  /**
+   * Begins to observe a request that gets its stored reply.
+   *
+   * @return what lets the interceptors decide whether it does; null when there is nothing to decide
+   */
+  Supplier<Future<Void>> beginReplay(HandlerRequest request) {
+    if (!ServedCall.isObserved(shared.context(), shared.interceptors())) {
+      return null;
+    }
+    MultiMap headers = headersOf(request);
+    ServedCall call = new ServedCall(shared.context(), shared.interceptors(),
+        CallTarget.of(Kind.REQUEST, request.partition(), shared.pattern(), headers), headers,
+        new ServedCall.Origin(null, true, true));
+    served = call;
+    // Only its sender knows the id of a request without a name, and a refusal would tell it that nothing has happened.
+    return request.named() ? () -> call.run(Future::succeededFuture, () -> false, none -> { }) : null;
+  }
+
+  /**
+   * Activates an actor, within the trace of the request that needs it.
+   *
+   * @param runner calls its argument within the request's time
+   */
+  Future<Void> activate(HandlerRequest request, ReadView state, Supplier<Future<Void>> code,
+      Function<Supplier<Future<Void>>, Future<Void>> runner) {
+    if (Contexts.tracer(shared.context()) == null) {
+      return runner.apply(code);
+    }
+    CallTarget target = new CallTarget(Kind.REQUEST, request.partition(), shared.pattern(), null, false);
+    return ServedCall.prepare(shared.context(), target, headersOf(request), "activate", own -> {
+      ActorCalls.shareLocals(own, state);
+      return runner.apply(() -> Contexts.call(own, code));
+    });
+  }
+
+  private static MultiMap headersOf(HandlerRequest request) {
+    MultiMap headers = MultiMap.caseInsensitiveMultiMap();
+    request.payload().headers().forEach(header -> headers.add(header.name(), header.value()));
+    return headers;
+  }
+
+  /** Returns whether an interceptor has ended the call before the actor, whose fields are then unchanged. */
+  boolean hasSparedActor() {
+    return served != null && !served.hasReachedCode();
+  }
+
+  /** Notes the turn's write, and returns it. */
+  <T> Future<T> committing(Future<T> applied) {
+    if (served != null) {
+      served.committing(applied);
+    }
+    return applied;
+  }
+
+  /** Runs the application's code that follows the commit, within the turn's span. */
+  void afterCommit(Runnable code) {
+    if (served == null) {
+      code.run();
+    } else {
+      Contexts.dispatch(served.context(), code, Runnable::run);
+    }
+  }
+
+  /** Notes that the turn's write stores a refusal. */
+  void refused(BoroughException why) {
+    refusal = why;
+  }
+
+  /** Ends the observation with a failure or null, unless it has ended. */
+  void end(BoroughException failure) {
+    BoroughException outcome = failure != null ? failure : refusal;
+    if (measured != null) {
+      shared.metrics().measured(measured, outcome, shared.ticker().nanos() - begunNanos);
+      measured = null;
+    }
+    if (served != null) {
+      served.end(outcome);
+    }
+  }
+}

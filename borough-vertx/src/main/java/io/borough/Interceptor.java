@@ -1,0 +1,44 @@
+package io.borough;
+
+import io.vertx.core.Future;
+
+/**
+ * Code around every call of a node: see {@link Borough#interceptOutgoing} and {@link Borough#interceptIncoming}.
+ *
+ * <pre>{@code
+ * borough.interceptIncoming((call, next) -> call.headers().contains("user") ? next.proceed()
+ *     : Future.failedFuture(new HandlerException(401, "ANONYMOUS", "who is calling?")));
+ * }</pre>
+ *
+ * <p>An interceptor can change headers, delay the call, refuse it, and see how it ends. It cannot answer in the place
+ * of the actor or handler, repeat the call, or turn a failure into a success.
+ *
+ * <p>Thread: the context of the call. One interceptor serves all contexts of its node at the same time.
+ *
+ * @param <C> what the interceptor is told about the call
+ */
+@FunctionalInterface
+public interface Interceptor<C extends Invocation> {
+  /**
+   * Intercepts one call.
+   *
+   * @param call describes the call
+   * @param next the interceptors that were added later, and then the call itself
+   * @return completes when the interceptor has finished; its value is not used. A failure or an exception fails this
+   *     call alone, and a {@link io.borough.error.HandlerException} refuses it. A success without {@link Next#proceed}
+   *     fails the call too
+   */
+  Future<?> intercept(C call, Next next);
+
+  /** The rest of a call. */
+  @FunctionalInterface
+  interface Next {
+    /**
+     * Goes on with the call. It may be called once, from any thread, until the interceptor's future completes.
+     *
+     * @return completes on the call's context with the reply, which is null when there is none, or with the failure. A
+     *     turn has not been committed then: see {@link Invocation.Incoming#outcome}
+     */
+    Future<Payload> proceed();
+  }
+}

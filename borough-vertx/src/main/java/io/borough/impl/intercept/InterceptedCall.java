@@ -1,0 +1,44 @@
+package io.borough.impl.intercept;
+
+import io.borough.Invocation;
+import io.vertx.core.MultiMap;
+
+/** What interceptors on both sides are told about a call. Thread: the context of the call. */
+abstract class InterceptedCall implements Invocation {
+  private final CallTarget target;
+  private final MultiMap headers;
+
+  InterceptedCall(CallTarget target, MultiMap headers) {
+    this.target = target;
+    this.headers = headers;
+  }
+
+  final CallTarget target() {
+    return target;
+  }
+
+  @Override
+  public final Kind kind() {
+    return target.kind();
+  }
+
+  @Override
+  public final String partition() {
+    return target.partition();
+  }
+
+  @Override
+  public final String pattern() {
+    return target.pattern();
+  }
+
+  @Override
+  public final String method() {
+    return target.method();
+  }
+
+  @Override
+  public final MultiMap headers() {
+    return headers;
+  }
+}

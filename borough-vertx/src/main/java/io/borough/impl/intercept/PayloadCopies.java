@@ -1,0 +1,20 @@
+package io.borough.impl.intercept;
+
+import io.borough.Payload;
+import io.vertx.core.MultiMap;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.streams.ReadStream;
+import java.util.LinkedHashMap;
+import java.util.Map;
+
+/** Copies payloads before headers are added: the application may send its own payload again, in another call. */
+public final class PayloadCopies {
+  private PayloadCopies() {}
+
+  /** Returns a payload with the same body and streams, and with a copy of the headers. */
+  public static Payload of(Payload payload) {
+    Map<String, ReadStream<Buffer>> streams = new LinkedHashMap<>();
+    payload.streamNames().forEach(name -> streams.put(name, payload.stream(name)));
+    return Payload.received(payload.rawBody(), MultiMap.caseInsensitiveMultiMap().addAll(payload.headers()), streams);
+  }
+}

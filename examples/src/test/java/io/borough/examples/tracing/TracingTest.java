@@ -1,0 +1,539 @@
+package io.borough.examples.tracing;
+
+import static io.borough.testing.Futures.await;
+import static io.borough.testing.Futures.failure;
+import static io.opentelemetry.api.common.AttributeKey.stringKey;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.borough.Borough;
+import io.borough.Payload;
+import io.borough.ServiceActor;
+import io.borough.Shared;
+import io.borough.TaskResult;
+import io.borough.Timer;
+import io.borough.error.HandlerException;
+import io.borough.examples.identity.Identity;
+import io.borough.info.NodeInfo;
+import io.borough.options.BoroughOptions;
+import io.borough.options.RequestOptions;
+import io.borough.options.TaskOptions;
+import io.borough.testing.NodeTest;
+import io.borough.verticles.kit.LocalCluster;
+import io.opentelemetry.api.GlobalOpenTelemetry;
+import io.opentelemetry.api.OpenTelemetry;
+import io.opentelemetry.api.trace.Span;
+import io.opentelemetry.api.trace.SpanKind;
+import io.opentelemetry.api.trace.propagation.W3CTraceContextPropagator;
+import io.opentelemetry.context.Scope;
+import io.opentelemetry.context.propagation.ContextPropagators;
+import io.opentelemetry.sdk.OpenTelemetrySdk;
+import io.opentelemetry.sdk.testing.exporter.InMemorySpanExporter;
+import io.opentelemetry.sdk.trace.SdkTracerProvider;
+import io.opentelemetry.sdk.trace.data.SpanData;
+import io.opentelemetry.sdk.trace.export.SimpleSpanProcessor;
+import io.vertx.core.DeploymentOptions;
+import io.vertx.core.Future;
+import io.vertx.core.MultiMap;
+import io.vertx.core.Vertx;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.http.HttpClient;
+import io.vertx.core.http.HttpClientResponse;
+import io.vertx.core.http.HttpMethod;
+import io.vertx.ext.web.Router;
+import io.vertx.tracing.opentelemetry.OpenTelemetryTracingFactory;
+import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Queue;
+import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Two nodes with vertx-opentelemetry: one on the application's Vert.x, and one with its own and a gateway. */
+@NodeTest
+class TracingTest {
+  private static final InMemorySpanExporter SPANS = InMemorySpanExporter.create();
+  private static final Queue<String> USERS = new ConcurrentLinkedQueue<>(); // "partition method user"
+  private static final Map<Vertx, HttpClient> CLIENTS = new ConcurrentHashMap<>();
+  private static final Duration LIMIT = Duration.ofSeconds(30);
+
+  private static OpenTelemetrySdk sdk;
+  private static Vertx vertx;
+  private static LocalCluster cluster;
+  private static Borough embedded;
+  private static int routes; // the application's port
+  private static int gateway;
+  private static String here; // an account that the first node leads
+  private static String there;
+
+  interface Account {
+    Future<Void> transfer(String to, long cents);
+
+    Future<Void> credit(long cents);
+
+    Future<Void> remind();
+
+    Future<Void> tick();
+
+    Future<Void> startTicking();
+
+    Future<Void> stopTicking();
+
+    Future<Void> countDown(int left);
+
+    Future<String> currentTrace();
+
+    Future<Void> crash();
+
+    Future<Void> charge(String card);
+
+    @Shared
+    Future<String> node();
+  }
+
+  static final class AccountActor extends ServiceActor implements Account {
+    private final String node;
+
+    AccountActor(String node) {
+      this.node = node;
+    }
+
+    private Future<Void> note(String method) {
+      USERS.add(turn().partition() + " " + method + " " + turn().payload().headers().get("user"));
+      turn().put(Buffer.buffer("last"), Buffer.buffer(method));
+      return Future.succeededFuture();
+    }
+
+    @Override
+    public Future<Void> transfer(String to, long cents) {
+      return getRate().compose(rate -> {
+        turn().send(Account.class, to, other -> other.credit(cents)).onRefusal(Account.class, Account::remind);
+        return note("transfer");
+      });
+    }
+
+    @Override
+    public Future<Void> credit(long cents) {
+      if (cents > 100) {
+        throw new HandlerException(402, "TOO_MUCH", "at most 100 cents");
+      }
+      turn().setTimer("remind", Duration.ofMillis(1), Account.class, Account::remind);
+      turn().sendAfter(Duration.ofMillis(1), Account.class, turn().sender(), Account::tick);
+      return note("credit");
+    }
+
+    @Override
+    public Future<Void> remind() {
+      return note("remind");
+    }
+
+    @Override
+    public Future<Void> tick() {
+      return note("tick");
+    }
+
+    @Override
+    public Future<Void> startTicking() {
+      Payload tick = Payload.of(null);
+      tick.headers().addAll(turn().payload().headers()); // with the request's traceparent
+      turn().setPeriodic("tick", Duration.ofMillis(100), tick);
+      return Future.succeededFuture();
+    }
+
+    @Override
+    protected Future<Void> timer(Timer timer) {
+      return note("timer");
+    }
+
+    @Override
+    public Future<Void> stopTicking() {
+      turn().cancelTimer("tick");
+      return Future.succeededFuture();
+    }
+
+    @Override
+    public Future<Void> countDown(int left) {
+      if (left > 0) {
+        turn().send(Account.class, turn().partition(), me -> me.countDown(left - 1));
+      }
+      return Future.succeededFuture();
+    }
+
+    @Override
+    public Future<String> currentTrace() {
+      return note("currentTrace").compose(noted -> Vertx.currentContext().owner().timer(1))
+          .map(later -> Span.current().getSpanContext().getTraceId());
+    }
+
+    @Override
+    public Future<Void> crash() {
+      throw new IllegalStateException("planted");
+    }
+
+    @Override
+    public Future<Void> charge(String card) {
+      turn().startTask(card, "pay", Payload.of(card));
+      return Future.succeededFuture();
+    }
+
+    @Override
+    protected Future<Void> taskEnded(TaskResult result) {
+      return note(result.key() + (result.succeeded() ? " paid" : " " + result.failure().reason()));
+    }
+
+    @Override
+    public Future<String> node() {
+      return Future.succeededFuture(node);
+    }
+  }
+
+  @BeforeAll
+  static void start(@TempDir Path folder) {
+    assertThat(Identity.USER).isNotNull();
+    GlobalOpenTelemetry.resetForTest();
+    sdk = OpenTelemetrySdk.builder()
+        .setTracerProvider(SdkTracerProvider.builder().addSpanProcessor(SimpleSpanProcessor.create(SPANS)).build())
+        .setPropagators(ContextPropagators.create(W3CTraceContextPropagator.getInstance())).build();
+    cluster = new LocalCluster(folder).withShards(2);
+    embedded = onVertx(sdk, cluster.options(0));
+    join(embedded, "first");
+    join(withOwnVertx(sdk, cluster.options(1).setHttpPort(0)), "second");
+    cluster.awaitSettled();
+    gateway = await(embedded.ring()).nodes().stream().mapToInt(NodeInfo::httpPort).max().orElseThrow();
+    routes = await(vertx.createHttpServer().requestHandler(router()).listen(0, "127.0.0.1")).actualPort();
+    Map<String, String> byNode = new HashMap<>();
+    Awaitility.await().pollDelay(Duration.ZERO).atMost(LIMIT).until(() -> {
+      byNode.clear();
+      IntStream.range(0, 12).mapToObj(i -> "account/" + i)
+          .forEach(name -> byNode.put(await(account(name).node()), name));
+      return byNode.size() == 2;
+    });
+    here = byNode.get("first");
+    there = byNode.get("second");
+  }
+
+  private static Borough onVertx(OpenTelemetry openTelemetry, BoroughOptions options) {
+    // snippet: tracing-vertx
+    Vertx traced = Vertx.builder().withTracer(new OpenTelemetryTracingFactory(openTelemetry)).build();
+    Borough borough = Borough.create(traced, options);
+    // end
+    vertx = traced;
+    return borough;
+  }
+
+  private static Borough withOwnVertx(OpenTelemetry openTelemetry, BoroughOptions options) {
+    // snippet: tracing-own
+    GlobalOpenTelemetry.set(openTelemetry);
+    Borough borough = Borough.create(options.setTracing(true));
+    // end
+    return borough;
+  }
+
+  private static void join(Borough node, String name) {
+    Identity.send(node);
+    Identity.require(node);
+    node.interceptOutgoing((call, next) -> { // stands for a proxy that has checked the user
+      if (call.headers().contains("x-checked-user")) {
+        call.headers().set("user", call.headers().get("x-checked-user"));
+      }
+      return next.proceed();
+    });
+    node.requestHandler(request -> getRate().map(Payload::of));
+    node.task("pay", new TaskOptions().setMaxAttempts(2).setFirstPauseMs(10), task -> switch (task.key()) {
+      case "flaky" -> task.attempt() == 1 ? Future.failedFuture("planted") : getRate().map(Payload::of);
+      case "stolen" -> Future.failedFuture(new HandlerException(402, "DECLINED", "the card is blocked"));
+      default -> Future.failedFuture("planted");
+    });
+    cluster.nodes().add(node);
+    await(node.start(
+        () -> node.deployService("account/*", Account.class, () -> new AccountActor(name), new DeploymentOptions())));
+  }
+
+  private static Future<Buffer> getRate() {
+    return CLIENTS.computeIfAbsent(Vertx.currentContext().owner(), Vertx::createHttpClient)
+        .request(HttpMethod.GET, routes, "127.0.0.1", "/rate")
+        .compose(request -> request.send().compose(HttpClientResponse::body));
+  }
+
+  private static Router router() {
+    Router router = Router.router(vertx);
+    router.get("/rate").handler(route -> route.end("1"));
+    router.post("/transfer").handler(route -> {
+      Identity.USER.put(Vertx.currentContext(), "ada");
+      embedded.service(Account.class, there).transfer(here, Long.parseLong(route.request().getParam("cents")))
+          .onComplete(done -> route.end(), route::fail);
+    });
+    return router;
+  }
+
+  @AfterAll
+  static void stop() {
+    cluster.close();
+    await(vertx.close());
+    sdk.close();
+    GlobalOpenTelemetry.resetForTest();
+  }
+
+  @Test
+  void oneTraceRunsFromARouteThroughTheTurnItsMessagesAndItsTimers() throws Exception {
+    String trace = newTrace();
+    assertThat(post(routes, "/transfer?cents=5", trace).statusCode()).isEqualTo(200);
+
+    String turn = "SERVER POST > CLIENT account/* transfer > SERVER account/* transfer";
+    String credit = turn + " > PRODUCER account/* credit > CONSUMER account/* credit";
+    awaitPaths(trace, turn + " > CLIENT GET > SERVER GET", turn + " > CLIENT account/* commit",
+        credit + " > CLIENT account/* commit", credit + " > PRODUCER account/* remind > CONSUMER account/* remind",
+        credit + " > PRODUCER account/* tick > CONSUMER account/* tick");
+    SpanData message = awaitSpan(trace, span -> is(span, SpanKind.CONSUMER, "account/* credit"));
+    assertThat(attribute(message, "borough.partition")).isEqualTo(here);
+    assertThat(attribute(message, "borough.sender")).isEqualTo(there);
+    SpanData served = awaitSpan(trace, span -> is(span, SpanKind.SERVER, "account/* transfer"));
+    assertThat(spansOf(trace)).filteredOn(span -> span.getParentSpanId().equals(served.getSpanId()))
+        .allMatch(child -> child.getEndEpochNanos() <= served.getEndEpochNanos());
+    assertThat(USERS)
+        .contains(there + " transfer ada", here + " credit ada", here + " remind ada", there + " tick ada");
+  }
+
+  @Test
+  void aRefusedMessageHasItsCodeAndItsRefusalContinuesTheTrace() throws Exception {
+    String trace = newTrace();
+    post(routes, "/transfer?cents=500", trace);
+
+    SpanData refused = awaitSpan(trace, span -> is(span, SpanKind.CONSUMER, "account/* credit"));
+    assertThat(attribute(refused, "error.type")).isEqualTo("HANDLER_REFUSED");
+    assertThat(attribute(refused, "borough.refusal.reason")).isEqualTo("TOO_MUCH");
+    SpanData undone = awaitSpan(trace, span -> is(span, SpanKind.CONSUMER, "account/* remind"));
+    assertThat(attribute(undone, "borough.kind")).isEqualTo("refusal");
+    assertThat(undone.getParentSpanId()).isEqualTo(refused.getParentSpanId());
+    assertThat(USERS).contains(there + " remind ada");
+  }
+
+  @Test
+  void theAttemptsOfATaskAndTheTurnOfItsResultOrFailureContinueTheTrace() {
+    Map<String, String> traces = new HashMap<>();
+    List.of("flaky", "stolen", "broken").forEach(card -> traces.put(card, traced(() -> account(there).charge(card))));
+
+    String started = "INTERNAL test > CLIENT account/* charge > SERVER account/* charge > PRODUCER account/* pay";
+    traces.values().forEach(trace -> awaitPaths(trace, started + " > CONSUMER account/* pay",
+        started + " > CONSUMER account/* pay ended > CLIENT account/* commit"));
+    awaitPaths(traces.get("flaky"), started + " > CONSUMER account/* pay > CLIENT GET > SERVER GET");
+    assertThat(spansOf(traces.get("flaky"))).filteredOn(span -> is(span, SpanKind.CONSUMER, "account/* pay"))
+        .extracting(span -> attribute(span, "error.type")).containsExactly("HANDLER_FAILED", null);
+    assertThat(USERS).contains(there + " flaky paid test", there + " stolen DECLINED test",
+        there + " broken TOO_MANY_FAILURES test");
+  }
+
+  @Test
+  void theGatewayContinuesATraceWithItsStateAndPassesNoIdentity() throws Exception {
+    String trace = newTrace();
+    String path = "/partitions/" + here.replace("/", "%2F") + "/requests";
+    assertThat(post(gateway, path, trace, "Borough-Method", "remind", "X-Checked-User", "bob", "tracestate", "a=b")
+        .statusCode()).isLessThan(300);
+
+    awaitPaths(trace, "SERVER POST > CLIENT account/* remind > SERVER account/* remind > CLIENT account/* commit");
+    assertThat(spansOf(trace)).allMatch(span -> "b".equals(span.getSpanContext().getTraceState().get("a")));
+    assertThat(post(gateway, path, newTrace(), "Borough-Method", "remind", "user", "eve").statusCode()).isEqualTo(401);
+  }
+
+  @Test
+  void anUnknownMethodNamesNoSpan() throws Exception {
+    String trace = newTrace();
+    post(gateway, "/partitions/account%2Fx/requests", trace, "Borough-Method", "guess17", "X-Checked-User", "bob");
+
+    awaitPaths(trace, "SERVER POST > CLIENT account/* request > SERVER account/* request",
+        "SERVER POST > CLIENT account/* request > SERVER account/* activate");
+    assertThat(attribute(awaitSpan(trace, span -> is(span, SpanKind.SERVER, "account/* request")), "rpc.method"))
+        .isEqualTo("guess17");
+  }
+
+  @Test
+  void aHandlerAndAReadHaveSpans() {
+    String handled = traced(() -> embedded.request("plain", Payload.of(null)));
+    String read = traced(() -> account(there).node());
+
+    awaitPaths(handled, "INTERNAL test > CLIENT * request > SERVER * request > CLIENT GET > SERVER GET");
+    awaitPaths(read, "INTERNAL test > CLIENT account/* node > SERVER account/* node");
+  }
+
+  /** Their spans overlap on one context, because a turn begins before the one before it is committed. */
+  @Test
+  void pipelinedTurnsKeepTheirOwnTraces() {
+    Map<String, Future<String>> seen = new HashMap<>();
+    for (int i = 0; i < 50; i++) {
+      String trace = newTrace();
+      seen.put(trace, account(there, options().setHeaders(user().add("traceparent", parent(trace)))).currentTrace());
+    }
+    String untraced = await(account(there).currentTrace());
+
+    assertThat(seen).doesNotContainKey(untraced);
+    seen.forEach((trace, inTurn) -> {
+      assertThat(await(inTurn)).isEqualTo(trace);
+      awaitPaths(trace, "SERVER account/* currentTrace > CLIENT account/* commit");
+    });
+  }
+
+  @Test
+  void aRepeatedRequestOfAnotherTraceGetsTheStoredReplyAndSaysSo() {
+    Account once = account(there, options().setRequestId("once"));
+    String first = traced(once::remind);
+    String second = traced(once::remind);
+
+    for (SpanKind kind : List.of(SpanKind.CLIENT, SpanKind.SERVER)) {
+      assertThat(attribute(awaitSpan(first, span -> is(span, kind, "account/* remind")), "borough.replayed")).isNull();
+      assertThat(attribute(awaitSpan(second, span -> is(span, kind, "account/* remind")), "borough.replayed"))
+          .isEqualTo("true");
+    }
+    assertThat(spansOf(second)).noneMatch(span -> span.getName().endsWith("commit"));
+  }
+
+  @Test
+  void aFailedTurnHasItsCodeOnBothSides() {
+    String trace = traced(() -> account("account/crash").crash().otherwiseEmpty());
+
+    for (SpanKind kind : List.of(SpanKind.CLIENT, SpanKind.SERVER)) {
+      assertThat(attribute(awaitSpan(trace, span -> is(span, kind, "account/* crash")), "error.type"))
+          .isEqualTo("TURN_FAILED");
+    }
+  }
+
+  @Test
+  void eachAttemptOfATimerHasASpanInTheTraceThatSetIt() {
+    Payload crash = Payload.of(null);
+    crash.headers().addAll(user()).set(ServiceActor.METHOD, "crash").set(Timer.CALLS_METHOD, "true");
+    String trace = traced(() -> embedded.partition("account/timed").setTimer("crash", Instant.EPOCH, crash));
+
+    Awaitility.await().atMost(LIMIT).until(() -> spansOf(trace).stream()
+        .filter(span -> span.getKind() == SpanKind.CONSUMER && "TURN_FAILED".equals(attribute(span, "error.type")))
+        .count() >= 2);
+    await(embedded.partition("account/timed").cancelTimer("crash"));
+    assertThat(crash.headers().names()).as("the caller's payload").doesNotContain("traceparent");
+  }
+
+  @Test
+  void eachRunOfAPeriodicTimerBeginsATrace() {
+    String trace = traced(account("account/ticking")::startTicking);
+    Supplier<List<SpanData>> runs = () -> SPANS.getFinishedSpanItems().stream()
+        .filter(span -> is(span, SpanKind.CONSUMER, "account/* timer")).toList();
+    Awaitility.await().atMost(LIMIT).until(() -> runs.get().size() >= 2);
+    await(account("account/ticking").stopTicking());
+
+    assertThat(runs.get()).noneMatch(span -> span.getParentSpanContext().isValid())
+        .extracting(SpanData::getTraceId).doesNotHaveDuplicates().doesNotContain(trace);
+  }
+
+  @Test
+  void anEndlessChainOfMessagesBeginsANewTraceAfter64() {
+    String trace = traced(() -> account("account/loop").countDown(66));
+    Supplier<List<SpanData>> turns = () -> SPANS.getFinishedSpanItems().stream()
+        .filter(span -> is(span, SpanKind.CONSUMER, "account/* countDown")).toList();
+    Awaitility.await().atMost(LIMIT).until(() -> turns.get().size() >= 66);
+
+    assertThat(turns.get()).filteredOn(span -> span.getTraceId().equals(trace)).hasSize(64);
+    assertThat(turns.get().stream().map(SpanData::getTraceId).distinct()).hasSize(2);
+  }
+
+  @Test
+  void theLibraryOnTheClassPathAloneSwitchesNoTracerOn(@TempDir Path folder) {
+    Vertx plain = Vertx.vertx();
+    try {
+      Borough node = Borough.create(plain, new BoroughOptions().setDataDir(folder.toString()).setTracing(true));
+      assertThat(failure(node.start())).hasMessageContaining("tracing: the node's Vert.x has no tracer");
+    } finally {
+      await(plain.close());
+    }
+  }
+
+  private static MultiMap user() {
+    return MultiMap.caseInsensitiveMultiMap().add("user", "test");
+  }
+
+  private static RequestOptions options() {
+    return new RequestOptions().setTimeoutMs(LIMIT.toMillis()).setHeaders(user());
+  }
+
+  private static Account account(String name) {
+    return account(name, options());
+  }
+
+  private static Account account(String name, RequestOptions options) {
+    return embedded.service(Account.class, name, options);
+  }
+
+  private static String newTrace() {
+    return UUID.randomUUID().toString().replace("-", "");
+  }
+
+  private static String parent(String trace) {
+    return "00-" + trace + "-00000000000000aa-01";
+  }
+
+  /** Makes a call within a span of the application's, and returns the span's trace. */
+  private static String traced(Supplier<Future<?>> call) {
+    Span span = sdk.getTracer("test").spanBuilder("test").setNoParent().startSpan();
+    await(Future.future(done -> vertx.runOnContext(now -> {
+      Scope scope = span.makeCurrent();
+      call.get().onComplete(result -> done.complete(), done::fail);
+      scope.close();
+    })));
+    span.end();
+    return span.getSpanContext().getTraceId();
+  }
+
+  private static HttpResponse<String> post(int port, String path, String trace, String... headers)
+      throws IOException, InterruptedException {
+    HttpRequest.Builder request = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + path))
+        .version(java.net.http.HttpClient.Version.HTTP_1_1).header("traceparent", parent(trace))
+        .header("Content-Type", "application/json").POST(HttpRequest.BodyPublishers.ofString("[]"));
+    return java.net.http.HttpClient.newHttpClient()
+        .send((headers.length == 0 ? request : request.headers(headers)).build(), HttpResponse.BodyHandlers.ofString());
+  }
+
+  private static boolean is(SpanData span, SpanKind kind, String name) {
+    return span.getKind() == kind && span.getName().equals(name);
+  }
+
+  private static String attribute(SpanData span, String name) {
+    return span.getAttributes().get(stringKey(name));
+  }
+
+  private static List<SpanData> spansOf(String trace) {
+    return SPANS.getFinishedSpanItems().stream().filter(span -> span.getTraceId().equals(trace)).toList();
+  }
+
+  private static SpanData awaitSpan(String trace, Predicate<SpanData> which) {
+    Awaitility.await().pollDelay(Duration.ZERO).atMost(LIMIT)
+        .untilAsserted(() -> assertThat(spansOf(trace)).anyMatch(which));
+    return spansOf(trace).stream().filter(which).findFirst().orElseThrow();
+  }
+
+  /** Waits for spans, each of which is written with its ancestors before it. */
+  private static void awaitPaths(String trace, String... expected) {
+    Awaitility.await().pollDelay(Duration.ZERO).atMost(LIMIT).untilAsserted(() -> {
+      Map<String, SpanData> byId = new HashMap<>();
+      spansOf(trace).forEach(span -> byId.put(span.getSpanId(), span));
+      assertThat(byId.values().stream().map(last -> {
+        List<String> path = new ArrayList<>();
+        for (SpanData span = last; span != null; span = byId.get(span.getParentSpanId())) {
+          path.add(0, span.getKind() + " " + span.getName());
+        }
+        return String.join(" > ", path);
+      })).contains(expected);
+    });
+  }
+}
