@@ -18,6 +18,7 @@ import io.borough.options.Role;
 import io.borough.verticles.ControlledNode;
 import io.borough.verticles.io.DurableFiles;
 import io.borough.verticles.ring.ClusterSeed;
+import io.borough.verticles.storage.rocks.RocksLibrary;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
@@ -33,6 +34,7 @@ import java.util.Map;
 import java.util.Queue;
 import java.util.Random;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -80,6 +82,8 @@ public final class BoroughCluster {
 
   /** Starts a cluster and waits until it is settled. Leaves nothing behind when that fails. */
   static BoroughCluster start(ClusterPlan plan) {
+    // Unpacks RocksDB beside the first steps. A failure recurs in the start of a node, which reports it.
+    CompletableFuture.runAsync(RocksLibrary::prepare);
     BoroughCluster cluster;
     try {
       cluster = new BoroughCluster(plan, Files.createTempDirectory("borough-test"));
@@ -181,14 +185,13 @@ public final class BoroughCluster {
   }
 
   /**
-   * Waits until every shard has its leader, all reachable nodes know it, and no replica is being moved. The preferred
-   * node leads where it is reachable. Shards without a reachable majority are not awaited.
+   * Waits until every shard has its leader and no replica is being moved. The preferred node leads where it is
+   * reachable. Shards without a reachable majority are not awaited.
    */
   public void awaitSettled() {
     waiter.until("the cluster to settle", () -> {
       List<String> starting = unfinishedStarts();
-      return !starting.isEmpty() ? starting
-          : leaders.settle(callers().stream().map(node -> node.router().routes()).toList());
+      return !starting.isEmpty() ? starting : leaders.settle(routes);
     });
   }
 
@@ -244,11 +247,13 @@ public final class BoroughCluster {
         commonOptions().setRole(Role.CLIENT), null).setHttpPort(-1), Ticker.SYSTEM, clock.ofNodes());
     facade = new ClusterFacade(client, nodes);
     borough = facade.asBorough();
-    Promise<Void> hasRing = Promise.promise();
-    awaitAll(nodes.stream().map(node -> start(node, options.get(node.index()), hasRing.future())).toList());
+    Promise<Void> hasGroups = Promise.promise();
+    awaitAll(nodes.stream().map(node -> start(node, options.get(node.index()), hasGroups.future())).toList());
     Future<Void> connected = client.start();
-    foundGroups();
-    hasRing.complete();
+    long timeoutMs = waiter.timeout().toMillis();
+    awaitAll(nodes.stream().map(node -> seed.openGroups(node.id(), node.messenger(), timeoutMs)).toList());
+    hasGroups.complete(); // not before: a node in its ring would open its groups without their voters
+    storeRing();
     awaitAll(List.copyOf(starts.values()));
     waiter.result("the start of the client", connected);
     routes = client.router().routes();
@@ -256,9 +261,8 @@ public final class BoroughCluster {
     awaitSettled();
   }
 
-  private void foundGroups() {
-    long timeoutMs = waiter.timeout().toMillis();
-    awaitAll(nodes.stream().map(node -> seed.openGroups(node.id(), node.messenger(), timeoutMs)).toList());
+  /** Elects the first leaders, and writes the ring into the system shard. */
+  private void storeRing() {
     seed.ring().shards().forEach(row -> leaders.reachable(row).get(0).controlled().raft().electFirst(row.groupId()));
     waiter.until("the first ring", () -> {
       waiter.result("storing the ring", seed.storeRing(leaders.await(ShardId.SYSTEM).node().messenger()));

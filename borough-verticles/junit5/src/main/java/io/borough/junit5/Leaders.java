@@ -87,9 +87,9 @@ final class Leaders {
    * Returns what keeps the shards that have a majority from being settled. Returns leaderships to their preferred
    * nodes, which the nodes themselves do at a slow pace.
    *
-   * @param routes those of the client and of the reachable nodes, which must know the leaders
+   * @param routes the client's, which are told the leaders: otherwise it may learn of one only by its first call
    */
-  List<String> settle(List<RoutingTable> routes) {
+  List<String> settle(RoutingTable routes) {
     Map<ShardId, Leader> leaders = find();
     List<String> obstacles = new ArrayList<>();
     List<Future<Ack>> transfers = new ArrayList<>();
@@ -105,16 +105,11 @@ final class Leaders {
         transfers.add(transfer(leader, preferred));
       } else if (!leader.shard().knowsTime()) {
         obstacles.add("the leader of shard " + row.shard() + " does not know the clocks of its followers");
-      } else if (!routes.stream().allMatch(table -> knows(table, leader))) {
-        obstacles.add("not all nodes know the leader of shard " + row.shard());
+      } else {
+        routes.setLeader(new LeaderHint(row.shard(), leader.node().id(), leader.shard().term()));
       }
     }
     waiter.result("the transfer of leaderships", Future.join(transfers).otherwiseEmpty()); // the next poll tries again
     return obstacles;
-  }
-
-  private static boolean knows(RoutingTable routes, Leader leader) {
-    LeaderHint hint = routes.leaderOf(leader.shard().shard());
-    return hint != null && hint.term() == leader.shard().term();
   }
 }

@@ -20,7 +20,9 @@ class StartTimeTest {
     ClusterPlan plan = ClusterPlan.of(ThreeNodes.class.getAnnotation(BoroughTest.class), List.of(), 1);
     for (String which : List.of("first", "next")) {
       long beginNanos = System.nanoTime();
+      Duration cpuBefore = cpuTime();
       BoroughCluster cluster = BoroughCluster.start(plan);
+      long cpuMs = cpuTime().minus(cpuBefore).toMillis();
       long startedNanos = System.nanoTime();
       try {
         assertThat(cluster.borough().ring().await().shards()).as("the rows of the seed")
@@ -28,13 +30,17 @@ class StartTimeTest {
       } finally {
         cluster.close();
       }
-      System.out.printf("the %s cluster of three nodes: started in %d ms, closed in %d ms%n", which,
-          (startedNanos - beginNanos) / 1_000_000, (System.nanoTime() - startedNanos) / 1_000_000);
+      System.out.printf("the %s cluster of three nodes: started in %d ms (%d ms of CPU), closed in %d ms%n", which,
+          (startedNanos - beginNanos) / 1_000_000, cpuMs, (System.nanoTime() - startedNanos) / 1_000_000);
       assertThat(cluster.folder()).doesNotExist();
     }
     // Threads that all Ratis servers of a JVM share may stay.
     Awaitility.await().atMost(Duration.ofSeconds(30)).untilAsserted(() -> assertThat(
         Thread.getAllStackTraces().keySet().stream().filter(thread -> !before.contains(thread)).map(Thread::getName))
         .noneMatch(name -> name.matches("vert\\.?x-.*|borough-.*|.*n\\p{XDigit}{10}-.*")));
+  }
+
+  private static Duration cpuTime() {
+    return ProcessHandle.current().info().totalCpuDuration().orElse(Duration.ZERO);
   }
 }

@@ -23,7 +23,7 @@ import java.util.stream.IntStream;
 /**
  * A new cluster whose shards begin with all their replicas, for the test kit. It needs no join and no move.
  *
- * <p>The caller starts the nodes, and before they enter their ring {@link #openGroups opens} their groups and
+ * <p>The caller starts the nodes, {@link #openGroups opens} their groups before they enter their ring, and then
  * {@link #storeRing stores} the ring. Thread: any.
  */
 public final class ClusterSeed {
