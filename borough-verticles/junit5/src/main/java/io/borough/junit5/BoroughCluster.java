@@ -94,6 +94,7 @@ public final class BoroughCluster {
       cluster.found();
       return cluster;
     } catch (RuntimeException | Error e) {
+      System.err.println("A cluster has not started. " + cluster.report());
       try {
         cluster.close();
       } catch (RuntimeException | AssertionError notClosed) {

@@ -23,7 +23,16 @@ final class BoroughExtension implements ParameterResolver, AfterEachCallback, Af
   private record Scope(ExtensionContext owner, BoroughTest settings) {
     /** Returns the cluster, or null while nothing has needed it. */
     BoroughCluster cluster() {
-      return owner.getStore(CLUSTERS).get(owner.getUniqueId(), BoroughCluster.class);
+      Started started = owner.getStore(CLUSTERS).get(owner.getUniqueId(), Started.class);
+      return started == null ? null : started.cluster();
+    }
+  }
+
+  /** JUnit closes it when no callback does: after a test that was skipped, or whose constructor has failed. */
+  private record Started(BoroughCluster cluster) implements AutoCloseable {
+    @Override
+    public void close() {
+      cluster.close();
     }
   }
 
@@ -45,7 +54,7 @@ final class BoroughExtension implements ParameterResolver, AfterEachCallback, Af
       throw new ExtensionConfigurationException("with perTest = true there is no cluster outside of a test");
     }
     if (scope.cluster() == null) {
-      owner.getStore(CLUSTERS).put(owner.getUniqueId(), BoroughCluster.start(planOf(scope)));
+      owner.getStore(CLUSTERS).put(owner.getUniqueId(), new Started(BoroughCluster.start(planOf(scope))));
     }
     BoroughCluster cluster = scope.cluster();
     Class<?> type = parameter.getParameter().getType();

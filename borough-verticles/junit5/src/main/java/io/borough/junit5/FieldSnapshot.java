@@ -23,8 +23,8 @@ import java.util.stream.Stream;
 
 /**
  * The contents of an actor's fields at one moment. It follows collections and the application's own objects to a
- * bounded depth. It skips transient fields, objects of libraries, and objects that the actor shares with a second
- * actor, which belong to neither. Thread: the actor's context.
+ * bounded depth. It skips transient fields, objects of the libraries that a node uses, and objects that the actor
+ * shares with a second actor, which belong to neither. Thread: the actor's context.
  */
 final class FieldSnapshot {
   private static final int MAX_DEPTH = 8;
@@ -64,7 +64,8 @@ final class FieldSnapshot {
   private static boolean isLibrary(Class<?> type) {
     String name = type.getPackageName() + ".";
     return name.equals("io.borough.") || Stream.of("java.", "jdk.", "sun.", "io.vertx.", "io.netty.",
-        "io.borough.impl.", "io.borough.verticles.", "io.borough.codec.").anyMatch(name::startsWith);
+        "com.fasterxml.", "org.slf4j.", "io.borough.impl.", "io.borough.verticles.", "io.borough.codec.")
+        .anyMatch(name::startsWith);
   }
 
   private static Object contentOf(Field field, Object owner, Object twin, int depth, Map<Object, Object> seen) {

@@ -180,7 +180,7 @@ final class Network {
         return;
       }
       String text = tail + bytes.toString(StandardCharsets.ISO_8859_1);
-      from = hosts.stream().filter(host -> host != to.host && text.contains(nameOf(host)))
+      from = hosts.stream().filter(host -> host != to.host && host.peerId != null && text.contains(nameOf(host)))
           .min(Comparator.comparingInt(host -> text.indexOf(nameOf(host)))).orElse(null);
       tail = from != null ? null : text.substring(Math.max(0, text.length() - TAIL_CHARACTERS));
     }

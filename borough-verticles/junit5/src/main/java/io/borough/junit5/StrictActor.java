@@ -175,10 +175,11 @@ final class StrictActor extends PartitionActor {
         return; // the kept actor is outdated, which the node finds too
       }
       boolean repeatable = first.outcome().differenceTo(second.outcome()) == null;
-      if (repeatable && !first.unstored().isEmpty()) {
+      boolean failed = first.outcome().failed() || real.failed(); // a call to another node may fail in one run alone
+      if (repeatable && !(failed && first.unstored().isEmpty())) {
         mode.add(subject + " depends on " + fields(first.unstored()) + ", which a fail-over loses: a rebuilt actor"
             + " has " + difference + ". Store the state by declareValue or declareTable, or load it in activate.");
-      } else if (!first.outcome().failed() && !real.failed()) { // a call to another node may fail in one run alone
+      } else if (!failed) {
         mode.add(subject + " has a side effect, or depends on something outside of its partition: two runs have "
             + difference + ". A turn may run twice. Move effects into a message, a task or onCommit, give calls an id,"
             + " and use now() and id() in place of the system's time and random numbers.");
@@ -195,7 +196,7 @@ final class StrictActor extends PartitionActor {
   }
 
   private String fields(List<String> names) {
-    return (names.size() == 1 ? "the field " : "the fields ") + String.join(", ", names) + " of "
-        + kept.actor().getClass().getName();
+    return (names.isEmpty() ? "a field" : names.size() == 1 ? "the field " : "the fields ") + String.join(", ", names)
+        + " of " + kept.actor().getClass().getName();
   }
 }

@@ -1,11 +1,14 @@
 package io.borough.junit5;
 
 import io.borough.Borough;
+import io.borough.impl.async.CallerContext;
 import io.borough.impl.topology.NodeId;
 import io.borough.impl.topology.RingNode;
 import io.borough.impl.transport.peer.FrameMessenger;
 import io.borough.impl.transport.socket.SocketCarrier;
 import io.borough.verticles.ControlledNode;
+import io.borough.verticles.bus.SeparateEventLoops;
+import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import java.util.List;
@@ -230,8 +233,13 @@ public final class TestNode {
     running = node;
     return node.borough().start(() -> host
         .forwardTo(((SocketCarrier) messenger().carrier()).port(), node.raft().port())
-        .transform(forwarding -> Future.<Void>future(back -> messenger().context().runOnContext(back::complete)))
+        .transform(forwarding -> Future.<Void>future(moved -> applicationContext().runOnContext(moved::complete)))
         .compose(reachable -> deployments.get()));
+  }
+
+  /** Returns a new context on which the application holds up no part of the node. */
+  private Context applicationContext() {
+    return SeparateEventLoops.forHandlers(() -> CallerContext.ofNode(vertx()));
   }
 
   /** Closes the node's connections, and then the node if it runs. */

@@ -17,9 +17,9 @@ import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Disabled;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Nested;
-import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.platform.engine.discovery.DiscoverySelectors;
@@ -39,10 +39,14 @@ class BoroughExtensionTest {
       SEEN.add(cluster);
     }
 
-    @RepeatedTest(2)
+    @Test
     void test(BoroughCluster cluster) {
       assertThat(cluster).isSameAs(SEEN.get(SEEN.size() - 1));
     }
+
+    @Test
+    @Disabled("its constructor has started a cluster all the same")
+    void skipped() {}
   }
 
   @BoroughTest(strict = true)
@@ -131,7 +135,7 @@ class BoroughExtensionTest {
 
   @Test
   void eachTestMayHaveItsOwnCluster() {
-    assertThat(run(2, PerTest.class)).isEmpty();
+    assertThat(run(1, PerTest.class)).isEmpty();
     assertThat(SEEN).hasSize(2).doesNotHaveDuplicates().allSatisfy(ended -> assertThat(ended.folder()).doesNotExist());
   }
 
