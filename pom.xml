@@ -23,6 +23,8 @@
     <module>borough-verticles/tools</module>
     <module>borough-verticles/junit5</module>
     <module>examples</module>
+    <module>borough-verticles/bom</module>
+    <module>borough-verticles/archive</module>
     <module>.ci</module>
   </modules>
 
@@ -34,6 +36,8 @@
     <!-- The distribution, which borough-tools assembles and the examples start. -->
     <borough.home>${borough.home.parent}/borough</borough.home>
     <borough.home.parent>${maven.multiModuleProjectDirectory}/borough-verticles/target</borough.home.parent>
+    <!-- The .tar.gz is packed for its tests, and with -DskipTests only in the profiles archive and release. -->
+    <archive.skip>false</archive.skip>
 
     <!-- What runs. Vert.x is published unevenly: this is the newest release that has every module used here. It
          chooses Netty and Jackson, since an application gets their other halves through vertx-core. It also chooses
@@ -105,6 +109,8 @@
     <jmh.skipCompile>false</jmh.skipCompile>
     <!-- Not classfile: the gRPC inside Ratis names annotations that are not on the class path. -->
     <compiler.lint>all,-classfile</compiler.lint>
+    <!-- Not missing: it asks for a tag for every parameter, which the sentences explain. -->
+    <javadoc.lint>all,-missing</javadoc.lint>
   </properties>
 
   <dependencyManagement>
@@ -355,6 +361,17 @@
         <groupId>com.diffplug.spotless</groupId>
         <artifactId>spotless-maven-plugin</artifactId>
       </plugin>
+      <plugin>
+        <artifactId>maven-source-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>sources</id>
+            <goals>
+              <goal>jar-no-fork</goal>
+            </goals>
+          </execution>
+        </executions>
+      </plugin>
     </plugins>
 
     <pluginManagement>
@@ -395,6 +412,15 @@
         <plugin>
           <artifactId>maven-antrun-plugin</artifactId>
           <version>3.2.0</version>
+        </plugin>
+        <plugin>
+          <artifactId>maven-source-plugin</artifactId>
+          <version>3.4.0</version>
+        </plugin>
+        <plugin>
+          <groupId>org.codehaus.mojo</groupId>
+          <artifactId>flatten-maven-plugin</artifactId>
+          <version>1.8.0</version> <!-- the last that runs on Maven 3.8 -->
         </plugin>
 
         <plugin>
@@ -546,6 +572,8 @@
         <assembly.skipAssembly>true</assembly.skipAssembly>
         <exec.skip>true</exec.skip>
         <jmh.skipCompile>true</jmh.skipCompile>
+        <maven.source.skip>true</maven.source.skip>
+        <archive.skip>true</archive.skip>
       </properties>
     </profile>
     <profile>
@@ -554,7 +582,108 @@
       <properties>
         <spotless.check.skip>true</spotless.check.skip>
         <checkstyle.skip>true</checkstyle.skip>
+        <maven.source.skip>true</maven.source.skip>
       </properties>
+    </profile>
+    <profile>
+      <id>without-tests</id>
+      <activation>
+        <property>
+          <name>skipTests</name>
+          <value>true</value>
+        </property>
+      </activation>
+      <properties>
+        <archive.skip>true</archive.skip>
+      </properties>
+    </profile>
+    <profile>
+      <!-- This profile and the next stand after without-tests, since the later value of a property wins. -->
+      <id>archive</id>
+      <properties>
+        <archive.skip>false</archive.skip>
+      </properties>
+    </profile>
+    <profile>
+      <!-- Adds Javadoc, an SBOM and signatures to each artifact. Only the phase deploy uploads; see CONTRIBUTING.md. -->
+      <id>release</id>
+      <properties>
+        <archive.skip>false</archive.skip>
+      </properties>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-javadoc-plugin</artifactId>
+            <version>3.12.0</version>
+            <configuration>
+              <doclint>${javadoc.lint}</doclint>
+              <failOnWarnings>true</failOnWarnings>
+              <excludePackageNames>io.borough.impl:io.borough.impl.*</excludePackageNames>
+              <detectJavaApiLink>false</detectJavaApiLink>
+              <detectOfflineLinks>false</detectOfflineLinks>
+              <legacyMode>true</legacyMode> <!-- the class path, as for the compiler -->
+              <notimestamp>true</notimestamp>
+              <bottom>Apache License 2.0</bottom>
+              <quiet>true</quiet>
+            </configuration>
+            <executions>
+              <execution>
+                <id>javadoc</id>
+                <goals>
+                  <goal>jar</goal>
+                </goals>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <groupId>org.cyclonedx</groupId>
+            <artifactId>cyclonedx-maven-plugin</artifactId>
+            <version>2.9.3</version>
+            <configuration>
+              <outputFormat>json</outputFormat>
+              <includeProvidedScope>false</includeProvidedScope>
+            </configuration>
+            <executions>
+              <execution>
+                <id>sbom</id>
+                <phase>package</phase>
+                <goals>
+                  <goal>makeBom</goal>
+                </goals>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <artifactId>maven-gpg-plugin</artifactId>
+            <version>3.2.8</version>
+            <configuration>
+              <bestPractices>true</bestPractices>
+            </configuration>
+            <executions>
+              <execution>
+                <id>signatures</id>
+                <goals>
+                  <goal>sign</goal>
+                </goals>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <groupId>org.sonatype.central</groupId>
+            <artifactId>central-publishing-maven-plugin</artifactId>
+            <version>0.12.0</version>
+            <extensions>true</extensions>
+            <configuration>
+              <autoPublish>false</autoPublish>
+              <excludeArtifacts>
+                <excludeArtifact>borough-examples</excludeArtifact>
+                <excludeArtifact>borough-archive</excludeArtifact>
+                <excludeArtifact>borough-checkstyle</excludeArtifact>
+              </excludeArtifacts>
+            </configuration>
+          </plugin>
+        </plugins>
+      </build>
     </profile>
   </profiles>
 </project>

@@ -15,6 +15,7 @@
 
   <properties>
     <module.name>io.borough.verticles</module.name>
+    <javadoc.lint>none</javadoc.lint> <!-- this module has no API -->
     <jmh.folder>${project.build.directory}/jmh</jmh.folder>
     <!-- One more than elsewhere: these tests start next to no processes, and their nodes mostly wait. -->
     <tests.forks>4</tests.forks>

@@ -15,6 +15,8 @@
 
   <properties>
     <module.name>io.borough.examples</module.name>
+    <maven.deploy.skip>true</maven.deploy.skip>
+    <maven.javadoc.skip>true</maven.javadoc.skip>
     <demo.flags>${borough.jvmFlags} ${borough.jvmFlags.thisJava} ${demo.logging} ${demo.home} ${demo.secure}</demo.flags>
     <!-- The example says itself what goes wrong; its libraries warn of every connection to the node that it kills. -->
     <demo.logging>-Dorg.slf4j.simpleLogger.defaultLogLevel=off</demo.logging>

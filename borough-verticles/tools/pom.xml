@@ -16,6 +16,7 @@
 
   <properties>
     <module.name>io.borough.tools</module.name>
+    <javadoc.lint>none</javadoc.lint> <!-- this module has no API -->
   </properties>
 
   <dependencies>

@@ -24,6 +24,7 @@ import java.util.Set;
  * public Future<Void> say(Message message) {
  *   turn().onCommit(revision -> readers.publish(message));
  *   ...
+ * }
  * }</pre>
  *
  * <p>When the actor is evicted, Borough fails the streams of its replies with {@code STREAM_RESET}, and their readers
