@@ -29,6 +29,7 @@
     <maven.deploy.skip>true</maven.deploy.skip>
 
     <borough.version>0.1.0-SNAPSHOT</borough.version>
+    <!-- The peers are the versions that docs/performance.md has measured. -->
     <jetcd.version>0.8.7</jetcd.version>
     <jetcd.netty.version>4.2.15.Final</jetcd.netty.version>
     <rheakv.version>1.3.15</rheakv.version>
@@ -88,11 +89,11 @@
         </plugin>
         <plugin>
           <artifactId>maven-resources-plugin</artifactId>
-          <version>3.3.1</version>
+          <version>3.5.0</version>
         </plugin>
         <plugin>
           <artifactId>maven-compiler-plugin</artifactId>
-          <version>3.14.1</version>
+          <version>3.16.0</version>
           <configuration>
             <proc>none</proc>
             <showWarnings>true</showWarnings>
@@ -105,19 +106,19 @@
         </plugin>
         <plugin>
           <artifactId>maven-surefire-plugin</artifactId>
-          <version>3.5.4</version>
+          <version>3.6.1</version>
         </plugin>
         <plugin>
           <artifactId>maven-jar-plugin</artifactId>
-          <version>3.4.2</version>
+          <version>3.5.1</version>
         </plugin>
         <plugin>
           <artifactId>maven-install-plugin</artifactId>
-          <version>3.1.4</version>
+          <version>3.2.0</version>
         </plugin>
         <plugin>
           <artifactId>maven-dependency-plugin</artifactId>
-          <version>3.9.0</version>
+          <version>3.11.0</version>
         </plugin>
         <plugin>
           <groupId>org.codehaus.mojo</groupId>
