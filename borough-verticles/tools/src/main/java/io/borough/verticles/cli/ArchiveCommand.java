@@ -29,6 +29,9 @@ import picocli.CommandLine.Command;
 final class ArchiveCommand implements Callable<Integer> {
   private static final Buffer KEY = Buffer.buffer("key");
 
+  /** Five minutes: the launcher runs this command at a low priority, beside nodes that are starting. */
+  private static final long START_TIMEOUT_MS = 300_000;
+
   /** For the command line. */
   ArchiveCommand() {}
 
@@ -37,7 +40,8 @@ final class ArchiveCommand implements Callable<Integer> {
     Path folder = Files.createTempDirectory("borough-archive-");
     try {
       Borough borough = Borough.create(
-          new BoroughOptions().setDataDir(folder.resolve("data").toString()).setHttpPort(0));
+          new BoroughOptions().setDataDir(folder.resolve("data").toString()).setHttpPort(0)
+              .setStartTimeoutMs(START_TIMEOUT_MS));
       borough.requestHandler(request -> Future.succeededFuture(request.payload()));
       try {
         borough.start().compose(started -> exercise(borough)).await();
