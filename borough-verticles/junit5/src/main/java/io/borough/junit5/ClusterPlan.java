@@ -28,8 +28,6 @@ import org.junit.platform.commons.support.ReflectionSupport;
  */
 record ClusterPlan(BoroughTest settings, List<Method> configurers, List<Method> deployers, long seed) {
   private static final int MAX_NODES = 9;
-  /** Half the default: a fail-over takes less than a second, and a busy machine seldom starts an election. */
-  private static final long ELECTION_TIMEOUT_MS = 500;
   private static final List<String> FIXED = List.of("clusterName", "role", "dataDir", "transport", "base", "host",
       "port", "raftPort", "busPort", "advertisedHost", "advertisedPort", "advertisedRaftPort", "advertisedBusPort");
 
@@ -92,7 +90,7 @@ record ClusterPlan(BoroughTest settings, List<Method> configurers, List<Method> 
    */
   BoroughOptions configure(BoroughOptions options, TestNode node) {
     options.setTransport(Transport.SOCKETS).setShards(settings.nodes()).setStartTimeoutMs(timeout().toMillis());
-    options.getRaft().setFsync(false).setElectionTimeoutMs(ELECTION_TIMEOUT_MS);
+    options.getRaft().setFsync(false); // a shorter election timeout would replace leaders on a busy machine
     options.getStorage().setMinFreeBytes(0);
     JsonObject before = options.toJson();
     for (Method method : configurers) {

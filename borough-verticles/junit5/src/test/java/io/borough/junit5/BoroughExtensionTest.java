@@ -34,8 +34,8 @@ class BoroughExtensionTest {
   private static final List<BoroughCluster> SEEN = new CopyOnWriteArrayList<>();
 
   @BoroughTest(perTest = true)
-  static class PerTest {
-    PerTest(BoroughCluster cluster) {
+  static class OwnClusters {
+    OwnClusters(BoroughCluster cluster) {
       SEEN.add(cluster);
     }
 
@@ -135,7 +135,7 @@ class BoroughExtensionTest {
 
   @Test
   void eachTestMayHaveItsOwnCluster() {
-    assertThat(run(1, PerTest.class)).isEmpty();
+    assertThat(run(1, OwnClusters.class)).isEmpty();
     assertThat(SEEN).hasSize(2).doesNotHaveDuplicates().allSatisfy(ended -> assertThat(ended.folder()).doesNotExist());
   }
 
