@@ -1,5 +1,6 @@
 package io.borough.junit5;
 
+import io.borough.ActorCalls;
 import io.borough.Deactivation;
 import io.borough.DeadLetter;
 import io.borough.PartitionActor;
@@ -137,6 +138,9 @@ final class StrictActor extends PartitionActor {
   private <T> Future<Rehearsal> rehearse(ReadView real, Payload payload, Invocation<T> method) {
     ReadView state = real.duplicateForActivation();
     ReadView view = real.duplicate(payload);
+    if (real.contextOr(context) != context) { // it has what tracers and interceptors have put there for this call
+      ActorCalls.shareLocals(real.contextOr(context), view);
+    }
     return Future.succeededFuture().map(begun -> new LoadedActor(actors.get(), context))
         .compose(rebuilt -> rebuilt.activate(state).compose(activated -> {
           state.end();
