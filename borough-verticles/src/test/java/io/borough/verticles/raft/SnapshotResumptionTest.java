@@ -26,10 +26,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
+import org.apache.ratis.grpc.GrpcConfigKeys;
 import org.apache.ratis.proto.RaftProtos.FileChunkProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto.SnapshotChunkProto;
 import org.apache.ratis.util.CodeInjectionForTesting;
+import org.apache.ratis.util.TimeDuration;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -119,6 +121,9 @@ class SnapshotResumptionTest {
   }
 
   private void breakOff() {
+    // The leader notices the break when a chunk times out. Ratis reads that timeout when a follower is added.
+    GrpcConfigKeys.Server.setInstallSnapshotRequestTimeout(
+        a.division().getRaftServer().getProperties(), TimeDuration.ONE_SECOND);
     b.open(GROUP);
     a.answer(new ChangeGroup(TestNode.SHARD, nodeIds("a"), List.of(a.row(), b.row())));
     await().atMost(PATIENCE).untilTrue(refusing);
