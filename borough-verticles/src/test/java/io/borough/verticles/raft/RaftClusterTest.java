@@ -6,7 +6,6 @@ import static io.borough.testing.Ids.nodeId;
 import static io.borough.testing.Ids.nodeIds;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.awaitility.Awaitility.await;
 
 import io.borough.error.BoroughException;
@@ -33,11 +32,9 @@ import java.util.UUID;
 import java.util.stream.Stream;
 import org.apache.ratis.server.raftlog.segmented.HangingLogDisk;
 import org.apache.ratis.util.CodeInjectionForTesting;
-import org.apache.ratis.util.OpenCloseState;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Three nodes: growth, leaders that go, replicas that come back. */
+/** Three nodes: leaders that go, replicas that come back. */
 @NodeTest
 class RaftClusterTest extends ThreeNodes {
   private static final UUID GROUP = UUID.fromString("6a1f1c1e-93f5-4c0e-8b1d-0c8f6b7a0003");
@@ -46,16 +43,12 @@ class RaftClusterTest extends ThreeNodes {
   private static final String APPEND = "RaftServerImpl.appendEntries";
   private static final String ELECT = "RaftServerImpl.startLeaderElection";
 
-  @BeforeEach
-  void start() {
-    start(GROUP, TestNode.options());
-  }
-
   private TestNode node(String nodeId) {
     return node(nodeId, TestNode.options());
   }
 
-  private void grow() {
+  private void startGroupOfThree() {
+    start(GROUP, TestNode.options());
     a.grow(GROUP, b, c);
   }
 
@@ -74,40 +67,10 @@ class RaftClusterTest extends ThreeNodes {
     }, found -> found != null);
   }
 
-  @Test
-  void aLeadersThreadThatFindsItsLogClosedDoesNotAlarmTheApplication() throws IOException {
-    await(a.put("k", "v"));
-    Thread leader = Thread.getAllStackTraces().keySet().stream()
-        .filter(thread -> thread.getName().endsWith("LeaderStateImpl")).findAny().orElseThrow();
-    OpenCloseState log = new OpenCloseState("a-SegmentedRaftLog");
-    log.open();
-    log.close();
-    await().catchUncaughtExceptions().untilAsserted(() ->
-        leader.getUncaughtExceptionHandler().uncaughtException(leader, catchThrowable(log::assertOpen)));
-  }
-
-  /** Replicas are added one by one, with the data that was there before. */
-  @Test
-  void aGroupGrowsFromOneToThree() {
-    await(a.put("before", "1"));
-    grow();
-    await(a.put("after", "2"));
-    for (TestNode node : List.of(a, b, c)) {
-      awaitLocal(node, "before", "1");
-      awaitLocal(node, "after", "2");
-    }
-    await().atMost(PATIENCE).untilAsserted(() -> {
-      assertThat(b.state().peers()).containsExactly(nodeId("a"), nodeId("b"), nodeId("c"));
-      assertThat(b.state().leader()).isEqualTo(nodeId("a"));
-    });
-    assertThat(a.state().committed()).isTrue();
-    assertThat(a.get("after")).isEqualTo("2");
-  }
-
   /** Raft's heartbeats would keep it the leader, although no caller reaches it and no read is confirmed. */
   @Test
   void aLeaderThatOnlyRaftReachesGivesItsLeadershipAway() {
-    grow();
+    startGroupOfThree();
     await(a.put("k", "1"));
     CodeInjectionForTesting.put(ELECT, (local, remote, args) -> {
       if (local.toString().startsWith("b-")) {
@@ -129,7 +92,7 @@ class RaftClusterTest extends ThreeNodes {
   @Test
   void aLeaderWhoseLogDiskHangsIsReplaced() {
     try (HangingLogDisk disk = new HangingLogDisk()) {
-      grow();
+      startGroupOfThree();
       await(a.put("k", "1"));
       a.call(new TransferLeader(TestNode.SHARD, nodeId("b")));
       awaitLeader(b);
@@ -142,35 +105,13 @@ class RaftClusterTest extends ThreeNodes {
     awaitLocal(b, "k", "3");
   }
 
-  /** A coordinator that did not hear the answer asks again. */
-  @Test
-  void aChangeThatIsDoneIsDoneAgain() {
-    b.open(GROUP);
-    a.change(List.of(a), List.of(a, b));
-    a.change(List.of(a), List.of(a, b));
-    assertThat(a.state().peers()).containsExactly(nodeId("a"), nodeId("b"));
-  }
-
-  /** Ratis loses half of a change when its leader dies: with one node of difference harmless, with two it is not. */
-  @Test
-  void twoNodesAtOnceAreRefused() {
-    b.open(GROUP);
-    c.open(GROUP);
-    assertThatThrownBy(() -> a.change(List.of(a), List.of(a, b, c))).isInstanceOfSatisfying(BoroughException.class,
-        e -> assertThat(e.code()).isEqualTo(ErrorCode.INVALID_ARGUMENT));
-    assertThatThrownBy(() -> a.change(List.of(a), List.of(b))).isInstanceOfSatisfying(BoroughException.class,
-        e -> assertThat(e.code()).isEqualTo(ErrorCode.INVALID_ARGUMENT));
-    assertThatThrownBy(() -> a.change(List.of(b), List.of(a, b))).isInstanceOfSatisfying(BoroughException.class,
-        e -> assertThat(e.code()).isEqualTo(ErrorCode.STALE_EPOCH));
-  }
-
   /**
    * The new configuration is known to the new node alone when its leader dies; the others go by the old one. Two
    * leaders would each acknowledge what the other never hears of.
    */
   @Test
   void aLeaderThatDiesInTheMiddleOfAChangeTakesNothingWithIt() {
-    grow();
+    startGroupOfThree();
     await(a.put("k", "1"));
     TestNode d = node("d").start();
     try {
@@ -204,7 +145,7 @@ class RaftClusterTest extends ThreeNodes {
   /** The shard must live on when the node that leads it goes, and the others must learn who leads then. */
   @Test
   void anotherLeadsWhenTheLeaderGoes() {
-    grow();
+    startGroupOfThree();
     await(a.put("k", "1"));
     a.stop();
     TestNode leader = awaitLeader(b, c);
@@ -222,7 +163,7 @@ class RaftClusterTest extends ThreeNodes {
   /** Of three nodes one has just come back: if the next stopped now, nothing could be committed for a while. */
   @Test
   void aNodeStopsWhenTheOthersCanCommitWithoutIt() {
-    grow();
+    startGroupOfThree();
     await(a.put("before", "1"));
     awaitLocal(c, "before", "1");
     c.stop();
@@ -250,7 +191,7 @@ class RaftClusterTest extends ThreeNodes {
   /** Ports change over restarts, and Ratis keeps the first address it has heard for ever. */
   @Test
   void aPeerThatComesBackAtAnotherPortIsFound() {
-    grow();
+    startGroupOfThree();
     int before = b.row().raftPort();
     b.stop();
     await(a.put("meanwhile", "1"));
@@ -263,31 +204,10 @@ class RaftClusterTest extends ThreeNodes {
     awaitLocal(b, "later", "2");
   }
 
-  /** Whoever asks the wrong replica must learn who is the right one. */
-  @Test
-  void aFollowerNamesTheLeader() {
-    grow();
-    await().atMost(PATIENCE).until(() -> !b.claims().isEmpty());
-    assertThatThrownBy(() -> await(b.put("k", "v"))).isInstanceOfSatisfying(BoroughException.class,
-        e -> assertThat(e.code()).isEqualTo(ErrorCode.NOT_LEADER));
-    assertThat(b.claims()).last().extracting(LeaderHint::nodeId).isEqualTo(nodeId("a"));
-  }
-
-  /** The placement spreads leaders by asking for this. */
-  @Test
-  void leadershipIsHandedOver() {
-    grow();
-    await(a.put("k", "1"));
-    a.call(new TransferLeader(TestNode.SHARD, nodeId("b")));
-    assertThat(awaitLeader(b)).isSameAs(b);
-    assertThat(b.get("k")).isEqualTo("1");
-    await().atMost(PATIENCE).untilAsserted(() -> assertThat(a.knownLeader()).isEqualTo(nodeId("b")));
-  }
-
   /** Operators see the replicas' lag; one that is silent must not keep the answer. */
   @Test
   void theLeaderKnowsTheReplicas() {
-    grow();
+    startGroupOfThree();
     await(a.put("k", "1"));
     awaitLocal(b, "k", "1");
     c.stop();
@@ -302,38 +222,15 @@ class RaftClusterTest extends ThreeNodes {
   /** A leader without a majority must refuse fast and say that nothing was written, not take writes that time out. */
   @Test
   void aLeaderWithoutAMajorityRefusesWrites() {
-    grow();
+    startGroupOfThree();
     TestNode.stopAll(List.of(b, c));
     await().atMost(PATIENCE).untilAsserted(() -> assertThatThrownBy(() -> await(a.put("k", "v")))
         .isInstanceOfSatisfying(BoroughException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.NO_QUORUM)));
   }
 
-  /** A removed replica stops by itself, and may be added again later. */
-  @Test
-  void aReplicaIsRemovedAndComesBack() {
-    grow();
-    a.change(List.of(a, b, c), List.of(a, b));
-    await(a.put("k", "1"));
-    c.open(GROUP);
-    a.change(List.of(a, b), List.of(a, b, c));
-    awaitLocal(c, "k", "1");
-  }
-
-  /** A leader may be removed: it steps down, and another goes on. */
-  @Test
-  void aLeaderThatIsRemovedStepsDown() {
-    grow();
-    await(a.put("k", "1"));
-    a.change(List.of(a, b, c), List.of(b, c));
-    TestNode leader = awaitLeader(b, c);
-    assertThat(leader.get("k")).isEqualTo("1");
-    await().atMost(PATIENCE).untilAsserted(() -> assertThat(a.state().ready()).isFalse());
-  }
-
   /** A follower that was away for longer than the log is kept gets a snapshot, and then the rest of the log. */
   @Test
   void aFollowerBehindTheLogGetsASnapshot() {
-    TestNode.stopAll(List.of(a, b, c));
     RaftOptions small =
         TestNode.options().setSnapshotLogBytes(1 << 20).setSegmentBytes(1 << 20).setPreserveLogEntries(0);
     a = node("a", small).sending(8 << 20).start();
@@ -341,7 +238,7 @@ class RaftClusterTest extends ThreeNodes {
     c = node("c", small).start();
     a.open(GROUP, a);
     await().atMost(PATIENCE).until(a::leads);
-    grow();
+    a.grow(GROUP, b, c);
     c.stop();
     String value = "x".repeat(10_000);
     for (int round = 0; round < 50; round++) {
@@ -377,7 +274,6 @@ class RaftClusterTest extends ThreeNodes {
   /** Log, snapshots and store hold what the keys are now, not what they all have been. */
   @Test
   void endlessOverwritesTakeNoMoreRoomThanTheKeys() {
-    a.stop();
     a = node("a", TestNode.options().setSnapshotLogBytes(1 << 20).setSegmentBytes(1 << 20).setPreserveLogEntries(0))
         .start();
     a.open(GROUP, a);
@@ -411,13 +307,5 @@ class RaftClusterTest extends ThreeNodes {
       }
     }
     return first;
-  }
-
-  /** The message that a change needs must be refused by a replica that does not lead, before anything is done. */
-  @Test
-  void onlyTheLeaderChangesAGroup() {
-    b.open(GROUP);
-    assertThatThrownBy(() -> b.call(new ChangeGroup(TestNode.SHARD, nodeIds("a"), List.of(a.row(), b.row()))))
-        .isInstanceOfSatisfying(BoroughException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.NO_QUORUM));
   }
 }

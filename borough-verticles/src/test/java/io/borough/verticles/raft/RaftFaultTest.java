@@ -43,7 +43,6 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.apache.ratis.util.CodeInjectionForTesting;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -63,11 +62,6 @@ class RaftFaultTest {
   private final List<TestNode> nodes = new ArrayList<>();
   private final AtomicBoolean diskFails = new AtomicBoolean();
   private TestNode a;
-
-  @BeforeEach
-  void start() {
-    a = node("a").start();
-  }
 
   @AfterEach
   void stop() {
@@ -112,6 +106,11 @@ class RaftFaultTest {
     return c;
   }
 
+  private void startLeader() {
+    a = node("a").start();
+    lead(a);
+  }
+
   private void lead(TestNode node) {
     node.open(GROUP, node);
     await().atMost(PATIENCE).until(node::leads);
@@ -120,7 +119,7 @@ class RaftFaultTest {
   /** A write that is in the log may come to life later: to call it failed would have it written twice. */
   @Test
   void aWriteThatLostItsLeaderOnTheWayIsUnknown() {
-    lead(a);
+    startLeader();
     TestNode b = node("b").start();
     b.open(GROUP);
     a.change(List.of(a), List.of(a, b));
@@ -135,7 +134,7 @@ class RaftFaultTest {
   /** A replica that skipped an entry would differ for ever: it must stop, and only it. */
   @Test
   void aReplicaWhoseDiskFailsStopsAlone() {
-    lead(a);
+    startLeader();
     TestNode b = failingNode("b").start();
     grow(b, TestNode.options());
     diskFails.set(true);
@@ -154,7 +153,7 @@ class RaftFaultTest {
   /** Being built again needs a majority, and these two are the majority: only their own files bring it back. */
   @Test
   void twoOfThreeWhoseDisksFailForAMomentComeBackByThemselves() {
-    lead(a);
+    startLeader();
     TestNode b = failingNode("b").start();
     TestNode c = failingNode("c").start();
     a.grow(GROUP, b, c);
@@ -190,7 +189,6 @@ class RaftFaultTest {
   /** Good copies exist, so one of them must lead. */
   @Test
   void aLeaderThatCannotReadItsDiskGivesWay() throws IOException {
-    a.stop();
     RaftOptions flushing = TestNode.options().setSnapshotLogBytes(1 << 20);
     a = node("a", flushing).start();
     lead(a);
@@ -219,7 +217,7 @@ class RaftFaultTest {
   /** Alone, what can be read is better than nothing. */
   @Test
   void theOnlyReplicaReadsOnBesideADamagedBlock() throws IOException {
-    lead(a);
+    startLeader();
     for (int i = 0; i < 30; i++) {
       await(a.put("k" + i, i + noise(i)));
     }
@@ -243,7 +241,6 @@ class RaftFaultTest {
   /** A replica that is built from a damaged one would be a second bad copy. */
   @Test
   void aDamagedSnapshotIsNotSent() throws IOException {
-    a.stop();
     RaftOptions purging =
         TestNode.options().setSnapshotLogBytes(1 << 20).setSegmentBytes(1 << 20).setPreserveLogEntries(0);
     a = node("a", purging).start();
@@ -270,7 +267,7 @@ class RaftFaultTest {
   /** Nobody has acknowledged the entry that was being written, so it must not cost those before it. */
   @Test
   void twoOfThreeWhoseLogsWereTornByAPowerCutServeAgain() throws IOException {
-    lead(a);
+    startLeader();
     TestNode b = node("b").start();
     TestNode c = node("c").start();
     a.grow(GROUP, b, c);
@@ -345,7 +342,7 @@ class RaftFaultTest {
   /** One entry left out and the next applied is a replica that differs for ever, since it never looks back. */
   @Test
   void aReplicaThatFailedAppliesNothingMore() {
-    lead(a);
+    startLeader();
     AtomicBoolean failsOnce = new AtomicBoolean();
     TestNode b = reading(node("b"), entry -> {
       if (failsOnce.getAndSet(false)) {
@@ -375,7 +372,7 @@ class RaftFaultTest {
   /** Ratis's updater, met by an exception while its group is being closed, would turn for ever and hold the folder. */
   @Test
   void aNodeWhoseDiskFailsWhileItStopsStops() {
-    lead(a);
+    startLeader();
     AtomicBoolean holds = new AtomicBoolean();
     TestNode b = reading(node("b"), entry -> {
       if (holds.getAndSet(false)) {
@@ -403,7 +400,6 @@ class RaftFaultTest {
   /** Its log purged, it has the snapshot alone; one that went on without it would have neither. */
   @Test
   void aReplicaThatCannotInstallASnapshotStopsAlone() {
-    a.stop();
     RaftOptions purging =
         TestNode.options().setSnapshotLogBytes(1 << 20).setSegmentBytes(1 << 20).setPreserveLogEntries(0);
     a = node("a", purging).start();
@@ -434,7 +430,6 @@ class RaftFaultTest {
   /** Its log and its store are whole, only not what the others have: nothing else would ever tell. */
   @Test
   void aReplicaThatAppliedSomethingElseStopsAlone() {
-    a.stop();
     RaftOptions audited = TestNode.options().setAuditMs(200);
     a = node("a", audited).start();
     lead(a);
@@ -458,7 +453,6 @@ class RaftFaultTest {
   void anEntryThatNoReplicaCanReadIsRefusedAndTheShardGoesOn() {
     UnaryOperator<byte[]> cut = entry -> !new String(entry, StandardCharsets.ISO_8859_1).contains("refused") ? entry
         : new CommandBatch(LogEntry.of(entry).timeMs(), List.of(new CommandBatch.Item(null, new byte[] {1}))).toBytes();
-    a.stop();
     a = reading(node("a", TestNode.options()), cut).start();
     lead(a);
     TestNode b = reading(node("b", TestNode.options()), cut).start();
@@ -520,7 +514,7 @@ class RaftFaultTest {
   /** Ratis fails to start altogether when one folder is bad: the shards beside it must not suffer. */
   @Test
   void aBadFolderIsNoMatterToTheOthers() throws IOException {
-    lead(a);
+    startLeader();
     await(a.put("k", "v"));
     ShardId otherShard = ShardId.of(2);
     a.call(new OpenGroup(ShardId.of(otherShard.number()), OTHER, List.of(a.row())));
@@ -537,7 +531,7 @@ class RaftFaultTest {
   /** A founder that began its group anew would lead it with nothing in its store; a follower would vote twice. */
   @Test
   void aReplicaWhoseFolderIsGoneDoesNotComeBackEmpty() throws IOException {
-    lead(a);
+    startLeader();
     await(a.put("k", "v"));
     a.stop();
     DurableFiles.delete(folder.resolve("a").resolve(GROUP.toString()));
@@ -550,7 +544,7 @@ class RaftFaultTest {
   /** Ratis goes on behind the snapshot by its name: with an older state in it, what lies between would be left out. */
   @Test
   void aSnapshotThatHoldsLessThanItsNameSaysIsNotBelieved() throws IOException {
-    lead(a);
+    startLeader();
     await(a.put("k", "v"));
     a.stop();
     a.start();
@@ -574,7 +568,7 @@ class RaftFaultTest {
   /** Ratis closes the open file of its log after the snapshot has got its name. Killed in between, it leaves a gap. */
   @Test
   void aReplicaThatWasKilledRightAfterASnapshotCameFollowsAgain() throws IOException {
-    lead(a);
+    startLeader();
     TestNode b = node("b").start();
     TestNode c = grow(b, TestNode.options());
     write(5);
@@ -615,7 +609,7 @@ class RaftFaultTest {
   /** What was removed must give its disk space back, and can be opened anew. */
   @Test
   void aClosedGroupIsGone() {
-    lead(a);
+    startLeader();
     TestNode b = node("b").start();
     b.open(GROUP);
     a.change(List.of(a), List.of(a, b));
@@ -634,6 +628,7 @@ class RaftFaultTest {
   /** Ratis ends the JVM on uncaught exceptions, wherever they come from: that is for the application to decide. */
   @Test
   void theApplicationsHandlerOfUncaughtExceptionsStays() {
+    node("a").start();
     UncaughtExceptionHandler handler = Thread.getDefaultUncaughtExceptionHandler();
     assertThat(handler == null ? "" : handler.getClass().getName()).doesNotContain("ratis");
   }

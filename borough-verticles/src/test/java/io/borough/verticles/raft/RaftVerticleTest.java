@@ -8,19 +8,13 @@ import static org.awaitility.Awaitility.await;
 
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
-import io.borough.error.RejectedException;
 import io.borough.error.UnavailableException;
 import io.borough.impl.async.NodeClock;
-import io.borough.impl.command.Command;
-import io.borough.impl.command.Command.Mutation;
-import io.borough.impl.message.MembershipMessages.LeaderHint;
 import io.borough.impl.message.RaftMessages.BeginTurn;
 import io.borough.impl.message.RaftMessages.EndTurn;
 import io.borough.impl.message.RaftMessages.OpenGroup;
 import io.borough.impl.message.RaftMessages.TurnBegun;
 import io.borough.impl.message.RaftMessages.WriteReply;
-import io.borough.impl.message.RaftMessages.WriteRequest;
-import io.borough.impl.message.RaftRole;
 import io.borough.impl.topology.NodeId;
 import io.borough.impl.topology.PartitionHash;
 import io.borough.impl.topology.Ring;
@@ -33,7 +27,6 @@ import io.borough.verticles.FakeBus;
 import io.borough.verticles.statemachine.ShardStore;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
-import io.vertx.core.buffer.Buffer;
 import io.vertx.junit5.VertxExtension;
 import java.io.IOException;
 import java.lang.reflect.InvocationTargetException;
@@ -55,7 +48,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
-/** One node: writes, reads, restarts, refusals. */
+/** One node: restarts, faults and limits. */
 @NodeTest
 @ExtendWith(VertxExtension.class)
 class RaftVerticleTest {
@@ -180,16 +173,6 @@ class RaftVerticleTest {
     assertThatThrownBy(() -> await(node.put("k", "w"))).isInstanceOf(UnavailableException.class);
   }
 
-  /** A founder that did not elect itself could never serve. */
-  @Test
-  void oneNodeWritesAndReads() {
-    lead();
-    assertThat(await(node.put("k", "v")).revision()).isPositive();
-    assertThat(node.get("k")).isEqualTo("v");
-    assertThat(node.getLocal("k")).isEqualTo("v");
-    assertThat(node.claims()).extracting(LeaderHint::nodeId).containsExactly(nodeId("a"));
-  }
-
   /** A founder that waits for a silence among nobody keeps all others waiting; and so after each of its restarts. */
   @Test
   void theOnlyVoterLeadsWithoutAnElectionTimeout() {
@@ -204,28 +187,6 @@ class RaftVerticleTest {
     node = new TestNode(vertx, bus, "a", folder, patient).start();
     node.open(GROUP);
     await().atMost(sooner).until(node::leads);
-    assertThat(node.get("k")).isEqualTo("v");
-  }
-
-  /** Opening is repeated on every tick of the placement: the second time must change nothing. */
-  @Test
-  void openingTwiceIsOpeningOnce() {
-    lead();
-    await(node.put("k", "v"));
-    node.open(GROUP, node);
-    assertThat(node.get("k")).isEqualTo("v");
-  }
-
-  /** In the log it would stop every replica, and again after each of their starts. */
-  @Test
-  void aWriteThatNoReplicaCouldReadLeavesTheShardAsItIs() {
-    lead();
-    byte[] newer = Command.of("p", new Mutation.Delete(Buffer.buffer("k"))).toBytes();
-    newer[0] = 2;
-    assertThatThrownBy(() -> node.call(new WriteRequest(TestNode.SHARD, null, newer)))
-        .isInstanceOfSatisfying(RejectedException.class,
-            e -> assertThat(e.code()).isEqualTo(ErrorCode.FORMAT_TOO_NEW));
-    await(node.put("k", "v"));
     assertThat(node.get("k")).isEqualTo("v");
   }
 
@@ -281,48 +242,6 @@ class RaftVerticleTest {
     node.call(new EndTurn(TestNode.SHARD, TestNode.PARTITION, reading.turn()));
   }
 
-  /** A refused condition is an answer with the current revision, not a failure of Raft that would be retried. */
-  @Test
-  void aRefusedConditionTellsTheCurrentRevision() {
-    lead();
-    long revision = await(node.putIf("k", "v", 0)).revision();
-    assertThatThrownBy(() -> await(node.putIf("k", "w", 0)))
-        .isInstanceOfSatisfying(RejectedException.class, e -> {
-          assertThat(e.code()).isEqualTo(ErrorCode.REVISION_MISMATCH);
-          assertThat(e.currentRevision()).hasValue(revision);
-        });
-    assertThat(node.get("k")).isEqualTo("v");
-  }
-
-  /** An entry above Ratis's limit would depose the leader: it must be refused before it gets there. */
-  @Test
-  void aWriteThatFitsNoEntryIsRefused() {
-    lead();
-    Command large = Command.of(TestNode.PARTITION, new Mutation.Put(
-        Buffer.buffer("k"), Buffer.buffer(new byte[TestNode.options().getMaxEntryBytes()])));
-    assertCode(node.write(large, 5_000), ErrorCode.BATCH_TOO_LARGE);
-    Command largest = Command.of(TestNode.PARTITION, new Mutation.Put(
-        Buffer.buffer("k"), Buffer.buffer(new byte[TestNode.options().getMaxEntryBytes() - 256])));
-    assertThat(await(node.write(largest, 5_000)).revision()).isPositive();
-    assertThat(node.claims()).hasSize(1); // it never stopped leading
-    assertThat(node.knownLeader()).isEqualTo(nodeId("a"));
-  }
-
-  /** Ratis is paid per entry: writes that come together must share one. */
-  @Test
-  void manyWritesShareAnEntry() {
-    lead();
-    long before = node.state().commitIndex();
-    List<Future<WriteReply>> writes = new ArrayList<>();
-    for (int i = 0; i < 1_000; i++) {
-      writes.add(node.put("k" + i, "v"));
-    }
-    List<Long> revisions = new ArrayList<>();
-    writes.forEach(write -> revisions.add(await(write).revision()));
-    assertThat(revisions).isSorted().doesNotHaveDuplicates(); // in the order in which they were sent
-    assertThat(node.state().commitIndex() - before).isBetween(1L, 100L);
-  }
-
   /** A queue without a bound is an OutOfMemoryError. */
   @Test
   void writesBeyondTheQueueAreRefused() {
@@ -339,21 +258,6 @@ class RaftVerticleTest {
         .allSatisfy(write -> assertThat(((BoroughException) write.cause()).code())
             .isEqualTo(ErrorCode.OVERLOADED));
     assertThat(writes).filteredOn(Future::succeeded).hasSizeGreaterThanOrEqualTo(10);
-  }
-
-  /** A node that does not hold the shard must say so, so that the asker's routing goes on. */
-  @Test
-  void aShardThatIsNotHereIsRefused() {
-    assertCode(node.put("k", "v"), ErrorCode.STALE_EPOCH);
-    assertCode(node.read("k", false, 5_000), ErrorCode.STALE_EPOCH);
-  }
-
-  /** A group without a configuration of its own waits to be added: it must neither elect itself nor serve. */
-  @Test
-  void anEmptyGroupWaits() {
-    node.open(GROUP);
-    assertThat(node.state().role()).isEqualTo(RaftRole.LEARNER);
-    assertCode(node.put("k", "v"), ErrorCode.NO_QUORUM);
   }
 
   /** A founder that stopped before its first entry restarts without a configuration: it waits for ever unless told. */

@@ -83,6 +83,7 @@ public final class TestNode implements PeerDirectory {
   private final Set<String> outdated = ConcurrentHashMap.newKeySet();
   private final RaftOptions options;
   private final List<LeaderHint> claims = new CopyOnWriteArrayList<>();
+  private volatile ShardId shard = SHARD;
   private Messenger messenger;
   private RoutingTable routes;
   private RocksStores stores;
@@ -204,6 +205,16 @@ public final class TestNode implements PeerDirectory {
     return this;
   }
 
+  /** Directs its calls to another shard from now on. */
+  void use(ShardId next) {
+    shard = next;
+  }
+
+  /** Returns the shard to which its calls go. */
+  ShardId shard() {
+    return shard;
+  }
+
   /** Has it know a ring. */
   void learn(Ring ring) {
     routes.setRing(ring);
@@ -288,23 +299,23 @@ public final class TestNode implements PeerDirectory {
     return new RingNode(nodeId, "i", "127.0.0.1", 1, 1, raft.raftPort(), -1, "", 1, NodeState.UP);
   }
 
-  /** Every claim of leadership that this node has noted, in its order. */
+  /** Every claim to the shard's leadership that this node has noted, in its order. */
   List<LeaderHint> claims() {
-    return claims;
+    return claims.stream().filter(claim -> claim.shard().equals(shard)).toList();
   }
 
   /** The id of the node that leads as far as this node knows, or null. */
   NodeId knownLeader() {
-    LeaderHint leader = routes.leaderOf(SHARD);
+    LeaderHint leader = routes.leaderOf(shard);
     return leader == null ? null : leader.nodeId();
   }
 
   public void open(UUID group, TestNode... founders) {
-    call(new OpenGroup(SHARD, group, List.of(founders).stream().map(TestNode::row).toList()));
+    call(new OpenGroup(shard, group, List.of(founders).stream().map(TestNode::row).toList()));
   }
 
   void change(List<TestNode> expected, List<TestNode> next) {
-    await(messenger.request(busId, new ChangeGroup(SHARD, expected.stream().map(TestNode::nodeId).toList(),
+    await(messenger.request(busId, new ChangeGroup(shard, expected.stream().map(TestNode::nodeId).toList(),
         next.stream().map(TestNode::row).toList()), 30_000));
   }
 
@@ -320,7 +331,7 @@ public final class TestNode implements PeerDirectory {
   }
 
   public GroupState state() {
-    return (GroupState) call(new ReplicaRequest(SHARD));
+    return (GroupState) call(new ReplicaRequest(shard));
   }
 
   /** Returns Ratis's replica of the only open group. */
@@ -342,11 +353,11 @@ public final class TestNode implements PeerDirectory {
   }
 
   Future<WriteReply> write(Command command, long timeoutMs) {
-    return messenger.request(busId, new WriteRequest(SHARD, null, command.toBytes()), timeoutMs);
+    return messenger.request(busId, new WriteRequest(shard, null, command.toBytes()), timeoutMs);
   }
 
   Future<ReadReply> read(String key, boolean local, long timeoutMs) {
-    return messenger.request(busId, new ReadRequest(SHARD, local, PARTITION, List.of(Buffer.buffer(key))), timeoutMs);
+    return messenger.request(busId, new ReadRequest(shard, local, PARTITION, List.of(Buffer.buffer(key))), timeoutMs);
   }
 
   public String get(String key) {
@@ -359,7 +370,7 @@ public final class TestNode implements PeerDirectory {
 
   /** Returns the values that this node's replica has of some keys, by one read; null for an absent key. */
   List<Buffer> getLocal(List<String> keys) {
-    ReadRequest read = new ReadRequest(SHARD, true, PARTITION, keys.stream().map(Buffer::buffer).toList());
+    ReadRequest read = new ReadRequest(shard, true, PARTITION, keys.stream().map(Buffer::buffer).toList());
     return await(messenger.<ReadReply>request(busId, read, CALL_MS)).found().stream().map(each -> each.value())
         .toList();
   }

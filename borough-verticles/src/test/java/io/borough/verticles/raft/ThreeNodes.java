@@ -9,8 +9,9 @@ import io.borough.verticles.FakeBus;
 import io.vertx.core.Vertx;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.List;
+import java.util.Objects;
 import java.util.UUID;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -39,7 +40,7 @@ abstract class ThreeNodes {
 
   @AfterEach
   void stopNodes() {
-    TestNode.stopAll(List.of(a, b, c));
+    TestNode.stopAll(Stream.of(a, b, c).filter(Objects::nonNull).toList());
     await(vertx.close());
   }
 }

@@ -8,11 +8,8 @@ import static org.awaitility.Awaitility.await;
 
 import io.borough.impl.message.RaftMessages.CloseGroup;
 import io.borough.testing.NodeTest;
-import io.borough.testing.WatchedVertx;
-import io.borough.verticles.FakeBus;
+import io.borough.verticles.raft.SharedServers;
 import io.borough.verticles.raft.TestNode;
-import io.vertx.core.Vertx;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
 import java.util.UUID;
@@ -47,27 +44,24 @@ import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Somebody who reaches Raft's port and names terms that no peer can have, or a peer that is not there. */
 @NodeTest
 class RaftTermsTest {
-  private static final UUID GROUP = UUID.fromString("6a1f1c1e-93f5-4c0e-8b1d-0c8f6b7a0008");
   private static final Duration PATIENCE = Duration.ofSeconds(40);
   private static final long HIGHEST = Long.MAX_VALUE;
 
-  @TempDir
-  Path folder;
+  @RegisterExtension
+  private static SharedServers servers = new SharedServers("a");
 
-  private final Vertx vertx = new WatchedVertx().get();
-  private final FakeBus bus = new FakeBus(vertx);
-  private TestNode node;
+  private final UUID group = UUID.randomUUID();
+  private final TestNode node = servers.node("a");
   private ManagedChannel channel;
 
   @BeforeEach
   void start() {
-    node = new TestNode(vertx, bus, "a", folder, TestNode.options()).start();
-    node.open(GROUP, node);
+    node.open(group, node);
     await().atMost(PATIENCE).until(node::leads);
     channel = NettyChannelBuilder.forAddress("127.0.0.1", node.row().raftPort()).usePlaintext().build();
   }
@@ -75,37 +69,35 @@ class RaftTermsTest {
   @AfterEach
   void stop() throws InterruptedException {
     assertThat(channel.shutdownNow().awaitTermination(10, TimeUnit.SECONDS)).isTrue();
-    node.stop();
-    await(vertx.close());
   }
 
   private RaftServerProtocolServiceBlockingStub peer() {
     return RaftServerProtocolServiceGrpc.newBlockingStub(channel).withDeadlineAfter(20, TimeUnit.SECONDS);
   }
 
-  private static RaftRpcRequestProto header() {
+  private RaftRpcRequestProto header() {
     ByteString member = ByteString.copyFromUtf8(TestNode.peerId(nodeId("a"))); // in the name of one who may vote
     return RaftRpcRequestProto.newBuilder().setRequestorId(member).setReplyId(member)
-        .setRaftGroupId(ProtoUtils.toRaftGroupIdProtoBuilder(RaftGroupId.valueOf(GROUP))).build();
+        .setRaftGroupId(ProtoUtils.toRaftGroupIdProtoBuilder(RaftGroupId.valueOf(group))).build();
   }
 
-  private static RequestVoteRequestProto vote(long term, boolean preVote) {
+  private RequestVoteRequestProto vote(long term, boolean preVote) {
     return RequestVoteRequestProto.newBuilder().setServerRequest(header()).setCandidateTerm(term).setPreVote(preVote)
         .build();
   }
 
-  private static AppendEntriesRequestProto append(long term, long entrysTerm) {
+  private AppendEntriesRequestProto append(long term, long entrysTerm) {
     return AppendEntriesRequestProto.newBuilder().setServerRequest(header()).setLeaderTerm(term)
         .addEntries(LogEntryProto.newBuilder().setTerm(entrysTerm).setIndex(1_000)).build();
   }
 
-  private static InstallSnapshotRequestProto snapshot(long term) {
+  private InstallSnapshotRequestProto snapshot(long term) {
     return InstallSnapshotRequestProto.newBuilder().setServerRequest(header()).setLeaderTerm(term)
         .setNotification(InstallSnapshotRequestProto.NotificationProto.newBuilder()
             .setFirstAvailableTermIndex(index(1))).build();
   }
 
-  private static StartLeaderElectionRequestProto election(long term) {
+  private StartLeaderElectionRequestProto election(long term) {
     return StartLeaderElectionRequestProto.newBuilder().setServerRequest(header()).setLeaderLastEntry(index(term))
         .build();
   }
@@ -163,7 +155,7 @@ class RaftTermsTest {
     assertThat(node.get("k")).isEqualTo("v");
     node.stop();
     node.start();
-    node.open(GROUP);
+    node.open(group);
     await().atMost(PATIENCE).until(node::leads);
     assertThat(node.state().term()).isBetween(term, term + 10);
     await(node.put("k", "w"));
@@ -204,6 +196,7 @@ class RaftTermsTest {
   /** An old copy of a data folder has forgotten votes and entries that the others count on. */
   @Test
   void votesAndEntriesFromOrForAnOutdatedLifeAreRefused() {
+    long refused = node.refusedMessages();
     long term = node.state().term();
     RaftRpcRequestProto other = header().toBuilder().setRequestorId(ByteString.copyFromUtf8("b-i")).build();
     AppendEntriesRequestProto append = append(term + 1, term).toBuilder().clearEntries().setServerRequest(other)
@@ -218,7 +211,7 @@ class RaftTermsTest {
           assertThatThrownBy(() -> send(stream::appendEntries, append)).hasMessage("UNAVAILABLE: " + outdated + why);
           node.outdated().clear();
         });
-    assertThat(node.refusedMessages()).isEqualTo(4);
+    assertThat(node.refusedMessages()).isEqualTo(refused + 4);
     assertThat(node.state().term()).isEqualTo(term);
 
     send(stream::appendEntries, append);
@@ -244,11 +237,11 @@ class RaftTermsTest {
   /** A group that was brought far may still get new replicas, which begin in no term at all. */
   @Test
   void aReplicaInNoTermYetTakesUpWhateverItsGroupHasComeTo() {
-    TermLimit empty = new TermLimit(group -> 0);
+    TermLimit empty = new TermLimit(any -> 0);
     assertThat(empty.refusal(append(3 * TermLimit.MAX_AHEAD, 1))).isNull();
     assertThat(empty.refusal(snapshot(3 * TermLimit.MAX_AHEAD))).isNull();
     assertThat(empty.refusal(append(HIGHEST, 1))).isNotNull();
-    assertThat(new TermLimit(group -> 1).refusal(append(3 * TermLimit.MAX_AHEAD, 1))).isNotNull();
+    assertThat(new TermLimit(any -> 1).refusal(append(3 * TermLimit.MAX_AHEAD, 1))).isNotNull();
   }
 
   /** A node that was away while the others elected often must be heard, and its group's term be taken up. */
@@ -265,10 +258,10 @@ class RaftTermsTest {
   @Test
   void aRebuiltReplicaHelpsNobodyToLeadWhoHasMissedItsRemovalNorLeadsSoItself() {
     node.stop();
-    node.start().call(new CloseGroup(GROUP, 7, 1_000));
+    node.start().call(new CloseGroup(group, 7, 1_000));
     node.stop();
     channel.shutdownNow();
-    node.start().open(GROUP);
+    node.start().open(group);
     channel = NettyChannelBuilder.forAddress("127.0.0.1", node.row().raftPort()).usePlaintext().build();
     RaftServerProtocolServiceStub stream = RaftServerProtocolServiceGrpc.newStub(channel);
     RequestVoteRequestProto behind = vote(9, false).toBuilder().setCandidateLastEntry(index(6)).build();
@@ -280,8 +273,8 @@ class RaftTermsTest {
         .setServerRequest(header().toBuilder().setRequestorId(ByteString.copyFromUtf8("b-i"))).build());
     await().until(() -> node.state().term() == 7);
 
-    node.call(new CloseGroup(GROUP));
-    node.open(GROUP, node); // the configuration at the beginning of the log, in which it is the only voter
+    node.call(new CloseGroup(group));
+    node.open(group, node); // the configuration at the beginning of the log, in which it is the only voter
     await().atMost(PATIENCE).until(() -> node.failedReplicas() > 0 || node.leads());
     assertThat(node.leads()).isFalse();
   }
