@@ -51,7 +51,7 @@ class CrashTest {
 
   @BeforeAll
   static void start() {
-    cluster = new ForkedCluster(folder);
+    cluster = new ForkedCluster(folder).onSockets();
     IntStream.range(0, 3).mapToObj(i -> PowerCutDisk.of(folder.resolve("disk-" + i), DISK_BYTES))
         .flatMap(Optional::stream).forEach(DISKS::add);
     if (DISKS.size() == 3) {

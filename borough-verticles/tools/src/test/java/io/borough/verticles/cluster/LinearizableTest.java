@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.borough.Borough;
 import io.borough.options.BoroughOptions;
+import io.borough.options.RaftOptions;
 import io.borough.testing.LongTest;
 import io.borough.testing.ProcessTest;
 import io.borough.verticles.kit.ForkedCluster;
@@ -30,7 +31,9 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Assumptions;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -38,13 +41,15 @@ import org.junit.jupiter.api.io.TempDir;
  * What clients see of real processes while something is done to them: in every case, one register a key.
  *
  * <p>The faults come in an order that chance decides, and the seed is printed with the result. A test goes on with the
- * cluster of the test before, if that has the nodes that it needs.
+ * cluster of the test before, if that has the nodes that it needs. The long tests run on the event bus with the
+ * default election timeout; the others run on sockets with a shorter one, to which their faults are scaled.
  */
 @ProcessTest
 @Timeout(value = 6, unit = TimeUnit.MINUTES)
 class LinearizableTest {
   private static final int CLIENTS = 24;
-  private static final long SHORT_FAULT_MS = 3_500; // three times what an election takes at most
+  private static final long SHORT_ELECTION_MS = 600;
+  private static final long SHORT_FAULT_MS = 7 * SHORT_ELECTION_MS / 2; // three times what an election takes at most
   private static final long SHORT_PAUSE_MS = 80; // of each client after an operation: the processors are the nodes'
   private static final long COUNTER_PAUSE_MS = 400;
   private static final long COUNTER_OPERATION_MS = 15_000; // an increment outlasts every fault of the short tests
@@ -59,6 +64,7 @@ class LinearizableTest {
   private static int clusters;
   private static Network network; // null when all is on the loopback
   private static ForkedCluster cluster;
+  private static boolean hasDefaults; // the cluster is one for the long tests
 
   private final long seed = System.nanoTime();
   private final Random random = new Random(seed);
@@ -69,6 +75,15 @@ class LinearizableTest {
   /** Something that is done to the cluster and then undone. */
   private interface Fault {
     void happen() throws Exception;
+  }
+
+  @BeforeEach
+  void stopClusterOfOtherKind(TestInfo test) {
+    boolean isLong = test.getTestMethod().orElseThrow().isAnnotationPresent(LongTest.class);
+    if (isLong != hasDefaults) {
+      stopCluster();
+      hasDefaults = isLong;
+    }
   }
 
   @AfterEach
@@ -88,11 +103,20 @@ class LinearizableTest {
     }
   }
 
+  private static ForkedCluster newCluster() {
+    ForkedCluster made = new ForkedCluster(folder.resolve("cluster-" + clusters++), ACTORS);
+    return hasDefaults ? made : made.onSockets().withElectionTimeoutMs(SHORT_ELECTION_MS);
+  }
+
+  private static long electionMs() {
+    return hasDefaults ? RaftOptions.DEFAULT_ELECTION_TIMEOUT_MS : SHORT_ELECTION_MS;
+  }
+
   /** Has a cluster of so many nodes on the loopback. */
   private void start(int count) {
     if (cluster == null || network != null || cluster.nodes().size() != count) {
       stopCluster();
-      cluster = new ForkedCluster(folder.resolve("cluster-" + clusters++), ACTORS).start(count);
+      cluster = newCluster().start(count);
     }
     connect();
   }
@@ -111,7 +135,7 @@ class LinearizableTest {
       if (network == null) {
         return false;
       }
-      ForkedCluster made = new ForkedCluster(folder.resolve("cluster-" + clusters++), ACTORS);
+      ForkedCluster made = newCluster();
       cluster = made;
       made.start(IntStream.range(0, count)
           .mapToObj(i -> made.make("--insecure", "--host", network.address(i)).startedBy(network.command(i))).toList());
@@ -179,7 +203,7 @@ class LinearizableTest {
 
   private void kill(int victim) {
     cluster.node(victim).kill();
-    last(1_000 + random.nextInt(3_000));
+    last(electionMs() + random.nextLong(3 * electionMs()));
     cluster.node(victim).launch().awaitReady();
   }
 
@@ -187,7 +211,7 @@ class LinearizableTest {
     cluster.node(victim).pause();
     last(ms);
     cluster.node(victim).resume();
-    last(500);
+    last(electionMs() / 2);
   }
 
   private void isolate(int victim, long ms) {
@@ -198,7 +222,7 @@ class LinearizableTest {
     }
     last(ms);
     network.heal();
-    last(1_000);
+    last(electionMs());
   }
 
   /**

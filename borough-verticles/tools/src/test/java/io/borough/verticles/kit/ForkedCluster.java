@@ -9,6 +9,7 @@ import io.borough.info.ShardInfo;
 import io.borough.options.BoroughOptions;
 import io.borough.options.Role;
 import io.borough.options.SecurityOptions;
+import io.borough.options.Transport;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -28,7 +29,6 @@ import org.awaitility.core.ConditionTimeoutException;
  * around more often than by default, so that tests wait less. Thread: the test's.
  */
 public final class ForkedCluster implements AutoCloseable {
-  private static final String OPTIONS = "{\"placement\":{\"tickMs\":100}}";
   private static final long SETTLE_SECONDS = 120;
   private static final int LOG_LINES = 30;
 
@@ -40,6 +40,8 @@ public final class ForkedCluster implements AutoCloseable {
   private final List<String> flags;
   private final List<ForkedNode> nodes = new ArrayList<>();
   private final List<Borough> clients = new ArrayList<>();
+  private final JsonObject common = JsonObject.of("placement", JsonObject.of("tickMs", 100)); // every node's options
+  private boolean onSockets;
   private int made;
 
   /**
@@ -51,6 +53,19 @@ public final class ForkedCluster implements AutoCloseable {
   public ForkedCluster(Path folder, String... flags) {
     this.folder = folder;
     this.flags = List.of(flags);
+  }
+
+  /** Connects the nodes and clients by sockets, which saves each start the time that Hazelcast takes. */
+  public ForkedCluster onSockets() {
+    onSockets = true;
+    common.put("transport", Transport.SOCKETS.name());
+    return this;
+  }
+
+  /** Sets the nodes' election timeout. */
+  public ForkedCluster withElectionTimeoutMs(long timeoutMs) {
+    common.put("raft", JsonObject.of("electionTimeoutMs", timeoutMs));
+    return this;
   }
 
   /** Starts so many nodes, the first before the others, and waits until the cluster is settled. */
@@ -70,12 +85,12 @@ public final class ForkedCluster implements AutoCloseable {
 
   /** Makes a node in a folder of its own, not launched yet, with these flags besides the cluster's. */
   public ForkedNode make(String... more) {
-    return make(new JsonObject(OPTIONS), more);
+    return make(common, more);
   }
 
   /** Makes a node with a certificate, and so with sockets. */
   public ForkedNode make(SecurityOptions security) {
-    return make(new JsonObject(OPTIONS).put("security", security.toJson()));
+    return make(common.copy().put("security", security.toJson()));
   }
 
   private ForkedNode make(JsonObject config, String... more) {
@@ -151,6 +166,9 @@ public final class ForkedCluster implements AutoCloseable {
   /** Starts a client of the cluster in this JVM, which stops with the cluster at the latest. */
   public Borough client(BoroughOptions options) {
     options.getSecurity().setInsecure(true); // the nodes may be in network namespaces
+    if (onSockets) {
+      options.setTransport(Transport.SOCKETS);
+    }
     Borough client = Borough.create(
         options.setRole(Role.CLIENT).setBase(nodes.stream().map(ForkedNode::address).toList()));
     clients.add(client);
