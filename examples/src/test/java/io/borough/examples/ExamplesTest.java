@@ -22,6 +22,11 @@ import io.borough.examples.limiter.Limiter;
 import io.borough.examples.limiter.LimiterExample;
 import io.borough.examples.notes.Notes;
 import io.borough.examples.notes.NotesActor;
+import io.borough.examples.shop.Order.Purchase;
+import io.borough.examples.shop.Order.Status;
+import io.borough.examples.shop.PaymentProvider;
+import io.borough.examples.shop.ShopExample;
+import io.borough.examples.shop.Stock;
 import io.borough.examples.transfer.Account;
 import io.borough.examples.transfer.AccountActor;
 import io.borough.examples.transfer.TransferExample;
@@ -44,6 +49,7 @@ import io.vertx.core.streams.ReadStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.MessageDigest;
+import java.time.Duration;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
@@ -154,6 +160,33 @@ class ExamplesTest {
         assertThatThrownBy(() -> ada.transfer("bob", cents).await())
             .isInstanceOfSatisfying(HandlerException.class, e -> assertThat(e.reason()).isEqualTo(reason)));
     assertThat(ada.balance().await()).isEqualTo(70);
+  }
+
+  /** The node is the test's own, because the functions of tasks stay registered. */
+  @Test
+  void onlyPaidOrdersCostMoneyAndPiecesAndALatePaymentIsRefunded(@TempDir Path folder) {
+    startOwnNode(folder);
+    Promise<Void> asked = Promise.promise();
+    Promise<Boolean> late = Promise.promise();
+    PaymentProvider provider = new PaymentProvider(card -> {
+      if (card.equals("slow")) {
+        asked.tryComplete();
+        return late.future();
+      }
+      return Future.succeededFuture(card.equals("good"));
+    });
+    assertThat(ShopExample.run(borough, provider.listen(sharedVertx).await()).await())
+        .containsExactly(Status.PAID, Status.DECLINED, Status.SOLD_OUT);
+    Stock stock = borough.service(Stock.class, "stock/tea");
+    var order = borough.service(io.borough.examples.shop.Order.class, "order/late");
+    order.place(new Purchase("tea", 4, "slow", 1_800, Duration.ofDays(1))).await();
+    asked.future().await();
+    order.lapse().await();
+    Polling.until(stock::left, left -> left == 9).await();
+    late.complete(true);
+    Polling.until(order::status, status -> status == Status.REFUNDED).await();
+    assertThat(Stream.of("good", "bad", "slow").map(provider::taken)).containsExactly(450L, 0L, 0L);
+    assertThat(stock.left().await()).isEqualTo(9);
   }
 
   /** Accounts that called each other in their turns would wait for one another. */

@@ -1,0 +1,36 @@
+package io.borough.examples.shop;
+
+import io.borough.Shared;
+import io.vertx.core.Future;
+import java.time.Duration;
+
+/** An order in the partition {@code order/ID}. */
+public interface Order {
+  /** Places the order. It then reserves its pieces, and charges the card. */
+  Future<Void> place(Purchase purchase);
+
+  /** Returns how far the order has come; null before it is placed. */
+  @Shared
+  Future<Status> status();
+
+  /** Is the stock's answer. */
+  Future<Void> reserved();
+
+  /** Is called when the stock has refused. */
+  Future<Void> soldOut();
+
+  /** Is called by the order's timer. */
+  Future<Void> lapse();
+
+  /** What a customer buys, and how long the order may take. */
+  record Purchase(String product, int count, String card, long cents, Duration patience) {
+    public Purchase {
+      if (product == null || card == null || patience == null || count < 1 || cents < 1) {
+        throw new IllegalArgumentException("a purchase has a product, a count, a card, a price and a patience");
+      }
+    }
+  }
+
+  /** The steps of an order. A lapsed one is refunded if its payment succeeds late. */
+  enum Status { RESERVING, PAYING, PAID, SOLD_OUT, DECLINED, LAPSED, REFUNDED }
+}

@@ -1,0 +1,57 @@
+package io.borough.examples.shop;
+
+import io.borough.Borough;
+import io.borough.examples.OneNode;
+import io.borough.examples.Polling;
+import io.borough.examples.shop.Order.Purchase;
+import io.borough.examples.shop.Order.Status;
+import io.vertx.core.DeploymentOptions;
+import io.vertx.core.Future;
+import io.vertx.core.Vertx;
+import java.io.IOException;
+import java.net.URI;
+import java.time.Duration;
+import java.util.List;
+
+/** Places an order that is paid, one whose card is declined and one that is sold out, and prints how they end. */
+public final class ShopExample {
+  private ShopExample() {}
+
+  /**
+   * Runs the example.
+   *
+   * @param arguments none
+   */
+  public static void main(String[] arguments) throws IOException {
+    Vertx vertx = Vertx.vertx();
+    try {
+      URI provider = new PaymentProvider(card -> Future.succeededFuture(card.equals("good"))).listen(vertx).await();
+      List<Status> orders = OneNode.run(borough -> run(borough, provider));
+      System.out.println(orders);
+    } finally {
+      vertx.close().await();
+    }
+  }
+
+  /**
+   * Runs the example.
+   *
+   * @param borough a node that serves
+   * @param provider the address of a {@link PaymentProvider} that approves the card "good" and declines "bad"
+   * @return the last status of each order
+   */
+  public static Future<List<Status>> run(Borough borough, URI provider) {
+    Payments.register(borough, provider);
+    return borough.deployService("order/*", Order.class, OrderActor::new, new DeploymentOptions())
+        .compose(deployed -> borough.deployService("stock/*", Stock.class, StockActor::new, new DeploymentOptions()))
+        .compose(deployed -> borough.service(Stock.class, "stock/tea").add(10))
+        .compose(added -> Future.all(buy(borough, 1, "good"), buy(borough, 2, "bad"), buy(borough, 11, "good")))
+        .map(orders -> orders.list());
+  }
+
+  private static Future<Status> buy(Borough borough, int count, String card) {
+    Order order = borough.service(Order.class, "order/" + count);
+    return order.place(new Purchase("tea", count, card, 450L * count, Duration.ofMinutes(15))).compose(placed ->
+        Polling.until(order::status, status -> status != Status.RESERVING && status != Status.PAYING));
+  }
+}
