@@ -108,8 +108,8 @@ class ExamplesTest {
   }
 
   /** For a test in which the start of a node is part of the case. */
-  private void startOwnNode(Path folder) {
-    borough = Borough.create(new BoroughOptions().setDataDir(folder.toString()));
+  private void startOwnNode(Path folder, Transport transport) {
+    borough = Borough.create(new BoroughOptions().setDataDir(folder.toString()).setTransport(transport));
     borough.start().await();
   }
 
@@ -126,13 +126,13 @@ class ExamplesTest {
 
   @Test
   void aCartHasItsItemsAndOrdersAfterItsNodeHasStartedAgain(@TempDir Path folder) {
-    startOwnNode(folder);
+    startOwnNode(folder, Transport.SOCKETS);
     Order order = CartExample.run(borough).await();
     assertThat(order).isEqualTo(new Order("order-17", Map.of("milk", 1, "tea", 2)));
     Cart cart = borough.service(Cart.class, "cart/ada");
     cart.add(new Item("rice", 1)).await();
     borough.stop().await();
-    startOwnNode(folder);
+    startOwnNode(folder, Transport.SOCKETS);
     borough.deployService("cart/*", Cart.class, CartActor::new, new DeploymentOptions()).await();
     Cart again = borough.service(Cart.class, "cart/ada");
     assertThat(again.checkOut("order-17").await()).isEqualTo(order);
@@ -165,7 +165,7 @@ class ExamplesTest {
   /** The node is the test's own, because the functions of tasks stay registered. */
   @Test
   void onlyPaidOrdersCostMoneyAndPiecesAndALatePaymentIsRefunded(@TempDir Path folder) {
-    startOwnNode(folder);
+    startOwnNode(folder, Transport.SOCKETS);
     Promise<Void> asked = Promise.promise();
     Promise<Boolean> late = Promise.promise();
     PaymentProvider provider = new PaymentProvider(card -> {
@@ -317,7 +317,7 @@ class ExamplesTest {
    */
   @Test
   void aFileOfTheDiskIsStoredWhole(@TempDir Path folder) throws Exception {
-    startOwnNode(folder.resolve("node"));
+    startOwnNode(folder.resolve("node"), BoroughOptions.DEFAULT_TRANSPORT);
     Path path = Files.write(folder.resolve("file"), bytes(1_000_000).getBytes());
     Vertx vertx = Vertx.vertx();
     try {

@@ -8,6 +8,7 @@ import io.borough.Borough;
 import io.borough.Partition;
 import io.borough.ScanOptions;
 import io.borough.options.BoroughOptions;
+import io.borough.options.Transport;
 import io.borough.testing.NodeTest;
 import io.borough.verticles.kit.history.Diary;
 import io.vertx.core.DeploymentOptions;
@@ -35,7 +36,8 @@ class BlobsHttpTest {
 
   @BeforeAll
   static void start(@TempDir Path folder) {
-    node = Borough.create(new BoroughOptions().setShards(1).setHttpPort(0).setDataDir(folder.toString()));
+    node = Borough.create(new BoroughOptions().setShards(1).setHttpPort(0).setDataDir(folder.toString())
+        .setTransport(Transport.SOCKETS));
     await(node.start());
     port = await(node.ring()).nodes().get(0).httpPort();
   }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.borough.Borough;
 import io.borough.options.BoroughOptions;
+import io.borough.options.Transport;
 import io.borough.testing.NodeTest;
 import io.borough.verticles.io.DurableFiles;
 import io.borough.verticles.raft.log.LogRepair;
@@ -66,7 +67,7 @@ class VerifyCommandTest {
 
   private static Borough node(Path data) {
     return Borough.create(new BoroughOptions().setClusterName("verified").setHttpPort(-1).setShards(2)
-        .setStartTimeoutMs(40_000).setDataDir(data.toString()));
+        .setTransport(Transport.SOCKETS).setStartTimeoutMs(40_000).setDataDir(data.toString()));
   }
 
   private static Run verify(Path data) {

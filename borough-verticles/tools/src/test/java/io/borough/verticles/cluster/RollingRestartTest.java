@@ -178,9 +178,9 @@ class RollingRestartTest {
       assertThat(node.await()).isZero();
       assertThat(json(last, "GET", "/nodes/" + node.nodeId()).getString("state")).isEqualTo("LEFT");
       cluster.awaitSettled();
-      assertThat(node.launch().await()).as("a folder that has left").isEqualTo(1);
-      assertThat(node.errors()).contains("has left");
     }
+    assertThat(cluster.node(1).launch().await()).as("a folder that has left").isEqualTo(1);
+    assertThat(cluster.node(1).errors()).contains("has left");
     assertThat(json(last, "POST", "/nodes/" + cluster.node(0).nodeId() + "/leave").getString("code"))
         .isEqualTo("INVALID_ARGUMENT");
     for (int i = 0; i < 100; i++) {
