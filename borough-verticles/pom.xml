@@ -119,6 +119,35 @@
   <build>
     <plugins>
       <plugin>
+        <artifactId>maven-surefire-plugin</artifactId>
+        <configuration>
+          <!-- -Dtest overrides this list, and so runs each class alone. -->
+          <excludes>
+            <exclude>**/*$*</exclude>
+            <!-- SharedClusterTest runs these. -->
+            <exclude>**/DeadlocksTest.java</exclude>
+            <exclude>**/PartitionOperationsTest.java</exclude>
+            <exclude>**/StreamsTest.java</exclude>
+            <exclude>**/TurnsTest.java</exclude>
+            <!-- SharedNodeTest runs these. -->
+            <exclude>**/BlobClientTest.java</exclude>
+            <exclude>**/BlobLifetimesTest.java</exclude>
+            <exclude>**/BlobUploadsTest.java</exclude>
+            <exclude>**/CallDeadlinesTest.java</exclude>
+            <exclude>**/CutListsTest.java</exclude>
+            <exclude>**/DeclaredStateTest.java</exclude>
+            <exclude>**/MessagesTest.java</exclude>
+            <exclude>**/PlainResultsTest.java</exclude>
+            <exclude>**/RejectionsTest.java</exclude>
+            <exclude>**/RequestIdsHttpTest.java</exclude>
+            <exclude>**/RoundTripsTest.java</exclude>
+            <exclude>**/ServiceInterfacesTest.java</exclude>
+            <exclude>**/ServiceValuesTest.java</exclude>
+            <exclude>**/TimersTest.java</exclude>
+          </excludes>
+        </configuration>
+      </plugin>
+      <plugin>
         <artifactId>maven-jar-plugin</artifactId>
         <executions>
           <execution>

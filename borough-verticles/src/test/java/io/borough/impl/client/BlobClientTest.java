@@ -13,7 +13,7 @@ import io.borough.impl.client.request.SizeLimits;
 import io.borough.options.BoroughOptions;
 import io.borough.testing.NodeTest;
 import io.borough.verticles.kit.ByteSource;
-import io.borough.verticles.kit.LocalCluster;
+import io.borough.verticles.kit.SharedNode;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
@@ -26,37 +26,30 @@ import java.lang.ref.Reference;
 import java.lang.ref.WeakReference;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
-import java.nio.file.Path;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import org.awaitility.Awaitility;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 @NodeTest
 @ExtendWith(VertxExtension.class)
-class BlobClientTest {
+public class BlobClientTest {
   private static final Buffer KEY = Buffer.buffer("photo");
 
   private static Vertx vertx;
-  private static LocalCluster cluster;
+  @RegisterExtension
+  private static SharedNode shared = new SharedNode();
 
   @BeforeAll
-  static void start(@TempDir Path folder, Vertx shared) {
-    vertx = shared;
-    cluster = new LocalCluster(folder).start(1);
-  }
-
-  @AfterAll
-  static void stop() {
-    cluster.close();
+  static void start(Vertx given) {
+    vertx = given;
   }
 
   private static BlobClient blobOf(Partition partition, Context context) {
-    PartitionClient real = (PartitionClient) cluster.node(0).partition(partition.name());
+    PartitionClient real = (PartitionClient) shared.borough().partition(partition.name());
     return new BlobClient(partition, real::lease, (ContextInternal) context, SizeLimits.of(new BoroughOptions()), KEY,
         NodeClock.SYSTEM);
   }
@@ -73,7 +66,7 @@ class BlobClientTest {
   /** Its writer must not take away what others read by now. */
   @Test
   void aBlobWhoseWriterDoesNotHearThatItIsThereStays() {
-    Partition partition = cluster.node(0).partition("published");
+    Partition partition = shared.borough().partition("published");
     assertThat(put(losing(Partition.class, partition, "transact"))).isEqualTo(ErrorCode.TIMEOUT);
     ReadStream<Buffer> stored = await(partition.getBlob(KEY));
     AtomicBoolean whole = new AtomicBoolean();
@@ -86,7 +79,7 @@ class BlobClientTest {
   /** Whoever heard of an unknown outcome would have to read a film again to know that it is not there. */
   @Test
   void aPartWhoseWriterDoesNotHearThatItIsThereHasChangedNothing() {
-    Partition partition = cluster.node(0).partition("parts");
+    Partition partition = shared.borough().partition("parts");
     assertThat(put(losing(Partition.class, partition, "write"))).isEqualTo(ErrorCode.UNAVAILABLE);
     assertThat(await(partition.list(new ScanOptions()))).isEmpty();
   }
@@ -94,7 +87,7 @@ class BlobClientTest {
   /** An upload may wait for its client for minutes, and only what it gathers is counted. */
   @Test
   void aPartThatWasWrittenIsNotKeptWhileTheStreamGoesOn() {
-    Partition partition = cluster.node(0).partition("kept");
+    Partition partition = shared.borough().partition("kept");
     AtomicReference<WeakReference<Object>> batch = new AtomicReference<>();
     Partition watched = (Partition) Proxy.newProxyInstance(Partition.class.getClassLoader(),
         new Class<?>[] {Partition.class}, (proxy, method, arguments) -> {

@@ -11,24 +11,21 @@ import io.borough.KeyRange;
 import io.borough.Partition;
 import io.borough.ScanOptions;
 import io.borough.error.ErrorCode;
-import io.borough.options.Role;
 import io.borough.testing.NodeTest;
 import io.borough.verticles.kit.ByteSource;
-import io.borough.verticles.kit.LocalCluster;
+import io.borough.verticles.kit.SharedNode;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.junit5.VertxExtension;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.Collectors;
 import org.awaitility.Awaitility;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** What an upload leaves in its partition when it breaks off, waits or is overtaken. */
 @NodeTest
@@ -39,25 +36,19 @@ class BlobUploadsTest {
   private static final int CHUNKS_OF_A_MIB = 16;
   private static final long TIMEOUT_MS = 1_000; // an upload's lease is a multiple of it
 
-  private static LocalCluster cluster;
+  @RegisterExtension
+  private static SharedNode shared = new SharedNode();
   private static Borough node;
   private static Vertx vertx;
 
   @BeforeAll
-  static void start(@TempDir Path folder, Vertx shared) {
-    vertx = shared;
-    cluster = new LocalCluster(folder);
-    node = cluster.add(cluster.options(0).setShards(1));
-    cluster.awaitSettled();
-  }
-
-  @AfterAll
-  static void stop() {
-    cluster.close();
+  static void start(Vertx given) {
+    vertx = given;
+    node = shared.borough();
   }
 
   private static Borough client() {
-    return cluster.add(cluster.options(1).setRole(Role.CLIENT).setRequestTimeoutMs(TIMEOUT_MS));
+    return shared.client(TIMEOUT_MS);
   }
 
   private static List<Entry> keys(String partition) {

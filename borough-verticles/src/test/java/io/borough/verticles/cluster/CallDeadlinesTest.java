@@ -10,19 +10,15 @@ import io.borough.Transaction;
 import io.borough.WriteBatch;
 import io.borough.error.ErrorCode;
 import io.borough.error.UnavailableException;
-import io.borough.options.BoroughOptions;
-import io.borough.options.Role;
 import io.borough.testing.NodeTest;
-import io.borough.verticles.kit.LocalCluster;
+import io.borough.verticles.kit.SharedNode;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.buffer.Buffer;
-import java.nio.file.Path;
 import java.util.concurrent.atomic.AtomicReference;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** A call of several steps has one deadline for all of them. */
 @NodeTest
@@ -30,22 +26,15 @@ class CallDeadlinesTest {
   private static final long DEADLINE_MS = 300;
   private static final Buffer KEY = Buffer.buffer("k");
 
-  private static LocalCluster cluster;
+  @RegisterExtension
+  private static SharedNode shared = new SharedNode();
   private static Borough patient;
   private static Borough hurried;
 
   @BeforeAll
-  static void start(@TempDir Path folder) {
-    cluster = new LocalCluster(folder);
-    patient = cluster.add(cluster.options(0).setShards(1));
-    cluster.awaitSettled();
-    BoroughOptions client = cluster.options(1).setRole(Role.CLIENT);
-    hurried = cluster.add(client.setRequestTimeoutMs(DEADLINE_MS));
-  }
-
-  @AfterAll
-  static void stop() {
-    cluster.close();
+  static void start() {
+    patient = shared.borough();
+    hurried = shared.client(DEADLINE_MS);
   }
 
   @Test

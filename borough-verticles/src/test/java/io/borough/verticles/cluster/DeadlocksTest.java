@@ -17,6 +17,7 @@ import io.borough.options.RequestOptions;
 import io.borough.testing.NodeTest;
 import io.borough.verticles.kit.HttpApi;
 import io.borough.verticles.kit.LocalCluster;
+import io.borough.verticles.kit.SharedCluster;
 import io.vertx.core.DeploymentOptions;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -58,7 +59,7 @@ class DeadlocksTest {
   private static final String NOTHING = script(turn -> Future.succeededFuture());
 
   @RegisterExtension
-  private static LocalCluster three = LocalCluster.ofThree();
+  private static SharedCluster three = new SharedCluster();
 
   private static LocalCluster one;
 

@@ -23,7 +23,7 @@ import io.borough.options.Consistency;
 import io.borough.options.ReadOptions;
 import io.borough.testing.NodeTest;
 import io.borough.verticles.kit.BlockedThreads;
-import io.borough.verticles.kit.LocalCluster;
+import io.borough.verticles.kit.SharedCluster;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
@@ -52,7 +52,7 @@ class PartitionOperationsTest {
   private static final AtomicInteger NAMES = new AtomicInteger();
 
   @RegisterExtension
-  private static LocalCluster cluster = LocalCluster.ofThree();
+  private static SharedCluster cluster = new SharedCluster();
 
   private static String name() {
     return "partition-" + NAMES.incrementAndGet();

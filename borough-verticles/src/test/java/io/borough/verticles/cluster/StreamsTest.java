@@ -13,7 +13,7 @@ import io.borough.Subscription;
 import io.borough.testing.NodeTest;
 import io.borough.verticles.kit.BlockedThreads;
 import io.borough.verticles.kit.ByteSource;
-import io.borough.verticles.kit.LocalCluster;
+import io.borough.verticles.kit.SharedCluster;
 import io.borough.verticles.kit.history.Diary;
 import io.borough.verticles.kit.history.Diary.Page;
 import io.vertx.core.DeploymentOptions;
@@ -45,7 +45,7 @@ class StreamsTest {
   private static final AtomicInteger NAMES = new AtomicInteger();
 
   @RegisterExtension
-  private static LocalCluster cluster = LocalCluster.ofThree();
+  private static SharedCluster cluster = new SharedCluster();
 
   private static Vertx vertx;
 

@@ -14,13 +14,12 @@ import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.testing.NodeTest;
 import io.borough.verticles.kit.BlockedThreads;
-import io.borough.verticles.kit.LocalCluster;
+import io.borough.verticles.kit.SharedNode;
 import io.vertx.core.DeploymentOptions;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.streams.ReadStream;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -30,11 +29,10 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Timers run turns when they are due, and take effect once. */
 @NodeTest
@@ -43,10 +41,8 @@ class TimersTest {
   private static final Buffer RUNS = Buffer.buffer("runs");
   private static final BlockingQueue<Timer> FIRED = new LinkedBlockingQueue<>();
 
-  @TempDir
-  private static Path folder;
-
-  private static LocalCluster cluster;
+  @RegisterExtension
+  private static SharedNode shared = new SharedNode();
   private static Borough node;
   private static volatile Promise<Void> held = Promise.promise();
 
@@ -80,19 +76,13 @@ class TimersTest {
 
   @BeforeAll
   static void start() {
-    cluster = new LocalCluster(folder.resolve("cluster")).start(1);
-    node = cluster.node(0);
+    node = shared.borough();
     await(node.deployActor("timed-*", Timed::new, new DeploymentOptions()));
     node.turns("function-*", turn -> {
       turn.put(RUNS, Buffer.buffer(turn.timer() == null ? "request" : turn.timer().id()));
       FIRED.add(turn.timer());
       return Future.succeededFuture(null);
     });
-  }
-
-  @AfterAll
-  static void stop() {
-    cluster.close();
   }
 
   private static Timer fired() throws InterruptedException {

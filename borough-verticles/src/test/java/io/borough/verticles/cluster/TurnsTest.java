@@ -26,7 +26,7 @@ import io.borough.testing.LongTest;
 import io.borough.testing.NodeTest;
 import io.borough.verticles.cluster.TurnsTest.Shelf.Book;
 import io.borough.verticles.kit.BlockedThreads;
-import io.borough.verticles.kit.LocalCluster;
+import io.borough.verticles.kit.SharedCluster;
 import io.vertx.core.DeploymentOptions;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -49,7 +49,7 @@ class TurnsTest {
   private static final AtomicInteger NAMES = new AtomicInteger();
 
   @RegisterExtension
-  private static LocalCluster cluster = LocalCluster.ofThree();
+  private static SharedCluster cluster = new SharedCluster();
 
   private static volatile Promise<Void> held = Promise.promise();
   private static volatile Promise<Void> holding = Promise.promise(); // completed by the turn that waits for held

@@ -9,32 +9,28 @@ import io.borough.Payload;
 import io.borough.Turn;
 import io.borough.options.RequestOptions;
 import io.borough.testing.NodeTest;
-import io.borough.verticles.kit.LocalCluster;
+import io.borough.verticles.kit.SharedNode;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicInteger;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** An {@code Idempotency-Key} gets the stored reply for the same request alone, however the key is spelled. */
 @NodeTest
-class RequestIdsHttpTest {
+public class RequestIdsHttpTest {
   private static final String JSON = "Content-Type: application/json";
   private static final AtomicInteger TURNS = new AtomicInteger();
 
-  @TempDir
-  private static Path folder;
-
-  private static LocalCluster cluster;
+  @RegisterExtension
+  private static SharedNode shared = new SharedNode();
   private static Borough node;
   private static int port;
 
@@ -42,8 +38,7 @@ class RequestIdsHttpTest {
 
   @BeforeAll
   static void start() {
-    cluster = new LocalCluster(folder);
-    node = cluster.add(cluster.options(0).setHttpPort(0));
+    node = shared.borough();
     node.turns("counts", turn -> Future.succeededFuture(count(turn)));
     node.turns("reads", turn -> {
       Promise<Void> read = Promise.promise();
@@ -59,13 +54,7 @@ class RequestIdsHttpTest {
     node.turns("echoes",
         turn -> Future.succeededFuture(Payload.of(null).stream("body", turn.payload().stream("body"))));
     node.requestHandler(request -> Future.succeededFuture(Payload.of(request.id())));
-    cluster.awaitSettled();
-    port = await(node.ring()).nodes().get(0).httpPort();
-  }
-
-  @AfterAll
-  static void stop() {
-    cluster.close();
+    port = shared.httpPort();
   }
 
   private static Payload count(Turn turn) {

@@ -51,6 +51,11 @@ public final class LocalCluster implements BeforeAllCallback, AfterAllCallback, 
    * before the class's own preparations, and end after the last test.
    */
   public static LocalCluster ofThree() {
+    return inTemporaryFolder();
+  }
+
+  /** No nodes yet; their data goes into a new temporary folder. */
+  static LocalCluster inTemporaryFolder() {
     try {
       return new LocalCluster(Files.createTempDirectory("cluster"));
     } catch (IOException e) {

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Blobs that a turn deletes, and blobs that expire. */
 @NodeTest
-class BlobLifetimesTest {
+public class BlobLifetimesTest {
   @RegisterExtension
   static final ServiceNode NODE = new ServiceNode();
 

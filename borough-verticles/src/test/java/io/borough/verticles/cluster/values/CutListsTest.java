@@ -26,7 +26,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Every list says whether it was cut. */
 @NodeTest
-class CutListsTest {
+public class CutListsTest {
   @RegisterExtension
   static final ServiceNode NODE = new ServiceNode();
 

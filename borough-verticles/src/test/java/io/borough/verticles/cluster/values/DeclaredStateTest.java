@@ -58,7 +58,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** The values and tables of actors on a real node. */
 @NodeTest
-class DeclaredStateTest {
+public class DeclaredStateTest {
   @RegisterExtension
   static final ServiceNode NODE = new ServiceNode();
 

@@ -31,7 +31,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Services whose methods return no futures. Their callers need no virtual threads, so these also run on Java 17. */
 @NodeTest
-class PlainResultsTest {
+public class PlainResultsTest {
   @RegisterExtension
   static final ServiceNode NODE = new ServiceNode();
 

@@ -39,7 +39,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** A rejection that a handler makes is its answer; one that leaks from its own call to Borough is its failure. */
 @NodeTest
-class RejectionsTest {
+public class RejectionsTest {
   private static final Buffer KEY = Buffer.buffer("key");
 
   @RegisterExtension

@@ -60,7 +60,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * items, from Java and over HTTP, and as stored values. Those that plain Jackson does not know arrive as they were.
  */
 @NodeTest
-class RoundTripsTest {
+public class RoundTripsTest {
   private static final int TRIES = Integer.getInteger("borough.valueTries", 12); // for each type
   private static final ObjectMapper PLAIN = new ObjectMapper();
 

@@ -43,7 +43,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Usual interfaces are served, and what cannot work is refused when it is deployed. */
 @NodeTest
-class ServiceInterfacesTest {
+public class ServiceInterfacesTest {
   private static final Buffer KEY = Buffer.buffer("key");
 
   @RegisterExtension
@@ -271,7 +271,8 @@ class ServiceInterfacesTest {
   @CsvSource({"Sealed,$Outcome", "NoConstructor,$Pair", "Nested,$Outcome", "Items,$Pair", "NoSubtypes,$Unlisted",
       "Keys,$User", "Formats,jsr310", "OnlyFromText,$Name", "NoProperties,$Hidden", "Argument,Runnable"})
   void whatCannotWorkIsRefusedAtDeploymentByMethodAndType(String service, String type) throws ClassNotFoundException {
-    BoroughException refusal = failure(deployWithoutActor(Class.forName(getClass().getName() + "$" + service)));
+    Class<?> refused = Class.forName(ServiceInterfacesTest.class.getName() + "$" + service);
+    BoroughException refusal = failure(deployWithoutActor(refused));
     assertThat(refusal.code()).isEqualTo(ErrorCode.INVALID_ARGUMENT);
     assertThat(refusal).hasMessageContainingAll(service, "fetch", type);
   }

@@ -4,55 +4,26 @@ import static io.borough.testing.Futures.await;
 
 import io.borough.Borough;
 import io.borough.ServiceActor;
-import io.borough.options.BoroughOptions;
-import io.borough.options.Transport;
 import io.borough.verticles.kit.HttpApi;
-import io.borough.verticles.kit.LocalCluster;
+import io.borough.verticles.kit.SharedNode;
 import io.vertx.core.DeploymentOptions;
-import io.vertx.core.Vertx;
-import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.function.Supplier;
-import org.junit.jupiter.api.extension.AfterAllCallback;
-import org.junit.jupiter.api.extension.BeforeAllCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
 
-/** One node with a gateway for all tests of a class. Each service has the partition of its interface's name. */
-final class ServiceNode implements BeforeAllCallback, AfterAllCallback {
-  private Path folder;
-  private Vertx vertx;
-  private Borough borough;
+/** The shared node, with calls of services. Each service has the partition of its interface's name. */
+final class ServiceNode extends SharedNode {
   private String url;
   private HttpApi http;
 
   @Override
-  public void beforeAll(ExtensionContext context) throws IOException {
-    folder = Files.createTempDirectory("values");
-    vertx = Vertx.vertx();
-    borough = Borough.create(vertx, new BoroughOptions().setShards(1).setTransport(Transport.SOCKETS)
-        .setDataDir(folder.toString()).setHttpPort(0));
-    await(borough.start());
-    url = "http://127.0.0.1:" + await(borough.ring()).nodes().get(0).httpPort();
+  public void beforeAll(ExtensionContext context) {
+    super.beforeAll(context);
+    url = "http://127.0.0.1:" + httpPort();
     http = new HttpApi(url);
-  }
-
-  @Override
-  public void afterAll(ExtensionContext context) {
-    await(borough.stop().eventually(vertx::close));
-    LocalCluster.delete(folder);
-  }
-
-  Vertx vertx() {
-    return vertx;
-  }
-
-  Borough borough() {
-    return borough;
   }
 
   HttpApi http() {
@@ -68,8 +39,8 @@ final class ServiceNode implements BeforeAllCallback, AfterAllCallback {
 
   /** Deploys a service, and returns it as Java calls it. */
   <S, A extends ServiceActor> S deploy(Class<S> service, Class<? super A> served, Supplier<A> actor) {
-    await(borough.deployService(service.getSimpleName(), served, actor, new DeploymentOptions()));
-    return borough.service(service, service.getSimpleName());
+    await(borough().deployService(service.getSimpleName(), served, actor, new DeploymentOptions()));
+    return borough().service(service, service.getSimpleName());
   }
 
   /** Calls a method over HTTP. */

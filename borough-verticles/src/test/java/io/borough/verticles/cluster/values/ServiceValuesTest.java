@@ -36,7 +36,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** A value arrives as it was sent, or the call is refused. */
 @NodeTest
-class ServiceValuesTest {
+public class ServiceValuesTest {
   private static final String JSON = "application/json";
   private static final BigDecimal LONG_DECIMAL = new BigDecimal("99999999999999.99");
   private static final Buffer KEY = Buffer.buffer("key");

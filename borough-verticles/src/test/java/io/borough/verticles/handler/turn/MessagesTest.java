@@ -19,11 +19,10 @@ import io.borough.error.HandlerException;
 import io.borough.options.ActorOptions;
 import io.borough.options.RequestOptions;
 import io.borough.testing.NodeTest;
-import io.borough.verticles.kit.LocalCluster;
+import io.borough.verticles.kit.SharedNode;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.buffer.Buffer;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -36,14 +35,13 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Messages between the partitions of one node's three shards. */
 @NodeTest
-class MessagesTest {
+public class MessagesTest {
   private static final int SMALL_OUTBOX = 5;
   private static final RequestOptions PATIENT = new RequestOptions().setTimeoutMs(60_000);
   private static final Map<String, Consumer<Turn>> STEPS = new ConcurrentHashMap<>(); // by the body of a request
@@ -51,10 +49,8 @@ class MessagesTest {
   private static final Map<String, AtomicInteger> ACTIVATIONS = new ConcurrentHashMap<>();
   private static final AtomicInteger NAMES = new AtomicInteger();
 
-  @TempDir
-  private static Path folder;
-
-  private static LocalCluster cluster;
+  @RegisterExtension
+  private static SharedNode shared = new SharedNode();
   private static Borough node;
 
   /** Runs a test's step for a request, and stores the texts of messages and refusals in their order. */
@@ -140,18 +136,11 @@ class MessagesTest {
 
   @BeforeAll
   static void start() {
-    cluster = new LocalCluster(folder.resolve("cluster"));
-    node = cluster.add(cluster.options(0).setShards(3));
-    cluster.awaitSettled();
+    node = shared.borough();
     await(node.deployActor("box/*", Mailbox::new, new ActorOptions()));
     await(node.deployActor("small/*", Mailbox::new,
         new ActorOptions().setMaxOutbox(SMALL_OUTBOX).setMaxMessageAttempts(2)));
     await(node.deployService("diary/*", Diary.class, DiaryActor::new, new ActorOptions()));
-  }
-
-  @AfterAll
-  static void stop() {
-    cluster.close();
   }
 
   private static String name(String kind) {

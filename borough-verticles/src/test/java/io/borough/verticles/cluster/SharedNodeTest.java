@@ -1,0 +1,65 @@
+package io.borough.verticles.cluster;
+
+import io.borough.impl.client.BlobClientTest;
+import io.borough.testing.NodeTest;
+import io.borough.verticles.cluster.values.BlobLifetimesTest;
+import io.borough.verticles.cluster.values.CutListsTest;
+import io.borough.verticles.cluster.values.DeclaredStateTest;
+import io.borough.verticles.cluster.values.PlainResultsTest;
+import io.borough.verticles.cluster.values.RejectionsTest;
+import io.borough.verticles.cluster.values.RoundTripsTest;
+import io.borough.verticles.cluster.values.ServiceInterfacesTest;
+import io.borough.verticles.cluster.values.ServiceValuesTest;
+import io.borough.verticles.gateway.RequestIdsHttpTest;
+import io.borough.verticles.handler.turn.MessagesTest;
+import org.junit.jupiter.api.Nested;
+
+/**
+ * Runs the classes that share a {@code SharedNode}.
+ *
+ * <p>Surefire would give them to different JVMs, so the module's {@code pom.xml} excludes each of them.
+ */
+@NodeTest
+class SharedNodeTest {
+  @Nested
+  class BlobClient extends BlobClientTest {}
+
+  @Nested
+  class BlobLifetimes extends BlobLifetimesTest {}
+
+  @Nested
+  class BlobUploads extends BlobUploadsTest {}
+
+  @Nested
+  class CallDeadlines extends CallDeadlinesTest {}
+
+  @Nested
+  class CutLists extends CutListsTest {}
+
+  @Nested
+  class DeclaredState extends DeclaredStateTest {}
+
+  @Nested
+  class Messages extends MessagesTest {}
+
+  @Nested
+  class PlainResults extends PlainResultsTest {}
+
+  @Nested
+  class Rejections extends RejectionsTest {}
+
+  @Nested
+  class RequestIdsHttp extends RequestIdsHttpTest {}
+
+  @Nested
+  class RoundTrips extends RoundTripsTest {}
+
+  @Nested
+  class ServiceInterfaces extends ServiceInterfacesTest {}
+
+  @Nested
+  class ServiceValues extends ServiceValuesTest {}
+
+  @Nested
+  class Timers extends TimersTest {}
+}

@@ -1,0 +1,83 @@
+package io.borough.verticles.kit;
+
+import static io.borough.testing.Futures.await;
+
+import io.borough.Borough;
+import io.borough.options.BoroughOptions;
+import io.borough.options.Role;
+import io.vertx.core.Vertx;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import org.junit.jupiter.api.extension.AfterAllCallback;
+import org.junit.jupiter.api.extension.BeforeAllCallback;
+import org.junit.jupiter.api.extension.ExtensionContext;
+
+/**
+ * One node with a gateway and the default shards, which the classes in {@code SharedNodeTest} use one after the other
+ * by the rules of {@link SharedCluster}. What a class has deployed is undeployed after its last test.
+ *
+ * <p>Thread: the test's.
+ */
+public class SharedNode implements BeforeAllCallback, AfterAllCallback {
+  private final List<Borough> clients = new ArrayList<>();
+  private Running running;
+  private Set<String> earlierDeployments;
+
+  private record Running(Vertx vertx, LocalCluster cluster) implements AutoCloseable {
+    @Override
+    public void close() {
+      try {
+        cluster.close();
+      } finally {
+        await(vertx.close());
+      }
+    }
+  }
+
+  @Override
+  public void beforeAll(ExtensionContext context) {
+    running = SharedCluster.outermostStore(context).getOrComputeIfAbsent(Running.class,
+        type -> new Running(Vertx.vertx(), LocalCluster.inTemporaryFolder()), Running.class);
+    LocalCluster cluster = running.cluster();
+    if (cluster.nodes().isEmpty()) {
+      cluster.nodes().add(Borough.create(vertx(), cluster.options(0).setHttpPort(0)));
+      await(borough().start());
+    }
+    cluster.awaitSettled();
+    earlierDeployments = Set.copyOf(vertx().deploymentIDs());
+  }
+
+  @Override
+  public void afterAll(ExtensionContext context) {
+    borough().requestHandler(null);
+    clients.forEach(client -> await(client.stop()));
+    for (String id : Set.copyOf(vertx().deploymentIDs())) {
+      if (!earlierDeployments.contains(id) && vertx().deploymentIDs().contains(id)) { // a child ends with its parent
+        await(vertx().undeploy(id));
+      }
+    }
+  }
+
+  /** Returns the Vert.x on which the node runs. */
+  public Vertx vertx() {
+    return running.vertx();
+  }
+
+  public Borough borough() {
+    return running.cluster().node(0);
+  }
+
+  public int httpPort() {
+    return await(borough().ring()).nodes().get(0).httpPort();
+  }
+
+  /** Starts a client of the node on a Vert.x of its own, which stops after the class's last test at the latest. */
+  public Borough client(long requestTimeoutMs) {
+    BoroughOptions options = running.cluster().options(1).setRole(Role.CLIENT).setRequestTimeoutMs(requestTimeoutMs);
+    Borough client = Borough.create(options);
+    clients.add(client);
+    await(client.start());
+    return client;
+  }
+}
