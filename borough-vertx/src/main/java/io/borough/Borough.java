@@ -161,7 +161,7 @@ public interface Borough {
   Partition partition(String name);
 
   /**
-   * Returns the names of the partitions that have an entry or a timer.
+   * Returns the names of the partitions that have an entry, a timer or a task.
    *
    * <p>The names come in the order of their hashes, which is the same at every call, each once. A partition that is
    * first written or dropped while the stream flows may be missing or not. The cost is a look-up for each partition of

@@ -16,6 +16,8 @@ import io.borough.examples.cart.CartActor;
 import io.borough.examples.cart.CartExample;
 import io.borough.examples.counter.CounterExample;
 import io.borough.examples.counter.CountingTurns;
+import io.borough.examples.invoice.Invoice;
+import io.borough.examples.invoice.Payments;
 import io.borough.examples.kv.KvExample;
 import io.borough.examples.kv.KvVerticle;
 import io.borough.examples.limiter.Limiter;
@@ -150,6 +152,18 @@ class ExamplesTest {
     Page<Long, String> first = notes.newest(null, 1);
     assertThat(first.values()).containsExactly("call Bob");
     assertThat(notes.newest(first.cursor(), 1).values()).containsExactly("buy tea");
+  }
+
+  @Test
+  void anInvoiceIsPaidOrDeclined() {
+    Payments.deploy(borough, (key, cents) -> cents > 100
+        ? Future.failedFuture(new HandlerException(402, "DECLINED", "too much")) : Future.succeededFuture("r" + cents))
+        .await();
+    Map.of(70L, "paid: r70", 700L, "failed: DECLINED").forEach((cents, status) -> {
+      Invoice invoice = borough.service(Invoice.class, "invoice/" + cents);
+      assertThat(invoice.pay(cents).compose(begun -> Polling.until(invoice::status, now -> !now.equals("paying")))
+          .await()).isEqualTo(status);
+    });
   }
 
   @Test

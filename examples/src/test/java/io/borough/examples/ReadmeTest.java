@@ -34,7 +34,7 @@ class ReadmeTest {
   private static final Path DOCS = Path.of("..", "docs");
   private static final List<Path> GUIDES = List.of(README, DOCS.resolve("getting-started.md"),
       DOCS.resolve("partitions.md"), DOCS.resolve("handlers.md"), DOCS.resolve("actors.md"), DOCS.resolve("state.md"),
-      DOCS.resolve("messages.md"));
+      DOCS.resolve("messages.md"), DOCS.resolve("tasks.md"));
   private static final Path CLI = Path.of(
       "..", "borough-verticles", "tools", "src", "main", "java", "io", "borough", "verticles", "cli");
   private static final Pattern COMMAND = Pattern.compile("(?m)(?:^|/|\\$ |`)borough ([a-z]+)");

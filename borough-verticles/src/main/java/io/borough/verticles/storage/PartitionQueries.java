@@ -7,6 +7,7 @@ import io.borough.impl.message.StorageMessages.PartitionsRequest;
 import io.borough.impl.topology.Arc;
 import io.borough.impl.topology.ShardId;
 import io.borough.verticles.storage.format.KeyLayout;
+import io.borough.verticles.storage.format.TaskLayout;
 import io.borough.verticles.storage.rocks.RangeIterator;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -15,7 +16,7 @@ import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.RocksIterator;
 
-/** Lists the partitions of a store that have an entry or a timer, with a look-up for each. Any thread. */
+/** Lists the partitions of a store that have an entry, a timer or a task, with a look-up for each. Any thread. */
 final class PartitionQueries {
   private static final int MAX_LOOKED_AT = 10_000; // for one page: some hundredths of a second when they are in memory
   private static final long MAX_NANOS = 100_000_000; // for one page from a slow disk: its caller waits 1.5 s at most
@@ -41,12 +42,15 @@ final class PartitionQueries {
     List<String> names = new ArrayList<>();
     String last = null;
     try (RangeIterator ofEntries = RangeIterator.toEndOfSpace(db, from);
-        RangeIterator ofTimers = RangeIterator.toEndOfSpace(db, KeyLayout.amongTimers(from))) {
+        RangeIterator ofTimers = RangeIterator.toEndOfSpace(db, KeyLayout.amongTimers(from));
+        RangeIterator ofTasks = RangeIterator.toEndOfSpace(db, TaskLayout.count(from))) {
       RocksIterator entries = ofEntries.first();
       RocksIterator timers = ofTimers.first();
+      RocksIterator tasks = ofTasks.first();
       for (int looked = 0; looked < MAX_LOOKED_AT && names.size() < request.limit()
           && (looked == 0 || ticker.nanos() - untilNanos < 0); looked++) {
-        byte[] next = first(next(entries, from), next(timers, KeyLayout.amongTimers(from)));
+        byte[] next = first(first(next(entries, from), next(timers, KeyLayout.amongTimers(from))),
+            next(tasks, TaskLayout.count(from)));
         if (next == null) {
           return new PartitionsPage(request.shard(), names, null, end);
         }

@@ -97,6 +97,10 @@ public final class StoreVerifier {
         format = formatOf(db.get(KeyLayout.FORMAT_KEY), folder);
         entries = verifyEntries(db, folder, applied);
         new OutboxVerifier(db, applied.revision()).verify();
+        String ofTasks = TaskVerifier.problemOf(db);
+        if (ofTasks != null) {
+          problems.add(folder, ofTasks);
+        }
       } catch (RocksDBException | BoroughException e) {
         add(folder, e);
       }

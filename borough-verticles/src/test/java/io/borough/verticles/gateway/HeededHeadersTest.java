@@ -53,6 +53,8 @@ class HeededHeadersTest {
       read("GET", "/partitions/{p}/dead-letters"), read("HEAD", "/partitions/{p}/dead-letters"),
       write("DELETE", "/partitions/{p}/dead-letters/{number}", null, 404), // of a letter that does not exist
       write("POST", "/partitions/{p}/dead-letters/{number}/retry", null, 404),
+      read("GET", "/partitions/{p}/tasks"), read("HEAD", "/partitions/{p}/tasks"),
+      write("DELETE", "/partitions/{p}/tasks/{key}", null, 204),
       write("POST", "/partitions/{p}/requests", "{\"n\":1}", 200),
       read("GET", "/ring"), read("HEAD", "/ring"), read("GET", "/nodes"), read("HEAD", "/nodes"),
       read("GET", "/shards"), read("HEAD", "/shards"), read("GET", "/nodes/{node}"), read("HEAD", "/nodes/{node}"),

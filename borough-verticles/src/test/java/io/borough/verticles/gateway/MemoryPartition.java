@@ -9,6 +9,7 @@ import io.borough.Listing;
 import io.borough.Partition;
 import io.borough.Payload;
 import io.borough.ScanOptions;
+import io.borough.TaskInfo;
 import io.borough.Timer;
 import io.borough.Transaction;
 import io.borough.TypedPartition;
@@ -254,6 +255,16 @@ final class MemoryPartition implements Partition {
   @Override
   public Future<Long> cancelTimer(String id) {
     node.timers.remove(id);
+    return Future.succeededFuture(1L);
+  }
+
+  @Override
+  public Future<List<TaskInfo>> tasks(String after, int limit) {
+    return Future.succeededFuture(new Listing<>(List.of(), false)); // no turn runs here that could start one
+  }
+
+  @Override
+  public Future<Long> cancelTask(String key) {
     return Future.succeededFuture(1L);
   }
 

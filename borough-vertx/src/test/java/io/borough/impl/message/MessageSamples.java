@@ -20,7 +20,7 @@ import java.util.stream.Stream;
 public final class MessageSamples {
   private static final List<Class<?>> FILES = List.of(DeadlockMessages.class, HandlerMessages.class,
       MembershipMessages.class, PlacementMessages.class, RaftMessages.class, RingMessages.class, StorageMessages.class,
-      StreamMessages.class, OutboxListMessages.class, OutboxMessages.class);
+      StreamMessages.class, TaskMessages.class, OutboxListMessages.class, OutboxMessages.class);
 
   private int counter;
 

@@ -20,6 +20,10 @@ public final class ListRoutes {
     this.node = node;
   }
 
+  TaskRoutes tasks() {
+    return new TaskRoutes(node);
+  }
+
   void partitions(HttpExchange exchange, PartitionRoutes.Target target) {
     String after = target.parameters().text("after");
     int limit = target.parameters().limit(MAX_LIMIT);

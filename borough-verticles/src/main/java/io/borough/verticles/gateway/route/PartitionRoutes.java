@@ -35,6 +35,8 @@ public final class PartitionRoutes {
   private final Route<Target> letters;
   private final Route<Target> letter;
   private final Route<Target> retry;
+  private final Route<Target> tasks;
+  private final Route<Target> task;
 
   public PartitionRoutes(BodyReader bodies, EntryRoutes entries, ScanRoute scans, BatchRoute batches,
       MultiGetRoute manyReads, RequestRoute handlers, ListRoutes lists, OutboxRoutes messages, BlobRoutes blobs) {
@@ -68,6 +70,9 @@ public final class PartitionRoutes {
         .on(HttpMethod.DELETE, Permission.OPERATE, Heeds.writing(), messages::drop);
     retry = route("/partitions/{p}/dead-letters/{number}/retry")
         .on(HttpMethod.POST, Permission.OPERATE, Heeds.writing(), messages::retry);
+    tasks = route("/partitions/{p}/tasks").onGet(Permission.READ, Heeds.reading(), lists.tasks()::list);
+    task = route("/partitions/{p}/tasks/{key}")
+        .on(HttpMethod.DELETE, Permission.WRITE, Heeds.writing(), lists.tasks()::cancel);
   }
 
   private Route<Target> route(String pattern) {
@@ -109,6 +114,8 @@ public final class PartitionRoutes {
       return path.size() == KIND + 1 ? letters : letter;
     } else if (path.is(KIND, "dead-letters") && path.size() == KEY + 2 && path.is(KEY + 1, "retry")) {
       return retry;
+    } else if (path.is(KIND, "tasks") && path.size() <= KEY + 1) {
+      return path.size() > KEY ? task : tasks;
     }
     Route<Target> kind = path.is(KIND, "entries") ? range : path.is(KIND, "batch") ? batch
         : path.is(KIND, "reads") ? reads : path.is(KIND, "requests") ? requests

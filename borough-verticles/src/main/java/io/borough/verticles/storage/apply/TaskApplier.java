@@ -28,8 +28,6 @@ import org.rocksdb.RocksIterator;
  * it. One thread.
  */
 final class TaskApplier {
-  private static final int STUCK_FAILURES = 10; // as Timer has it; part of the format, since the totals are stored
-
   private final RocksDB db;
   private final RawWriteBatch batch;
   private final long timersMs;
@@ -172,8 +170,7 @@ final class TaskApplier {
   }
 
   private void addToTotals(StoredTask task, int change) {
-    totals.merge(task.queue(), new TaskTotals(change, task.failures() >= STUCK_FAILURES ? change : 0),
-        TaskTotals::plus);
+    totals.merge(task.queue(), TaskLayout.totalsOf(task, change), TaskTotals::plus);
     counted.add(task.queue());
   }
 

@@ -33,6 +33,8 @@ public final class TaskLayout {
   public static final byte POINTER = 0x16;
   public static final byte TOTALS = 0x17;
 
+  private static final int STUCK_FAILURES = 10; // as Timer has it; part of the format, since the totals are stored
+
   private TaskLayout() {}
 
   /** Returns the key of a partition's count, with which the keys of its tasks begin. */
@@ -88,6 +90,11 @@ public final class TaskLayout {
   public static TaskTotals totalsOf(byte[] value) {
     WireReader wire = new WireReader(value);
     return new TaskTotals(wire.int64(), wire.int64());
+  }
+
+  /** Returns what a task adds to the totals of its queue, so many times. */
+  public static TaskTotals totalsOf(StoredTask task, int times) {
+    return new TaskTotals(times, task.failures() >= STUCK_FAILURES ? times : 0);
   }
 
   public static byte[] taskValue(long revision, StoredTask task) {

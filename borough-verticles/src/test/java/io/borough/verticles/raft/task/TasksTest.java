@@ -196,7 +196,7 @@ class TasksTest {
 
   /** Waits until the partition has no task, and checks what its turns have stored. */
   private static void awaitEnded(String partition, String... expected) {
-    awaitTrue(() -> tasks(partition).isEmpty());
+    awaitTrue(() -> await(node.partition(partition).tasks(null, 1)).isEmpty());
     assertThat(texts(partition)).containsExactlyInAnyOrder(expected);
   }
 
@@ -232,7 +232,7 @@ class TasksTest {
     awaitEnded("plain/1", "a");
   }
 
-  /** With a poll every 250 ms or so in between, the steps would take ten seconds. */
+  /** With a poll of 250 ms between them, the steps would take 25 seconds. */
   @Test
   void theTurnOfAResultStartsTheNextStepWithTheSameKeyAtOnce() {
     String job = name("job");
@@ -242,7 +242,7 @@ class TasksTest {
     long begunNanos = System.nanoTime();
     work.start(job, "a", "step");
     awaitEnded(job, Collections.nCopies(100, "a=step").toArray(String[]::new));
-    assertThat(Duration.ofNanos(System.nanoTime() - begunNanos)).isLessThan(Duration.ofSeconds(8));
+    assertThat(Duration.ofNanos(System.nanoTime() - begunNanos)).isLessThan(Duration.ofSeconds(15));
     assertThat(work.calls).extracting(Task::id).doesNotHaveDuplicates();
   }
 
@@ -343,7 +343,7 @@ class TasksTest {
     assertThat(hanging.calls).hasSize(1_000);
     released.complete();
     awaitEnded(backlog, IntStream.range(0, 200).mapToObj(i -> "k" + i + "=null").toArray(String[]::new));
-    awaitTrue(() -> tasks(job).isEmpty());
+    awaitTrue(() -> await(node.partition(job).tasks(null, 1)).isEmpty());
     assertThat(await(node.partition(job).scan(new ScanOptions()).collect(Collectors.counting()))).isEqualTo(1_002);
     assertThat(hanging.calls).hasSize(1_200);
   }
@@ -411,6 +411,7 @@ class TasksTest {
     assertThat(codeOf(node.request(job, Payload.of(further), new RequestOptions().setTimeoutMs(1_500))))
         .isEqualTo(ErrorCode.OVERLOADED);
     await(step(job, turn -> turn.startTask("k0", work.name, null).cancelTask("k1").startTask("k3", work.name, null)));
+    assertThat(await(node.partitions(job).collect(Collectors.toList()))).contains(job);
     List<TaskInfo> page = await(node.partition(job).tasks(null, 2));
     assertThat(page).extracting(TaskInfo::key).containsExactly("k0", "k2");
     assertThat(Listing.isCut(page)).isTrue();

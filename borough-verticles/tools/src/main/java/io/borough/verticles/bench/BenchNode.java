@@ -42,6 +42,7 @@ final class BenchNode {
     words.addAll(List.of("--actor", BenchCounter.PATTERN + "=" + BenchCounter.class.getName()));
     words.addAll(List.of("--actor", BenchTimers.PATTERN + "=" + BenchTimers.class.getName()));
     words.addAll(List.of("--actor", BenchAccount.PATTERN + "=" + BenchAccount.class.getName()));
+    words.addAll(List.of("--task", BenchTask.NAME + "=" + BenchTask.class.getName()));
     words.addAll(flags);
     ProcessBuilder builder = new ProcessBuilder(words)
         .redirectError(ProcessBuilder.Redirect.to(folder.resolve("stderr.log").toFile()));

@@ -53,6 +53,8 @@ final class EventBusOperations {
       case TIMER -> this::timer;
       case SEND -> units -> transfer(random.nextInt(workload.partitions()), units);
       case FANIN -> units -> transfer(workload.partitions(), units);
+      case TASK -> units -> transfers.transfer(BenchAccount.OUTSIDE, random.nextInt(workload.partitions()))
+          .onSuccess(credited -> units.accept(1));
       case STREAM -> this::stream;
       case SCAN -> this::scan;
       case LOCALGET -> throw new IllegalArgumentException(operation + " runs on the nodes");

@@ -26,6 +26,8 @@ public enum Operation {
   SEND("operations"),
   /** Transfers likewise, always to the same account. */
   FANIN("operations"),
+  /** Starts a task whose function returns at once, and waits until the turn of its result has taken effect. */
+  TASK("operations"),
   /** Streams bytes to a handler that reads them all. */
   STREAM("bytes"),
   /** Reads a whole partition in order. */

@@ -69,7 +69,9 @@ final class Transfers {
     Promise<Void> credited = Promise.promise();
     credits.open.put(number, credited);
     return credits.subscribe()
-        .compose(reply -> borough.request(BenchAccount.partition(from), BenchAccount.transfer(number, to)))
+        .compose(reply -> from == BenchAccount.OUTSIDE
+            ? borough.request(BenchAccount.partition(to), BenchAccount.transfer(number, from))
+            : borough.request(BenchAccount.partition(from), BenchAccount.transfer(number, to)))
         .onFailure(cause -> credits.open.remove(number))
         .compose(debited -> credited.future());
   }

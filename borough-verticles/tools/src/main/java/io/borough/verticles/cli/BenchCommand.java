@@ -50,8 +50,8 @@ final class BenchCommand implements Callable<Integer> {
   @Option(names = "--op", split = FlagValues.COMMA, splitSynopsisLabel = ",", paramLabel = "OPERATION", description = {
     "put, putttl (with a time to live), get, mixed (randomly put or get), batch, request (an echo), turn (a counter), "
         + "readturn (reads the counter), cas (a counter by compare-and-put), timer (set and run), send (a transfer by "
-        + "a message), fanin (transfers to one account), stream, scan or localget (in the handler); a list is "
-        + "separated by commas. put by default."
+        + "a message), fanin (transfers to one account), task (started, and ended by its result), stream, scan or "
+        + "localget (in the handler); a list is separated by commas. put by default."
   })
   private List<Operation> operations = List.of(Operation.PUT);
 

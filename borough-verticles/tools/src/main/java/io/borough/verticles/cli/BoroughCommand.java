@@ -75,6 +75,7 @@ public final class BoroughCommand {
         .addSubcommand(new ClusterCommands.Info())
         .addSubcommand(new RequestCommand())
         .addSubcommand(new ListCommands.Timers())
+        .addSubcommand(new TasksCommand())
         .addSubcommand(new ListCommands.AllPartitions())
         .addSubcommand(new OutboxCommand())
         .addSubcommand(new ListCommands.Drop())

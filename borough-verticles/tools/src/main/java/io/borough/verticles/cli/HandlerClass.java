@@ -19,7 +19,7 @@ import java.util.List;
 import java.util.function.Supplier;
 
 /**
- * A user's class, loaded by the name that a flag gives: a request verticle, or an actor.
+ * A user's class, loaded by the name that a flag gives: a request verticle, an actor, or the function of a task.
  *
  * @param <T> what the class extends
  */

@@ -17,7 +17,7 @@ final class ListCommands {
 
   /** Lists the partitions of the cluster. */
   @Command(name = "partitions", description = {
-    "Prints the names of the partitions that have an entry or a timer, each on a line, in the order of their hashes."
+    "Prints the names of the partitions that have an entry, timer or task, each on a line, ordered by their hashes."
   })
   static final class AllPartitions extends ClientCommand {
     @Option(names = "--prefix", paramLabel = "TEXT", description = "Only partitions whose names begin so.")
@@ -53,7 +53,7 @@ final class ListCommands {
   }
 
   /** Removes a partition. */
-  @Command(name = "drop", description = "Removes a partition with all that it has: entries and timers.")
+  @Command(name = "drop", description = "Removes a partition with all that it has: entries, timers and tasks.")
   static final class Drop extends PartitionCommand {
     @Override
     int run(GatewayClient gateway) throws IOException, CommandException {

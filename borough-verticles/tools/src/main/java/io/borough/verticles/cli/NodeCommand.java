@@ -3,8 +3,10 @@ package io.borough.verticles.cli;
 import io.borough.Borough;
 import io.borough.PartitionActor;
 import io.borough.RequestVerticle;
+import io.borough.TaskFunction;
 import io.borough.options.BoroughOptions;
 import io.borough.verticles.cli.NodeProcess.Deployment;
+import io.vertx.core.Future;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -42,6 +44,11 @@ final class NodeCommand implements Callable<Integer> {
   })
   private Map<String, String> actors = Map.of();
 
+  @Option(names = "--task", paramLabel = "NAME=CLASS", description = {
+    "A TaskFunction for the durable tasks of a name: 'charge=com.shop.Charge'. May be repeated."
+  })
+  private Map<String, String> tasks = Map.of();
+
   @Option(names = "--classpath", paramLabel = "JARS", description = {
     "The jars or folders that contain the handlers' classes, separated by ':'."
   })
@@ -57,6 +64,15 @@ final class NodeCommand implements Callable<Integer> {
     BoroughOptions options = flags.toOptions(console);
     ClassLoader loader = HandlerClass.loaderOf(classPath); // before a port is opened
     List<Deployment> deployments = new ArrayList<>();
+    for (Map.Entry<String, String> each : tasks.entrySet()) { // before the actors that start them
+      String flag = "--task " + each.getKey() + "=" + each.getValue();
+      HandlerClass<TaskFunction> type = HandlerClass.load(flag, each.getValue(), TaskFunction.class, loader, classPath);
+      deployments.add(new Deployment(flag, node -> Future.succeededFuture().map(now -> {
+        TaskFunction function = type.get();
+        node.task(each.getKey(), function.options(), function);
+        return each.getKey();
+      })));
+    }
     for (String name : handlers) {
       String flag = "--handler " + name;
       int split = name.lastIndexOf('='); // a pattern may have one too, a class cannot

@@ -22,7 +22,7 @@ class BenchCommandTest {
   @Test
   void everyOperationIsMeasuredOnNodesOfItsOwnWhichAreGoneAfterwards() {
     Run run = Run.of("bench", "--embedded", "1", "--data", folder.toString(), "-o", "json",
-        "--op", "put,putttl,get,mixed,batch,request,turn,readturn,cas,timer,send,fanin,stream,scan,localget",
+        "--op", "put,putttl,get,mixed,batch,request,turn,readturn,cas,timer,send,fanin,task,stream,scan,localget",
         "--inflight", "4", "--keys", "1001",
         "--partitions", "3", "--batch", "20", "--stream-bytes", "200000", "--seconds", "0.5", "--warmup", "0.2");
 
@@ -31,7 +31,7 @@ class BenchCommandTest {
     List<JsonObject> results = TextTable.objects(report.getJsonArray("results"));
     assertThat(results).hasSize(Operation.values().length).allSatisfy(result -> {
       // One of these may take the whole half second; the run waits for it.
-      if (!List.of("timer", "send").contains(result.getString("operation"))) {
+      if (!List.of("timer", "send", "task").contains(result.getString("operation"))) {
         assertThat(result.getInteger("operations")).as(result.encode()).isPositive();
       }
       assertThat(result.getJsonObject("errors")).as(result.encode()).isEmpty();

@@ -1,0 +1,46 @@
+package io.borough.verticles.gateway.route;
+
+import io.borough.TaskInfo;
+import io.borough.error.ErrorCode;
+import io.borough.verticles.gateway.exchange.HttpExchange;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.json.JsonArray;
+import io.vertx.core.json.JsonObject;
+
+/** Lists and cancels the durable tasks of a partition. */
+final class TaskRoutes {
+  private static final int MAX_LIMIT = 1_000;
+
+  private final GatewayNode node;
+
+  TaskRoutes(GatewayNode node) {
+    this.node = node;
+  }
+
+  void list(HttpExchange exchange, PartitionRoutes.Target target) {
+    String after = target.parameters().text("after");
+    int limit = target.parameters().limit(MAX_LIMIT);
+    target.parameters().end();
+    ListRoutes.answer(exchange, node.partition(target.partition(), exchange.remainingMs()).tasks(after, limit),
+        tasks -> new JsonArray(tasks.stream().map(TaskRoutes::json).toList()));
+  }
+
+  void cancel(HttpExchange exchange, PartitionRoutes.Target target) {
+    target.parameters().end();
+    String key = target.key().toString();
+    if (!Buffer.buffer(key).equals(target.key())) {
+      throw ErrorCode.INVALID_ARGUMENT.failure("a task's key is UTF-8");
+    }
+    exchange.mayWrite();
+    node.partition(target.partition(), exchange.remainingMs()).cancelTask(key)
+        .onSuccess(revision -> EntryRoutes.written(exchange, revision))
+        .onFailure(exchange::fail);
+  }
+
+  private static JsonObject json(TaskInfo task) {
+    JsonObject shown = new JsonObject().put("key", task.key()).put("name", task.name()).put("id", task.id())
+        .put("state", task.state().name()).put("started", task.started().toString());
+    return task.failures() == 0 ? shown : shown.put("next", task.next().toString()).put("failures", task.failures())
+        .put("lastFailure", task.lastFailure()).put("stuck", task.isStuck());
+  }
+}

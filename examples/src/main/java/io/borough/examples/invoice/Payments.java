@@ -1,0 +1,26 @@
+package io.borough.examples.invoice;
+
+import io.borough.Borough;
+import io.borough.Payload;
+import io.borough.options.TaskOptions;
+import io.vertx.core.DeploymentOptions;
+import io.vertx.core.Future;
+
+/** A payment service outside of the cluster. */
+@FunctionalInterface
+public interface Payments {
+  /**
+   * Charges an amount once for each key, and returns the receipt. Fails with a {@link
+   * io.borough.error.HandlerException} when the payment is declined.
+   */
+  Future<String> charge(String idempotencyKey, long cents);
+
+  /** Deploys the invoices that this service pays. */
+  static Future<String> deploy(Borough borough, Payments payments) {
+    // snippet: task-function
+    borough.task("charge", new TaskOptions().setMaxRunning(32),
+        task -> payments.charge(task.id(), Long.parseLong(task.payload().body())).map(Payload::of));
+    return borough.deployService("invoice/*", Invoice.class, InvoiceActor::new, new DeploymentOptions());
+    // end
+  }
+}
