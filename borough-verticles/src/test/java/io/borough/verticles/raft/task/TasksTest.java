@@ -132,8 +132,9 @@ class TasksTest {
   }
 
   /** A body that cannot be encoded. */
-  private static final class Unwritable {
-    public String getValue() {
+  record Unwritable(String value) {
+    @Override
+    public String value() {
       throw new IllegalStateException("no value");
     }
   }
@@ -279,7 +280,7 @@ class TasksTest {
   void aResultThatCannotBeStoredEndsTheTaskAfterOneCall() {
     String job = name("job");
     Work work = Work.of(task -> Future.succeededFuture(
-        Payload.of(task.key().equals("large") ? Buffer.buffer(new byte[65_537]) : new Unwritable())));
+        Payload.of(task.key().equals("large") ? Buffer.buffer(new byte[65_537]) : new Unwritable(""))));
     List.of("large", "odd").forEach(key -> work.start(job, key, ""));
     awaitEnded(job, "large=UNUSABLE_RESULT after 1", "odd=UNUSABLE_RESULT after 1");
     assertThat(work.calls).hasSize(2);
