@@ -6,10 +6,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.borough.Borough;
 import io.borough.Partition;
+import io.borough.ScanOptions;
 import io.borough.error.ErrorCode;
 import io.borough.error.RejectedException;
 import io.borough.impl.topology.FeatureLevel;
 import io.borough.options.BoroughOptions;
+import io.borough.options.RequestOptions;
 import io.borough.testing.LongTest;
 import io.borough.testing.ProcessTest;
 import io.borough.verticles.kit.ForkedCluster;
@@ -24,6 +26,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
@@ -48,8 +51,10 @@ class RollingUpgradeTest {
   void nodesOfTwoBuildsServeSideBySideUntilTheLevelRises() throws URISyntaxException {
     Path actors = Path.of(CountingActor.class.getProtectionDomain().getCodeSource().getLocation().toURI());
     String previous = PreviousBuild.RELEASE.classPath() + File.pathSeparator + actors;
-    try (ForkedCluster cluster = new ForkedCluster(folder, "--actor", "counter/*=" + CountingActor.class.getName())) {
+    try (ForkedCluster cluster = new ForkedCluster(folder, "--actor", "counter/*=" + CountingActor.class.getName(),
+        "--actor", "errands/*=" + Errands.Actor.class.getName())) {
       List<ForkedNode> nodes = start(cluster, previous);
+      nodes.forEach(node -> node.withMain(Errands.Node.class));
       int level = nodes.get(0).api().ring().featureLevel();
       Borough client = cluster.client(new BoroughOptions());
       MixedClusterCalls calls = new MixedClusterCalls(cluster, client);
@@ -64,8 +69,12 @@ class RollingUpgradeTest {
         List.of(0, 1).forEach(restored -> step.accept(restored, previous));
         List.of(2, 1).forEach(upgraded -> step.accept(upgraded, null));
         assertThat(nodes.get(2).api().ring().featureLevel()).as("beside a node of the previous build").isEqualTo(level);
+        if (level < FeatureLevel.MESSAGES) {
+          assertErrandsAreUnsupported(cluster, client, nodes.get(0));
+        }
         step.accept(0, null);
         awaitNewestLevel(nodes);
+        assertErrandsEnd(client);
         if (level < FeatureLevel.NEWEST) {
           refuseToReturn(nodes.get(1), previous);
           cluster.awaitSettled();
@@ -123,6 +132,31 @@ class RollingUpgradeTest {
     List<ForkedNode> nodes = Stream.generate(() -> cluster.make().running(classPath)).limit(3).toList();
     cluster.start(nodes);
     return nodes;
+  }
+
+  /** Asks a partition that a node of this build leads, since the other build lacks these methods. */
+  private static void assertErrandsAreUnsupported(ForkedCluster cluster, Borough client, ForkedNode previous) {
+    Partition partition = IntStream.range(0, 100).mapToObj(number -> client.partition("errands/" + number))
+        .filter(each -> cluster.leaderOf(await(each.info()).shard()) != previous).findFirst().orElseThrow();
+    for (String kind : Errands.KINDS) {
+      assertThatThrownBy(() -> await(errands(client, partition).begin(kind)), kind).as(kind).isInstanceOfSatisfying(
+          RejectedException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.UNSUPPORTED));
+    }
+    assertThat(await(partition.list(new ScanOptions()))).isEmpty();
+    assertThat(await(partition.timers(null, 1))).isEmpty();
+  }
+
+  private static void assertErrandsEnd(Borough client) {
+    Partition partition = client.partition("errands/upgraded");
+    for (String kind : Errands.KINDS) {
+      await(errands(client, partition).begin(kind));
+      Awaitility.await(kind).atMost(60, TimeUnit.SECONDS)
+          .until(() -> await(partition.get(Buffer.buffer("ended " + kind))) != null);
+    }
+  }
+
+  private static Errands errands(Borough client, Partition partition) {
+    return client.service(Errands.class, partition.name(), new RequestOptions().setTimeoutMs(30_000));
   }
 
   private static void awaitNewestLevel(List<ForkedNode> nodes) {

@@ -43,6 +43,7 @@ public final class ForkedNode implements AutoCloseable {
   private HttpApi api;
   private List<String> archiveFlags; // null until told otherwise: those of the class archive
   private String classPath; // null: the tests'
+  private Class<?> main; // null: the command's
 
   /**
    * A node that was not started.
@@ -66,6 +67,12 @@ public final class ForkedNode implements AutoCloseable {
   /** Has it started with these environment variables besides the test's. */
   public ForkedNode given(Map<String, String> variables) {
     environment = Map.copyOf(variables);
+    return this;
+  }
+
+  /** Has it begin with this class in place of the command's, while it runs the tests' class path. */
+  public ForkedNode withMain(Class<?> type) {
+    main = type;
     return this;
   }
 
@@ -120,7 +127,7 @@ public final class ForkedNode implements AutoCloseable {
       command.addAll(jvmFlags);
       command.addAll(List.of("-Djava.io.tmpdir=" + temporary));
       command.addAll(List.of("-cp", classPath == null ? ClassArchive.classPath() : classPath,
-          "io.borough.verticles.cli.BoroughCommand"));
+          classPath == null && main != null ? main.getName() : "io.borough.verticles.cli.BoroughCommand"));
       command.addAll(List.of("node", "--data", data.toString()));
       command.addAll(flags);
       command.addAll(List.of(more));

@@ -1,0 +1,57 @@
+package io.borough.verticles.cluster;
+
+import io.borough.Payload;
+import io.borough.ServiceActor;
+import io.borough.TaskResult;
+import io.borough.options.TaskOptions;
+import io.borough.verticles.cli.PreparedNode;
+import io.vertx.core.Future;
+import io.vertx.core.buffer.Buffer;
+import java.time.Duration;
+import java.util.List;
+
+/** Uses what needs the feature level of messages. The previous release can deploy it, but cannot run {@link #begin}. */
+public interface Errands {
+  List<String> KINDS = List.of("message", "task", "timer");
+
+  /** Writes the key "begun KIND", and has a message, a task or a typed timer call {@link #end}. */
+  Future<Void> begin(String kind);
+
+  /** Writes the key "ended KIND". */
+  Future<Void> end(String kind);
+
+  /** The service's actor. */
+  final class Actor extends ServiceActor implements Errands {
+    @Override
+    public Future<Void> begin(String kind) {
+      turn().put(Buffer.buffer("begun " + kind), Buffer.buffer());
+      switch (kind) {
+        case "message" -> turn().send(Errands.class, turn().partition(), me -> me.end(kind));
+        case "task" -> turn().startTask(kind, "errand", Payload.of(kind));
+        default -> turn().setTimer(kind, Duration.ZERO, Errands.class, me -> me.end(kind));
+      }
+      return Future.succeededFuture();
+    }
+
+    @Override
+    public Future<Void> end(String kind) {
+      turn().put(Buffer.buffer("ended " + kind), Buffer.buffer());
+      return Future.succeededFuture();
+    }
+
+    @Override
+    protected Future<Void> taskEnded(TaskResult result) {
+      return end(result.payload().body());
+    }
+  }
+
+  /** A node that has the task's function. */
+  final class Node {
+    private Node() {}
+
+    public static void main(String[] arguments) {
+      PreparedNode.run(node -> node.task("errand", new TaskOptions(), task -> Future.succeededFuture(task.payload())),
+          arguments);
+    }
+  }
+}
