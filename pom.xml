@@ -199,6 +199,12 @@
         <artifactId>borough-tools</artifactId>
         <version>${project.version}</version>
       </dependency>
+      <dependency>
+        <groupId>io.borough</groupId>
+        <artifactId>borough-tools</artifactId>
+        <version>${project.version}</version>
+        <type>test-jar</type>
+      </dependency>
 
       <dependency>
         <groupId>io.micrometer</groupId>

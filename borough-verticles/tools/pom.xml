@@ -77,6 +77,18 @@
           <runOrder>reversealphabetical</runOrder>
         </configuration>
       </plugin>
+      <!-- The examples' tests fork nodes too. -->
+      <plugin>
+        <artifactId>maven-jar-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>test-fixtures</id>
+            <goals>
+              <goal>test-jar</goal>
+            </goals>
+          </execution>
+        </executions>
+      </plugin>
       <!-- The distribution lies outside this module's target folder. It is deleted by "clean" and before each assembly,
            because a jar of an earlier version beside the new one would be loaded. -->
       <plugin>

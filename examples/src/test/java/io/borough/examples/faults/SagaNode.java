@@ -1,0 +1,21 @@
+package io.borough.examples.faults;
+
+import io.borough.examples.shop.Payments;
+import io.borough.options.TaskOptions;
+import io.borough.verticles.cli.PreparedNode;
+import java.net.URI;
+
+/** A node that has the tasks of the shop and of {@link Steps}. Environment variables name their servers. */
+public final class SagaNode {
+  static final String PROVIDER = "PAYMENT_PROVIDER";
+  static final String STEPS = "STEP_SERVER";
+
+  private SagaNode() {}
+
+  public static void main(String[] arguments) {
+    PreparedNode.run(node -> {
+      Payments.register(node, URI.create(System.getenv(PROVIDER)));
+      node.task("step", new TaskOptions(), Steps.Actor::charge);
+    }, arguments);
+  }
+}
