@@ -2,7 +2,6 @@ package io.borough.verticles.cluster.values;
 
 import static io.borough.testing.Futures.await;
 
-import io.borough.Borough;
 import io.borough.ServiceActor;
 import io.borough.verticles.kit.HttpApi;
 import io.borough.verticles.kit.SharedNode;

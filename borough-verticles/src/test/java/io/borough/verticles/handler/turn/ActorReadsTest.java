@@ -26,8 +26,6 @@ import io.borough.impl.transport.MessageDispatcher;
 import io.borough.impl.transport.Messenger;
 import io.borough.options.ActorOptions;
 import io.borough.testing.UnitTest;
-import io.borough.verticles.handler.turn.view.PartitionViews;
-import io.borough.verticles.handler.turn.view.TurnView;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
