@@ -7,10 +7,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.borough.Borough;
 import io.borough.Payload;
 import io.borough.ScanOptions;
+import io.borough.TaskInfo;
 import io.borough.options.BoroughOptions;
+import io.borough.options.TaskOptions;
 import io.borough.testing.NodeTest;
 import io.borough.verticles.kit.LocalCluster;
 import io.vertx.core.Future;
+import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonArray;
@@ -23,6 +26,7 @@ import java.util.List;
 import java.util.function.Function;
 import java.util.function.ToIntFunction;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.assertj.core.api.SoftAssertions;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -213,7 +217,11 @@ class HeededHeadersTest {
   static void start() {
     cluster = new LocalCluster(folder);
     node = cluster.add(cluster.options(0).setHttpPort(0));
+    node.task("hangs", new TaskOptions().setMaxRunning(1), task -> Promise.<Payload>promise().future());
     node.turns("p", turn -> {
+      if (turn.payload().headers().contains("task")) {
+        return Future.succeededFuture(turn.startTask("b", "hangs", null)).mapEmpty();
+      }
       turn.put(Buffer.buffer("turn"), Buffer.buffer("done"));
       return Future.succeededFuture(Payload.of(null));
     });
@@ -233,11 +241,21 @@ class HeededHeadersTest {
   private static void fill() {
     assertThat(RawHttp.ask(port, "PUT", P + "/entries/k", "0123456789".getBytes(UTF_8)).status()).isEqualTo(204);
     assertThat(RawHttp.ask(port, "PUT", P + "/blobs/b", "0123456789".getBytes(UTF_8)).status()).isEqualTo(204);
+    if (tasks().isEmpty()) {
+      Payload start = Payload.of(null);
+      start.headers().add("task", "start");
+      await(node.request("p", start));
+    }
   }
 
   private static List<String> stored() {
-    return await(node.partition("p").scan(new ScanOptions()).collect(Collectors.toList())).stream()
-        .map(entry -> entry.key() + "@" + entry.revision()).toList();
+    return Stream.concat(tasks().stream(),
+        await(node.partition("p").scan(new ScanOptions()).collect(Collectors.toList())).stream()
+            .map(entry -> entry.key() + "@" + entry.revision())).toList();
+  }
+
+  private static List<String> tasks() {
+    return await(node.partition("p").tasks(null, 1)).stream().map(TaskInfo::id).toList();
   }
 
   /** A new route fails here until it has a sample, and with it the answers to all additions. */

@@ -67,7 +67,8 @@ class TaskStoreTest extends OpenStore {
   @Test
   void changesAndConditionsHaveTheseBytes() {
     Command command = new Command("p", 0,
-        List.of(new TaskCondition.IsStarted("k", 5).toCondition(), new TaskCondition.Fit(9, List.of("k")).toCondition()),
+        List.of(new TaskCondition.IsStarted("k", 5).toCondition(),
+            new TaskCondition.Fit(9, List.of("k")).toCondition()),
         List.of(new Start("k", "n", Buffer.buffer("in")), new Cancel("k"), new StoreOutcome("k", 5, Buffer.buffer("o")),
             new NoteFailure("k", 5, true, 2, "x", 7)));
     assertThat(HEX.formatHex(command.toBytes())).isEqualTo(hex("01 00 00000001 70 00000002"
