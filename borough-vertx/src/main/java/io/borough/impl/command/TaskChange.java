@@ -49,7 +49,7 @@ public sealed interface TaskChange extends Command.Mutation {
       case CANCEL -> new Cancel(shortText(wire));
       case STORE_OUTCOME -> new StoreOutcome(shortText(wire), wire.int64(), wire.buffer());
       case NOTE_FAILURE ->
-        new NoteFailure(shortText(wire), wire.int64(), wire.bool(), wire.int32(), wire.text(), wire.int64());
+          new NoteFailure(shortText(wire), wire.int64(), wire.bool(), wire.int32(), wire.text(), wire.int64());
       default -> throw new WireFormatException("no change of a task has the kind " + kind);
     };
   }
