@@ -186,6 +186,8 @@ class OutboxListsTest {
     senders.forEach(sender -> refused(sender, "box/refusing", "one"));
     await(node.partition(senders.get(0)).drop());
     step("box/found/healthy", turn -> turn.sendAfter(HOUR, "box/any", Payload.of("late")));
+    soon().until(() -> await(node.outboxes("box/found/", null, 99)).stream()
+        .allMatch(each -> each.size() == 1)); // a refused message is removed a moment after its dead letter is stored
 
     List<OutboxSummary> found = new ArrayList<>();
     for (List<OutboxSummary> page = await(node.outboxesNeedingAttention("box/found/", null, 5)); !page.isEmpty();

@@ -137,7 +137,7 @@ class CommandCheckTest {
     assertRefused(ErrorCode.INVALID_ARGUMENT, with(0, 0));
     assertRefused(ErrorCode.INVALID_ARGUMENT, with(1, 2)); // an id in the command
     assertRefused(ErrorCode.INVALID_ARGUMENT, with(1, 4)); // an unknown flag
-    assertRefused(ErrorCode.UNSUPPORTED, with(15, 9)); // a kind of mutation that nobody knows
+    assertRefused(ErrorCode.UNSUPPORTED, with(15, 99)); // a kind of mutation that nobody knows
     assertRefused(ErrorCode.INVALID_ARGUMENT, with(16, 0x80)); // a key of less than no bytes
     assertRefused(ErrorCode.INVALID_ARGUMENT, with(17, 0x7f)); // a key beyond the end
     assertRefused(ErrorCode.INVALID_ARGUMENT, with(10, 1)); // a condition that is not there
