@@ -1,7 +1,6 @@
 package io.borough;
 
 import io.borough.error.HandlerException;
-import io.borough.impl.message.OutboxListMessages.OutboxPlace;
 import java.time.Duration;
 import java.time.Instant;
 
@@ -34,6 +33,6 @@ public record OutboxMessage(long number, String receiver, Payload message, Handl
 
   /** {@return the text by which {@link Partition#outbox} continues behind this message, also when it has left} */
   public String cursor() {
-    return new OutboxPlace(due != null, receiver, number).toCursor();
+    return (due != null ? "d" : "q") + number + ":" + receiver;
   }
 }

@@ -17,12 +17,7 @@ public sealed interface OutboxListMessages extends RecordMessage {
   record OutboxPlace(boolean delayed, String receiver, long number) {
     private static final Pattern CURSOR = Pattern.compile("([qd])([0-9]{1,19}):(.+)", Pattern.DOTALL);
 
-    /** Returns the place as text. */
-    public String toCursor() {
-      return (delayed ? "d" : "q") + number + ":" + receiver;
-    }
-
-    /** Returns the place of a text, or null when it is none. */
+    /** Returns the place of an {@link io.borough.OutboxMessage#cursor}, or null when the text is none. */
     public static OutboxPlace ofCursor(String cursor) {
       Matcher parts = CURSOR.matcher(cursor);
       if (!parts.matches() || parts.group(3).length() > PartitionHash.MAX_NAME_BYTES) {
