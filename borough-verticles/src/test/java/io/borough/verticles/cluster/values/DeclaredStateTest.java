@@ -166,6 +166,29 @@ public class DeclaredStateTest {
     assertThat(await(partition.list(new ScanOptions()))).isEmpty();
   }
 
+  private static final class Shelves extends PartitionActor {
+    private final List<Value<Buffer>> shelves = LongStream.range(0, 6)
+        .mapToObj(number -> declareValue("shelf" + number, Codec.buffer(), Buffer.buffer())).toList();
+
+    /** Fills the first empty shelf, and replies with the bytes of all. */
+    @Override
+    public Future<Payload> turn(Turn turn) {
+      shelves.stream().filter(shelf -> shelf.get().length() == 0).findFirst()
+          .ifPresent(shelf -> shelf.set(Buffer.buffer(new byte[1_000_000])));
+      return Future.succeededFuture(Payload.of("" + shelves.stream().mapToInt(shelf -> shelf.get().length()).sum()));
+    }
+  }
+
+  @Test
+  void valuesThatTogetherExceedOneReadAreLoaded() {
+    await(NODE.borough().deployActor("shelves", Shelves::new, new ActorOptions()));
+    for (int i = 0; i < 5; i++) {
+      await(NODE.borough().request("shelves", Payload.of(null)));
+    }
+    await(NODE.borough().partition("shelves").delete(Buffer.buffer("any"))); // evicts the actor
+    assertThat(await(NODE.borough().request("shelves", Payload.of(null))).<String>body()).isEqualTo("6000000");
+  }
+
   @Test
   void declaredStateIsStoredAsTheseBytes() {
     await(write((actor, turn) -> {
