@@ -1,0 +1,49 @@
+package io.borough.impl.client;
+
+import static io.borough.testing.Futures.failure;
+import static io.borough.testing.Futures.failureCode;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.borough.error.ErrorCode;
+import io.borough.impl.message.Service;
+import io.borough.impl.topology.FeatureLevel;
+import io.borough.impl.topology.Ring;
+import io.borough.impl.transport.Inbound;
+import io.borough.options.BoroughOptions;
+import io.borough.testing.ListStream;
+import io.borough.testing.UnitTest;
+import io.vertx.core.Future;
+import io.vertx.core.buffer.Buffer;
+import java.time.Duration;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import org.junit.jupiter.api.Test;
+
+/** The feature level that a blob with a time to live needs. */
+@UnitTest
+class BlobLevelsTest {
+  private static Future<Long> putExpiring(AloneNode node, int level) {
+    Ring ring = node.client.routes().ring();
+    node.client.routes().setRing(
+        ring.withFeatureLevel(level, ring.nodes().stream().map(each -> each.withFeatureLevel(level)).toList()));
+    return node.client.partition("films")
+        .putBlob(Buffer.buffer("film"), ListStream.ofNumbers(1, "", null), Duration.ofDays(1));
+  }
+
+  @Test
+  void aBlobWithATimeToLiveIsRefusedBeforeAnythingIsSentUntilTheClusterHasLeases() {
+    Queue<Inbound<?>> sent = new ConcurrentLinkedQueue<>();
+    try (AloneNode node = new AloneNode(new BoroughOptions())) {
+      node.serve(Service.RAFT, request -> {
+        sent.add(request);
+        request.fail(ErrorCode.DISK_FULL.failure("refused on purpose"));
+      });
+      Future<Long> early = putExpiring(node, FeatureLevel.LEASES - 1);
+      assertThat(failureCode(early)).isEqualTo(ErrorCode.UNSUPPORTED);
+      assertThat(failure(early)).hasMessageContaining("a blob with a time to live needs feature level 9");
+      assertThat(sent).isEmpty();
+
+      assertThat(failureCode(putExpiring(node, FeatureLevel.LEASES))).isEqualTo(ErrorCode.DISK_FULL);
+    }
+  }
+}
