@@ -1,5 +1,6 @@
 package io.borough;
 
+import io.borough.error.BoroughException;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import java.util.List;
@@ -22,6 +23,16 @@ public final class ActorCalls {
      * @throws io.borough.error.RejectedException {@code TURN_OVER} after the call
      */
     Buffer loaded(Buffer key);
+  }
+
+  /** A turn, or one of its messages, which is told of bad input that was found before it reached the turn. */
+  public interface TurnWrites {
+    /**
+     * Has the turn fail and write nothing, even if the actor catches the exception.
+     *
+     * @param why what the turn's caller gets
+     */
+    void refuse(BoroughException why);
   }
 
   /**

@@ -28,6 +28,6 @@ public interface OutgoingMessage {
    * @param <S> the interface
    */
   default <S> void onRefusal(Class<S> service, Consumer<S> call) {
-    onRefusal(RecordedCall.of(service, call));
+    onRefusal(RecordedCall.ofUndo(this, service, call));
   }
 }

@@ -1,7 +1,9 @@
 package io.borough;
 
+import io.borough.ActorCalls.TurnWrites;
 import io.borough.error.ErrorCode;
 import io.borough.error.Failures;
+import io.borough.error.RejectedException;
 import io.vertx.core.Future;
 import java.lang.reflect.Array;
 import java.lang.reflect.Method;
@@ -14,12 +16,32 @@ final class RecordedCall {
   private RecordedCall() {}
 
   /**
-   * Returns the request of the one call that a function makes.
+   * Returns the request of the one call that a function makes for a turn.
    *
    * @throws io.borough.error.RejectedException {@code INVALID_ARGUMENT} when it makes none or several, when the method
    *     is {@link Shared}, or when an argument has no JSON form
    */
-  static <S> Payload of(Class<S> service, Consumer<S> call) {
+  static <S> Payload of(Turn turn, Class<S> service, Consumer<S> call) {
+    return recordOrRefuse(turn instanceof TurnWrites writes ? writes : null, service, call);
+  }
+
+  /** Returns the request of a call that undoes a message, as for a turn. */
+  static <S> Payload ofUndo(OutgoingMessage message, Class<S> service, Consumer<S> call) {
+    return recordOrRefuse(message instanceof TurnWrites writes ? writes : null, service, call);
+  }
+
+  private static <S> Payload recordOrRefuse(TurnWrites writes, Class<S> service, Consumer<S> call) {
+    try {
+      return record(service, call);
+    } catch (RejectedException e) {
+      if (writes != null && e.code() == ErrorCode.INVALID_ARGUMENT) {
+        writes.refuse(e);
+      }
+      throw e;
+    }
+  }
+
+  private static <S> Payload record(Class<S> service, Consumer<S> call) {
     ServiceInterface served = ServiceInterface.of(service);
     if (call == null) {
       throw refused("the call of " + service.getSimpleName() + " is null");
@@ -40,8 +62,8 @@ final class RecordedCall {
   }
 
   /** Returns the payload of a timer that makes a call, as {@link #of} does. */
-  static <S> Payload ofTimer(Class<S> service, Consumer<S> call) {
-    Payload request = of(service, call);
+  static <S> Payload ofTimer(Turn turn, Class<S> service, Consumer<S> call) {
+    Payload request = of(turn, service, call);
     request.headers().set(Timer.CALLS_METHOD, "true");
     return request;
   }

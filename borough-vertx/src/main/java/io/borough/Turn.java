@@ -122,7 +122,7 @@ public interface Turn extends ReadTurn {
    * @return this
    */
   default <S> Turn setTimer(String id, Instant due, Class<S> service, Consumer<S> call) {
-    return setTimer(id, due, RecordedCall.ofTimer(service, call));
+    return setTimer(id, due, RecordedCall.ofTimer(this, service, call));
   }
 
   /**
@@ -137,7 +137,7 @@ public interface Turn extends ReadTurn {
    * @return this
    */
   default <S> Turn setTimer(String id, Duration delay, Class<S> service, Consumer<S> call) {
-    return setTimer(id, delay, RecordedCall.ofTimer(service, call));
+    return setTimer(id, delay, RecordedCall.ofTimer(this, service, call));
   }
 
   /**
@@ -152,7 +152,7 @@ public interface Turn extends ReadTurn {
    * @return this
    */
   default <S> Turn setPeriodic(String id, Duration every, Class<S> service, Consumer<S> call) {
-    return setPeriodic(id, every, RecordedCall.ofTimer(service, call));
+    return setPeriodic(id, every, RecordedCall.ofTimer(this, service, call));
   }
 
   /**
@@ -202,7 +202,7 @@ public interface Turn extends ReadTurn {
    * @throws io.borough.error.RejectedException also {@code INVALID_ARGUMENT} when the call breaks these rules
    */
   default <S> OutgoingMessage send(Class<S> service, String partition, Consumer<S> call) {
-    return send(partition, RecordedCall.of(service, call));
+    return send(partition, RecordedCall.of(this, service, call));
   }
 
   /**
@@ -230,7 +230,7 @@ public interface Turn extends ReadTurn {
    * @return the message
    */
   default <S> OutgoingMessage sendAfter(Duration delay, Class<S> service, String partition, Consumer<S> call) {
-    return sendAfter(delay, partition, RecordedCall.of(service, call));
+    return sendAfter(delay, partition, RecordedCall.of(this, service, call));
   }
 
   /** {@return the message of this partition whose refusal runs this turn; null in any other turn} */

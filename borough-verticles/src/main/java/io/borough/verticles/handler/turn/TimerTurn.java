@@ -131,10 +131,15 @@ final class TimerTurn implements TriggeredTurn, TurnOrigin {
   /** Stores why the turn has failed. When the failure is no fault of the turn, the timer comes again instead. */
   @Override
   public void fail(BoroughException failure, RequestQueue queue) {
-    if (TriggeredTurn.isOfTurn(failure) && batched.failure() == null) {
+    if ((TriggeredTurn.isOfTurn(failure) || isFull(failure)) && batched.failure() == null) {
       queue.addFirst(call.request().with(new TimerBatch.Item(batched.batch(), batched.index(), failure.getMessage())));
     } else {
       call.fail(failure);
     }
+  }
+
+  /** An outbox may stay full until an operator acts, and the partition's later timers must not wait for that. */
+  private boolean isFull(BoroughException failure) {
+    return failure.code() == ErrorCode.OVERLOADED && view != null && view.hasMessagesOrTasks();
   }
 }

@@ -6,12 +6,14 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import io.borough.Borough;
 import io.borough.DeadLetter;
+import io.borough.OutboxMessage;
 import io.borough.PartitionActor;
 import io.borough.Payload;
 import io.borough.ReadTurn;
 import io.borough.ScanOptions;
 import io.borough.ServiceActor;
 import io.borough.Shared;
+import io.borough.Timer;
 import io.borough.Turn;
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
@@ -82,6 +84,15 @@ public class MessagesTest {
     @Override
     public Future<Void> undelivered(Turn turn, DeadLetter letter) {
       store(turn, letter.message().body() + " refused by " + letter.receiver() + ": " + letter.refusal().reason());
+      return Future.succeededFuture();
+    }
+
+    @Override
+    public Future<Void> timer(Turn turn, Timer timer) {
+      if (timer.id().equals("sends")) {
+        turn.send("box/anybody", Payload.of("from a timer"));
+      }
+      store(turn, timer.id());
       return Future.succeededFuture();
     }
 
@@ -291,6 +302,22 @@ public class MessagesTest {
   }
 
   @Test
+  void theDueMessagesOfASenderAreReleasedByOneWriteSoThatNonePassesAnother() {
+    String from = name("box");
+    String to = name("box");
+    Promise<Void> released = Promise.promise();
+    RECEIVERS.put(to, turn -> released.future());
+    await(step(from, turn -> List.of("one", "two", "three")
+        .forEach(text -> turn.sendAfter(Duration.ofMillis(20), to, Payload.of(text)))));
+    List<OutboxMessage> queued = Awaitility.await().until(() -> await(node.partition(from).outbox(null, 10)),
+        messages -> messages.stream().allMatch(message -> message.due() == null));
+    released.complete();
+    long first = queued.get(0).number(); // only the messages of one write have consecutive numbers
+    assertThat(queued).extracting(OutboxMessage::number).containsExactly(first, first + 1, first + 2);
+    awaitTexts(to, "one", "two", "three");
+  }
+
+  @Test
   void messagesAfterTheDropOfBothPartitionsAreNew() {
     String from = name("box");
     String to = name("box");
@@ -330,6 +357,19 @@ public class MessagesTest {
   }
 
   @Test
+  void aTimerThatFindsTheOutboxFullShowsItsFailureAndLetsLaterTimersRun() {
+    String from = name("small");
+    await(step(from, turn -> {
+      IntStream.range(0, SMALL_OUTBOX).forEach(i -> turn.sendAfter(Duration.ofDays(1), from, Payload.of("later")));
+      turn.setTimer("sends", Duration.ZERO, null).setTimer("stores", Duration.ofMillis(1), null);
+    }));
+    awaitTexts(from, "stores");
+    assertThat(await(node.partition(from).timers(null, 10))).singleElement()
+        .satisfies(timer -> assertThat(timer.lastFailure()).contains("maxOutbox"));
+    await(node.partition(from).drop());
+  }
+
+  @Test
   void badInputFailsTheTurnWithItsCodeEvenWhenTheActorCatchesIt() {
     String to = name("box");
     Map<Consumer<Turn>, ErrorCode> inputs = Map.of(
@@ -346,6 +386,25 @@ public class MessagesTest {
     })).code()).isEqualTo(code));
     await(send(from, to, "good"));
     awaitTexts(to, "good");
+    assertThat(texts(from)).isEmpty();
+  }
+
+  @Test
+  void aBadTypedCallFailsTheTurnEvenWhenTheActorCatchesIt() {
+    String from = name("box");
+    List<Consumer<Turn>> inputs = List.of(
+        turn -> turn.send(Diary.class, "diary/1", Diary::size),
+        turn -> turn.sendAfter(Duration.ofDays(1), Diary.class, "diary/1", null),
+        turn -> turn.send("box/closed", Payload.of("x")).onRefusal(Diary.class, me -> { }),
+        turn -> turn.setTimer("t", Duration.ofDays(1), Diary.class, Diary::size),
+        turn -> turn.setTimer("t", Instant.now(), String.class, String::length),
+        turn -> turn.setPeriodic("t", Duration.ofDays(1), Diary.class, me -> { }));
+    for (Consumer<Turn> input : inputs) {
+      assertThat(failureOf(step(from, turn -> {
+        turn.put(Buffer.buffer().appendLong(1), Buffer.buffer("written"));
+        assertThat(catchThrowableOfType(BoroughException.class, () -> input.accept(turn))).isNotNull();
+      }))).extracting(BoroughException::code).isEqualTo(ErrorCode.INVALID_ARGUMENT);
+    }
     assertThat(texts(from)).isEmpty();
   }
 

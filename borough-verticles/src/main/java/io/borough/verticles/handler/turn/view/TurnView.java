@@ -1,5 +1,6 @@
 package io.borough.verticles.handler.turn.view;
 
+import io.borough.ActorCalls.TurnWrites;
 import io.borough.DeadLetter;
 import io.borough.KeyRange;
 import io.borough.OutgoingMessage;
@@ -40,7 +41,7 @@ import java.util.function.Supplier;
  *
  * <p>Thread: the actor's context.
  */
-public final class TurnView extends ReadView implements Turn {
+public final class TurnView extends ReadView implements Turn, TurnWrites {
   private final BatchClient batch;
   private final Overlay own;
   private final TurnOrigin origin;
@@ -162,12 +163,31 @@ public final class TurnView extends ReadView implements Turn {
       check(() -> batch.countOther(added.bytes()));
       return added;
     });
-    return undo -> use(() -> {
-      int bytes = message.onRefusal(undo);
-      rules.checkMethod(partition(), undo);
-      check(() -> batch.countOther(bytes));
-      return null;
-    });
+    return new Sent(message);
+  }
+
+  /** A message of this turn. */
+  private final class Sent implements OutgoingMessage, TurnWrites {
+    private final TurnOutbox.Message message;
+
+    Sent(TurnOutbox.Message message) {
+      this.message = message;
+    }
+
+    @Override
+    public void onRefusal(Payload undo) {
+      use(() -> {
+        int bytes = message.onRefusal(undo);
+        rules.checkMethod(partition(), undo);
+        check(() -> batch.countOther(bytes));
+        return null;
+      });
+    }
+
+    @Override
+    public void refuse(BoroughException why) {
+      TurnView.this.refuse(why);
+    }
   }
 
   @Override
@@ -204,9 +224,16 @@ public final class TurnView extends ReadView implements Turn {
       Feature.MESSAGES.require(featureLevel.getAsInt());
       return write.get();
     } catch (BoroughException e) {
-      batch.refuse(e);
-      refusedUse = refusedUse == null ? e : refusedUse;
+      refuse(e);
       throw e;
+    }
+  }
+
+  @Override
+  public void refuse(BoroughException why) {
+    if (!hasEnded()) {
+      batch.refuse(why);
+      refusedUse = refusedUse == null ? why : refusedUse;
     }
   }
 
@@ -349,6 +376,11 @@ public final class TurnView extends ReadView implements Turn {
   /** Returns whether the turn has written something, or has tried to. */
   public boolean hasWrites() {
     return batch.refusal() != null || !batch.isEmpty();
+  }
+
+  /** Returns whether the turn sends messages or changes tasks, for which the partition may lack the capacity. */
+  public boolean hasMessagesOrTasks() {
+    return outbox != null || tasks != null;
   }
 
   /** Returns why a turn has failed, given how its actor has ended; null when it has succeeded. */
