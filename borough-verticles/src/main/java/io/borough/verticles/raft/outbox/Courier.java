@@ -18,10 +18,10 @@ public interface Courier {
   /** Delivers messages. The future completes on the caller's context. */
   Future<Delivered> deliver(String receiver, List<QueuedMessage> messages);
 
-  /** Returns the courier that calls as this node's requests to actors do. */
+  /** Returns the courier that retries as writes do: the receiver's marks make a second copy harmless. */
   static Courier of(RequestRouter router) {
     return (receiver, messages) -> router.<Delivered>call(receiver,
-        (shard, busId) -> new Deliver(shard, receiver, messages), RetryPolicy.TURN, null, DELIVER_MS)
+        (shard, busId) -> new Deliver(shard, receiver, messages), RetryPolicy.WRITE, null, DELIVER_MS)
         .map(RoutedReply::reply);
   }
 }
