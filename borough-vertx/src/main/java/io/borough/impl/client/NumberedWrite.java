@@ -80,7 +80,8 @@ final class NumberedWrite {
         .recover(cause -> {
           ErrorCode code = Failures.of(cause).code();
           if (code == ErrorCode.PARTITION_MOVED && deadline.remainingMs() > NEWER_RING_MS) {
-            return newerRing().compose(waited -> send(session));
+            return newerRing().compose(waited -> // a late timer may have left no time for an answer
+                deadline.remainingMs() > NEWER_RING_MS ? send(session) : Future.failedFuture(cause));
           } else if (code != ErrorCode.SESSION_EXPIRED || session >= MAX_SESSIONS) {
             return Future.failedFuture(cause);
           }
