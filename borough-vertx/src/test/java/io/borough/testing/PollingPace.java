@@ -10,6 +10,9 @@ import org.junit.platform.launcher.LauncherSessionListener;
  * Has every wait for a condition look at once, and then after 5 ms, 10 ms and so on, up to every 100 ms. Awaitility's
  * own pace is 100 ms also before the first look, which most of the suite's waits would spend on what is true already.
  *
+ * <p>A wait does not fail by what any other thread of the JVM throws, unless its test asks for that: classes run side
+ * by side, and Vert.x's workers throw when they end after their Vert.x has closed.
+ *
  * <p>Registered in META-INF/services.
  */
 public final class PollingPace implements LauncherSessionListener {
@@ -20,6 +23,7 @@ public final class PollingPace implements LauncherSessionListener {
   public void launcherSessionOpened(LauncherSession session) {
     Awaitility.setDefaultPollDelay(Duration.ZERO);
     Awaitility.setDefaultPollInterval(IterativePollInterval.iterative(PollingPace::next, FIRST));
+    Awaitility.doNotCatchUncaughtExceptionsByDefault();
   }
 
   private static Duration next(Duration last) {
