@@ -37,7 +37,7 @@ final class TaskVerifier {
     }
   }
 
-  /** Is given each record of a space. */
+  /** Receives each record of a space. */
   private interface Visitor {
     void visit(byte[] key, byte[] value) throws RocksDBException;
   }

@@ -91,7 +91,7 @@ class GroupChangesTest {
     assertThat(a.get("after")).isEqualTo("2");
   }
 
-  /** A coordinator that did not hear the answer asks again. */
+  /** A coordinator that did not get the answer asks again. */
   @Test
   void aChangeThatIsDoneIsDoneAgain() {
     b.open(group);

@@ -13,13 +13,13 @@ public interface Order {
   @Shared
   Future<Status> status();
 
-  /** Is the stock's answer. */
+  /** Takes the stock's answer. */
   Future<Void> reserved();
 
-  /** Is called when the stock has refused. */
+  /** Takes the stock's refusal. */
   Future<Void> soldOut();
 
-  /** Is called by the order's timer. */
+  /** Runs when the order's timer is due. */
   Future<Void> lapse();
 
   /** What a customer buys, and how long the order may take. */

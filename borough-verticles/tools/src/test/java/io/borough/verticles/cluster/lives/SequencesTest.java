@@ -48,7 +48,7 @@ class SequencesTest {
     }
   }
 
-  /** A step that the model does not allow would be skipped without a word. */
+  /** A step that the model does not allow would be skipped silently. */
   @Test
   void theSequenceOfEveryBuildRunsEachKindOfStep() {
     after(LivesTest.EACH_KIND);
