@@ -177,6 +177,12 @@
       </dependency>
       <dependency>
         <groupId>io.borough</groupId>
+        <artifactId>borough-tools</artifactId>
+        <version>${project.version}</version>
+        <type>test-jar</type>
+      </dependency>
+      <dependency>
+        <groupId>io.borough</groupId>
         <artifactId>borough-junit5</artifactId>
         <version>${project.version}</version>
       </dependency>

@@ -85,6 +85,12 @@
       <type>test-jar</type>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>io.borough</groupId>
+      <artifactId>borough-tools</artifactId>
+      <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
     <!-- Vert.x uses this tracer only when its options ask for tracing, so other tests run without it. -->
     <dependency>
       <groupId>io.vertx</groupId>

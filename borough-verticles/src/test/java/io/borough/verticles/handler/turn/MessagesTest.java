@@ -6,12 +6,14 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import io.borough.Borough;
 import io.borough.DeadLetter;
+import io.borough.OutboxMessage;
 import io.borough.PartitionActor;
 import io.borough.Payload;
 import io.borough.ReadTurn;
 import io.borough.ScanOptions;
 import io.borough.ServiceActor;
 import io.borough.Shared;
+import io.borough.Timer;
 import io.borough.Turn;
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
@@ -19,11 +21,10 @@ import io.borough.error.HandlerException;
 import io.borough.options.ActorOptions;
 import io.borough.options.RequestOptions;
 import io.borough.testing.NodeTest;
-import io.borough.verticles.kit.LocalCluster;
+import io.borough.verticles.kit.SharedNode;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.buffer.Buffer;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -36,14 +37,13 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Messages between the partitions of one node's three shards. */
 @NodeTest
-class MessagesTest {
+public class MessagesTest {
   private static final int SMALL_OUTBOX = 5;
   private static final RequestOptions PATIENT = new RequestOptions().setTimeoutMs(60_000);
   private static final Map<String, Consumer<Turn>> STEPS = new ConcurrentHashMap<>(); // by the body of a request
@@ -51,10 +51,8 @@ class MessagesTest {
   private static final Map<String, AtomicInteger> ACTIVATIONS = new ConcurrentHashMap<>();
   private static final AtomicInteger NAMES = new AtomicInteger();
 
-  @TempDir
-  private static Path folder;
-
-  private static LocalCluster cluster;
+  @RegisterExtension
+  private static SharedNode shared = new SharedNode();
   private static Borough node;
 
   /** Runs a test's step for a request, and stores the texts of messages and refusals in their order. */
@@ -86,6 +84,15 @@ class MessagesTest {
     @Override
     public Future<Void> undelivered(Turn turn, DeadLetter letter) {
       store(turn, letter.message().body() + " refused by " + letter.receiver() + ": " + letter.refusal().reason());
+      return Future.succeededFuture();
+    }
+
+    @Override
+    public Future<Void> timer(Turn turn, Timer timer) {
+      if (timer.id().equals("sends")) {
+        turn.send("box/anybody", Payload.of("from a timer"));
+      }
+      store(turn, timer.id());
       return Future.succeededFuture();
     }
 
@@ -140,18 +147,11 @@ class MessagesTest {
 
   @BeforeAll
   static void start() {
-    cluster = new LocalCluster(folder.resolve("cluster"));
-    node = cluster.add(cluster.options(0).setShards(3));
-    cluster.awaitSettled();
+    node = shared.borough();
     await(node.deployActor("box/*", Mailbox::new, new ActorOptions()));
     await(node.deployActor("small/*", Mailbox::new,
         new ActorOptions().setMaxOutbox(SMALL_OUTBOX).setMaxMessageAttempts(2)));
     await(node.deployService("diary/*", Diary.class, DiaryActor::new, new ActorOptions()));
-  }
-
-  @AfterAll
-  static void stop() {
-    cluster.close();
   }
 
   private static String name(String kind) {
@@ -302,6 +302,22 @@ class MessagesTest {
   }
 
   @Test
+  void theDueMessagesOfASenderAreReleasedByOneWriteSoThatNonePassesAnother() {
+    String from = name("box");
+    String to = name("box");
+    Promise<Void> released = Promise.promise();
+    RECEIVERS.put(to, turn -> released.future());
+    await(step(from, turn -> List.of("one", "two", "three")
+        .forEach(text -> turn.sendAfter(Duration.ofMillis(20), to, Payload.of(text)))));
+    List<OutboxMessage> queued = Awaitility.await().until(() -> await(node.partition(from).outbox(null, 10)),
+        messages -> messages.stream().allMatch(message -> message.due() == null));
+    released.complete();
+    long first = queued.get(0).number(); // only the messages of one write have consecutive numbers
+    assertThat(queued).extracting(OutboxMessage::number).containsExactly(first, first + 1, first + 2);
+    awaitTexts(to, "one", "two", "three");
+  }
+
+  @Test
   void messagesAfterTheDropOfBothPartitionsAreNew() {
     String from = name("box");
     String to = name("box");
@@ -341,6 +357,19 @@ class MessagesTest {
   }
 
   @Test
+  void aTimerThatFindsTheOutboxFullShowsItsFailureAndLetsLaterTimersRun() {
+    String from = name("small");
+    await(step(from, turn -> {
+      IntStream.range(0, SMALL_OUTBOX).forEach(i -> turn.sendAfter(Duration.ofDays(1), from, Payload.of("later")));
+      turn.setTimer("sends", Duration.ZERO, null).setTimer("stores", Duration.ofMillis(1), null);
+    }));
+    awaitTexts(from, "stores");
+    assertThat(await(node.partition(from).timers(null, 10))).singleElement()
+        .satisfies(timer -> assertThat(timer.lastFailure()).contains("maxOutbox"));
+    await(node.partition(from).drop());
+  }
+
+  @Test
   void badInputFailsTheTurnWithItsCodeEvenWhenTheActorCatchesIt() {
     String to = name("box");
     Map<Consumer<Turn>, ErrorCode> inputs = Map.of(
@@ -357,6 +386,25 @@ class MessagesTest {
     })).code()).isEqualTo(code));
     await(send(from, to, "good"));
     awaitTexts(to, "good");
+    assertThat(texts(from)).isEmpty();
+  }
+
+  @Test
+  void aBadTypedCallFailsTheTurnEvenWhenTheActorCatchesIt() {
+    String from = name("box");
+    List<Consumer<Turn>> inputs = List.of(
+        turn -> turn.send(Diary.class, "diary/1", Diary::size),
+        turn -> turn.sendAfter(Duration.ofDays(1), Diary.class, "diary/1", null),
+        turn -> turn.send("box/closed", Payload.of("x")).onRefusal(Diary.class, me -> { }),
+        turn -> turn.setTimer("t", Duration.ofDays(1), Diary.class, Diary::size),
+        turn -> turn.setTimer("t", Instant.now(), String.class, String::length),
+        turn -> turn.setPeriodic("t", Duration.ofDays(1), Diary.class, me -> { }));
+    for (Consumer<Turn> input : inputs) {
+      assertThat(failureOf(step(from, turn -> {
+        turn.put(Buffer.buffer().appendLong(1), Buffer.buffer("written"));
+        assertThat(catchThrowableOfType(BoroughException.class, () -> input.accept(turn))).isNotNull();
+      }))).extracting(BoroughException::code).isEqualTo(ErrorCode.INVALID_ARGUMENT);
+    }
     assertThat(texts(from)).isEmpty();
   }
 

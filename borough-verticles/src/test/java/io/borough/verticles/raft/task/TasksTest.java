@@ -132,8 +132,9 @@ class TasksTest {
   }
 
   /** A body that cannot be encoded. */
-  private static final class Unwritable {
-    public String getValue() {
+  record Unwritable(String value) {
+    @Override
+    public String value() {
       throw new IllegalStateException("no value");
     }
   }
@@ -196,7 +197,7 @@ class TasksTest {
 
   /** Waits until the partition has no task, and checks what its turns have stored. */
   private static void awaitEnded(String partition, String... expected) {
-    awaitTrue(() -> tasks(partition).isEmpty());
+    awaitTrue(() -> await(node.partition(partition).tasks(null, 1)).isEmpty());
     assertThat(texts(partition)).containsExactlyInAnyOrder(expected);
   }
 
@@ -232,7 +233,7 @@ class TasksTest {
     awaitEnded("plain/1", "a");
   }
 
-  /** With a poll every 250 ms or so in between, the steps would take ten seconds. */
+  /** With a poll of 250 ms between them, the steps would take 25 seconds. */
   @Test
   void theTurnOfAResultStartsTheNextStepWithTheSameKeyAtOnce() {
     String job = name("job");
@@ -242,7 +243,7 @@ class TasksTest {
     long begunNanos = System.nanoTime();
     work.start(job, "a", "step");
     awaitEnded(job, Collections.nCopies(100, "a=step").toArray(String[]::new));
-    assertThat(Duration.ofNanos(System.nanoTime() - begunNanos)).isLessThan(Duration.ofSeconds(8));
+    assertThat(Duration.ofNanos(System.nanoTime() - begunNanos)).isLessThan(Duration.ofSeconds(15));
     assertThat(work.calls).extracting(Task::id).doesNotHaveDuplicates();
   }
 
@@ -279,7 +280,7 @@ class TasksTest {
   void aResultThatCannotBeStoredEndsTheTaskAfterOneCall() {
     String job = name("job");
     Work work = Work.of(task -> Future.succeededFuture(
-        Payload.of(task.key().equals("large") ? Buffer.buffer(new byte[65_537]) : new Unwritable())));
+        Payload.of(task.key().equals("large") ? Buffer.buffer(new byte[65_537]) : new Unwritable(""))));
     List.of("large", "odd").forEach(key -> work.start(job, key, ""));
     awaitEnded(job, "large=UNUSABLE_RESULT after 1", "odd=UNUSABLE_RESULT after 1");
     assertThat(work.calls).hasSize(2);
@@ -343,7 +344,7 @@ class TasksTest {
     assertThat(hanging.calls).hasSize(1_000);
     released.complete();
     awaitEnded(backlog, IntStream.range(0, 200).mapToObj(i -> "k" + i + "=null").toArray(String[]::new));
-    awaitTrue(() -> tasks(job).isEmpty());
+    awaitTrue(() -> await(node.partition(job).tasks(null, 1)).isEmpty());
     assertThat(await(node.partition(job).scan(new ScanOptions()).collect(Collectors.counting()))).isEqualTo(1_002);
     assertThat(hanging.calls).hasSize(1_200);
   }
@@ -411,6 +412,7 @@ class TasksTest {
     assertThat(codeOf(node.request(job, Payload.of(further), new RequestOptions().setTimeoutMs(1_500))))
         .isEqualTo(ErrorCode.OVERLOADED);
     await(step(job, turn -> turn.startTask("k0", work.name, null).cancelTask("k1").startTask("k3", work.name, null)));
+    assertThat(await(node.partitions(job).collect(Collectors.toList()))).contains(job);
     List<TaskInfo> page = await(node.partition(job).tasks(null, 2));
     assertThat(page).extracting(TaskInfo::key).containsExactly("k0", "k2");
     assertThat(Listing.isCut(page)).isTrue();

@@ -1,5 +1,6 @@
 package io.borough.verticles.handler.turn.view;
 
+import io.borough.ActorCalls.TurnWrites;
 import io.borough.DeadLetter;
 import io.borough.Invocation.Kind;
 import io.borough.KeyRange;
@@ -42,7 +43,7 @@ import java.util.function.UnaryOperator;
  *
  * <p>Thread: the actor's context.
  */
-public final class TurnView extends ReadView implements Turn {
+public final class TurnView extends ReadView implements Turn, TurnWrites {
   private final BatchClient batch;
   private final Overlay own;
   private final TurnOrigin origin;
@@ -187,12 +188,33 @@ public final class TurnView extends ReadView implements Turn {
       check(() -> batch.countOther(added.bytes()));
       return added;
     });
-    return undo -> use(() -> {
-      int bytes = message.onRefusal(undo == null ? null : carried.apply(undo));
-      rules.checkMethod(partition(), undo);
-      check(() -> batch.countOther(bytes));
-      return null;
-    });
+    return new Sent(message, carried);
+  }
+
+  /** A message of this turn. */
+  private final class Sent implements OutgoingMessage, TurnWrites {
+    private final TurnOutbox.Message message;
+    private final UnaryOperator<Payload> carried; // adds the headers that the message passes on
+
+    Sent(TurnOutbox.Message message, UnaryOperator<Payload> carried) {
+      this.message = message;
+      this.carried = carried;
+    }
+
+    @Override
+    public void onRefusal(Payload undo) {
+      use(() -> {
+        int bytes = message.onRefusal(undo == null ? null : carried.apply(undo));
+        rules.checkMethod(partition(), undo);
+        check(() -> batch.countOther(bytes));
+        return null;
+      });
+    }
+
+    @Override
+    public void refuse(BoroughException why) {
+      TurnView.this.refuse(why);
+    }
   }
 
   @Override
@@ -229,9 +251,16 @@ public final class TurnView extends ReadView implements Turn {
       Feature.MESSAGES.require(featureLevel.getAsInt());
       return write.get();
     } catch (BoroughException e) {
-      batch.refuse(e);
-      refusedUse = refusedUse == null ? e : refusedUse;
+      refuse(e);
       throw e;
+    }
+  }
+
+  @Override
+  public void refuse(BoroughException why) {
+    if (!hasEnded()) {
+      batch.refuse(why);
+      refusedUse = refusedUse == null ? why : refusedUse;
     }
   }
 
@@ -378,6 +407,11 @@ public final class TurnView extends ReadView implements Turn {
   /** Returns whether the turn has written something, or has tried to. */
   public boolean hasWrites() {
     return batch.refusal() != null || !batch.isEmpty();
+  }
+
+  /** Returns whether the turn sends messages or changes tasks, for which the partition may lack the capacity. */
+  public boolean hasMessagesOrTasks() {
+    return outbox != null || tasks != null;
   }
 
   /** Returns why a turn has failed, given how its actor has ended; null when it has succeeded. */
