@@ -566,6 +566,15 @@ public interface Borough {
   Future<RingInfo> ring();
 
   /**
+   * Returns the calls for backups.
+   *
+   * @return an object that may be kept over restarts; no I/O
+   */
+  default Admin admin() {
+    throw Unimplemented.failure(this, "admin");
+  }
+
+  /**
    * Checks whether this node should be sent requests. The answer is that of the gateway's {@code /health/ready}, also
    * on a node without a gateway. A CLIENT is ready when it has started and knows a leader for every shard.
    *

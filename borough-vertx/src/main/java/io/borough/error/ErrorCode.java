@@ -161,12 +161,14 @@ public enum ErrorCode {
   /** An unforeseen failure. */
   INTERNAL(304),
 
-  // 4xx storage: a replica's disk failed; an operator must check it
+  // 4xx storage: a replica's disk or the target of backups failed; an operator must check it
 
   /** The data read from the disk differs from the data written. */
   CORRUPT_DATA(400),
   /** The disk refused a read or a write. */
   STORAGE_FAILED(401),
+  /** The target of backups cannot be read or written, or a backup was not completed; the message names the cause. */
+  BACKUP_FAILED(402),
 
   // 5xx the application's answer
 

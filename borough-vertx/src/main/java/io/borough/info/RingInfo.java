@@ -19,6 +19,8 @@ import java.util.stream.Collectors;
  *     the last node has a newer version, and never falls
  * @param nodes the nodes, by id
  * @param shards the shards, by number
+ * @param resting whether the cluster was restored from a backup, and its timers, messages and tasks wait for
+ *     {@link io.borough.Admin#resume}
  */
 public record RingInfo(
     String clusterName,
@@ -27,13 +29,20 @@ public record RingInfo(
     int redundancy,
     int featureLevel,
     List<NodeInfo> nodes,
-    List<ShardInfo> shards) {
+    List<ShardInfo> shards,
+    boolean resting) {
   /** Copies the lists. */
   public RingInfo {
     Objects.requireNonNull(clusterName, "clusterName");
     Objects.requireNonNull(clusterId, "clusterId");
     nodes = List.copyOf(nodes);
     shards = List.copyOf(shards);
+  }
+
+  /** Creates the ring of a cluster that does not rest. */
+  public RingInfo(String clusterName, String clusterId, long epoch, int redundancy, int featureLevel,
+      List<NodeInfo> nodes, List<ShardInfo> shards) {
+    this(clusterName, clusterId, epoch, redundancy, featureLevel, nodes, shards, false);
   }
 
   /**
@@ -64,15 +73,17 @@ public record RingInfo(
   /**
    * Returns the JSON form that the gateway sends.
    *
-   * @return {@code {"clusterName","clusterId","epoch","redundancy","featureLevel","nodes","shards"}}
+   * @return {@code {"clusterName","clusterId","epoch","redundancy","featureLevel","nodes","shards"}}, and
+   *     {@code "resting":true} while the cluster rests
    */
   public JsonObject toJson() {
     JsonArray nodesJson = new JsonArray();
     nodes.forEach(node -> nodesJson.add(node.toJson()));
     JsonArray shardsJson = new JsonArray();
     shards.forEach(shard -> shardsJson.add(shard.toJson()));
-    return new JsonObject().put("clusterName", clusterName).put("clusterId", clusterId).put("epoch", epoch)
+    JsonObject json = new JsonObject().put("clusterName", clusterName).put("clusterId", clusterId).put("epoch", epoch)
         .put("redundancy", redundancy).put("featureLevel", featureLevel).put("nodes", nodesJson)
         .put("shards", shardsJson);
+    return resting ? json.put("resting", true) : json;
   }
 }

@@ -145,6 +145,7 @@ public final class BoroughOptions extends AbstractOptions<BoroughOptions> implem
   private static final Option<StreamOptions> STREAM = SCHEMA.nested("stream", StreamOptions::new, StreamOptions::new);
   private static final Option<SecurityOptions> SECURITY =
       SCHEMA.nested("security", SecurityOptions::new, SecurityOptions::new);
+  private static final Option<BackupOptions> BACKUP = SCHEMA.nested("backup", BackupOptions::new, BackupOptions::new);
   private static final Option<PlacementOptions> PLACEMENT =
       SCHEMA.nested("placement", PlacementOptions::new, PlacementOptions::new);
 
@@ -188,6 +189,7 @@ public final class BoroughOptions extends AbstractOptions<BoroughOptions> implem
     PlacementOptions placement = getPlacement();
     SecurityOptions security = getSecurity();
     validateAddresses();
+    getBackup().validate();
     long batchBytes = getMaxBatchBytes();
     atMost("maxValueBytes", getMaxValueBytes(), "maxBatchBytes", batchBytes);
     atMost("maxBatchBytes and 64 KiB", batchBytes + ENTRY_FRAME_BYTES, "raft.maxEntryBytes", raft.getMaxEntryBytes());
@@ -827,5 +829,21 @@ public final class BoroughOptions extends AbstractOptions<BoroughOptions> implem
    */
   public BoroughOptions setTracing(boolean tracing) {
     return set(TRACING, tracing);
+  }
+
+  /** {@return the options of backups; the settings themselves, so that one of them can be set in place; never null} */
+  public BackupOptions getBackup() {
+    return get(BACKUP);
+  }
+
+  /**
+   * Sets the options of backups.
+   *
+   * @param backup copied
+   * @return this
+   * @throws NullPointerException when null
+   */
+  public BoroughOptions setBackup(BackupOptions backup) {
+    return set(BACKUP, backup);
   }
 }

@@ -1,5 +1,6 @@
 package io.borough.verticles.node;
 
+import io.borough.Admin;
 import io.borough.Entry;
 import io.borough.OutboxSummary;
 import io.borough.Partition;
@@ -173,6 +174,11 @@ final class GatewayNodeView implements GatewayNode {
   public Future<Void> leave(String leaver) {
     BusId self = network.messenger().busId();
     return network.messenger().request(self, new LeaveRequest(new NodeId(leaver)), LEAVE_TIMEOUT_MS).mapEmpty();
+  }
+
+  @Override
+  public Admin admin(long timeoutMs) {
+    return cluster.admin(timeoutMs);
   }
 
   @Override

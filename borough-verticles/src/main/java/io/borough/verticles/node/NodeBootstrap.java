@@ -18,6 +18,7 @@ import io.borough.info.NodeState;
 import io.borough.options.BoroughOptions;
 import io.borough.options.Transport;
 import io.borough.verticles.access.PortGuards;
+import io.borough.verticles.backup.BackupVerticle;
 import io.borough.verticles.bus.SeparateEventLoops;
 import io.borough.verticles.gateway.GatewayVerticle;
 import io.borough.verticles.gateway.route.HealthProbes;
@@ -93,9 +94,9 @@ public final class NodeBootstrap implements NodeLifecycle.Run {
    */
   public record Application(HandlerPool handlers, DeploymentRegistry registry, Supplier<Future<?>> deployments) {}
 
-  /** A node whose storage and Raft are deployed. */
-  private record Data(
-      NodeHome home, NodeNetwork.Opened network, PartDeployer parts, RocksStores stores, RaftVerticle raft) {}
+  /** A node whose storage, Raft and backups are deployed. */
+  private record Data(NodeHome home, NodeNetwork.Opened network, PartDeployer parts, RocksStores stores,
+      RaftVerticle raft, BackupVerticle backups) {}
 
   /** A node that takes requests. Its gateway has bound {@code httpPort}, unless that is {@link #NO_GATEWAY}. */
   private record Front(Data data, RequestDispatcherVerticle dispatcher, int httpPort, HealthProbes probes) {
@@ -179,7 +180,7 @@ public final class NodeBootstrap implements NodeLifecycle.Run {
     });
   }
 
-  /** Deploys storage and Raft. */
+  /** Deploys storage, Raft and backups. */
   private Future<Data> deployData(NodeHome home, NodeNetwork.Opened network) {
     PartDeployer parts = new PartDeployer(network.vertx(), client.messengerContext(), resources,
         new EventLoopWatchdog(2 * options.getRaft().getElectionTimeoutMs(), this::stepDownOnStall));
@@ -198,8 +199,14 @@ public final class NodeBootstrap implements NodeLifecycle.Run {
           RaftVerticle raft = new RaftVerticle(raftConfig(home, port), client.messenger(), stores, peers,
               client.routes(), Courier.of(client.router()), taskFunctions(network.vertx()));
           leading = raft;
-          return parts.deploy(raft).map(new Data(home, network, parts, stores, raft));
-        }));
+          return parts.deploy(raft).map(raft);
+        }))
+        .compose(raft -> {
+          BackupVerticle backups = new BackupVerticle(new BackupVerticle.Setup(home.nodeId(), options.getBackup(),
+              home.folder().checkpoints(), stores::verifyFile, client.clock()), home.backups(), client.messenger(),
+              client.router(), client.membership());
+          return parts.deploy(backups).map(new Data(home, network, parts, stores, raft, backups));
+        });
   }
 
   private RaftConfig raftConfig(NodeHome home, int port) {
@@ -240,7 +247,7 @@ public final class NodeBootstrap implements NodeLifecycle.Run {
             client.membership(), client.routes()::featureLevel, client.budget(), client.refusals())))
         .compose(deployed -> {
           NodeGauges gauges = new NodeGauges(
-              List.of(data.raft(), data.stores(), dispatcher, guards, openFailures),
+              List.of(data.raft(), data.stores(), data.backups(), dispatcher, guards, openFailures),
               client.routes()::featureLevel, client.budget(), client.streams(), data.home().certificates());
           resources.add(gauges.publish(given, nodeId));
           GatewayNodeView view = viewOf(data, gauges);

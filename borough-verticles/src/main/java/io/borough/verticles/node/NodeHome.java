@@ -1,5 +1,6 @@
 package io.borough.verticles.node;
 
+import io.borough.error.ErrorCode;
 import io.borough.impl.node.ResourceStack;
 import io.borough.impl.node.TransportChoice;
 import io.borough.impl.node.UnusedOptions;
@@ -7,6 +8,8 @@ import io.borough.impl.security.NodeCertificates;
 import io.borough.impl.topology.NodeId;
 import io.borough.options.BoroughOptions;
 import io.borough.verticles.access.AccessControl;
+import io.borough.verticles.backup.store.BackupStores;
+import io.borough.verticles.backup.store.BackupTarget;
 import io.borough.verticles.bus.BusAddresses;
 import io.borough.verticles.logging.EscapingLogger;
 import io.borough.verticles.net.DedicatedThread;
@@ -26,8 +29,10 @@ import org.slf4j.Logger;
  * What a node has on its machine before it talks to others: the result of the first step of its start.
  *
  * @param certificates null without
+ * @param backups null without the option {@code backup.to}
  */
-record NodeHome(DataFolder folder, HostAddress host, NodeCertificates certificates, TransportChoice transport) {
+record NodeHome(DataFolder folder, HostAddress host, NodeCertificates certificates, TransportChoice transport,
+    BackupTarget backups) {
   private static final Logger LOG = EscapingLogger.of(NodeHome.class);
 
   /**
@@ -49,6 +54,7 @@ record NodeHome(DataFolder folder, HostAddress host, NodeCertificates certificat
       AccessControl.requireFor(host.bound(), options.getSecurity());
     }
     Path path = Path.of(options.getDataDir());
+    BackupTarget backups = openBackups(options.getBackup().getTo(), path, resources);
     boolean isNew = !DataFolder.isKnown(path); // opening a known folder first shows whether another process uses it
     TransportChoice transport = TransportChoice.of(given, options, resources);
     warnOfUnused(options, given, transport);
@@ -64,7 +70,24 @@ record NodeHome(DataFolder folder, HostAddress host, NodeCertificates certificat
     if (!isNew) {
       checkPorts(options, given == null, transport, host);
     }
-    return new NodeHome(folder, host, certificates, transport);
+    return new NodeHome(folder, host, certificates, transport, backups);
+  }
+
+  /** Checks the option alone: a node starts and serves while its target cannot be reached. */
+  private static BackupTarget openBackups(String to, Path data, ResourceStack resources) {
+    if (to.isEmpty()) {
+      return null;
+    }
+    BackupTarget target = new BackupTarget(BackupStores.open("backup.to", to));
+    resources.add(() -> DedicatedThread.run("close", () -> {
+      target.close();
+      return null;
+    }));
+    if (BackupStores.isWithin(to, data)) {
+      throw ErrorCode.INVALID_OPTION.failure("backup.to: " + target + " is within the data folder, and would be lost"
+          + " with it");
+    }
+    return target;
   }
 
   /** Warns of the options that the transport cannot use. Programs of earlier releases set them, and must start. */

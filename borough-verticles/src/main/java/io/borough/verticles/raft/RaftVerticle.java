@@ -3,6 +3,8 @@ package io.borough.verticles.raft;
 import io.borough.error.ErrorCode;
 import io.borough.error.StorageException;
 import io.borough.impl.client.routing.RoutingTable;
+import io.borough.impl.message.BackupMessages.CheckpointRequest;
+import io.borough.impl.message.BackupMessages.HoldMessages;
 import io.borough.impl.message.DeadlockMessages.HeldWriteRequest;
 import io.borough.impl.message.OutboxListMessages.DeadLettersRequest;
 import io.borough.impl.message.OutboxListMessages.OutboxRequest;
@@ -287,6 +289,7 @@ public final class RaftVerticle extends VerticleBase implements MetricSource {
     private final DeadlineSweep deadlines = new DeadlineSweep(vertx, writes, reads.barrier());
     private final ReplicaHandler replicas =
         new ReplicaHandler(vertx, groups, new ReplicaStatusQuery(messenger, peers));
+    private final CheckpointHandler checkpoints = new CheckpointHandler(vertx, groups, setup.features(), workers);
     private final DeadLeaders deadLeaders =
         new DeadLeaders(vertx, messenger, peers, groups, server.elections(), eventLoop, workers);
     private final List<GroupMonitor> monitors = monitors(options.getElectionTimeoutMs());
@@ -321,6 +324,8 @@ public final class RaftVerticle extends VerticleBase implements MetricSource {
           .on(DigestsRequest.class, replicas::digests)
           .on(ReplicaDiverged.class, replicas::replicaDiverged)
           .on(SnapshotPartsRequest.class, replicas::prepareSnapshotParts)
+          .on(HoldMessages.class, checkpoints::hold)
+          .on(CheckpointRequest.class, checkpoints::checkpoint)
           .onBatchEnd(this::flush);
     }
 
@@ -348,7 +353,7 @@ public final class RaftVerticle extends VerticleBase implements MetricSource {
               arcs::poll,
               lags::poll,
               expiries::poll,
-              writes::poll,
+              group -> writes.poll(group, routes.isResting()),
               timers::poll)),
           timers::measure,
           open -> outboxes.measure(),

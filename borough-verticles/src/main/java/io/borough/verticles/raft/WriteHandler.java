@@ -96,9 +96,13 @@ final class WriteHandler {
     return null;
   }
 
-  /** Notes whether a group takes writes now. */
-  void poll(HostedGroup group) {
-    group.setWritable(refusal(group) == null);
+  /**
+   * Notes whether a group's timers and tasks may write now.
+   *
+   * @param resting whether the cluster was restored and not resumed
+   */
+  void poll(HostedGroup group, boolean resting) {
+    group.setWritable(!resting && refusal(group) == null);
   }
 
   /**

@@ -84,7 +84,8 @@ public final class DataFolder implements AutoCloseable {
     return Files.exists(folder.resolve(NODE_FILE));
   }
 
-  private static FileChannel lock(Path folder) {
+  /** Creates and locks a folder, until the returned file is closed. */
+  static FileChannel lock(Path folder) {
     FileChannel file = null;
     try {
       String owner = PrivateFiles.foreignOwner(folder);
@@ -125,6 +126,9 @@ public final class DataFolder implements AutoCloseable {
   }
 
   private void load(String clusterName) throws IOException {
+    if (Files.exists(folder.resolve(RestoredFolder.MARKER))) {
+      throw RestoredFolder.incomplete("dataDir", folder);
+    }
     byte[] known = readIfThere(nodeFile());
     if (known != null) {
       NodeRecord record = readNode(known);
@@ -254,6 +258,11 @@ public final class DataFolder implements AutoCloseable {
     return folder.resolve("shards");
   }
 
+  /** Returns the folder for the checkpoints of a running backup, which may not exist. */
+  public Path checkpoints() {
+    return shards().resolve(".backup");
+  }
+
   /** Returns whether there is a replica of a Raft group. */
   boolean holds(UUID group) {
     return Files.isDirectory(shards().resolve(group.toString()));
@@ -299,7 +308,7 @@ public final class DataFolder implements AutoCloseable {
    * Returns the content of {@code shards/owner}. It shows that the replicas are this node's: a node without its former
    * replicas would vote in their groups although it has lost writes that it acknowledged.
    */
-  private static byte[] owner(NodeRecord record) {
+  static byte[] owner(NodeRecord record) {
     return (record.nodeId() + "-" + record.incarnation() + "\n").getBytes(StandardCharsets.UTF_8);
   }
 

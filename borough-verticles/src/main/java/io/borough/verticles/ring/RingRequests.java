@@ -5,6 +5,10 @@ import io.borough.error.ErrorCode;
 import io.borough.error.Failures;
 import io.borough.error.RejectedException;
 import io.borough.impl.message.Ack;
+import io.borough.impl.message.BackupMessages.BeginBackup;
+import io.borough.impl.message.BackupMessages.EndBackup;
+import io.borough.impl.message.BackupMessages.ResumeRequest;
+import io.borough.impl.message.BackupMessages.WantBackup;
 import io.borough.impl.message.MembershipMessages.NodeAnnouncement;
 import io.borough.impl.message.RingMessages.BootstrapRequest;
 import io.borough.impl.message.RingMessages.GetNewerRing;
@@ -20,6 +24,7 @@ import io.borough.impl.message.Service;
 import io.borough.impl.topology.BusId;
 import io.borough.impl.topology.NodeId;
 import io.borough.impl.topology.Ring;
+import io.borough.impl.topology.RingBackups;
 import io.borough.impl.topology.RingNode;
 import io.borough.impl.topology.Tombstone;
 import io.borough.impl.transport.Inbound;
@@ -76,6 +81,10 @@ final class RingRequests {
         .on(MoveCompleted.class, this::moveReported)
         .on(ReplicaDeleted.class, this::replicaDeleted)
         .on(ReplicaLost.class, this::replicaLost)
+        .on(WantBackup.class, want -> changeBackups(want, RingBackups::want))
+        .on(BeginBackup.class, begin -> changeBackups(begin, now -> now.begin(begin.message().number())))
+        .on(EndBackup.class, end -> changeBackups(end, now -> now.end(end.message().outcome())))
+        .on(ResumeRequest.class, resume -> changeBackups(resume, RingBackups::resume))
         .on(BootstrapRequest.class, clusterJoin::mayBootstrap);
   }
 
@@ -146,6 +155,23 @@ final class RingRequests {
         ring -> RingTransitions.lost(ring, lost, node.live()));
   }
 
+  /**
+   * Changes the state of backups. The ring is written also when the state stays the same, so that a deposed coordinator
+   * does not answer from its copy. The sender has chosen this node as the coordinator, so nothing is passed on.
+   */
+  private void changeBackups(Inbound<?> inbound, UnaryOperator<RingBackups> next) {
+    if (node.coordinates()) {
+      change(inbound, false, "noting " + inbound.type(), ring -> ring.withBackups(next.apply(ring.backups())),
+          RingReply::new);
+    } else {
+      inbound.fail(notCoordinating());
+    }
+  }
+
+  private BoroughException notCoordinating() {
+    return ErrorCode.NOT_LEADER.failure("node " + node.nodeId() + " does not lead the system shard");
+  }
+
   private static BoroughException noRing() {
     return ErrorCode.NO_RING.failure("this node does not know the ring yet");
   }
@@ -192,7 +218,7 @@ final class RingRequests {
   private void passOn(Inbound<?> inbound, boolean firstHand) {
     BusId target = node.coordinator(node.clusterId());
     if (target == null || !firstHand && !inbound.from().equals(node.busId())) {
-      inbound.fail(ErrorCode.NOT_LEADER.failure("node " + node.nodeId() + " does not lead the system shard"));
+      inbound.fail(notCoordinating());
       return;
     }
     node.messenger().request(target, inbound.message(), Math.max(1, inbound.remainingMs()))

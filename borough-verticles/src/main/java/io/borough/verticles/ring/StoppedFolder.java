@@ -48,6 +48,9 @@ public final class StoppedFolder implements AutoCloseable {
 
   private static StoppedFolder open(Path folder, boolean shared) {
     Path absolute = folder.toAbsolutePath().normalize();
+    if (Files.exists(absolute.resolve(RestoredFolder.MARKER))) {
+      throw RestoredFolder.incomplete("--data", absolute);
+    }
     if (!DataFolder.isKnown(absolute)) {
       throw ErrorCode.DATA_DIR_UNUSABLE.failure("--data: " + absolute + " holds no node.json, so it is no data folder");
     }

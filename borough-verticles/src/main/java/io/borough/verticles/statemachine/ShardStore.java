@@ -2,6 +2,7 @@ package io.borough.verticles.statemachine;
 
 import io.borough.error.StorageException;
 import io.borough.impl.command.CommandResult;
+import io.borough.impl.command.MessageHold;
 import io.borough.impl.message.OutboxMessages.QueueName;
 import io.borough.impl.message.RaftMessages.Digest;
 import io.borough.impl.message.TaskMessages.TaskPosition;
@@ -113,6 +114,9 @@ public interface ShardStore {
    * @param listener called with the first new position of each queue that has grown. Null for none
    */
   void onTasks(Consumer<Map<String, TaskPosition>> listener);
+
+  /** Returns the last step of a hold of messages that has counted. Any thread. */
+  MessageHold.State hold();
 
   /** Returns the digests at the latest indexes at which replicas are compared, by ascending index. */
   List<Digest> digests();

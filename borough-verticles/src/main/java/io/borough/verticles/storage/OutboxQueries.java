@@ -1,5 +1,6 @@
 package io.borough.verticles.storage;
 
+import io.borough.error.ErrorCode;
 import io.borough.impl.message.OutboxMessages.Batch;
 import io.borough.impl.message.OutboxMessages.Batches;
 import io.borough.impl.message.OutboxMessages.BatchesRequest;
@@ -33,7 +34,11 @@ import org.rocksdb.RocksIterator;
 final class OutboxQueries {
   private OutboxQueries() {}
 
+  /** Reads marks for the turn of a message, which does not begin while its write would be refused. */
   static Marks marks(RocksStore store, MarksRequest request) {
+    if (store.holdsMessages()) {
+      throw ErrorCode.UNAVAILABLE.failure("a backup holds the messages of shard " + request.shard() + " for a moment");
+    }
     byte[] prefix = KeyLayout.prefix(request.receiver());
     List<Long> numbers = store.onCurrent(current -> current.use("read marks", db -> {
       List<Long> read = new ArrayList<>();

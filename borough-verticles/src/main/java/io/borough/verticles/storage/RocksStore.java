@@ -4,8 +4,10 @@ import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.error.StorageException;
 import io.borough.error.UnavailableException;
+import io.borough.impl.async.Deadline;
 import io.borough.impl.command.CommandResult;
 import io.borough.impl.command.LogEntry;
+import io.borough.impl.command.MessageHold;
 import io.borough.impl.message.OutboxMessages.QueueName;
 import io.borough.impl.message.RaftMessages.Digest;
 import io.borough.impl.message.StorageMessages.ReadResult;
@@ -17,6 +19,7 @@ import io.borough.impl.topology.ShardId;
 import io.borough.verticles.logging.EscapingLogger;
 import io.borough.verticles.statemachine.OutboxTotals;
 import io.borough.verticles.statemachine.ShardStore;
+import io.borough.verticles.statemachine.ShardStore.Reclaimed;
 import io.borough.verticles.statemachine.TaskTotals;
 import io.borough.verticles.storage.apply.EntryApplier;
 import io.borough.verticles.storage.apply.ExpiryIndex;
@@ -69,6 +72,7 @@ final class RocksStore implements ShardStore {
   private volatile Predicate<StorageException> stopsReplica = failed -> false;
   private volatile Consumer<List<QueueName>> onMessages; // null for none
   private volatile Consumer<Map<String, TaskPosition>> onTasks; // null for none
+  private volatile Deadline holdEnd; // null until a hold is applied
   private boolean closed;
 
   private RocksStore(ShardId shard, StoreFolder folder, RocksSettings settings, SessionTable.Bounds sessionBounds,
@@ -126,6 +130,9 @@ final class RocksStore implements ShardStore {
       List<CommandResult> outcomes = database.use("apply entry " + index,
           db -> entries.apply(db, entry, decoded, term, index, this::messagesAdded, this::tasksAdded));
       done = true;
+      if (decoded.hold() != null) {
+        holdEnd = Deadline.after(settings.ticker(), Math.max(0, hold().untilMs() - timeMs()));
+      }
       buffers.applied(entry.length);
       return outcomes;
     } catch (BoroughException e) {
@@ -181,6 +188,20 @@ final class RocksStore implements ShardStore {
   @Override
   public long clockLagMs() {
     return entries.clockLagMs();
+  }
+
+  @Override
+  public MessageHold.State hold() {
+    return entries.hold();
+  }
+
+  /**
+   * Returns whether the write of a message's turn is likely to be refused now. The log's clock cannot tell, because it
+   * stands still in an idle shard.
+   */
+  boolean holdsMessages() {
+    Deadline end = holdEnd;
+    return end != null && !end.hasPassed();
   }
 
   @Override

@@ -112,6 +112,13 @@ public final class RocksStores implements ShardStores, AutoCloseable, MetricSour
     settings.tables().ensureWhole(checkpoint);
   }
 
+  /** Verifies each block of a file of a checkpoint, if it is a table. Fails as {@link #verify} does. */
+  public void verifyFile(Path file) {
+    if (file.getFileName().toString().endsWith(".sst")) {
+      settings.tables().verify(file);
+    }
+  }
+
   @Override
   public void registerMetrics(MetricRegistrar metrics) {
     metrics.register("borough.storage.memory.bytes", "Bytes of the stores' caches and write buffers",

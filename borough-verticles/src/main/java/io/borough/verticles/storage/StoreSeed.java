@@ -36,7 +36,7 @@ public final class StoreSeed implements AutoCloseable {
    * Makes a store.
    *
    * @param root the folder of the new replica; created
-   * @param base a database that no one has open, or a snapshot
+   * @param base a database that no one has open, or a snapshot; null for an empty store
    * @throws io.borough.error.BoroughException when the files cannot be copied or opened
    */
   public static StoreSeed make(ShardId shard, Path root, Path base) throws IOException {

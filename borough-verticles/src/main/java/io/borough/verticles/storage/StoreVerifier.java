@@ -4,6 +4,7 @@ import io.borough.error.BoroughException;
 import io.borough.error.StorageException;
 import io.borough.impl.async.Ticker;
 import io.borough.verticles.io.FileProblem;
+import io.borough.verticles.storage.apply.EntryApplier;
 import io.borough.verticles.storage.format.AppliedState;
 import io.borough.verticles.storage.format.KeyLayout;
 import io.borough.verticles.storage.rocks.RocksLibrary;
@@ -95,6 +96,7 @@ public final class StoreVerifier {
         byte[] stored = db.get(KeyLayout.APPLIED_KEY);
         applied = stored == null ? AppliedState.NOTHING : AppliedState.read(stored);
         format = formatOf(db.get(KeyLayout.FORMAT_KEY), folder);
+        EntryApplier.holdOf(db.get(KeyLayout.HOLD_KEY));
         entries = verifyEntries(db, folder, applied);
         new OutboxVerifier(db, applied.revision()).verify();
         String ofTasks = TaskVerifier.problemOf(db);

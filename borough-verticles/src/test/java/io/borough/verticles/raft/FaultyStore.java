@@ -3,12 +3,14 @@ package io.borough.verticles.raft;
 import io.borough.error.ErrorCode;
 import io.borough.error.StorageException;
 import io.borough.impl.command.CommandResult;
+import io.borough.impl.command.MessageHold;
 import io.borough.impl.message.OutboxMessages.QueueName;
 import io.borough.impl.message.RaftMessages.Digest;
 import io.borough.impl.message.TaskMessages.TaskPosition;
 import io.borough.impl.topology.Arc;
 import io.borough.verticles.statemachine.OutboxTotals;
 import io.borough.verticles.statemachine.ShardStore;
+import io.borough.verticles.statemachine.ShardStore.Reclaimed;
 import io.borough.verticles.statemachine.TaskTotals;
 import java.nio.file.Path;
 import java.util.List;
@@ -85,6 +87,11 @@ public record FaultyStore(ShardStore store, BooleanSupplier failing, UnaryOperat
   @Override
   public long clockLagMs() {
     return store.clockLagMs();
+  }
+
+  @Override
+  public MessageHold.State hold() {
+    return store.hold();
   }
 
   @Override

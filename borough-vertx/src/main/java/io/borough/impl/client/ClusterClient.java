@@ -1,5 +1,6 @@
 package io.borough.impl.client;
 
+import io.borough.Admin;
 import io.borough.Invocation.Kind;
 import io.borough.OutboxSummary;
 import io.borough.Partition;
@@ -153,6 +154,16 @@ public final class ClusterClient {
   /** Returns the pattern that a partition has in the cluster; null when it has none, or the node does not run. */
   public String patternOf(String partition) {
     return state.patternOf(partition);
+  }
+
+  /** Returns the calls for backups, with the node's default deadline. */
+  public Admin admin() {
+    return admin(defaultTimeoutMs);
+  }
+
+  /** Returns the calls for backups, with this deadline for each but a whole backup. */
+  public Admin admin(long timeoutMs) {
+    return new BackupClient(state, timeoutMs);
   }
 
   /** Returns the ring as operators see it. */

@@ -30,6 +30,7 @@ public final class CommandView {
   private final int start;
   private final int end;
   private boolean malformed;
+  private boolean setsMark;
   private int numbered; // the messages that its mutations may number
   private int numberedTasks; // likewise the changes of tasks
 
@@ -115,6 +116,11 @@ public final class CommandView {
         + " keys and ranges");
   }
 
+  /** Returns whether a message takes effect by the command, or is refused by it. */
+  public boolean setsMark() {
+    return setsMark;
+  }
+
   /** Returns whether the id stands inside the command, as in logs of former versions. */
   boolean holdsId() {
     return (bytes[start + 1] & Command.FLAG_ID) != 0;
@@ -197,6 +203,7 @@ public final class CommandView {
   }
 
   private boolean checkOutbox(OutboxChange change) {
+    setsMark |= change instanceof OutboxChange.SetMark;
     if (change.numbersMessage() && ++numbered > OutboxChange.MAX_MESSAGES) {
       throw new WireFormatException("more than " + OutboxChange.MAX_MESSAGES + " messages");
     }

@@ -33,22 +33,24 @@ import java.util.function.Consumer;
  *       one</td></tr>
  *   <tr><td>4</td><td>set clock lag</td><td>int64: how many milliseconds the log's clock is behind the median of the
  *       voters' clocks</td></tr>
+ *   <tr><td>5</td><td>hold</td><td>a {@link MessageHold}: its token (8), step (4) and milliseconds (4)</td></tr>
  * </table>
  *
  * <p>Formats 1 and 2 have only commands: the format (1), the clock (8), the commands. In format 1 each command holds
  * its write's id itself.
  *
  * @param level the feature level by whose rules the entry is applied
- * @param kind {@link #COMMANDS}, {@link #EXPIRE}, {@link #SET_ARC}, {@link #SET_CLOCK_LAG}, {@link #UNSUPPORTED} or
- *     {@link #MALFORMED}
+ * @param kind {@link #COMMANDS}, {@link #EXPIRE}, {@link #SET_ARC}, {@link #SET_CLOCK_LAG}, {@link #HOLD},
+ *     {@link #UNSUPPORTED} or {@link #MALFORMED}
  * @param timeMs the log's clock when the entry was proposed
  * @param commands in order; none for other kinds
  * @param limit of an entry that expires others: how many it examines
  * @param arc of an entry that sets the arc; otherwise null
  * @param clockLagMs of an entry that sets it; otherwise 0
+ * @param hold of an entry that holds messages; otherwise null
  */
 public record LogEntry(int level, int kind, long timeMs, List<CommandView> commands, int limit, Arc arc,
-    long clockLagMs) {
+    long clockLagMs, MessageHold hold) {
   /** The kind of a {@link CommandBatch}. */
   public static final int COMMANDS = 0;
   /** The kind of an entry that removes what has expired. */
@@ -57,6 +59,8 @@ public record LogEntry(int level, int kind, long timeMs, List<CommandView> comma
   public static final int SET_ARC = 3;
   /** The kind of an entry that says how far the log's clock is behind the voters'. */
   public static final int SET_CLOCK_LAG = 4;
+  /** The kind of an entry that keeps messages from taking effect for a while. */
+  public static final int HOLD = 5;
   /** Stands for a clock's lag that no leader knows: so large that the next start adds nothing. */
   public static final long UNKNOWN_LAG_MS = 1L << 50;
   /** Stands for every kind that the entry's level does not have. */
@@ -70,6 +74,11 @@ public record LogEntry(int level, int kind, long timeMs, List<CommandView> comma
   private static final int IDS_WITHIN_COMMANDS = 1;
   private static final int COMMANDS_ALONE = 2;
   private static final int VERSION = 3;
+
+  /** Creates an entry of another kind than {@link #HOLD}. */
+  public LogEntry(int level, int kind, long timeMs, List<CommandView> commands, int limit, Arc arc, long clockLagMs) {
+    this(level, kind, timeMs, commands, limit, arc, clockLagMs, null);
+  }
 
   /**
    * Returns an encoded entry. Below its first level an entry has format 2, which has only commands.
@@ -111,6 +120,11 @@ public record LogEntry(int level, int kind, long timeMs, List<CommandView> comma
   /** Returns an encoded entry that says how far the log's clock is behind the median of the voters' clocks. */
   public static byte[] setClockLag(int level, long timeMs, long lagMs) {
     return encode(SET_CLOCK_LAG, level, timeMs, Long.BYTES, wire -> wire.int64(lagMs));
+  }
+
+  /** Returns an encoded entry with a step of a hold. */
+  public static byte[] hold(int level, long timeMs, MessageHold hold) {
+    return encode(HOLD, level, timeMs, 0, wire -> wire.message(hold));
   }
 
   /**
@@ -166,6 +180,7 @@ public record LogEntry(int level, int kind, long timeMs, List<CommandView> comma
       case EXPIRE -> expiring(level, timeMs, wire);
       case SET_ARC -> settingArc(level, timeMs, wire);
       case SET_CLOCK_LAG -> settingClockLag(level, timeMs, wire);
+      case HOLD -> holding(level, timeMs, wire);
       default -> new LogEntry(level, UNSUPPORTED, timeMs, List.of(), 0, null, 0);
     };
   }
@@ -175,6 +190,7 @@ public record LogEntry(int level, int kind, long timeMs, List<CommandView> comma
     return switch (kind) {
       case COMMANDS -> FeatureLevel.BASE;
       case EXPIRE, SET_ARC, SET_CLOCK_LAG -> FeatureLevel.ENTRY_KINDS;
+      case HOLD -> FeatureLevel.MESSAGES;
       default -> Integer.MAX_VALUE;
     };
   }
@@ -198,6 +214,12 @@ public record LogEntry(int level, int kind, long timeMs, List<CommandView> comma
     long lagMs = wire.int64();
     wire.end();
     return new LogEntry(level, SET_CLOCK_LAG, timeMs, List.of(), 0, null, lagMs);
+  }
+
+  private static LogEntry holding(int level, long timeMs, WireReader wire) {
+    MessageHold hold = new MessageHold(wire.int64(), wire.int32(), wire.int32());
+    wire.end();
+    return new LogEntry(level, HOLD, timeMs, List.of(), 0, null, 0, hold);
   }
 
   private static RuntimeException tooNew(String what, int newest) {

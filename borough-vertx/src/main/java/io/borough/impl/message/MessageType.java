@@ -2,6 +2,23 @@ package io.borough.impl.message;
 
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
+import io.borough.impl.message.BackupMessages.AbandonUpload;
+import io.borough.impl.message.BackupMessages.BackupList;
+import io.borough.impl.message.BackupMessages.BackupListRequest;
+import io.borough.impl.message.BackupMessages.BackupRequest;
+import io.borough.impl.message.BackupMessages.BackupState;
+import io.borough.impl.message.BackupMessages.BackupStateRequest;
+import io.borough.impl.message.BackupMessages.BeginBackup;
+import io.borough.impl.message.BackupMessages.CheckpointRequest;
+import io.borough.impl.message.BackupMessages.Checkpointed;
+import io.borough.impl.message.BackupMessages.CutShard;
+import io.borough.impl.message.BackupMessages.EndBackup;
+import io.borough.impl.message.BackupMessages.HoldMessages;
+import io.borough.impl.message.BackupMessages.MessagesHeld;
+import io.borough.impl.message.BackupMessages.ResumeRequest;
+import io.borough.impl.message.BackupMessages.UploadRequest;
+import io.borough.impl.message.BackupMessages.UploadState;
+import io.borough.impl.message.BackupMessages.WantBackup;
 import io.borough.impl.message.DeadlockMessages.HeldWriteReply;
 import io.borough.impl.message.DeadlockMessages.HeldWriteRequest;
 import io.borough.impl.message.DeadlockMessages.WaitProbe;
@@ -227,7 +244,25 @@ public enum MessageType {
   TASKS_REQUEST(126, TasksRequest.class, Service.RAFT, Sender.CLUSTER),
   TASKS_PAGE(127, TasksPage.class, null, Sender.NODE),
   STORED_TASKS_REQUEST(128, StoredTasksRequest.class, Service.STORAGE, Sender.SELF),
-  STORED_TASKS(129, StoredTasks.class, null, Sender.SELF);
+  STORED_TASKS(129, StoredTasks.class, null, Sender.SELF),
+
+  BACKUP_REQUEST(150, BackupRequest.class, Service.BACKUP, Sender.CLUSTER),
+  BACKUP_STATE_REQUEST(151, BackupStateRequest.class, Service.BACKUP, Sender.CLUSTER),
+  BACKUP_STATE(152, BackupState.class, null, Sender.NODE),
+  BACKUP_LIST_REQUEST(153, BackupListRequest.class, Service.BACKUP, Sender.CLUSTER),
+  BACKUP_LIST(154, BackupList.class, null, Sender.NODE),
+  RESUME_REQUEST(155, ResumeRequest.class, Service.RING, Sender.CLUSTER),
+  WANT_BACKUP(156, WantBackup.class, Service.RING, Sender.SELF),
+  BEGIN_BACKUP(157, BeginBackup.class, Service.RING, Sender.SELF),
+  END_BACKUP(158, EndBackup.class, Service.RING, Sender.SELF),
+  HOLD_MESSAGES(159, HoldMessages.class, Service.RAFT, Sender.NODE),
+  MESSAGES_HELD(160, MessagesHeld.class, null, Sender.NODE),
+  CUT_SHARD(161, CutShard.class, Service.BACKUP, Sender.NODE),
+  CHECKPOINT_REQUEST(162, CheckpointRequest.class, Service.RAFT, Sender.SELF),
+  CHECKPOINTED(163, Checkpointed.class, null, Sender.NODE),
+  UPLOAD_REQUEST(164, UploadRequest.class, Service.BACKUP, Sender.NODE),
+  UPLOAD_STATE(165, UploadState.class, null, Sender.NODE),
+  ABANDON_UPLOAD(166, AbandonUpload.class, Service.BACKUP, Sender.NODE);
 
   /**
    * The senders that a node accepts a message from, be it a request or a reply. Whether a sender is a client is known

@@ -17,5 +17,7 @@ public enum Service {
   /** The users' request verticles. */
   HANDLER,
   /** The streams of requests and replies. */
-  STREAM
+  STREAM,
+  /** The backups. */
+  BACKUP
 }

@@ -1,5 +1,6 @@
 package io.borough.impl.node;
 
+import io.borough.Admin;
 import io.borough.Borough;
 import io.borough.Interceptor;
 import io.borough.Invocation;
@@ -95,6 +96,11 @@ public abstract class AbstractNode implements Borough {
   @Override
   public final Future<RingInfo> ring() {
     return client.cluster().ring();
+  }
+
+  @Override
+  public final Admin admin() {
+    return client.cluster().admin();
   }
 
   /** Returns the messenger of the running node, for the test kit. */

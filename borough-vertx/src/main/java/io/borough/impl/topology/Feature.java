@@ -15,7 +15,8 @@ public enum Feature {
   TRANSACTION_LISTS(FeatureLevel.RANGES, "a transaction that lists entries"),
   LEASES(FeatureLevel.LEASES, "a lease"),
   EXPIRING_BLOBS(FeatureLevel.LEASES, "a blob with a time to live"),
-  MESSAGES(FeatureLevel.MESSAGES, "a message or a task");
+  MESSAGES(FeatureLevel.MESSAGES, "a message or a task"),
+  BACKUPS(FeatureLevel.MESSAGES, "a backup");
 
   private final int firstLevel;
   private final String description;

@@ -1,5 +1,6 @@
 package io.borough.impl.topology;
 
+import io.borough.impl.wire.RecordCodec;
 import io.borough.impl.wire.WireFormatException;
 import io.borough.impl.wire.WireMessage;
 import io.borough.impl.wire.WireReader;
@@ -36,6 +37,7 @@ public final class Ring implements WireMessage {
   private final List<RingNode> nodes;
   private final List<RingShard> shards;
   private final List<Tombstone> tombstones;
+  private final RingBackups backups;
   private final RingShard[] byArc;
   private final Map<ShardId, RingShard> byId = new HashMap<>();
 
@@ -47,11 +49,12 @@ public final class Ring implements WireMessage {
    */
   public Ring(String clusterName, String clusterId, long epoch, List<RingNode> nodes, List<RingShard> shards,
       List<Tombstone> tombstones) {
-    this(clusterName, clusterId, epoch, NO_REDUNDANCY, FeatureLevel.BASE, nodes, shards, tombstones);
+    this(clusterName, clusterId, epoch, NO_REDUNDANCY, FeatureLevel.BASE, nodes, shards, tombstones,
+        RingBackups.NONE);
   }
 
   private Ring(String clusterName, String clusterId, long epoch, int redundancy, int featureLevel, List<RingNode> nodes,
-      List<RingShard> shards, List<Tombstone> tombstones) {
+      List<RingShard> shards, List<Tombstone> tombstones, RingBackups backups) {
     this.clusterName = clusterName;
     this.clusterId = clusterId;
     this.epoch = epoch;
@@ -60,6 +63,7 @@ public final class Ring implements WireMessage {
     this.nodes = nodes.stream().map(node -> row(featureLevel, node)).toList();
     this.shards = List.copyOf(shards);
     this.tombstones = List.copyOf(tombstones);
+    this.backups = backups;
     this.shards.forEach(shard -> byId.put(shard.shard(), shard));
     byArc = shards.stream()
         .filter(shard -> !shard.shard().isSystem())
@@ -84,7 +88,7 @@ public final class Ring implements WireMessage {
       shards.add(new RingShard(ShardId.of(i + 1), start, groupIds.get(), 1, founder.nodeId(), replicas, null));
     }
     return new Ring(clusterName, clusterId, 1, NO_REDUNDANCY, founder.featureLevel(), List.of(founder), shards,
-        List.of());
+        List.of(), RingBackups.NONE);
   }
 
   /** Returns the shard that holds a partition: the shard whose arc contains the hash of the partition's name. */
@@ -142,13 +146,13 @@ public final class Ring implements WireMessage {
     next.removeIf(each -> each.nodeId().equals(node.nodeId()));
     next.add(node);
     next.sort(Comparator.comparing(RingNode::nodeId));
-    return new Ring(clusterName, clusterId, epoch + 1, redundancy, featureLevel, next, shards, tombstones);
+    return new Ring(clusterName, clusterId, epoch + 1, redundancy, featureLevel, next, shards, tombstones, backups);
   }
 
   /** Returns the next table, without this node. */
   public Ring withoutNode(NodeId nodeId) {
     List<RingNode> next = nodes.stream().filter(node -> !node.nodeId().equals(nodeId)).toList();
-    return new Ring(clusterName, clusterId, epoch + 1, redundancy, featureLevel, next, shards, tombstones);
+    return new Ring(clusterName, clusterId, epoch + 1, redundancy, featureLevel, next, shards, tombstones, backups);
   }
 
   /** Returns the next table, with this row in place of the shard's former row. */
@@ -160,7 +164,7 @@ public final class Ring implements WireMessage {
 
   /** Returns the next table, with these shards. */
   public Ring withShards(List<RingShard> next) {
-    return new Ring(clusterName, clusterId, epoch + 1, redundancy, featureLevel, nodes, next, tombstones);
+    return new Ring(clusterName, clusterId, epoch + 1, redundancy, featureLevel, nodes, next, tombstones, backups);
   }
 
   /**
@@ -170,27 +174,33 @@ public final class Ring implements WireMessage {
     List<Tombstone> next = new ArrayList<>(tombstones);
     next.add(tombstone);
     Ring ring = withShard(shard);
-    return new Ring(clusterName, clusterId, ring.epoch, redundancy, featureLevel, nodes, ring.shards, next);
+    return new Ring(clusterName, clusterId, ring.epoch, redundancy, featureLevel, nodes, ring.shards, next, backups);
   }
 
   /** Returns the next table, with these tombstones. */
   public Ring withTombstones(List<Tombstone> next) {
-    return new Ring(clusterName, clusterId, epoch + 1, redundancy, featureLevel, nodes, shards, next);
+    return new Ring(clusterName, clusterId, epoch + 1, redundancy, featureLevel, nodes, shards, next, backups);
   }
 
   /** Returns the same table with a later epoch. */
   public Ring withEpoch(long later) {
-    return new Ring(clusterName, clusterId, later, redundancy, featureLevel, nodes, shards, tombstones);
+    return new Ring(clusterName, clusterId, later, redundancy, featureLevel, nodes, shards, tombstones, backups);
   }
 
   /** Returns the next table, with this redundancy. */
   public Ring withRedundancy(int next) {
-    return new Ring(clusterName, clusterId, epoch + 1, next, featureLevel, nodes, shards, tombstones);
+    return new Ring(clusterName, clusterId, epoch + 1, next, featureLevel, nodes, shards, tombstones, backups);
   }
 
   /** Returns the next table, with this feature level and these rows of all nodes. */
   public Ring withFeatureLevel(int next, List<RingNode> rows) {
-    return new Ring(clusterName, clusterId, epoch + 1, redundancy, next, rows, shards, tombstones);
+    return new Ring(clusterName, clusterId, epoch + 1, redundancy, next, rows, shards, tombstones, backups);
+  }
+
+  /** Returns the next table, with this state of backups. Throws {@code UNSUPPORTED} below their feature level. */
+  public Ring withBackups(RingBackups next) {
+    Feature.BACKUPS.require(featureLevel);
+    return new Ring(clusterName, clusterId, epoch + 1, redundancy, featureLevel, nodes, shards, tombstones, next);
   }
 
   /** Returns a node's row as this table keeps it: without the fields of higher feature levels. */
@@ -248,6 +258,10 @@ public final class Ring implements WireMessage {
     return tombstones;
   }
 
+  public RingBackups backups() {
+    return backups;
+  }
+
   /** Returns whether the ring has a node of this id that is UP. */
   public boolean isUp(NodeId nodeId) {
     RingNode node = node(nodeId);
@@ -281,6 +295,9 @@ public final class Ring implements WireMessage {
     }
     if (featureLevel >= FeatureLevel.LIVES) {
       nodes.forEach(node -> wire.message(node.life()));
+    }
+    if (!backups.equals(RingBackups.NONE)) { // a later field must be preceded by this one in any case
+      wire.bytes(WireWriter.bytesOf(backups));
     }
   }
 
@@ -318,8 +335,10 @@ public final class Ring implements WireMessage {
     if (featureLevel >= FeatureLevel.LIVES) {
       nodes.replaceAll(node -> node.withLife(Life.readFrom(wire)));
     }
+    RingBackups backups = featureLevel < FeatureLevel.MESSAGES || wire.remaining() == 0 ? RingBackups.NONE
+        : RecordCodec.of(RingBackups.class).read(wire.part(wire.int32()));
     try {
-      return new Ring(clusterName, clusterId, epoch, redundancy, featureLevel, nodes, shards, tombstones);
+      return new Ring(clusterName, clusterId, epoch, redundancy, featureLevel, nodes, shards, tombstones, backups);
     } catch (IllegalArgumentException e) {
       throw new WireFormatException(e.getMessage());
     }
@@ -330,7 +349,7 @@ public final class Ring implements WireMessage {
     return other instanceof Ring ring && clusterName.equals(ring.clusterName) && clusterId.equals(ring.clusterId)
         && epoch == ring.epoch && redundancy == ring.redundancy && featureLevel == ring.featureLevel
         && nodes.equals(ring.nodes) && shards.equals(ring.shards)
-        && tombstones.equals(ring.tombstones);
+        && tombstones.equals(ring.tombstones) && backups.equals(ring.backups);
   }
 
   @Override

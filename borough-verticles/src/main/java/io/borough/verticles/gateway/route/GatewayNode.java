@@ -1,5 +1,6 @@
 package io.borough.verticles.gateway.route;
 
+import io.borough.Admin;
 import io.borough.Entry;
 import io.borough.OutboxSummary;
 import io.borough.Partition;
@@ -186,6 +187,16 @@ public interface GatewayNode {
    */
   default Future<Void> caughtUp() {
     return Future.succeededFuture();
+  }
+
+  /**
+   * Returns the calls for backups.
+   *
+   * @param timeoutMs the deadline of each call
+   * @throws io.borough.error.RejectedException {@code UNSUPPORTED} by default
+   */
+  default Admin admin(long timeoutMs) {
+    throw ErrorCode.UNSUPPORTED.failure("this node makes no backups");
   }
 
   /**

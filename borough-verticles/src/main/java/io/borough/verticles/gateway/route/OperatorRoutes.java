@@ -1,7 +1,10 @@
 package io.borough.verticles.gateway.route;
 
+import io.borough.Admin;
 import io.borough.error.ErrorCode;
 import io.borough.impl.topology.LeaveProgress;
+import io.borough.info.BackupInfo;
+import io.borough.info.BackupStatus;
 import io.borough.info.NodeInfo;
 import io.borough.info.RingInfo;
 import io.borough.verticles.access.Permission;
@@ -26,8 +29,8 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
- * The routes for operators and monitoring: the ring, its nodes and shards, probes and metrics. Those that only read
- * ignore the query, to which scrapers and load balancers add parameters of their own.
+ * The routes for operators and monitoring: the ring, its nodes and shards, backups, probes and metrics. Those that
+ * only read from this node ignore the query, to which scrapers and load balancers add parameters of their own.
  */
 public final class OperatorRoutes {
   private static final String METRICS_TYPE = "text/plain; version=0.0.4; charset=utf-8";
@@ -50,6 +53,13 @@ public final class OperatorRoutes {
     get("/nodes/{node}", Permission.VIEW, this::node);
     add(new Route<RawPath>("/nodes/{node}/leave")
         .on(HttpMethod.POST, Permission.OPERATE, Heeds.writing(), this::leave));
+    add(new Route<RawPath>("/backups")
+        .onGet(Permission.VIEW, Heeds.reading(), admin(200, false, OperatorRoutes::backups))
+        .on(HttpMethod.POST, Permission.OPERATE, Heeds.writing(),
+            admin(202, true, admin -> admin.startBackup().map(BackupStatus::toJson))));
+    get("/backups/status", Permission.VIEW, admin(200, false, admin -> admin.backupStatus().map(BackupStatus::toJson)));
+    add(new Route<RawPath>("/resume").on(HttpMethod.POST, Permission.OPERATE, Heeds.writing(),
+        admin(200, true, admin -> admin.resume().map(JsonObject.of("resting", false)))));
     get("/health/live", Permission.NONE, (exchange, path) -> probes.live(exchange.request()));
     get("/health/ready", Permission.NONE, (exchange, path) -> probes.ready(exchange.request()));
     get("/metrics", Permission.VIEW, (exchange, path) -> metrics(exchange));
@@ -109,6 +119,26 @@ public final class OperatorRoutes {
     exchange.mayWrite();
     String nodeId = path.text(NODE);
     respond(exchange, 202, nodeRow(nodeId).compose(known -> node.leave(nodeId)).compose(accepted -> nodeRow(nodeId)));
+  }
+
+  /** Responds with the result of a call to the node that leads the system shard. */
+  private BiConsumer<HttpExchange, RawPath> admin(int status, boolean writes,
+      Function<Admin, Future<JsonObject>> call) {
+    return (exchange, path) -> {
+      QueryParameters parameters = QueryParameters.parse(path.query());
+      long timeoutMs = parameters.timeoutMs();
+      exchange.setTimeoutMs(timeoutMs);
+      parameters.end();
+      if (writes) {
+        exchange.mayWrite();
+      }
+      respond(exchange, status, call.apply(node.admin(timeoutMs)).map(json -> json));
+    };
+  }
+
+  private static Future<JsonObject> backups(Admin admin) {
+    return admin.backups().compose(complete -> admin.backupStatus().map(status ->
+        status.toJson().put("backups", new JsonArray(complete.stream().map(BackupInfo::toJson).toList()))));
   }
 
   /** Returns the row of a node, the number of its replicas, and what its leave waits for. */

@@ -64,7 +64,7 @@ public final class HostedGroup implements RaftReplica, LedShard {
   private final PreVotes preVotes = new PreVotes();
   private final InitialExpiry initialExpiry;
   private boolean retiring;
-  private boolean writable; // whether callers' writes are taken while this replica leads
+  private boolean writable; // whether timers and tasks may write while this replica leads
   private boolean cutOff; // this replica leads, but no majority has replied for a while
 
   HostedGroup(ShardId shard, UUID groupId, RatisServer server, RaftServer.Division division,

@@ -64,6 +64,11 @@ final class LedOutbox {
     return routes.ring();
   }
 
+  /** Returns whether the cluster was restored, and its messages wait until it is resumed. */
+  boolean isResting() {
+    return routes.isResting();
+  }
+
   void end() {
     ended = true;
   }

@@ -82,7 +82,7 @@ final class ShardOutbox {
 
   /** Reads the batches of the receivers that are ready, and delivers them. */
   private void proceed() {
-    if (reading || freeBytes <= 0) {
+    if (reading || freeBytes <= 0 || led.isResting()) {
       return;
     }
     List<Receiver> receivers = active.takeReady(READ_RECEIVERS);

@@ -9,7 +9,10 @@ public interface LedShard {
   /** Returns whether this node leads the shard, and may add entries of its own. */
   boolean mayPropose();
 
-  /** Returns whether callers may write too, as {@code WriteHandler.poll} has found it last: not to a full disk. */
+  /**
+   * Returns whether timers and tasks may write too, as {@code WriteHandler.poll} has found it last: not to a full disk,
+   * and not while a restored cluster rests.
+   */
   boolean mayWrite();
 
   /** Returns whether this node has just begun to lead, and serves nobody until it has removed what has expired. */

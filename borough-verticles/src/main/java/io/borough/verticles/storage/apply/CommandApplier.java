@@ -143,13 +143,16 @@ final class CommandApplier implements CommandView.Visitor<RocksDBException> {
   /**
    * Adds a command's changes if its term and its conditions allow. A write whose result the sessions know is not added:
    * that result is returned.
+   *
+   * @param held whether a backup holds the shard's messages
    */
-  CommandResult add(CommandView command) throws RocksDBException {
+  CommandResult add(CommandView command, boolean held) throws RocksDBException {
     CommandResult before = command.id() == null ? null : sessions.answer(command.id());
     if (before != null) {
       return before;
     }
-    CommandResult outcome = addNew(command);
+    CommandResult outcome = held && command.setsMark() ? new CommandResult(CommandResult.Status.REFUSED, 0)
+        : addNew(command);
     if (command.id() != null) {
       sessions.add(command.id(), outcome); // refusals too: the same write must not be accepted later
     }

@@ -6,13 +6,16 @@ import io.borough.impl.command.CommandResult;
 import io.borough.impl.command.CommandResult.Status;
 import io.borough.impl.command.CommandView;
 import io.borough.impl.command.LogEntry;
+import io.borough.impl.command.MessageHold;
 import io.borough.impl.message.OutboxMessages.QueueName;
 import io.borough.impl.message.RaftMessages.Digest;
 import io.borough.impl.message.TaskMessages.TaskPosition;
 import io.borough.impl.topology.Arc;
 import io.borough.impl.topology.FeatureLevel;
 import io.borough.impl.topology.ShardId;
+import io.borough.impl.wire.RecordCodec;
 import io.borough.impl.wire.WireFormatException;
+import io.borough.impl.wire.WireReader;
 import io.borough.impl.wire.WireWriter;
 import io.borough.verticles.logging.EscapingLogger;
 import io.borough.verticles.statemachine.OutboxTotals;
@@ -54,6 +57,7 @@ public final class EntryApplier {
   private volatile long rangeDeletions;
   private volatile OutboxTotals outboxTotals;
   private volatile Map<String, TaskTotals> taskTotals;
+  private volatile MessageHold.State hold = MessageHold.State.NONE;
   private boolean passedOver; // whether the field applied is ahead of the one on the disk
 
   private EntryApplier(WriteOptions writes, int format, AppliedState applied, Arc arc, long clockLagMs,
@@ -71,12 +75,28 @@ public final class EntryApplier {
 
   /** Reads what a database says of itself. */
   public static EntryApplier of(GuardedRocksDb database, RocksSettings settings, SessionTable.Bounds bounds) {
-    return new EntryApplier(settings.writes(), database.format(), database.applied(), database.arc(),
+    EntryApplier loaded = new EntryApplier(settings.writes(), database.format(), database.applied(), database.arc(),
         database.clockLagMs(),
         database.use("read the sessions", db -> SessionTable.load(db, bounds)),
         database.use("read what expires", db -> ExpiryIndex.All.load(db, settings.uncached())),
         database.use("count messages", db -> OutboxLayout.totalsOf(db.get(OutboxLayout.TOTALS_KEY))),
         database.use("count tasks", TaskApplier::readTotals));
+    loaded.hold = holdOf(database.use("read the hold of messages", db -> db.get(KeyLayout.HOLD_KEY)));
+    return loaded;
+  }
+
+  /**
+   * Reads the value of {@link KeyLayout#HOLD_KEY}, which may be null.
+   *
+   * @throws io.borough.error.StorageException {@code CORRUPT_DATA}
+   */
+  public static MessageHold.State holdOf(byte[] stored) {
+    try {
+      return stored == null ? MessageHold.State.NONE
+          : RecordCodec.of(MessageHold.State.class).read(new WireReader(stored));
+    } catch (WireFormatException e) {
+      throw ErrorCode.CORRUPT_DATA.failure("the hold of messages is unreadable: " + e.getMessage(), e);
+    }
   }
 
   /**
@@ -122,6 +142,11 @@ public final class EntryApplier {
   /** Returns how many ranges were deleted since the database was opened. Any thread. */
   public long rangeDeletions() {
     return rangeDeletions;
+  }
+
+  /** Returns the last step of a hold of messages. Any thread. */
+  public MessageHold.State hold() {
+    return hold;
   }
 
   public SessionTable sessions() {
@@ -170,12 +195,14 @@ public final class EntryApplier {
         LogEntry.timersMs(timeMs, clockLagMs), applied.revision(), sessions, indexes, taskTotals, arc);
     List<CommandResult> outcomes = new ArrayList<>(Math.max(1, commands.size()));
     for (CommandView command : commands) {
-      outcomes.add(applier.add(command));
+      outcomes.add(applier.add(command, timeMs < hold.untilMs()));
     }
+    boolean holds = decoded.hold() != null && hold.admits(decoded.hold(), timeMs);
     switch (decoded.kind()) {
       case LogEntry.COMMANDS -> { }
       case LogEntry.EXPIRE -> outcomes.add(applier.expire(decoded.limit(), decoded.level()));
       case LogEntry.SET_ARC, LogEntry.SET_CLOCK_LAG -> outcomes.add(new CommandResult(Status.APPLIED, 0));
+      case LogEntry.HOLD -> outcomes.add(new CommandResult(holds ? Status.APPLIED : Status.REFUSED, 0));
       case LogEntry.MALFORMED -> outcomes.add(new CommandResult(Status.MALFORMED, 0));
       default -> outcomes.add(new CommandResult(Status.UNSUPPORTED, 0));
     }
@@ -190,6 +217,11 @@ public final class EntryApplier {
     if (decoded.kind() == LogEntry.SET_CLOCK_LAG) {
       changes.put(KeyLayout.CLOCK_LAG_KEY, KeyLayout.int64(decoded.clockLagMs()));
       clockLagMs = decoded.clockLagMs();
+    }
+    if (holds) {
+      MessageHold step = decoded.hold();
+      hold = new MessageHold.State(step.token(), step.step(), timeMs + step.forMs(), index);
+      changes.put(KeyLayout.HOLD_KEY, WireWriter.bytesOf(hold));
     }
     if (format < KeyLayout.FORMAT && decoded.level() >= FeatureLevel.ENTRY_KINDS) {
       changes.put(KeyLayout.FORMAT_KEY, KeyLayout.format(KeyLayout.FORMAT));
@@ -232,11 +264,16 @@ public final class EntryApplier {
     passedOver = true;
   }
 
-  /** Skips so many revisions. Only for a store that is the first copy of a new group: no log says it. */
+  /**
+   * Skips so many revisions, and forgets the hold of messages. Only for a store that is the first copy of a new group:
+   * no log says it.
+   */
   public void leap(RocksDB db, long revisions) throws RocksDBException {
     applied = new AppliedState(applied.term(), applied.index(), Math.addExact(applied.revision(), revisions),
         applied.timeMs(), applied.digest());
     db.put(writes, KeyLayout.APPLIED_KEY, applied.toBytes());
+    db.delete(writes, KeyLayout.HOLD_KEY);
+    hold = MessageHold.State.NONE;
   }
 
   /** Writes the index of entries that were passed over since the last write. */

@@ -63,6 +63,9 @@ public final class KeyLayout {
   /** Metadata: how far the log's clock is behind the voters' clocks; absent until an entry of the log says it. */
   public static final byte[] CLOCK_LAG_KEY = metadata("clock lag");
 
+  /** Metadata: the last step of a hold of messages; absent until an entry of the log has one. */
+  public static final byte[] HOLD_KEY = metadata("hold");
+
   /** The bytes of a stored value before the user's bytes. */
   public static final int VALUE_HEADER_BYTES = 9;
   /** The bytes of a stored value that expires before the user's bytes. */

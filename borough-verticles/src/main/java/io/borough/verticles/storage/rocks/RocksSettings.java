@@ -58,6 +58,7 @@ public final class RocksSettings implements AutoCloseable {
   private final WriteOptions writes;
   private final ReadOptions uncached;
   private final TableVerifier tables;
+  private final Ticker ticker;
   private final long emptyBufferBytes;
 
   public RocksSettings(StorageOptions options, Ticker ticker) {
@@ -112,6 +113,7 @@ public final class RocksSettings implements AutoCloseable {
     writes = new WriteOptions().setDisableWAL(true);
     uncached = new ReadOptions().setFillCache(false);
     tables = new TableVerifier(ticker);
+    this.ticker = ticker;
   }
 
   /** Returns options with the one setting that has no method in Java. */
@@ -152,6 +154,10 @@ public final class RocksSettings implements AutoCloseable {
   /** Returns the verifier of every database's tables. */
   public TableVerifier tables() {
     return tables;
+  }
+
+  public Ticker ticker() {
+    return ticker;
   }
 
   /** Returns the bytes of an empty write buffer, which no flush frees: those of its filter. */

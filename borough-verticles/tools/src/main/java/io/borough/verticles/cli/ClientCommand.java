@@ -56,7 +56,9 @@ abstract class ClientCommand implements Callable<Integer> {
           "--timeout-ms: " + timeoutMs + " is not within 1 to " + RequestOptions.MAX_TIMEOUT_MS);
     }
     Console console = borough.console();
-    if (url == null) {
+    if (runWithoutNode()) {
+      return ExitCodes.DONE;
+    } else if (url == null) {
       throw new CommandException(ExitCodes.FAILED, "--url is missing: give http://host:port of any node's gateway");
     }
     GatewayClient.Address address = GatewayClient.Address.parse(url);
@@ -64,6 +66,11 @@ abstract class ClientCommand implements Callable<Integer> {
         new GatewayClient(address, access.clientOptions(address), access.token(console))) {
       return run(gateway);
     }
+  }
+
+  /** Does the command's work and returns true if its flags ask for no node. */
+  boolean runWithoutNode() throws IOException, CommandException {
+    return false;
   }
 
   /** Sends the command's requests, prints the result and returns the exit code. */
@@ -86,6 +93,10 @@ abstract class ClientCommand implements Callable<Integer> {
   /** Says on stderr that the output has ended at the limit. */
   final void warnCut(String command, String message) {
     borough.console().warn("borough " + command, message);
+  }
+
+  final Console console() {
+    return borough.console();
   }
 
   final InputStream stdin() {

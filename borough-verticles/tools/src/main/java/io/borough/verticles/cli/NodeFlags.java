@@ -43,6 +43,8 @@ final class NodeFlags {
       Map.entry("shards", "--shards"),
       Map.entry("redundancy", "--redundancy"),
       Map.entry("zone", "--zone"),
+      Map.entry("backup.to", "--backup-to"),
+      Map.entry("backup.everyMs", "--backup-every"),
       Map.entry("security.tokensPath", "--tokens"));
 
   /** Flags that set options, but under which no failure is reported: the option may have been set without them. */
@@ -139,6 +141,16 @@ final class NodeFlags {
   })
   private String zone;
 
+  @Option(names = "--backup-to", paramLabel = "FOLDER|URI", description = {
+    "The target of backups, the same on every node: a shared folder, or s3://bucket/prefix."
+  })
+  private String backupTo;
+
+  @Option(names = "--backup-every", paramLabel = "TIME", converter = FlagValues.Millis.class, description = {
+    "Makes a backup whenever the last one is that old, such as 6h; none by default."
+  })
+  private Long backupEveryMs;
+
   @Option(names = "--certificates", paramLabel = "FOLDER", description = {
     "A folder with cert.pem, key.pem and ca.pem (the authority), as 'borough ca issue' makes it, or with tls.crt, "
         + "tls.key and ca.crt, as a TLS Secret of Kubernetes has them."
@@ -201,6 +213,8 @@ final class NodeFlags {
     set(shards, options::setShards);
     set(redundancy, options::setRedundancy);
     set(zone, name -> options.setZone(name.strip()));
+    set(backupTo, options.getBackup()::setTo);
+    set(backupEveryMs, options.getBackup()::setEveryMs);
     set(certificates, folder -> CertificateFolder.use(folder, options.getSecurity()));
     set(tokens, file -> options.getSecurity().setTokensPath(file.toString()));
     if (insecure) {

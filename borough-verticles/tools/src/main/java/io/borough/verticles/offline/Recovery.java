@@ -186,8 +186,7 @@ public final class Recovery {
       store.leap(System.currentTimeMillis());
       if (shard.isSystem()) {
         next = recovered(plan, ringIn(store), rows);
-        store.put(RING_PARTITION, RING_KEY, new WireWriter(4_096).message(next).toBuffer(),
-            System.currentTimeMillis());
+        storeRing(store, next);
       }
       store.snapshot(seed.snapshot(store.term(), store.index()));
     }
@@ -206,6 +205,11 @@ public final class Recovery {
       throw refused("--data: " + root + " holds neither a store nor a snapshot");
     }
     return snapshots.get(0).folder();
+  }
+
+  /** Writes the ring into a store of the system shard. */
+  static void storeRing(StoreSeed store, Ring ring) {
+    store.put(RING_PARTITION, RING_KEY, new WireWriter(4_096).message(ring).toBuffer(), System.currentTimeMillis());
   }
 
   /** Returns the ring in a store of the system shard; null when its log is damaged before the first ring. */

@@ -106,6 +106,11 @@ public final class RequestRouter {
     return send("", point, request, kind, null, timeoutMs);
   }
 
+  /** Sends a message to the leader of the system shard, otherwise as {@link #call} does. */
+  public <R extends WireMessage> Future<R> callCoordinator(WireMessage request, RetryPolicy kind, long timeoutMs) {
+    return this.<R>send(null, 0, (shard, busId) -> request, kind, null, timeoutMs).map(RoutedReply::reply);
+  }
+
   /**
    * Sends a call as {@link #call} does, for the node itself: it ends also when the verticle that needed it is
    * undeployed.

@@ -31,7 +31,7 @@ import java.util.function.Consumer;
 final class RoutedCall<R extends WireMessage> implements WaitingCalls.Waiter {
   private final Shared shared;
   private final Context context;
-  private final String partition;
+  private final String partition; // null for a call to the system shard
   private final long point; // the hash of its name
   private final BiFunction<ShardId, BusId, WireMessage> request;
   private final RetryPolicy kind;
@@ -89,7 +89,7 @@ final class RoutedCall<R extends WireMessage> implements WaitingCalls.Waiter {
       retry(ShardId.SYSTEM, ErrorCode.NO_RING.failure("this node does not know the ring yet"));
       return;
     }
-    RingShard shard = ring.shardAt(point);
+    RingShard shard = shardIn(ring);
     BusId busId = target(shard, attempts);
     if (busId == null) {
       retry(shard.shard(),
@@ -140,6 +140,10 @@ final class RoutedCall<R extends WireMessage> implements WaitingCalls.Waiter {
         });
   }
 
+  private RingShard shardIn(Ring ring) {
+    return partition == null ? ring.shard(ShardId.SYSTEM) : ring.shardAt(point);
+  }
+
   /** Forgets that the call waits for another attempt; returns false when it does not wait. */
   private boolean stopWaiting() {
     return awaited != null && shared.waiting().remove(awaited, this);
@@ -175,7 +179,7 @@ final class RoutedCall<R extends WireMessage> implements WaitingCalls.Waiter {
     if (last == null || ring == null || now - last.nanos < RetryPolicy.FIRST_ATTEMPT_MS * 1_000_000) {
       return;
     }
-    BusId next = target(ring.shardAt(point), last.number + 1);
+    BusId next = target(shardIn(ring), last.number + 1);
     if (next != null) {
       redirectTo(last.shard, next);
     }

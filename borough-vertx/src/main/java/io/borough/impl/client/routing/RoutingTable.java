@@ -87,6 +87,12 @@ public final class RoutingTable {
     return known == null ? FeatureLevel.BASE : Math.min(known.featureLevel(), FeatureLevel.NEWEST);
   }
 
+  /** Returns whether the cluster was restored, and its timers, messages and tasks wait until it is resumed. */
+  public boolean isResting() {
+    Ring known = ring.get();
+    return known != null && known.backups().resting();
+  }
+
   /**
    * Stores a ring if it is newer than the known one.
    *
@@ -185,7 +191,7 @@ public final class RoutingTable {
   public RingInfo info(Ring ring, Membership membership) {
     return new RingInfo(ring.clusterName(), ring.clusterId(), ring.epoch(), ring.redundancy(),
         ring.featureLevel(), ring.nodes().stream().map(node -> info(node, membership)).toList(),
-        ring.shards().stream().map(shard -> info(shard, membership)).toList());
+        ring.shards().stream().map(shard -> info(shard, membership)).toList(), ring.backups().resting());
   }
 
   /** At the lowest feature level only a node's announcement says which levels it reads. */

@@ -17,7 +17,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** What happens to the files of a node that does not run. */
-final class DataFiles {
+public final class DataFiles {
   private static final int ALLOCATED_BYTES = 1 << 20; // as Ratis allocates the log by the cluster's options
   private static final int UNUSED_BYTES = 64; // a byte behind the end of what is used may change as well
 
@@ -27,7 +27,7 @@ final class DataFiles {
 
   private DataFiles() {}
 
-  static void copy(Path from, Path to) {
+  public static void copy(Path from, Path to) {
     try (Stream<Path> files = Files.walk(from)) {
       for (Path file : (Iterable<Path>) files::iterator) {
         Files.copy(file, to.resolve(from.relativize(file).toString()));

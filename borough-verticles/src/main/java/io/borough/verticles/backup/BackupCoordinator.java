@@ -1,0 +1,192 @@
+package io.borough.verticles.backup;
+
+import io.borough.error.BoroughException;
+import io.borough.error.ErrorCode;
+import io.borough.error.Failures;
+import io.borough.error.RejectedException;
+import io.borough.error.StorageException;
+import io.borough.impl.async.Backoff;
+import io.borough.impl.async.Deadline;
+import io.borough.impl.client.routing.RequestRouter;
+import io.borough.impl.membership.LiveNodes;
+import io.borough.impl.message.BackupMessages.BackupState;
+import io.borough.impl.message.BackupMessages.BeginBackup;
+import io.borough.impl.message.BackupMessages.EndBackup;
+import io.borough.impl.message.BackupMessages.WantBackup;
+import io.borough.impl.message.MembershipMessages.LeaderHint;
+import io.borough.impl.message.RingMessages.RingReply;
+import io.borough.impl.topology.Feature;
+import io.borough.impl.topology.NodeId;
+import io.borough.impl.topology.Ring;
+import io.borough.impl.topology.RingBackups;
+import io.borough.impl.topology.ShardId;
+import io.borough.impl.transport.Messenger;
+import io.borough.impl.wire.WireMessage;
+import io.borough.info.BackupInfo;
+import io.borough.verticles.backup.store.BackupId;
+import io.borough.verticles.backup.store.BackupTarget;
+import io.borough.verticles.backup.store.Manifest;
+import io.borough.verticles.logging.EscapingLogger;
+import io.vertx.core.Future;
+import io.vertx.core.Vertx;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+
+/**
+ * Makes the backups that the ring wants, while this node leads the system shard. The ring has all that another node
+ * needs to take over: that node begins a new attempt, which shares the files that have arrived.
+ *
+ * <p>Thread: the event loop. The target is asked by one thread of its own.
+ */
+final class BackupCoordinator {
+  private static final Logger LOG = EscapingLogger.of(BackupCoordinator.class);
+  private static final long RING_MS = 5_000;
+  private static final Backoff AGAIN = new Backoff(250, 8_000);
+
+  private final Vertx vertx;
+  private final Messenger messenger;
+  private final RequestRouter router;
+  private final LiveNodes nodes;
+  private final BackupTarget target;
+  private final BackupVerticle.Setup setup;
+  private final BackupWorker worker;
+  private final Map<NodeId, Integer> failures = new HashMap<>(); // of the attempts at the wanted backup
+  private BackupAttempt attempt; // null for none
+  private boolean busy;
+  private Deadline pause; // before the next attempt; null for none
+
+  /** Creates a coordinator; the target is null when this node has none. */
+  BackupCoordinator(Vertx vertx, Messenger messenger, RequestRouter router, LiveNodes nodes, BackupTarget target,
+      BackupVerticle.Setup setup) {
+    this.vertx = vertx;
+    this.messenger = messenger;
+    this.router = router;
+    this.nodes = nodes;
+    this.target = target;
+    this.setup = setup;
+    this.worker = new BackupWorker(vertx, "backup");
+  }
+
+  /** Returns whether this node leads the system shard, as far as it knows. */
+  boolean leads() {
+    LeaderHint leader = router.routes().leaderOf(ShardId.SYSTEM);
+    return leader != null && leader.nodeId().equals(setup.nodeId()) && router.routes().ring() != null;
+  }
+
+  BackupState state(RingBackups backups) {
+    boolean runs = attempt != null && attempt.id().number() == backups.begun() && backups.isWanted();
+    return new BackupState(backups, runs ? attempt.doneBytes() : 0, runs ? attempt.totalBytes() : 0);
+  }
+
+  /** Asks for a backup that has not begun yet. */
+  Future<BackupState> want() {
+    return changeRing(new WantBackup()).map(ring -> state(ring.backups())).onSuccess(wanted -> poll());
+  }
+
+  /** Does what has become due. */
+  void poll() {
+    Ring ring = router.routes().ring();
+    if (!leads()) {
+      failures.clear();
+      if (attempt != null) {
+        attempt.end();
+      }
+    } else if (busy || pause != null && !pause.hasPassed() || !Feature.BACKUPS.isAvailable(ring.featureLevel())) {
+      return;
+    } else if (ring.backups().isWanted()) {
+      whileBusy(() -> begin(ring));
+    } else if (BackupSchedule.isDue(ring.backups(), setup.options().getEveryMs(), setup.clock().wallMs())) {
+      whileBusy(this::want);
+    }
+  }
+
+  private void whileBusy(Supplier<Future<?>> work) {
+    busy = true;
+    work.get().onComplete(done -> {
+      busy = false;
+      attempt = null;
+      pause = null;
+      if (done.failed()) {
+        pause = Deadline.after(messenger.ticker(), AGAIN.delayMs(router.routes().ring().backups().attempts()));
+      }
+    });
+  }
+
+  /** The target's numbers count too, because a ring that was recovered from an old copy has forgotten some. */
+  private Future<?> begin(Ring known) {
+    long begun = known.backups().begun();
+    return ask(() -> target.highestNumber(BackupId.of(known.clusterId(), 1))).transform(highest ->
+        changeRing(new BeginBackup(1 + (highest.failed() ? begun : Math.max(begun, highest.result()))))
+            .compose(ring -> (highest.failed() ? Future.<Manifest>failedFuture(highest.cause()) : run(ring))
+                .compose(this::completed, cause -> failed(ring.backups(), Failures.of(cause)))));
+  }
+
+  private Future<Manifest> run(Ring ring) {
+    if (ring.backups().attempts() > BackupSchedule.MAX_ATTEMPTS) {
+      return Future.failedFuture(ErrorCode.BACKUP_FAILED.failure("the backup was interrupted "
+          + BackupSchedule.MAX_ATTEMPTS + " times, because the leader of the system shard has changed"));
+    }
+    BackupAttempt begun = new BackupAttempt(vertx, messenger, router, nodes, ring, failures);
+    attempt = begun;
+    return ask(() -> target.newestBefore(begun.id()))
+        .compose(former -> begun.run(former, setup.clock().wallMs()))
+        .compose(manifest -> ask(() -> {
+          target.complete(manifest);
+          return manifest;
+        }));
+  }
+
+  /** Prunes only once the ring has accepted the backup: no later attempt has then begun that could not see it. */
+  private Future<Void> completed(Manifest manifest) {
+    BackupInfo info = manifest.info();
+    return changeRing(new EndBackup(RingBackups.Outcome.complete(info.number(), info.timeMs()))).compose(ring -> {
+      failures.clear();
+      LOG.info("Backup {} is complete in {}: {} bytes, {} of them new", info.id(), target, info.bytes(),
+          info.addedBytes());
+      return worker.run(() -> target.prune(manifest.id(), setup.options().getKeep()))
+          .timeout(BackupAttempt.STALL_MS, TimeUnit.MILLISECONDS)
+          .onFailure(cause -> LOG.warn("Old backups are not deleted yet: {}", Failures.messageOf(cause)))
+          .otherwiseEmpty();
+    });
+  }
+
+  private Future<Void> failed(RingBackups backups, BoroughException failure) {
+    String why = Failures.messageOf(failure);
+    if (!leads() || BackupSchedule.mayRepeat(failure, backups.attempts())) {
+      LOG.info("Backup {} was interrupted, and begins again: {}", backups.begun(), why);
+      return Future.failedFuture(failure);
+    }
+    LOG.error("Backup {} has failed: {}", backups.begun(), why);
+    boolean isNamed = failure instanceof RejectedException || failure instanceof StorageException;
+    BoroughException lasting = isNamed ? failure
+        : ErrorCode.BACKUP_FAILED.failure(backups.attempts() + " attempts have failed, the last with: " + why);
+    return changeRing(new EndBackup(RingBackups.Outcome.failed(backups.begun(), setup.clock().wallMs(), lasting)))
+        .onSuccess(ring -> failures.clear()).mapEmpty();
+  }
+
+  /** Calls the target on its thread, after the calls before it. */
+  <T> Future<T> ask(Callable<T> call) {
+    if (target == null) {
+      return Future.failedFuture(setup.noTarget());
+    }
+    return worker.call(call).timeout(BackupAttempt.STALL_MS, TimeUnit.MILLISECONDS).recover(cause ->
+        Future.failedFuture(cause instanceof TimeoutException ? ErrorCode.BACKUP_FAILED.failure(
+            target + " is too slow: it has not answered within " + BackupAttempt.STALL_MS / 1_000 + " s") : cause));
+  }
+
+  private Future<Ring> changeRing(WireMessage change) {
+    return messenger.<RingReply>request(messenger.busId(), change, RING_MS).map(RingReply::ring);
+  }
+
+  void close() {
+    if (attempt != null) {
+      attempt.end();
+    }
+    worker.close();
+  }
+}

@@ -1,0 +1,37 @@
+package io.borough.verticles.backup;
+
+import io.borough.info.BackupInfo;
+import io.borough.verticles.backup.store.BackupId;
+import io.borough.verticles.backup.store.BackupTarget;
+import io.borough.verticles.backup.store.Manifest;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+
+/**
+ * Lists a cluster's complete backups. A manifest never changes, so each is read once.
+ *
+ * <p>Thread: the one that calls the target for the coordinator.
+ */
+final class BackupLister {
+  private final BackupTarget target;
+  private final Map<BackupId, BackupInfo> known = new TreeMap<>();
+
+  BackupLister(BackupTarget target) {
+    this.target = target;
+  }
+
+  /** Returns the backups, the oldest first. */
+  List<BackupInfo> list(String clusterId) {
+    List<BackupId> ids = target.idsLike(BackupId.of(clusterId, 1));
+    known.keySet().retainAll(Set.copyOf(ids));
+    for (BackupId id : ids) {
+      Manifest manifest = known.containsKey(id) ? null : target.intactManifest(id);
+      if (manifest != null) {
+        known.put(id, manifest.info());
+      }
+    }
+    return List.copyOf(known.values());
+  }
+}

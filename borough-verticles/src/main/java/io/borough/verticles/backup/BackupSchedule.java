@@ -1,0 +1,37 @@
+package io.borough.verticles.backup;
+
+import io.borough.error.BoroughException;
+import io.borough.error.ErrorCode;
+import io.borough.error.RejectedException;
+import io.borough.impl.topology.RingBackups;
+
+/** Decides when a backup is due, and whether a failed attempt is repeated. Pure. */
+final class BackupSchedule {
+  /** How many attempts one request gets, with those that other coordinators have begun. */
+  static final int MAX_ATTEMPTS = 8;
+
+  private static final long RETRY_MS = 300_000; // after a scheduled backup has failed
+
+  private BackupSchedule() {}
+
+  /**
+   * Returns whether the schedule wants a backup.
+   *
+   * @param everyMs 0 for no schedule
+   */
+  static boolean isDue(RingBackups backups, long everyMs, long nowMs) {
+    return everyMs > 0 && !backups.isWanted() && isOlder(backups.complete(), everyMs, nowMs)
+        && (!backups.ended().hasFailed() || isOlder(backups.ended(), Math.min(everyMs, RETRY_MS), nowMs));
+  }
+
+  /** A time far in the future was noted by a wrong clock, and must not keep backups from being made. */
+  private static boolean isOlder(RingBackups.Outcome outcome, long ageMs, long nowMs) {
+    return outcome.number() == 0 || Math.abs(nowMs - outcome.timeMs()) >= ageMs;
+  }
+
+  /** Returns whether another attempt, perhaps with other replicas, may succeed where one has failed. */
+  static boolean mayRepeat(BoroughException failure, int attempts) {
+    return attempts < MAX_ATTEMPTS && failure.code() != ErrorCode.BACKUP_FAILED
+        && !(failure instanceof RejectedException);
+  }
+}

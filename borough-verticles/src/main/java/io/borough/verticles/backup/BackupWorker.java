@@ -1,0 +1,59 @@
+package io.borough.verticles.backup;
+
+import io.borough.error.ErrorCode;
+import io.vertx.core.Future;
+import io.vertx.core.Vertx;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executors;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * One thread for work that a hanging target may block for ever, so that it occupies no pool. The thread exists only
+ * while there is work. Thread: the event loop, on which the futures complete.
+ */
+final class BackupWorker {
+  private static final int MAX_WAITING = 128;
+
+  private final Vertx vertx;
+  private final ThreadPoolExecutor thread;
+
+  BackupWorker(Vertx vertx, String name) {
+    this.vertx = vertx;
+    thread = new ThreadPoolExecutor(0, 1, 5, TimeUnit.SECONDS, new LinkedBlockingQueue<>(MAX_WAITING), task -> {
+      Thread made = new Thread(task, "borough-" + name);
+      made.setDaemon(true);
+      return made;
+    });
+  }
+
+  <T> Future<T> call(Callable<T> work) {
+    CompletableFuture<T> result = new CompletableFuture<>();
+    try {
+      thread.execute(() -> {
+        try {
+          result.complete(work.call());
+        } catch (Throwable thrown) { // the caller must see every failure
+          result.completeExceptionally(thrown);
+        }
+      });
+    } catch (RejectedExecutionException e) {
+      result.completeExceptionally(thread.isShutdown() ? ErrorCode.STOPPED.failure("this node is stopping")
+          : ErrorCode.BACKUP_FAILED.failure(MAX_WAITING + " calls wait for the target of backups, which is too slow"));
+    }
+    return Future.fromCompletionStage(result, vertx.getOrCreateContext());
+  }
+
+  /** Runs work that has no result. */
+  Future<Void> run(Runnable work) {
+    return call(Executors.callable(work, null));
+  }
+
+  /** Interrupts the work, and drops what waits. */
+  void close() {
+    thread.shutdownNow();
+  }
+}

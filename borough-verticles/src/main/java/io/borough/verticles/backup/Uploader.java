@@ -1,0 +1,175 @@
+package io.borough.verticles.backup;
+
+import io.borough.error.BoroughException;
+import io.borough.error.ErrorCode;
+import io.borough.error.Failures;
+import io.borough.impl.async.Deadline;
+import io.borough.impl.message.Ack;
+import io.borough.impl.message.BackupMessages.AbandonUpload;
+import io.borough.impl.message.BackupMessages.BackupFile;
+import io.borough.impl.message.BackupMessages.CheckpointRequest;
+import io.borough.impl.message.BackupMessages.Checkpointed;
+import io.borough.impl.message.BackupMessages.CutShard;
+import io.borough.impl.message.BackupMessages.UploadRequest;
+import io.borough.impl.transport.Inbound;
+import io.borough.impl.transport.Messenger;
+import io.borough.verticles.backup.store.BackupId;
+import io.borough.verticles.backup.store.BackupTarget;
+import io.borough.verticles.io.DurableFiles;
+import io.borough.verticles.logging.EscapingLogger;
+import io.vertx.core.Future;
+import io.vertx.core.Vertx;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.atomic.LongAdder;
+import org.slf4j.Logger;
+
+/**
+ * Makes and uploads the checkpoints that the coordinator wants of this node. It serves one attempt at a time, and
+ * abandons it when a later one begins or the coordinator falls silent, since a checkpoint's links hold disk space.
+ *
+ * <p>Thread: the event loop. Checkpoints are uploaded by one thread, and deleted by another that no target can block.
+ */
+final class Uploader {
+  private static final Logger LOG = EscapingLogger.of(Uploader.class);
+  private static final long SILENCE_MS = 30_000;
+
+  private final Messenger messenger;
+  private final BackupTarget target;
+  private final BackupVerticle.Setup setup;
+  private final BackupWorker uploads;
+  private final BackupWorker disk;
+  private final LongAdder uploaded;
+  private final Map<String, String> hashes = new HashMap<>(); // of the uploading thread
+  private Attempt current; // null for none
+
+  /** This node's part of an attempt. */
+  private static final class Attempt {
+    private final BackupId id;
+    private final Path folder;
+    private final CheckpointUpload upload;
+    private Future<?> checkpoints; // of all that were begun
+    private Future<List<BackupFile>> files; // null until the upload has begun
+    private Deadline silence;
+
+    Attempt(BackupId id, Path folder, CheckpointUpload upload) {
+      this.id = id;
+      this.folder = folder;
+      this.upload = upload;
+    }
+  }
+
+  Uploader(Vertx vertx, Messenger messenger, BackupTarget target, BackupVerticle.Setup setup, LongAdder uploaded) {
+    this.messenger = messenger;
+    this.target = target;
+    this.setup = setup;
+    this.uploaded = uploaded;
+    this.uploads = new BackupWorker(vertx, "backup-upload");
+    this.disk = new BackupWorker(vertx, "backup-disk");
+  }
+
+  void cut(Inbound<CutShard> inbound) {
+    CutShard cut = inbound.message();
+    BackupId id = BackupId.parse(cut.backup());
+    if (id == null || current != null && (id.number() < current.id.number()
+        || id.equals(current.id) && current.files != null)) {
+      inbound.fail(ErrorCode.UNAVAILABLE.failure("the node takes no more checkpoints of backup " + cut.backup()));
+      return;
+    }
+    if (current == null || !current.id.equals(id)) {
+      begin(id);
+    }
+    Attempt attempt = current;
+    attempt.silence = Deadline.after(messenger.ticker(), SILENCE_MS);
+    CheckpointRequest request = new CheckpointRequest(cut, attempt.folder.resolve(cut.shard().toString()).toString());
+    Future<Checkpointed> made = disk.call(() -> Files.createDirectories(attempt.folder))
+        .compose(folder -> messenger.request(messenger.busId(), request, Math.max(1, inbound.remainingMs())));
+    attempt.checkpoints = attempt.checkpoints == null ? made : Future.join(attempt.checkpoints, made);
+    made.onSuccess(inbound::reply).onFailure(cause -> inbound.fail(failureOf(cause)));
+  }
+
+  private void begin(BackupId id) {
+    abandon();
+    Path folder = setup.folder().resolve(id.toString());
+    ReadPace pace = new ReadPace(setup.options().getBytesPerSecond(), messenger.ticker());
+    current = new Attempt(id, folder, new CheckpointUpload(id, folder, target, pace, setup.verifier(), uploaded));
+  }
+
+  void upload(Inbound<UploadRequest> inbound) {
+    Attempt attempt = current;
+    if (attempt == null || !attempt.id.toString().equals(inbound.message().backup())) {
+      inbound.fail(ErrorCode.UNAVAILABLE.failure("the node has no checkpoints of the backup any more"));
+      return;
+    }
+    attempt.silence = Deadline.after(messenger.ticker(), SILENCE_MS);
+    if (attempt.files == null) {
+      attempt.files = uploads.call(() -> attempt.upload.run(hashes)).eventually(() -> delete(attempt.folder));
+    }
+    if (attempt.files.failed()) {
+      inbound.fail(failureOf(attempt.files.cause()));
+    } else {
+      inbound.reply(attempt.upload.state(attempt.files.result()));
+    }
+  }
+
+  private static BoroughException failureOf(Throwable cause) {
+    return cause instanceof IOException ? ErrorCode.STORAGE_FAILED.failure("a checkpoint failed: " + cause, cause)
+        : Failures.of(cause);
+  }
+
+  void abandon(Inbound<AbandonUpload> inbound) {
+    if (current != null && current.id.toString().equals(inbound.message().backup())) {
+      abandon();
+    }
+    inbound.reply(new Ack());
+  }
+
+  private void abandon() {
+    Attempt former = current;
+    current = null;
+    if (former != null) {
+      former.upload.cancel();
+      former.checkpoints.onComplete(made -> delete(former.folder));
+    }
+  }
+
+  /** Abandons an attempt whose coordinator is silent. */
+  void poll() {
+    if (current != null && current.silence.hasPassed()) {
+      abandon();
+    }
+  }
+
+  /** Deletes checkpoints, and what a checkpoint that came too late has left beside them. Never fails. */
+  private Future<Void> delete(Path folder) {
+    Path running = current == null || current.folder.equals(folder) ? null : current.folder;
+    return disk.<Void>call(() -> {
+      for (Path each : DurableFiles.listIfPresent(setup.folder())) {
+        if (!each.equals(running)) {
+          DurableFiles.delete(each);
+        }
+      }
+      return null;
+    }).onFailure(cause -> LOG.debug("The checkpoints in {} are not deleted yet: {}", folder, cause.toString()))
+        .otherwiseEmpty();
+  }
+
+  /** Deletes the checkpoints of the node's former process. */
+  Future<Void> clean() {
+    return delete(setup.folder());
+  }
+
+  /** Ends the upload, and deletes its checkpoints. */
+  Future<Void> close() {
+    if (current != null) {
+      current.upload.cancel();
+      current = null;
+    }
+    uploads.close();
+    return clean().onComplete(done -> disk.close());
+  }
+}

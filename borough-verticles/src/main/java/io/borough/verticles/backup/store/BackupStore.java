@@ -1,0 +1,49 @@
+package io.borough.verticles.backup.store;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.util.SortedMap;
+
+/**
+ * Keeps named objects. A name consists of ASCII letters, digits, dots and hyphens, in segments with a slash between.
+ *
+ * <p>Every method may block, and may be called by several threads at once. The message of an {@link IOException} names
+ * the cause in an operator's words, and has no secret. Nor has {@code toString}, which names the store.
+ */
+public interface BackupStore extends AutoCloseable {
+  /** The bytes of an object, which may be read more than once. */
+  @FunctionalInterface
+  interface Content {
+    /** Returns a new stream of all bytes, which the caller closes. Reading it may wait, and may fail. */
+    InputStream open() throws IOException;
+  }
+
+  /**
+   * Stores an object, in place of one of the same name. When this returns, the object survives a power failure. After a
+   * failure, also of the content's stream, the name has its former object, or none, or the complete new one.
+   *
+   * @param bytes the length of the content
+   */
+  void put(String name, long bytes, Content content) throws IOException;
+
+  /**
+   * Returns the bytes of an object, which the caller closes.
+   *
+   * @throws java.nio.file.NoSuchFileException when there is no such object
+   */
+  InputStream get(String name) throws IOException;
+
+  /**
+   * Returns the sizes of objects, by their names. It may include the remains of puts that were interrupted, under other
+   * names than theirs.
+   *
+   * @param prefix the beginning of the names; ends with a slash
+   */
+  SortedMap<String, Long> list(String prefix) throws IOException;
+
+  /** Deletes an object. Does nothing when there is none. */
+  void delete(String name) throws IOException;
+
+  @Override
+  void close();
+}

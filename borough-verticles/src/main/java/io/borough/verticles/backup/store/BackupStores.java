@@ -1,0 +1,70 @@
+package io.borough.verticles.backup.store;
+
+import io.borough.error.ErrorCode;
+import java.net.URI;
+import java.net.URISyntaxException;
+import java.nio.file.Path;
+import java.util.Locale;
+import java.util.ServiceLoader;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** Finds the store that a user has named. */
+public final class BackupStores {
+  private static final Pattern SCHEME = Pattern.compile("([A-Za-z][A-Za-z0-9+.-]+):/.*", Pattern.DOTALL);
+
+  private BackupStores() {}
+
+  /**
+   * Returns the store of a folder's path or a URI. Does no I/O but for loading classes.
+   *
+   * @param option the name of the option or flag, with which a refusal begins
+   * @throws io.borough.error.RejectedException {@code INVALID_OPTION}; {@code PROVIDER_MISSING} for S3 without its
+   *     module
+   */
+  public static BackupStore open(String option, String target) {
+    try {
+      Path folder = folderOf(target);
+      return folder != null ? new FolderStore(folder) : providerOf(option, new URI(target)).open(new URI(target));
+    } catch (URISyntaxException e) { // its message has the URI, in which somebody may have put a secret
+      throw ErrorCode.INVALID_OPTION.failure(option + ": is no URI: " + e.getReason() + " at index " + e.getIndex());
+    } catch (IllegalArgumentException e) {
+      throw ErrorCode.INVALID_OPTION.failure(option + ": " + e.getMessage(), e);
+    }
+  }
+
+  /** Returns whether a target that {@link #open} accepts is a folder within another one. */
+  public static boolean isWithin(String target, Path outer) {
+    try {
+      Path folder = folderOf(target);
+      return folder != null && folder.startsWith(outer.toAbsolutePath().normalize());
+    } catch (URISyntaxException e) {
+      return false;
+    }
+  }
+
+  /** Returns null for a target that is no folder. */
+  private static Path folderOf(String target) throws URISyntaxException {
+    Matcher scheme = SCHEME.matcher(target);
+    if (target.isEmpty()) {
+      throw new IllegalArgumentException("is empty");
+    } else if (!scheme.matches()) {
+      return Path.of(target).toAbsolutePath().normalize();
+    }
+    return scheme.group(1).equalsIgnoreCase("file") ? Path.of(new URI(target)).normalize() : null;
+  }
+
+  private static BackupStoreProvider providerOf(String option, URI uri) {
+    String scheme = uri.getScheme().toLowerCase(Locale.ROOT);
+    for (BackupStoreProvider each : ServiceLoader.load(BackupStoreProvider.class,
+        BackupStoreProvider.class.getClassLoader())) {
+      if (each.scheme().equals(scheme)) {
+        return each;
+      }
+    }
+    throw scheme.equals("s3")
+        ? ErrorCode.PROVIDER_MISSING.failure(option + ": S3 needs io.borough:borough-s3 on the class path")
+        : ErrorCode.INVALID_OPTION.failure(option + ": " + scheme + ": is no kind of target; give a folder, or"
+            + " s3://bucket/prefix");
+  }
+}

@@ -1,0 +1,250 @@
+package io.borough.verticles.backup.store;
+
+import io.borough.error.BoroughException;
+import io.borough.error.ErrorCode;
+import io.borough.error.Failures;
+import io.borough.impl.message.BackupMessages.BackupFile;
+import io.borough.impl.stream.Digests;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.file.FileSystemException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.security.MessageDigest;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * The backups in a store. Any thread; every method blocks, and fails with {@code BACKUP_FAILED} when the store does.
+ *
+ * <p>No lock guards the store. Instead each attempt uploads under its own id, and shares only the files of its
+ * cluster's newest complete backup and of later attempts. {@link #prune} deletes neither, however late it runs.
+ */
+public final class BackupTarget implements AutoCloseable {
+  private static final int BUFFER_BYTES = 256 << 10;
+
+  private final BackupStore store;
+
+  /** A step that may fail by the store. */
+  private interface Call<T> {
+    T run() throws IOException;
+  }
+
+  public BackupTarget(BackupStore store) {
+    this.store = store;
+  }
+
+  /** Returns the backups of all clusters that have a manifest, each cluster's by their numbers. */
+  public List<BackupId> ids() {
+    return list(BackupId.MANIFESTS).keySet().stream().map(BackupId::ofManifest).filter(Objects::nonNull).sorted()
+        .toList();
+  }
+
+  /** Returns the backups of one cluster that have a manifest, the newest first. */
+  public List<BackupId> idsLike(BackupId any) {
+    return ids().stream().filter(any::isOfSameCluster).sorted(Comparator.reverseOrder()).toList();
+  }
+
+  /**
+   * Reads a manifest.
+   *
+   * @throws BoroughException also {@code NOT_FOUND}, {@code CORRUPT_DATA} or {@code FORMAT_TOO_NEW}
+   */
+  public Manifest manifest(BackupId id) {
+    return call("read " + id.manifest() + " in", () -> {
+      try (InputStream in = store.get(id.manifest())) {
+        return Manifest.read(in.readNBytes(Manifest.MAX_BYTES), id, describe(id.manifest()));
+      } catch (NoSuchFileException e) {
+        throw ErrorCode.NOT_FOUND.failure(store + " has no backup " + id);
+      }
+    });
+  }
+
+  /** Returns a manifest, or null when it is damaged or gone: then there is no complete backup of that id. */
+  public Manifest intactManifest(BackupId id) {
+    try {
+      return manifest(id);
+    } catch (BoroughException e) {
+      if (e.code() == ErrorCode.CORRUPT_DATA || e.code() == ErrorCode.NOT_FOUND) {
+        return null;
+      }
+      throw e;
+    }
+  }
+
+  /** Returns the newest complete backup of the same cluster before an attempt, or null. */
+  public Manifest newestBefore(BackupId attempt) {
+    return idsLike(attempt).stream().filter(id -> id.number() < attempt.number()).map(this::intactManifest)
+        .filter(Objects::nonNull).findFirst().orElse(null);
+  }
+
+  /** Returns the highest number that a backup or an attempt of the same cluster has left in the store; 0 for none. */
+  public long highestNumber(BackupId any) {
+    return Stream.concat(list(BackupId.MANIFESTS).keySet().stream(), list(BackupId.FILES).keySet().stream())
+        .map(BackupId::ofAny).filter(any::isOfSameCluster).mapToLong(BackupId::number).max().orElse(0);
+  }
+
+  /** Returns the files that an attempt need not upload again, with their sizes, by their names. */
+  public Map<String, Long> shareable(BackupId attempt) {
+    Manifest former = newestBefore(attempt);
+    Set<String> kept = former == null ? Set.of() : objectsOf(former);
+    Map<String, Long> files = new TreeMap<>(list(BackupId.FILES));
+    files.keySet().removeIf(name -> {
+      BackupId owner = BackupId.ofFile(name);
+      boolean isLater = attempt.isOfSameCluster(owner) && owner.number() > (former == null ? 0 : former.number());
+      return !isLater && !kept.contains(name);
+    });
+    return files;
+  }
+
+  private static Set<String> objectsOf(Manifest manifest) {
+    return manifest.files().stream().map(BackupFile::object).collect(Collectors.toSet());
+  }
+
+  public void upload(BackupFile file, BackupStore.Content content) {
+    put(file.object(), file.bytes(), content);
+  }
+
+  /** Writes a manifest, provided that the store has all its files. */
+  public void complete(Manifest manifest) {
+    Map<String, Long> stored = list(BackupId.FILES);
+    for (Manifest.Shard shard : manifest.shards()) {
+      for (BackupFile file : shard.files()) {
+        if (stored.getOrDefault(file.object(), -1L) != file.bytes()) {
+          throw ErrorCode.BACKUP_FAILED.failure("node " + shard.node() + " has uploaded " + file.object() + ", which "
+              + store + " does not have here: backup.to must name the same place on all nodes");
+        }
+      }
+    }
+    byte[] bytes = manifest.toBytes();
+    if (bytes.length > Manifest.MAX_BYTES) {
+      throw ErrorCode.BACKUP_FAILED.failure("a manifest cannot list " + manifest.files().size() + " files");
+    }
+    put(manifest.id().manifest(), bytes.length, () -> new ByteArrayInputStream(bytes));
+  }
+
+  /**
+   * Deletes all but some of the complete backups up to one, and the files of earlier attempts that no remaining backup
+   * has. Later attempts and other clusters are left alone.
+   */
+  public void prune(BackupId newest, int keep) {
+    Set<String> spared = new HashSet<>();
+    int complete = 0;
+    for (BackupId id : idsLike(newest)) {
+      if (complete == keep) {
+        delete(id.manifest());
+        continue;
+      }
+      Manifest manifest = intactManifest(id);
+      spared.add(id.manifest());
+      if (manifest != null) {
+        spared.addAll(objectsOf(manifest));
+        complete += id.number() <= newest.number() ? 1 : 0;
+      } else if (id.equals(newest)) {
+        throw ErrorCode.BACKUP_FAILED.failure(describe(id.manifest()) + " was written, and cannot be read");
+      }
+    }
+    for (String prefix : List.of(BackupId.MANIFESTS, BackupId.FILES)) {
+      for (String name : list(prefix).keySet()) {
+        BackupId owner = BackupId.ofAny(name);
+        if (newest.isOfSameCluster(owner) && owner.number() < newest.number() && !spared.contains(name)) {
+          delete(name);
+        }
+      }
+    }
+  }
+
+  /**
+   * Copies a file of a backup into a new file.
+   *
+   * @throws BoroughException also {@code CORRUPT_DATA}, which names the object, when it is missing or damaged
+   * @throws IOException when the copy cannot be written
+   */
+  public void download(BackupFile file, Path copy) throws IOException {
+    String named = describe(file.object()) + " (" + file.name() + " of shard " + file.shard() + ")";
+    String reading = "read " + file.object() + " in";
+    MessageDigest digest = Digests.sha256();
+    byte[] buffer = new byte[BUFFER_BYTES];
+    long bytes = 0;
+    try (InputStream in = call(reading, () -> open(file, named));
+        OutputStream out = Files.newOutputStream(copy, StandardOpenOption.CREATE_NEW)) {
+      while (bytes <= file.bytes()) {
+        int count = call(reading, () -> in.read(buffer));
+        if (count < 0) {
+          break;
+        }
+        digest.update(buffer, 0, count);
+        out.write(buffer, 0, count);
+        bytes += count;
+      }
+    }
+    if (bytes != file.bytes()) {
+      throw ErrorCode.CORRUPT_DATA.failure(named + " is damaged: it has " + (bytes < file.bytes() ? "fewer" : "more")
+          + " than its " + file.bytes() + " bytes");
+    } else if (!HexFormat.of().formatHex(digest.digest()).equals(file.sha256())) {
+      throw ErrorCode.CORRUPT_DATA.failure(named + " is damaged: it does not match its SHA-256");
+    }
+  }
+
+  private InputStream open(BackupFile file, String named) throws IOException {
+    try {
+      return store.get(file.object());
+    } catch (NoSuchFileException e) {
+      throw ErrorCode.CORRUPT_DATA.failure(named + " is missing");
+    }
+  }
+
+  private SortedMap<String, Long> list(String prefix) {
+    return call("list", () -> store.list(prefix));
+  }
+
+  private void put(String name, long bytes, BackupStore.Content content) {
+    call("write " + name + " to", () -> {
+      store.put(name, bytes, content);
+      return name;
+    });
+  }
+
+  private void delete(String name) {
+    call("delete " + name + " in", () -> {
+      store.delete(name);
+      return name;
+    });
+  }
+
+  private <T> T call(String doing, Call<T> call) {
+    try {
+      return call.run();
+    } catch (IOException e) {
+      String why = e instanceof FileSystemException ? e.toString() : Failures.messageOf(e); // its message is a path
+      throw ErrorCode.BACKUP_FAILED.failure("cannot " + doing + " " + store + ": " + why, e);
+    }
+  }
+
+  private String describe(String object) {
+    return store + "/" + object;
+  }
+
+  @Override
+  public void close() {
+    store.close();
+  }
+
+  @Override
+  public String toString() {
+    return store.toString();
+  }
+}

@@ -1,0 +1,93 @@
+package io.borough.verticles.raft;
+
+import io.borough.error.BoroughException;
+import io.borough.error.ErrorCode;
+import io.borough.error.Failures;
+import io.borough.impl.command.LogEntry;
+import io.borough.impl.command.MessageHold;
+import io.borough.impl.message.BackupMessages.CheckpointRequest;
+import io.borough.impl.message.BackupMessages.Checkpointed;
+import io.borough.impl.message.BackupMessages.CutShard;
+import io.borough.impl.message.BackupMessages.HoldMessages;
+import io.borough.impl.message.BackupMessages.MessagesHeld;
+import io.borough.impl.topology.Feature;
+import io.borough.impl.topology.FeatureLevel;
+import io.borough.impl.transport.Inbound;
+import io.borough.verticles.raft.group.HostedGroup;
+import io.borough.verticles.raft.group.HostedGroups;
+import io.borough.verticles.raft.read.RaftReplica;
+import io.borough.verticles.raft.server.RatisThreads;
+import io.borough.verticles.statemachine.ShardStore;
+import io.vertx.core.Vertx;
+import java.nio.file.Path;
+
+/**
+ * Does a shard's part of a backup: its leader logs the steps of the hold of messages, and a replica makes a checkpoint.
+ *
+ * <p>Thread: the event loop; checkpoints are made by the workers.
+ */
+final class CheckpointHandler {
+  private static final long POLL_MS = 5;
+
+  private final Vertx vertx;
+  private final HostedGroups groups;
+  private final FeatureLevel features;
+  private final RatisThreads workers;
+
+  CheckpointHandler(Vertx vertx, HostedGroups groups, FeatureLevel features, RatisThreads workers) {
+    this.vertx = vertx;
+    this.groups = groups;
+    this.features = features;
+    this.workers = workers;
+  }
+
+  void hold(Inbound<HoldMessages> inbound) {
+    HostedGroup group = groups.led(inbound, inbound.message().shard());
+    if (group == null) {
+      return;
+    }
+    int level = features.level();
+    if (!group.mayPropose() || !Feature.BACKUPS.isAvailable(level)) { // this node's ring may be about to arrive
+      inbound.fail(notYet(group));
+      return;
+    }
+    MessageHold hold = inbound.message().hold();
+    group.propose(timeMs -> LogEntry.hold(level, timeMs, hold), () -> {
+      ShardStore store = group.stateMachine().store();
+      MessageHold.State state = store.hold();
+      if (state.isOf(hold)) {
+        inbound.reply(new MessagesHeld(state.index()));
+      } else if (state.admits(hold, store.timeMs())) { // so the entry was not applied
+        inbound.fail(notYet(group));
+      } else {
+        inbound.reply(new MessagesHeld(-1));
+      }
+    });
+  }
+
+  private static BoroughException notYet(HostedGroup group) {
+    return ErrorCode.NOT_LEADER.failure("shard " + group.shard() + " has not logged the hold of its messages");
+  }
+
+  /** Makes a checkpoint as soon as this node's replica has applied the entry that the backup needs. */
+  void checkpoint(Inbound<CheckpointRequest> inbound) {
+    CutShard cut = inbound.message().cut();
+    HostedGroup group = groups.of(cut.groupId());
+    if (group == null || group.isClosed()) {
+      inbound.fail(ErrorCode.UNAVAILABLE.failure("the node has no running replica of shard " + cut.shard()));
+      return;
+    }
+    ShardStore store = group.stateMachine().store();
+    if (store.appliedIndex() >= cut.index()) {
+      workers.call(vertx, () -> {
+        Checkpointed applied = new Checkpointed(store.appliedTerm(), store.appliedIndex(), store.revision());
+        store.checkpoint(Path.of(inbound.message().folder()));
+        return applied;
+      }).onSuccess(inbound::reply).onFailure(cause -> inbound.fail(Failures.of(cause)));
+    } else if (inbound.expiresWithin(RaftReplica.REPLY_MARGIN_MS + POLL_MS)) {
+      inbound.fail(ErrorCode.UNAVAILABLE.failure("the replica of shard " + cut.shard() + " is behind its leader"));
+    } else {
+      vertx.setTimer(POLL_MS, timer -> checkpoint(inbound));
+    }
+  }
+}

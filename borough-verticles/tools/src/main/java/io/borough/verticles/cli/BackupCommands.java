@@ -1,0 +1,147 @@
+package io.borough.verticles.cli;
+
+import io.borough.error.BoroughException;
+import io.borough.error.ErrorCode;
+import io.borough.impl.async.Backoff;
+import io.borough.verticles.backup.store.BackupId;
+import io.borough.verticles.backup.store.BackupStores;
+import io.borough.verticles.backup.store.BackupTarget;
+import io.vertx.core.json.JsonArray;
+import io.vertx.core.json.JsonObject;
+import java.io.IOException;
+import java.util.concurrent.locks.LockSupport;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+/** The commands that ask a cluster for a backup, list backups, and resume a restored cluster. */
+final class BackupCommands {
+  private BackupCommands() {}
+
+  /** Returns a line on the last backup, from the gateway's status of backups. */
+  static String summary(JsonObject status) {
+    JsonObject complete = status.getJsonObject("complete");
+    JsonObject running = status.getJsonObject("running");
+    JsonObject failure = status.getJsonObject("failure");
+    return (complete == null ? "none is complete"
+        : complete.getValue("number") + " is complete, of " + TextTable.cell(complete.getValue("time")))
+        + (failure == null ? "" : "; " + failure.getValue("number") + " has failed: "
+            + TextTable.cell(failure.getValue("message")))
+        + (running == null ? "" : "; " + running.getValue("number") + " is running, at "
+            + ProgressLines.mebibytes(running.getLong("doneBytes")) + " of "
+            + ProgressLines.mebibytes(running.getLong("totalBytes")));
+  }
+
+  /** Makes a backup and shows the progress. */
+  @Command(name = "backup", synopsisSubcommandLabel = "[verify]", description = {
+    "Makes a backup into the nodes' --backup-to, and waits for it. It has every write acknowledged before the command.",
+    "If the command is interrupted, the backup goes on."
+  })
+  static final class Backup extends ClientCommand {
+    private static final long PATIENCE_MS = 60_000; // for the cluster to elect, while the backup is awaited
+    private static final Backoff POLLS = new Backoff(20, 500);
+
+    @Option(names = "--no-wait", description = "Only asks for the backup; 'borough backups' shows how far it is.")
+    private boolean noWait;
+
+    @Override
+    int run(GatewayClient gateway) throws IOException, CommandException {
+      JsonObject status = send(gateway, GatewayRequest.post(withTimeout(RequestUri.of("/backups")))).orFail().object();
+      long wanted = status.getLong("wanted");
+      if (noWait) {
+        print(status, "backup " + wanted + " was asked for");
+        return ExitCodes.DONE;
+      }
+      ProgressLines progress = new ProgressLines(console());
+      for (int polls = 0; numberOf(status, "complete") < wanted; polls++) {
+        if (numberOf(status, "failure") >= wanted) {
+          JsonObject failure = status.getJsonObject("failure");
+          throw new CommandException(ExitCodes.FAILED, failure.getValue("code") + ": " + failure.getValue("message"));
+        }
+        JsonObject running = status.getJsonObject("running");
+        progress.at("backup " + numberOf(status, "running"), running.getLong("doneBytes"),
+            running.getLong("totalBytes"));
+        LockSupport.parkNanos(POLLS.delayNanos(polls));
+        status = ask(gateway, "/backups/status");
+      }
+      JsonObject made = TextTable.objects(ask(gateway, "/backups").getJsonArray("backups")).stream()
+          .filter(each -> each.getLong("number") >= wanted).findFirst().orElseThrow(() ->
+              new CommandException(ExitCodes.FAILED, "the backup was completed, and is missing from the target"));
+      print(made, "backup " + TextTable.cell(made.getValue("id")) + " is complete: "
+          + ProgressLines.mebibytes(made.getLong("bytes")) + ", " + ProgressLines.mebibytes(made.getLong("addedBytes"))
+          + " of them new");
+      return ExitCodes.DONE;
+    }
+
+    private static JsonObject ask(GatewayClient gateway, String path) throws IOException, CommandException {
+      return gateway.send(GatewayRequest.get(RequestUri.of(path).parameter("timeoutMs", PATIENCE_MS)), PATIENCE_MS)
+          .orFail().object();
+    }
+
+    private static long numberOf(JsonObject status, String part) {
+      return status.getJsonObject(part) == null ? 0 : status.getJsonObject(part).getLong("number");
+    }
+  }
+
+  /** Lists the backups of a cluster, or all that a target has. */
+  @Command(name = "backups", description = {
+    "Lists a cluster's complete backups, and says how far the last one is. With --from it needs no cluster, and lists",
+    "the backups of all clusters in that target."
+  })
+  static final class Backups extends ClientCommand {
+    @Option(names = "--from", paramLabel = "FOLDER|URI", description = "A target to read, in place of --url.")
+    private String from;
+
+    @Override
+    boolean runWithoutNode() throws IOException, CommandException {
+      if (from == null) {
+        return false;
+      }
+      JsonArray backups = new JsonArray();
+      try (BackupTarget target = new BackupTarget(BackupStores.open("--from", from))) {
+        for (BackupId id : target.ids()) {
+          addOrWarn(backups, target, id);
+        }
+      } catch (BoroughException e) {
+        throw VerifyCommand.failure(e);
+      }
+      print(JsonObject.of("backups", backups), table(backups).toString());
+      return true;
+    }
+
+    private void addOrWarn(JsonArray backups, BackupTarget target, BackupId id) {
+      try {
+        backups.add(target.manifest(id).info().toJson());
+      } catch (BoroughException e) {
+        if (e.code() == ErrorCode.BACKUP_FAILED) {
+          throw e;
+        }
+        console().warn("borough backups", e.getMessage());
+      }
+    }
+
+    @Override
+    int run(GatewayClient gateway) throws IOException, CommandException {
+      JsonObject all = send(gateway, GatewayRequest.get(withTimeout(RequestUri.of("/backups")))).orFail().object();
+      print(all, table(all.getJsonArray("backups")) + "\n\nbackup  " + summary(all));
+      return ExitCodes.DONE;
+    }
+
+    private static TextTable table(JsonArray backups) {
+      TextTable table = new TextTable("ID", "CLUSTER", "TIME", "SHARDS", "BYTES", "ADDED");
+      TextTable.objects(backups).forEach(each -> table.row(each.getValue("id"), each.getValue("clusterName"),
+          each.getValue("time"), each.getValue("shards"), each.getValue("bytes"), each.getValue("addedBytes")));
+      return table;
+    }
+  }
+
+  /** Ends the rest of a restored cluster. */
+  @Command(name = "resume", description = "Lets the timers, messages and tasks of a restored cluster run.")
+  static final class Resume extends ClientCommand {
+    @Override
+    int run(GatewayClient gateway) throws IOException, CommandException {
+      print(send(gateway, GatewayRequest.post(withTimeout(RequestUri.of("/resume")))).orFail().object(),
+          "timers, messages and tasks run");
+      return ExitCodes.DONE;
+    }
+  }
+}

@@ -1,0 +1,40 @@
+package io.borough.verticles.cli;
+
+import io.borough.impl.async.Deadline;
+import io.borough.impl.async.Ticker;
+import java.util.Locale;
+import java.util.function.LongConsumer;
+
+/** Says on stderr how far a long copy is, at most once in two seconds. One thread. */
+final class ProgressLines {
+  private static final long EVERY_MS = 2_000;
+  private static final double MIB = 1 << 20;
+
+  private final Console console;
+  private Deadline next = Deadline.after(Ticker.SYSTEM, EVERY_MS);
+  private long done;
+
+  ProgressLines(Console console) {
+    this.console = console;
+  }
+
+  /** Returns a size for people. */
+  static String mebibytes(long bytes) {
+    return String.format(Locale.ROOT, "%.1f MiB", bytes / MIB);
+  }
+
+  /** Notes how far a copy is; its total is 0 while it is not known. */
+  void at(String what, long doneBytes, long totalBytes) {
+    done = doneBytes;
+    if (next.hasPassed()) {
+      next = Deadline.after(Ticker.SYSTEM, EVERY_MS);
+      console.err().println(what + ": " + (totalBytes == 0 ? "waiting for the checkpoints"
+          : mebibytes(doneBytes) + " of " + mebibytes(totalBytes)));
+    }
+  }
+
+  /** Returns what adds the size of each copied file. */
+  LongConsumer adding(String what, long totalBytes) {
+    return bytes -> at(what, done + bytes, totalBytes);
+  }
+}

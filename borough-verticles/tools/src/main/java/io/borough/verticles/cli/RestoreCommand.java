@@ -1,0 +1,82 @@
+package io.borough.verticles.cli;
+
+import io.borough.error.BoroughException;
+import io.borough.impl.topology.Ring;
+import io.borough.info.BackupInfo;
+import io.borough.options.BoroughOptions;
+import io.borough.verticles.backup.store.BackupTarget;
+import io.borough.verticles.backup.store.Manifest;
+import io.borough.verticles.offline.Restore;
+import io.vertx.core.json.JsonObject;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.concurrent.Callable;
+import java.util.function.LongConsumer;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** Makes the first node of a new cluster from a backup. */
+@Command(
+    name = "restore",
+    mixinStandardHelpOptions = true,
+    exitCodeOnInvalidInput = ExitCodes.FAILED,
+    exitCodeOnExecutionException = ExitCodes.FAILED,
+    description = {
+      "Makes the data folder of the first node of a new cluster from a backup. Start that node without --base, and let",
+      "empty nodes join it. Timers, messages and tasks rest until 'borough resume'. Repeat it if interrupted.",
+      "Exit code 0 when it is done; 2 when it is refused or has failed; 3 when a node uses the folder."
+    })
+final class RestoreCommand implements Callable<Integer> {
+  private final Console console;
+
+  @Mixin
+  private BackupChoice choice;
+
+  @Option(names = "--data", required = true, paramLabel = "FOLDER",
+      description = "The new data folder: missing or empty, with space for all shards.")
+  private Path data;
+
+  @Option(names = "--cluster", paramLabel = "NAME", description = "The new cluster's name; the backup's by default.")
+  private String cluster;
+
+  @Option(names = {"-o", "--output"}, paramLabel = "json|text", description = "The output format; text by default.")
+  private ClientCommand.Output output = ClientCommand.Output.TEXT;
+
+  RestoreCommand(Console console) {
+    this.console = console;
+  }
+
+  @Override
+  public Integer call() throws IOException, CommandException {
+    String name = checkedName();
+    BackupInfo backup;
+    Ring ring;
+    try (BackupTarget target = choice.open()) {
+      Manifest manifest = target.manifest(choice.in(target));
+      backup = manifest.info();
+      LongConsumer progress = new ProgressLines(console).adding("restoring " + backup.id(), backup.bytes());
+      ring = new Restore(target, manifest, progress).into(data, name == null ? backup.clusterName() : name);
+    } catch (BoroughException e) {
+      throw VerifyCommand.failure(e);
+    } catch (IOException e) {
+      throw new CommandException(ExitCodes.FAILED, "--data: " + data + " cannot be written: " + e, e);
+    }
+    JsonObject json = JsonObject.of("backup", backup.toJson(), "clusterName", ring.clusterName(),
+        "clusterId", ring.clusterId(), "nodeId", ring.nodes().get(0).nodeId().text());
+    console.print(output == ClientCommand.Output.JSON ? json.encode() + "\n"
+        : "backup " + backup.id() + " of " + backup.time() + " is restored as the new cluster "
+            + TextTable.cell(ring.clusterName()) + " (" + ring.clusterId() + ")\n"
+            + "start its first node from " + TextTable.cell(data) + ", and let empty nodes join it\n"
+            + "timers, messages and tasks rest until 'borough resume'\n");
+    return ExitCodes.DONE;
+  }
+
+  private String checkedName() throws CommandException {
+    try {
+      return cluster == null ? null : new BoroughOptions().setClusterName(cluster.strip()).getClusterName();
+    } catch (IllegalArgumentException e) {
+      throw new CommandException(ExitCodes.FAILED, "--cluster: " + e.getMessage(), e);
+    }
+  }
+}

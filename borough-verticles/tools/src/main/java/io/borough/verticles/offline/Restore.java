@@ -1,0 +1,133 @@
+package io.borough.verticles.offline;
+
+import io.borough.error.ErrorCode;
+import io.borough.impl.message.BackupMessages.BackupFile;
+import io.borough.impl.topology.FeatureLevel;
+import io.borough.impl.topology.NodeId;
+import io.borough.impl.topology.Ring;
+import io.borough.impl.topology.RingBackups;
+import io.borough.impl.topology.RingNode;
+import io.borough.impl.topology.RingShard;
+import io.borough.impl.topology.ShardId;
+import io.borough.verticles.backup.store.BackupTarget;
+import io.borough.verticles.backup.store.Manifest;
+import io.borough.verticles.io.DurableFiles;
+import io.borough.verticles.raft.offline.GroupSeed;
+import io.borough.verticles.ring.RestoredFolder;
+import io.borough.verticles.storage.StoreSeed;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.UUID;
+import java.util.function.LongConsumer;
+
+/**
+ * Makes the data folder of the first node of a new cluster from a backup. One thread; blocks.
+ *
+ * <p>The cluster and its groups have new ids, so that nodes and clients of the former cluster cannot take part in it.
+ * Revisions leap ({@link StoreSeed#leap}), so that none is given twice. The ring's epoch lies above that of every arc
+ * in the stores, which would otherwise ignore later arcs.
+ */
+public final class Restore {
+  private static final long SPARE_BYTES = 64 << 20; // for the logs and the system shard
+
+  private final BackupTarget target;
+  private final Manifest backup;
+  private final LongConsumer progress;
+
+  /**
+   * Prepares a restore.
+   *
+   * @param progress is told the size of each file that has arrived
+   */
+  public Restore(BackupTarget target, Manifest backup, LongConsumer progress) {
+    this.target = target;
+    this.backup = backup;
+    this.progress = progress;
+  }
+
+  /**
+   * Restores, and returns the new cluster's ring. After a failure no node starts from the folder.
+   *
+   * @throws BoroughException as {@link RestoredFolder#open} and {@link BackupTarget#download} do; {@code DISK_FULL};
+   *     {@code FORMAT_TOO_NEW}
+   */
+  public Ring into(Path data, String clusterName) throws IOException {
+    requireReadable(backup);
+    try (RestoredFolder folder = RestoredFolder.open(data, clusterName)) {
+      try {
+        requireSpace(folder.shards());
+        Ring ring = ring(clusterName, folder.row(backup.featureLevel()));
+        for (Manifest.Shard shard : backup.shards()) {
+          seed(shard, new GroupSeed(folder.shards(), ring.shard(shard.shard()).groupId()));
+        }
+        seedSystem(ring, new GroupSeed(folder.shards(), ring.shard(ShardId.SYSTEM).groupId()));
+        folder.finish(ring);
+        return ring;
+      } catch (IOException | RuntimeException e) {
+        folder.empty();
+        throw e;
+      }
+    }
+  }
+
+  /** Throws {@code FORMAT_TOO_NEW} unless this version reads the stores of a backup. */
+  static void requireReadable(Manifest backup) {
+    if (backup.featureLevel() > FeatureLevel.NEWEST) {
+      throw ErrorCode.FORMAT_TOO_NEW.failure("backup " + backup.id() + " has feature level " + backup.featureLevel()
+          + ", and this version reads levels up to " + FeatureLevel.NEWEST);
+    }
+  }
+
+  private void requireSpace(Path folder) throws IOException {
+    long free = Files.getFileStore(folder).getUsableSpace();
+    long needed = backup.info().bytes() + SPARE_BYTES;
+    if (free < needed) {
+      throw ErrorCode.DISK_FULL.failure("--data: the restore needs " + needed + " bytes, and the disk has " + free);
+    }
+  }
+
+  private Ring ring(String clusterName, RingNode node) {
+    List<NodeId> replicas = List.of(node.nodeId());
+    List<RingShard> rows = new ArrayList<>();
+    rows.add(new RingShard(ShardId.SYSTEM, 0, UUID.randomUUID(), 1, node.nodeId(), replicas, null));
+    backup.shards().forEach(shard ->
+        rows.add(new RingShard(shard.shard(), shard.arcStart(), UUID.randomUUID(), 1, node.nodeId(), replicas, null)));
+    return new Ring(clusterName, UUID.randomUUID().toString(), backup.ringEpoch() + Recovery.LEAP, List.of(), rows,
+        List.of()).withFeatureLevel(backup.featureLevel(), List.of(node)).withRedundancy(backup.redundancy())
+        .withBackups(RingBackups.RESTORED);
+  }
+
+  private void seed(Manifest.Shard shard, GroupSeed group) throws IOException {
+    Path checkpoint = Files.createDirectories(group.folder().resolve("download"));
+    for (BackupFile file : shard.files()) {
+      target.download(file, checkpoint.resolve(file.name()));
+      progress.accept(file.bytes());
+    }
+    long term;
+    try (StoreSeed store = StoreSeed.make(shard.shard(), group.folder(), checkpoint)) {
+      if (store.index() < shard.applied().index()) {
+        throw ErrorCode.CORRUPT_DATA.failure("the checkpoint of shard " + shard.shard() + " has entry " + store.index()
+            + ", and the manifest says " + shard.applied().index());
+      }
+      store.leap(System.currentTimeMillis());
+      term = store.term();
+      store.snapshot(group.snapshot(term, store.index()));
+    }
+    DurableFiles.delete(checkpoint);
+    group.finish(term + Recovery.LEAP);
+    group.publish();
+  }
+
+  private static void seedSystem(Ring ring, GroupSeed group) throws IOException {
+    try (StoreSeed store = StoreSeed.make(ShardId.SYSTEM, group.folder(), null)) {
+      store.apply(1, 1, null);
+      Recovery.storeRing(store, ring);
+      store.snapshot(group.snapshot(store.term(), store.index()));
+    }
+    group.finish(1);
+    group.publish();
+  }
+}

@@ -1,0 +1,96 @@
+package io.borough.impl.message;
+
+import io.borough.impl.command.MessageHold;
+import io.borough.impl.topology.RingBackups;
+import io.borough.impl.topology.ShardId;
+import io.borough.impl.wire.RecordCodec.Nullable;
+import io.borough.impl.wire.RecordMessage;
+import io.borough.info.BackupInfo;
+import java.util.List;
+import java.util.UUID;
+
+/** The requests for backups, and the messages by which the node that leads the system shard makes one. */
+public sealed interface BackupMessages extends RecordMessage {
+  /** Asks for a backup that begins after this request; answered with {@link BackupState}. */
+  record BackupRequest() implements BackupMessages {}
+
+  /** Asks how far backups are; answered with {@link BackupState}. */
+  record BackupStateRequest() implements BackupMessages {}
+
+  /**
+   * How far backups are.
+   *
+   * @param doneBytes of the running attempt: the bytes that the target has
+   * @param totalBytes of the running attempt; 0 until it has its checkpoints
+   */
+  record BackupState(RingBackups backups, long doneBytes, long totalBytes) implements BackupMessages {}
+
+  /** Asks for the cluster's complete backups in the target; answered with {@link BackupList}. */
+  record BackupListRequest() implements BackupMessages {}
+
+  /** Complete backups, the oldest first. */
+  record BackupList(List<BackupInfo> backups) implements BackupMessages {}
+
+  /** Ends the rest of a restored cluster; answered with {@link RingMessages.RingReply}. */
+  record ResumeRequest() implements BackupMessages {}
+
+  /** Has the ring apply {@link RingBackups#want}; answered with {@link RingMessages.RingReply}. */
+  record WantBackup() implements BackupMessages {}
+
+  /** Has the ring apply {@link RingBackups#begin}; answered with {@link RingMessages.RingReply}. */
+  record BeginBackup(long number) implements BackupMessages {}
+
+  /** Has the ring apply {@link RingBackups#end}; answered with {@link RingMessages.RingReply}. */
+  record EndBackup(RingBackups.Outcome outcome) implements BackupMessages {}
+
+  /** Asks a shard's leader to log a step of a hold; may be repeated. Answered with {@link MessagesHeld}. */
+  record HoldMessages(ShardId shard, MessageHold hold) implements BackupMessages {}
+
+  /**
+   * The result of a step of a hold.
+   *
+   * @param index of the step's entry; -1 when the hold had lapsed or was replaced
+   */
+  record MessagesHeld(long index) implements BackupMessages {}
+
+  /**
+   * Asks a node for a checkpoint of its replica; answered with {@link Checkpointed}.
+   *
+   * @param backup the id of the attempt
+   * @param index the entry that the checkpoint must have
+   */
+  record CutShard(String backup, ShardId shard, UUID groupId, long index) implements BackupMessages {}
+
+  /** Has this node's Raft write the checkpoint of a {@link CutShard} into a new folder. */
+  record CheckpointRequest(CutShard cut, String folder) implements BackupMessages {}
+
+  /** What the store had applied at least when its checkpoint was made. */
+  record Checkpointed(long term, long index, long revision) implements BackupMessages {}
+
+  /**
+   * Has a node upload its checkpoints of an attempt, and keeps it from abandoning them. Repeated until the reply, an
+   * {@link UploadState}, has the files.
+   */
+  record UploadRequest(String backup) implements BackupMessages {}
+
+  /**
+   * How far a node's upload is.
+   *
+   * @param steps grows for as long as the node gets on
+   * @param files of all its checkpoints once the target has them; null until then
+   */
+  record UploadState(long doneBytes, long totalBytes, long steps, @Nullable List<BackupFile> files)
+      implements BackupMessages {}
+
+  /** Has a node delete its checkpoints of an attempt that has ended; answered with {@link Ack}. */
+  record AbandonUpload(String backup) implements BackupMessages {}
+
+  /**
+   * A file of a shard's checkpoint.
+   *
+   * @param name in the checkpoint
+   * @param object its name in the target
+   * @param sha256 in hexadecimal digits
+   */
+  record BackupFile(ShardId shard, String name, String object, long bytes, String sha256) {}
+}
