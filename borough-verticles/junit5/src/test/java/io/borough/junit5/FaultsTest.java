@@ -23,6 +23,7 @@ import java.time.Instant;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 
@@ -115,7 +116,10 @@ class FaultsTest {
   @Test
   void anIsolatedLeaderRunsOnAndReceivesNothingUntilItIsHealed() {
     borough.partition("cut").put(KEY, Buffer.buffer("old")).await();
-    TestNode isolated = cluster.leaderOf("cut").isolate();
+    TestNode isolated = cluster.leaderOf("cut");
+    String ofOthers = IntStream.range(0, 100).mapToObj(number -> "other/" + number)
+        .filter(name -> cluster.leaderOf(name) != isolated).findFirst().orElseThrow();
+    isolated.isolate();
     Partition alone = isolated.borough().partition("cut");
     ReadOptions local = new ReadOptions().setConsistency(Consistency.LOCAL);
 
@@ -125,6 +129,9 @@ class FaultsTest {
     assertThat(alone.get(KEY, local).await()).hasToString("old");
     assertThatThrownBy(() -> alone.get(KEY, new ReadOptions().setTimeoutMs(300)).await())
         .isInstanceOf(UnavailableException.class);
+    Partition elsewhere = isolated.borough().partition(ofOthers);
+    assertThatThrownBy(() -> elsewhere.get(KEY, new ReadOptions().setTimeoutMs(500)).await())
+        .as("the sockets to another leader").isInstanceOf(UnavailableException.class);
     isolated.heal();
     Awaitility.await().atMost(Duration.ofSeconds(60))
         .until(() -> alone.get(KEY, local).await().toString().equals("new"));

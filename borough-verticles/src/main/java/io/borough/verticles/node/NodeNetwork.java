@@ -140,7 +140,7 @@ final class NodeNetwork {
 
   private Future<Opened> openSockets() {
     NodeRecord.Ports before = folder.node().ports();
-    int advertisedPort = transport.port() == 0 ? 0 : options.getAdvertisedPort();
+    int advertisedPort = given != null && transport.port() == 0 ? 0 : options.getAdvertisedPort(); // as in the ring
     OwnPlainVertx own = new OwnPlainVertx(new NodeTransport(guards)).withTracing(options.isTracing());
     return (given == null ? own.open() : Future.succeededFuture(given)).compose(vertx -> {
       closers.add(own::close); // closes nothing when a Vert.x was given
