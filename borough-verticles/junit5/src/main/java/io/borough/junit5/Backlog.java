@@ -30,34 +30,41 @@ import java.util.Set;
 final class Backlog {
   private static final long MARGIN_MS = 50; // the leaders know each other's clocks only to within a round trip
   private static final int QUIET_POLLS = 10;
+  private static final int MAX_EXTENSIONS = 20; // an actor may set its timer again and again
   private static final int MAX_LISTED = 1_000;
   private static final int MAX_NAMED = 10;
 
   private final Leaders leaders;
   private final Borough client;
   private final Waiter waiter;
-  private final long horizonMs;
+  private final TestClock clock;
   private final long tasksFromMs;
   private final boolean awaitsRetries;
   private final Map<ShardId, Long> expiryHorizonsMs = new HashMap<>(); // by the clock of each shard's log
   private Map<ShardId, Long> quietIndexes = Map.of(); // the applied indexes at the last poll that found nothing
   private int quietPolls;
+  private long horizonMs; // timers, delayed messages and retries of messages that are due later are not awaited
+  private int extensions; // of the horizon
 
   /**
    * Prepares a wait.
    *
-   * @param nowMs the cluster's time; what becomes due later is not awaited
    * @param tasksFromMs attempts of tasks that were due before this time are not awaited
    * @param awaitsRetries whether failed work is awaited although its next attempt is not due, and so are shards
    *     without a majority
    */
-  Backlog(Leaders leaders, Borough client, Waiter waiter, long nowMs, long tasksFromMs, boolean awaitsRetries) {
+  Backlog(Leaders leaders, Borough client, Waiter waiter, TestClock clock, long tasksFromMs, boolean awaitsRetries) {
     this.leaders = leaders;
     this.client = client;
     this.waiter = waiter;
-    this.horizonMs = nowMs + MARGIN_MS;
+    this.clock = clock;
+    this.horizonMs = presentMs();
     this.tasksFromMs = tasksFromMs;
     this.awaitsRetries = awaitsRetries;
+  }
+
+  private long presentMs() {
+    return clock.now().toEpochMilli() + MARGIN_MS;
   }
 
   /**
@@ -109,6 +116,7 @@ final class Backlog {
     if (store.nextExpiryMs() <= expiryMs) {
       left.add("shard " + led.shard() + " has expired entries");
     }
+    extendHorizon(Math.min(store.nextMessageMs(), store.nextTimerMs()));
     if (store.nextMessageMs() <= horizonMs) {
       left.add("shard " + led.shard() + " has delayed messages that are due");
     }
@@ -118,11 +126,19 @@ final class Backlog {
     }
   }
 
+  /** Includes what has become due during this wait, such as a timer that the awaited work has set without a delay. */
+  private void extendHorizon(long dueMs) {
+    if (dueMs > horizonMs && dueMs <= presentMs() && extensions < MAX_EXTENSIONS) {
+      extensions++;
+      horizonMs = presentMs();
+    }
+  }
+
   private void describeTasks(Leader leader, List<String> left) {
     for (String queue : leader.shard().store().taskTotals().keySet()) {
       TaskPosition from = new TaskPosition(queue.equals(TaskMessages.OUTCOMES) ? 0 : tasksFromMs, 0);
       DueTasks due = ask(leader, new DueTasksRequest(leader.shard().shard(), queue, from,
-          awaitsRetries ? ShardStore.NEVER - 1 : horizonMs, MAX_NAMED));
+          awaitsRetries ? ShardStore.NEVER - 1 : presentMs(), MAX_NAMED));
       due.tasks().forEach(each -> left.add(describe(each.task())));
     }
   }

@@ -383,7 +383,7 @@ public final class BoroughCluster {
   }
 
   private Backlog backlog(long tasksFromMs, boolean awaitsRetries) {
-    return new Backlog(leaders, client, waiter, clock.now().toEpochMilli(), tasksFromMs, awaitsRetries);
+    return new Backlog(leaders, client, waiter, clock, tasksFromMs, awaitsRetries);
   }
 
   /** Returns all nodes to service for the next test. */

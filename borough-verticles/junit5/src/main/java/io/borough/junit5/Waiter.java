@@ -15,7 +15,8 @@ import java.util.stream.Collectors;
 
 /** Blocks the test's thread for a bounded time. A wait that ends without its result throws an AssertionError. */
 record Waiter(Duration timeout) {
-  private static final long POLL_MS = 5;
+  private static final long FIRST_PAUSE_MS = 5;
+  private static final long MAX_PAUSE_MS = 25; // a poll asks every shard, on the processors that the nodes need
 
   /** Throws on a thread that the cluster may need in order to make progress. */
   static void requireTestThread() {
@@ -61,8 +62,9 @@ record Waiter(Duration timeout) {
     requireTestThread();
     long beginNanos = System.nanoTime();
     List<String> left = poll(obstacles);
-    while (!left.isEmpty() && System.nanoTime() - beginNanos < timeout.toNanos()) {
-      sleep(what);
+    for (long pauseMs = FIRST_PAUSE_MS; !left.isEmpty() && System.nanoTime() - beginNanos < timeout.toNanos();
+        pauseMs++) {
+      sleep(what, Math.min(pauseMs, MAX_PAUSE_MS));
       left = poll(obstacles);
     }
     return left;
@@ -76,9 +78,9 @@ record Waiter(Duration timeout) {
     }
   }
 
-  private static void sleep(String what) {
+  private static void sleep(String what, long ms) {
     try {
-      Thread.sleep(POLL_MS);
+      Thread.sleep(ms);
     } catch (InterruptedException e) {
       throw interrupted(what, e);
     }

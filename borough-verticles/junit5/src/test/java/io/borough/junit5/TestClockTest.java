@@ -17,6 +17,7 @@ import io.vertx.core.buffer.Buffer;
 import io.vertx.junit5.VertxExtension;
 import io.vertx.junit5.VertxTestContext;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -95,6 +96,47 @@ class TestClockTest {
     down.set(false);
     clock.advance(HOUR);
     assertThat(borough.partition("order").get(KEY).await()).isEqualTo(KEY);
+  }
+
+  /** Each step is slow, so that the next one becomes due well after the jump. */
+  @Test
+  void theTasksAndTimersThatAJumpCausesAreAwaited(Borough borough, TestClock clock) {
+    borough.task("step", new TaskOptions(), task -> slowly().map(Payload.of("done")));
+    borough.turns("chain", turn -> slowly().map(waited -> {
+      if (turn.taskResult() != null) {
+        return turn.setTimer("last", Duration.ZERO, null);
+      } else if (turn.timer() == null) {
+        return turn.setTimer("first", HOUR, null);
+      }
+      return turn.timer().id().equals("first") ? turn.startTask("one", "step", null) : turn.put(KEY, KEY);
+    }).mapEmpty());
+    borough.request("chain", Payload.of(null), new RequestOptions().setTimeoutMs(60_000)).await();
+
+    clock.advance(HOUR);
+
+    assertThat(borough.partition("chain").get(KEY).await()).isEqualTo(KEY);
+  }
+
+  private static Future<Void> slowly() {
+    return Vertx.currentContext().owner().timer(120);
+  }
+
+  @Test
+  void aFailingTimerAndARestlessOneDoNotHoldUpAJump(Borough borough, TestClock clock) {
+    Instant repaired = clock.now().plus(Duration.ofDays(1));
+    borough.turns("failing", turn -> turn.now().isBefore(repaired) ? Future.failedFuture("it is too early")
+        : Future.succeededFuture(turn.put(KEY, KEY)).mapEmpty());
+    borough.turns("restless", turn -> Future.succeededFuture(turn.now().isBefore(repaired)
+        ? turn.setTimer("again", Duration.ZERO, null) : turn).mapEmpty());
+    borough.partition("failing").setTimer("once", clock.now().plus(HOUR), null).await();
+    borough.partition("restless").setTimer("again", clock.now().plus(HOUR), null).await();
+
+    clock.advance(HOUR);
+    assertThat(borough.partition("failing").get(KEY).await()).isNull();
+    borough.partition("restless").cancelTimer("again").await();
+
+    clock.advance(Duration.ofDays(1));
+    assertThat(borough.partition("failing").get(KEY).await()).isEqualTo(KEY);
   }
 
   /** Starts a task whose result writes {@link #KEY}. */
