@@ -8,8 +8,6 @@ import io.borough.verticles.handler.turn.view.ReadView;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
-import io.vertx.core.buffer.Buffer;
-import java.util.List;
 import java.util.Objects;
 import java.util.function.Function;
 
@@ -30,9 +28,8 @@ final class LoadedActor {
 
   /** Loads the declared values, and then activates the actor. */
   Future<Void> activate(ReadView state) {
-    List<Buffer> keys = ActorCalls.valueKeys(actor);
-    return state.getMany(keys).compose(stored -> {
-      values = new DeclaredValues(keys, stored);
+    return DeclaredValues.load(state, ActorCalls.valueKeys(actor)).compose(loaded -> {
+      values = loaded;
       return call(state, called -> called.activate(state));
     });
   }

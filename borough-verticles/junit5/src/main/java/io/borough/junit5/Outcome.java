@@ -4,6 +4,8 @@ import io.borough.Payload;
 import io.borough.codec.BodyCodec;
 import io.borough.error.BoroughException;
 import io.borough.error.HandlerException;
+import io.borough.error.UnavailableException;
+import io.borough.error.UnknownOutcomeException;
 import io.borough.impl.client.request.StoredMessage;
 import io.borough.impl.client.request.StoredTimer;
 import io.borough.impl.command.Command.Mutation;
@@ -23,9 +25,9 @@ import java.util.List;
  *
  * @param result the reply, the refusal or the failure, as text
  * @param writes empty when the run has failed
- * @param failed whether the run has failed in another way than by a refusal
+ * @param failure null unless the run has failed in another way than by a refusal
  */
-record Outcome(String result, List<Mutation> writes, boolean failed) {
+record Outcome(String result, List<Mutation> writes, Throwable failure) {
   private static final int MAX_CHARACTERS = 300;
 
   /** Describes a run whose actor has just ended. */
@@ -33,20 +35,29 @@ record Outcome(String result, List<Mutation> writes, boolean failed) {
     TurnView turn = view instanceof TurnView writing ? writing : null;
     Throwable failure = turn != null && turn.aborted() != null ? turn.aborted() : ended.cause();
     if (Refusals.isAnswer(failure) && failure instanceof HandlerException refusal) {
-      return new Outcome("the refusal " + refusal.reason() + " (" + refusal.getMessage() + ")", List.of(), false);
+      return new Outcome("the refusal " + refusal.reason() + " (" + refusal.getMessage() + ")", List.of(), null);
     } else if (failure != null) {
       return failed(failure);
     }
     try {
       return new Outcome(ended.result() instanceof Payload reply ? describe(reply) : "no reply",
-          turn == null ? List.of() : turn.command(1).mutations(), false);
+          turn == null ? List.of() : turn.command(1).mutations(), null);
     } catch (BoroughException e) { // the node refuses the reply or the writes too
       return failed(e);
     }
   }
 
   static Outcome failed(Throwable failure) {
-    return new Outcome("the failure " + failure, List.of(), true);
+    return new Outcome("the failure " + failure, List.of(), failure);
+  }
+
+  boolean hasFailed() {
+    return failure != null;
+  }
+
+  /** Returns whether the run has failed in a way that no fault of the cluster explains. */
+  boolean hasFailedByItself() {
+    return hasFailed() && !(failure instanceof UnavailableException || failure instanceof UnknownOutcomeException);
   }
 
   private static String describe(Payload reply) {
@@ -61,7 +72,7 @@ record Outcome(String result, List<Mutation> writes, boolean failed) {
 
   /** Returns how another outcome differs from this one, or null when it does not. */
   String differenceTo(Outcome other) {
-    if (failed && other.failed) { // both write nothing, and their messages may name anything
+    if (hasFailed() && other.hasFailed()) { // both write nothing, and their messages may name anything
       return null;
     } else if (!result.equals(other.result)) {
       return shortened(result) + ", against " + shortened(other.result);

@@ -179,10 +179,13 @@ final class StrictActor extends PartitionActor {
         return; // the kept actor is outdated, which the node finds too
       }
       boolean repeatable = first.outcome().differenceTo(second.outcome()) == null;
-      boolean failed = first.outcome().failed() || real.failed(); // a call to another node may fail in one run alone
+      boolean failed = first.outcome().hasFailed() || real.hasFailed(); // a call to another node may fail in one run
       if (repeatable && !(failed && first.unstored().isEmpty())) {
         mode.add(subject + " depends on " + fields(first.unstored()) + ", which a fail-over loses: a rebuilt actor"
             + " has " + difference + ". Store the state by declareValue or declareTable, or load it in activate.");
+      } else if (first.outcome().hasFailedByItself() && second.outcome().hasFailedByItself()) {
+        mode.add(subject + " would fail after a fail-over: a rebuilt actor has " + difference
+            + ". Its activation and its methods must work with what its turns have stored.");
       } else if (!failed) {
         mode.add(subject + " has a side effect, or depends on something outside of its partition: two runs have "
             + difference + ". A turn may run twice. Move effects into a message, a task or onCommit, give calls an id,"

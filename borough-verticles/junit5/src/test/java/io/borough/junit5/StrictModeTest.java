@@ -3,11 +3,15 @@ package io.borough.junit5;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.borough.Borough;
+import io.borough.PartitionActor;
 import io.borough.Payload;
 import io.borough.ReadTurn;
 import io.borough.ServiceActor;
 import io.borough.Shared;
+import io.borough.Turn;
 import io.borough.Value;
+import io.borough.codec.Codec;
+import io.borough.options.ActorOptions;
 import io.borough.options.RequestOptions;
 import io.borough.options.TaskOptions;
 import io.vertx.core.DeploymentOptions;
@@ -179,6 +183,43 @@ class StrictModeTest {
     shop("read").look().await();
 
     assertFound("The read look of shop/read changes the field looks of", "make the method a turn");
+  }
+
+  @Test
+  void anActorThatCannotBeRebuiltIsFound() {
+    borough.deployActor("brittle", () -> new PartitionActor() {
+      @Override
+      public Future<Void> activate(ReadTurn state) {
+        return state.get(ShopActor.SOLD).map(stored -> stored == null ? 0 : stored.getLong(0)).mapEmpty();
+      }
+
+      @Override
+      public Future<Payload> turn(Turn turn) {
+        return Future.succeededFuture(turn.put(ShopActor.SOLD, Buffer.buffer().appendInt(1))).mapEmpty();
+      }
+    }, new ActorOptions()).await();
+
+    borough.request("brittle", Payload.of(null), PATIENT).await();
+    borough.request("brittle", Payload.of(null), PATIENT).await();
+
+    assertFound("The turn of brittle would fail after a fail-over", "IndexOutOfBoundsException");
+  }
+
+  @Test
+  void valuesThatTogetherExceedOneReadAreLoaded() {
+    borough.deployActor("shelves", () -> new PartitionActor() {
+      private final List<Value<Buffer>> shelves =
+          Stream.of("a", "b", "c", "d", "e").map(name -> declareValue(name, Codec.buffer(), null)).toList();
+
+      @Override
+      public Future<Payload> turn(Turn turn) {
+        return Future.succeededFuture(Payload.of("" + shelves.stream().mapToInt(each -> each.get().length()).sum()));
+      }
+    }, new ActorOptions()).await();
+    Stream.of(":a", ":b", ":c", ":d", ":e").forEach(key ->
+        borough.partition("shelves").put(Buffer.buffer(key), Buffer.buffer(new byte[1_000_000])).await());
+
+    assertThat(borough.request("shelves", Payload.of(null), PATIENT).await().<String>body()).isEqualTo("5000000");
   }
 
   @Test

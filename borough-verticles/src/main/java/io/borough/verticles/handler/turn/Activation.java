@@ -4,7 +4,6 @@ import io.borough.ActorCalls;
 import io.borough.PartitionActor;
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
-import io.borough.error.Failures;
 import io.borough.impl.async.CallerContext;
 import io.borough.impl.message.MembershipMessages.LeaderHint;
 import io.borough.impl.stream.OutboundStream;
@@ -20,7 +19,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Function;
-import java.util.stream.Stream;
 import org.slf4j.Logger;
 
 /**
@@ -77,21 +75,9 @@ final class Activation {
     if (keys.isEmpty()) {
       return call(state, called -> called.activate(state));
     }
-    return load(state, keys).compose(stored -> {
-      values = new DeclaredValues(keys, stored);
+    return DeclaredValues.load(state, keys).compose(loaded -> {
+      values = loaded;
       return activateLoaded(state);
-    });
-  }
-
-  /** Turns may have written more than one read returns. Then the values are read in halves, one after the other. */
-  private static Future<List<Buffer>> load(ReadView state, List<Buffer> keys) {
-    return state.getMany(keys).recover(cause -> {
-      if (keys.size() == 1 || Failures.of(cause).code() != ErrorCode.BATCH_TOO_LARGE) {
-        return Future.failedFuture(cause);
-      }
-      int half = keys.size() / 2;
-      return load(state, keys.subList(0, half)).compose(first -> load(state, keys.subList(half, keys.size()))
-          .map(second -> Stream.concat(first.stream(), second.stream()).toList()));
     });
   }
 
