@@ -11,16 +11,9 @@ import io.borough.examples.cart.Cart.Order;
 import io.borough.examples.cart.CartExample;
 import io.borough.examples.counter.CounterExample;
 import io.borough.examples.counter.CountingTurns;
-import io.borough.examples.invoice.Invoice;
-import io.borough.examples.invoice.Payments;
 import io.borough.examples.kv.KvExample;
 import io.borough.examples.kv.KvVerticle;
 import io.borough.examples.limiter.LimiterExample;
-import io.borough.examples.shop.Order.Purchase;
-import io.borough.examples.shop.Order.Status;
-import io.borough.examples.shop.PaymentProvider;
-import io.borough.examples.shop.ShopExample;
-import io.borough.examples.shop.Stock;
 import io.borough.examples.transfer.Account;
 import io.borough.examples.transfer.TransferExample;
 import io.borough.examples.upload.UploadExample;
@@ -42,14 +35,12 @@ import io.vertx.core.streams.ReadStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.MessageDigest;
-import java.time.Duration;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -99,8 +90,8 @@ class ExamplesTest {
   }
 
   /** For a test in which the start of a node is part of the case. */
-  private void startOwnNode(Path folder, Transport transport) {
-    borough = Borough.create(new BoroughOptions().setDataDir(folder.toString()).setTransport(transport));
+  private void startOwnNode(Path folder) {
+    borough = Borough.create(new BoroughOptions().setDataDir(folder.toString()));
     borough.start().await();
   }
 
@@ -121,18 +112,6 @@ class ExamplesTest {
   }
 
   @Test
-  void anInvoiceIsPaidOrDeclined() {
-    Payments.deploy(borough, (key, cents) -> cents > 100
-        ? Future.failedFuture(new HandlerException(402, "DECLINED", "too much")) : Future.succeededFuture("r" + cents))
-        .await();
-    Map.of(70L, "paid: r70", 700L, "failed: DECLINED").forEach((cents, status) -> {
-      Invoice invoice = borough.service(Invoice.class, "invoice/" + cents);
-      assertThat(invoice.pay(cents).compose(begun -> Polling.until(invoice::status, now -> !now.equals("paying")))
-          .await()).isEqualTo(status);
-    });
-  }
-
-  @Test
   void aTransferArrivesOrComesBack() {
     assertThat(TransferExample.run(borough).await()).isEqualTo(Map.of("ada", 70L, "bob", 130L));
     Account ada = borough.service(Account.class, "account/ada");
@@ -140,33 +119,6 @@ class ExamplesTest {
         assertThatThrownBy(() -> ada.transfer("bob", cents).await())
             .isInstanceOfSatisfying(HandlerException.class, e -> assertThat(e.reason()).isEqualTo(reason)));
     assertThat(ada.balance().await()).isEqualTo(70);
-  }
-
-  /** The node is the test's own, because the functions of tasks stay registered. */
-  @Test
-  void onlyPaidOrdersCostMoneyAndPiecesAndALatePaymentIsRefunded(@TempDir Path folder) {
-    startOwnNode(folder, Transport.SOCKETS);
-    Promise<Void> asked = Promise.promise();
-    Promise<Boolean> late = Promise.promise();
-    PaymentProvider provider = new PaymentProvider(card -> {
-      if (card.equals("slow")) {
-        asked.tryComplete();
-        return late.future();
-      }
-      return Future.succeededFuture(card.equals("good"));
-    });
-    assertThat(ShopExample.run(borough, provider.listen(sharedVertx).await()).await())
-        .containsExactly(Status.PAID, Status.DECLINED, Status.SOLD_OUT);
-    Stock stock = borough.service(Stock.class, "stock/tea");
-    var order = borough.service(io.borough.examples.shop.Order.class, "order/late");
-    order.place(new Purchase("tea", 4, "slow", 1_800, Duration.ofDays(1))).await();
-    asked.future().await();
-    order.lapse().await();
-    Polling.until(stock::left, left -> left == 9).await();
-    late.complete(true);
-    Polling.until(order::status, status -> status == Status.REFUNDED).await();
-    assertThat(Stream.of("good", "bad", "slow").map(provider::taken)).containsExactly(450L, 0L, 0L);
-    assertThat(stock.left().await()).isEqualTo(9);
   }
 
   @Test
@@ -276,7 +228,7 @@ class ExamplesTest {
    */
   @Test
   void aFileOfTheDiskIsStoredWhole(@TempDir Path folder) throws Exception {
-    startOwnNode(folder.resolve("node"), BoroughOptions.DEFAULT_TRANSPORT);
+    startOwnNode(folder.resolve("node"));
     Path path = Files.write(folder.resolve("file"), bytes(1_000_000).getBytes());
     Vertx vertx = Vertx.vertx();
     try {

@@ -1,0 +1,108 @@
+package io.borough.examples.shop;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.borough.Borough;
+import io.borough.examples.shop.Order.Purchase;
+import io.borough.examples.shop.Order.Status;
+import io.borough.junit5.BoroughCluster;
+import io.borough.junit5.BoroughTest;
+import io.borough.junit5.TestClock;
+import io.borough.testing.NodeTest;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import io.vertx.core.Vertx;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+
+/** The example's program deploys the shop, and each test sells a product of its own. */
+@NodeTest
+@BoroughTest(nodes = 3, strict = true)
+class ShopTest {
+  private static final Duration PATIENCE = Duration.ofMinutes(15);
+  private static final Map<String, SlowCard> SLOW = Map.of("late", new SlowCard(), "crash", new SlowCard());
+  private static final PaymentProvider PROVIDER = new PaymentProvider(card ->
+      SLOW.containsKey(card) ? SLOW.get(card).ask() : Future.succeededFuture(card.equals("good")));
+
+  private static Vertx ofProvider;
+  private static List<Status> ofProgram;
+
+  /** A card whose approval waits for the test. */
+  private static final class SlowCard {
+    private final Promise<Void> asked = Promise.promise();
+    private final Promise<Boolean> approval = Promise.promise();
+
+    Future<Boolean> ask() {
+      asked.tryComplete();
+      return approval.future();
+    }
+  }
+
+  @BeforeAll
+  static void start(Borough borough) {
+    ofProvider = Vertx.vertx();
+    ofProgram = ShopExample.run(borough, PROVIDER.listen(ofProvider).await()).await();
+  }
+
+  @AfterAll
+  static void stop() {
+    ofProvider.close().await();
+  }
+
+  /** Orders four of ten pieces with a slow card, and returns when the provider has been asked. */
+  private static Order paying(Borough borough, String name) {
+    borough.service(Stock.class, "stock/" + name).add(10).await();
+    Order order = borough.service(Order.class, "order/" + name);
+    order.place(new Purchase(name, 4, name, 1_800, PATIENCE)).await();
+    SLOW.get(name).asked.future().await();
+    return order;
+  }
+
+  private static long left(Borough borough, String product) {
+    return borough.service(Stock.class, "stock/" + product).left().await();
+  }
+
+  @Test
+  void onlyPaidOrdersCostMoneyAndPieces(Borough borough, BoroughCluster cluster) {
+    cluster.awaitDrained();
+
+    assertThat(ofProgram).containsExactly(Status.PAID, Status.DECLINED, Status.SOLD_OUT);
+    assertThat(Stream.of("good", "bad").map(PROVIDER::taken)).containsExactly(450L, 0L);
+    assertThat(left(borough, "tea")).isEqualTo(9);
+  }
+
+  @Test
+  void anOrderLapsesAndItsLatePaymentIsRefunded(Borough borough, BoroughCluster cluster, TestClock clock) {
+    Order order = paying(borough, "late");
+    assertThat(left(borough, "late")).isEqualTo(6);
+
+    clock.advance(PATIENCE);
+    assertThat(order.status().await()).isEqualTo(Status.LAPSED);
+    assertThat(left(borough, "late")).isEqualTo(10);
+
+    SLOW.get("late").approval.complete(true);
+    cluster.awaitDrained();
+    assertThat(order.status().await()).isEqualTo(Status.REFUNDED);
+    assertThat(PROVIDER.taken("late")).isZero();
+    assertThat(left(borough, "late")).isEqualTo(10);
+  }
+
+  /** The next leader asks the provider again, with the same key. */
+  @Test
+  void aCardIsChargedOnceWhenTheNodeCrashesDuringThePayment(Borough borough, BoroughCluster cluster) {
+    Order order = paying(borough, "crash");
+
+    cluster.leaderOf("order/crash").crash();
+    SLOW.get("crash").approval.complete(true);
+    cluster.awaitDrained();
+
+    assertThat(order.status().await()).isEqualTo(Status.PAID);
+    assertThat(PROVIDER.taken("crash")).isEqualTo(1_800);
+    assertThat(left(borough, "crash")).isEqualTo(6);
+  }
+}
