@@ -40,7 +40,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Messages, tasks and the examples that use them, on three processes that fail. The tests share the cluster. */
+/**
+ * Messages, tasks and the examples that use them, on three processes that fail. The tests share the cluster, which is
+ * on sockets, or with {@code -Dborough.onBus} on the event bus.
+ */
 @ProcessTest
 class SagasUnderFaultsTest {
   static final Duration LIMIT = Duration.ofMinutes(2);
@@ -72,6 +75,9 @@ class SagasUnderFaultsTest {
         "--actor", "ledger/*=" + LedgerActor.class.getName(), "--actor", "account/*=" + AccountActor.class.getName(),
         "--actor", "order/*=" + OrderActor.class.getName(), "--actor", "stock/*=" + StockActor.class.getName(),
         "--actor", "steps/*=" + Steps.Actor.class.getName());
+    if (!Boolean.getBoolean("borough.onBus")) {
+      cluster.onSockets();
+    }
     cluster.start(Stream.generate(SagasUnderFaultsTest::node).limit(3).toList());
     client = cluster.client(new BoroughOptions().setRequestTimeoutMs(PATIENCE_MS));
   }

@@ -27,7 +27,8 @@ import org.rocksdb.util.Environment;
  * beside it, as a distribution has them.
  *
  * <p>They halve the processor time that a node takes to start. Made once a build below {@code target}, by the first
- * test that forks a node; where they cannot be made, nodes start without them. Thread: any, and any process.
+ * test that forks a node, unless the build has packaged its distribution already; where they cannot be made, nodes
+ * start without them. Thread: any, and any process.
  *
  * @see <a href="https://docs.oracle.com/en/java/javase/17/vm/class-data-sharing.html">Class data sharing</a>
  */
@@ -35,7 +36,9 @@ final class ClassArchive {
   private static final long MAKE_SECONDS = 120;
   private static final Path ARCHIVES = Path.of("target", "class-archive").toAbsolutePath();
   private static final Path FOLDER = ARCHIVES.resolve(name());
-  private static final List<String> FLAGS = makeFlags();
+  private static final Path PACKAGED = packaged(); // the distribution's folder lib, or null
+  private static final List<String> FLAGS =
+      PACKAGED == null ? makeFlags() : flagsOf(PACKAGED.resolve("borough.jsa"), PACKAGED.resolve("native"));
 
   private ClassArchive() {}
 
@@ -46,10 +49,21 @@ final class ClassArchive {
 
   /** Returns this JVM's class path, its jars first: an archive holds classes from jars only. */
   static String classPath() {
+    if (PACKAGED != null) {
+      return PACKAGED + File.separator + "*" + File.pathSeparator + System.getProperty("java.class.path");
+    }
     List<String> parts = new ArrayList<>(all().filter(ClassArchive::isJar).toList());
     mainFolders().map(ClassArchive::jarOf).filter(Files::exists).forEach(jar -> parts.add(jar.toString()));
     all().filter(part -> !isJar(part)).forEach(parts::add);
     return String.join(File.pathSeparator, parts);
+  }
+
+  /** A distribution is this build's when the tests run with the jars from which it was made. */
+  private static Path packaged() {
+    Path home = Path.of(System.getProperty("borough.home", "none"));
+    String jar = home.resolveSibling("borough-verticles-").toString();
+    boolean isOfThisBuild = all().anyMatch(part -> part.startsWith(jar));
+    return isOfThisBuild && Files.exists(home.resolve("lib/borough.jsa")) ? home.resolve("lib") : null;
   }
 
   private static Stream<String> all() {
@@ -80,13 +94,17 @@ final class ClassArchive {
           make(archive);
         }
       }
-      // The JVM would say on stdout, which is for the node's line, that it cannot use an archive.
-      return List.of("-Xlog:disable", "-Xlog:all=warning:stderr", "-XX:SharedArchiveFile=" + archive,
-          "-Djava.library.path=" + FOLDER);
+      return flagsOf(archive, FOLDER);
     } catch (IOException | RuntimeException e) {
       System.out.println("nodes start without a class archive: " + e.getMessage());
       return List.of();
     }
+  }
+
+  /** The JVM would say on stdout, which is for the node's line, that it cannot use an archive. */
+  private static List<String> flagsOf(Path archive, Path libraries) {
+    return List.of("-Xlog:disable", "-Xlog:all=warning:stderr", "-XX:SharedArchiveFile=" + archive,
+        "-Djava.library.path=" + libraries);
   }
 
   /** A JVM takes an archive only of its own kind, and of the same jars. */

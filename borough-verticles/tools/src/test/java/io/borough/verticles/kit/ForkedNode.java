@@ -145,6 +145,10 @@ public final class ForkedNode implements AutoCloseable {
 
   /** Waits for its line on stdout. */
   public ForkedNode awaitReady() {
+    return Pace.duringStart(this::readReadyLine);
+  }
+
+  private ForkedNode readReadyLine() {
     BufferedReader out = new BufferedReader(new InputStreamReader(process.getInputStream(), StandardCharsets.UTF_8));
     CompletableFuture<String> line = CompletableFuture.supplyAsync(() -> {
       try {
