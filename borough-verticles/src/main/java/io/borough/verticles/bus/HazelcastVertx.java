@@ -29,6 +29,13 @@ import java.util.function.Supplier;
 
 /** Creates a clustered Vert.x over Hazelcast with explicit addresses and members: no multicast, no auto-detection. */
 final class HazelcastVertx {
+  /**
+   * The longest time in which a closing Hazelcast hands its partitions to the other members, which takes about a second
+   * on an idle machine. It outlasts the removal of a silent member. When it passes, Hazelcast ends in the middle of its
+   * migrations and logs their failures, and the others treat it as crashed.
+   */
+  static final int HAND_OVER_SECONDS = 10;
+
   private static final int RECONNECT_CHECK_SECONDS = 1;
   private static final int CONNECT_MS = 1_000; // then the next message connects again, and TCP's back-off ends
   // For the node's parts, half of the processors: Raft, the stores and the workers use the rest. With one loop per
@@ -109,7 +116,7 @@ final class HazelcastVertx {
     config.setProperty("hazelcast.heartbeat.interval.seconds", "1");
     config.setProperty("hazelcast.max.no.heartbeat.seconds", "5");
     config.setProperty("hazelcast.operation.call.timeout.millis", Integer.toString(LostCalls.TIMEOUT_MS));
-    config.setProperty("hazelcast.graceful.shutdown.max.wait", "3");
+    config.setProperty("hazelcast.graceful.shutdown.max.wait", Integer.toString(HAND_OVER_SECONDS));
     config.setProperty("hazelcast.invocation.max.retry.count", "20"); // members that left need no more
     config.setProperty("hazelcast.merge.first.run.delay.seconds", Integer.toString(RECONNECT_CHECK_SECONDS));
     config.setProperty("hazelcast.merge.next.run.delay.seconds", Integer.toString(RECONNECT_CHECK_SECONDS));

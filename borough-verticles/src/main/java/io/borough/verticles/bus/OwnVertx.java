@@ -30,7 +30,7 @@ import java.util.concurrent.TimeoutException;
  */
 public final class OwnVertx implements VertxSource {
   private static final int ATTEMPTS = 3;
-  private static final long GRACEFUL_CLOSE_SECONDS = 5;
+  private static final long GRACEFUL_CLOSE_SECONDS = HazelcastVertx.HAND_OVER_SECONDS + 2;
   private static final long FORCED_CLOSE_SECONDS = 15;
 
   private final BoroughOptions options;

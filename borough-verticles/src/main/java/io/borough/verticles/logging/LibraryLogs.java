@@ -83,7 +83,7 @@ public enum LibraryLogs {
     }
     Optional<LogBackend> backend = LogBackend.of(LoggerFactory.getILoggerFactory());
     try {
-      if (this == RATIS) {
+      if (this == RATIS && !(backend.isPresent() && isConfigured(backend.get(), GRPC_SERVER.logger()))) {
         quietGrpc();
       }
       if (backend.isPresent()) {

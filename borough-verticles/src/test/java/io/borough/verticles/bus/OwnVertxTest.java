@@ -7,6 +7,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.hazelcast.config.Config;
 import com.hazelcast.core.Hazelcast;
 import com.hazelcast.core.HazelcastInstance;
+import com.hazelcast.instance.impl.HazelcastInstanceProxy;
+import com.hazelcast.internal.partition.InternalPartitionService;
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.error.RejectedException;
@@ -90,6 +92,28 @@ class OwnVertxTest {
     assertThat(leaving.isAlive()).isFalse();
     assertThat(terminating.isAlive()).isFalse();
     await(vertx.close());
+  }
+
+  /** A Hazelcast that ends before it has handed its partitions over logs stack traces, and seems to have crashed. */
+  @Test
+  void aClosingVertxWaitsForASlowHandOverOfHazelcastsPartitions() {
+    int port = new FreePorts(HOST).choose("port", 0, 0);
+    HazelcastInstance master = Hazelcast.newHazelcastInstance(
+        HazelcastVertx.manager("slow", BusEndpoint.of(HOST, port), List::of).current().getConfig());
+    InternalPartitionService partitions = ((HazelcastInstanceProxy) master).getOriginal().node.getPartitionService();
+    OwnVertx own = new OwnVertx(new BoroughOptions().setClusterName("slow").setHost(HOST));
+    try {
+      await(own.open(0, 0, List.of(HOST + ":" + port)));
+      partitions.pauseMigration();
+      Future<Void> closed = own.close();
+      Awaitility.await().during(4, TimeUnit.SECONDS).until(() -> !closed.isComplete());
+
+      partitions.resumeMigration();
+      await(closed);
+    } finally {
+      await(own.close());
+      master.getLifecycleService().terminate();
+    }
   }
 
   /** Vert.x would drop a message to the member, such as the reply to its first request. */

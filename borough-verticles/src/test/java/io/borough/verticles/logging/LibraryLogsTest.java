@@ -7,6 +7,7 @@ import static io.borough.verticles.logging.LoggingApplication.RATIS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.borough.options.Transport;
+import io.borough.testing.LongTest;
 import io.borough.testing.ProcessTest;
 import java.io.File;
 import java.io.IOException;
@@ -83,33 +84,43 @@ class LibraryLogsTest {
     assertThat(log.get("probe")).as("a Hazelcast is the application's").contains("info of " + HAZELCAST);
   }
 
+  @Test
+  @LongTest
+  void threeNodesWithHazelcastStartInFewLinesAndRestartUnderLoadWithoutAStackTrace() throws Exception {
+    Map<String, String> log = run(Backend.SIMPLE, List.of(), Transport.AUTO, "start", "join", "third", "restarts");
+
+    assertShort(log, "start", "join", "third");
+    assertThat(log.get("restarts")).doesNotContain("\tat ", "ERROR", "SEVERE");
+  }
+
   /** Logback without a configuration logs at DEBUG. */
   @Test
-  void twoNodesWithHazelcastStartInFewLinesUnderLogback() throws Exception {
-    Map<String, String> log = run(Backend.LOGBACK, List.of(), Transport.BUS, "start", "join", "probe");
+  void twoNodesWithHazelcastStartInFewLinesUnderLogbackAndOneStopsWithoutAStackTrace() throws Exception {
+    Map<String, String> log = run(Backend.LOGBACK, List.of(), Transport.BUS, "start", "join", "stop", "probe");
 
     assertShort(log, "start", "join");
+    assertThat(log.get("stop")).doesNotContain("\tat ", "ERROR", "SEVERE");
     assertQuiet(log, RATIS, GRPC, HAZELCAST);
   }
 
   /** Log4j without a configuration logs errors only, so it is given INFO. */
   @ParameterizedTest
   @EnumSource(names = {"LOG4J", "JUL"})
-  void aNodeStartsInFewLines(Backend backend) throws Exception {
-    Map<String, String> log = run(backend, List.of("-Dlog4j2.level=INFO"), Transport.SOCKETS, "start", "probe");
+  void theLibrariesAreQuietWithOtherBackends(Backend backend) throws Exception {
+    Map<String, String> log = probe(backend, "-Dlog4j2.level=INFO");
 
-    assertShort(log, "start");
     assertThat(log.get("probe")).contains("gRPC has failed").doesNotContain("a stream was closed");
-    assertQuiet(log, RATIS, GRPC);
+    assertQuiet(log, RATIS, GRPC, HAZELCAST);
   }
 
   @ParameterizedTest
   @EnumSource
   void aLevelOfTheApplicationStays(Backend backend) throws Exception {
-    Files.writeString(Files.createDirectories(settings()).resolve(backend.file), backend.settings);
-    Map<String, String> log = probe(backend, "-Djava.util.logging.config.file=" + settings().resolve(Backend.JUL.file));
+    Path file = Files.writeString(Files.createDirectories(settings()).resolve(backend.file), backend.settings);
+    List<String> flags = backend == Backend.JUL ? List.of("-Djava.util.logging.config.file=" + file) : List.of();
+    Map<String, String> log = run(backend, flags, Transport.SOCKETS, "quiet", "probe");
 
-    assertThat(log.get("probe")).contains("info of " + RATIS, "info of " + GRPC);
+    assertThat(log.get("probe")).contains("info of " + RATIS, "info of " + GRPC, "a stream was closed");
     assertQuiet(log, HAZELCAST);
   }
 

@@ -64,6 +64,7 @@ final class LoggingApplication {
     switch (step) {
       case "start", "join", "third" -> add();
       case "restarts" -> restartUnderLoad();
+      case "stop" -> await(nodes.get(nodes.size() - 1).stop());
       case "quiet" -> List.of(LibraryLogs.values()).forEach(LibraryLogs::quiet);
       case "probe" -> probe();
       default -> throw new IllegalArgumentException(step);
