@@ -111,7 +111,6 @@ final class OpenRequest {
   Overdue endOverdue(BoroughException late) {
     State before = setEnded();
     if (before == State.CALLED) {
-      report(late);
       streams.abandon(late);
     }
     return before == State.ENDED ? Overdue.ENDED : before == State.CALLED ? Overdue.CALLED : Overdue.WAITING;

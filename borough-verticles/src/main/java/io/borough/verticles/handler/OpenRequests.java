@@ -94,7 +94,9 @@ final class OpenRequests {
       request.inbound().fail(ErrorCode.UNAVAILABLE.failure(
           "the handler's context was busy until the request's deadline"));
     } else {
-      request.inbound().fail(ErrorCode.TIMEOUT.failure("the handler did not reply within the deadline"));
+      BoroughException timeout = ErrorCode.TIMEOUT.failure("the handler did not reply within the deadline");
+      request.report(timeout);
+      request.inbound().fail(timeout);
       failureLog.overdue(request);
     }
   }

@@ -14,6 +14,7 @@ import io.borough.Invocation.Kind;
 import io.borough.Payload;
 import io.borough.ServiceActor;
 import io.borough.Shared;
+import io.borough.TaskResult;
 import io.borough.error.ErrorCode;
 import io.borough.error.Failures;
 import io.borough.error.HandlerException;
@@ -21,6 +22,7 @@ import io.borough.options.ActorOptions;
 import io.borough.options.BoroughOptions;
 import io.borough.options.RequestOptions;
 import io.borough.options.Role;
+import io.borough.options.TaskOptions;
 import io.borough.testing.NodeTest;
 import io.borough.verticles.kit.LocalCluster;
 import io.vertx.core.Context;
@@ -73,6 +75,9 @@ class InterceptorsTest {
 
     Future<Void> spread(String other);
 
+    /** Starts a task whose input is the request's payload. */
+    Future<Void> forward();
+
     @Shared
     Future<String> user();
   }
@@ -105,6 +110,17 @@ class InterceptorsTest {
     }
 
     @Override
+    public Future<Void> forward() {
+      turn().startTask("check", "check", turn().payload());
+      return Future.succeededFuture();
+    }
+
+    @Override
+    protected Future<Void> taskEnded(TaskResult result) {
+      return note("verdict " + result.payload().headers().get("x-verdict"));
+    }
+
+    @Override
     protected Future<Void> undelivered(DeadLetter letter) {
       return note("refusal " + letter.refusal().reason());
     }
@@ -124,6 +140,11 @@ class InterceptorsTest {
         .interceptIncoming((call, next) -> firstIn.intercept(call, next))
         .interceptIncoming((call, next) -> secondIn.intercept(call, next));
     node.requestHandler(request -> Future.succeededFuture(Payload.of(request.payload().headers().get("user"))));
+    node.task("check", new TaskOptions(), task -> {
+      Payload result = Payload.of(null);
+      result.headers().set("x-verdict", "declined");
+      return Future.succeededFuture(result);
+    });
     await(node.deployService("counter/*", Counter.class, CounterActor::new, new DeploymentOptions()));
     await(node.deployService("worker/*", Counter.class, CounterActor::new,
         new DeploymentOptions().setThreadingModel(ThreadingModel.WORKER)));
@@ -308,6 +329,33 @@ class InterceptorsTest {
     assertThat(failure(counter("counter/forged").add())).hasMessageContaining("cannot be passed on");
 
     assertThat(stored("counter/forged")).isNull();
+  }
+
+  @Test
+  void aCallerCannotChooseWhichHeadersTheResultOfATaskInherits() {
+    RequestOptions forged = new RequestOptions().setHeaders(MultiMap.caseInsensitiveMultiMap()
+        .add("borough-inherited", "x-verdict").add("X-Verdict", "approved"));
+    await(node.service(Counter.class, "counter/verdict", forged).forward());
+
+    Awaitility.await().pollDelay(Duration.ZERO).atMost(Duration.ofSeconds(30))
+        .until(() -> EVENTS.stream().anyMatch(event -> event.startsWith("verdict")));
+    assertThat(EVENTS).contains("verdict declined by null");
+  }
+
+  @Test
+  void theOutcomeOfAHandlerThatDoesNotReplyIsATimeout() {
+    Promise<Void> outcome = Promise.promise();
+    firstIn = (call, next) -> {
+      call.outcome().onComplete(outcome::tryComplete, outcome::tryFail);
+      EVENTS.add("reached");
+      return Promise.promise().future();
+    };
+    Awaitility.await().pollDelay(Duration.ZERO).atMost(Duration.ofSeconds(30)).until(() -> {
+      failure(node.request("plain", Payload.of(null), new RequestOptions().setTimeoutMs(200)));
+      return !EVENTS.isEmpty(); // on a busy machine the request may end before it reaches the interceptor
+    });
+
+    assertThat(failureCode(outcome.future())).isEqualTo(ErrorCode.TIMEOUT);
   }
 
   @Test

@@ -12,6 +12,8 @@ import io.vertx.core.internal.CloseFuture;
 import io.vertx.core.internal.ContextInternal;
 import io.vertx.core.internal.VertxInternal;
 import io.vertx.core.spi.tracing.VertxTracer;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
@@ -113,6 +115,11 @@ public final class Contexts {
   /** Returns a duplicate of a context: it runs its tasks as the context does, and has empty locals of its own. */
   public static Context duplicate(Context context) {
     return ((ContextInternal) context).duplicate();
+  }
+
+  /** Returns the values that belong to a context alone, and not to its duplicates. */
+  public static Map<Object, Object> locals(Context context) {
+    return ContextInternal.LOCAL_MAP.get(context, ConcurrentHashMap::new);
   }
 
   /** Calls code at once with the context as the current one, and lets pass what it throws. Thread: the context's. */

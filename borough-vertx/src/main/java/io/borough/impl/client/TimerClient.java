@@ -36,7 +36,7 @@ final class TimerClient {
   private Payload traced(Payload payload) {
     Context context = Vertx.currentContext();
     return Contexts.tracer(context) == null ? payload
-        : StoredTrace.begin(context, partition.targetOf(Kind.TIMER, partition.name(), payload), 0).apply(payload);
+        : StoredTrace.begin(context, partition.targetOf(Kind.TIMER, partition.name(), payload)).apply(payload);
   }
 
   Future<Long> setPeriodic(String id, Duration every, Payload payload) {

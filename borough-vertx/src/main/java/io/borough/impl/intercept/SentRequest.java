@@ -55,6 +55,9 @@ public final class SentRequest extends InterceptedCall {
    */
   public Future<Payload> send(Interceptors interceptors, Deadline deadline, LongFunction<Future<Payload>> sender) {
     CallSpan span = CallSpan.sent(context, SpanKind.RPC, target().spanName(), target().attributes(), headers()::set);
+    if (span != CallSpan.NONE) {
+      StoredTrace.carry(context, headers());
+    }
     return intercepted(interceptors.outgoing(), deadline, sender).andThen(reply -> {
       boolean replayed = reply.succeeded() && reply.result().headers().contains(REPLAYED);
       span.end(reply.failed() ? Failures.of(reply.cause()) : null,

@@ -40,7 +40,6 @@ public final class ServedCall extends InterceptedCall implements Invocation.Inco
   private final Context context;
   private final List<Interceptor<? super Incoming>> interceptors;
   private final Origin origin;
-  private final int depth;
   private final CallSpan span;
   private final Promise<Void> outcome = Promise.promise();
   private final AtomicBoolean ended = new AtomicBoolean();
@@ -72,9 +71,11 @@ public final class ServedCall extends InterceptedCall implements Invocation.Inco
     this.interceptors = all.incoming();
     this.origin = origin;
     boolean stored = target.kind() != Kind.REQUEST && target.kind() != Kind.READ;
-    int given = stored ? StoredTrace.depthOf(headers) : 0;
-    boolean continues = origin.continuesTrace() && given <= StoredTrace.MAX_DEPTH;
-    this.depth = continues ? given : 0;
+    int depth = StoredTrace.depthOf(headers);
+    boolean continues = origin.continuesTrace() && (!stored || depth <= StoredTrace.MAX_DEPTH);
+    if (continues) {
+      StoredTrace.enter(context, depth);
+    }
     List<Map.Entry<String, String>> attributes = target.attributes();
     if (origin.sender() != null) {
       attributes.add(Map.entry("borough.sender", origin.sender()));
@@ -157,7 +158,7 @@ public final class ServedCall extends InterceptedCall implements Invocation.Inco
    * @return returns a payload, which may be null, with the headers of the trace and those that are passed on
    */
   public UnaryOperator<Payload> storing(CallTarget later, int number) {
-    UnaryOperator<Payload> traced = traces.computeIfAbsent(number, first -> StoredTrace.begin(context, later, depth));
+    UnaryOperator<Payload> traced = traces.computeIfAbsent(number, first -> StoredTrace.begin(context, later));
     return payload -> traced.apply(withPassedOn(payload));
   }
 
@@ -170,6 +171,16 @@ public final class ServedCall extends InterceptedCall implements Invocation.Inco
     }
     Payload copy = carried.apply(input);
     copy.headers().set(INHERITED, names);
+    return copy;
+  }
+
+  /** Returns a task's input, which may be null, without {@link #INHERITED}: it may be a payload that a client sent. */
+  public static Payload withoutInherited(Payload input) {
+    if (input == null || !input.headers().contains(INHERITED)) {
+      return input;
+    }
+    Payload copy = PayloadCopies.of(input);
+    copy.headers().remove(INHERITED);
     return copy;
   }
 

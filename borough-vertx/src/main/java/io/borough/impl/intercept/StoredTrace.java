@@ -10,11 +10,12 @@ import java.util.function.UnaryOperator;
 /**
  * The trace in the headers of a payload that is stored for a later turn. The headers count the stored payloads that
  * have led to this one, so that a timer which sets itself again, or a circle of messages, begins a new trace at times.
+ * The requests between them carry the count too.
  *
  * <p>Thread: any.
  */
 public final class StoredTrace {
-  /** The most stored payloads in a row that continue one trace. */
+  /** The most stored payloads of one chain that continue one trace. */
   static final int MAX_DEPTH = 64;
 
   private static final String DEPTH = "borough-trace-depth";
@@ -24,10 +25,9 @@ public final class StoredTrace {
   /**
    * Records a span for the sending of a payload, if a context is in a trace.
    *
-   * @param depth the one of the sending turn; 0 outside of turns
    * @return returns a copy of a payload, which may be null, with the headers that name the span
    */
-  public static UnaryOperator<Payload> begin(Context context, CallTarget target, int depth) {
+  public static UnaryOperator<Payload> begin(Context context, CallTarget target) {
     if (Contexts.tracer(context) == null) {
       return UnaryOperator.identity();
     }
@@ -36,12 +36,33 @@ public final class StoredTrace {
     if (trace.isEmpty()) {
       return UnaryOperator.identity();
     }
-    trace.set(DEPTH, Integer.toString(depth + 1));
+    trace.set(DEPTH, Integer.toString(depthOf(context) + 1));
     return payload -> {
       Payload copy = payload == null ? Payload.of(null) : PayloadCopies.of(payload);
       trace.forEach(header -> copy.headers().set(header.getKey(), header.getValue()));
       return copy;
     };
+  }
+
+  /** Notes in a call's own context how many stored payloads have led to the call. */
+  static void enter(Context context, int depth) {
+    if (depth > 0) {
+      Contexts.locals(context).put(DEPTH, Math.min(depth, MAX_DEPTH));
+    }
+  }
+
+  /** Gives a request the count of the context that sends it, in the place of one that the payload has brought. */
+  static void carry(Context context, MultiMap headers) {
+    int depth = depthOf(context);
+    if (depth > 0) {
+      headers.set(DEPTH, Integer.toString(depth));
+    } else {
+      headers.remove(DEPTH);
+    }
+  }
+
+  private static int depthOf(Context context) {
+    return Contexts.locals(context).get(DEPTH) instanceof Integer depth ? depth : 0;
   }
 
   /** Returns how many stored payloads have led to one with these headers, itself included. */

@@ -169,7 +169,9 @@ class TracingTest {
 
     @Override
     public Future<Void> countDown(int left) {
-      if (left > 0) {
+      if (left == 30 && turn().partition().equals("account/loop")) {
+        return turn().service(Account.class, "account/relay", options()).countDown(left);
+      } else if (left > 0) {
         turn().send(Account.class, turn().partition(), me -> me.countDown(left - 1));
       }
       return Future.succeededFuture();
@@ -438,7 +440,7 @@ class TracingTest {
   }
 
   @Test
-  void anEndlessChainOfMessagesBeginsANewTraceAfter64() {
+  void anEndlessChainOfMessagesBeginsANewTraceAfter64AlsoWithARequestInIt() {
     String trace = traced(() -> account("account/loop").countDown(66));
     Supplier<List<SpanData>> turns = () -> SPANS.getFinishedSpanItems().stream()
         .filter(span -> is(span, SpanKind.CONSUMER, "account/* countDown")).toList();

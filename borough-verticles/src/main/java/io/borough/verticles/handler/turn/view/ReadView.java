@@ -209,7 +209,8 @@ public class ReadView extends ReceivedCall implements TurnCalls.Source, ActorCal
   }
 
   /** Records that a task is started, and returns its input with this call's headers. */
-  final Payload startingTask(String name, Payload input) {
+  final Payload startingTask(String name, Payload given) {
+    Payload input = ServedCall.withoutInherited(given);
     return served == null ? input
         : served.startingTask(new CallTarget(Kind.TASK, partition.name(), served.pattern(), name, true), stored++,
             input);
