@@ -1,0 +1,34 @@
+package com.example.counter;
+
+import io.borough.Borough;
+import io.borough.ServiceActor;
+import io.borough.Value;
+import io.borough.error.HandlerException;
+import io.borough.options.ActorOptions;
+import io.vertx.core.Future;
+
+/** One counter. It runs on the node that leads its partition, one turn at a time. */
+public final class CounterActor extends ServiceActor implements Counter {
+  private static final long MAX_AMOUNT = 1_000;
+
+  private final Value<Long> count = declareValue("count", Long.class, 0L);
+
+  /** Deploys the counters. Every node does that, in production and in tests. */
+  static Future<String> deploy(Borough node) {
+    return node.deployService("counter/*", Counter.class, CounterActor::new, new ActorOptions());
+  }
+
+  @Override
+  public Future<Long> add(long amount) {
+    if (amount < 1 || amount > MAX_AMOUNT) {
+      throw new HandlerException(400, "BAD_AMOUNT", "an amount is 1 to " + MAX_AMOUNT);
+    }
+    count.set(count.get() + amount);
+    return Future.succeededFuture(count.get());
+  }
+
+  @Override
+  public Future<Long> count() {
+    return Future.succeededFuture(count.get());
+  }
+}

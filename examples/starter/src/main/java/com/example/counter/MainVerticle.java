@@ -1,0 +1,29 @@
+package com.example.counter;
+
+import io.borough.Borough;
+import io.vertx.config.ConfigRetriever;
+import io.vertx.core.Future;
+import io.vertx.core.VerticleBase;
+import io.vertx.core.http.HttpServer;
+import java.util.concurrent.TimeUnit;
+
+/** Starts the node and the HTTP server. Any number of its instances share one node. */
+public final class MainVerticle extends VerticleBase {
+  private HttpServer server;
+
+  @Override
+  public Future<?> start() {
+    ConfigRetriever retriever = ConfigRetriever.create(vertx);
+    return retriever.getConfig().eventually(retriever::close).compose(config -> {
+      Borough borough = Borough.shared(vertx, config);
+      server = vertx.createHttpServer().requestHandler(Routes.of(vertx, borough));
+      return borough.start(() -> CounterActor.deploy(borough)).compose(started ->
+          server.listen(config.getInteger("http.port", 8080), config.getString("http.host", "127.0.0.1")));
+    });
+  }
+
+  @Override
+  public Future<?> stop() {
+    return server.shutdown(10, TimeUnit.SECONDS); // open requests finish; the node stops afterwards
+  }
+}
