@@ -86,8 +86,9 @@ final class EventLoopWatchdog implements AutoCloseable {
   private static final class Watched {
     private final EventLoop loop;
     private volatile boolean ran = true;
-    private volatile Thread thread = Thread.currentThread(); // the loop's own from its first task on
-    private volatile ProcessorQueue queue = ProcessorQueue.unknown(); // as well
+    private volatile Thread thread = Thread.currentThread(); // the loop's own from its first task or missed poll on
+    private volatile ProcessorQueue queue = ProcessorQueue.unknown(); // of the loop's thread from its first task on
+    private boolean hasRun; // belongs to the loop
     private int missed;
     private boolean reported; // the present silence
     private long askedNanos;
@@ -95,12 +96,18 @@ final class EventLoopWatchdog implements AutoCloseable {
 
     Watched(EventLoop loop) {
       this.loop = loop;
+      if (loop.inEventLoop()) { // which may be busy for long with the start of a part
+        queue = ProcessorQueue.ofThisThread();
+      }
       poll(); // so that the loop's thread is known before the loop can be blocked
     }
 
     void poll() {
       if (!ran) {
         missed++;
+        if (!loop.inEventLoop(thread)) { // it was blocked before its first task
+          Thread.getAllStackTraces().keySet().stream().filter(loop::inEventLoop).forEach(own -> thread = own);
+        }
         if (missed == LOOKS / 2 || missed == LOOKS) {
           report();
         }
@@ -116,7 +123,8 @@ final class EventLoopWatchdog implements AutoCloseable {
       ran = false;
       try {
         loop.execute(() -> {
-          if (thread != Thread.currentThread()) {
+          if (!hasRun) {
+            hasRun = true;
             thread = Thread.currentThread();
             queue = ProcessorQueue.ofThisThread();
           }

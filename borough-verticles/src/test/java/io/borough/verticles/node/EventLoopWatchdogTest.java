@@ -7,6 +7,7 @@ import io.vertx.core.Context;
 import io.vertx.core.Vertx;
 import io.vertx.junit5.VertxExtension;
 import io.vertx.junit5.VertxTestContext;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -32,6 +33,20 @@ class EventLoopWatchdogTest {
       assertThat(watchdog.blocked()).contains("eventloop");
       released.countDown();
       Awaitility.await().until(() -> watchdog.blocked() == null);
+    }
+  }
+
+  @Test
+  void aLoopThatIsBlockedBeforeItIsWatchedIsNamed(Vertx vertx) {
+    Context context = vertx.getOrCreateContext();
+    CompletableFuture<Void> released = new CompletableFuture<>();
+    context.runOnContext(now -> released.join());
+    try (EventLoopWatchdog watchdog = new EventLoopWatchdog(80, () -> { })) {
+      watchdog.watch(context);
+      Awaitility.await().until(() -> watchdog.blocked() != null);
+      assertThat(watchdog.blocked()).contains("eventloop");
+    } finally {
+      released.complete(null);
     }
   }
 }
