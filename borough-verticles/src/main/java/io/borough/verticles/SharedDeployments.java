@@ -1,9 +1,11 @@
 package io.borough.verticles;
 
 import io.borough.impl.async.CallerContext;
+import io.borough.options.ActorOptions;
 import io.vertx.core.DeploymentOptions;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
+import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -39,13 +41,20 @@ final class SharedDeployments {
       Supplier<Future<String>> deploy) {
     deployments.values().removeIf(each -> each.failed()
         || each.succeeded() && !vertx.deploymentIDs().contains(each.result()));
-    Key key = new Key(name, code, options.toJson().copy());
+    Key key = new Key(name, code, settingsOf(options));
     Future<String> first = deployments.get(key);
     if (first == null) {
       first = deploy.get();
       deployments.put(key, first);
     }
     return CallerContext.returning(first);
+  }
+
+  private static JsonObject settingsOf(DeploymentOptions options) {
+    ActorOptions bounds = new ActorOptions(options); // which have no JSON form
+    return options.toJson().copy().put("actors", JsonArray.of(bounds.getIdleMs(), bounds.getMaxActive(),
+        bounds.getMaxQueued(), bounds.getTurnTimeoutMs(), bounds.getReadWaitMs(), bounds.getMaxOutbox(),
+        bounds.getMaxMessageAttempts(), bounds.getMaxTasks()));
   }
 
   /** Registers a function, which stays for the node's life, unless the same one is registered. */

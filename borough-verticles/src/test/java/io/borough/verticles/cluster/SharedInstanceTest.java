@@ -26,8 +26,10 @@ import io.vertx.core.Future;
 import io.vertx.core.VerticleBase;
 import io.vertx.core.Vertx;
 import io.vertx.core.json.JsonObject;
+import java.lang.reflect.Method;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -108,7 +110,11 @@ class SharedInstanceTest {
   }
 
   private static Future<String> deployGreeters(Borough node, String pattern) {
-    return node.deployService(pattern, Greeter.class, GreeterActor::new, new ActorOptions());
+    return deployGreeters(node, pattern, new ActorOptions());
+  }
+
+  private static Future<String> deployGreeters(Borough node, String pattern, ActorOptions options) {
+    return node.deployService(pattern, Greeter.class, GreeterActor::new, options);
   }
 
   @BeforeAll
@@ -163,6 +169,20 @@ class SharedInstanceTest {
     assertRefused(() -> borough.turns("turn/*", turn -> null), ErrorCode.INVALID_ARGUMENT, "already");
     assertRefused(() -> registerTask(borough, new TaskOptions().setMaxRunning(1)), ErrorCode.INVALID_ARGUMENT,
         "already");
+  }
+
+  /** Each setter is called, so that a new option cannot be left out of the comparison. */
+  @Test
+  void theSameActorsWithAnyOtherOptionAreRefused() throws ReflectiveOperationException {
+    for (Method setter : ActorOptions.class.getDeclaredMethods()) {
+      if (setter.getName().startsWith("set") && Arrays.stream(DeploymentOptions.class.getMethods())
+          .noneMatch(inherited -> inherited.getName().equals(setter.getName()))) {
+        ActorOptions other = new ActorOptions();
+        setter.invoke(other, 123);
+        assertThat(failureCode(deployGreeters(borough, "service/*", other))).as(setter.getName())
+            .isEqualTo(ErrorCode.INVALID_ARGUMENT);
+      }
+    }
   }
 
   @Test

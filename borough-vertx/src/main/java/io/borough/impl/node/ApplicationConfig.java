@@ -23,6 +23,7 @@ public final class ApplicationConfig {
   private static final String QUIET_LIBRARIES = "borough.quietLibraries"; // a system property, and no option
   private static final String SECURITY = "security.";
   private static final String OF_KUBERNETES = "\\w+_(SERVICE_\\w+|PORT_[0-9]+_\\w+)"; // for a service named borough
+  private static final List<String> OFTEN_THE_APPLICATIONS = List.of("host", "port");
   private static final Map<String, Object> DEFAULTS = flatten(new BoroughOptions().toJson());
 
   private ApplicationConfig() {}
@@ -56,7 +57,7 @@ public final class ApplicationConfig {
           .ifPresent(value -> values.put(option, value));
     }
     if (section != null || !values.isEmpty()) {
-      requireNoMisplacedFolder(config, values);
+      checkMisplaced(config, section != null, values);
       return options(values, "");
     }
     if (config.fieldNames().stream().noneMatch(ApplicationConfig::isOption)) {
@@ -77,11 +78,25 @@ public final class ApplicationConfig {
         && DEFAULTS.keySet().stream().noneMatch(option -> variablesOf(option).contains(key));
   }
 
-  /** A node that starts from the default folder instead of the intended one looks as if its data were lost. */
-  private static void requireNoMisplacedFolder(JsonObject config, Map<String, Object> values) {
-    if (config.containsKey("dataDir") && !values.containsKey("dataDir")) {
-      throw ErrorCode.INVALID_OPTION.failure("dataDir: stands outside the object \"" + SECTION + "\", and so is not the"
-          + " node's, which has other options of its own. Set " + SECTION + ".dataDir");
+  /**
+   * Checks the keys that are named as options and stand outside the node's object. Without that object, one variable
+   * would otherwise make a file of options the application's. A node that starts from the default folder looks as if
+   * its data were lost, so {@code dataDir} is refused beside the object too.
+   */
+  private static void checkMisplaced(JsonObject config, boolean hasSection, Map<String, Object> values) {
+    JsonObject named = new JsonObject();
+    config.fieldNames().stream().filter(key -> hasSection ? key.equals("dataDir") : isOption(key))
+        .forEach(key -> named.put(key, config.getValue(key)));
+    for (String option : flatten(named).keySet()) {
+      if (DEFAULTS.containsKey(option) && !values.containsKey(option)) {
+        String misplaced = option + ": stands outside the object \"" + SECTION + "\", and so is not the node's, which"
+            + " has other options of its own. Set " + SECTION + "." + option
+            + (hasSection || option.equals("dataDir") ? "" : ", or add that object if the key is the application's");
+        if (!OFTEN_THE_APPLICATIONS.contains(option)) {
+          throw ErrorCode.INVALID_OPTION.failure(misplaced);
+        }
+        LOG.warn(misplaced);
+      }
     }
   }
 

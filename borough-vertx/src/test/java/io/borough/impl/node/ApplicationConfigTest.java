@@ -22,6 +22,8 @@ class ApplicationConfigTest {
   void theKeysOfTheApplicationAreNotTheNodes() {
     BoroughOptions options = read("{'port': 8080, 'PATH': '/bin', 'borough': {'shards': 5}}");
     assertThat(options.toJson()).isEqualTo(new BoroughOptions().setShards(5).toJson());
+    assertThat(read("{'port': 8080, 'host': 'a', 'BOROUGH_SHARDS': 5}").toJson()).isEqualTo(options.toJson());
+    assertThat(read("{'base': '/api', 'borough': {'shards': 5}}").toJson()).isEqualTo(options.toJson());
     assertThat(read("{'PATH': '/bin', 'http.port': 1}").toJson()).isEqualTo(new BoroughOptions().toJson());
   }
 
@@ -61,7 +63,9 @@ class ApplicationConfigTest {
       "{'BOROUGH_ZONE': 1.10} | zone: must be text",
       "{'borough': {'raft.fsync': true, 'raft': {'fsync': false}}} | raft.fsync: is given twice",
       "{'port': 8080, 'PATH': '/bin'} | into its object",
-      "{'dataDir': 'data', 'BOROUGH_PORT': 1} | Set borough.dataDir"})
+      "{'dataDir': 'data', 'BOROUGH_PORT': 1} | Set borough.dataDir",
+      "{'base': ['a:1'], 'BOROUGH_DATA_DIR': 'data'} | Set borough.base",
+      "{'raft': {'fsync': false}, 'borough.port': 1} | Set borough.raft.fsync"})
   void whatIsWrongOrAmbiguousIsRefused(String json, String words) {
     assertThatThrownBy(() -> read(json)).hasMessageContaining(words).isInstanceOfSatisfying(BoroughException.class,
         failure -> assertThat(failure.code()).isEqualTo(ErrorCode.INVALID_OPTION));
