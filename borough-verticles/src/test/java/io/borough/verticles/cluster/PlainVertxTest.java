@@ -166,19 +166,20 @@ class PlainVertxTest {
     SecurityOptions security = new Certificates(folder).issue("node", "borough://borough/node/n", "127.0.0.1");
     Borough a = Borough.create(vertx, options("a").setPort(port).setSecurity(security));
     Borough b = Borough.create(vertx, options("b").setPort(port).setSecurity(security));
-    await(Future.all(a.start(), b.start()));
-    Borough client = Borough.create(vertx, options("client").setRole(Role.CLIENT));
+    Borough client = Borough.create(vertx, options("client").setRole(Role.CLIENT).setStartTimeoutMs(30_000));
     assertThat(await(client.readiness()).isUp()).isFalse();
-    await(client.start());
+    Future<Void> early = client.start();
+    Awaitility.await().atMost(LIMIT).until(() -> !vertx.deploymentIDs().isEmpty()); // it has chosen its certificate
+    await(Future.all(early, a.start(), b.start()));
 
     assertThat(await(a.ring()).clusterId()).isEqualTo(await(b.ring()).clusterId());
     await(client.partition("p").put(KEY, VALUE));
     assertThat(await(b.partition("p").get(KEY))).isEqualTo(VALUE);
     assertThat(await(client.ring()).nodes()).extracting(NodeInfo::port).hasSize(2).containsOnlyOnce(port);
     Awaitility.await().atMost(LIMIT).until(() -> await(client.readiness()), Health::isUp);
-    BoroughException apart = failure(Borough.create(vertx, options("c").setTransport(Transport.BUS)).start(), LIMIT);
-    assertThat(apart.code()).isEqualTo(ErrorCode.INVALID_OPTION);
-    assertThat(apart).hasMessageContaining("the same transport");
+    Borough onBus = Borough.create(vertx, options("client").setRole(Role.CLIENT).setTransport(Transport.BUS));
+    await(onBus.start()); // releases let BUS and AUTO stand side by side
+    assertThat(await(onBus.partition("p").get(KEY))).isEqualTo(VALUE);
 
     await(Future.all(a.stop(), b.stop()));
     Awaitility.await().atMost(LIMIT).until(() -> !await(client.readiness()).isUp());

@@ -25,7 +25,9 @@ public final class BoroughFactory {
     if (own.getRole() == Role.CLIENT) {
       return new ClientNode(ClientNode.VertxSource.given(vertx), own);
     }
-    return provider("a node with role DATA").create(vertx, own);
+    Borough node = provider("a node with role DATA").create(vertx, own);
+    TransportChoice.created(vertx, own);
+    return node;
   }
 
   public static Borough create(BoroughOptions options) {

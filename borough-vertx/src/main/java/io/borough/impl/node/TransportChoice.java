@@ -1,6 +1,5 @@
 package io.borough.impl.node;
 
-import io.borough.error.ErrorCode;
 import io.borough.impl.text.EscapingLog;
 import io.borough.impl.topology.HostAndPort;
 import io.borough.impl.transport.socket.SocketConfig;
@@ -14,7 +13,10 @@ import io.vertx.core.shareddata.Shareable;
 import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * Whether one start of a node uses sockets or the event bus.
@@ -35,13 +37,15 @@ public final class TransportChoice {
   /** The choices of the running nodes on one Vert.x that can have siblings. */
   private static final class Choices implements Shareable {
     private final List<TransportChoice> running = new ArrayList<>(); // guarded by this
+    /** For each cluster name, the options of the data node that was created last. */
+    private final Map<String, SecurityOptions> created = new ConcurrentHashMap<>();
 
     synchronized TransportChoice add(BoroughOptions options) {
       List<TransportChoice> siblings = named(options.getClusterName());
       boolean sockets = siblings.isEmpty() ? options.getTransport() == Transport.AUTO : siblings.get(0).sockets;
       if (sockets && options.getTransport() == Transport.BUS) {
-        throw ErrorCode.INVALID_OPTION.failure("transport: BUS does not reach the other nodes of cluster "
-            + options.getClusterName() + " on this Vert.x, which use sockets. Give all of them the same transport");
+        LOG.warn("transport: BUS is not used, because the other nodes of cluster " + options.getClusterName()
+            + " on this Vert.x use sockets, as this one then does. Give all of them the same transport");
       }
       TransportChoice choice = new TransportChoice(options, this, sockets, sockets ? freePort(options) : 0);
       running.add(choice);
@@ -78,12 +82,18 @@ public final class TransportChoice {
     this.port = port;
   }
 
+  /** Notes that a data node was created, so that a client which starts before it can use its certificate. */
+  static void created(Vertx given, BoroughOptions options) {
+    if (options.getTransport() != Transport.SOCKETS) {
+      PerVertx.get(given, Choices.class, Choices::new).created.put(options.getClusterName(), options.getSecurity());
+    }
+  }
+
   /**
    * Chooses the transport of a node that starts.
    *
    * @param given the application's Vert.x, or null for one of the node's own
    * @param resources remove the node from its siblings when it stops
-   * @throws io.borough.error.RejectedException {@code INVALID_OPTION} when the node would not reach its siblings
    */
   public static TransportChoice of(Vertx given, BoroughOptions options, ResourceStack resources) {
     if (given == null || given.isClustered() || options.getTransport() == Transport.SOCKETS) {
@@ -116,11 +126,16 @@ public final class TransportChoice {
     return siblings().stream().map(sibling -> sibling.address).filter(Objects::nonNull).toList();
   }
 
-  /** Returns a client's security options: its own or, when it has no certificate, those of a sibling that has one. */
+  /** Returns a client's security options: its own or, when it has no certificate, those of a data node beside it. */
   SecurityOptions clientSecurity() {
     SecurityOptions own = options.getSecurity();
-    return !own.getCertPath().isEmpty() ? own : siblings().stream().map(sibling -> sibling.options.getSecurity())
-        .filter(security -> !security.getCertPath().isEmpty()).findFirst().orElse(own);
+    if (choices == null || !own.getCertPath().isEmpty()) {
+      return own;
+    }
+    return siblings().stream().filter(sibling -> sibling.options.getRole() != Role.CLIENT)
+        .map(sibling -> sibling.options.getSecurity()).findFirst()
+        .or(() -> Optional.ofNullable(choices.created.get(options.getClusterName())))
+        .filter(security -> !security.getCertPath().isEmpty()).orElse(own);
   }
 
   private List<TransportChoice> siblings() {
