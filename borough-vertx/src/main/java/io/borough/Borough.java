@@ -108,7 +108,8 @@ public interface Borough {
    * @param config the configuration; not kept
    * @return the same object at every call
    * @throws io.borough.error.RejectedException {@code INVALID_OPTION} also when an option is unknown, of another type
-   *     or out of range; the message begins with its name
+   *     or out of range, or stands beside the other forms in a configuration without the object {@code borough}; the
+   *     message begins with its name
    */
   static Borough shared(Vertx vertx, JsonObject config) {
     return SharedNode.of(vertx, config);
@@ -197,12 +198,14 @@ public interface Borough {
   /**
    * Stops the node. It keeps its data and its place in the ring and may be started again.
    *
-   * <p>First waits up to 5 s for open requests to its handlers, then takes up to 9 s to transfer the leadership of its
-   * shards to other nodes.
+   * <p>First takes up to 9 s to transfer the leadership of its shards to other nodes, and serves each shard until its
+   * transfer. Then it refuses requests, and waits up to 5 s for those that are still open in its handlers.
    *
-   * <p>{@link Vertx#close()} of a Vert.x that the node was given first undeploys the application's verticles, which can
-   * use the node in their {@code stop()}, and waits up to 35 s for them. It then stops the node, and then undeploys the
-   * node's handlers and actors. After that this method has nothing left to do, and {@link #start()} fails with {@code
+   * <p>{@link Vertx#close()} of a Vert.x that the node was given first transfers the leaderships. It then undeploys the
+   * application's verticles, which can use the node in their {@code stop()}, and waits up to 35 s for them. It then
+   * stops the node, and then undeploys the node's handlers and actors.
+   *
+   * <p>After {@code Vertx.close()} this method has nothing left to do, and {@link #start()} fails with {@code
    * STOPPED}. {@link Vertx#undeploy} of the verticle that started the node does not stop the node. Unless the node is
    * {@linkplain #shared(Vertx, BoroughOptions) shared} it undeploys the handlers that the verticle has deployed: stop
    * the node before.

@@ -85,6 +85,7 @@ public final class NodeBootstrap implements NodeLifecycle.Run {
   private final AtomicBoolean retiring = new AtomicBoolean();
   private volatile RaftVerticle leading; // for the watchdog, which starts before Raft; null until then
   private volatile Member member; // for a stop, a timeout and the gateway, which may come before it; null until then
+  private Future<Void> handedOver; // guarded by this; null until the node begins to transfer its leaderships
 
   /**
    * The application's code on this node.
@@ -148,7 +149,7 @@ public final class NodeBootstrap implements NodeLifecycle.Run {
   }
 
   private Future<Void> openCloseHook() {
-    return closeHook == null ? Future.succeededFuture() : closeHook.open(resources, events.stop());
+    return closeHook == null ? Future.succeededFuture() : closeHook.open(resources, this::prepareStop, events.stop());
   }
 
   private BoroughException failure(Throwable cause) {
@@ -364,7 +365,7 @@ public final class NodeBootstrap implements NodeLifecycle.Run {
 
   /**
    * Stops the started parts in reverse order. A node that is UP transfers its leaderships first, so that callers need
-   * not wait for an election.
+   * not wait for an election. It refuses requests only after that, because no other node can serve them before.
    */
   @Override
   public Future<Void> stop() {
@@ -372,21 +373,44 @@ public final class NodeBootstrap implements NodeLifecycle.Run {
   }
 
   private Future<Void> retire() {
-    Member joined = member;
-    if (joined == null || !joined.ring().ready().succeeded() || retiring.getAndSet(true)) {
+    Front front = frontIfUp();
+    if (front == null || retiring.getAndSet(true)) {
       return Future.succeededFuture();
     }
-    Promise<Void> retired = Promise.promise();
-    CompletableFuture.delayedExecutor(FINISH_MS + HAND_OVER_MS, TimeUnit.MILLISECONDS)
-        .execute(retired::tryComplete); // also when the application undeployed a part, which then never replies
-    try {
-      joined.front().dispatcher().retire(FINISH_MS)
-          .transform(finished -> joined.front().data().raft().retire(HAND_OVER_MS))
-          .onComplete(done -> retired.tryComplete());
-    } catch (RejectedExecutionException e) { // a part is closed already
-      retired.tryComplete();
+    return within(HAND_OVER_MS + FINISH_MS, () -> handOver(front)
+        .transform(transferred -> front.dispatcher().retire(FINISH_MS))
+        .transform(finished -> front.data().raft().retire(FINISH_MS))); // what open requests have held, or came back
+  }
+
+  /** Transfers the leaderships when the application's Vert.x begins to close. The node goes on serving. */
+  private Future<Void> prepareStop() {
+    Front front = frontIfUp();
+    return front == null || retiring.get() ? Future.succeededFuture() : handOver(front);
+  }
+
+  private synchronized Future<Void> handOver(Front front) {
+    if (handedOver == null) {
+      handedOver = within(HAND_OVER_MS, () -> front.data().raft().retire(HAND_OVER_MS));
     }
-    return retired.future();
+    return handedOver;
+  }
+
+  private Front frontIfUp() {
+    Member joined = member;
+    return joined != null && joined.ring().ready().succeeded() ? joined.front() : null;
+  }
+
+  /** Succeeds when a step of the stop has ended in any way, or when its time is up. */
+  private static Future<Void> within(long limitMs, Supplier<Future<Void>> step) {
+    Promise<Void> ended = Promise.promise();
+    CompletableFuture.delayedExecutor(limitMs, TimeUnit.MILLISECONDS)
+        .execute(ended::tryComplete); // also when the application undeployed a part, which then never replies
+    try {
+      step.get().onComplete(done -> ended.tryComplete());
+    } catch (RejectedExecutionException e) { // a part is closed already
+      ended.tryComplete();
+    }
+    return ended.future();
   }
 
   /** Returns the failure of a start that exceeded its time limit, with the step that is not finished. */

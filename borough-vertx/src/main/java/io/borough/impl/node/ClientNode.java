@@ -160,7 +160,7 @@ public final class ClientNode extends AbstractNode {
           return Future.succeededFuture(vertx);
         }
         closeHook = VertxCloseHook.of(vertx);
-        return closeHook.open(closers, ClientNode.this::stop).map(vertx);
+        return closeHook.open(closers, Future::succeededFuture, ClientNode.this::stop).map(vertx);
       });
     }
 

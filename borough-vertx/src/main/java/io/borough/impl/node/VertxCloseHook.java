@@ -16,8 +16,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /**
- * When the application closes its Vert.x: undeploys the application's verticles, then stops the nodes on that Vert.x,
- * and then undeploys their handlers and actors.
+ * When the application closes its Vert.x: lets the nodes on it transfer their leaderships, undeploys the application's
+ * verticles, stops the nodes, and then undeploys their handlers and actors. The leaderships come first, because
+ * handlers may use what the application's verticles hold.
  *
  * <p>{@code Vertx.close()} first runs all close hooks at once and waits for them without a limit, then undeploys all
  * top-level verticles at once, then closes the event bus and leaves the cluster. So only in a hook does everything
@@ -31,9 +32,11 @@ public final class VertxCloseHook implements Shareable {
   private static final long APPLICATION_MS = 35_000;
 
   private final VertxInternal vertx;
-  private final List<Supplier<Future<Void>>> stops = new ArrayList<>(); // guarded by this; one for each running node
+  private final List<Node> nodes = new ArrayList<>(); // guarded by this; those that run
   private boolean hooked; // guarded by this
   private volatile long applicationMs = APPLICATION_MS;
+
+  private record Node(Supplier<Future<Void>> prepare, Supplier<Future<Void>> stop) {}
 
   private VertxCloseHook(Vertx vertx) {
     this.vertx = (VertxInternal) vertx;
@@ -52,33 +55,35 @@ public final class VertxCloseHook implements Shareable {
   /**
    * Adds a node. {@code closers} remove it after everything else that they close.
    *
+   * @param prepare transfers the node's leaderships within a bounded time; called on an event loop
    * @param stop stops the node; called on an event loop, also when the node is stopping already
    * @return fails with {@code STOPPED} when the Vert.x is closed or being closed
    */
-  public Future<Void> open(ResourceStack closers, Supplier<Future<Void>> stop) {
-    if (!add(stop)) {
+  public Future<Void> open(ResourceStack closers, Supplier<Future<Void>> prepare, Supplier<Future<Void>> stop) {
+    Node node = new Node(prepare, stop);
+    if (!add(node)) {
       return Future.failedFuture(closed(null));
     }
     closers.add(() -> {
-      remove(stop);
+      remove(node);
       return Future.succeededFuture();
     });
     return Future.succeededFuture();
   }
 
-  private synchronized boolean add(Supplier<Future<Void>> stop) {
+  private synchronized boolean add(Node node) {
     // Not on the closing thread: it holds the lock of the Vert.x, for which a start on another thread may wait.
     hooked = hooked || vertx.closeFuture()
         .add(done -> vertx.createEventLoopContext().runOnContext(closing -> close().onComplete(done)));
-    return !isClosing() && stops.add(stop);
+    return !isClosing() && nodes.add(node);
   }
 
-  private synchronized void remove(Supplier<Future<Void>> stop) {
-    stops.remove(stop);
+  private synchronized void remove(Node node) {
+    nodes.remove(node);
   }
 
-  private synchronized List<Supplier<Future<Void>>> stops() {
-    return List.copyOf(stops);
+  private synchronized List<Node> nodes() {
+    return List.copyOf(nodes);
   }
 
   /** Returns whether the application has begun to close the Vert.x. */
@@ -87,9 +92,13 @@ public final class VertxCloseHook implements Shareable {
   }
 
   private Future<Void> close() {
-    if (stops().isEmpty()) {
-      return Future.succeededFuture();
-    }
+    List<Node> running = nodes();
+    return running.isEmpty() ? Future.succeededFuture()
+        : Future.join(running.stream().map(node -> node.prepare().get()).toList())
+            .transform(prepared -> undeployAndStop());
+  }
+
+  private Future<Void> undeployAndStop() {
     Collection<DeploymentContext> all = vertx.deploymentManager().deployments();
     List<DeploymentContext> ofNodes = all.stream().filter(VertxCloseHook::isOfANode).toList();
     List<DeploymentContext> ofApplication = all.stream().filter(each -> !isOfANode(each)).toList();
@@ -105,7 +114,7 @@ public final class VertxCloseHook implements Shareable {
         .timeout(applicationMs, TimeUnit.MILLISECONDS)
         .onFailure(late -> LOG.warn("The application's verticles have not stopped within " + applicationMs
             + " ms after Vert.x began to close; the node stops now"))
-        .transform(undeployed -> Future.join(stops().stream().map(Supplier::get).toList()))
+        .transform(undeployed -> Future.join(nodes().stream().map(node -> node.stop().get()).toList()))
         .transform(stopped -> undeploy(detached)); // Vert.x leaves a child to its parent
   }
 
