@@ -4,6 +4,10 @@ import io.vertx.core.json.JsonObject;
 
 /** The options of backups. They should be the same on every data node of a cluster. */
 public final class BackupOptions extends AbstractOptions<BackupOptions> {
+  /** Empty: no target. */
+  public static final String DEFAULT_TO = "";
+  /** 0: no schedule. */
+  public static final long DEFAULT_EVERY_MS = 0;
   /** 7: a week of daily backups. */
   public static final int DEFAULT_KEEP = 7;
   /** 32 MiB a second: a quarter of a link of 1 Gbit/s, and 100 GiB within an hour. */
@@ -11,8 +15,8 @@ public final class BackupOptions extends AbstractOptions<BackupOptions> {
 
   private static final long YEAR_MS = 366 * 86_400_000L;
   private static final OptionSchema SCHEMA = new OptionSchema();
-  private static final Option<String> TO = SCHEMA.path("to", "", 0, 4_096);
-  private static final Option<Long> EVERY_MS = SCHEMA.int64("everyMs", 0, 0, YEAR_MS);
+  private static final Option<String> TO = SCHEMA.path("to", DEFAULT_TO, 0, 4_096);
+  private static final Option<Long> EVERY_MS = SCHEMA.int64("everyMs", DEFAULT_EVERY_MS, 0, YEAR_MS);
   private static final Option<Integer> KEEP = SCHEMA.int32("keep", DEFAULT_KEEP, 1, 1_000);
   private static final Option<Long> BYTES_PER_SECOND =
       SCHEMA.int64("bytesPerSecond", DEFAULT_BYTES_PER_SECOND, 0, 1_024 * Checks.GIB);

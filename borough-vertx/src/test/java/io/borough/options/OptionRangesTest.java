@@ -32,9 +32,12 @@ class OptionRangesTest {
     Function<JsonObject, Object> storage = StorageOptions::new;
     Function<JsonObject, Object> stream = StreamOptions::new;
     Function<JsonObject, Object> placement = PlacementOptions::new;
+    Function<JsonObject, Object> backup = BackupOptions::new;
     Function<JsonObject, Object> request = RequestOptions::new;
     Function<JsonObject, Object> read = ReadOptions::new;
     return Stream.of(
+        arguments("everyMs", backup, 0, 31_622_400_000L), arguments("keep", backup, 1, 1_000),
+        arguments("bytesPerSecond", backup, 0, 1_024 * GIB),
         arguments("port", node, 0, 65_535), arguments("busPort", node, 0, 65_535),
         arguments("raftPort", node, 0, 65_535), arguments("httpPort", node, -1, 65_535),
         arguments("advertisedPort", node, 0, 65_535), arguments("advertisedBusPort", node, 0, 65_535),
@@ -156,6 +159,8 @@ class OptionRangesTest {
     misfit("stream.maxOutboxBytes", options -> options.getStream().setMaxOutboxBytes(MIB));
     misfit("stream.windowBytes", options -> options.getStream().setMaxFrameBytes(512 * 1_024));
     misfit("stream.peerBudgetBytes", options -> options.getStream().setPeerBudgetBytes(128 * KIB));
+    misfit("backup.everyMs", options -> options.getBackup().setEveryMs(60_000));
+    misfit("backup.everyMs", options -> options.getBackup().setTo("backups").setEveryMs(6));
     misfit("stream.idleTimeoutMs", options -> options.getStream().setPingMs(5_001));
     misfit("placement.replaceAfterMs", options -> options.getPlacement().setReplaceAfterMs(9_999));
     misfit("advertisedRaftPort: 7 leads to no port", options -> options.setAdvertisedRaftPort(7));

@@ -40,7 +40,7 @@ import org.junit.jupiter.api.Test;
 @UnitTest
 class ArchitectureTest {
   private static final List<String> VERTICLE_PACKAGES =
-      List.of("ring", "raft", "storage", "placement", "handler", "gateway");
+      List.of("ring", "raft", "storage", "placement", "handler", "gateway", "backup");
   private static final String[] TOOLS = {"..cli..", "..bench..", "..offline..", "io.borough.junit5"};
 
   private static JavaClasses classes;

@@ -63,6 +63,9 @@ class HeededHeadersTest {
       read("GET", "/ring"), read("HEAD", "/ring"), read("GET", "/nodes"), read("HEAD", "/nodes"),
       read("GET", "/shards"), read("HEAD", "/shards"), read("GET", "/nodes/{node}"), read("HEAD", "/nodes/{node}"),
       write("POST", "/nodes/{node}/leave", null, 404), // of a node that does not exist
+      read("GET", "/backups/status"), read("HEAD", "/backups/status"), write("POST", "/resume", null, 200),
+      new Sample("GET", "/backups", null, 400, false), new Sample("HEAD", "/backups", null, 400, false), // no target
+      write("POST", "/backups", null, 400),
       read("GET", "/health/live"), read("HEAD", "/health/live"), read("GET", "/health/ready"),
       read("HEAD", "/health/ready"), read("GET", "/metrics"), read("HEAD", "/metrics"));
 
@@ -118,7 +121,7 @@ class HeededHeadersTest {
           + "Cookie: a=b\r\nTE: trailers\r\nPrefer: respond-async\r\nPriority: u=0\r\nVia: 1.1 proxy\r\n"
           + "X-Forwarded-For: 127.0.0.2\r\nX-Forwarded-For: 127.0.0.3\r\nX-Request-Id: 7", s -> SERVED),
       new Addition("a query", s -> s.send("?dryRun=true", s.body),
-          s -> s.pattern.matches("/partitions.*|/outboxes") ? 400 : s.refusedIfWrites()),
+          s -> s.pattern.matches("/partitions.*|/outboxes|/backups.*") ? 400 : s.refusedIfWrites()),
       new Addition("a deadline", s -> s.send("?timeoutMs=30000", s.body), s -> SERVED),
       new Addition("a body", s -> s.send("", s.body != null ? s.body : "{\"prefix\":\"YQ==\"}"),
           s -> s.body != null ? SERVED : 400),
@@ -283,7 +286,7 @@ class HeededHeadersTest {
       RawHttp.Answer answer = addition.send().apply(sample);
       all.assertThat(answer.status()).as(what + ": " + answer.text())
           .isEqualTo(expected == SERVED ? sample.status() : expected);
-      if (sample.writes()) {
+      if (sample.writes() && !sample.is("POST", "/resume")) { // which changes no partition
         boolean changed = !stored().equals(before);
         all.assertThat(changed).as(what + " has written").isEqualTo(answer.status() < 300);
         if (changed) {

@@ -44,7 +44,8 @@ class NodeFuzzTest {
   private static final int BATCH = 100;
   private static final List<MessageType> TYPES = Stream.of(MessageType.values())
       .filter(type -> type.sender() != Sender.SELF && !type.mayBeOneWay())
-      .filter(type -> EnumSet.of(Service.RING, Service.PLACEMENT, Service.HANDLER).contains(type.service())).toList();
+      .filter(type -> EnumSet.of(Service.RING, Service.PLACEMENT, Service.HANDLER, Service.BACKUP)
+          .contains(type.service())).toList();
 
   /** {@code -Dborough.messages=} says how many. */
   @Test

@@ -144,6 +144,15 @@ class LogFormatTest {
   }
 
   @Test
+  void anEntryThatHoldsMessagesIsTheseBytes() {
+    MessageHold hold = new MessageHold(9, 1, 10_000);
+    byte[] bytes = LogEntry.hold(10, 7, hold);
+    assertThat(bytes).isEqualTo(hex("03 05 0a 0000000000000007 00000000 0000000000000009 00000001 00002710"));
+    assertThat(LogEntry.of(bytes).hold()).isEqualTo(hold);
+    assertThat(LogEntry.of(LogEntry.hold(9, 7, hold)).kind()).isEqualTo(LogEntry.UNSUPPORTED);
+  }
+
+  @Test
   void anEntryIsTheseBytes() {
     String commands = " 0000018bcfe56800 00000002 0000001a 00 " + PUT_BYTES + " 0000001a 01" + ID_BYTES + PUT_BYTES;
     byte[] bytes = hex("03 00 07" + commands);

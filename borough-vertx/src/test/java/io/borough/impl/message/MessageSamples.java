@@ -1,5 +1,6 @@
 package io.borough.impl.message;
 
+import io.borough.impl.command.MessageHold;
 import io.borough.impl.topology.BusId;
 import io.borough.impl.topology.NodeId;
 import io.borough.impl.topology.Ring;
@@ -20,7 +21,7 @@ import java.util.stream.Stream;
 public final class MessageSamples {
   private static final List<Class<?>> FILES = List.of(DeadlockMessages.class, HandlerMessages.class,
       MembershipMessages.class, PlacementMessages.class, RaftMessages.class, RingMessages.class, StorageMessages.class,
-      StreamMessages.class, TaskMessages.class, OutboxListMessages.class, OutboxMessages.class);
+      StreamMessages.class, TaskMessages.class, OutboxListMessages.class, OutboxMessages.class, BackupMessages.class);
 
   private int counter;
 
@@ -74,6 +75,8 @@ public final class MessageSamples {
       return new UUID(counter, -counter);
     } else if (type instanceof Class<?> constants && constants.isEnum()) {
       return constants.getEnumConstants()[counter % constants.getEnumConstants().length];
+    } else if (type == MessageHold.class) {
+      return new MessageHold(1L << 40, counter, MessageHold.MAX_MS);
     } else if (type == Ring.class) {
       return Ring.founded("c", "id", (RingNode) value(RingNode.class), new UUID(1, 2), 3, UUID::randomUUID);
     }

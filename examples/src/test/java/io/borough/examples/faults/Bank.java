@@ -33,6 +33,7 @@ final class Bank {
   private static final int BUSY = 4; // half of the payments cross among so few that their turns are pipelined
 
   private final Borough client;
+  private final String prefix;
   private final List<String> accounts;
   private final AtomicLong ids = new AtomicLong();
   private final Set<Payment> acknowledged = ConcurrentHashMap.newKeySet();
@@ -43,6 +44,7 @@ final class Bank {
 
   Bank(Borough client, String prefix) {
     this.client = client;
+    this.prefix = prefix;
     this.accounts = IntStream.range(0, ACCOUNTS).mapToObj(number -> prefix + number).toList();
   }
 
@@ -86,17 +88,34 @@ final class Bank {
     } while (page.more());
   }
 
+  /** Returns the payments that were acknowledged so far. Any thread. */
+  Set<Payment> acknowledged() {
+    return Set.copyOf(acknowledged);
+  }
+
+  /** Returns this bank as another cluster has it, for an audit. No account may have been dropped. */
+  Bank in(Borough restored) {
+    Bank copy = new Bank(restored, prefix);
+    copy.acknowledged.addAll(acknowledged);
+    return copy;
+  }
+
   /** Checks the journals when no message is on its way any more. */
   void audit() {
+    audit(acknowledged);
+  }
+
+  /** Checks the journals, which must have these payments and may have others that were acknowledged. */
+  void audit(Set<Payment> required) {
     accounts.forEach(this::copy);
     Map<Payment, List<Effect>> effects = new HashMap<>();
     lines.forEach(line -> effects.computeIfAbsent(line.payment(), first -> new ArrayList<>()).add(line.effect()));
-    System.out.printf("%d payments, %d of them refused%n", acknowledged.size(),
-        acknowledged.stream().filter(Payment::refused).count());
+    System.out.printf("%d payments, %d of them refused%n", effects.size(),
+        effects.keySet().stream().filter(Payment::refused).count());
 
     effects.forEach((payment, found) -> assertThat(found).as("the effects of %s", payment)
         .containsExactlyInAnyOrder(Effect.SENT, payment.refused() ? Effect.UNDONE : Effect.CREDITED));
-    assertThat(acknowledged.stream().filter(payment -> !effects.containsKey(payment))).as("lost").isEmpty();
+    assertThat(required.stream().filter(payment -> !effects.containsKey(payment))).as("lost").isEmpty();
     assertThat(effects.keySet().stream().filter(payment -> !acknowledged.contains(payment))).as("unasked").isEmpty();
     assertThat(sum).as("the sum of the balances").isZero();
     Map<Pair, List<Long>> ended = orders(effect -> effect != Effect.SENT);

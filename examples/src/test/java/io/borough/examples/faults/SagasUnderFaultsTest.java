@@ -182,7 +182,7 @@ class SagasUnderFaultsTest {
       }
       callers.finish();
     }
-    awaitEmptyOutboxes(Stream.of(bank.accounts(), accounts.partitions(), shop.awaitDecisions())
+    awaitEmptyOutboxes(client, Stream.of(bank.accounts(), accounts.partitions(), shop.awaitDecisions())
         .flatMap(List::stream).toList());
     bank.audit();
     accounts.audit();
@@ -231,11 +231,11 @@ class SagasUnderFaultsTest {
   }
 
   /** Looks thrice, because an answer, and its answer, may enter an outbox that a pass has found empty. */
-  private static void awaitEmptyOutboxes(List<String> partitions) {
+  static void awaitEmptyOutboxes(Borough borough, List<String> partitions) {
     for (int pass = 0; pass < 3; pass++) {
-      partitions.stream().map(client::partition).forEach(partition -> Awaitility.await().atMost(LIMIT)
+      partitions.stream().map(borough::partition).forEach(partition -> Awaitility.await().atMost(LIMIT)
           .untilAsserted(() -> assertThat(await(partition.outbox(null, 10))).as(partition.name()).isEmpty()));
     }
-    partitions.forEach(name -> assertThat(await(client.partition(name).deadLetters(0, 10))).as(name).isEmpty());
+    partitions.forEach(name -> assertThat(await(borough.partition(name).deadLetters(0, 10))).as(name).isEmpty());
   }
 }

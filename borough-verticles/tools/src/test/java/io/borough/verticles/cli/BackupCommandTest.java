@@ -3,6 +3,7 @@ package io.borough.verticles.cli;
 import static io.borough.testing.Futures.await;
 import static io.borough.testing.Futures.failureCode;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.borough.Borough;
 import io.borough.Partition;
@@ -26,9 +27,14 @@ import io.borough.testing.NodeTest;
 import io.borough.verticles.access.AccessRole;
 import io.borough.verticles.access.Grant;
 import io.borough.verticles.access.Tokens;
+import io.borough.verticles.backup.store.BackupId;
+import io.borough.verticles.backup.store.BackupStores;
+import io.borough.verticles.backup.store.BackupTarget;
 import io.borough.verticles.cluster.lives.DataFiles;
 import io.borough.verticles.kit.HttpApi;
 import io.borough.verticles.kit.LocalCluster;
+import io.borough.verticles.offline.Restore;
+import io.borough.verticles.ring.DataFolder;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonObject;
@@ -36,6 +42,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;
@@ -118,6 +125,8 @@ class BackupCommandTest {
     }, new ActorOptions()));
     node.task("mail", new TaskOptions(), task -> Future.failedFuture("later"));
     await(node.request("work", Payload.of(null)));
+    await(node.partition("p1").put(Buffer.buffer("lasting"), KEY, Duration.ofDays(1)));
+    await(node.partition("p1").put(Buffer.buffer("brief"), KEY, Duration.ofSeconds(2)));
     Run made = ask(OPERATOR, "backup", "-o", "json");
     assertThat(made.exitCode()).as(made.err()).isZero();
     firstId = new JsonObject(made.out()).getString("id");
@@ -147,12 +156,15 @@ class BackupCommandTest {
 
   @Test
   void aRestoredClusterHasTheDataAndRestsUntilItIsResumed() {
+    Awaitility.await().until(() -> await(node.partition("p1").get(Buffer.buffer("brief"))) == null);
     Run restored = restore(first, folder.resolve("node-0"));
     assertThat(restored.out()).as(restored.err()).contains(firstId, "borough resume");
     assertThat(Run.of("verify", "--data", folder.resolve("node-0").toString()).out()).contains(" 0 problems");
 
     try (LocalCluster next = new LocalCluster(folder)) {
       Borough restarted = next.add(next.options(0).setHttpPort(0));
+      assertThat(await(restarted.partition("p1").list(new ScanOptions()))).map(entry -> entry.key().toString())
+          .containsExactly("k", "lasting");
       await(restarted.deployActor("work", Worker::new, new ActorOptions()));
       restarted.task("mail", new TaskOptions(), task -> Future.succeededFuture());
       next.start(2);
@@ -220,6 +232,41 @@ class BackupCommandTest {
     assertThat(failureCode(Borough.create(new BoroughOptions().setDataDir(folder.resolve("data").toString())
         .setTransport(Transport.SOCKETS)).start())).isEqualTo(ErrorCode.DATA_DIR_UNUSABLE);
     assertThat(restore(copy, folder.resolve("data")).exitCode()).isZero();
+  }
+
+  /** A copy of the folder at a moment is what a kill at that moment leaves. */
+  @Test
+  void noNodeStartsFromARestoreThatWasKilledAndTheNextRestoreBeginsAgain() throws IOException {
+    Path data = folder.resolve("data");
+    List<Path> killed = new ArrayList<>();
+    Runnable kill = () -> {
+      killed.add(folder.resolve("killed-" + killed.size()));
+      DataFiles.copy(data, killed.get(killed.size() - 1));
+    };
+    try (BackupTarget backups = new BackupTarget(BackupStores.open("--from", first.toString()))) {
+      new Restore(backups, backups.manifest(BackupId.parse(firstId)), bytes -> kill.run()).into(data, "borough");
+    }
+    Files.createFile(data.resolve("restoring")); // as just before the last step
+    kill.run();
+
+    for (Path each : killed) {
+      assertThatThrownBy(() -> DataFolder.open(each, "borough")).hasMessageContaining("is not complete");
+      assertThat(Run.of("adopt", "--data", each.toString()).err()).contains("is not complete");
+      assertThat(restore(first, each).exitCode()).isZero();
+      assertThat(Run.of("verify", "--data", each.toString()).out()).contains(" 0 problems");
+    }
+  }
+
+  @Test
+  void aTargetOfTwoClustersNeedsTheBackupsName() throws IOException {
+    DataFiles.copy(first, folder.resolve("copy"));
+    Files.writeString(folder.resolve("copy/backups/00000000-9.json"), "");
+
+    assertThat(restore(folder.resolve("copy"), folder.resolve("data")).err())
+        .contains("--backup is missing", "00000000-9", firstId);
+    assertThat(Run.of("backups", "--from", folder.resolve("copy").toString()))
+        .satisfies(listed -> assertThat(listed.out()).contains(firstId))
+        .satisfies(listed -> assertThat(listed.err()).contains("00000000-9.json is damaged"));
   }
 
   @Test

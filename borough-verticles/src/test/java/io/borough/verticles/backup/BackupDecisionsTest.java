@@ -1,0 +1,87 @@
+package io.borough.verticles.backup;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.borough.error.ErrorCode;
+import io.borough.impl.async.Ticker;
+import io.borough.impl.message.BackupMessages.Checkpointed;
+import io.borough.impl.topology.NodeId;
+import io.borough.impl.topology.RingBackups;
+import io.borough.impl.topology.RingShard;
+import io.borough.impl.topology.ShardId;
+import io.borough.impl.topology.ShardMove;
+import io.borough.testing.UnitTest;
+import io.borough.verticles.backup.store.Manifest;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+/** When a backup is made, whether it is repeated, which replicas give it, and how fast. */
+@UnitTest
+class BackupDecisionsTest {
+  private static final long HOUR = 3_600_000;
+  private static final NodeId A = new NodeId("a");
+  private static final NodeId B = new NodeId("b");
+  private static final NodeId C = new NodeId("c");
+  private static final RingShard ROW = new RingShard(ShardId.of(1), 0, UUID.randomUUID(), 1, A, List.of(A, B, C), null);
+
+  private final RingBackups complete = RingBackups.NONE.want().begin(1).end(RingBackups.Outcome.complete(1, 10 * HOUR));
+
+  @Test
+  void aBackupIsDueWhenTheLastOneIsOldEnoughOrOfAWrongClock() {
+    assertThat(BackupSchedule.isDue(RingBackups.NONE, HOUR, 0)).isTrue();
+    assertThat(BackupSchedule.isDue(RingBackups.NONE, 0, 99 * HOUR)).isFalse();
+    assertThat(BackupSchedule.isDue(complete, HOUR, 11 * HOUR - 1)).isFalse();
+    assertThat(BackupSchedule.isDue(complete, HOUR, 11 * HOUR)).isTrue();
+    assertThat(BackupSchedule.isDue(complete.want(), HOUR, 11 * HOUR)).isFalse();
+    assertThat(BackupSchedule.isDue(complete, HOUR, 2 * HOUR)).isTrue();
+  }
+
+  @Test
+  void aScheduledBackupThatHasFailedComesAgainAfterFiveMinutes() {
+    RingBackups failed = complete.want().begin(2)
+        .end(RingBackups.Outcome.failed(2, 11 * HOUR, ErrorCode.BACKUP_FAILED.failure("full")));
+
+    assertThat(BackupSchedule.isDue(failed, HOUR, 11 * HOUR + 299_999)).isFalse();
+    assertThat(BackupSchedule.isDue(failed, HOUR, 11 * HOUR + 300_000)).isTrue();
+  }
+
+  @Test
+  void anAttemptIsRepeatedAfterAFailureOfANodeButNotOfTheTargetAndNotForEver() {
+    assertThat(Stream.of(ErrorCode.CONNECTION_LOST, ErrorCode.UNAVAILABLE, ErrorCode.CORRUPT_DATA))
+        .allMatch(code -> BackupSchedule.mayRepeat(code.failure(""), 7))
+        .noneMatch(code -> BackupSchedule.mayRepeat(code.failure(""), 8));
+    assertThat(Stream.of(ErrorCode.BACKUP_FAILED, ErrorCode.INVALID_OPTION))
+        .noneMatch(code -> BackupSchedule.mayRepeat(code.failure(""), 1));
+  }
+
+  @Test
+  void theSourceIsThatOfTheFormerBackupOrAFollowerUnlessItHasFailedOrLeaves() {
+    Manifest ofA = new Manifest("c", "0123abcd", 1, 0, 10, 1, 2, 0,
+        List.of(new Manifest.Shard(ROW.shard(), 0, A, new Checkpointed(1, 1, 1), List.of())));
+
+    assertThat(BackupSources.choose(ROW, null, A, node -> true, Map.of())).isEqualTo(B);
+    assertThat(BackupSources.choose(ROW, ofA, A, node -> true, Map.of())).isEqualTo(A);
+    assertThat(BackupSources.choose(ROW, ofA, B, node -> true, Map.of(A, 1))).isEqualTo(C);
+    assertThat(BackupSources.choose(ROW.withMove(new ShardMove(null, A)), ofA, C, node -> true, Map.of())).isEqualTo(B);
+    assertThat(BackupSources.choose(ROW, ofA, C, C::equals, Map.of(C, 3))).isEqualTo(C);
+    assertThat(BackupSources.choose(ROW, ofA, C, node -> false, Map.of())).isNull();
+  }
+
+  @Test
+  void readingWaitsForItsBytesAndEndsWhenItIsCancelled() throws IOException {
+    ReadPace pace = new ReadPace(1_000_000, Ticker.SYSTEM);
+    long begun = System.nanoTime();
+    for (int i = 0; i < 10; i++) {
+      pace.take(20_000, () -> false);
+    }
+
+    assertThat(Duration.ofNanos(System.nanoTime() - begun)).isGreaterThan(Duration.ofMillis(100));
+    assertThatThrownBy(() -> pace.take(1L << 40, () -> true)).hasMessageContaining("abandoned");
+  }
+}

@@ -1,0 +1,164 @@
+package io.borough.examples.faults;
+
+import static io.borough.testing.Futures.await;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.borough.Borough;
+import io.borough.error.BoroughException;
+import io.borough.error.ErrorCode;
+import io.borough.examples.faults.Ledger.Payment;
+import io.borough.info.BackupInfo;
+import io.borough.junit5.BoroughCluster;
+import io.borough.junit5.BoroughTest;
+import io.borough.junit5.Configure;
+import io.borough.junit5.Deploy;
+import io.borough.junit5.TestNode;
+import io.borough.options.ActorOptions;
+import io.borough.options.BoroughOptions;
+import io.borough.testing.Futures;
+import io.borough.testing.LongTest;
+import io.borough.testing.NodeTest;
+import io.borough.verticles.backup.store.BackupId;
+import io.borough.verticles.backup.store.BackupStores;
+import io.borough.verticles.backup.store.BackupTarget;
+import io.borough.verticles.backup.store.Manifest;
+import io.borough.verticles.kit.LocalCluster;
+import io.borough.verticles.kit.Pace;
+import io.borough.verticles.offline.BackupVerifier;
+import io.borough.verticles.offline.Restore;
+import io.vertx.core.Future;
+import io.vertx.core.buffer.Buffer;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A bank is backed up under load, while its nodes crash and its target fails. The tests share the cluster. */
+@NodeTest
+@BoroughTest(nodes = 3)
+class BackupsUnderFaultsTest {
+  /** The calls of the target that a backup makes, in their order. */
+  private static final List<String> STEPS = List.of("list backups/", "get backups/", "put files/", "has put files/",
+      "put backups/", "has put backups/", "delete backups/", "delete files/");
+
+  @TempDir
+  private static Path target;
+
+  private static int runs;
+
+  @TempDir
+  private Path folder;
+
+  @Configure
+  static void configure(BoroughOptions options, TestNode node) {
+    options.getBackup().setTo("stepped://" + node.index() + target).setKeep(2);
+  }
+
+  @Deploy
+  static Future<?> deploy(Borough node) {
+    return node.deployService("ledger/*", Ledger.class, LedgerActor::new, new ActorOptions());
+  }
+
+  private static BackupTarget backups() {
+    return new BackupTarget(BackupStores.open("--from", target.toString()));
+  }
+
+  @Test
+  void aBankThatIsBackedUpThroughCrashesHasItsSumWhenItIsRestored(BoroughCluster cluster) {
+    backUpThroughCrashes(cluster, List.of("has put files/", "put backups/"), List.of(1));
+  }
+
+  @Test
+  @LongTest
+  @Timeout(value = 30, unit = TimeUnit.MINUTES)
+  void soHasOneWhoseBackupsCrashAtEachStepInOneThreeAndFiveNodes(BoroughCluster cluster) {
+    backUpThroughCrashes(cluster, STEPS, List.of(1, 3, 5));
+  }
+
+  /** Crashes the node that has come to each step. Restores each backup, into clusters of these sizes in turn. */
+  private void backUpThroughCrashes(BoroughCluster cluster, List<String> steps, List<Integer> sizes) {
+    Borough client = cluster.borough();
+    Bank bank = new Bank(client, "ledger/" + ++runs + "-");
+    List<Set<Payment>> required = new ArrayList<>();
+    try (Callers callers = new Callers(cluster.random().nextLong())) {
+      callers.add(4, 40, bank::pay);
+      await(client.admin().backup());
+      await(client.admin().backup()); // so that the next one prunes
+      for (String step : steps) {
+        callers.awaitReplies(20);
+        required.add(bank.acknowledged());
+        CompletableFuture<Integer> reached = SteppedStores.hangAt(step);
+        long wanted = await(client.admin().startBackup()).wanted();
+        TestNode crashed = cluster.node(await(Future.fromCompletionStage(reached))).crash();
+        Awaitility.await(step).atMost(SagasUnderFaultsTest.LIMIT).ignoreExceptions()
+            .until(() -> await(client.admin().backupStatus()).complete() >= wanted);
+        Pace.duringStart(() -> {
+          assertAllIntact();
+          restoreNewest(folder.resolve(required.size() + "/node-0"));
+          return crashed.restart();
+        });
+      }
+      callers.finish();
+    }
+    for (int i = 0; i < steps.size(); i++) {
+      audit(folder.resolve(Integer.toString(i + 1)), sizes.get(i % sizes.size()), bank, required.get(i));
+    }
+  }
+
+  /** Verifies the two newest backups; an older one may be being pruned. */
+  private void assertAllIntact() {
+    try (BackupTarget backups = backups()) {
+      List<BackupId> ids = backups.ids();
+      for (BackupId id : ids.subList(ids.size() - 2, ids.size())) {
+        assertThat(new BackupVerifier(backups, folder, bytes -> { }).verify(backups.manifest(id)))
+            .flatMap(BackupVerifier.Found::problems).as("%s", id).isEmpty();
+      }
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  private static void restoreNewest(Path data) {
+    try (BackupTarget backups = backups()) {
+      Manifest newest = backups.manifest(Collections.max(backups.ids()));
+      new Restore(backups, newest, bytes -> { }).into(data, "borough");
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  private static void audit(Path restored, int size, Bank bank, Set<Payment> required) {
+    try (LocalCluster next = new LocalCluster(restored).start(size)) {
+      next.nodes().forEach(node -> await(deploy(node)));
+      Borough node = next.node(size - 1);
+      await(node.admin().resume());
+      SagasUnderFaultsTest.awaitEmptyOutboxes(node, bank.accounts());
+      bank.in(node).audit(required);
+    }
+  }
+
+  @Test
+  void aFullTargetFailsTheBackupByItsCauseAndHarmsNothing(Borough client) {
+    await(client.admin().backup());
+    BackupInfo before = await(client.admin().backup());
+    await(client.partition("more").put(Buffer.buffer("k"), Buffer.buffer("v")));
+    SteppedStores.failAt("put files/", new IOException("No space left on device"));
+
+    assertThat(Futures.failure(client.admin().backup())).hasMessageContaining("No space left on device")
+        .isInstanceOfSatisfying(BoroughException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.BACKUP_FAILED));
+    assertThat(await(client.admin().backupStatus()).failure().message()).contains("No space left on device");
+    assertThat(await(client.admin().backups())).endsWith(before);
+    assertAllIntact();
+    assertThat(await(client.admin().backup()).number()).isEqualTo(before.number() + 2);
+    assertThat(await(client.admin().backupStatus()).failure()).isNull();
+  }
+}
