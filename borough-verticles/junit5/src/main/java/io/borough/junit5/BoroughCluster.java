@@ -47,6 +47,7 @@ import java.util.stream.Stream;
  */
 public final class BoroughCluster {
   private static final Waiter BEFORE_A_JUMP = new Waiter(Duration.ofSeconds(2));
+  private static final int OPENING_TIMEOUTS = 5; // election timeouts in which all nodes open their groups
 
   private final ClusterPlan plan;
   private final Waiter waiter;
@@ -252,7 +253,10 @@ public final class BoroughCluster {
     awaitAll(nodes.stream().map(node -> start(node, options.get(node.index()), hasGroups.future())).toList());
     Future<Void> connected = client.start();
     long timeoutMs = waiter.timeout().toMillis();
+    // Elections among groups that are still being opened would cost several rounds, and choose other leaders.
+    setFirstElectionTimeouts(options, OPENING_TIMEOUTS);
     awaitAll(nodes.stream().map(node -> seed.openGroups(node.id(), node.messenger(), timeoutMs)).toList());
+    setFirstElectionTimeouts(options, 1);
     hasGroups.complete(); // not before: a node in its ring would open its groups without their voters
     storeRing();
     awaitAll(List.copyOf(starts.values()));
@@ -260,6 +264,11 @@ public final class BoroughCluster {
     routes = client.router().routes();
     client.messenger().loseReplies(reply -> (isOfRequest(reply) || isOfWrite(reply)) && loseReply());
     awaitSettled();
+  }
+
+  private void setFirstElectionTimeouts(List<BoroughOptions> options, int factor) {
+    nodes.forEach(node -> node.controlled().raft()
+        .setFirstElectionTimeout(factor * options.get(node.index()).getRaft().getElectionTimeoutMs()));
   }
 
   /** Elects the first leaders, and writes the ring into the system shard. */

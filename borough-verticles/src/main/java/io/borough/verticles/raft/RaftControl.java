@@ -55,6 +55,11 @@ public final class RaftControl {
         lagMs != null && lagMs != LogEntry.UNKNOWN_LAG_MS, group.stateMachine().store());
   }
 
+  /** Sets the election timeout of groups without a first leader. While a group is open it may only be lowered. */
+  public void setFirstElectionTimeout(long ms) {
+    server.elections().setFirstTimeout(ms);
+  }
+
   /** Makes this node stand for the first election of an open group at once. */
   public void electFirst(UUID groupId) {
     context.runOnContext(now -> {

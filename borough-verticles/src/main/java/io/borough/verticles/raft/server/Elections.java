@@ -3,7 +3,9 @@ package io.borough.verticles.raft.server;
 import io.borough.verticles.logging.EscapingLogger;
 import java.io.IOException;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Lock;
+import org.apache.ratis.conf.RaftProperties;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.proto.RaftProtos.StartLeaderElectionRequestProto;
@@ -12,8 +14,10 @@ import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftConfiguration;
 import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.RaftServerConfigKeys.Rpc;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.util.ProtoUtils;
+import org.apache.ratis.util.TimeDuration;
 import org.slf4j.Logger;
 
 /**
@@ -35,6 +39,16 @@ public record Elections(RaftServer server) {
     } catch (IOException | RuntimeException e) { // the group was closed in the meantime
       LOG.debug("{} elects after its timeout", division.getMemberId(), e);
     }
+  }
+
+  /**
+   * Sets the election timeout of the groups that have had no leader since they were opened. While a group is open it
+   * may only be lowered. Never blocks.
+   */
+  public void setFirstTimeout(long ms) {
+    RaftProperties properties = server.getProperties();
+    Rpc.setFirstElectionTimeoutMin(properties, TimeDuration.valueOf(ms, TimeUnit.MILLISECONDS));
+    Rpc.setFirstElectionTimeoutMax(properties, TimeDuration.valueOf(3 * ms / 2, TimeUnit.MILLISECONDS));
   }
 
   /** Makes this node stand for election at once in a new group. Does nothing when the group has had an election. */
