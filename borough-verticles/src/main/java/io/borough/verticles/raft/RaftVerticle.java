@@ -288,7 +288,7 @@ public final class RaftVerticle extends VerticleBase implements MetricSource {
     private final ReplicaHandler replicas =
         new ReplicaHandler(vertx, groups, new ReplicaStatusQuery(messenger, peers));
     private final DeadLeaders deadLeaders =
-        new DeadLeaders(vertx, messenger, peers, groups, server.elections(), eventLoop, workers);
+        new DeadLeaders(vertx, messenger, peers, groups::all, groups::of, server.elections(), eventLoop, workers);
     private final List<GroupMonitor> monitors = monitors(options.getElectionTimeoutMs());
 
     MessageDispatcher dispatcher() {

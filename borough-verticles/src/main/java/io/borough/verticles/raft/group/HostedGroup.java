@@ -43,7 +43,7 @@ import org.apache.ratis.server.RaftServer;
  * <p>Thread: the event loop, except where a method says otherwise. There it reads only fields of Ratis that have no
  * lock; every call that may wait goes through {@link #executor}.
  */
-public final class HostedGroup implements RaftReplica, LedShard {
+public class HostedGroup implements RaftReplica, LedShard {
   /** Stands for the term of a replica that does not lead. */
   public static final long NO_TERM = -1;
 

@@ -8,7 +8,6 @@ import io.borough.impl.transport.Inbound;
 import io.borough.impl.transport.Messenger;
 import io.borough.verticles.logging.EscapingLogger;
 import io.borough.verticles.raft.group.HostedGroup;
-import io.borough.verticles.raft.group.HostedGroups;
 import io.borough.verticles.raft.group.PreVotes;
 import io.borough.verticles.raft.group.PreVotes.Candidate;
 import io.borough.verticles.raft.peer.PeerAddressRegistry;
@@ -22,10 +21,14 @@ import java.net.ConnectException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.UUID;
 import java.util.concurrent.Executor;
+import java.util.function.Function;
+import java.util.function.Supplier;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.protocol.TermIndex;
@@ -55,19 +58,27 @@ public final class DeadLeaders {
   private final Vertx vertx;
   private final Messenger messenger;
   private final PeerDirectory peers;
-  private final HostedGroups groups;
+  private final Supplier<Collection<HostedGroup>> open;
+  private final Function<UUID, HostedGroup> byId;
   private final Elections elections;
   private final Executor eventLoop;
   private final RatisThreads workers;
   private final Map<String, Future<Boolean>> checks = new HashMap<>(); // by peer id; those that run
   private final Map<String, Integer> looks = new HashMap<>(); // by peer id; how many are left
 
-  public DeadLeaders(Vertx vertx, Messenger messenger, PeerDirectory peers, HostedGroups groups, Elections elections,
-      Executor eventLoop, RatisThreads workers) {
+  /**
+   * Creates a monitor that checks no peer yet.
+   *
+   * @param open returns this node's open groups
+   * @param byId returns the open group with an id, or null
+   */
+  public DeadLeaders(Vertx vertx, Messenger messenger, PeerDirectory peers, Supplier<Collection<HostedGroup>> open,
+      Function<UUID, HostedGroup> byId, Elections elections, Executor eventLoop, RatisThreads workers) {
     this.vertx = vertx;
     this.messenger = messenger;
     this.peers = peers;
-    this.groups = groups;
+    this.open = open;
+    this.byId = byId;
     this.elections = elections;
     this.eventLoop = eventLoop;
     this.workers = workers;
@@ -170,7 +181,7 @@ public final class DeadLeaders {
   /** Answers a candidate. A request that is refused fails with {@code UNAVAILABLE}. */
   public void preVote(Inbound<PreVoteRequest> message) {
     PreVoteRequest request = message.message();
-    HostedGroup group = groups.of(request.groupId());
+    HostedGroup group = byId.apply(request.groupId());
     if (group == null || !mayReplace(group, request)) {
       refuse(message);
       return;
@@ -223,7 +234,7 @@ public final class DeadLeaders {
   }
 
   private List<HostedGroup> led(String peerId) {
-    return groups.all().stream().filter(group -> isLedBy(group, peerId)).toList();
+    return open.get().stream().filter(group -> isLedBy(group, peerId)).toList();
   }
 
   private static boolean isLedBy(HostedGroup group, String peerId) {

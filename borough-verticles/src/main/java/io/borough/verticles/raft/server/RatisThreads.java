@@ -7,6 +7,7 @@ import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import java.util.concurrent.Callable;
 import java.util.concurrent.Executor;
+import java.util.concurrent.ExecutorService;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
@@ -23,18 +24,28 @@ public final class RatisThreads implements Executor {
   private static final int THREADS = 8;
   private static final long IDLE_SECONDS = 10;
 
-  private final ThreadPoolExecutor pool;
+  private final ExecutorService pool;
 
   public RatisThreads(String name) {
+    this(newPool(name));
+  }
+
+  /** Runs the calls on the threads of a given pool. */
+  public RatisThreads(ExecutorService pool) {
+    this.pool = pool;
+  }
+
+  private static ExecutorService newPool(String name) {
     AtomicInteger count = new AtomicInteger();
     ThreadFactory threads = task -> {
       Thread thread = new Thread(task, "borough-raft-" + name + "-" + count.getAndIncrement());
       thread.setDaemon(true);
       return thread;
     };
-    pool = new ThreadPoolExecutor(
+    ThreadPoolExecutor pool = new ThreadPoolExecutor(
         THREADS, THREADS, IDLE_SECONDS, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), threads);
     pool.allowCoreThreadTimeOut(true);
+    return pool;
   }
 
   @Override

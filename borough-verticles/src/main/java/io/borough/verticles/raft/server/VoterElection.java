@@ -1,6 +1,7 @@
 package io.borough.verticles.raft.server;
 
 import io.borough.error.ErrorCode;
+import io.borough.impl.async.Ticker;
 import io.borough.verticles.logging.EscapingLogger;
 import java.io.IOException;
 import java.util.List;
@@ -34,19 +35,28 @@ public final class VoterElection {
   private final RaftPeerId voter;
   private final long term;
   private final long timeoutMs;
-  private final Executor later;
+  private final Executor workers;
+  private final Ticker ticker;
+  private final Delays delays;
   private final CompletableFuture<Void> elected = new CompletableFuture<>();
   private long untilNanos; // set when a worker is free
   private volatile boolean stands; // the voter has said so
 
-  private VoterElection(Elections elections, RaftServer.Division division, RaftPeerId voter, long timeoutMs,
-      Executor workers) {
+  /** Passes a task to an executor after some milliseconds. */
+  interface Delays {
+    void after(long ms, Executor executor, Runnable task);
+  }
+
+  VoterElection(Elections elections, RaftServer.Division division, RaftPeerId voter, long timeoutMs, Executor workers,
+      Ticker ticker, Delays delays) {
     this.elections = elections;
     this.division = division;
     this.voter = voter;
     this.term = division.getInfo().getCurrentTerm();
     this.timeoutMs = timeoutMs;
-    this.later = CompletableFuture.delayedExecutor(LOOK_MS, TimeUnit.MILLISECONDS, workers);
+    this.workers = workers;
+    this.ticker = ticker;
+    this.delays = delays;
   }
 
   /**
@@ -58,14 +68,19 @@ public final class VoterElection {
    */
   public static CompletableFuture<Void> begin(Elections elections, RaftServer.Division division, RaftPeerId voter,
       long timeoutMs, Executor workers) {
-    VoterElection election = new VoterElection(elections, division, voter, timeoutMs, workers);
-    workers.execute(election::start);
-    after(2 * timeoutMs, () -> after(election.stands ? timeoutMs : 0, election::giveUp)); // the workers may hang or end
-    return election.elected;
+    return new VoterElection(elections, division, voter, timeoutMs, workers, System::nanoTime, VoterElection::after)
+        .begin();
   }
 
-  private static void after(long ms, Runnable task) {
-    CompletableFuture.delayedExecutor(ms, TimeUnit.MILLISECONDS).execute(task);
+  CompletableFuture<Void> begin() {
+    workers.execute(this::start);
+    Executor others = elected.defaultExecutor(); // the workers may hang or end
+    delays.after(2 * timeoutMs, others, () -> delays.after(stands ? timeoutMs : 0, others, this::giveUp));
+    return elected;
+  }
+
+  private static void after(long ms, Executor executor, Runnable task) {
+    CompletableFuture.delayedExecutor(ms, TimeUnit.MILLISECONDS, executor).execute(task);
   }
 
   private void start() {
@@ -74,7 +89,7 @@ public final class VoterElection {
   }
 
   private void restartTimeLimit() {
-    untilNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(timeoutMs);
+    untilNanos = ticker.nanos() + TimeUnit.MILLISECONDS.toNanos(timeoutMs);
   }
 
   private void poll() {
@@ -86,11 +101,11 @@ public final class VoterElection {
       elected.complete(null);
     } else if (leader != null && division.getInfo().getCurrentTerm() > term) {
       elected.completeExceptionally(ErrorCode.UNAVAILABLE.failure(leader + " was elected, and not " + voter));
-    } else if (System.nanoTime() - untilNanos >= 0) {
+    } else if (ticker.nanos() - untilNanos >= 0) {
       giveUp();
     } else {
       ask();
-      later.execute(this::poll);
+      delays.after(LOOK_MS, workers, this::poll);
     }
   }
 
