@@ -17,6 +17,7 @@ import io.vertx.core.Handler;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.core.internal.ContextInternal;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -25,6 +26,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * Messengers of several nodes within one Vert.x, without a cluster: messages between nodes go through their bytes,
@@ -38,6 +40,8 @@ public final class FakeBus {
   private final Queue<WireMessage> sent = new ConcurrentLinkedQueue<>();
   private final List<Filter> lost = new CopyOnWriteArrayList<>();
   private final List<Filter> refused = new CopyOnWriteArrayList<>();
+  private final AtomicLong skippedNanos = new AtomicLong();
+  private final Ticker ticker = () -> System.nanoTime() + skippedNanos.get();
 
   /** Chooses messages, by the bus ids of their sender and their target. */
   public interface Filter {
@@ -84,8 +88,13 @@ public final class FakeBus {
     return sent.stream().filter(type::isInstance).map(type::cast).toList();
   }
 
-  private static long deadline(long timeoutMs) {
-    return System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(timeoutMs);
+  /** Moves the ticker of all nodes ahead. Timers, the log's clock and Ratis keep the real time. */
+  public void skip(Duration time) {
+    skippedNanos.addAndGet(time.toNanos());
+  }
+
+  private long deadline(long timeoutMs) {
+    return ticker.nanos() + TimeUnit.MILLISECONDS.toNanos(timeoutMs);
   }
 
   private static WireMessage overTheWire(WireMessage message) {
@@ -106,7 +115,7 @@ public final class FakeBus {
 
     @Override
     public Ticker ticker() {
-      return Ticker.SYSTEM;
+      return ticker;
     }
 
     @Override
@@ -145,7 +154,7 @@ public final class FakeBus {
       if (lost.stream().noneMatch(filter -> filter.meets(busId, to, message))) {
         sent.add(message);
         WireMessage arriving = to.equals(busId) ? message : overTheWire(message);
-        inbox.take(new TestInbound<>(arriving, busId, deadline(timeoutMs), reply));
+        inbox.take(new TestInbound<>(arriving, busId, deadline(timeoutMs), reply, ticker));
       }
     }
 

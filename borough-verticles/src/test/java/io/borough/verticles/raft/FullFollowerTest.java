@@ -32,6 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
 class FullFollowerTest {
   private static final UUID GROUP = UUID.fromString("6a1f1c1e-93f5-4c0e-8b1d-0c8f6b7a0010");
   private static final Duration PATIENCE = Duration.ofSeconds(40);
+  private static final Duration REPORT_LIFE = Duration.ofSeconds(3); // so long a leader believes that a disk is full
   private static final int MIB = 1 << 20;
 
   @TempDir
@@ -63,6 +64,7 @@ class FullFollowerTest {
       c.stop();
       c.wanting(0).start();
       c.open(GROUP);
+      bus.skip(REPORT_LIFE);
       await().atMost(PATIENCE).untilAsserted(() -> assertThat(c.getLocal("k19")).isEqualTo("v"));
     } finally {
       TestNode.stopAll(List.of(a, b, c));
@@ -123,6 +125,7 @@ class FullFollowerTest {
       b.stop();
       b.wanting(0).start();
       b.open(GROUP);
+      bus.skip(REPORT_LIFE);
       await().atMost(PATIENCE).ignoreExceptions().until(() -> await((a.leads() ? a : b).put("k", "w")) != null);
     } finally {
       TestNode.stopAll(List.of(a, b));
@@ -147,8 +150,6 @@ class FullFollowerTest {
       assertThatThrownBy(() -> await(a.write(drop, PATIENCE.toMillis())))
           .isInstanceOfSatisfying(UnavailableException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.DISK_FULL));
       b.tell(a, new DiskFull(2 * MIB, replicas));
-      await(a.write(drop, PATIENCE.toMillis()));
-      b.tell(a, new DiskFull(0, List.of())); // an older version does not report its free space
       await(a.write(drop, PATIENCE.toMillis()));
     } finally {
       TestNode.stopAll(List.of(a, b));

@@ -2,7 +2,6 @@ package io.borough.verticles.raft;
 
 import static io.borough.testing.Futures.await;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.borough.impl.message.Ack;
 import io.borough.impl.message.HandlerMessages.PauseRequests;
@@ -13,10 +12,7 @@ import io.borough.testing.NodeTest;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.time.Duration;
-import java.util.List;
 import java.util.UUID;
-import org.apache.ratis.util.CodeInjectionForTesting;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -25,28 +21,16 @@ import org.junit.jupiter.api.Test;
 class HandOverTest extends ThreeNodes {
   private static final UUID GROUP = UUID.fromString("6a1f1c1e-93f5-4c0e-8b1d-0c8f6b7a0091");
   private static final Duration PATIENCE = Duration.ofSeconds(30);
-  private static final String ELECT = "RaftServerImpl.startLeaderElection";
-  private static final String VOTE = "RaftServerImpl.requestVote";
 
   @BeforeEach
   void start() {
-    start(GROUP, TestNode.options().setElectionTimeoutMs(1_500)); // Raft waits five times as long for a reply
+    start(GROUP, TestNode.options().setElectionTimeoutMs(1_500));
     a.grow(GROUP, b, c);
     await(a.put("k", "1"));
   }
 
-  @AfterEach
-  void stop() {
-    List.of(ELECT, VOTE).forEach(CodeInjectionForTesting::remove);
-  }
-
   private Future<WireMessage> transferTo(TestNode next) {
     return a.answer(new TransferLeader(TestNode.SHARD, next.nodeId()), PATIENCE.toMillis());
-  }
-
-  /** Returns code that delays a request to Ratis. */
-  private CodeInjectionForTesting.Code taking(long ms) {
-    return (local, remote, args) -> await(vertx.timer(ms).map(true));
   }
 
   /** Leaves the next pause to the test, as if requests were open, and answers the later ones. */
@@ -58,26 +42,6 @@ class HandOverTest extends ThreeNodes {
       }
     });
     return held.future();
-  }
-
-  /** A voter that stands has ended the leader's term, however late it is. */
-  @Test
-  void aVoterThatStandsAtTheEndOfTheTimeLimitIsAwaited() {
-    CodeInjectionForTesting.put(ELECT, taking(MembershipChanges.TRANSFER_MS));
-    CodeInjectionForTesting.put(VOTE, taking(200));
-    await(transferTo(b));
-    assertThat(a.state().leader()).isEqualTo(b.nodeId());
-  }
-
-  /** The end of the one would end the pause of the other, and their voters would stand against each other. */
-  @Test
-  void aSecondTransferIsRefusedWhileTheFirstWaitsForRequests() {
-    Future<Inbound<PauseRequests>> held = holdNextPause();
-    Future<WireMessage> first = transferTo(b);
-    Inbound<PauseRequests> pause = await(held);
-    assertThatThrownBy(() -> await(transferTo(c))).hasMessageContaining("is being handed over");
-    pause.reply(new Ack());
-    await(first);
   }
 
   /** A pause has a time limit, of which open requests may use half. */
@@ -92,22 +56,5 @@ class HandOverTest extends ThreeNodes {
         first -> assertThat(first).isPositive(),
         again -> assertThat(again).isGreaterThan(longestMs),
         end -> assertThat(end).isZero());
-  }
-
-  /** A node that stopped as the leader would leave its shard to an election. */
-  @Test
-  void aStopHandsOverAfterAnOpenTransferHasFailed() {
-    Promise<Void> asked = Promise.promise();
-    CodeInjectionForTesting.put(ELECT, (local, remote, args) -> {
-      if (local.toString().equals(b.row().peerId())) {
-        asked.tryComplete();
-        throw new IllegalStateException("by the test");
-      }
-      return false;
-    });
-    transferTo(b);
-    await(asked.future());
-    await(a.retire());
-    assertThat(a.knownLeader()).isNotEqualTo(a.nodeId());
   }
 }

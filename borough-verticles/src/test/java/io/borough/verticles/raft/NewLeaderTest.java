@@ -108,7 +108,12 @@ class NewLeaderTest {
     List<Long> commits = new CopyOnWriteArrayList<>();
     CompletableFuture<Void> resumed = new CompletableFuture<>();
     try (LocalCluster cluster = new LocalCluster(folder.resolve("cluster")).withShards(1)) {
-      cluster.start(3);
+      for (int i = 0; i < 3; i++) {
+        BoroughOptions options = cluster.options(i);
+        options.getRaft().setElectionTimeoutMs(400); // the leader steps down, and stands again, after several of them
+        cluster.add(options);
+      }
+      cluster.awaitSettled();
       for (int i = 0; i < 3; i++) {
         await(cluster.node(i).deployActor("p", () -> new PausingActor(commits, resumed), new ActorOptions()));
       }

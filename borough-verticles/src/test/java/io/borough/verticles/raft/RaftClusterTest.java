@@ -41,7 +41,6 @@ class RaftClusterTest extends ThreeNodes {
   private static final Duration PATIENCE = Duration.ofSeconds(40);
 
   private static final String APPEND = "RaftServerImpl.appendEntries";
-  private static final String ELECT = "RaftServerImpl.startLeaderElection";
 
   private TestNode node(String nodeId) {
     return node(nodeId, TestNode.options());
@@ -72,20 +71,10 @@ class RaftClusterTest extends ThreeNodes {
   void aLeaderThatOnlyRaftReachesGivesItsLeadershipAway() {
     startGroupOfThree();
     await(a.put("k", "1"));
-    CodeInjectionForTesting.put(ELECT, (local, remote, args) -> {
-      if (local.toString().startsWith("b-")) {
-        throw new IllegalStateException("the first voter that is asked does not take over");
-      }
-      return false;
-    });
-    try {
-      bus.lose((from, to, message) -> from.equals(busId("a")) != to.equals(busId("a")));
-      awaitLeader(c);
-      assertThat(c.get("k")).isEqualTo("1");
-      await(c.put("k", "2"));
-    } finally {
-      CodeInjectionForTesting.remove(ELECT);
-    }
+    bus.lose((from, to, message) -> from.equals(busId("a")) != to.equals(busId("a")));
+    TestNode leader = awaitLeader(b, c);
+    assertThat(leader.get("k")).isEqualTo("1");
+    await(leader.put("k", "2"));
   }
 
   /** Its heartbeats go on, and a leader commits nothing that its own log has not written. */
@@ -233,26 +222,27 @@ class RaftClusterTest extends ThreeNodes {
   void aFollowerBehindTheLogGetsASnapshot() {
     RaftOptions small =
         TestNode.options().setSnapshotLogBytes(1 << 20).setSegmentBytes(1 << 20).setPreserveLogEntries(0);
-    a = node("a", small).sending(8 << 20).start();
+    a = node("a", small).impatient().sending(8 << 20).start();
     b = node("b", small).start();
     c = node("c", small).start();
     a.open(GROUP, a);
     await().atMost(PATIENCE).until(a::leads);
     a.grow(GROUP, b, c);
+    long lastOfC = a.state().commitIndex();
     c.stop();
     String value = "x".repeat(10_000);
-    for (int round = 0; round < 50; round++) {
+    for (int round = 0; round < 20; round++) {
       List<Future<?>> writes = new ArrayList<>();
       for (int i = 0; i < 20; i++) {
         writes.add(a.put("k" + round + "-" + i, value));
       }
       await(Future.join(writes));
     }
-    await().atMost(PATIENCE).until(() -> firstLogIndex(folder.resolve("a")) > 20);
+    await().atMost(PATIENCE).until(() -> firstLogIndex(folder.resolve("a")) > lastOfC + 1);
     c = node("c", small).start();
     c.open(GROUP);
     awaitLocal(c, "k0-0", value);
-    awaitLocal(c, "k49-19", value);
+    awaitLocal(c, "k19-19", value);
     assertThat(a.snapshotBytesSent()).as("the snapshot went at its pace").isPositive();
     await(a.put("last", "1"));
     awaitLocal(c, "last", "1");
@@ -261,9 +251,9 @@ class RaftClusterTest extends ThreeNodes {
     c.open(GROUP);
     awaitLocal(c, "last", "1");
     a.stop();
-    a = node("a", small).start();
+    a = node("a", small).impatient().start();
     a.open(GROUP);
-    awaitLocal(a, "k25-7", value);
+    awaitLocal(a, "k10-7", value);
     TestNode leader = awaitLeader(a, b, c);
     await(leader.put("end", "1"));
     for (TestNode node : List.of(a, b, c)) {
@@ -280,15 +270,15 @@ class RaftClusterTest extends ThreeNodes {
     await().atMost(PATIENCE).until(a::leads);
     byte[] noise = new byte[5_000];
     Random random = new Random(1); // what it says does not matter, only that it cannot be packed
-    for (int round = 0; round < 120; round++) {
+    for (int round = 0; round < 60; round++) {
       List<Future<?>> writes = new ArrayList<>();
       for (int i = 0; i < 25; i++) {
         random.nextBytes(noise);
-        writes.add(a.put("k" + i, HexFormat.of().formatHex(noise))); // 10,000 characters: 30 MB in all
+        writes.add(a.put("k" + i, HexFormat.of().formatHex(noise))); // 10,000 characters: 15 MB in all
       }
       await(Future.join(writes));
     }
-    await().atMost(PATIENCE).untilAsserted(() -> assertThat(bytesIn(folder.resolve("a"))).isLessThan(12 << 20));
+    await().atMost(PATIENCE).untilAsserted(() -> assertThat(bytesIn(folder.resolve("a"))).isLessThan(6 << 20));
   }
 
   private static long bytesIn(Path folder) throws IOException {

@@ -13,6 +13,7 @@ import io.borough.impl.command.CommandBatch;
 import io.borough.impl.command.LogEntry;
 import io.borough.impl.message.RaftMessages.ChangeGroup;
 import io.borough.impl.message.RaftMessages.CloseGroup;
+import io.borough.impl.message.RaftMessages.DigestsRequest;
 import io.borough.impl.message.RaftMessages.OpenGroup;
 import io.borough.impl.message.StorageMessages.ReadReply;
 import io.borough.impl.topology.ShardId;
@@ -23,6 +24,7 @@ import io.borough.testing.WatchedVertx;
 import io.borough.verticles.FakeBus;
 import io.borough.verticles.io.DurableFiles;
 import io.borough.verticles.raft.log.SegmentReader;
+import io.borough.verticles.storage.format.AppliedDigestChain;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import java.io.IOException;
@@ -40,6 +42,7 @@ import java.util.Random;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.UnaryOperator;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.ratis.util.CodeInjectionForTesting;
 import org.junit.jupiter.api.AfterEach;
@@ -180,10 +183,9 @@ class RaftFaultTest {
     return nodes.stream().filter(TestNode::leads).findFirst().orElseThrow();
   }
 
-  private static boolean reopens(TestNode node) {
-    Future<WireMessage> opened = node.answer(new OpenGroup(TestNode.SHARD, GROUP, List.of()));
-    await().until(opened::isComplete);
-    return opened.succeeded();
+  private boolean reopens(TestNode node) {
+    bus.skip(Duration.ofSeconds(1)); // the first pause before a replica that has failed is opened again
+    return await(node.answer(new OpenGroup(TestNode.SHARD, GROUP, List.of())).map(true).otherwise(false));
   }
 
   /** Good copies exist, so one of them must lead. */
@@ -195,22 +197,14 @@ class RaftFaultTest {
     TestNode b = node("b").start();
     TestNode c = node("c").start();
     a.grow(GROUP, b, c);
-    for (int i = 0; i < 200; i++) { // each in a block of its own
-      await(a.put("k" + i, i + noise(i)));
-    }
+    fill(200);
     await().atMost(PATIENCE).until(() -> !tables(folder.resolve("a")).isEmpty());
     spoil(folder.resolve("a"));
     await().atMost(PATIENCE).until(() -> {
-      for (int i = 0; i < 200 && a.leads(); i++) {
-        Future<ReadReply> read = a.read("k" + i, false, 1_000);
-        await().until(read::isComplete);
-        assertThat(read.succeeded() ? TestNode.text(read.result()) : i + noise(i)).isEqualTo(i + noise(i));
-      }
+      readFilled(a, 200);
       return b.leads() || c.leads();
     });
-    for (int i = 0; i < 200; i++) {
-      assertThat(leader().get("k" + i)).isEqualTo(i + noise(i));
-    }
+    assertThat(readFilled(leader(), 200)).isEmpty();
     assertCode(a.answer(new OpenGroup(TestNode.SHARD, GROUP, List.of())), ErrorCode.CORRUPT_DATA);
   }
 
@@ -218,9 +212,7 @@ class RaftFaultTest {
   @Test
   void theOnlyReplicaReadsOnBesideADamagedBlock() throws IOException {
     startLeader();
-    for (int i = 0; i < 30; i++) {
-      await(a.put("k" + i, i + noise(i)));
-    }
+    fill(30);
     a.stop();
     spoil(folder.resolve("a"));
     a.start();
@@ -228,7 +220,7 @@ class RaftFaultTest {
     List<ErrorCode> failures = new ArrayList<>();
     for (int i = 0; i < 30; i++) {
       Future<ReadReply> read = a.read("k" + i, false, 5_000);
-      await().until(read::isComplete);
+      await(read.otherwiseEmpty());
       if (read.failed()) {
         failures.add(((BoroughException) read.cause()).code());
       }
@@ -245,9 +237,7 @@ class RaftFaultTest {
         TestNode.options().setSnapshotLogBytes(1 << 20).setSegmentBytes(1 << 20).setPreserveLogEntries(0);
     a = node("a", purging).start();
     lead(a);
-    for (int i = 0; i < 300; i++) {
-      await(a.put("k" + i, i + noise(i)));
-    }
+    fill(300);
     a.stop();
     spoil(folder.resolve("a"));
     a.start();
@@ -307,6 +297,25 @@ class RaftFaultTest {
         file.setLength(1 << 20); // as Ratis allocates it; a node that stops cuts the rest off
       }
     }
+  }
+
+  /** Has the first node write values that each take a block of their own. */
+  private void fill(int keys) {
+    for (int from = 0; from < keys; from += 10) {
+      await(Future.all(IntStream.range(from, from + 10).mapToObj(i -> a.put("k" + i, i + noise(i))).toList()));
+    }
+  }
+
+  /** Reads what {@link #fill} has written, checks the values that come, and returns the failures. */
+  private static List<Throwable> readFilled(TestNode node, int keys) {
+    List<Future<ReadReply>> reads = IntStream.range(0, keys).mapToObj(i -> node.read("k" + i, false, 5_000)).toList();
+    await(Future.join(reads).otherwiseEmpty());
+    for (int i = 0; i < keys; i++) {
+      if (reads.get(i).succeeded()) {
+        assertThat(TestNode.text(reads.get(i).result())).isEqualTo(i + noise(i));
+      }
+    }
+    return reads.stream().filter(Future::failed).map(Future::cause).toList();
   }
 
   private static String noise(int seed) {
@@ -402,7 +411,7 @@ class RaftFaultTest {
   void aReplicaThatCannotInstallASnapshotStopsAlone() {
     RaftOptions purging =
         TestNode.options().setSnapshotLogBytes(1 << 20).setSegmentBytes(1 << 20).setPreserveLogEntries(0);
-    a = node("a", purging).start();
+    a = node("a", purging).impatient().start();
     lead(a);
     diskFails.set(true);
     AtomicBoolean installs = new AtomicBoolean();
@@ -433,13 +442,18 @@ class RaftFaultTest {
     RaftOptions audited = TestNode.options().setAuditMs(200);
     a = node("a", audited).start();
     lead(a);
-    AtomicBoolean losesOne = new AtomicBoolean();
-    TestNode b = reading(node("b", audited), entry -> losesOne.getAndSet(false) ? empty(entry) : entry).start();
-    TestNode c = grow(b, audited);
-    write(300);
+    write(AppliedDigestChain.EVERY); // replicas are compared at that index
+    TestNode c = node("c", audited).start();
+    a.grow(GROUP, c);
+    await().atMost(PATIENCE).until(() -> c.state().appliedIndex() > AppliedDigestChain.EVERY);
+    int asked = bus.sent(DigestsRequest.class).size();
+    await().atMost(PATIENCE).until(() -> bus.sent(DigestsRequest.class).size() >= asked + 4); // two rounds
     assertThat(a.differing()).isZero();
-    losesOne.set(true);
-    write(300);
+
+    AtomicBoolean losesOne = new AtomicBoolean(true);
+    TestNode b = reading(node("b", audited), entry -> losesOne.getAndSet(false) ? empty(entry) : entry).start();
+    b.open(GROUP);
+    a.change(List.of(a, c), List.of(a, c, b));
     await().atMost(PATIENCE).untilAsserted(() -> assertCode(b.read("k", true, 1_000), ErrorCode.UNAVAILABLE));
     assertThat(a.differing()).isPositive();
     assertCode(b.answer(new OpenGroup(TestNode.SHARD, GROUP, List.of())), ErrorCode.CORRUPT_DATA);
@@ -574,7 +588,7 @@ class RaftFaultTest {
     write(5);
     await().atMost(PATIENCE).untilAsserted(() -> assertThat(b.getLocal("k")).isEqualTo("v4"));
     b.stop();
-    write(100);
+    write(20);
     a.stop();
     a.start();
     a.open(GROUP); // takes a snapshot

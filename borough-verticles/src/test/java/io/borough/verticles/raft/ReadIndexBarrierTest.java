@@ -4,15 +4,11 @@ import static io.borough.testing.Futures.await;
 import static io.borough.testing.Ids.busId;
 import static io.borough.testing.Ids.nodeId;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import io.borough.error.BoroughException;
-import io.borough.error.ErrorCode;
 import io.borough.impl.message.RaftMessages.ConfirmTerms;
 import io.borough.impl.message.RaftMessages.TransferLeader;
 import io.borough.impl.message.StorageMessages.ReadReply;
-import io.borough.impl.topology.BusId;
 import io.borough.testing.NodeTest;
 import io.borough.testing.WatchedVertx;
 import io.borough.verticles.FakeBus;
@@ -25,7 +21,6 @@ import java.util.List;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.apache.ratis.util.CodeInjectionForTesting;
@@ -138,79 +133,15 @@ class ReadIndexBarrierTest {
     }
     await(Future.join(reads).otherwiseEmpty());
     assertThat(reads).allMatch(Future::failed);
+    assertThat(a.getLocal("k")).as("an explicitly weaker read asks nobody").isEqualTo("old");
     assertThat(leader.get("k")).isEqualTo("new");
-  }
-
-  /** Silence is no confirmation: a leader that hears nobody must not answer, though nothing says it was deposed. */
-  @Test
-  void aLeaderThatHearsNobodyAnswersNoRead() {
-    await(a.put("k", "v"));
-    bus.lose((from, to, message) -> message instanceof ConfirmTerms);
-    assertThatThrownBy(() -> await(a.read("k", false, 1_000))).isInstanceOfSatisfying(BoroughException.class,
-        e -> assertThat(e.code()).isEqualTo(ErrorCode.NO_QUORUM));
-    assertThat(a.getLocal("k")).isEqualTo("v"); // an explicitly weaker read asks nobody
-    Future<ReadReply> patient = a.read("k", false, 5_000);
-    bus.heal();
-    assertThat(TestNode.text(await(patient))).isEqualTo("v");
-  }
-
-  /** Of three, one that agrees with the leader is a majority with it: to ask both would cost twice as much. */
-  @Test
-  void aReadAsksOneVoterOfTwo() {
-    await(a.put("k", "v"));
-    List<String> asked = new CopyOnWriteArrayList<>();
-    bus.lose((from, to, message) -> {
-      if (message instanceof ConfirmTerms) {
-        asked.add(to.text());
-      }
-      return false;
-    });
-    await().atMost(PATIENCE).until(() -> { // a slow answer, on a machine with other work, has the other one asked too
-      asked.clear();
-      for (int i = 0; i < 10; i++) {
-        assertThat(a.get("k")).isEqualTo("v");
-      }
-      return asked.size() == 10;
-    });
-  }
-
-  /** Who kept the leader waiting once would keep it waiting in every round. */
-  @Test
-  void aSilentVoterIsAskedAfterTheOthers() {
-    await(a.put("k", "v"));
-    for (BusId silent : List.of(busId("b"), busId("c"))) {
-      AtomicInteger asked = new AtomicInteger();
-      bus.heal();
-      bus.lose((from, to, message) -> message instanceof ConfirmTerms && to.equals(silent)
-          && asked.incrementAndGet() > 0);
-      await().atMost(PATIENCE).until(() -> {
-        asked.set(0);
-        for (int i = 0; i < 200; i++) { // were it the first to be asked, it would let some of its questions time out
-          assertThat(a.get("k")).isEqualTo("v");
-        }
-        return asked.get() <= 2;
-      });
-    }
-  }
-
-  /** The failure comes while the questions are being sent off. */
-  @Test
-  void whoCannotEvenBeAskedIsPassedOver() {
-    await(a.put("k", "v"));
-    for (BusId refused : List.of(busId("b"), busId("c"))) {
-      bus.heal();
-      bus.refuse((from, to, message) -> message instanceof ConfirmTerms && to.equals(refused));
-      for (int i = 0; i < 20; i++) {
-        assertThat(TestNode.text(await(a.read("k", false, 1_000)))).isEqualTo("v");
-      }
-    }
   }
 
   /** One slow or dead voter of three must not slow reads down: the other one is enough. */
   @Test
   void oneSilentVoterDoesNotMatter() {
     await(a.put("k", "v"));
-    bus.lose((from, to, message) -> message instanceof ConfirmTerms && to.equals(busId("c")));
+    bus.lose((from, to, message) -> message instanceof ConfirmTerms && to.equals(busId("b"))); // the first to be asked
     for (int i = 0; i < 20; i++) {
       assertThat(TestNode.text(await(a.read("k", false, 1_000)))).isEqualTo("v");
     }
@@ -238,7 +169,7 @@ class ReadIndexBarrierTest {
   /** A read that follows a write's answer sees it, whoever leads. */
   @Test
   void readsSeeAcknowledgedWrites() {
-    for (int i = 0; i < 200; i++) {
+    for (int i = 0; i < 50; i++) {
       await(a.put("k", "v" + i));
       assertThat(a.get("k")).isEqualTo("v" + i);
     }

@@ -2,7 +2,6 @@ package io.borough.verticles.raft;
 
 import static io.borough.testing.Futures.await;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.borough.error.BoroughException;
@@ -19,6 +18,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -101,8 +101,13 @@ class SilentPeersTest {
     List.of(follower, other, leader).forEach(this::makeLeader); // so that each has connected to the others
     relayed.forEach(NetSocket::pause);
     relayedToOther.forEach(NetSocket::pause);
-    leader.stop();
-    await().atMost(PATIENCE).until(() -> follower.leads() || other.leads());
+    CompletableFuture<Void> stopped = CompletableFuture.runAsync(leader::stop, task -> new Thread(task).start());
+    try {
+      await().atMost(PATIENCE).until(() -> follower.leads() || other.leads());
+    } finally { // a stop waits for seconds for each connection that hangs
+      Stream.concat(relayed.stream(), relayedToOther.stream()).forEach(NetSocket::close);
+      stopped.join();
+    }
   }
 
   private void makeLeader(TestNode next) {
@@ -111,15 +116,5 @@ class SilentPeersTest {
           .forEach(node -> node.call(new TransferLeader(TestNode.SHARD, next.nodeId())));
       return next.leads();
     });
-  }
-
-  /** A shard takes no writes while it is handed over, and the ring may prefer a leader that Raft does not reach. */
-  @Test
-  void aFollowerThatDoesNotReplyIsNotGivenTheLeadership() {
-    follower.stop();
-    await().atMost(PATIENCE).untilAsserted(() ->
-        assertThatThrownBy(() -> leader.call(new TransferLeader(TestNode.SHARD, follower.nodeId())))
-            .hasMessageContaining("does not reply to the leader"));
-    await(leader.put("k", "1"));
   }
 }

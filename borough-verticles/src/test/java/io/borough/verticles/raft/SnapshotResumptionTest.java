@@ -26,12 +26,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
-import org.apache.ratis.grpc.GrpcConfigKeys;
 import org.apache.ratis.proto.RaftProtos.FileChunkProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto.SnapshotChunkProto;
 import org.apache.ratis.util.CodeInjectionForTesting;
-import org.apache.ratis.util.TimeDuration;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -44,7 +42,8 @@ class SnapshotResumptionTest {
   private static final Duration PATIENCE = Duration.ofSeconds(60);
   private static final String INSTALL = "RaftServerImpl.installSnapshot";
   private static final String APPEND = "RaftServerImpl.appendEntries";
-  private static final int ROUNDS = 40;
+  private static final int ROUNDS = 9; // two tables
+  private static final int MORE_ROUNDS = 4; // a third one; a fourth would have them all compacted into a new one
 
   @TempDir
   Path folder;
@@ -65,7 +64,7 @@ class SnapshotResumptionTest {
 
   @BeforeEach
   void start() {
-    a = node("a").start();
+    a = node("a").impatient().start();
     b = node("b").start();
     a.open(GROUP, a);
     await().atMost(PATIENCE).until(a::leads);
@@ -89,7 +88,7 @@ class SnapshotResumptionTest {
     return node;
   }
 
-  /** Values that cannot be packed, and snapshots in between, so that the store has many files. */
+  /** Values that cannot be packed, and snapshots in between, so that the store has several files. */
   private void fill(int from, int to) {
     byte[] noise = new byte[10_000];
     Random random = new Random(from); // what it says does not matter
@@ -121,9 +120,6 @@ class SnapshotResumptionTest {
   }
 
   private void breakOff() {
-    // The leader notices the break when a chunk times out. Ratis reads that timeout when a follower is added.
-    GrpcConfigKeys.Server.setInstallSnapshotRequestTimeout(
-        a.division().getRaftServer().getProperties(), TimeDuration.ONE_SECOND);
     b.open(GROUP);
     a.answer(new ChangeGroup(TestNode.SHARD, nodeIds("a"), List.of(a.row(), b.row())));
     await().atMost(PATIENCE).untilTrue(refusing);
@@ -191,14 +187,14 @@ class SnapshotResumptionTest {
   void alsoNotAfterARestartAndInALaterSnapshot() {
     breakOff();
     b.stop();
-    fill(ROUNDS, ROUNDS + 5);
+    fill(ROUNDS, ROUNDS + MORE_ROUNDS);
     b.start();
     refusing.set(false);
     await().atMost(PATIENCE).ignoreExceptions().untilAsserted(() -> {
       b.open(GROUP);
       a.change(List.of(a), List.of(a, b)); // fails while the first try is not given up
     });
-    assertWhole(ROUNDS + 5);
+    assertWhole(ROUNDS + MORE_ROUNDS);
     assertSentOnce();
   }
 }

@@ -64,10 +64,13 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
+import org.apache.ratis.grpc.GrpcConfigKeys;
 import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.util.TimeDuration;
 
 /** A node's Raft and storage parts, and the calls that tests make. */
 public final class TestNode implements PeerDirectory {
@@ -95,6 +98,7 @@ public final class TestNode implements PeerDirectory {
   private NodeClock clock = NodeClock.SYSTEM;
   private long minFreeBytes;
   private long snapshotBytesPerSecond;
+  private boolean impatient;
   private final List<String> audited = new CopyOnWriteArrayList<>();
   private final HandshakeGuard handshakes =
       new HandshakeGuard("raftPort", 64, new AuditLog(audited::add, Ticker.SYSTEM), Ticker.SYSTEM);
@@ -149,6 +153,12 @@ public final class TestNode implements PeerDirectory {
     return this;
   }
 
+  /** Has it notice within a second that a snapshot has broken off: Ratis waits until a chunk times out. */
+  TestNode impatient() {
+    this.impatient = true;
+    return this;
+  }
+
   /** Has the Raft side see each store through something else. */
   TestNode around(UnaryOperator<ShardStore> wrapping) {
     this.wrapping = wrapping;
@@ -197,6 +207,10 @@ public final class TestNode implements PeerDirectory {
       storageId = await(vertx.deployVerticle(new StorageVerticle(messenger, stores, new StorageOptions(),
           new ReadBounds(1 << 22, 24))));
       raftId = await(vertx.deployVerticle(raft));
+      if (impatient) { // Ratis reads this when it begins to send to a follower
+        GrpcConfigKeys.Server.setInstallSnapshotRequestTimeout(
+            raft.server().elections().server().getProperties(), TimeDuration.valueOf(400, TimeUnit.MILLISECONDS));
+      }
       PeerAddressRegistry.put(peerId(nodeId), "127.0.0.1", raft.raftPort());
     } catch (BoroughException e) {
       stop();

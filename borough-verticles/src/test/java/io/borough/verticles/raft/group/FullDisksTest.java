@@ -8,6 +8,7 @@ import io.borough.impl.message.RaftMessages.FullReplica;
 import io.borough.testing.ManualTicker;
 import io.borough.testing.UnitTest;
 import io.borough.verticles.TestInbound;
+import io.borough.verticles.raft.folder.DiskSpaceGuard;
 import io.borough.verticles.raft.log.LogFiles;
 import io.borough.verticles.raft.read.Quorum;
 import io.borough.verticles.raft.server.ReplicaFootprint;
@@ -135,5 +136,20 @@ class FullDisksTest {
     LogFiles log = new LogFiles(List.of(new LogFiles.Segment(50, Long.MAX_VALUE, 10 << 20)));
     disks.poll(group, voters("a", "b", "c"), this::isLive, new ReplicaFootprint(100 << 20, 100 << 20, log));
     assertThat(disks.isHeldBack(group, "b")).isEqualTo(held);
+  }
+
+  /** The follower would stop when its log cannot grow, and the shard would serve no reads either. */
+  @Test
+  void aRemovalIsBlockedWhileAFollowerThatItNeedsHasNoSpaceToLogIt() {
+    List<FullReplica> replicas = List.of(new FullReplica(new UUID(0, 1), 0, 0));
+    assertThat(blocksRemovals(new DiskFull(DiskSpaceGuard.MIN_REMOVAL_BYTES - 1, replicas))).isTrue();
+    assertThat(disks.blocksRemovals(voters("a", "b", "c"), this::isLive)).as("b is not needed").isFalse();
+    assertThat(blocksRemovals(new DiskFull(DiskSpaceGuard.MIN_REMOVAL_BYTES, replicas))).isFalse();
+    assertThat(blocksRemovals(new DiskFull(0, List.of()))).as("an older version reports no free space").isFalse();
+  }
+
+  private boolean blocksRemovals(DiskFull ofB) {
+    disks.note(new TestInbound<>(ofB, busId("b"), 0, Promise.promise()));
+    return disks.blocksRemovals(voters("a", "b"), this::isLive);
   }
 }
