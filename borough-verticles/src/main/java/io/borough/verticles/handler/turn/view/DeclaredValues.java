@@ -1,6 +1,7 @@
 package io.borough.verticles.handler.turn.view;
 
 import io.borough.KeyRange;
+import io.borough.ReadTurn;
 import io.borough.error.ErrorCode;
 import io.borough.error.Failures;
 import io.vertx.core.Future;
@@ -29,12 +30,12 @@ public final class DeclaredValues {
   }
 
   /** Reads the values of an actor that is being activated. */
-  public static Future<DeclaredValues> load(ReadView state, List<Buffer> keys) {
+  public static Future<DeclaredValues> load(ReadTurn state, List<Buffer> keys) {
     return read(state, keys).map(stored -> new DeclaredValues(keys, stored));
   }
 
   /** Turns may have written more than one read returns. Then the values are read in halves, one after the other. */
-  private static Future<List<Buffer>> read(ReadView state, List<Buffer> keys) {
+  private static Future<List<Buffer>> read(ReadTurn state, List<Buffer> keys) {
     return state.getMany(keys).recover(cause -> {
       if (keys.size() == 1 || Failures.of(cause).code() != ErrorCode.BATCH_TOO_LARGE) {
         return Future.failedFuture(cause);
