@@ -291,7 +291,7 @@ public final class RaftVerticle extends VerticleBase implements MetricSource {
         new ReplicaHandler(vertx, groups, new ReplicaStatusQuery(messenger, peers));
     private final CheckpointHandler checkpoints = new CheckpointHandler(vertx, groups, setup.features(), workers);
     private final DeadLeaders deadLeaders =
-        new DeadLeaders(vertx, messenger, peers, groups, server.elections(), eventLoop, workers);
+        new DeadLeaders(vertx, messenger, peers, groups::all, groups::of, server.elections(), eventLoop, workers);
     private final List<GroupMonitor> monitors = monitors(options.getElectionTimeoutMs());
 
     MessageDispatcher dispatcher() {
