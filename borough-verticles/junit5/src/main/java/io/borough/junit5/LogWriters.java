@@ -1,6 +1,7 @@
 package io.borough.junit5;
 
 import io.borough.verticles.logging.EscapingLogger;
+import io.borough.verticles.logging.LibraryLogs;
 import java.lang.reflect.Field;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
@@ -17,6 +18,7 @@ final class LogWriters {
 
   /** Changes the wait for all logs of this class loader. It changes nothing that a log writes. */
   static void closeQuickly() {
+    LibraryLogs.RATIS.quiet(); // before the writer's class creates its logger
     try {
       Class<?> writer = Class.forName("org.apache.ratis.server.raftlog.segmented.SegmentedRaftLogWorker");
       Object wait = field(writer, "ONE_SECOND").get(null);

@@ -39,7 +39,8 @@ final class StarterBuild {
     maven(clone, "install", "-DskipTests", "-Dspotless.check.skip", "-Dcheckstyle.skip", "-am",
         "-pl", "borough-vertx,borough-verticles,borough-verticles/junit5,borough-verticles/bom");
     Path starter = copy(clone.resolve("examples/starter"), folder.resolve("starter"));
-    assertThat(maven(starter, "package")).containsPattern("Tests run: [1-9]\\d*, Failures: 0, Errors: 0, Skipped: 0");
+    assertThat(maven(starter, "package")).containsPattern("Tests run: [1-9]\\d*, Failures: 0, Errors: 0, Skipped: 0")
+        .doesNotContain("INFO org.apache.ratis");
     return starter.resolve("target/app.jar");
   }
 
