@@ -77,10 +77,9 @@ class StarterRestartTest {
     }
 
     void await(String path, String answer) throws IOException {
-      Awaitility.await(path + " of " + log).atMost(LIMIT).pollInterval(Duration.ofMillis(200)).until(() -> {
-        HttpApi.Answer got = http.send("GET", path, null);
-        return !process.isAlive() || got.status() == 200 && got.body().contains(answer);
-      });
+      Awaitility.await(path + " of " + log).atMost(LIMIT).pollInterval(Duration.ofMillis(200))
+          .until(() -> http.send("GET", path, null),
+              got -> !process.isAlive() || got.status() == 200 && got.body().contains(answer));
       assertThat(process.isAlive()).as(Files.readString(log)).isTrue();
     }
 

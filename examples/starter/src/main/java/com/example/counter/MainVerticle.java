@@ -5,6 +5,7 @@ import io.vertx.config.ConfigRetriever;
 import io.vertx.core.Future;
 import io.vertx.core.VerticleBase;
 import io.vertx.core.http.HttpServer;
+import io.vertx.core.json.JsonObject;
 import java.util.concurrent.TimeUnit;
 
 /** Starts the node and the HTTP server. Any number of its instances share one node. */
@@ -14,12 +15,17 @@ public final class MainVerticle extends VerticleBase {
   @Override
   public Future<?> start() {
     ConfigRetriever retriever = ConfigRetriever.create(vertx);
-    return retriever.getConfig().eventually(retriever::close).compose(config -> {
-      Borough borough = Borough.shared(vertx, config);
-      server = vertx.createHttpServer().requestHandler(Routes.of(vertx, borough));
-      return borough.start(() -> CounterActor.deploy(borough)).compose(started ->
-          server.listen(config.getInteger("http.port", 8080), config.getString("http.host", "127.0.0.1")));
-    });
+    return retriever.getConfig().eventually(retriever::close).compose(config -> vertx
+        .executeBlocking(() -> create(config)) // loads many classes, which takes seconds on a busy machine
+        .compose(borough -> borough.start(() -> CounterActor.deploy(borough)))
+        .compose(started ->
+            server.listen(config.getInteger("http.port", 8080), config.getString("http.host", "127.0.0.1"))));
+  }
+
+  private Borough create(JsonObject config) {
+    Borough borough = Borough.shared(vertx, config);
+    server = vertx.createHttpServer().requestHandler(Routes.of(vertx, borough));
+    return borough;
   }
 
   @Override
