@@ -90,7 +90,7 @@ final class OpenReplicasOnly implements ServerInterceptor {
     } catch (IOException | RuntimeException e) { // no such group here, or no group id: Ratis says so
       return false;
     }
-    return closing || ((GroupStateMachine) replica.getStateMachine()).log() == null
+    return closing || ((GroupStateMachine) replica.getStateMachine()).log() == null || RatisPatches.isStarting(replica)
         || replica.getInfo().getLifeCycleState().isClosingOrClosed();
   }
 

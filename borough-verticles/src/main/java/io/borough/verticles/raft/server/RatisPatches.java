@@ -5,6 +5,7 @@ import java.lang.Thread.UncaughtExceptionHandler;
 import java.lang.reflect.Field;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ForkJoinPool;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.logging.Level;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.raftlog.RaftLog;
@@ -15,12 +16,15 @@ import org.slf4j.Logger;
 
 /**
  * Changes what Ratis has no setting for: keeps it from acting on the whole JVM, which belongs to the application, and
- * reaches two of its private fields by reflection. Thread: any.
+ * reaches three of its private fields by reflection. Thread: any.
  *
  * @see "docs/ratis.md"
  */
 final class RatisPatches {
   private static final Logger LOG = EscapingLogger.of(RatisPatches.class);
+
+  /** The flag of a replica that is set at the end of its start; null when this version of Ratis has none. */
+  static final Field START_COMPLETE = startCompleteField();
 
   /**
    * The logger of a class that reports on standard error, in every JVM, that it has found epoll. Kept in a field,
@@ -100,6 +104,27 @@ final class RatisPatches {
       ((AwaitToRun) eviction.get(log)).close();
     } catch (ReflectiveOperationException | RuntimeException e) {
       LOG.warn("This version of Ratis evicts its cache in another way, and closing a log may hang: {}", e.toString());
+    }
+  }
+
+  /** Returns whether a replica is still starting, which it is for a while after it reports its role and RUNNING. */
+  static boolean isStarting(RaftServer.Division replica) {
+    try {
+      return START_COMPLETE != null && !((AtomicBoolean) START_COMPLETE.get(replica)).get();
+    } catch (IllegalAccessException e) {
+      throw new IllegalStateException("the field was made accessible", e);
+    }
+  }
+
+  private static Field startCompleteField() {
+    try {
+      Field flag = Class.forName("org.apache.ratis.server.impl.RaftServerImpl", false,
+          RaftServer.class.getClassLoader()).getDeclaredField("startComplete");
+      flag.setAccessible(true);
+      return flag.getType() == AtomicBoolean.class ? flag : null;
+    } catch (ReflectiveOperationException | RuntimeException e) {
+      LOG.debug("This version of Ratis may log an error for a request to a replica that starts", e);
+      return null;
     }
   }
 }

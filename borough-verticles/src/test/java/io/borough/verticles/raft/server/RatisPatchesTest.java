@@ -16,6 +16,12 @@ class RatisPatchesTest {
   @TempDir
   private Path folder;
 
+  /** Without the flag a restart on a busy machine logs a stack trace. */
+  @Test
+  void aReplicaHasTheFlagThatEndsItsStart() {
+    assertThat(RatisPatches.START_COMPLETE).isNotNull();
+  }
+
   /** Where the field is missing there is only a warning, and closing a log hangs once in a while. */
   @Test
   void theThreadThatEvictsALogsCacheEndsBeforeTheLogIsClosed() throws IOException {
