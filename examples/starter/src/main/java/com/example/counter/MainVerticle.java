@@ -15,8 +15,9 @@ public final class MainVerticle extends VerticleBase {
   @Override
   public Future<?> start() {
     ConfigRetriever retriever = ConfigRetriever.create(vertx);
-    return retriever.getConfig().eventually(retriever::close).compose(config -> vertx
-        .executeBlocking(() -> create(config)) // loads many classes, which takes seconds on a busy machine
+    // Two steps run on a worker: they load many classes, which takes seconds on a busy machine.
+    Future<JsonObject> retrieved = vertx.executeBlocking(retriever::getConfig).compose(reading -> reading);
+    return retrieved.eventually(retriever::close).compose(config -> vertx.executeBlocking(() -> create(config))
         .compose(borough -> borough.start(() -> CounterActor.deploy(borough)))
         .compose(started ->
             server.listen(config.getInteger("http.port", 8080), config.getString("http.host", "127.0.0.1"))));
