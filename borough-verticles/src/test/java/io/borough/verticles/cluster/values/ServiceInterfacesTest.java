@@ -163,11 +163,11 @@ public class ServiceInterfacesTest {
 
   @Test
   void aReadWhoseBodyFitsNoOverloadHasUnreadableArguments() {
-    await(node.borough().deployService("reads", Till.class, TillActor::new, new DeploymentOptions()));
+    await(node.borough().deployService("till-reads", Till.class, TillActor::new, new DeploymentOptions()));
     String[] headers = {"Borough-Method", "pay", "Borough-Read", "true", "Content-Type", "application/json"};
-    assertThat(node.post("reads", "[1,2,3]", headers).body()).contains("UNREADABLE_ARGUMENTS");
-    assertThat(node.post("reads", "[true]", headers).body()).contains("METHOD_WRITES");
-    assertThat(node.post("reads", "[1,2]", headers).body()).isEqualTo("[3]");
+    assertThat(node.post("till-reads", "[1,2,3]", headers).body()).contains("UNREADABLE_ARGUMENTS");
+    assertThat(node.post("till-reads", "[true]", headers).body()).contains("METHOD_WRITES");
+    assertThat(node.post("till-reads", "[1,2]", headers).body()).isEqualTo("[3]");
   }
 
   record Loan(LocalDate from, Duration term, Optional<User> by) {}
