@@ -18,6 +18,7 @@ import io.borough.testing.LongTest;
 import io.borough.testing.ProcessTest;
 import io.borough.verticles.kit.ForkedCluster;
 import io.borough.verticles.kit.ForkedNode;
+import io.borough.verticles.kit.Pace;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import java.io.IOException;
@@ -40,10 +41,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * Messages, tasks and the examples that use them, on three processes that fail. The tests share the cluster, which is
- * on sockets, or with {@code -Dborough.onBus} on the event bus.
- */
+/** Messages, tasks and the examples that use them, on three processes that fail. The tests share the cluster. */
 @ProcessTest
 class SagasUnderFaultsTest {
   static final Duration LIMIT = Duration.ofMinutes(2);
@@ -75,9 +73,6 @@ class SagasUnderFaultsTest {
         "--actor", "ledger/*=" + LedgerActor.class.getName(), "--actor", "account/*=" + AccountActor.class.getName(),
         "--actor", "order/*=" + OrderActor.class.getName(), "--actor", "stock/*=" + StockActor.class.getName(),
         "--actor", "steps/*=" + Steps.Actor.class.getName());
-    if (!Boolean.getBoolean("borough.onBus")) {
-      cluster.onSockets();
-    }
     cluster.start(Stream.generate(SagasUnderFaultsTest::node).limit(3).toList());
     client = cluster.client(new BoroughOptions().setRequestTimeoutMs(PATIENCE_MS));
   }
@@ -176,7 +171,7 @@ class SagasUnderFaultsTest {
           long begun = System.nanoTime();
           happen(fault, account, progress);
           bank.drop(account);
-          cluster.restore();
+          Pace.duringStart(cluster::restore);
           System.out.printf("%s: %d ms%n", fault, TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - begun));
         }
       }
@@ -212,8 +207,10 @@ class SagasUnderFaultsTest {
         }
       }
       default -> {
-        cluster.launch(node()).awaitReady();
-        cluster.awaitSettled();
+        Pace.duringStart(() -> {
+          cluster.launch(node()).awaitReady();
+          return cluster.awaitSettled();
+        });
         leader.api().send("POST", "/nodes/" + leader.nodeId() + "/leave", null);
         Awaitility.await().atMost(LIMIT).until(() -> !leader.isAlive());
         cluster.nodes().remove(leader);

@@ -131,7 +131,7 @@ public final class ForkedCluster implements AutoCloseable {
   }
 
   /** Waits until each node that runs knows all that run, every shard has its replicas and leader, and nothing moves. */
-  public void awaitSettled() {
+  public ForkedCluster awaitSettled() {
     try {
       Awaitility.await().atMost(SETTLE_SECONDS, TimeUnit.SECONDS).until(() -> {
         List<ForkedNode> alive = nodes.stream().filter(ForkedNode::isAlive).toList();
@@ -141,6 +141,7 @@ public final class ForkedCluster implements AutoCloseable {
               && ring.nodes().stream().filter(each -> each.state() == NodeState.UP).count() == alive.size();
         });
       });
+      return this;
     } catch (ConditionTimeoutException e) {
       List<ForkedNode> alive = nodes.stream().filter(ForkedNode::isAlive).toList();
       throw new AssertionError(Stream.concat(alive.stream().map(ForkedCluster::viewOf),
@@ -177,11 +178,11 @@ public final class ForkedCluster implements AutoCloseable {
   }
 
   /** Launches those that do not run, waits until all serve, and until the cluster is settled. */
-  public void restore() {
+  public ForkedCluster restore() {
     List<ForkedNode> ended = nodes.stream().filter(node -> !node.isAlive()).toList();
     ended.forEach(ForkedNode::launch);
     ended.forEach(ForkedNode::awaitReady);
-    awaitSettled();
+    return awaitSettled();
   }
 
   /** Fails as {@link ForkedNode#assertNoThreadWasBlocked} does. */
