@@ -1,11 +1,13 @@
 package io.borough;
 
 import io.borough.codec.Codec;
+import io.borough.info.ExportInfo;
 import io.borough.info.PartitionInfo;
 import io.borough.options.ReadOptions;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.streams.ReadStream;
+import io.vertx.core.streams.WriteStream;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -491,6 +493,48 @@ public interface Partition {
    * @return an iterator, to be closed; it begins with its first {@link EntryIterator#next()}
    */
   EntryIterator iterator(ScanOptions options);
+
+  /**
+   * Writes the partition's entries, blobs and timers as lines of JSON, all as they were at one moment; linearizable.
+   * Every later release imports the lines. Revisions, stored replies, messages and tasks are left out; the first line
+   * and the result count the omitted messages and tasks.
+   *
+   * <p>Reads only as fast as the stream takes bytes, so the deadline holds for each page, and not for the call. Fails
+   * as a {@link #scan} does, with {@code UNSUPPORTED} below feature level 10, and with the stream's failure as it is.
+   * The last line is written only when all others were read, and an import refuses lines without it.
+   *
+   * @param out ended after the last line; left open after a failure
+   * @return completes when the stream has ended
+   */
+  default Future<ExportInfo> exportTo(WriteStream<Buffer> out) {
+    return Unimplemented.future(this, "exportTo");
+  }
+
+  /**
+   * Stores what {@link #exportTo} has written, of any partition of any cluster. Expiries and timers keep their points
+   * in time: an entry whose time has passed is not stored, and a timer whose time has passed runs at once. The
+   * partition's actor is activated again from the imported state.
+   *
+   * <p><b>Up to {@code maxBatchBytes}</b> of keys, values and timers, counted as in a batch, are one write after the
+   * stream's end. It replaces the partition as if by {@link #drop} first, and takes effect whole or not at all.
+   *
+   * <p><b>A larger import</b> is not atomic. It fails with {@code PARTITION_NOT_EMPTY} unless the partition has no
+   * entries, timers or tasks. Until its last write the partition has a timer {@code borough.import}, and none of its
+   * timers runs; reads, requests and messages are not held back. Any failure after the first write is {@link
+   * io.borough.error.UnknownOutcomeException} {@code IMPORT_INCOMPLETE}, whose message says how far the import came:
+   * drop the partition, and import again.
+   *
+   * <p>Fails also with {@link io.borough.error.RejectedException}: {@code INVALID_ARGUMENT}, {@code KEY_TOO_LARGE},
+   * {@code VALUE_TOO_LARGE} or {@code PAYLOAD_TOO_LARGE} with the number of the line; {@code INVALID_ARGUMENT} when
+   * the lines are cut off; {@code FORMAT_TOO_NEW}; and {@code UNSUPPORTED} below feature level 10, before the stream is
+   * read. A failure of the stream is passed on as it is. The deadline holds for each write, and not for the call.
+   *
+   * @param in UTF-8 or UTF-16, with any line ends; read as fast as it is written, and left paused after a failure
+   * @return what the export holds, with the entries that have expired since
+   */
+  default Future<ExportInfo> importFrom(ReadStream<Buffer> in) {
+    return Unimplemented.future(this, "importFrom");
+  }
 
   /**
    * Estimates the disk space of a range, without reading the range.

@@ -17,14 +17,15 @@ import java.util.Objects;
  *   <tr><td>401, 403</td><td>{@link #UNAUTHORIZED}, {@link #FORBIDDEN}, {@link #ORIGIN_REFUSED}</td></tr>
  *   <tr><td>404</td><td>{@link #NOT_FOUND} (the key), {@link #NO_SUCH_ROUTE} (the path)</td></tr>
  *   <tr><td>405</td><td>{@link #METHOD_NOT_ALLOWED}</td></tr>
+ *   <tr><td>409</td><td>{@link #PARTITION_NOT_EMPTY}</td></tr>
  *   <tr><td>412</td><td>{@link #REVISION_MISMATCH}</td></tr>
  *   <tr><td>413</td><td>{@link #VALUE_TOO_LARGE}, {@link #BATCH_TOO_LARGE}, {@link #PAYLOAD_TOO_LARGE}</td></tr>
  *   <tr><td>415</td><td>{@link #CONTENT_TYPE_REFUSED}</td></tr>
  *   <tr><td>421</td><td>{@link #HOST_REFUSED}</td></tr>
  *   <tr><td>429</td><td>{@link #OVERLOADED}</td></tr>
  *   <tr><td>its own</td><td>{@link #HANDLER_REFUSED}: that of the {@link HandlerException}</td></tr>
- *   <tr><td>500</td><td>{@link #HANDLER_FAILED}, {@link #TURN_FAILED}, {@link #ACTIVATION_FAILED} and every
- *       4xx</td></tr>
+ *   <tr><td>500</td><td>{@link #HANDLER_FAILED}, {@link #TURN_FAILED}, {@link #ACTIVATION_FAILED}, {@link
+ *       #IMPORT_INCOMPLETE} and every 4xx</td></tr>
  *   <tr><td>501</td><td>{@link #NO_HANDLER}, {@link #UNSUPPORTED}</td></tr>
  *   <tr><td>503</td><td>every other 2xx</td></tr>
  *   <tr><td>504</td><td>{@link #READ_TIMEOUT} and every other 3xx</td></tr>
@@ -114,6 +115,8 @@ public enum ErrorCode {
   ACTIVATION_FAILED(135),
   /** The node has started since the data folder was in this state, as when a disk snapshot was restored. */
   DATA_DIR_OUTDATED(136),
+  /** An import that is too large for one write needs an empty partition. */
+  PARTITION_NOT_EMPTY(137),
 
   // 2xx unavailable: nothing was written; send it again
 
@@ -160,6 +163,8 @@ public enum ErrorCode {
   HANDLER_FAILED(303),
   /** An unforeseen failure. */
   INTERNAL(304),
+  /** An import of several writes has failed, and the partition has a part of it: drop it, and import again. */
+  IMPORT_INCOMPLETE(305),
 
   // 4xx storage: a replica's disk or the target of backups failed; an operator must check it
 
@@ -246,12 +251,13 @@ public enum ErrorCode {
       case FORBIDDEN, ORIGIN_REFUSED -> 403;
       case NOT_FOUND, NO_SUCH_ROUTE -> 404;
       case METHOD_NOT_ALLOWED -> 405;
+      case PARTITION_NOT_EMPTY -> 409;
       case REVISION_MISMATCH -> 412;
       case VALUE_TOO_LARGE, BATCH_TOO_LARGE, PAYLOAD_TOO_LARGE -> 413;
       case CONTENT_TYPE_REFUSED -> 415;
       case HOST_REFUSED -> 421; // Misdirected Request; 403 would suggest missing credentials
       case OVERLOADED -> 429;
-      case HANDLER_FAILED, TURN_FAILED, ACTIVATION_FAILED -> 500;
+      case HANDLER_FAILED, TURN_FAILED, ACTIVATION_FAILED, IMPORT_INCOMPLETE -> 500;
       case NO_HANDLER, UNSUPPORTED -> 501;
       case READ_TIMEOUT -> 504;
       default -> switch (number / 100) {

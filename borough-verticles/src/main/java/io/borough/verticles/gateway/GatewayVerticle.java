@@ -3,6 +3,7 @@ package io.borough.verticles.gateway;
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.error.Failures;
+import io.borough.impl.client.request.SizeLimits;
 import io.borough.impl.memory.ByteBudget;
 import io.borough.impl.memory.MemoryPlan;
 import io.borough.impl.security.NodeCertificates;
@@ -20,6 +21,7 @@ import io.borough.verticles.gateway.flow.StreamMemory;
 import io.borough.verticles.gateway.route.BatchRoute;
 import io.borough.verticles.gateway.route.BlobRoutes;
 import io.borough.verticles.gateway.route.EntryRoutes;
+import io.borough.verticles.gateway.route.ExportRoutes;
 import io.borough.verticles.gateway.route.GatewayNode;
 import io.borough.verticles.gateway.route.HealthProbes;
 import io.borough.verticles.gateway.route.ListRoutes;
@@ -173,7 +175,8 @@ public final class GatewayVerticle extends VerticleBase {
         new RequestRoute(vertx, node, bodies, whole, options.getMaxBatchBytes()),
         new ListRoutes(node),
         new OutboxRoutes(node),
-        new BlobRoutes(vertx, node, bodies, uploads, streams));
+        new BlobRoutes(vertx, node, bodies, uploads, streams),
+        new ExportRoutes(vertx, node, bodies, uploads, streams, SizeLimits.of(options)));
     probes = new HealthProbes(node, access::hasKeys);
     OperatorRoutes operators = new OperatorRoutes(vertx, node, metrics, probes, bodies);
     routes = Stream.concat(partitions.names(), operators.names()).toList();

@@ -28,6 +28,7 @@ import io.borough.impl.message.RaftMessages.TransferLeader;
 import io.borough.impl.message.RaftMessages.TurnOutcomeRequest;
 import io.borough.impl.message.RaftMessages.WriteRequest;
 import io.borough.impl.message.Service;
+import io.borough.impl.message.StorageMessages.ExportOpen;
 import io.borough.impl.message.StorageMessages.PartitionsRequest;
 import io.borough.impl.message.StorageMessages.ReadRequest;
 import io.borough.impl.message.StorageMessages.ScanOpen;
@@ -304,6 +305,7 @@ public final class RaftVerticle extends VerticleBase implements MetricSource {
           .on(HeldWriteRequest.class, writes::findHeld)
           .on(ReadRequest.class, reads::read)
           .on(ScanOpen.class, reads::openScan)
+          .on(ExportOpen.class, reads::openExport)
           .on(ConfirmReads.class, reads::confirm)
           .on(TimersRequest.class, reads::listTimers)
           .on(PartitionsRequest.class, reads::listPartitions)

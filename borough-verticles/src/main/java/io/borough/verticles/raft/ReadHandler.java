@@ -8,6 +8,7 @@ import io.borough.impl.message.RaftMessages.LeadershipClaim;
 import io.borough.impl.message.RaftMessages.ReadsConfirmed;
 import io.borough.impl.message.RaftMessages.TermsConfirmed;
 import io.borough.impl.message.Service;
+import io.borough.impl.message.StorageMessages.ExportOpen;
 import io.borough.impl.message.StorageMessages.PartitionsRequest;
 import io.borough.impl.message.StorageMessages.ReadRequest;
 import io.borough.impl.message.StorageMessages.ScanOpen;
@@ -64,6 +65,10 @@ final class ReadHandler {
   void openScan(Inbound<ScanOpen> message) {
     ScanOpen scan = message.message();
     read(message, scan.shard(), scan.local());
+  }
+
+  void openExport(Inbound<ExportOpen> message) {
+    read(message, message.message().shard(), false);
   }
 
   /** Confirms reads of actors, which have read already. */

@@ -10,6 +10,7 @@ import io.borough.impl.command.LogEntry;
 import io.borough.impl.command.MessageHold;
 import io.borough.impl.message.OutboxMessages.QueueName;
 import io.borough.impl.message.RaftMessages.Digest;
+import io.borough.impl.message.StorageMessages.ExportOpen;
 import io.borough.impl.message.StorageMessages.ReadResult;
 import io.borough.impl.message.StorageMessages.ScanOpen;
 import io.borough.impl.message.TaskMessages.TaskPosition;
@@ -452,6 +453,11 @@ final class RocksStore implements ShardStore {
   /** Opens a scan over the current state. */
   ScanCursor scan(ScanOpen request, int pageBytes, BusId owner) {
     return onCurrent(current -> new ScanCursor(current, request, pageBytes, owner, e -> failed(current, e)));
+  }
+
+  /** Opens an export of the current state. */
+  ExportCursor export(ExportOpen request, int pageBytes, BusId owner) {
+    return onCurrent(current -> new ExportCursor(current, request, pageBytes, owner, e -> failed(current, e)));
   }
 
   /** Returns roughly the bytes of a range, in memory and in files. */

@@ -17,33 +17,16 @@ import java.util.function.Function;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.RocksIterator;
-import org.rocksdb.Snapshot;
 
-/**
- * One open scan: a snapshot and a position in it.
- *
- * <p>Each page has its own iterator. An iterator that is kept holds memory for as long as a reader pauses; a snapshot
- * holds only disk space. Any thread; pages and the close exclude each other.
- */
-final class ScanCursor {
-  /** The bytes of an entry in a page besides its key and value. */
-  private static final int ENTRY_OVERHEAD_BYTES = 16;
-
-  private final GuardedRocksDb database;
+/** One open scan: a position in a range of a snapshot. */
+final class ScanCursor extends SnapshotCursor {
   private final ScanOpen request;
   private final int pageBytes;
-  private final BusId owner;
-  private final Function<StorageException, BoroughException> onFailure;
-  private final byte[] prefix;
   private final byte[] first; // stored keys: the whole range, first included, end not
   private final byte[] end;
-  private final Snapshot snapshot;
   private byte[] from; // the rest of the range
   private byte[] to;
   private long left; // entries until the limit
-  private boolean closed;
-  private volatile long openedNanos;
-  private volatile long usedNanos;
 
   /**
    * Opens a scan over the current state of the database.
@@ -52,16 +35,12 @@ final class ScanCursor {
    */
   ScanCursor(GuardedRocksDb database, ScanOpen request, int pageBytes, BusId owner,
       Function<StorageException, BoroughException> onFailure) {
-    this.database = database;
+    super(database, request.partition(), owner, onFailure);
     this.request = request;
     this.pageBytes = pageBytes;
-    this.owner = owner;
-    this.onFailure = onFailure;
-    prefix = KeyLayout.prefix(request.partition());
-    first = KeyLayout.key(prefix, request.from());
-    end = KeyLayout.end(prefix, request.to());
+    first = KeyLayout.key(prefix(), request.from());
+    end = KeyLayout.end(prefix(), request.to());
     begin(first, end);
-    snapshot = database.pin();
   }
 
   private void begin(byte[] nextFrom, byte[] nextTo) {
@@ -70,60 +49,17 @@ final class ScanCursor {
     left = request.limit() < 0 ? Long.MAX_VALUE : request.limit();
   }
 
-  /** Returns the reader's bus id. */
-  BusId owner() {
-    return owner;
-  }
-
-  GuardedRocksDb database() {
-    return database;
-  }
-
-  /** Returns whether the scan stays open after its last page. */
+  @Override
   boolean held() {
     return request.hold();
   }
 
-  /** Returns when a page was last requested or read. */
-  long usedNanos() {
-    return usedNanos;
-  }
-
-  /** Returns when the scan was opened. */
-  long openedNanos() {
-    return openedNanos;
-  }
-
-  void opened(long nanos) {
-    openedNanos = nanos;
-    usedNanos = nanos;
-  }
-
-  void used(long nanos) {
-    usedNanos = nanos;
-  }
-
-  /**
-   * Reads the next page.
-   *
-   * @param seek the key to continue from, with the full limit; null to continue after the last page
-   * @return null when the scan was closed meanwhile
-   */
-  synchronized ScanPage page(long id, Buffer seek) {
-    if (closed) {
-      return null;
-    }
+  @Override
+  ScanPage read(RocksDB db, long id, Buffer seek) throws RocksDBException {
     if (seek != null) {
-      seek(KeyLayout.key(prefix, seek));
+      seek(KeyLayout.key(prefix(), seek));
     }
-    if (left == 0 || Arrays.compareUnsigned(from, to) >= 0) {
-      return new ScanPage(id, List.of(), true);
-    }
-    try {
-      return database.use("read a page of a scan", db -> read(db, id));
-    } catch (StorageException e) {
-      throw onFailure.apply(e);
-    }
+    return left == 0 || Arrays.compareUnsigned(from, to) >= 0 ? new ScanPage(id, List.of(), true) : read(db, id);
   }
 
   private void seek(byte[] key) {
@@ -137,7 +73,7 @@ final class ScanCursor {
 
   private ScanPage read(RocksDB db, long id) throws RocksDBException {
     List<ScanEntry> entries = new ArrayList<>();
-    try (RangeIterator range = new RangeIterator(db, from, to, snapshot)) {
+    try (RangeIterator range = new RangeIterator(db, from, to, snapshot())) {
       RocksIterator iterator = request.reverse() ? range.last() : range.first();
       byte[] last = null;
       long bytes = 0;
@@ -188,21 +124,5 @@ final class ScanCursor {
         request.values() ? KeyLayout.userValue(value) : null,
         KeyLayout.revision(value),
         KeyLayout.expiresMs(value));
-  }
-
-  private static long bytes(ScanEntry entry) {
-    return ENTRY_OVERHEAD_BYTES
-        + (entry.key() == null ? 0 : entry.key().length())
-        + (entry.value() == null ? 0 : entry.value().length());
-  }
-
-  /** Releases the snapshot, after a page that is being read. Returns true the first time. */
-  synchronized boolean close() {
-    if (closed) {
-      return false;
-    }
-    closed = true;
-    database.release(snapshot);
-    return true;
   }
 }

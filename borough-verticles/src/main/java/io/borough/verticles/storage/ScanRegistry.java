@@ -4,6 +4,7 @@ import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.error.UnavailableException;
 import io.borough.impl.async.Ticker;
+import io.borough.impl.message.StorageMessages.ExportOpen;
 import io.borough.impl.message.StorageMessages.ScanNext;
 import io.borough.impl.message.StorageMessages.ScanOpen;
 import io.borough.impl.message.StorageMessages.ScanPage;
@@ -17,6 +18,7 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 
 /**
  * Keeps the node's open scans: limits their number, and closes scans without a request for a long time, or that have
@@ -27,7 +29,7 @@ import java.util.function.Predicate;
 final class ScanRegistry {
   private static final long MAX_AGE_NANOS = TimeUnit.DAYS.toNanos(1); // what is deleted meanwhile stays on the disk
 
-  private final Map<Long, ScanCursor> open = new ConcurrentHashMap<>();
+  private final Map<Long, SnapshotCursor> open = new ConcurrentHashMap<>();
   private final AtomicLong ids = new AtomicLong();
   private final int maxOpen;
   private final Semaphore places;
@@ -51,12 +53,21 @@ final class ScanRegistry {
    * @throws io.borough.error.UnavailableException {@code OVERLOADED} when too many are open
    */
   ScanPage open(RocksStore store, ScanOpen request, BusId owner) {
+    return open(() -> store.scan(request, pageBytes, owner));
+  }
+
+  /** Opens an export, which counts as a scan from then on, and reads its first page. */
+  ScanPage open(RocksStore store, ExportOpen request, BusId owner) {
+    return open(() -> store.export(request, pageBytes, owner));
+  }
+
+  private ScanPage open(Supplier<SnapshotCursor> opening) {
     if (!places.tryAcquire()) {
       throw ErrorCode.OVERLOADED.failure(maxOpen + " scans are open on this node");
     }
-    ScanCursor scan;
+    SnapshotCursor scan;
     try {
-      scan = store.scan(request, pageBytes, owner);
+      scan = opening.get();
     } catch (BoroughException e) {
       places.release();
       throw e;
@@ -73,7 +84,7 @@ final class ScanRegistry {
    * @throws io.borough.error.UnavailableException {@code SCAN_EXPIRED} when the scan is not open any more
    */
   ScanPage next(ScanNext request) {
-    ScanCursor scan = open.get(request.scanId());
+    SnapshotCursor scan = open.get(request.scanId());
     if (scan == null) {
       throw expired();
     }
@@ -92,11 +103,11 @@ final class ScanRegistry {
 
   /** Returns whether a scan is open for another node than this one, which must not move or close it. */
   boolean isOfAnother(long id, BusId asker) {
-    ScanCursor scan = open.get(id);
+    SnapshotCursor scan = open.get(id);
     return scan != null && !scan.owner().equals(asker);
   }
 
-  private ScanPage page(long id, ScanCursor scan, Buffer seek) {
+  private ScanPage page(long id, SnapshotCursor scan, Buffer seek) {
     ScanPage page = null;
     try {
       page = scan.page(id, seek);
@@ -119,7 +130,7 @@ final class ScanRegistry {
 
   /** Closes a scan. Does nothing when it is closed already. */
   void close(long id) {
-    ScanCursor scan = open.remove(id);
+    SnapshotCursor scan = open.remove(id);
     if (scan != null && scan.close()) {
       places.release();
     }
@@ -131,7 +142,7 @@ final class ScanRegistry {
     closeThose(scan -> isOver(scan, now));
   }
 
-  private boolean isOver(ScanCursor scan, long now) {
+  private boolean isOver(SnapshotCursor scan, long now) {
     return now - scan.usedNanos() > idleNanos || now - scan.openedNanos() > MAX_AGE_NANOS;
   }
 
@@ -149,7 +160,7 @@ final class ScanRegistry {
     closeThose(scan -> true);
   }
 
-  private void closeThose(Predicate<ScanCursor> which) {
+  private void closeThose(Predicate<SnapshotCursor> which) {
     open.forEach((id, scan) -> {
       if (which.test(scan)) {
         close(id);

@@ -15,6 +15,7 @@ import io.borough.impl.message.OutboxMessages.QueuesRequest;
 import io.borough.impl.message.Service;
 import io.borough.impl.message.StorageMessages.CompactRequest;
 import io.borough.impl.message.StorageMessages.DueTimersRequest;
+import io.borough.impl.message.StorageMessages.ExportOpen;
 import io.borough.impl.message.StorageMessages.PartitionsRequest;
 import io.borough.impl.message.StorageMessages.PropertyRequest;
 import io.borough.impl.message.StorageMessages.ReadRequest;
@@ -124,6 +125,7 @@ public final class StorageVerticle extends VerticleBase {
         .refusing(() -> stopping == null ? null : ErrorCode.STOPPED.failure("this node is stopping"))
         .onForwarded(ReadRequest.class, this::gather)
         .onForwarded(ScanOpen.class, byScanner(requests::openScan))
+        .onForwarded(ExportOpen.class, byScanner(requests::openExport))
         .onForwarded(TimersRequest.class, byScanner(requests::timers))
         .onForwarded(PartitionsRequest.class, byScanner(requests::partitions))
         .onForwarded(OutboxRequest.class, byScanner(requests::outbox))

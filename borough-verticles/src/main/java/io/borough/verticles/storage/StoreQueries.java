@@ -16,6 +16,7 @@ import io.borough.impl.message.OutboxMessages.MarksRequest;
 import io.borough.impl.message.OutboxMessages.QueuesRequest;
 import io.borough.impl.message.StorageMessages.CompactRequest;
 import io.borough.impl.message.StorageMessages.DueTimersRequest;
+import io.borough.impl.message.StorageMessages.ExportOpen;
 import io.borough.impl.message.StorageMessages.PartitionsRequest;
 import io.borough.impl.message.StorageMessages.PropertyReply;
 import io.borough.impl.message.StorageMessages.PropertyRequest;
@@ -221,12 +222,23 @@ final class StoreQueries {
 
   /** Opens a scan and answers with its first page. */
   void openScan(Inbound<ScanOpen> inbound) {
+    ScanOpen request = inbound.message();
+    open(inbound, request.shard(), request.partition(), store -> stores.scans().open(store, request, inbound.from()));
+  }
+
+  /** Opens an export and answers with its first page. */
+  void openExport(Inbound<ExportOpen> inbound) {
+    ExportOpen request = inbound.message();
+    open(inbound, request.shard(), request.partition(), store -> stores.scans().open(store, request, inbound.from()));
+  }
+
+  private void open(Inbound<?> inbound, ShardId shard, String partition, Function<RocksStore, ScanPage> opening) {
     answer(inbound, request -> {
       ensureRoom(inbound);
-      RocksStore store = store(request.shard());
-      ScanPage page = stores.scans().open(store, request, inbound.from());
+      RocksStore store = store(shard);
+      ScanPage page = opening.apply(store);
       try {
-        store.ensureHeld(KeyLayout.prefix(request.partition()));
+        store.ensureHeld(KeyLayout.prefix(partition));
       } catch (UnavailableException e) {
         stores.scans().close(page.scanId());
         throw e;

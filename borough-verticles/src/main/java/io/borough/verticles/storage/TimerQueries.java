@@ -1,5 +1,7 @@
 package io.borough.verticles.storage;
 
+import io.borough.error.ErrorCode;
+import io.borough.impl.command.ImportMark;
 import io.borough.impl.message.StorageMessages.DueTimer;
 import io.borough.impl.message.StorageMessages.DueTimers;
 import io.borough.impl.message.StorageMessages.DueTimersRequest;
@@ -63,10 +65,19 @@ final class TimerQueries {
     return Expiring.TIMERS.pointer(position.atMs(), timer);
   }
 
-  /** Returns what {@link StoredTimerRequest} asks for. */
+  /**
+   * Returns what {@link StoredTimerRequest} asks for.
+   *
+   * @throws io.borough.error.UnavailableException while the partition has an {@link ImportMark}, so that its timers
+   *     stay as they are and come again
+   */
   static ReadReply firstStored(RocksStore store, StoredTimerRequest request) {
     byte[] prefix = KeyLayout.prefix(request.partition());
     List<ReadResult> found = store.onCurrent(current -> current.use("read a timer", db -> {
+      byte[] mark = db.get(KeyLayout.importMark(prefix));
+      if (mark != null && KeyLayout.expiresMs(mark) == ImportMark.AT_MS) {
+        throw ErrorCode.UNAVAILABLE.failure("the import into partition " + request.partition() + " has not ended");
+      }
       List<ReadResult> read = new ArrayList<>();
       for (DueTimer due : request.timers()) {
         byte[] stored = db.get(KeyLayout.timer(prefix, due.id()));

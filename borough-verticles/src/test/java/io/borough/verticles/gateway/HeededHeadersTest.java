@@ -41,6 +41,8 @@ class HeededHeadersTest {
   private static final String P = "/partitions/p";
   private static final String ENTRY = "/partitions/{p}/entries/{key}";
   private static final String BLOB = "/partitions/{p}/blobs/{key}";
+  private static final String EXPORT = "{\"type\":\"header\",\"format\":\"borough-export\",\"version\":1,"
+      + "\"partition\":\"q\",\"omittedMessages\":0,\"omittedTasks\":0}\n{\"type\":\"end\",\"count\":0}\n";
   private static final int SERVED = 0; // as the request without the addition is
 
   private static final List<Sample> SAMPLES = List.of(
@@ -59,6 +61,7 @@ class HeededHeadersTest {
       write("POST", "/partitions/{p}/dead-letters/{number}/retry", null, 404),
       read("GET", "/partitions/{p}/tasks"), read("HEAD", "/partitions/{p}/tasks"),
       write("DELETE", "/partitions/{p}/tasks/{key}", null, 204),
+      read("GET", "/partitions/{p}/export"), write("POST", "/partitions/{p}/import", EXPORT, 200),
       write("POST", "/partitions/{p}/requests", "{\"n\":1}", 200),
       read("GET", "/ring"), read("HEAD", "/ring"), read("GET", "/nodes"), read("HEAD", "/nodes"),
       read("GET", "/shards"), read("HEAD", "/shards"), read("GET", "/nodes/{node}"), read("HEAD", "/nodes/{node}"),

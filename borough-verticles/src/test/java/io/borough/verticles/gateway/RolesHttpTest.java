@@ -76,6 +76,8 @@ class RolesHttpTest {
       "GET, /partitions, reader writer",
       "DELETE, /partitions/p, writer",
       "GET, /partitions/p/timers, reader writer",
+      "GET, /partitions/p/export, reader writer",
+      "POST, /partitions/p/import, writer",
       "GET, /outboxes, reader writer operator",
       "GET, /partitions/p/outbox, reader writer operator",
       "GET, /partitions/p/dead-letters, reader writer operator",
@@ -103,10 +105,11 @@ class RolesHttpTest {
       assertThat(status("GET", "/partitions/" + open, cartToken)).as(open).isNotEqualTo(403);
     }
     for (String closed : List.of("cart", "Cart%2F1", "p", "%2Fcart%2F1", "p%2Fcart%2F")) {
-      for (String route : List.of("/blobs/k", "/entries/k", "/entries", "/outbox", "/dead-letters", "")) {
+      for (String route : List.of("/blobs/k", "/entries/k", "/entries", "/outbox", "/dead-letters", "/export", "")) {
         assertThat(status("GET", "/partitions/" + closed + route, cartToken)).as(closed + route).isEqualTo(403);
       }
       assertThat(status("POST", "/partitions/" + closed + "/requests", cartToken)).as(closed).isEqualTo(403);
+      assertThat(status("POST", "/partitions/" + closed + "/import", cartToken)).as(closed).isEqualTo(403);
     }
     assertThat(status("GET", "/partitions?prefix=cart/1", cartToken)).isEqualTo(200);
     assertThat(status("GET", "/partitions?prefix=car", cartToken)).isEqualTo(403);

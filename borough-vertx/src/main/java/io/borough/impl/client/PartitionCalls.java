@@ -18,14 +18,17 @@ import io.borough.impl.client.scan.FailedScan;
 import io.borough.impl.client.scan.ScanPages;
 import io.borough.impl.client.scan.ScanStream;
 import io.borough.impl.command.Command;
+import io.borough.impl.command.EncodedMutations;
 import io.borough.impl.intercept.CallTarget;
 import io.borough.impl.message.MembershipMessages.LeaderHint;
 import io.borough.impl.message.RaftMessages.WriteReply;
 import io.borough.impl.message.RaftMessages.WriteRequest;
+import io.borough.impl.message.StorageMessages.ExportOpen;
 import io.borough.impl.message.StorageMessages.ReadReply;
 import io.borough.impl.message.StorageMessages.ReadRequest;
 import io.borough.impl.message.StorageMessages.ReadResult;
 import io.borough.impl.topology.BusId;
+import io.borough.impl.topology.Feature;
 import io.borough.impl.topology.Ring;
 import io.borough.impl.topology.ShardId;
 import io.borough.impl.transport.Messenger;
@@ -201,9 +204,22 @@ public final class PartitionCalls {
         name, new ScanOptions(options), hold, timeoutMs, node.ticker());
   }
 
+  /** Returns the pages of an export that is not open yet, with at most so many items each. */
+  ScanPages exportPages(int pageEntries) {
+    return pages(new ScanOptions(), false).openedBy(shard -> {
+      Feature.EXPORTS.require(featureLevel()); // an earlier version does not know the message
+      return new ExportOpen(shard, name, pageEntries);
+    });
+  }
+
   /** Sends one atomic write. Completes with its revision. */
   Future<Long> write(Command command) {
-    byte[] bytes = (fence == null ? command : command.withTerm(fence.term())).toBytes();
+    return write(command, null);
+  }
+
+  /** Sends one atomic write with further mutations, which may be null, behind the command's own. */
+  Future<Long> write(Command command, EncodedMutations further) {
+    byte[] bytes = (fence == null ? command : command.withTerm(fence.term())).toBytes(further);
     if (fence == null) {
       NumberedWrite write = new NumberedWrite(node, name, bytes, timeoutMs());
       return origin == null ? write.send() : write.sendFrom(origin);

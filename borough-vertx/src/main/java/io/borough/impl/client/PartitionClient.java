@@ -25,12 +25,14 @@ import io.borough.impl.client.scan.FailedScan;
 import io.borough.impl.client.scan.ScanIterator;
 import io.borough.impl.client.scan.ScanList;
 import io.borough.impl.topology.Feature;
+import io.borough.info.ExportInfo;
 import io.borough.info.PartitionInfo;
 import io.borough.options.Consistency;
 import io.borough.options.ReadOptions;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.streams.ReadStream;
+import io.vertx.core.streams.WriteStream;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -264,6 +266,26 @@ final class PartitionClient implements Partition {
       return new ScanIterator(calls.vertx(), calls.pages(options, true));
     } catch (BoroughException e) {
       return new FailedScan(e);
+    }
+  }
+
+  @Override
+  public Future<ExportInfo> exportTo(WriteStream<Buffer> out) {
+    try {
+      return out == null ? calls.failed(ErrorCode.INVALID_ARGUMENT.failure("the stream is null"))
+          : new PartitionExport(calls, CallerContext.of(calls.vertx()), out).start();
+    } catch (BoroughException e) { // not started, or stopped
+      return calls.failed(e);
+    }
+  }
+
+  @Override
+  public Future<ExportInfo> importFrom(ReadStream<Buffer> in) {
+    try {
+      return in == null ? calls.failed(ErrorCode.INVALID_ARGUMENT.failure("the stream is null"))
+          : new PartitionImport(calls, CallerContext.of(calls.vertx()), in).start();
+    } catch (BoroughException e) { // not started, or stopped
+      return calls.failed(e);
     }
   }
 

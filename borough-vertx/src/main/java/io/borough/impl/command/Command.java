@@ -17,8 +17,9 @@ import java.util.List;
  * <p>Format 1: the format (1 byte), flags (1), the term if flag 1 is set (8), the partition's name, the conditions, and
  * the mutations, each behind its kind (1). Texts, keys and values have their length before them (4), lists their count.
  * The kinds of mutations: 1 put, 2 delete, 3 clear, 4 put with a time to live, 6 set a timer, 7 remove a timer, 10
- * store the reply of a turn, 11 drop the partition, 12 put a lease. Kinds 8, 9 and 13 to 17 are
- * those of {@link OutboxChange}, and 20 to 23 those of {@link TaskChange}. Reserved: 5 add to a number.
+ * store the reply of a turn, 11 drop the partition, 12 put a lease, 24 put until a time. Kinds 8, 9
+ * and 13 to 17 are those of {@link OutboxChange}, and 20 to 23 those of {@link TaskChange}. Reserved: 5 add to a
+ * number.
  *
  * @param partition the name
  * @param term when not 0, the Raft term in which alone the command counts: a handler's writes end with its leadership
@@ -45,6 +46,7 @@ public record Command(String partition, long term, List<Condition> conditions, L
   static final int STORE_REPLY = 10;
   static final int DROP = 11;
   static final int PUT_LEASE = 12;
+  static final int PUT_UNTIL = 24;
 
   public Command {
     conditions = List.copyOf(conditions);
@@ -86,15 +88,25 @@ public record Command(String partition, long term, List<Condition> conditions, L
 
   /** Returns the encoded command; its keys and values are copied once, into an array of just its size. */
   public byte[] toBytes() {
+    return toBytes(null);
+  }
+
+  /** Returns the encoded command with further mutations behind its own; null for none. */
+  public byte[] toBytes(EncodedMutations further) {
     byte[] name = partition.getBytes(StandardCharsets.UTF_8);
-    WireWriter wire = new WireWriter(length(name));
+    WireWriter wire = new WireWriter(length(name) + (further == null ? 0 : further.length()));
     wire.int8(VERSION).int8(term == 0 ? 0 : FLAG_TERM);
     if (term != 0) {
       wire.int64(term);
     }
     wire.bytes(name);
     wire.list(conditions, (out, condition) -> out.bytes(condition.key()).int64(condition.revision()));
+    int countAt = wire.length();
     wire.list(mutations, Command::write);
+    if (further != null) {
+      wire.patchInt32(countAt, mutations.size() + further.count());
+      further.writeTo(wire);
+    }
     return wire.takeBytes();
   }
 
@@ -125,12 +137,14 @@ public record Command(String partition, long term, List<Condition> conditions, L
         length += change.roughBytes();
       } else if (mutation instanceof TaskChange change) {
         length += change.roughBytes();
+      } else if (mutation instanceof Mutation.PutUntil put) {
+        length += put.key().length() + put.value().length() + Long.BYTES + 1;
       }
     }
     return Math.toIntExact(length);
   }
 
-  private static void write(WireWriter wire, Mutation mutation) {
+  static void write(WireWriter wire, Mutation mutation) {
     if (mutation instanceof Mutation.Put put) {
       wire.int8(PUT).bytes(put.key()).bytes(put.value());
     } else if (mutation instanceof Mutation.PutExpiring put) {
@@ -153,6 +167,8 @@ public record Command(String partition, long term, List<Condition> conditions, L
       change.writeTo(wire);
     } else if (mutation instanceof TaskChange change) {
       change.writeTo(wire);
+    } else if (mutation instanceof Mutation.PutUntil put) {
+      wire.int8(PUT_UNTIL).bytes(put.key()).bytes(put.value()).int64(put.expiresMs()).bool(put.isLease());
     }
   }
 
@@ -199,7 +215,8 @@ public record Command(String partition, long term, List<Condition> conditions, L
    *
    * @param key of an entry; the id of a request for {@link #REPLIED}; a {@link RangeCondition} for {@link #UNCHANGED}
    * @param revision the one the key must have, {@link #ABSENT}, {@link #PRESENT}, {@link #REPLIED}, {@link
-   *     #UNCHANGED}, or the kind of an {@link OutboxCondition} or a {@link TaskCondition}, whose fields are the key
+   *     #UNCHANGED}, or the kind of an {@link OutboxCondition}, a {@link TaskCondition} or an {@link ImportMark}'s
+   *     condition, whose fields are the key
    */
   public record Condition(Buffer key, long revision) {
     /** The key must not exist. */
@@ -220,7 +237,7 @@ public record Command(String partition, long term, List<Condition> conditions, L
   /** One change of a partition's entries. */
   public sealed interface Mutation permits Mutation.Put, Mutation.PutExpiring, Mutation.PutLease, Mutation.StoreReply,
       Mutation.SetTimer, Mutation.RemoveTimer, Mutation.Drop, Mutation.Delete, Mutation.Clear, OutboxChange,
-      TaskChange {
+      TaskChange, Mutation.PutUntil {
     /** Writes a value. */
     record Put(Buffer key, Buffer value) implements Mutation {}
 
@@ -236,6 +253,15 @@ public record Command(String partition, long term, List<Condition> conditions, L
      * key. Any other write of the key, and its deletion, ends the lease and leaves those keys.
      */
     record PutLease(Buffer key, Buffer value, long ttlMs) implements Mutation {}
+
+    /**
+     * Writes a value or a lease that expires at a given time, so that several commands can give the same time. If that
+     * time has passed, removes what the expiry would have removed.
+     *
+     * @param expiresMs by the log's clock
+     * @param isLease as for {@link PutLease}
+     */
+    record PutUntil(Buffer key, Buffer value, long expiresMs, boolean isLease) implements Mutation {}
 
     /**
      * Stores the reply of the turn whose effects the command has, so that the same request is not run again.

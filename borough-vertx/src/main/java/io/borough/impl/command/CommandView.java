@@ -154,6 +154,9 @@ public final class CommandView {
       } else if (TaskCondition.isOne(condition)) {
         level = Math.max(level, FeatureLevel.MESSAGES);
         TaskCondition.of(condition);
+      } else if (ImportMark.isCondition(condition)) {
+        level = Math.max(level, FeatureLevel.MESSAGES);
+        ImportMark.revisionOf(condition);
       }
     }
     if (entries > RangeCondition.MAX_ENTRIES) {
@@ -172,6 +175,10 @@ public final class CommandView {
       }
       case Command.PUT_EXPIRING -> checkExpiring(wire, FeatureLevel.ENTRY_KINDS);
       case Command.PUT_LEASE -> checkExpiring(wire, FeatureLevel.LEASES);
+      case Command.PUT_UNTIL -> {
+        checkExpiring(wire, FeatureLevel.MESSAGES);
+        wire.bool();
+      }
       case Command.STORE_REPLY -> checkExpiring(wire, FeatureLevel.TURNS);
       case Command.SET_TIMER -> {
         wire.skip(wire.int32());
@@ -324,6 +331,8 @@ public final class CommandView {
           visitor.putExpiring(key, keyLength, other, otherLength, wire.int64());
         } else if (kind == Command.PUT_LEASE) {
           visitor.putLease(key, keyLength, other, otherLength, wire.int64());
+        } else if (kind == Command.PUT_UNTIL) {
+          visitor.putUntil(key, keyLength, other, otherLength, wire.int64(), wire.bool());
         } else if (kind == Command.STORE_REPLY) {
           visitor.storeReply(key, keyLength, other, otherLength, wire.int64());
         } else if (kind == Command.SET_TIMER) {
@@ -350,6 +359,12 @@ public final class CommandView {
     /** See {@link Mutation.PutLease}. By default visits it as any put that expires. */
     default void putLease(int key, int keyLength, int value, int valueLength, long ttlMs) throws E {
       putExpiring(key, keyLength, value, valueLength, ttlMs);
+    }
+
+    /** See {@link Mutation.PutUntil}. By default visits it as any put. */
+    default void putUntil(int key, int keyLength, int value, int valueLength, long expiresMs, boolean isLease)
+        throws E {
+      put(key, keyLength, value, valueLength);
     }
 
     /** See {@link Mutation.StoreReply}. By default refuses a command that has one. */

@@ -93,6 +93,7 @@ import io.borough.impl.message.RingMessages.RingReply;
 import io.borough.impl.message.StorageMessages.CompactRequest;
 import io.borough.impl.message.StorageMessages.DueTimers;
 import io.borough.impl.message.StorageMessages.DueTimersRequest;
+import io.borough.impl.message.StorageMessages.ExportOpen;
 import io.borough.impl.message.StorageMessages.PartitionsPage;
 import io.borough.impl.message.StorageMessages.PartitionsRequest;
 import io.borough.impl.message.StorageMessages.PropertyReply;
@@ -262,7 +263,8 @@ public enum MessageType {
   CHECKPOINTED(163, Checkpointed.class, null, Sender.NODE),
   UPLOAD_REQUEST(164, UploadRequest.class, Service.BACKUP, Sender.NODE),
   UPLOAD_STATE(165, UploadState.class, null, Sender.NODE),
-  ABANDON_UPLOAD(166, AbandonUpload.class, Service.BACKUP, Sender.NODE);
+  ABANDON_UPLOAD(166, AbandonUpload.class, Service.BACKUP, Sender.NODE),
+  EXPORT_OPEN(170, ExportOpen.class, Service.RAFT, Sender.CLUSTER);
 
   /**
    * The senders that a node accepts a message from, be it a request or a reply. Whether a sender is a client is known

@@ -236,6 +236,14 @@ public sealed interface StorageMessages extends RecordMessage {
     }
   }
 
+  /**
+   * Opens a scan of all that an export has of a partition; answered with the first {@link ScanPage}. The entries of its
+   * pages are {@link ExportItem}s.
+   *
+   * @param pageEntries most items of a page
+   */
+  record ExportOpen(ShardId shard, String partition, int pageEntries) implements StorageMessages {}
+
   /** Closes a scan that its client no longer reads. */
   record ScanClose(long scanId) implements StorageMessages {}
 

@@ -16,7 +16,8 @@ public enum Feature {
   LEASES(FeatureLevel.LEASES, "a lease"),
   EXPIRING_BLOBS(FeatureLevel.LEASES, "a blob with a time to live"),
   MESSAGES(FeatureLevel.MESSAGES, "a message or a task"),
-  BACKUPS(FeatureLevel.MESSAGES, "a backup");
+  BACKUPS(FeatureLevel.MESSAGES, "a backup"),
+  EXPORTS(FeatureLevel.MESSAGES, "an export or an import");
 
   private final int firstLevel;
   private final String description;

@@ -87,6 +87,22 @@ class LogFormatTest {
   }
 
   @Test
+  void theWritesOfAnImportAreTheseBytes() {
+    Mutation put = new Mutation.PutUntil(KEY, Buffer.buffer("v"), 258, true);
+    byte[] bytes = hex("01 00 00000001 70 00000000 00000002 0b 18 00000001 6b 00000001 76 0000000000000102 01");
+    EncodedMutations further = new EncodedMutations();
+    further.add(put);
+    assertThat(Command.of("p", new Mutation.Drop()).toBytes(further)).isEqualTo(bytes);
+    assertThat(Command.of("p", put).withFirst(new Mutation.Drop()).toBytes()).isEqualTo(bytes);
+    assertThat(CommandView.checked(bytes).level()).isEqualTo(10);
+
+    byte[] marked = hex("01 00 00000001 70 00000001 00000008 0000000000000102 fffffffffffffff7 00000000");
+    assertThat(new Command("p", 0, List.of(ImportMark.hasRevision(258)), List.of()).toBytes()).isEqualTo(marked);
+    assertThat(CommandView.checked(marked).level()).isEqualTo(10);
+    assertThat(ImportMark.ID + " " + ImportMark.AT_MS).isEqualTo("borough.import 253402214400000");
+  }
+
+  @Test
   void theChangesOfOutboxesAreTheseBytes() {
     Buffer message = Buffer.buffer("m");
     Map.of(new OutboxChange.Send("r", message, 258), "08 00000001 72 00000001 6d 0000000000000102",

@@ -1,5 +1,6 @@
 package io.borough.verticles.gateway.exchange;
 
+import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.impl.async.ForcedClose;
 import io.borough.impl.async.Ticker;
@@ -18,6 +19,7 @@ import io.vertx.core.http.HttpServerResponse;
 import io.vertx.core.http.HttpVersion;
 import io.vertx.core.json.JsonObject;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 
 /**
  * One request and its response, from the request's head to the end of the response or of the connection.
@@ -55,6 +57,7 @@ public final class HttpExchange {
   private long unwrittenBytes;
   private boolean ended;
   private Runnable onEnd;
+  private Consumer<BoroughException> onStall; // null unless the route answers a stall itself
   private Lease readAhead; // null unless reserveReadAhead has reserved something
 
   HttpExchange(OpenExchanges exchanges, HttpServerRequest request, long timeoutMs, Ticker ticker) {
@@ -248,6 +251,20 @@ public final class HttpExchange {
     return !response().ended() && (unwrittenBytes >= MAX_UNWRITTEN_BYTES || response().writeQueueFull());
   }
 
+  /** Leaves the response to a passed deadline or a stalled body to the route, which knows what it has written. */
+  public void onStall(Consumer<BoroughException> handler) {
+    onStall = handler;
+  }
+
+  /** Fails a request that has not made progress in time, or tells the handler of {@link #onStall} to do so. */
+  public void stalled(BoroughException cause) {
+    if (onStall == null) {
+      fail(cause);
+    } else {
+      onStall.accept(cause);
+    }
+  }
+
   /** Sends an error response if no response was started. */
   public void fail(Throwable cause) {
     HttpErrors.send(request, cause);
@@ -272,7 +289,7 @@ public final class HttpExchange {
   /** Sends a timeout when the deadline has passed and no response was started. */
   void checkDeadline(long nowNanos) {
     if (nowNanos - deadlineNanos > GRACE_NANOS && isOpen()) {
-      fail(timeoutCode.failure(timeoutCode == ErrorCode.TIMEOUT
+      stalled(timeoutCode.failure(timeoutCode == ErrorCode.TIMEOUT
           ? "no response within " + timeoutMs + " ms; the request may still be executed"
           : "no response within " + timeoutMs + " ms; nothing was written"));
     }

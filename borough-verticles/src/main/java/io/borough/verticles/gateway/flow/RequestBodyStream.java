@@ -77,7 +77,12 @@ public sealed class RequestBodyStream extends PullStream<Buffer, RequestBodyStre
    * @param now the time of the ticker
    */
   long waitedNanos(long now) {
-    return fetching && !isDone() ? waitedNanos + now - fetchNanos : 0;
+    return isWaitingForClient() ? waitedNanos + now - fetchNanos : 0;
+  }
+
+  /** Returns whether the reader wants a chunk that the client has not sent yet. Called on the gateway's context. */
+  public boolean isWaitingForClient() {
+    return fetching && !isDone();
   }
 
   /**
@@ -151,7 +156,8 @@ public sealed class RequestBodyStream extends PullStream<Buffer, RequestBodyStre
     }
   }
 
-  private void fail(Throwable cause) {
+  /** Fails the stream, if it has not ended. */
+  public void fail(Throwable cause) {
     if (!isDone()) {
       takeStart();
       arrived.clear();

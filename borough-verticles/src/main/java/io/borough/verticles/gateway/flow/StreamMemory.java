@@ -110,7 +110,7 @@ public final class StreamMemory {
     taken.stream().filter(room -> room.waited.applyAsLong(now) > HttpExchange.PATIENCE_NANOS).toList()
         .forEach(room -> {
           if (room.exchange.isOpen()) { // an upload, which can be told
-            room.exchange.fail(ErrorCode.OVERLOADED.failure(
+            room.exchange.stalled(ErrorCode.OVERLOADED.failure(
                 "others wait for this upload's memory, and too little of its body has come for 30 s"));
           } else {
             room.exchange.reset();

@@ -37,9 +37,12 @@ public final class PartitionRoutes {
   private final Route<Target> retry;
   private final Route<Target> tasks;
   private final Route<Target> task;
+  private final Route<Target> exports;
+  private final Route<Target> imports;
 
   public PartitionRoutes(BodyReader bodies, EntryRoutes entries, ScanRoute scans, BatchRoute batches,
-      MultiGetRoute manyReads, RequestRoute handlers, ListRoutes lists, OutboxRoutes messages, BlobRoutes blobs) {
+      MultiGetRoute manyReads, RequestRoute handlers, ListRoutes lists, OutboxRoutes messages, BlobRoutes blobs,
+      ExportRoutes transfers) {
     this.bodies = bodies;
     entry = route("/partitions/{p}/entries/{key}")
         .onGet(Permission.READ, Heeds.reading(Part.ENTITY_TAGS), entries::get)
@@ -73,6 +76,9 @@ public final class PartitionRoutes {
     tasks = route("/partitions/{p}/tasks").onGet(Permission.READ, Heeds.reading(), lists.tasks()::list);
     task = route("/partitions/{p}/tasks/{key}")
         .on(HttpMethod.DELETE, Permission.WRITE, Heeds.writing(), lists.tasks()::cancel);
+    exports = route("/partitions/{p}/export").on(HttpMethod.GET, Permission.READ, Heeds.reading(), transfers::export);
+    imports = route("/partitions/{p}/import")
+        .on(HttpMethod.POST, Permission.WRITE, Heeds.writing(Part.BODY), transfers::importBody);
   }
 
   private Route<Target> route(String pattern) {
@@ -119,7 +125,8 @@ public final class PartitionRoutes {
     }
     Route<Target> kind = path.is(KIND, "entries") ? range : path.is(KIND, "batch") ? batch
         : path.is(KIND, "reads") ? reads : path.is(KIND, "requests") ? requests
-        : path.is(KIND, "timers") ? timers : null;
+        : path.is(KIND, "timers") ? timers : path.is(KIND, "export") ? exports
+        : path.is(KIND, "import") ? imports : null;
     if (kind != null && path.size() == KIND + 1) {
       return kind;
     }

@@ -20,7 +20,7 @@ public final class RequestHeaders {
   }
 
   /** Returns whether a browser has sent a request other than GET or HEAD: it adds one of these headers. */
-  static boolean isFromBrowser(HttpServerRequest request) {
+  public static boolean isFromBrowser(HttpServerRequest request) {
     return request.headers().contains(HttpHeaders.ORIGIN) || request.headers().contains(SEC_FETCH_SITE);
   }
 

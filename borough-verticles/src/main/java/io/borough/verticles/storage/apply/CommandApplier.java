@@ -3,6 +3,7 @@ package io.borough.verticles.storage.apply;
 import io.borough.impl.command.Command.Condition;
 import io.borough.impl.command.CommandResult;
 import io.borough.impl.command.CommandView;
+import io.borough.impl.command.ImportMark;
 import io.borough.impl.command.OutboxChange;
 import io.borough.impl.command.OutboxCondition;
 import io.borough.impl.command.RangeCondition;
@@ -124,6 +125,9 @@ final class CommandApplier implements CommandView.Visitor<RocksDBException> {
   }
 
   private byte[] keyOf(Condition condition) {
+    if (ImportMark.isCondition(condition)) {
+      return KeyLayout.importMark(prefix);
+    }
     return condition.revision() == Condition.REPLIED ? KeyLayout.reply(prefix, condition.key())
         : KeyLayout.key(prefix, condition.key());
   }
@@ -189,7 +193,7 @@ final class CommandApplier implements CommandView.Visitor<RocksDBException> {
         continue;
       }
       long now = watched.get(keyOf(condition));
-      if (!condition.isMetBy(now)) {
+      if (ImportMark.isCondition(condition) ? now != ImportMark.revisionOf(condition) : !condition.isMetBy(now)) {
         return new CommandResult(CommandResult.Status.REFUSED, now);
       }
     }
@@ -277,17 +281,29 @@ final class CommandApplier implements CommandView.Visitor<RocksDBException> {
 
   @Override
   public void putExpiring(int key, int keyLength, int value, int valueLength, long ttlMs) throws RocksDBException {
-    putExpiring(key, keyLength, value, valueLength, ttlMs, false);
+    putExpiring(key, keyLength, value, valueLength, timeMs + Math.min(ttlMs, MAX_TTL_MS), false);
   }
 
   @Override
   public void putLease(int key, int keyLength, int value, int valueLength, long ttlMs) throws RocksDBException {
-    putExpiring(key, keyLength, value, valueLength, ttlMs, true);
+    putExpiring(key, keyLength, value, valueLength, timeMs + Math.min(ttlMs, MAX_TTL_MS), true);
   }
 
-  private void putExpiring(int key, int keyLength, int value, int valueLength, long ttlMs, boolean isLease)
+  @Override
+  public void putUntil(int key, int keyLength, int value, int valueLength, long expiresMs, boolean isLease)
       throws RocksDBException {
-    long expiresMs = timeMs + Math.min(ttlMs, MAX_TTL_MS);
+    if (expiresMs > timeMs) {
+      putExpiring(key, keyLength, value, valueLength, expiresMs, isLease);
+    } else if (isLease) {
+      byte[] first = stored(key, keyLength);
+      clear(first, KeyLayout.afterAll(first));
+    } else {
+      delete(key, keyLength);
+    }
+  }
+
+  private void putExpiring(int key, int keyLength, int value, int valueLength, long expiresMs, boolean isLease)
+      throws RocksDBException {
     byte[] stored = stored(key, keyLength);
     expiries.removePointer(db, batch, stored); // so that a key that is written again and again has one pointer
     expiries.add(batch, stored, expiresMs, isLease);
@@ -317,6 +333,7 @@ final class CommandApplier implements CommandView.Visitor<RocksDBException> {
     timers.removePointer(db, batch, stored);
     timers.add(batch, stored, dueMs);
     put(stored, dueMs, timer, timerLength);
+    watched.replace(stored, revision);
   }
 
   @Override
@@ -325,6 +342,7 @@ final class CommandApplier implements CommandView.Visitor<RocksDBException> {
     if (atMs == 0) {
       timers.removePointer(db, batch, stored);
       batch.delete(stored);
+      watched.replace(stored, Condition.ABSENT);
     } else {
       timers.remove(db, batch, stored, atMs);
     }
@@ -356,8 +374,10 @@ final class CommandApplier implements CommandView.Visitor<RocksDBException> {
 
   @Override
   public void clear(int from, int fromLength, int to, int toLength) {
-    byte[] first = stored(from, fromLength);
-    byte[] end = toLength < 0 ? KeyLayout.end(prefix, null) : stored(to, toLength);
+    clear(stored(from, fromLength), toLength < 0 ? KeyLayout.end(prefix, null) : stored(to, toLength));
+  }
+
+  private void clear(byte[] first, byte[] end) {
     if (Arrays.compareUnsigned(first, end) >= 0) {
       return; // crossed ends are an empty range, which RocksDB would refuse
     }

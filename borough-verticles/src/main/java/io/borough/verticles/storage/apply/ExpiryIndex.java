@@ -87,6 +87,11 @@ public final class ExpiryIndex {
     return nextMs;
   }
 
+  /** Returns whether the value of a pointer, which may be null, says that its entry is a lease. */
+  public static boolean isLease(byte[] pointerValue) {
+    return Arrays.equals(pointerValue, LEASE);
+  }
+
   /** Returns a key before which there is no pointer: who begins there passes over no removed ones. Any thread. */
   public byte[] from() {
     return from;
@@ -143,7 +148,7 @@ public final class ExpiryIndex {
         last = pointer;
         byte[] key = kind.pointedTo(pointer);
         if (!mayBeStale || expiryOf(db, key) == expiresMs) {
-          if (Arrays.equals(pointers.value(), LEASE)) {
+          if (isLease(pointers.value())) {
             changes.deleteRange(key, KeyLayout.afterAll(key));
           } else {
             changes.delete(key);

@@ -1,6 +1,7 @@
 package io.borough.verticles.storage.format;
 
 import io.borough.error.ErrorCode;
+import io.borough.impl.command.ImportMark;
 import io.borough.impl.message.StorageMessages.DueTimer;
 import io.borough.impl.message.StorageMessages.ReadResult;
 import io.borough.impl.topology.Arc;
@@ -192,6 +193,11 @@ public final class KeyLayout {
   /** Returns the stored key of a partition's timer; with an empty id, the first key that a timer of it may have. */
   public static byte[] timer(byte[] prefix, Buffer id) {
     return amongTimers(key(prefix, id));
+  }
+
+  /** Returns the stored key of a partition's {@link ImportMark}. */
+  public static byte[] importMark(byte[] prefix) {
+    return timer(prefix, Buffer.buffer(ImportMark.ID));
   }
 
   /**

@@ -79,6 +79,8 @@ public final class BoroughCommand {
         .addSubcommand(new ListCommands.AllPartitions())
         .addSubcommand(new OutboxCommand())
         .addSubcommand(new ListCommands.Drop())
+        .addSubcommand(new ExportCommands.Export())
+        .addSubcommand(new ExportCommands.Import())
         .addSubcommand(new ClusterCommands.Ring())
         .addSubcommand(new ClusterCommands.Nodes())
         .addSubcommand(new ClusterCommands.Shards())

@@ -12,6 +12,9 @@ import io.borough.error.RejectedException;
 import io.borough.impl.topology.FeatureLevel;
 import io.borough.options.BoroughOptions;
 import io.borough.options.RequestOptions;
+import io.borough.testing.BufferSink;
+import io.borough.testing.Futures;
+import io.borough.testing.ListStream;
 import io.borough.testing.LongTest;
 import io.borough.testing.ProcessTest;
 import io.borough.verticles.kit.ForkedCluster;
@@ -142,6 +145,8 @@ class RollingUpgradeTest {
       assertThatThrownBy(() -> await(errands(client, partition).begin(kind)), kind).as(kind).isInstanceOfSatisfying(
           RejectedException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.UNSUPPORTED));
     }
+    assertThat(List.of(partition.exportTo(new BufferSink()), partition.importFrom(new ListStream<>(List.of(), null))))
+        .map(Futures::failureCode).containsOnly(ErrorCode.UNSUPPORTED);
     assertThat(await(partition.list(new ScanOptions()))).isEmpty();
     assertThat(await(partition.timers(null, 1))).isEmpty();
   }

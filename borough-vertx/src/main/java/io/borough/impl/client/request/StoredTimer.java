@@ -142,7 +142,8 @@ public record StoredTimer(long dueMs, long everyMs, int failures, String lastFai
         Instant.ofEpochMilli(atMs));
   }
 
-  private long dueMs(long atMs) {
+  /** Returns when the timer was to run first, given the time beside it. */
+  public long dueMs(long atMs) {
     return dueMs == 0 ? atMs : dueMs;
   }
 

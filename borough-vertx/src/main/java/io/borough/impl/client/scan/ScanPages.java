@@ -19,12 +19,14 @@ import io.borough.impl.message.StorageMessages.ScanPage;
 import io.borough.impl.topology.BusId;
 import io.borough.impl.topology.ShardId;
 import io.borough.impl.transport.Messenger;
+import io.borough.impl.wire.WireMessage;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
@@ -48,6 +50,7 @@ public final class ScanPages implements PageSource {
   private final LongSupplier timeoutMs;
   private final Ticker ticker;
   private ShardId localShard; // null unless the scan is an actor's
+  private Function<ShardId, WireMessage> opener = this::opening;
   private BusId busId; // of the node with the snapshot, after the scan was opened
   private long scanId;
   private boolean closed;
@@ -75,6 +78,12 @@ public final class ScanPages implements PageSource {
   /** Makes a scan that is not open yet read this node's replica of a shard as it is. Returns this. */
   public ScanPages onOwnReplica(ShardId shard) {
     localShard = shard;
+    return this;
+  }
+
+  /** Makes a scan that is not open yet send another request than a {@link ScanOpen} to the leader. Returns this. */
+  public ScanPages openedBy(Function<ShardId, WireMessage> request) {
+    opener = request;
     return this;
   }
 
@@ -133,7 +142,7 @@ public final class ScanPages implements PageSource {
           .map(page -> opened(self, page));
     }
     return router.get()
-        .<ScanPage>call(partition, (shard, target) -> opening(shard), RetryPolicy.READ, null, remainingMs)
+        .<ScanPage>call(partition, (shard, target) -> opener.apply(shard), RetryPolicy.READ, null, remainingMs)
         .map(answer -> opened(answer.busId(), answer.reply()));
   }
 

@@ -1,0 +1,120 @@
+package io.borough.verticles.storage;
+
+import io.borough.error.BoroughException;
+import io.borough.error.ErrorCode;
+import io.borough.error.StorageException;
+import io.borough.impl.command.LogEntry;
+import io.borough.impl.message.ExportItem;
+import io.borough.impl.message.StorageMessages.ExportOpen;
+import io.borough.impl.message.StorageMessages.ScanEntry;
+import io.borough.impl.message.StorageMessages.ScanPage;
+import io.borough.impl.topology.BusId;
+import io.borough.verticles.storage.apply.ExpiryIndex;
+import io.borough.verticles.storage.format.KeyLayout;
+import io.borough.verticles.storage.format.OutboxLayout;
+import io.borough.verticles.storage.format.TaskLayout;
+import io.borough.verticles.storage.rocks.GuardedRocksDb;
+import io.borough.verticles.storage.rocks.RangeIterator;
+import io.vertx.core.buffer.Buffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Function;
+import org.rocksdb.ReadOptions;
+import org.rocksdb.RocksDB;
+import org.rocksdb.RocksDBException;
+import org.rocksdb.RocksIterator;
+
+/** One open export: gives the {@link ExportItem}s of a partition, all from one snapshot. It cannot seek. */
+final class ExportCursor extends SnapshotCursor {
+  private final int pageEntries;
+  private final int pageBytes;
+  private boolean summarized;
+  private boolean amongTimers;
+  private byte[] from; // the next stored key, of an entry or of a timer
+
+  /** Opens an export of the current state of the database; the parameters are those of a {@link ScanCursor}. */
+  ExportCursor(GuardedRocksDb database, ExportOpen request, int pageBytes, BusId owner,
+      Function<StorageException, BoroughException> onFailure) {
+    super(database, request.partition(), owner, onFailure);
+    this.pageEntries = Math.max(1, request.pageEntries());
+    this.pageBytes = pageBytes;
+    this.from = prefix();
+  }
+
+  @Override
+  boolean held() {
+    return false;
+  }
+
+  @Override
+  ScanPage read(RocksDB db, long id, Buffer seek) throws RocksDBException {
+    if (seek != null) {
+      throw ErrorCode.INVALID_ARGUMENT.failure("an export cannot seek");
+    }
+    try (ReadOptions options = new ReadOptions().setSnapshot(snapshot())) {
+      Page page = new Page(db, options);
+      if (!summarized) {
+        summarized = true;
+        page.items.add(page.summary().toItem());
+      }
+      if (!amongTimers && page.addRestOf(prefix())) {
+        amongTimers = true;
+        from = KeyLayout.amongTimers(prefix());
+      }
+      boolean last = amongTimers && page.addRestOf(KeyLayout.amongTimers(prefix()));
+      return new ScanPage(id, page.items, last);
+    }
+  }
+
+  /** Collects the items of one page. */
+  private final class Page {
+    private final RocksDB db;
+    private final ReadOptions options;
+    private final List<ScanEntry> items = new ArrayList<>();
+    private long bytes;
+
+    Page(RocksDB db, ReadOptions options) {
+      this.db = db;
+      this.options = options;
+    }
+
+    ExportItem.Summary summary() throws RocksDBException {
+      byte[] lag = db.get(options, KeyLayout.CLOCK_LAG_KEY);
+      return new ExportItem.Summary(lag == null ? 0 : LogEntry.timersMs(0, KeyLayout.int64(lag)),
+          OutboxLayout.numberOf(db.get(options, OutboxLayout.count(prefix()))),
+          OutboxLayout.numberOf(db.get(options, TaskLayout.count(prefix()))));
+    }
+
+    /** Adds the next records of the partition in one key space, and returns whether the page had space for all. */
+    boolean addRestOf(byte[] space) throws RocksDBException {
+      try (RangeIterator range = new RangeIterator(db, from, KeyLayout.afterAll(space), snapshot())) {
+        RocksIterator records = range.first();
+        for (; records.isValid() && items.size() < pageEntries; records.next()) {
+          byte[] key = records.key();
+          ScanEntry item = item(key, records.value());
+          if (bytes > 0 && bytes + bytes(item) > pageBytes) { // a page has at least one record, however large
+            break;
+          }
+          bytes += bytes(item);
+          items.add(item);
+          from = KeyLayout.after(key);
+        }
+        records.status(); // throws after a failure, which looks like the end of the range
+        return !records.isValid();
+      }
+    }
+
+    private ScanEntry item(byte[] key, byte[] stored) throws RocksDBException {
+      Buffer value = KeyLayout.userValue(stored);
+      long atMs = KeyLayout.expiresMs(stored);
+      ExportItem kind = amongTimers ? ExportItem.TIMER
+          : atMs != 0 && value.length() == 0 && isLease(key, atMs) ? ExportItem.LEASE : ExportItem.ENTRY;
+      return kind.item(KeyLayout.userKey(key), value, atMs);
+    }
+
+    /** Only its pointer tells a lease from another empty value that expires. */
+    private boolean isLease(byte[] key, long expiresMs) throws RocksDBException {
+      return ExpiryIndex.isLease(db.get(options, KeyLayout.Expiring.ENTRIES.pointer(expiresMs, key)));
+    }
+  }
+}

@@ -1,0 +1,125 @@
+package io.borough.verticles.storage;
+
+import io.borough.error.BoroughException;
+import io.borough.error.StorageException;
+import io.borough.impl.message.StorageMessages.ScanEntry;
+import io.borough.impl.message.StorageMessages.ScanPage;
+import io.borough.impl.topology.BusId;
+import io.borough.verticles.storage.format.KeyLayout;
+import io.borough.verticles.storage.rocks.GuardedRocksDb;
+import io.vertx.core.buffer.Buffer;
+import java.util.function.Function;
+import org.rocksdb.RocksDB;
+import org.rocksdb.RocksDBException;
+import org.rocksdb.Snapshot;
+
+/**
+ * What the {@link ScanRegistry} keeps of an open scan or export: a snapshot, its reader, and when it was used.
+ *
+ * <p>Each page has its own iterator. An iterator that is kept holds memory for as long as a reader pauses; a snapshot
+ * holds only disk space. Any thread; pages and the close exclude each other.
+ */
+abstract class SnapshotCursor {
+  /** The bytes of an entry in a page besides its key and value. */
+  private static final int ENTRY_OVERHEAD_BYTES = 16;
+
+  private final GuardedRocksDb database;
+  private final BusId owner;
+  private final Function<StorageException, BoroughException> onFailure;
+  private final byte[] prefix;
+  private final Snapshot snapshot;
+  private boolean closed;
+  private volatile long openedNanos;
+  private volatile long usedNanos;
+
+  /**
+   * Takes a snapshot of the current state of the database.
+   *
+   * @param onFailure called when a page could not be read; returns the failure for the reader
+   */
+  SnapshotCursor(GuardedRocksDb database, String partition, BusId owner,
+      Function<StorageException, BoroughException> onFailure) {
+    this.database = database;
+    this.owner = owner;
+    this.onFailure = onFailure;
+    prefix = KeyLayout.prefix(partition); // may throw, so it comes before the snapshot
+    snapshot = database.pin();
+  }
+
+  /** Returns whether the cursor stays open after its last page. */
+  abstract boolean held();
+
+  /** Reads what {@link #page} returns, from an open snapshot. */
+  abstract ScanPage read(RocksDB db, long id, Buffer seek) throws RocksDBException;
+
+  /** Returns the prefix of the partition's keys. */
+  final byte[] prefix() {
+    return prefix;
+  }
+
+  final Snapshot snapshot() {
+    return snapshot;
+  }
+
+  /** Returns the reader's bus id. */
+  final BusId owner() {
+    return owner;
+  }
+
+  final GuardedRocksDb database() {
+    return database;
+  }
+
+  /** Returns when a page was last requested or read. */
+  final long usedNanos() {
+    return usedNanos;
+  }
+
+  /** Returns when the cursor was opened. */
+  final long openedNanos() {
+    return openedNanos;
+  }
+
+  final void opened(long nanos) {
+    openedNanos = nanos;
+    usedNanos = nanos;
+  }
+
+  final void used(long nanos) {
+    usedNanos = nanos;
+  }
+
+  /**
+   * Reads the next page.
+   *
+   * @param seek the key to continue from, with the full limit; null to continue after the last page
+   * @return null when the cursor was closed meanwhile
+   */
+  final synchronized ScanPage page(long id, Buffer seek) {
+    if (closed) {
+      return null;
+    }
+    try {
+      return database.use("read a page of a scan", db -> read(db, id, seek));
+    } catch (StorageException e) {
+      throw onFailure.apply(e);
+    }
+  }
+
+  /** Returns the bytes that an entry counts as in a page. */
+  static long bytes(ScanEntry entry) {
+    return ENTRY_OVERHEAD_BYTES
+        + (entry.key() == null ? 0 : entry.key().length())
+        + (entry.value() == null ? 0 : entry.value().length());
+  }
+
+  /** Releases the snapshot, after a page that is being read. Returns true the first time. */
+  final synchronized boolean close() {
+    if (closed) {
+      return false;
+    }
+    closed = true;
+    database.release(snapshot);
+    return true;
+  }
+}

@@ -1,0 +1,186 @@
+package io.borough.verticles.cli;
+
+import io.borough.error.BoroughException;
+import io.borough.impl.client.export.ExportReader;
+import io.borough.info.ExportInfo;
+import io.borough.verticles.io.DurableFiles;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.http.HttpHeaders;
+import io.vertx.core.json.JsonObject;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.io.PushbackInputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.FileSystemException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Parameters;
+
+/** The commands that write a partition to a file, and read it from one. */
+final class ExportCommands {
+  private static final int CHUNK_BYTES = 64 * 1_024;
+
+  private ExportCommands() {}
+
+  /** A command with a file, or with a standard stream in its place. */
+  abstract static class FileCommand extends PartitionCommand {
+    @Parameters(index = "1", arity = "0..1", paramLabel = "FILE", description = {
+      "The export's file; stdout or stdin when omitted or -."
+    })
+    private Path file;
+
+    /** Returns the file, or null for the standard stream. */
+    final Path file() {
+      return file == null || file.toString().equals("-") ? null : file;
+    }
+
+    final RequestUri route(String name) {
+      return withTimeout(partition().segment(name.getBytes(StandardCharsets.US_ASCII)));
+    }
+
+    /** Says on stderr what the exported partition had that no export includes. */
+    final void warnOmitted(String command, JsonObject info) {
+      long messages = info.getLong("omittedMessages");
+      long tasks = info.getLong("omittedTasks");
+      if (messages > 0 || tasks > 0) {
+        console().warn("borough " + command, "the export does not include the messages (" + messages
+            + ") and the tasks (" + tasks + ") that partition " + info.getString("partition") + " had");
+      }
+    }
+
+    final void printCounts(JsonObject info) throws IOException {
+      print(info, "entries: " + info.getLong("entries") + ", timers: " + info.getLong("timers"));
+    }
+
+    final CommandException unusable(String action, FileSystemException e) {
+      String why = e instanceof NoSuchFileException ? "no such file or folder"
+          : e instanceof AccessDeniedException ? "permission denied" : e.getReason();
+      return new CommandException(ExitCodes.FAILED, "cannot " + action + " " + file + ": " + why, e);
+    }
+  }
+
+  /**
+   * Copies an export, and checks that it is intact and complete.
+   *
+   * @param source names the export in a failure
+   */
+  private static ExportInfo copyChecked(InputStream in, OutputStream out, String source)
+      throws IOException, CommandException {
+    ExportReader reader = new ExportReader(ExportReader.LARGEST);
+    byte[] chunk = new byte[CHUNK_BYTES];
+    try {
+      while (true) {
+        if (reader.next() != null) {
+          continue;
+        } else if (reader.isEnded()) {
+          return reader.info();
+        }
+        int count = in.read(chunk);
+        if (count < 0) {
+          reader.end();
+        } else {
+          out.write(chunk, 0, count);
+          reader.add(Buffer.buffer(count).appendBytes(chunk, 0, count));
+        }
+      }
+    } catch (BoroughException e) {
+      throw new CommandException(ExitCodes.FAILED,
+          e.code() + " (" + e.code().number() + "): " + source + ": " + e.getMessage(), e);
+    }
+  }
+
+  /** Writes a partition as lines of JSON. */
+  @Command(name = "export", description = {
+    "Writes a partition's entries, blobs and timers as lines of JSON, all of one moment.",
+    "Messages and tasks are not included; a warning counts them. FILE is replaced only by a complete export."
+  })
+  static final class Export extends FileCommand {
+    @Override
+    int run(GatewayClient gateway) throws IOException, CommandException {
+      InputStream lines = send(gateway, GatewayRequest.get(route("export"))).orFail().body();
+      JsonObject info;
+      try {
+        info = (file() == null ? write(lines, stdout()) : save(lines, file())).toJson();
+      } catch (FileSystemException e) {
+        throw unusable("write", e);
+      }
+      warnOmitted("export", info);
+      if (file() != null) {
+        printCounts(info);
+      }
+      return ExitCodes.DONE;
+    }
+
+    private static ExportInfo write(InputStream lines, OutputStream out) throws IOException, CommandException {
+      try (out) {
+        return copyChecked(lines, out, "the response");
+      }
+    }
+
+    /** Writes beside the file, which is replaced when the export is complete and on the disk. */
+    private static ExportInfo save(InputStream lines, Path file) throws IOException, CommandException {
+      if (Files.exists(file) && !Files.isRegularFile(file)) { // a pipe or a device must not be replaced
+        return write(lines, Files.newOutputStream(file));
+      }
+      Path target = Files.exists(file) ? file.toRealPath() : file.toAbsolutePath();
+      Path part = Files.createTempFile(target.getParent(), target.getFileName() + ".", ".part"); // for its owner alone
+      part.toFile().deleteOnExit(); // after Ctrl-C
+      try {
+        ExportInfo info = write(lines, Files.newOutputStream(part));
+        DurableFiles.sync(part);
+        DurableFiles.move(part, target);
+        return info;
+      } finally {
+        Files.deleteIfExists(part);
+      }
+    }
+  }
+
+  /** Stores an export in a partition. */
+  @Command(name = "import", description = {
+    "Stores what 'borough export' has written, of any partition of any cluster. A FILE is checked as a whole first.",
+    "Up to maxBatchBytes (4 MiB) replace the partition at once. More needs an empty partition, and is not atomic."
+  })
+  static final class Import extends FileCommand {
+    @Override
+    int run(GatewayClient gateway) throws IOException, CommandException {
+      JsonObject info;
+      try {
+        info = file() == null ? upload(gateway, stdin()) : upload(gateway, file());
+      } catch (FileSystemException e) {
+        throw unusable("read", e);
+      }
+      warnOmitted("import", info);
+      printCounts(info);
+      return ExitCodes.DONE;
+    }
+
+    private JsonObject upload(GatewayClient gateway, Path file) throws IOException, CommandException {
+      if (Files.isDirectory(file)) {
+        throw new FileSystemException(file.toString(), null, "it is a folder");
+      } else if (Files.isRegularFile(file)) { // a pipe can be read only once
+        try (InputStream in = Files.newInputStream(file)) {
+          copyChecked(in, OutputStream.nullOutputStream(), file.toString());
+        }
+      }
+      try (InputStream in = Files.newInputStream(file)) {
+        return upload(gateway, in);
+      }
+    }
+
+    private JsonObject upload(GatewayClient gateway, InputStream source) throws IOException, CommandException {
+      PushbackInputStream in = new PushbackInputStream(source);
+      int first = in.read(); // the deadline begins when the program before this one in a pipe has started
+      if (first >= 0) {
+        in.unread(first);
+      }
+      GatewayRequest request =
+          GatewayRequest.post(route("import")).header(HttpHeaders.CONTENT_TYPE, "application/x-ndjson").body(in);
+      return send(gateway, request).orFail().object();
+    }
+  }
+}

@@ -1,0 +1,201 @@
+package io.borough.impl.client.export;
+
+import io.borough.Payload;
+import io.borough.codec.BodyCodec;
+import io.borough.error.BoroughException;
+import io.borough.error.ErrorCode;
+import io.borough.error.Failures;
+import io.borough.error.RejectedException;
+import io.borough.impl.client.request.SizeLimits;
+import io.borough.impl.client.request.StoredTimer;
+import io.borough.impl.message.HandlerMessages.PayloadHeader;
+import io.borough.impl.message.HandlerMessages.PayloadParts;
+import io.borough.info.ExportInfo;
+import io.vertx.core.buffer.Buffer;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.List;
+
+/**
+ * Reads and checks an export whose bytes arrive in parts. It holds one line, and the parts that were not read yet.
+ *
+ * <p>An export is complete when {@link #next} has returned null after {@link #end}, and not before: a later line may
+ * still refute the earlier ones.
+ */
+public final class ExportReader {
+  /** The largest sizes that any node's options allow, for a reader that does not know the node. */
+  public static final SizeLimits LARGEST = new SizeLimits(64 * 1_024, 16 << 20, 16 << 20);
+
+  private static final int TIMER_CHARS = 2 << 20; // a body and headers of 64 KiB each, escaped and in many pairs
+
+  private final SizeLimits limits;
+  private final TextLines lines;
+  private ExportLine.Header header; // null before the first line
+  private byte[] lastKey; // of the last entry, lease or timer; null before the first entry and the first timer
+  private long entries;
+  private long timers;
+  private boolean hadEnd;
+
+  /** Creates a reader that refuses keys and values above these sizes. */
+  public ExportReader(SizeLimits limits) {
+    this.limits = limits;
+    this.lines = new TextLines(2 * limits.maxValueBytes() + TIMER_CHARS);
+  }
+
+  /** Takes the next bytes, which must not change afterwards. */
+  public void add(Buffer part) {
+    lines.add(part);
+  }
+
+  /** Notes that no more bytes come. */
+  public void end() {
+    lines.end();
+  }
+
+  /** Returns whether {@link #end} was called. */
+  public boolean isEnded() {
+    return lines.isEnded();
+  }
+
+  /** Returns the number of the line that {@link #next} has returned last, from 1 and with the empty lines. */
+  public long lineNumber() {
+    return lines.number();
+  }
+
+  /** Returns what the lines so far hold; there must have been a header. */
+  public ExportInfo info() {
+    return header.toInfo(entries, timers);
+  }
+
+  /**
+   * Returns the next line that is not blank, or null when all bytes so far are used up.
+   *
+   * @throws io.borough.error.RejectedException with the number of a line that is refused, or when the export is cut off
+   */
+  public ExportLine next() {
+    try {
+      for (String line = lines.next(); line != null; line = lines.next()) {
+        if (!line.isBlank()) {
+          return read(line);
+        }
+      }
+    } catch (IllegalArgumentException | RejectedException e) {
+      ErrorCode code = Failures.of(e).code();
+      throw code.failure("line " + lines.number() + (header == null && code == ErrorCode.INVALID_ARGUMENT
+          ? " is not the header of an export: " : ": ") + e.getMessage());
+    }
+    if (lines.isEnded() && !hadEnd) {
+      throw ErrorCode.INVALID_ARGUMENT.failure(header == null ? "the export is empty: it has not even a header"
+          : "the export is cut off after line " + lines.number() + ": its last line, of the type end, is missing");
+    }
+    return null;
+  }
+
+  private ExportLine read(String text) {
+    require(!hadEnd, "there is more text after the export's last line");
+    LineFields fields = new LineFields(text);
+    String type = fields.text("type");
+    if (header == null && !type.equals("header")) {
+      throw new IllegalArgumentException("it has the type " + LineFields.shown(type));
+    }
+    ExportLine line = switch (type) {
+      case "header" -> header(fields);
+      case "entry" -> entry(fields);
+      case "lease" -> new ExportLine.Lease(key(fields), fields.time("expires"));
+      case "timer" -> timer(fields);
+      case "end" -> end(fields);
+      default -> throw new IllegalArgumentException("the type " + LineFields.shown(type) + " is unknown");
+    };
+    fields.end();
+    return line;
+  }
+
+  private ExportLine header(LineFields fields) {
+    require(header == null, "it is a second header; the export before it is cut off");
+    require(fields.text("format").equals(ExportLine.FORMAT), "its format is not " + ExportLine.FORMAT);
+    long version = fields.number("version");
+    require(version >= 1, "there is no version 0");
+    if (version > ExportLine.VERSION) {
+      throw ErrorCode.FORMAT_TOO_NEW.failure("the export has version " + version
+          + ", and this release reads those up to " + ExportLine.VERSION);
+    }
+    header = new ExportLine.Header(SizeLimits.name(fields.text("partition")), fields.number("omittedMessages"),
+        fields.number("omittedTasks"));
+    return header;
+  }
+
+  private ExportLine entry(LineFields fields) {
+    Buffer key = key(fields);
+    Buffer value = fields.bytes("value");
+    refuse(limits.ofValue(value));
+    return new ExportLine.Entry(key, value, fields.has("expires") ? fields.time("expires") : 0);
+  }
+
+  private Buffer key(LineFields fields) {
+    require(timers == 0, "entries and leases must come before the timers");
+    Buffer key = fields.bytes("key");
+    refuse(limits.ofKey(key));
+    follow("key", key);
+    entries++;
+    return key;
+  }
+
+  /** The order shows a key that occurs twice, and where the keys of a lease end, without any memory. */
+  private void follow(String what, Buffer key) {
+    byte[] bytes = key.getBytes();
+    int order = lastKey == null ? 1 : Arrays.compareUnsigned(bytes, lastKey);
+    if (order <= 0) {
+      throw new IllegalArgumentException("its " + what + (order == 0 ? " is that of the line before"
+          : " is less than that of the line before; the lines must be sorted by its bytes"));
+    }
+    lastKey = bytes;
+  }
+
+  private ExportLine timer(LineFields fields) {
+    String id = fields.text("id");
+    refuse(StoredTimer.refusalOf(id));
+    if (timers++ == 0) {
+      lastKey = null;
+    }
+    follow("id", Buffer.buffer(id));
+    long everyMs = fields.has("everyMs") ? StoredTimer.every(Duration.ofMillis(fields.number("everyMs"))) : 0;
+    return new ExportLine.Timer(id, fields.time("due"), everyMs, payload(fields));
+  }
+
+  private static PayloadParts payload(LineFields fields) {
+    int kind = fields.has("kind") ? ExportLine.BODY_KINDS.indexOf(fields.text("kind")) : BodyCodec.KIND_NULL;
+    require(kind >= 0, "\"kind\" is none of " + ExportLine.BODY_KINDS);
+    String typeName = kind == BodyCodec.KIND_TYPED ? fields.text("class") : "";
+    Buffer body = kind == BodyCodec.KIND_NULL ? Buffer.buffer() : fields.bytes("body");
+    List<PayloadHeader> headers = fields.has("headers") ? fields.pairs("headers") : List.of();
+    Payload trial = Payload.of(body); // a payload that no caller could set would make the list of timers fail
+    trial.headers().clear();
+    headers.forEach(each -> trial.headers().add(each.name(), each.value()));
+    StoredTimer.of(trial, 0);
+    require(typeName.length() <= StoredTimer.MAX_PAYLOAD_BYTES, "\"class\" is too long");
+    if (kind != BodyCodec.KIND_TYPED) { // the application's codecs may be unknown here
+      BodyCodec.decodeKeepingText((byte) kind, typeName, body);
+    }
+    return new PayloadParts(kind, typeName, body, headers, List.of());
+  }
+
+  private ExportLine end(LineFields fields) {
+    long count = fields.number("count");
+    require(count == entries + timers,
+        "it counts " + count + " entries, leases and timers, but the export has " + (entries + timers));
+    hadEnd = true;
+    return new ExportLine.End(count);
+  }
+
+  private static void require(boolean holds, String otherwise) {
+    if (!holds) {
+      throw new IllegalArgumentException(otherwise);
+    }
+  }
+
+  private static void refuse(BoroughException refusal) {
+    if (refusal != null) {
+      throw refusal;
+    }
+  }
+}

@@ -1,0 +1,87 @@
+package io.borough.impl.client;
+
+import static io.borough.testing.Futures.await;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.borough.Partition;
+import io.borough.error.ErrorCode;
+import io.borough.impl.command.Command;
+import io.borough.impl.command.Command.Mutation;
+import io.borough.impl.command.CommandView;
+import io.borough.impl.message.ExportItem;
+import io.borough.impl.message.RaftMessages.WriteReply;
+import io.borough.impl.message.RaftMessages.WriteRequest;
+import io.borough.impl.message.Service;
+import io.borough.impl.message.StorageMessages.ScanPage;
+import io.borough.impl.topology.Ring;
+import io.borough.impl.transport.Inbound;
+import io.borough.options.BoroughOptions;
+import io.borough.testing.BufferSink;
+import io.borough.testing.Futures;
+import io.borough.testing.ListStream;
+import io.borough.testing.UnitTest;
+import io.vertx.core.buffer.Buffer;
+import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.junit.jupiter.api.Test;
+
+/** What an export and an import ask of a shard, in the cases that a single real node does not have. */
+@UnitTest
+class ExportCallsTest {
+  private static final Buffer KEY = Buffer.buffer("k");
+
+  private static void setLevel(AloneNode node, int level) {
+    Ring ring = node.client.routes().ring();
+    node.client.routes().setRing(
+        ring.withFeatureLevel(level, ring.nodes().stream().map(each -> each.withFeatureLevel(level)).toList()));
+  }
+
+  @Test
+  void belowLevel10NothingIsSentAndNothingIsRead() {
+    Queue<Inbound<?>> sent = new ConcurrentLinkedQueue<>();
+    try (AloneNode node = new AloneNode(new BoroughOptions())) {
+      node.serve(Service.RAFT, sent::add);
+      setLevel(node, 9);
+      Partition partition = node.client.partition("p");
+
+      assertThat(List.of(partition.exportTo(new BufferSink()),
+          partition.importFrom(new ListStream<>(List.of(), new IllegalStateException("read")))))
+          .map(Futures::failure).allSatisfy(failure -> {
+            assertThat(failure.code()).isEqualTo(ErrorCode.UNSUPPORTED);
+            assertThat(failure).hasMessageContaining("an export or an import needs feature level 10");
+          });
+      assertThat(sent).isEmpty();
+    }
+  }
+
+  /** After an outage a log's clock can be hours behind, and another cluster's is not. */
+  @Test
+  void anExportHasTheTimeOfDayAndAnOverloadedShardDelaysAnImport() {
+    Queue<byte[]> written = new ConcurrentLinkedQueue<>();
+    AtomicBoolean refused = new AtomicBoolean();
+    try (AloneNode node = new AloneNode(new BoroughOptions().setRequestTimeoutMs(60_000))) {
+      node.serve(Service.RAFT, request -> {
+        if (!(request.message() instanceof WriteRequest write)) {
+          request.reply(new ScanPage(1,
+              List.of(new ExportItem.Summary(3_600_000, 0, 0).toItem(), ExportItem.ENTRY.item(KEY, KEY, 1_000)), true));
+        } else if (CommandView.checked(write.command()).mutations() > 0 && !refused.getAndSet(true)) {
+          request.fail(ErrorCode.OVERLOADED.failure("refused on purpose"));
+        } else {
+          written.add(write.command());
+          request.reply(new WriteReply(1));
+        }
+      });
+      setLevel(node, 10);
+      BufferSink out = new BufferSink();
+
+      await(node.client.partition("p").exportTo(out));
+      await(node.client.partition("p").importFrom(new ListStream<>(List.of(Buffer.buffer(out.text())), null)));
+
+      assertThat(out.text()).contains("\"expires\":\"1970-01-01T01:00:01Z\"");
+      assertThat(written).last().isEqualTo(
+          Command.of("p", new Mutation.PutUntil(KEY, KEY, 1_000, false)).withFirst(new Mutation.Drop()).toBytes());
+    }
+  }
+}

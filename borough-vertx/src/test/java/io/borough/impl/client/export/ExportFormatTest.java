@@ -1,0 +1,156 @@
+package io.borough.impl.client.export;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.borough.error.ErrorCode;
+import io.borough.error.RejectedException;
+import io.borough.impl.client.request.SizeLimits;
+import io.borough.impl.message.HandlerMessages.PayloadHeader;
+import io.borough.impl.message.HandlerMessages.PayloadParts;
+import io.borough.testing.UnitTest;
+import io.vertx.core.buffer.Buffer;
+import java.nio.charset.Charset;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Objects;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Every later release imports the text of version 1, so a failure here is corrected in the product. */
+@UnitTest
+class ExportFormatTest {
+  private static final String HEADER = "{\"type\":\"header\",\"format\":\"borough-export\",\"version\":1,"
+      + "\"partition\":\"cart/ada\",\"omittedMessages\":2,\"omittedTasks\":1}\n";
+  private static final String VERSION_1 = HEADER + """
+      {"type":"entry","key":"","value":"gr\\u00fc\\u00df \\ud83d\\ude00\\t\\"\\\\\\r\\n"}
+      {"type":"entry","key":"a","valueBase64":"AP8=","expires":"2030-01-01T00:00:00.001Z"}
+      {"type":"lease","keyBase64":"YQA=","expires":"2030-01-01T00:00:00Z"}
+      {"type":"timer","id":"0","due":"2030-01-01T00:00:00Z"}
+      {"type":"timer","id":"1","due":"2030-01-01T00:00:00Z","everyMs":100,"kind":"bytes","bodyBase64":"AA=="}
+      {"type":"timer","id":"2","due":"2030-01-01T00:00:00Z","kind":"text","body":"","headers":[["a","1"],["a","2"]]}
+      {"type":"timer","id":"3","due":"2030-01-01T00:00:00Z","kind":"object","body":"{\\"n\\": 1.50}"}
+      {"type":"timer","id":"4","due":"2030-01-01T00:00:00Z","kind":"array","body":"[]"}
+      {"type":"timer","id":"5","due":"2030-01-01T00:00:00Z","kind":"typed","class":"shop.Item","body":"tea"}
+      {"type":"end","count":9}
+      """;
+  private static final long AT_MS = 1_893_456_000_000L;
+  private static final List<ExportLine> LINES = List.of(
+      new ExportLine.Header("cart/ada", 2, 1),
+      new ExportLine.Entry(Buffer.buffer(), Buffer.buffer("grüß 😀\t\"\\\r\n"), 0),
+      new ExportLine.Entry(Buffer.buffer("a"), Buffer.buffer(new byte[] {0, -1}), AT_MS + 1),
+      new ExportLine.Lease(Buffer.buffer("a\0"), AT_MS),
+      timer(0, 0, "", ""), timer(1, 100, "", "\0"),
+      timer(2, 0, "", "", new PayloadHeader("a", "1"), new PayloadHeader("a", "2")),
+      timer(3, 0, "", "{\"n\": 1.50}"), timer(4, 0, "", "[]"), timer(5, 0, "shop.Item", "tea"),
+      new ExportLine.End(9));
+
+  private static ExportLine timer(int kind, long everyMs, String type, String body, PayloadHeader... headers) {
+    return new ExportLine.Timer(Integer.toString(kind), AT_MS, everyMs,
+        new PayloadParts(kind, type, Buffer.buffer(body), List.of(headers), List.of()));
+  }
+
+  private static List<ExportLine> read(byte[] bytes, int partBytes) {
+    ExportReader reader = new ExportReader(new SizeLimits(8, 32, 1_024));
+    List<ExportLine> lines = new ArrayList<>();
+    for (int at = 0; !reader.isEnded(); at += partBytes) {
+      if (at < bytes.length) {
+        reader.add(Buffer.buffer(Arrays.copyOfRange(bytes, at, Math.min(bytes.length, at + partBytes))));
+      } else {
+        reader.end();
+      }
+      Stream.generate(reader::next).takeWhile(Objects::nonNull).forEach(lines::add);
+    }
+    return lines;
+  }
+
+  private static List<ExportLine> read(String text) {
+    return read(text.getBytes(UTF_8), 100_000);
+  }
+
+  @Test
+  void version1IsThisText() {
+    Buffer written = Buffer.buffer();
+    LINES.forEach(line -> ExportWriter.append(written, line));
+
+    assertThat(written).hasToString(VERSION_1);
+    assertThat(read(VERSION_1)).isEqualTo(LINES);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE", "UTF-32LE"})
+  void anExportIsReadHoweverItWasSavedAndHoweverItsBytesArrive(String charset) {
+    String unescaped = VERSION_1.replace("\\u00fc\\u00df \\ud83d\\ude00", "üß 😀");
+    for (String mark : List.of("", "\ufeff")) {
+      for (String lineEnd : List.of("\n", "\r\n", "\r", " \r\n\r\n\t\n")) {
+        byte[] bytes = (mark + unescaped.strip().replace("\n", lineEnd)).getBytes(Charset.forName(charset));
+        IntStream.of(1, 3, 100_000).forEach(partBytes -> assertThat(read(bytes, partBytes)).isEqualTo(LINES));
+      }
+    }
+  }
+
+  @Test
+  void anExportThatIsCutOffAnywhereIsRefused() {
+    for (int length = 0; length < VERSION_1.length() - 1; length++) {
+      String cut = VERSION_1.substring(0, length);
+      assertThatThrownBy(() -> read(cut), cut).isInstanceOf(RejectedException.class);
+    }
+    assertThatThrownBy(() -> read(HEADER)).hasMessageContaining("cut off after line 1");
+    assertThatThrownBy(() -> read(VERSION_1.replaceFirst(".*lease.*\n", "")))
+        .hasMessage("line 10: it counts 9 entries, leases and timers, but the export has 8");
+    assertThatThrownBy(() -> read(VERSION_1 + VERSION_1)).hasMessageStartingWith("line 12: there is more text");
+  }
+
+  @ParameterizedTest
+  @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
+      [1]                                                         | no JSON object
+      {'type':'entry' 'key':'c'}                                  | no JSON at column 17
+      {'type':'entry','key':'c','value':''},                      | no JSON at column
+      {'type':'entry','key':'c','value':''} {}                    | more text
+      {'type':'entry','key':'c'                                   | ends within
+      {'type':'entry','key':'c'}                                  | 'value' is missing
+      {'type':'entry','key':'c','value':1}                        | 'value' is not a string
+      {'type':'entry','key':'c','value':'','ttl':1}               | 'ttl' is unknown
+      {'type':'entry','key':'c','value':'','value':''}            | one too many
+      {'type':'entry','key':'c','value':'','valueBase64':''}      | both
+      {'type':'entry','key':'c','valueBase64':'!'}                | not Base64
+      {'type':'entry','key':'c','value':'\\ud800'}                | lone surrogate
+      {'type':'entry','key':'c','value':'','expires':'2030-01-01'} | no time with a zone
+      {'type':'entry','key':'b','value':''}                       | is that of the line before
+      {'type':'entry','key':'a','value':''}                       | must be sorted
+      {'type':'entry','key':'too long a key','value':''}          | at most 8
+      {'type':'lease','key':'c'}                                  | 'expires' is missing
+      {'type':'task'}                                             | 'task' is unknown
+      {'type':'header'}                                           | second header
+      {'type':'timer','id':''}                                    | 1 to 64 bytes
+      {'type':'timer','id':'t','everyMs':99}                      | 100 ms or more
+      {'type':'timer','id':'t','due':'1969-01-01T00:00:00Z'}      | 1970 to 9999
+      {'type':'timer','id':'t','due':'2030-01-01T00:00:00Z','kind':'xml'}                | none of
+      {'type':'timer','id':'t','due':'2030-01-01T00:00:00Z','kind':'array','body':'{}'}  | another kind
+      {'type':'timer','id':'t','due':'2030-01-01T00:00:00Z','headers':[['a',[1]],2]}     | pairs of strings
+      {'type':'timer','id':'t','due':'2030-01-01T00:00:00Z','headers':[['a']]}           | pairs of strings
+      """)
+  void aBrokenLineIsNamedByItsNumberWithItsFault(String line, String fault) {
+    String text = HEADER + "\r\n{'type':'entry','key':'b','value':''}\r\n" + line + "\n";
+
+    assertThatThrownBy(() -> read(text.replace('\'', '"'))).isInstanceOf(RejectedException.class)
+        .hasMessageStartingWith("line 4: ").hasMessageContaining(fault.replace('\'', '"'));
+  }
+
+  @Test
+  void otherBytesAndLaterVersionsAreRefusedByName() {
+    assertThatThrownBy(() -> read(VERSION_1.replace("\"version\":1", "\"version\":2,\"new\":0")))
+        .isInstanceOfSatisfying(RejectedException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.FORMAT_TOO_NEW));
+    assertThatThrownBy(() -> read("{\"key\":\"a\"}")).hasMessageStartingWith("line 1 is not the header of an export");
+    assertThatThrownBy(() -> read(VERSION_1.replace("\\u00fc", "ü").getBytes(ISO_8859_1), 100_000))
+        .hasMessage("line 2: it is not UTF-8 text");
+    assertThatThrownBy(() -> read(HEADER + " ".repeat(3 << 20))).hasMessageStartingWith("line 2: it has more than");
+  }
+}
