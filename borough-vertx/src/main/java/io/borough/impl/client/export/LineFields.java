@@ -11,11 +11,16 @@ import io.borough.impl.message.HandlerMessages.PayloadHeader;
 import io.vertx.core.buffer.Buffer;
 import java.io.IOException;
 import java.time.Instant;
+import java.time.OffsetDateTime;
+import java.time.format.DateTimeFormatter;
+import java.time.format.DateTimeFormatterBuilder;
 import java.time.format.DateTimeParseException;
+import java.time.format.ResolverStyle;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 
 /**
@@ -27,6 +32,9 @@ final class LineFields {
       .streamReadConstraints(StreamReadConstraints.builder().maxStringLength(Integer.MAX_VALUE).build()) // as the line
       .disable(JsonFactory.Feature.CANONICALIZE_FIELD_NAMES) // a shared table would keep the names of broken lines
       .build();
+  private static final DateTimeFormatter TIME = new DateTimeFormatterBuilder().parseCaseInsensitive()
+      .append(DateTimeFormatter.ISO_LOCAL_DATE_TIME).parseLenient().appendOffset("+HH", "Z") // also +0100 and +01:00
+      .toFormatter(Locale.ROOT).withResolverStyle(ResolverStyle.STRICT);
   private static final Instant LAST_TIME = Instant.parse("9999-12-31T23:59:59.999Z");
   private static final int MAX_FIELDS = 32;
   private static final int MAX_PAIRS = 64 * 1_024;
@@ -138,7 +146,7 @@ final class LineFields {
     String text = text(name);
     Instant time;
     try {
-      time = Instant.parse(text);
+      time = OffsetDateTime.parse(text.replace(' ', 'T'), TIME).toInstant();
     } catch (DateTimeParseException e) {
       throw new IllegalArgumentException(
           shown(name) + " is no time with a zone, such as 2030-01-31T12:00:00Z: " + shown(text), e);

@@ -96,6 +96,13 @@ class ExportFormatTest {
     }
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"2030-01-01 00:00:00Z", "2030-01-01T01:30:00+01:30", "2030-01-01T01:30:00+0130",
+      "2029-12-31T23:59:59.9991Z"})
+  void aTimeIsReadAsOtherProgramsWriteIt(String time) {
+    assertThat(read(VERSION_1.replace("2030-01-01T00:00:00Z", time))).isEqualTo(LINES);
+  }
+
   @Test
   void anExportThatIsCutOffAnywhereIsRefused() {
     for (int length = 0; length < VERSION_1.length() - 1; length++) {
@@ -123,6 +130,7 @@ class ExportFormatTest {
       {'type':'entry','key':'c','valueBase64':'!'}                | not Base64
       {'type':'entry','key':'c','value':'\\ud800'}                | lone surrogate
       {'type':'entry','key':'c','value':'','expires':'2030-01-01'} | no time with a zone
+      {'type':'lease','key':'c','expires':'2030-02-30T00:00:00Z'} | no time with a zone
       {'type':'entry','key':'b','value':''}                       | is that of the line before
       {'type':'entry','key':'a','value':''}                       | must be sorted
       {'type':'entry','key':'too long a key','value':''}          | at most 8
