@@ -20,6 +20,7 @@
   <modules>
     <module>borough-vertx</module>
     <module>borough-verticles</module>
+    <module>borough-verticles/s3</module>
     <module>borough-verticles/tools</module>
     <module>borough-verticles/junit5</module>
     <module>examples</module>
@@ -51,6 +52,7 @@
     <bouncycastle.version>1.87</bouncycastle.version>
     <!-- A node sends its tables to nodes of the release before: RocksSettings fixes their format. -->
     <rocksdb.version>11.8.1</rocksdb.version>
+    <awssdk.version>2.59.7</awssdk.version>
     <picocli.version>4.7.7</picocli.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <slf4j.version>2.0.20</slf4j.version>
@@ -100,6 +102,9 @@
     <awaitility.version>4.4.0</awaitility.version>
     <archunit.version>1.5.1</archunit.version>
     <opentelemetry.version>1.66.0</opentelemetry.version>
+    <s3proxy.version>3.3.0</s3proxy.version>
+    <!-- Its jar has 100 MB, which a build that runs no test against it does not download. -->
+    <s3proxy.skip>false</s3proxy.skip>
     <snakeyaml.version>2.7</snakeyaml.version>
     <!-- The last that runs on Java 17. -->
     <checkstyle.version>12.3.1</checkstyle.version>
@@ -172,6 +177,11 @@
       </dependency>
       <dependency>
         <groupId>io.borough</groupId>
+        <artifactId>borough-s3</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.borough</groupId>
         <artifactId>borough-tools</artifactId>
         <version>${project.version}</version>
       </dependency>
@@ -221,6 +231,21 @@
         <groupId>org.rocksdb</groupId>
         <artifactId>rocksdbjni</artifactId>
         <version>${rocksdb.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>software.amazon.awssdk</groupId>
+        <artifactId>s3</artifactId>
+        <version>${awssdk.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>software.amazon.awssdk</groupId>
+        <artifactId>sts</artifactId>
+        <version>${awssdk.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>software.amazon.awssdk</groupId>
+        <artifactId>url-connection-client</artifactId>
+        <version>${awssdk.version}</version>
       </dependency>
       <dependency>
         <groupId>info.picocli</groupId>
@@ -580,6 +605,7 @@
         <jmh.skipCompile>true</jmh.skipCompile>
         <maven.source.skip>true</maven.source.skip>
         <archive.skip>true</archive.skip>
+        <s3proxy.skip>true</s3proxy.skip>
       </properties>
     </profile>
     <profile>
@@ -601,6 +627,7 @@
       </activation>
       <properties>
         <archive.skip>true</archive.skip>
+        <s3proxy.skip>true</s3proxy.skip>
       </properties>
     </profile>
     <profile>

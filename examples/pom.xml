@@ -75,6 +75,11 @@
     </dependency>
     <dependency>
       <groupId>io.borough</groupId>
+      <artifactId>borough-s3</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.borough</groupId>
       <artifactId>borough-vertx</artifactId>
       <type>test-jar</type>
       <scope>test</scope>

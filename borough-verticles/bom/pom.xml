@@ -37,6 +37,11 @@
         <artifactId>borough-junit5</artifactId>
         <version>${project.version}</version>
       </dependency>
+      <dependency>
+        <groupId>io.borough</groupId>
+        <artifactId>borough-s3</artifactId>
+        <version>${project.version}</version>
+      </dependency>
     </dependencies>
   </dependencyManagement>
 

@@ -42,6 +42,13 @@
       <artifactId>bcpkix-jdk18on</artifactId>
       <optional>true</optional>
     </dependency>
+    <!-- For the distribution. Optional: only targets in S3 need the AWS SDK. -->
+    <dependency>
+      <groupId>io.borough</groupId>
+      <artifactId>borough-s3</artifactId>
+      <scope>runtime</scope>
+      <optional>true</optional>
+    </dependency>
     <!-- For the distribution and the tests. Optional: an application that runs the command brings its own logging. -->
     <dependency>
       <groupId>org.slf4j</groupId>

@@ -151,6 +151,15 @@ class ArchitectureTest {
         .should().dependOnClassesThat().resideInAPackage("org.rocksdb..").check(classes);
   }
 
+  /** The module is optional, and is found by its service alone. */
+  @Test
+  void onlyTheStoreInS3ImportsTheAwsSdkAndNobodyImportsThatStore() {
+    assertThat(classes.containPackage("io.borough.verticles.s3")).as("borough-s3 is on the class path").isTrue();
+    noClasses().that().resideOutsideOfPackage("io.borough.verticles.s3")
+        .should().dependOnClassesThat().resideInAnyPackage("software.amazon..", "io.borough.verticles.s3")
+        .check(classes);
+  }
+
   /** Two coordinators must plan the same, and a plan must be testable without a cluster. */
   @Test
   void thePlannerIsPure() {

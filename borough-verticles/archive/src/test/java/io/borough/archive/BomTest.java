@@ -24,7 +24,8 @@ class BomTest {
     assertThat(texts(bom, "groupId")).containsOnly("io.borough");
     assertThat(texts(bom, "version")).containsOnly(System.getProperty("borough.version"), "${project.version}");
     assertThat(texts(bom, "artifactId"))
-        .containsExactly("borough-bom", "borough-vertx", "borough-verticles", "borough-tools", "borough-junit5");
+        .containsExactly("borough-bom", "borough-vertx", "borough-verticles", "borough-tools", "borough-junit5",
+            "borough-s3");
   }
 
   private static List<String> texts(Document document, String tag) {

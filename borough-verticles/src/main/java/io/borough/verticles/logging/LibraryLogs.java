@@ -40,7 +40,10 @@ public enum LibraryLogs {
   HAZELCAST(
       new Default("com.hazelcast", Level.WARN),
       new Default("com.hazelcast.spi.impl.operationservice", Level.ERROR),
-      new Default("io.vertx.core.eventbus.impl.clustered.ClusteredEventBus", Level.ERROR));
+      new Default("io.vertx.core.eventbus.impl.clustered.ClusteredEventBus", Level.ERROR)),
+
+  /** The AWS SDK of borough-s3, which at DEBUG logs each request that it signs, with the session token. */
+  AWS_SDK(new Default("software.amazon.awssdk", Level.INFO));
 
   /** The system property that leaves all levels as they are when it is {@code false}. */
   static final String PROPERTY = "borough.quietLibraries";

@@ -1,0 +1,2 @@
+/** Tests of the target of backups. */
+package io.borough.verticles.backup.store;

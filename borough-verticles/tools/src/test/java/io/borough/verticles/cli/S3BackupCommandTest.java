@@ -1,0 +1,104 @@
+package io.borough.verticles.cli;
+
+import static io.borough.testing.Futures.await;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.borough.Borough;
+import io.borough.options.BackupOptions;
+import io.borough.testing.ProcessTest;
+import io.borough.verticles.kit.LocalCluster;
+import io.borough.verticles.kit.S3Server;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.json.JsonObject;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Random;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A node is backed up to S3Proxy, and restored from it, by the commands. */
+@ProcessTest
+class S3BackupCommandTest {
+  @RegisterExtension
+  static final S3Server SERVER = new S3Server(false);
+
+  private static final Buffer LARGE = Buffer.buffer("large");
+  private static final Buffer LATER = Buffer.buffer("later");
+
+  @TempDir
+  private Path folder;
+
+  @Test
+  void backupsToS3AreIncrementalArePrunedSurviveFailuresAndAreRestored() throws IOException {
+    String target = SERVER.uri("bucket/borough");
+    Path stored = SERVER.bucket("bucket").resolve("borough");
+    byte[] value = new byte[500_000];
+    new Random(1).nextBytes(value);
+    String secondId;
+
+    try (LocalCluster cluster = new LocalCluster(folder.resolve("old")).withShards(1)) {
+      Borough node =
+          cluster.add(cluster.options(0).setHttpPort(0).setBackup(new BackupOptions().setTo(target).setKeep(1)));
+      cluster.awaitSettled();
+      String url = "http://127.0.0.1:" + await(node.ring()).nodes().get(0).httpPort();
+      assertFails(Run.of("backup", "--url", url), "s3://bucket/borough: there is no bucket bucket");
+
+      Files.createDirectory(SERVER.bucket("bucket"));
+      await(node.partition("p").put(LARGE, Buffer.buffer(value)));
+      JsonObject first = backUp(url);
+      List<Path> ofFirst = filesIn(stored);
+      SERVER.set("aws.secretAccessKey", S3Server.SECRET + "-wrong");
+      assertFails(Run.of("backup", "--url", url), "the secret access key is wrong");
+      assertFails(restore(target), "the secret access key is wrong");
+      assertThat(filesIn(stored)).isEqualTo(ofFirst);
+
+      SERVER.set("aws.secretAccessKey", S3Server.SECRET);
+      assertThat(Run.of("backup", "verify", "--from", target).out()).contains(first.getString("id"), " 0 problems");
+      await(node.partition("p").put(LATER, LATER));
+      JsonObject second = backUp(url);
+      secondId = second.getString("id");
+
+      assertThat(first.getLong("addedBytes")).isGreaterThan(value.length);
+      assertThat(second.getLong("addedBytes")).isLessThan(value.length / 2);
+      assertThat(filesIn(stored.resolve("backups"))).containsExactly(stored.resolve("backups/" + secondId + ".json"));
+      assertThat(filesIn(stored.resolve("files/" + first.getString("id")))).as("what the second shares")
+          .isNotEmpty().hasSizeLessThan(ofFirst.size() - 1);
+    }
+
+    assertFails(restore(SERVER.uri("missing/borough")), "there is no bucket missing");
+    assertThat(Run.of("backups", "--from", target).out()).contains(secondId);
+    assertThat(Run.of("backup", "verify", "--from", target).out()).contains(secondId, " 0 problems");
+    Run restored = restore(target);
+    assertThat(restored.out()).as(restored.err()).contains(secondId);
+    try (LocalCluster cluster = new LocalCluster(folder.resolve("new"))) {
+      Borough node = cluster.add(cluster.options(0));
+      assertThat(await(node.partition("p").get(LARGE)).getBytes()).isEqualTo(value);
+      assertThat(await(node.partition("p").get(LATER))).isEqualTo(LATER);
+    }
+  }
+
+  private static JsonObject backUp(String url) {
+    Run run = Run.of("backup", "--url", url, "-o", "json");
+    assertThat(run.exitCode()).as(run.err()).isZero();
+    return new JsonObject(run.out());
+  }
+
+  private Run restore(String from) {
+    return Run.of("restore", "--from", from, "--data", folder.resolve("new/node-0").toString());
+  }
+
+  private static void assertFails(Run run, String cause) {
+    assertThat(run.exitCode()).isNotZero();
+    assertThat(run.err()).contains(cause).doesNotContain(S3Server.SECRET);
+  }
+
+  private static List<Path> filesIn(Path root) throws IOException {
+    try (Stream<Path> paths = Files.walk(root)) {
+      return paths.filter(Files::isRegularFile).sorted().toList();
+    }
+  }
+}
