@@ -12,6 +12,7 @@ import java.util.regex.Pattern;
 /** Finds the store that a user has named. */
 public final class BackupStores {
   private static final Pattern SCHEME = Pattern.compile("([A-Za-z][A-Za-z0-9+.-]+):/.*", Pattern.DOTALL);
+  private static final Pattern WITHOUT_SLASHES = Pattern.compile("(?is)(s3|file):(?!/).*");
 
   private BackupStores() {}
 
@@ -48,6 +49,8 @@ public final class BackupStores {
     Matcher scheme = SCHEME.matcher(target);
     if (target.isEmpty()) {
       throw new IllegalArgumentException("is empty");
+    } else if (WITHOUT_SLASHES.matcher(target).matches()) { // it would be a folder on the node's own disk
+      throw new IllegalArgumentException("a URI has two slashes after its colon, as s3://bucket/prefix has");
     } else if (!scheme.matches()) {
       return Path.of(target).toAbsolutePath().normalize();
     }

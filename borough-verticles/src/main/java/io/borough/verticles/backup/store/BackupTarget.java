@@ -118,12 +118,15 @@ public final class BackupTarget implements AutoCloseable {
     put(file.object(), file.bytes(), content);
   }
 
-  /** Writes a manifest, provided that the store has all its files. */
+  /**
+   * Writes a manifest, provided that the store has all its files. They are looked for afterwards too, because a later
+   * attempt may have pruned them meanwhile.
+   */
   public void complete(Manifest manifest) {
     Map<String, Long> stored = list(BackupId.FILES);
     for (Manifest.Shard shard : manifest.shards()) {
       for (BackupFile file : shard.files()) {
-        if (stored.getOrDefault(file.object(), -1L) != file.bytes()) {
+        if (!isIn(stored, file)) {
           throw ErrorCode.BACKUP_FAILED.failure("node " + shard.node() + " has uploaded " + file.object() + ", which "
               + store + " does not have here: backup.to must name the same place on all nodes");
         }
@@ -134,14 +137,28 @@ public final class BackupTarget implements AutoCloseable {
       throw ErrorCode.BACKUP_FAILED.failure("a manifest cannot list " + manifest.files().size() + " files");
     }
     put(manifest.id().manifest(), bytes.length, () -> new ByteArrayInputStream(bytes));
+    if (!areIn(list(BackupId.FILES), manifest)) {
+      delete(manifest.id().manifest());
+      throw ErrorCode.BACKUP_FAILED.failure(store + " does not have the files of backup " + manifest.id()
+          + " any more");
+    }
+  }
+
+  private static boolean areIn(Map<String, Long> stored, Manifest manifest) {
+    return manifest.files().stream().allMatch(file -> isIn(stored, file));
+  }
+
+  private static boolean isIn(Map<String, Long> stored, BackupFile file) {
+    return stored.getOrDefault(file.object(), -1L) == file.bytes();
   }
 
   /**
    * Deletes all but some of the complete backups up to one, and the files of earlier attempts that no remaining backup
-   * has. Later attempts and other clusters are left alone.
+   * has. A backup that lacks a file does not count. Later attempts and other clusters are left alone.
    */
   public void prune(BackupId newest, int keep) {
     Set<String> spared = new HashSet<>();
+    Map<String, Long> stored = list(BackupId.FILES);
     int complete = 0;
     for (BackupId id : idsLike(newest)) {
       if (complete == keep) {
@@ -152,12 +169,13 @@ public final class BackupTarget implements AutoCloseable {
       spared.add(id.manifest());
       if (manifest != null) {
         spared.addAll(objectsOf(manifest));
-        complete += id.number() <= newest.number() ? 1 : 0;
+        complete += id.number() <= newest.number() && areIn(stored, manifest) ? 1 : 0;
       } else if (id.equals(newest)) {
         throw ErrorCode.BACKUP_FAILED.failure(describe(id.manifest()) + " was written, and cannot be read");
       }
     }
-    for (String prefix : List.of(BackupId.MANIFESTS, BackupId.FILES)) {
+    // The last pass finds a manifest that a deposed coordinator has written while its files were still there.
+    for (String prefix : List.of(BackupId.MANIFESTS, BackupId.FILES, BackupId.MANIFESTS)) {
       for (String name : list(prefix).keySet()) {
         BackupId owner = BackupId.ofAny(name);
         if (newest.isOfSameCluster(owner) && owner.number() < newest.number() && !spared.contains(name)) {

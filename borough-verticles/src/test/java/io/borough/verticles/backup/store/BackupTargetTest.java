@@ -11,11 +11,13 @@ import io.borough.impl.topology.ShardId;
 import io.borough.testing.UnitTest;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.lang.reflect.Proxy;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -154,6 +156,50 @@ class BackupTargetTest {
     assertThat(notes).exists();
   }
 
+  @Test
+  void aBackupThatLacksAFileTakesNoPlaceOfAnIntactOne() throws IOException {
+    BackupId intact = complete(CLUSTER, 1, upload(CLUSTER, 1, "intact"));
+    BackupFile lost = upload(CLUSTER, 2, "lost");
+    BackupId lacking = complete(CLUSTER, 2, lost);
+    Files.delete(folder.resolve(lost.object()));
+    BackupId newest = complete(CLUSTER, 3, upload(CLUSTER, 3, "newest"));
+
+    target.prune(newest, 2);
+
+    assertThat(target.ids()).containsExactly(intact, lacking, newest);
+  }
+
+  @Test
+  void aDeposedCoordinatorLeavesNoManifestOfFilesThatItsSuccessorHasPruned() {
+    Manifest late = manifest(CLUSTER, 1, upload(CLUSTER, 1, "late"));
+    BackupId newest = complete(CLUSTER, 2, upload(CLUSTER, 2, "newest"));
+
+    assertThatThrownBy(() -> before("put", () -> target.prune(newest, 7)).complete(late))
+        .hasMessageContaining("does not have");
+    assertThat(target.ids()).containsExactly(newest);
+
+    upload(CLUSTER, 1, "late");
+    AtomicBoolean first = new AtomicBoolean(true);
+    before("delete", () -> {
+      if (first.getAndSet(false)) {
+        target.complete(late);
+      }
+    }).prune(newest, 7);
+    assertThat(target.ids()).containsExactly(newest);
+  }
+
+  /** Returns the target as another node has it, which pauses before each call of a method while something happens. */
+  private BackupTarget before(String call, Runnable meanwhile) {
+    BackupStore store = BackupStores.open("backup.to", folder.toString());
+    return new BackupTarget((BackupStore) Proxy.newProxyInstance(getClass().getClassLoader(),
+        new Class<?>[] {BackupStore.class}, (proxy, method, arguments) -> {
+          if (method.getName().equals(call)) {
+            meanwhile.run();
+          }
+          return method.invoke(store, arguments);
+        }));
+  }
+
   /** A pruner may be paused for as long as it likes, so an attempt must not rely on what one could still delete. */
   @Test
   void anAttemptSharesOnlyWhatALatePrunerSpares() {
@@ -185,7 +231,7 @@ class BackupTargetTest {
 
   @Test
   void aTargetThatCannotBeMeantIsRefusedByItsOption() {
-    for (String bad : List.of("ftp://host/x", "file://host/x", "s3://a b", "")) {
+    for (String bad : List.of("ftp://host/x", "file://host/x", "s3://a b", "s3:bucket/prefix", "")) {
       assertThatThrownBy(() -> BackupStores.open("backup.to", bad)).hasMessageStartingWith("backup.to: ");
     }
     assertThatThrownBy(new BackupTarget(BackupStores.open("--from", folder + "/not-mounted/backups"))::ids)
