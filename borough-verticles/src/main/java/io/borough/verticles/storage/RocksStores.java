@@ -112,10 +112,12 @@ public final class RocksStores implements ShardStores, AutoCloseable, MetricSour
     settings.tables().ensureWhole(checkpoint);
   }
 
-  /** Verifies each block of a file of a checkpoint, if it is a table. Fails as {@link #verify} does. */
+  /** Verifies a file of a checkpoint, if it is a table or the list of the tables. Fails as {@link #verify} does. */
   public void verifyFile(Path file) {
     if (file.getFileName().toString().endsWith(".sst")) {
       settings.tables().verify(file);
+    } else if (file.getFileName().toString().startsWith("MANIFEST-")) {
+      settings.tables().verifyList(file);
     }
   }
 

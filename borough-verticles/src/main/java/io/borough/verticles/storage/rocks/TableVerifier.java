@@ -11,16 +11,20 @@ import java.nio.file.attribute.BasicFileAttributes;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.concurrent.locks.ReadWriteLock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.rocksdb.BlockBasedTableConfig;
 import org.rocksdb.BloomFilter;
 import org.rocksdb.Cache;
 import org.rocksdb.LRUCache;
 import org.rocksdb.Options;
+import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.SstFileReader;
 
@@ -33,6 +37,7 @@ import org.rocksdb.SstFileReader;
 public final class TableVerifier implements AutoCloseable {
   private static final long REMEMBERED_NANOS = TimeUnit.HOURS.toNanos(1);
   private static final int MAX_REMEMBERED = 65_536;
+  private static final int OPEN_FILES = 20; // the least that RocksDB takes; by default it opens all tables
 
   private final Cache cache = new LRUCache(0); // of its own and empty, so that every block is read from the disk
   private final BloomFilter filters = new BloomFilter();
@@ -67,12 +72,35 @@ public final class TableVerifier implements AutoCloseable {
    * @throws io.borough.error.UnavailableException {@code STOPPED} when this verifier is closed
    */
   public long verify(Path table) {
+    return whileOpen(() -> read(table));
+  }
+
+  /**
+   * Verifies that RocksDB's manifest in a checkpoint names exactly the tables beside it. RocksDB takes a manifest with
+   * a damaged end for that of an earlier state. Fails as {@link #verify} does.
+   */
+  public void verifyList(Path manifest) {
+    Set<String> listed = whileOpen(() -> {
+      try (Options few = new Options(options).setMaxOpenFiles(OPEN_FILES);
+          RocksDB db = RocksDB.openReadOnly(few, manifest.getParent().toString())) {
+        return db.getLiveFilesMetaData().stream().map(GuardedRocksDb::nameOf).collect(Collectors.toSet());
+      } catch (RocksDBException e) {
+        throw RocksFailures.ofOpening(e, "cannot verify " + manifest);
+      }
+    });
+    if (!listed.equals(tablesIn(manifest.getParent()).stream().map(table -> table.getFileName().toString())
+        .collect(Collectors.toSet()))) {
+      throw ErrorCode.CORRUPT_DATA.failure(manifest + " is damaged: it does not list the tables beside it");
+    }
+  }
+
+  private <T> T whileOpen(Supplier<T> reading) {
     use.readLock().lock();
     try {
       if (closed) {
         throw ErrorCode.STOPPED.failure("this node's stores are closed");
       }
-      return read(table);
+      return reading.get();
     } finally {
       use.readLock().unlock();
     }
@@ -112,16 +140,27 @@ public final class TableVerifier implements AutoCloseable {
 
   /** Verifies the tables of a folder that were not verified within the last hour. Fails as {@link #verify} does. */
   public void ensureWhole(Path folder) {
-    try (Stream<Path> files = Files.list(folder)) {
-      List<Path> tables = files.filter(file -> file.getFileName().toString().endsWith(".sst")).toList();
-      for (Path table : tables) {
+    try {
+      for (Path table : tablesIn(folder)) {
         if (!isRemembered(table)) {
           verify(table);
         }
       }
     } catch (IOException e) {
-      throw (StorageException) ErrorCode.STORAGE_FAILED.failure("cannot list " + folder + ": " + e, e);
+      throw unlisted(folder, e);
     }
+  }
+
+  private static List<Path> tablesIn(Path folder) {
+    try (Stream<Path> files = Files.list(folder)) {
+      return files.filter(file -> file.getFileName().toString().endsWith(".sst")).toList();
+    } catch (IOException e) {
+      throw unlisted(folder, e);
+    }
+  }
+
+  private static StorageException unlisted(Path folder, IOException e) {
+    return (StorageException) ErrorCode.STORAGE_FAILED.failure("cannot list " + folder + ": " + e, e);
   }
 
   private void remember(Path table) throws IOException {
