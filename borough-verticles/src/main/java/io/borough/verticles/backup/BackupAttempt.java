@@ -37,6 +37,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 
 /**
  * One attempt at a backup, from the cut of all shards to the uploaded files.
@@ -54,6 +55,8 @@ final class BackupAttempt {
 
   private static final long HOLD_MS = 5_000; // the time for one step
   private static final long CHECKPOINT_MS = 8_000; // within one step of the hold
+  private static final long RENEWAL_MS = MessageHold.MAX_MS - CHECKPOINT_MS; // a hold that is older is renewed
+  private static final int CHECKPOINTS_AT_ONCE = 24; // few enough for one node within CHECKPOINT_MS
   private static final long QUESTION_MS = 10_000;
   private static final Backoff POLLS = new Backoff(10, 250);
 
@@ -65,6 +68,7 @@ final class BackupAttempt {
   private final BackupId id;
   private final Map<NodeId, Integer> failures;
   private final Map<ShardId, NodeId> sources = new HashMap<>();
+  private final Map<ShardId, Integer> steps = new HashMap<>(); // of the hold: the last that each shard has logged
   private final Map<ShardId, Checkpointed> applied = new HashMap<>();
   private final Map<NodeId, UploadState> uploads = new HashMap<>();
   private boolean ended;
@@ -126,16 +130,32 @@ final class BackupAttempt {
   }
 
   private Future<?> cut() {
-    Map<ShardId, Integer> steps = new HashMap<>(); // the last that each shard has logged
     Map<ShardId, Long> indexes = new HashMap<>();
-    return forEachShard(shard -> hold(shard, steps, MessageHold.MAX_MS))
+    return forEachShard(shard -> hold(shard, MessageHold.MAX_MS))
         .compose(held -> forEachShard(shard ->
-            hold(shard, steps, MessageHold.MAX_MS).onSuccess(index -> indexes.put(shard.shard(), index))))
-        .compose(renewed -> forEachShard(shard -> checkpoint(shard, indexes.get(shard.shard()))))
+            hold(shard, MessageHold.MAX_MS).onSuccess(index -> indexes.put(shard.shard(), index))))
+        .compose(renewed -> checkpoints(shards(), indexes, nextRenewal()))
         .transform(made -> forEachShard(shard ->
-                steps.containsKey(shard.shard()) ? hold(shard, steps, 0) : Future.succeededFuture())
+                steps.containsKey(shard.shard()) ? hold(shard, 0) : Future.succeededFuture())
             .transform(released -> made.failed() ? Future.failedFuture(made.cause())
                 : released.failed() ? Future.failedFuture(released.cause()) : Future.succeededFuture()));
+  }
+
+  /** Makes some checkpoints at a time, and renews the holds in between, since many shards take longer than one hold. */
+  private Future<?> checkpoints(List<RingShard> rest, Map<ShardId, Long> indexes, Deadline renewal) {
+    if (rest.isEmpty()) {
+      return Future.succeededFuture();
+    } else if (renewal.hasPassed()) {
+      return forEachShard(shard -> hold(shard, MessageHold.MAX_MS))
+          .compose(renewed -> checkpoints(rest, indexes, nextRenewal()));
+    }
+    int count = Math.min(CHECKPOINTS_AT_ONCE, rest.size());
+    return Future.join(rest.stream().limit(count).map(shard -> checkpoint(shard, indexes.get(shard.shard()))).toList())
+        .compose(made -> checkpoints(rest.subList(count, rest.size()), indexes, renewal));
+  }
+
+  private Deadline nextRenewal() {
+    return Deadline.after(messenger.ticker(), RENEWAL_MS);
   }
 
   private Future<?> forEachShard(Function<RingShard, Future<?>> step) {
@@ -143,7 +163,7 @@ final class BackupAttempt {
   }
 
   /** Logs the next step of a shard's hold, and returns the index of its entry. */
-  private Future<Long> hold(RingShard shard, Map<ShardId, Integer> steps, int forMs) {
+  private Future<Long> hold(RingShard shard, int forMs) {
     MessageHold hold = new MessageHold(ring.epoch(), steps.getOrDefault(shard.shard(), -1) + 1, forMs);
     return router.<MessagesHeld>callAt(shard.arcStart(), (at, busId) -> new HoldMessages(at, hold), RetryPolicy.WRITE,
         HOLD_MS).map(held -> {
@@ -204,10 +224,11 @@ final class BackupAttempt {
 
   private Manifest manifest(Manifest former, long timeMs) {
     List<BackupFile> files = uploads.values().stream().flatMap(state -> state.files().stream()).toList();
+    Map<ShardId, List<BackupFile>> byShard = files.stream().collect(Collectors.groupingBy(BackupFile::shard));
     List<Manifest.Shard> shards = new ArrayList<>();
     for (RingShard row : shards()) {
-      List<BackupFile> own = files.stream().filter(file -> file.shard().equals(row.shard())).toList();
-      if (own.isEmpty()) {
+      List<BackupFile> own = byShard.get(row.shard());
+      if (own == null) {
         throw ErrorCode.UNAVAILABLE.failure("the checkpoint of shard " + row.shard() + " was lost before its upload");
       }
       shards.add(

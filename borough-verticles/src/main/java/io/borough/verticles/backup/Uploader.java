@@ -52,14 +52,17 @@ final class Uploader {
     private final BackupId id;
     private final Path folder;
     private final CheckpointUpload upload;
+    private final Future<?> created; // its folder
     private Future<?> checkpoints; // of all that were begun
     private Future<List<BackupFile>> files; // null until the upload has begun
     private Deadline silence;
 
-    Attempt(BackupId id, Path folder, CheckpointUpload upload) {
+    Attempt(BackupId id, Path folder, Future<?> created, CheckpointUpload upload) {
       this.id = id;
       this.folder = folder;
       this.upload = upload;
+      this.created = created;
+      this.checkpoints = created;
     }
   }
 
@@ -86,9 +89,9 @@ final class Uploader {
     Attempt attempt = current;
     attempt.silence = Deadline.after(messenger.ticker(), SILENCE_MS);
     CheckpointRequest request = new CheckpointRequest(cut, attempt.folder.resolve(cut.shard().toString()).toString());
-    Future<Checkpointed> made = disk.call(() -> Files.createDirectories(attempt.folder))
+    Future<Checkpointed> made = attempt.created
         .compose(folder -> messenger.request(messenger.busId(), request, Math.max(1, inbound.remainingMs())));
-    attempt.checkpoints = attempt.checkpoints == null ? made : Future.join(attempt.checkpoints, made);
+    attempt.checkpoints = Future.join(attempt.checkpoints, made);
     made.onSuccess(inbound::reply).onFailure(cause -> inbound.fail(failureOf(cause)));
   }
 
@@ -96,7 +99,8 @@ final class Uploader {
     abandon();
     Path folder = setup.folder().resolve(id.toString());
     ReadPace pace = new ReadPace(setup.options().getBytesPerSecond(), messenger.ticker());
-    current = new Attempt(id, folder, new CheckpointUpload(id, folder, target, pace, setup.verifier(), uploaded));
+    current = new Attempt(id, folder, disk.call(() -> Files.createDirectories(folder)),
+        new CheckpointUpload(id, folder, target, pace, setup.verifier(), uploaded));
   }
 
   void upload(Inbound<UploadRequest> inbound) {

@@ -105,6 +105,7 @@ public final class RaftVerticle extends VerticleBase implements MetricSource {
   private final Executor eventLoop = task -> context.runOnContext(now -> runUnlessStopped(task));
   private final RatisThreads workers;
   private final RatisThreads transferring; // waits for voters, which may hang, and holds up no write
+  private final RatisThreads checkpointing; // waits for the disk, and holds up no write either
   private final DiskSpaceGuard space;
   private final SnapshotRateLimiter rate;
   private final SnapshotResumer resumer;
@@ -146,6 +147,7 @@ public final class RaftVerticle extends VerticleBase implements MetricSource {
     this.options = setup.options();
     this.workers = new RatisThreads(setup.peerId());
     this.transferring = new RatisThreads(setup.peerId() + "-transfer");
+    this.checkpointing = new RatisThreads(setup.peerId() + "-checkpoint");
     this.space = new DiskSpaceGuard(setup.minFreeBytes(), () -> Files.getFileStore(setup.folder()).getUsableSpace());
     this.rate = new SnapshotRateLimiter(setup.snapshotBytesPerSecond(), setup.ticker());
     this.resumer = new SnapshotResumer(messenger, peers::busIdOf, eventLoop, this::verify);
@@ -272,6 +274,7 @@ public final class RaftVerticle extends VerticleBase implements MetricSource {
     });
     workers.shutDown();
     transferring.shutDown();
+    checkpointing.shutDown();
     return closed.timeout(STOP_TIMEOUT_MS, TimeUnit.MILLISECONDS);
   }
 
@@ -290,7 +293,7 @@ public final class RaftVerticle extends VerticleBase implements MetricSource {
     private final DeadlineSweep deadlines = new DeadlineSweep(vertx, writes, reads.barrier());
     private final ReplicaHandler replicas =
         new ReplicaHandler(vertx, groups, new ReplicaStatusQuery(messenger, peers));
-    private final CheckpointHandler checkpoints = new CheckpointHandler(vertx, groups, setup.features(), workers);
+    private final CheckpointHandler checkpoints = new CheckpointHandler(vertx, groups, setup.features(), checkpointing);
     private final DeadLeaders deadLeaders =
         new DeadLeaders(vertx, messenger, peers, groups::all, groups::of, server.elections(), eventLoop, workers);
     private final List<GroupMonitor> monitors = monitors(options.getElectionTimeoutMs());

@@ -10,6 +10,7 @@ import io.borough.options.BackupOptions;
 import io.borough.options.BoroughOptions;
 import io.borough.options.Transport;
 import io.borough.testing.Futures;
+import io.borough.testing.LongTest;
 import io.borough.testing.NodeTest;
 import io.borough.verticles.kit.LocalCluster;
 import io.vertx.core.buffer.Buffer;
@@ -17,8 +18,10 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Random;
+import java.util.concurrent.TimeUnit;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What the options of backups make a node do. */
@@ -62,6 +65,24 @@ class BackupOptionsTest {
       cluster.awaitSettled();
       assertThat(Futures.failure(cluster.node(0).admin().backup())).hasMessageContaining("the same place on all nodes");
       assertThat(await(cluster.node(1).admin().backups())).isEmpty();
+    }
+  }
+
+  @Test
+  @LongTest
+  @Timeout(value = 10, unit = TimeUnit.MINUTES)
+  void aNodeWithHundredsOfShardsIsBackedUpAtTheFirstAttempt() {
+    try (LocalCluster cluster = new LocalCluster(folder.resolve("cluster")).withShards(500)) {
+      BoroughOptions options = cluster.options(0).setStartTimeoutMs(300_000).setMaxValueBytes(1 << 16)
+          .setMaxBatchBytes(1 << 20).setBackup(new BackupOptions().setTo(folder.resolve("to").toString()));
+      options.getRaft().setMaxEntryBytes(5 << 18); // each replica takes that much direct memory
+      Borough node = Borough.create(options);
+      cluster.nodes().add(node);
+      node.start().await();
+      cluster.awaitSettled();
+
+      assertThat(node.admin().backup().await()).extracting(BackupInfo::number, BackupInfo::shards)
+          .containsExactly(1L, 500);
     }
   }
 

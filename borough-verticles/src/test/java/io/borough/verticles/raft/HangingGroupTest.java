@@ -4,19 +4,24 @@ import static io.borough.testing.Futures.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.borough.impl.message.BackupMessages.CheckpointRequest;
+import io.borough.impl.message.BackupMessages.CutShard;
 import io.borough.impl.message.RaftMessages.OpenGroup;
 import io.borough.impl.topology.ShardId;
 import io.borough.impl.wire.WireMessage;
 import io.borough.testing.NodeTest;
 import io.borough.testing.WatchedVertx;
 import io.borough.verticles.FakeBus;
+import io.borough.verticles.statemachine.ShardStore;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
+import java.lang.reflect.Proxy;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -61,5 +66,31 @@ class HangingGroupTest {
     assertThat(hanging.isComplete()).isFalse();
     disk.countDown();
     await(hanging);
+  }
+
+  /** Ratis's calls have few threads, and each write of each group needs one. */
+  @Test
+  void checkpointsThatWaitForTheDiskHoldUpNoWrite() {
+    node = new TestNode(vertx, new FakeBus(vertx), "a", folder, TestNode.options())
+        .around(this::withSlowCheckpoints).start();
+    node.open(GROUP, node);
+    await().until(node::leads);
+    CutShard cut = new CutShard("0123abcd-1", TestNode.SHARD, GROUP, 0);
+    List<Future<WireMessage>> checkpoints = IntStream.range(0, 16)
+        .mapToObj(i -> node.answer(new CheckpointRequest(cut, folder.resolve("cut-" + i).toString()), 60_000)).toList();
+
+    await(node.put("key", "value"));
+    disk.countDown();
+    await(Future.all(checkpoints));
+  }
+
+  private ShardStore withSlowCheckpoints(ShardStore store) {
+    return (ShardStore) Proxy.newProxyInstance(getClass().getClassLoader(), new Class<?>[] {ShardStore.class},
+        (proxy, method, arguments) -> {
+          if (method.getName().equals("checkpoint")) {
+            disk.await();
+          }
+          return method.invoke(store, arguments);
+        });
   }
 }
