@@ -6,11 +6,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.borough.error.ErrorCode;
 import io.borough.impl.async.Ticker;
 import io.borough.impl.message.BackupMessages.Checkpointed;
+import io.borough.impl.node.UnusedOptions;
 import io.borough.impl.topology.NodeId;
 import io.borough.impl.topology.RingBackups;
 import io.borough.impl.topology.RingShard;
 import io.borough.impl.topology.ShardId;
 import io.borough.impl.topology.ShardMove;
+import io.borough.options.BoroughOptions;
 import io.borough.testing.UnitTest;
 import io.borough.verticles.backup.store.Manifest;
 import java.io.IOException;
@@ -83,5 +85,14 @@ class BackupDecisionsTest {
 
     assertThat(Duration.ofNanos(System.nanoTime() - begun)).isGreaterThan(Duration.ofMillis(100));
     assertThatThrownBy(() -> pace.take(1L << 40, () -> true)).hasMessageContaining("abandoned");
+  }
+
+  @Test
+  void aClientSaysThatItMakesNoBackups() {
+    BoroughOptions options = new BoroughOptions();
+    assertThat(UnusedOptions.ofBackups(options)).isNull();
+
+    options.getBackup().setTo("backups").setEveryMs(HOUR);
+    assertThat(UnusedOptions.ofBackups(options)).contains("backup.to, backup.everyMs: not used", "every data node");
   }
 }

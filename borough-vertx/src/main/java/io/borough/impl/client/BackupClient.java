@@ -54,7 +54,7 @@ final class BackupClient implements Admin {
         .onSuccess(status -> {
           BackupStatus.Failure failure = status.failure();
           if (status.complete() >= wanted) {
-            backups().map(all -> firstFrom(wanted, all)).onComplete(ended);
+            backups().map(all -> firstFrom(status.complete(), all)).onComplete(ended);
           } else if (failure != null && failure.number() >= wanted) {
             ended.fail(Failures.received(failure.code().failure(failure.message())));
           } else {
@@ -63,6 +63,7 @@ final class BackupClient implements Admin {
         });
   }
 
+  /** A number that is only wanted may be that of an earlier backup, which a recovered ring has forgotten. */
   private static BackupInfo firstFrom(long number, List<BackupInfo> all) {
     return all.stream().filter(each -> each.number() >= number).findFirst().orElseThrow(() ->
         ErrorCode.BACKUP_FAILED.failure("backup " + number + " was completed, and is missing from the target"));

@@ -46,6 +46,13 @@ public final class UnusedOptions {
             + " Leave that out");
   }
 
+  /** Returns the same for the options of backups on any client, which would otherwise seem to have a schedule. */
+  public static String ofBackups(BoroughOptions options) {
+    return new UnusedOptions().option("backup.to", !options.getBackup().getTo().isEmpty())
+        .option("backup.everyMs", options.getBackup().getEveryMs() != 0)
+        .because("a CLIENT makes no backups. Set the options of backups on every data node");
+  }
+
   private UnusedOptions transportPorts(BoroughOptions options, int port, int busPort) {
     return port("port", options.getPort(), port).port("busPort", options.getBusPort(), busPort)
         .port("advertisedPort", options.getAdvertisedPort(), port)

@@ -9,9 +9,14 @@ import io.borough.verticles.backup.store.BackupTarget;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
+import java.util.Set;
 import java.util.concurrent.locks.LockSupport;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.ParseResult;
+import picocli.CommandLine.Spec;
 
 /** The commands that ask a cluster for a backup, list backups, and resume a restored cluster. */
 final class BackupCommands {
@@ -58,13 +63,16 @@ final class BackupCommands {
           throw new CommandException(ExitCodes.FAILED, failure.getValue("code") + ": " + failure.getValue("message"));
         }
         JsonObject running = status.getJsonObject("running");
-        progress.at("backup " + numberOf(status, "running"), running.getLong("doneBytes"),
-            running.getLong("totalBytes"));
+        if (running != null) { // a new leader of the system shard may not have the latest ring yet
+          progress.at("backup " + running.getLong("number"), running.getLong("doneBytes"),
+              running.getLong("totalBytes"));
+        }
         LockSupport.parkNanos(POLLS.delayNanos(polls));
         status = ask(gateway, "/backups/status");
       }
+      long complete = numberOf(status, "complete"); // the wanted number may be one that a recovered ring has forgotten
       JsonObject made = TextTable.objects(ask(gateway, "/backups").getJsonArray("backups")).stream()
-          .filter(each -> each.getLong("number") >= wanted).findFirst().orElseThrow(() ->
+          .filter(each -> each.getLong("number") >= complete).findFirst().orElseThrow(() ->
               new CommandException(ExitCodes.FAILED, "the backup was completed, and is missing from the target"));
       print(made, "backup " + TextTable.cell(made.getValue("id")) + " is complete: "
           + ProgressLines.mebibytes(made.getLong("bytes")) + ", " + ProgressLines.mebibytes(made.getLong("addedBytes"))
@@ -91,10 +99,20 @@ final class BackupCommands {
     @Option(names = "--from", paramLabel = "FOLDER|URI", description = "A target to read, in place of --url.")
     private String from;
 
+    @Spec
+    private CommandSpec command;
+
     @Override
     boolean runWithoutNode() throws IOException, CommandException {
-      if (from == null) {
+      ParseResult typed = command.commandLine().getParseResult(); // a typed flag outranks a variable
+      if (from == null || typed.hasMatchedOption("--url") && !typed.hasMatchedOption("--from")) {
         return false;
+      }
+      for (OptionSpec flag : typed.matchedOptions()) {
+        if (!Set.of("--from", "--output").contains(flag.longestName())) {
+          throw new CommandException(ExitCodes.FAILED, flag.longestName() + ": has no use with --from, which asks no"
+              + " node");
+        }
       }
       JsonArray backups = new JsonArray();
       try (BackupTarget target = new BackupTarget(BackupStores.open("--from", from))) {

@@ -17,7 +17,10 @@ import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
 
 /** Reads every byte of a backup. */
 @Command(
@@ -32,6 +35,9 @@ import picocli.CommandLine.Option;
     })
 final class BackupVerifyCommand implements Callable<Integer> {
   private final Console console;
+
+  @Spec
+  private CommandSpec command;
 
   @Mixin
   private BackupChoice choice;
@@ -50,6 +56,10 @@ final class BackupVerifyCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException, CommandException {
+    List<OptionSpec> ofBackup = command.parent().commandLine().getParseResult().matchedOptions();
+    if (!ofBackup.isEmpty()) {
+      throw new CommandException(ExitCodes.FAILED, ofBackup.get(0).longestName() + ": has no use before 'verify'");
+    }
     try (BackupTarget target = choice.open()) {
       BackupId id = choice.in(target);
       Manifest backup;

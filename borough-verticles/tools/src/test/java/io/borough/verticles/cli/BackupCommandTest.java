@@ -30,6 +30,7 @@ import io.borough.verticles.access.Tokens;
 import io.borough.verticles.backup.store.BackupId;
 import io.borough.verticles.backup.store.BackupStores;
 import io.borough.verticles.backup.store.BackupTarget;
+import io.borough.verticles.backup.store.Manifest;
 import io.borough.verticles.cluster.lives.DataFiles;
 import io.borough.verticles.kit.HttpApi;
 import io.borough.verticles.kit.LocalCluster;
@@ -43,6 +44,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;
@@ -207,6 +209,33 @@ class BackupCommandTest {
         .contains(second.id(), " 0 problems");
     assertThat(new HttpApi(url).send("GET", "/metrics", null, "Authorization", "Bearer " + READER).body())
         .containsPattern("borough_backup_age_seconds [0-9]").contains("borough_backup_failed 0");
+  }
+
+  /** A ring that was recovered from an old copy has forgotten the numbers of later backups. */
+  @Test
+  void aBackupThatTheRingHasForgottenIsNotTakenForTheNewOne() {
+    long forgotten = addForgottenBackup();
+    assertThat(await(node.admin().backup()).number()).isGreaterThan(forgotten);
+    forgotten = addForgottenBackup();
+    assertThat(new JsonObject(ask(OPERATOR, "backup", "-o", "json").out()).getLong("number")).isGreaterThan(forgotten);
+  }
+
+  private static long addForgottenBackup() {
+    try (BackupTarget backups = new BackupTarget(BackupStores.open("--from", target.toString()))) {
+      Manifest last = backups.manifest(Collections.max(backups.ids()));
+      backups.complete(new Manifest(last.clusterName(), last.clusterId(), last.number() + 5, last.timeMs(),
+          last.featureLevel(), last.ringEpoch(), last.redundancy(), 0, last.shards()));
+      return last.number() + 5;
+    }
+  }
+
+  @Test
+  void aFlagThatWouldHaveNoEffectIsRefusedAndATypedFlagOutranksAVariable() {
+    assertThat(Run.of("backups", "--from", first.toString(), "--url", url).err()).contains("--url", "--from");
+    assertThat(Run.of("backup", "-o", "json", "verify", "--from", first.toString()).err()).contains("--output");
+    assertThat(ask(READER, "backups", "--from", first.toString()).out()).contains(firstId);
+    assertThat(Run.with().variable("BOROUGH_FROM", folder.toString()).variable("BOROUGH_TOKEN", READER)
+        .run("backups", "--url", url).out()).contains("is complete");
   }
 
   @Test
