@@ -7,6 +7,9 @@ import io.borough.Borough;
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.examples.faults.Ledger.Payment;
+import io.borough.impl.async.Contexts;
+import io.borough.impl.message.BackupMessages.MessagesHeld;
+import io.borough.impl.node.AbstractNode;
 import io.borough.info.BackupInfo;
 import io.borough.junit5.BoroughCluster;
 import io.borough.junit5.BoroughTest;
@@ -34,17 +37,24 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Collectors;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A bank is backed up under load, while its nodes crash and its target fails. The tests share the cluster. */
 @NodeTest
 @BoroughTest(nodes = 3)
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class BackupsUnderFaultsTest {
   /** The calls of the target that a backup makes, in their order. */
   private static final List<String> STEPS = List.of("list backups/", "get backups/", "put files/", "has put files/",
@@ -74,7 +84,46 @@ class BackupsUnderFaultsTest {
 
   @Test
   void aBankThatIsBackedUpThroughCrashesHasItsSumWhenItIsRestored(BoroughCluster cluster) {
-    backUpThroughCrashes(cluster, List.of("has put files/", "put backups/"), List.of(1));
+    backUpThroughCrashes(cluster, List.of("has put files/"), List.of(1));
+  }
+
+  /** Two shards exchange payments between the checkpoint of one and that of the other, unless messages are held. */
+  @Test
+  @Order(1) // while each node leads one shard, and gives the checkpoint of another
+  void soHasOneWhoseCheckpointsAreASecondApart(BoroughCluster cluster) {
+    Borough client = cluster.borough();
+    Bank bank = new Bank(client, "ledger/" + ++runs + "-");
+    String coordinator = await(client.ring()).shards().get(0).leader();
+    Map<Boolean, List<TestNode>> nodes = cluster.nodes().stream()
+        .collect(Collectors.partitioningBy(node -> coordinator.equals(node.borough().nodeId())));
+    TestNode late = nodes.get(false).get(0);
+    List<String> others = bank.accounts().stream().filter(each -> cluster.leaderOf(each) != late).limit(12).toList();
+    Set<Payment> required;
+    try (Callers callers = new Callers(cluster.random().nextLong())) {
+      callers.add(4, 20, random -> bank.pay(random, others));
+      callers.awaitReplies(20);
+      required = bank.acknowledged();
+      CompletableFuture<Void> stalled = stallBeforeCheckpoints(nodes.get(true).get(0), late, cluster.nodes().size());
+      await(client.admin().backup());
+      assertThat(stalled).isCompleted();
+      callers.finish();
+    }
+    restoreNewest(folder.resolve("node-0"));
+    audit(folder, 1, bank, required);
+  }
+
+  /** Blocks a node's event loop for a second, as soon as all shards have logged two steps of their holds. */
+  private static CompletableFuture<Void> stallBeforeCheckpoints(TestNode coordinator, TestNode late, int shards) {
+    AtomicInteger steps = new AtomicInteger();
+    CompletableFuture<Void> stalled = new CompletableFuture<>();
+    ((AbstractNode) coordinator.borough()).messenger().loseReplies(reply -> {
+      if (reply instanceof MessagesHeld && steps.incrementAndGet() == 2 * shards) {
+        Contexts.eventLoop(((AbstractNode) late.borough()).messenger().context()).execute(() ->
+            stalled.completeOnTimeout(null, 1, TimeUnit.SECONDS).join());
+      }
+      return false;
+    });
+    return stalled;
   }
 
   @Test

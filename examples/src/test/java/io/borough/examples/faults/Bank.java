@@ -58,9 +58,13 @@ final class Bank {
 
   /** Makes some payments from one account to another at once. A fifth of them is refused, and a tenth is delayed. */
   Future<?> pay(Random random) {
-    int among = random.nextBoolean() ? BUSY : ACCOUNTS;
-    String from = accounts.get(random.nextInt(among));
-    String to = accounts.get(random.nextInt(among));
+    return pay(random, random.nextBoolean() ? accounts.subList(0, BUSY) : accounts);
+  }
+
+  /** Does the same among some accounts. */
+  Future<?> pay(Random random, List<String> among) {
+    String from = among.get(random.nextInt(among.size()));
+    String to = among.get(random.nextInt(among.size()));
     return Future.join(IntStream.rangeClosed(0, random.nextInt(3)).mapToObj(each -> pay(new Payment(
         ids.incrementAndGet(), from, to, 1 + random.nextInt(1_000), random.nextInt(10) == 0 ? random.nextInt(1_000) : 0,
         random.nextInt(5) == 0))).toList());

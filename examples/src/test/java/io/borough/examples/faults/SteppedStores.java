@@ -14,6 +14,7 @@ import java.util.concurrent.locks.LockSupport;
 /** Folders as targets of backups, whose calls a test can stop or fail. The URI is {@code stepped://NODE/folder}. */
 public final class SteppedStores implements BackupStoreProvider {
   private static final AtomicReference<Trap> TRAP = new AtomicReference<>();
+  private static volatile Thread hanging;
 
   /**
    * What happens at the next call that matches.
@@ -27,6 +28,11 @@ public final class SteppedStores implements BackupStoreProvider {
   /** Has the next matching call hang, and returns its node. */
   static CompletableFuture<Integer> hangAt(String call) {
     return failAt(call, null);
+  }
+
+  /** Has the call that hangs fail. */
+  static void release() {
+    hanging.interrupt();
   }
 
   static CompletableFuture<Integer> failAt(String call, IOException failure) {
@@ -49,6 +55,7 @@ public final class SteppedStores implements BackupStoreProvider {
     private void pass(String call) throws IOException {
       Trap trap = TRAP.get();
       if (trap != null && call.startsWith(trap.call()) && TRAP.compareAndSet(trap, null)) {
+        hanging = Thread.currentThread();
         trap.reached().complete(node);
         while (trap.failure() == null && !Thread.currentThread().isInterrupted()) {
           LockSupport.park();
