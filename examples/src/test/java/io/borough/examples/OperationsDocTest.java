@@ -97,7 +97,7 @@ class OperationsDocTest {
     Matcher refusal = REFUSAL.matcher(
         catchThrowableOfType(IllegalArgumentException.class, () -> new BoroughOptions(json)).getMessage());
     assertThat(refusal.matches()).as(path).isTrue();
-    boolean isSize = path.contains("Bytes");
+    boolean isSize = path.contains("Bytes") || path.contains(".bytes");
     return shown(Long.parseLong(refusal.group(1)), isSize) + " to " + shown(Long.parseLong(refusal.group(2)), isSize);
   }
 

@@ -56,6 +56,7 @@ import org.junit.jupiter.api.io.TempDir;
 @BoroughTest(nodes = 3)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class BackupsUnderFaultsTest {
+  private static final int LEDGERS = 20;
   /** The calls of the target that a backup makes, in their order. */
   private static final List<String> STEPS = List.of("list backups/", "get backups/", "put files/", "has put files/",
       "put backups/", "has put backups/", "delete backups/", "delete files/");
@@ -92,12 +93,12 @@ class BackupsUnderFaultsTest {
   @Order(1) // while each node leads one shard, and gives the checkpoint of another
   void soHasOneWhoseCheckpointsAreASecondApart(BoroughCluster cluster) {
     Borough client = cluster.borough();
-    Bank bank = new Bank(client, "ledger/" + ++runs + "-");
+    Bank bank = new Bank(client, "ledger/" + ++runs + "-", LEDGERS);
     String coordinator = await(client.ring()).shards().get(0).leader();
     Map<Boolean, List<TestNode>> nodes = cluster.nodes().stream()
         .collect(Collectors.partitioningBy(node -> coordinator.equals(node.borough().nodeId())));
     TestNode late = nodes.get(false).get(0);
-    List<String> others = bank.accounts().stream().filter(each -> cluster.leaderOf(each) != late).limit(12).toList();
+    List<String> others = bank.accounts().stream().filter(each -> cluster.leaderOf(each) != late).toList();
     Set<Payment> required;
     try (Callers callers = new Callers(cluster.random().nextLong())) {
       callers.add(4, 20, random -> bank.pay(random, others));
@@ -136,7 +137,7 @@ class BackupsUnderFaultsTest {
   /** Crashes the node that has come to each step. Restores each backup, into clusters of these sizes in turn. */
   private void backUpThroughCrashes(BoroughCluster cluster, List<String> steps, List<Integer> sizes) {
     Borough client = cluster.borough();
-    Bank bank = new Bank(client, "ledger/" + ++runs + "-");
+    Bank bank = new Bank(client, "ledger/" + ++runs + "-", LEDGERS);
     List<Set<Payment>> required = new ArrayList<>();
     try (Callers callers = new Callers(cluster.random().nextLong())) {
       callers.add(4, 40, bank::pay);

@@ -43,9 +43,14 @@ final class Bank {
   private record Pair(String from, String to, boolean refused) {}
 
   Bank(Borough client, String prefix) {
+    this(client, prefix, ACCOUNTS);
+  }
+
+  /** Creates a bank with another number of ledgers, each of which an audit asks several times. */
+  Bank(Borough client, String prefix, int ledgers) {
     this.client = client;
     this.prefix = prefix;
-    this.accounts = IntStream.range(0, ACCOUNTS).mapToObj(number -> prefix + number).toList();
+    this.accounts = IntStream.range(0, ledgers).mapToObj(number -> prefix + number).toList();
   }
 
   List<String> accounts() {
@@ -99,7 +104,7 @@ final class Bank {
 
   /** Returns this bank as another cluster has it, for an audit. No account may have been dropped. */
   Bank in(Borough restored) {
-    Bank copy = new Bank(restored, prefix);
+    Bank copy = new Bank(restored, prefix, accounts.size());
     copy.acknowledged.addAll(acknowledged);
     return copy;
   }
