@@ -163,7 +163,7 @@ class LogFormatTest {
   void anEntryThatHoldsMessagesIsTheseBytes() {
     MessageHold hold = new MessageHold(9, 1, 10_000);
     byte[] bytes = LogEntry.hold(10, 7, hold);
-    assertThat(bytes).isEqualTo(hex("03 05 0a 0000000000000007 00000000 0000000000000009 00000001 00002710"));
+    assertThat(bytes).isEqualTo(hex("03 05 0a 0000000000000007 4c6685b0 0000000000000009 00000001 00002710"));
     assertThat(LogEntry.of(bytes).hold()).isEqualTo(hold);
     assertThat(LogEntry.of(LogEntry.hold(9, 7, hold)).kind()).isEqualTo(LogEntry.UNSUPPORTED);
   }
