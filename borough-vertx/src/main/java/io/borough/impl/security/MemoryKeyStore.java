@@ -33,7 +33,9 @@ public final class MemoryKeyStore {
   private static final String PASSWORD = "memory"; // a key store in memory needs one
   private static final byte[] SAMPLE = {1, 2, 3};
   private static final int MIN_RSA_BITS = 1_024; // Java's TLS refuses less
-  private static final Set<String> CURVES = Set.of("1.2.840.10045.3.1.7", "1.3.132.0.34", "1.3.132.0.35"); // of TLS 1.3
+  /** The curves of TLS 1.3. Java 17 tells a key's curve by its number, and Java 25 by its name. */
+  private static final Set<String> CURVES =
+      Set.of("1.2.840.10045.3.1.7", "secp256r1", "1.3.132.0.34", "secp384r1", "1.3.132.0.35", "secp521r1");
 
   private final KeyStore store;
 
