@@ -335,8 +335,11 @@ public final class Ring implements WireMessage {
     if (featureLevel >= FeatureLevel.LIVES) {
       nodes.replaceAll(node -> node.withLife(Life.readFrom(wire)));
     }
-    RingBackups backups = featureLevel < FeatureLevel.MESSAGES || wire.remaining() == 0 ? RingBackups.NONE
-        : RecordCodec.of(RingBackups.class).read(wire.part(wire.int32()));
+    // Only data nodes need the backups, and they must refuse a later level by its number, whatever its fields are.
+    boolean hasBackups =
+        featureLevel >= FeatureLevel.MESSAGES && featureLevel <= FeatureLevel.NEWEST && wire.remaining() > 0;
+    RingBackups backups =
+        hasBackups ? RecordCodec.of(RingBackups.class).read(wire.part(wire.int32())) : RingBackups.NONE;
     try {
       return new Ring(clusterName, clusterId, epoch, redundancy, featureLevel, nodes, shards, tombstones, backups);
     } catch (IllegalArgumentException e) {
