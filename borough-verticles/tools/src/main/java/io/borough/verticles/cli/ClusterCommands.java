@@ -117,15 +117,18 @@ final class ClusterCommands {
           .put("nodes", nodes.size())
           .put("nodesUp", up)
           .put("shards", shards.size())
-          .put("shardsLed", led)
-          .put("resting", ring.getBoolean("resting", false));
+          .put("shardsLed", led);
+      boolean resting = ring.getBoolean("resting", false);
+      if (resting) {
+        status.put("resting", true);
+      }
       print(status, "cluster " + ring.getString("clusterName") + ", epoch " + ring.getValue("epoch")
           + "\nready   " + (ready ? "yes" : "no")
           + "\nnodes   " + up + " of " + nodes.size() + " up"
           + "\nshards  " + led + " of " + shards.size() + " with a leader"
           + "\nlevel   " + level
           + (ahead == 0 ? "" : ", and " + ahead + " of " + nodes.size() + " nodes have a higher one")
-          + (status.getBoolean("resting") ? "\nresting restored from a backup: timers, messages and tasks wait for"
+          + (resting ? "\nresting restored from a backup: timers, messages and tasks wait for"
               + " 'borough resume'" : ""));
       return ready && led == shards.size() ? ExitCodes.DONE : ExitCodes.FAILED;
     }

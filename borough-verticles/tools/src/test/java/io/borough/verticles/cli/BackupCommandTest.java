@@ -182,6 +182,7 @@ class BackupCommandTest {
       assertThat(await(restarted.partition("p0").get(Buffer.buffer("later")))).isNull();
       assertThat(await(restarted.partition("p0").put(KEY, KEY))).isGreaterThan(laterRevision + (1L << 39));
       assertThat(Run.of("status", "--url", own).out()).contains("resting", "borough resume");
+      assertThat(Run.of("status", "-o", "json", "--url", own).out()).containsPattern("\"resting\" *: *true");
       Partition work = restarted.partition("work");
       await(restarted.request("work", Payload.of(null))); // all three are due at once, and without a pause
       Awaitility.await().during(Duration.ofSeconds(1)).until(() -> await(work.list(new ScanOptions())).isEmpty());
