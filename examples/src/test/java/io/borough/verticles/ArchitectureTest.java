@@ -88,7 +88,7 @@ class ArchitectureTest {
             ".*\\.(LastLogEntry|Elections|VoterElection|SerializedRequests|ReplicaContinuity|StoreRecovery"
                 + "|ShardStateMachine|ReplicaHealth)")
         .should().callMethodWhere(target(owner(assignableTo("org.apache.ratis.server.raftlog.RaftLog")))
-            .and(target(nameMatching("getLastCommittedIndex|getFlushIndex")).negate())) // these have no lock
+            .and(target(nameMatching("getLastCommittedIndex|getFlushIndex|getClass")).negate())) // these have no lock
         .check(classes);
   }
 
