@@ -46,6 +46,7 @@ import org.junit.jupiter.api.io.TempDir;
 class BackupScaleTest {
   private static final int ENTRIES = Integer.getInteger("borough.entries", 5_000_000);
   private static final int ROUNDS = 3;
+  private static final int INCREMENTS = 6; // the fourth flush at the latest starts a compaction
   private static final int BATCH = 1_000;
   private static final int PARTITIONS = 100;
   private static final int PUTS_PER_SECOND = 2_000;
@@ -61,7 +62,7 @@ class BackupScaleTest {
 
   @Test
   @Timeout(value = 1, unit = TimeUnit.HOURS)
-  void tenTimesTheDataFitsTheSameHeapAndASecondBackupIsSmall() throws Exception {
+  void tenTimesTheDataFitsTheSameHeapAndALaterBackupIsSmall() throws Exception {
     target = folder.resolve("target");
     try (ForkedCluster cluster = new ForkedCluster(folder.resolve("cluster"), "--backup-to", target.toString())
         .onSockets().start(3)) {
@@ -74,10 +75,8 @@ class BackupScaleTest {
             cluster.nodes().stream().map(FloodTest::heapOf).toList());
         restore(size);
       }
-      append(ENTRIES / 100);
-      BackupInfo second = await(client.admin().backup());
-      System.out.printf("after 1 %% more entries: %,d of %,d bytes%n", second.addedBytes(), second.bytes());
-      assertThat(second.addedBytes()).isLessThan(second.bytes() / 2);
+      assertThat(IntStream.range(0, INCREMENTS).mapToDouble(round -> addedShare()).min().orElseThrow())
+          .as("the share of a backup before which no compaction has rewritten a shard").isLessThan(0.1);
 
       p99Until(quiet()); // warms the nodes up
       for (int round = 0; round < ROUNDS; round++) {
@@ -85,6 +84,13 @@ class BackupScaleTest {
             p99Until(fullBackup()));
       }
     }
+  }
+
+  private double addedShare() {
+    append(ENTRIES / 100);
+    BackupInfo backup = await(client.admin().backup());
+    System.out.printf("after 1 %% more entries: %,d of %,d bytes%n", backup.addedBytes(), backup.bytes());
+    return (double) backup.addedBytes() / backup.bytes();
   }
 
   private Future<BackupInfo> fullBackup() throws IOException {
