@@ -307,9 +307,9 @@ public final class NodeBootstrap implements NodeLifecycle.Run {
       folder.save(folder.node().withPorts(ports));
       return null;
     })
-        .onSuccess(saved ->
-            LeadershipBroadcaster.begin(home.nodeId(), client.messenger(), client.membership(), client.routes()))
-        .compose(saved -> front.data().parts().deploy(ring))
+        .compose(saved -> front.data().parts().deploy(
+            new LeadershipBroadcaster(home.nodeId(), client.messenger(), client.membership(), client.routes())))
+        .compose(broadcasting -> front.data().parts().deploy(ring))
         .onSuccess(deployed -> ring.outdated().onSuccess(this::stopOutdated))
         .map(joining);
   }

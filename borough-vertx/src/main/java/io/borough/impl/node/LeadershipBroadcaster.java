@@ -6,40 +6,49 @@ import io.borough.impl.message.MembershipMessages.LeaderHint;
 import io.borough.impl.message.MembershipMessages.NodeAnnouncement;
 import io.borough.impl.topology.BusId;
 import io.borough.impl.topology.NodeId;
-import io.borough.impl.topology.Ring;
-import io.borough.impl.topology.RingShard;
 import io.borough.impl.transport.Messenger;
+import io.vertx.core.Future;
+import io.vertx.core.VerticleBase;
 import java.util.HashSet;
 import java.util.Set;
 
 /**
  * Sends the {@link LeaderHint}s of the shards that this node leads. All nodes of the cluster receive one when this node
- * begins to lead a shard; a node that joins receives all of them. A node that misses a hint finds the leader by asking
- * a replica.
+ * begins to lead a shard; a node that joins receives all of them. They are repeated every few seconds, because a hint
+ * can be lost, and a node without a replica of the shard is not ready until it has one.
  *
- * <p>Thread: new hints are sent on the thread that changed the {@link RoutingTable}, everything else on the context on
- * which {@link #begin} was called.
+ * <p>Thread: new hints are sent on the thread that changed the {@link RoutingTable}, everything else on the event loop.
  */
-public final class LeadershipBroadcaster {
+public final class LeadershipBroadcaster extends VerticleBase {
+  private static final long REPEAT_MS = 5_000;
+
   private final NodeId nodeId;
   private final Messenger messenger;
   private final Membership membership;
   private final RoutingTable routes;
+  private final long repeatMs;
   private final Set<BusId> informed = new HashSet<>(); // bus ids of live nodes
 
-  private LeadershipBroadcaster(NodeId nodeId, Messenger messenger, Membership membership, RoutingTable routes) {
+  /** Creates the broadcaster of the node with this id. */
+  public LeadershipBroadcaster(NodeId nodeId, Messenger messenger, Membership membership, RoutingTable routes) {
+    this(nodeId, messenger, membership, routes, REPEAT_MS);
+  }
+
+  LeadershipBroadcaster(NodeId nodeId, Messenger messenger, Membership membership, RoutingTable routes, long repeatMs) {
     this.nodeId = nodeId;
     this.messenger = messenger;
     this.membership = membership;
     this.routes = routes;
+    this.repeatMs = repeatMs;
   }
 
-  /** Begins to send, for the node with this id. Changes of the membership arrive on the current context. */
-  public static void begin(NodeId nodeId, Messenger messenger, Membership membership, RoutingTable routes) {
-    LeadershipBroadcaster broadcaster = new LeadershipBroadcaster(nodeId, messenger, membership, routes);
-    routes.onLeader(broadcaster::broadcast);
-    membership.onChange(changed -> broadcaster.informNewNodes());
-    broadcaster.informNewNodes();
+  @Override
+  public Future<?> start() {
+    routes.onLeader(this::broadcast);
+    membership.onChange(changed -> informNewNodes());
+    informNewNodes();
+    vertx.setPeriodic(repeatMs, tick -> repeat());
+    return Future.succeededFuture();
   }
 
   private void broadcast(LeaderHint hint) {
@@ -56,23 +65,15 @@ public final class LeadershipBroadcaster {
       }
       present.add(node.busId());
       if (informed.add(node.busId())) {
-        sendLedShards(node.busId());
+        routes.ledBy(nodeId).forEach(hint -> messenger.send(node.busId(), hint));
       }
     }
     informed.retainAll(present);
   }
 
-  private void sendLedShards(BusId busId) {
-    Ring ring = routes.ring();
-    if (ring == null) {
-      return;
-    }
-    for (RingShard shard : ring.shards()) {
-      LeaderHint leader = routes.leaderOf(shard.shard());
-      if (leader != null && leader.nodeId().equals(nodeId)) {
-        messenger.send(busId, leader);
-      }
-    }
+  private void repeat() {
+    informed.clear();
+    informNewNodes();
   }
 
   private boolean isOther(NodeAnnouncement node) {

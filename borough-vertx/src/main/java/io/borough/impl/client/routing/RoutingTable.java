@@ -116,6 +116,11 @@ public final class RoutingTable {
     return leaders.get(shard);
   }
 
+  /** Returns the known leaderships of a node, also of shards that the known ring does not have. */
+  public List<LeaderHint> ledBy(NodeId nodeId) {
+    return leaders.values().stream().filter(hint -> hint.nodeId().equals(nodeId)).toList();
+  }
+
   /** Stores a leader if its term is higher than the term of the known leader of the shard. */
   public void setLeader(LeaderHint hint) {
     boolean[] isNew = new boolean[1];
