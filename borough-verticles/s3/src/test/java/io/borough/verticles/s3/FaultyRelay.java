@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.IntPredicate;
 
 /** Passes connections on to a server on 127.0.0.1, each with the fault that a test has chosen for it. */
 final class FaultyRelay implements AutoCloseable {
@@ -22,6 +23,7 @@ final class FaultyRelay implements AutoCloseable {
   private final AtomicInteger connections = new AtomicInteger();
   private final AtomicInteger ended = new AtomicInteger();
   private final AtomicLong sentBytes = new AtomicLong();
+  private volatile long cutBytes = ALL;
 
   /**
    * What happens to a connection.
@@ -101,22 +103,30 @@ final class FaultyRelay implements AutoCloseable {
     sockets.add(server);
     client.setTcpNoDelay(true);
     server.setTcpNoDelay(true);
-    inThread(() -> copy(server, client, fault.downBytes(), fault.stalls(), new AtomicLong()));
+    inThread(() -> copy(server, client, fault.downBytes(), fault.stalls(), count -> true));
     try {
-      copy(client, server, fault.upBytes(), fault.stalls(), sentBytes);
+      copy(client, server, fault.upBytes(), fault.stalls(), this::countSent);
     } finally {
       ended.incrementAndGet();
     }
   }
 
-  private static void copy(Socket from, Socket to, long limit, boolean stalls, AtomicLong copied) throws IOException {
+  /** Returns whether the connection goes on after so many more bytes have reached the server. */
+  private boolean countSent(int count) {
+    long before = sentBytes.getAndAdd(count);
+    return before >= cutBytes || before + count < cutBytes;
+  }
+
+  private static void copy(Socket from, Socket to, long limit, boolean stalls, IntPredicate goesOn) throws IOException {
     long left = limit;
     try {
       InputStream in = from.getInputStream();
       byte[] buffer = new byte[16 << 10];
       for (int count; left > 0 && (count = in.read(buffer, 0, (int) Math.min(buffer.length, left))) > 0; ) {
         to.getOutputStream().write(buffer, 0, count);
-        copied.addAndGet(count);
+        if (!goesOn.test(count)) {
+          return;
+        }
         left -= count;
       }
     } finally {
@@ -125,6 +135,11 @@ final class FaultyRelay implements AutoCloseable {
         to.close();
       }
     }
+  }
+
+  /** Cuts the connection on which the bytes that all connections have sent reach a number. */
+  void cutOnceAt(long bytes) {
+    cutBytes = bytes;
   }
 
   int port() {

@@ -213,8 +213,10 @@ class S3StoreTest {
   @Test
   void aLargeObjectIsSentInPartsOfWhichOnlyTheBrokenOneIsRepeated() throws IOException {
     byte[] bytes = bytes(PART_BYTES + LARGE_BYTES);
+    BackupStore store = relayed("http", IN_PARTS, Fault.NONE);
+    relay.cutOnceAt(PART_BYTES + 200_000); // the server may close a connection between two requests
 
-    put(relayed("http", IN_PARTS, Fault.cutsUploadAt(PART_BYTES + 200_000), Fault.NONE), "files/a", bytes);
+    put(store, "files/a", bytes);
 
     assertThat(relay.sentBytes()).isBetween(bytes.length + 100_000L, bytes.length + 2L * LARGE_BYTES);
     assertThat(Files.readAllBytes(SERVER.bucket(bucket).resolve("files/a"))).isEqualTo(bytes);
