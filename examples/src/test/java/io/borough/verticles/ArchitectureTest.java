@@ -233,13 +233,14 @@ class ArchitectureTest {
         .check(classes);
   }
 
-  /** The read, snapshot and log parts are used by the verticle's package and know neither it nor each other. */
+  /** These parts are used by the verticle's package, and know nothing of Raft's other parts but the shared streams. */
   @Test
   void theSubPackagesOfRaftKnowOnlyThemselves() {
-    for (String part : List.of("read", "snapshot", "log")) {
+    for (String part : List.of("read", "snapshot", "log", "append")) {
       noClasses().that().resideInAPackage("io.borough.verticles.raft." + part)
           .should().dependOnClassesThat(resideInAPackage("io.borough.verticles.raft..")
-              .and(resideOutsideOfPackage("io.borough.verticles.raft." + part)))
+              .and(resideOutsideOfPackage("io.borough.verticles.raft." + part))
+              .and(resideOutsideOfPackage("io.borough.verticles.raft.append")))
           .check(classes);
     }
   }

@@ -227,7 +227,7 @@ public final class RaftVerticle extends VerticleBase implements MetricSource {
 
   @Override
   public void registerMetrics(MetricRegistrar registrar) {
-    List.of(metrics, space, rate, resumer, audit, timers.stats(), outboxes, tasks)
+    List.of(metrics, space, rate, resumer, audit, timers.stats(), outboxes, tasks, server.streams())
         .forEach(owner -> owner.registerMetrics(registrar));
   }
 

@@ -10,6 +10,7 @@ import io.borough.info.NodeState;
 import io.borough.testing.NodeTest;
 import io.borough.testing.WatchedVertx;
 import io.borough.verticles.FakeBus;
+import io.borough.verticles.raft.append.SharedCalls;
 import io.vertx.core.Vertx;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
@@ -39,15 +40,23 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.Parameter;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * What a follower promises to leaders and candidates, when their requests meet. The test speaks for the two other
  * voters, {@code b} and {@code c}.
  */
 @NodeTest
+@ParameterizedClass(name = "shared stream: {0}")
+@ValueSource(booleans = {false, true})
 class FollowerPromisesTest {
   private static final UUID GROUP = UUID.fromString("6a1f1c1e-93f5-4c0e-8b1d-0c8f6b7a0011");
   private static final int ROUNDS = 40;
+
+  @Parameter
+  boolean shared;
 
   @TempDir
   Path folder;
@@ -100,7 +109,7 @@ class FollowerPromisesTest {
   private final class Entries implements StreamObserver<AppendEntriesReplyProto> {
     private final Queue<CompletableFuture<AppendEntriesReplyProto>> open = new ConcurrentLinkedQueue<>();
     private final StreamObserver<AppendEntriesRequestProto> requests =
-        RaftServerProtocolServiceGrpc.newStub(channel).appendEntries(this);
+        RaftServerProtocolServiceGrpc.newStub(shared ? SharedCalls.on(channel) : channel).appendEntries(this);
 
     CompletableFuture<AppendEntriesReplyProto> send(AppendEntriesRequestProto request) {
       CompletableFuture<AppendEntriesReplyProto> reply = new CompletableFuture<>();

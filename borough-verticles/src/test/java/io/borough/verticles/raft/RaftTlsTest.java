@@ -18,6 +18,8 @@ import io.borough.testing.Certificates;
 import io.borough.testing.NodeTest;
 import io.borough.testing.WatchedVertx;
 import io.borough.verticles.FakeBus;
+import io.borough.verticles.raft.append.SharedCalls;
+import io.borough.verticles.raft.append.SharedStreams;
 import io.vertx.core.Vertx;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -32,6 +34,8 @@ import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLSocket;
 import javax.net.ssl.TrustManager;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.proto.grpc.AdminProtocolServiceGrpc;
@@ -40,7 +44,9 @@ import org.apache.ratis.proto.grpc.RaftServerProtocolServiceGrpc;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.apache.ratis.thirdparty.io.grpc.CallOptions;
+import org.apache.ratis.thirdparty.io.grpc.ClientCall;
 import org.apache.ratis.thirdparty.io.grpc.ManagedChannel;
+import org.apache.ratis.thirdparty.io.grpc.Metadata;
 import org.apache.ratis.thirdparty.io.grpc.MethodDescriptor;
 import org.apache.ratis.thirdparty.io.grpc.ServiceDescriptor;
 import org.apache.ratis.thirdparty.io.grpc.Status;
@@ -99,7 +105,8 @@ class RaftTlsTest {
     Certificates authority = new Certificates(folder.resolve("ca")).intermediate("middle", Duration.ofDays(1));
     start(authority.issuing(first).issue("a"), authority.issuing(second).issue("b"));
     a.change(List.of(a), List.of(a, b));
-    await(a.put("k", "v"));
+    await().atMost(PATIENCE).until(() -> await(a.put("k", "v")) != null
+        && (a.shared("entries") > 0 || SharedStreams.Mode.ofJvm() == SharedStreams.Mode.OFF));
     await().atMost(PATIENCE).untilAsserted(() -> assertThat(b.getLocal("k")).isEqualTo("v"));
   }
 
@@ -125,7 +132,9 @@ class RaftTlsTest {
             .setReplyId(ByteString.copyFromUtf8(TestNode.peerId(nodeId("a"))))
             .setRaftGroupId(ProtoUtils.toRaftGroupIdProtoBuilder(RaftGroupId.valueOf(GROUP)))).build();
 
-    assertEveryCallIsRefusedAndAudited(vote, authority.issue("other", "10.0.0.9"));
+    SecurityOptions other = authority.issue("other", "10.0.0.9");
+    assertEveryCallIsRefusedAndAudited(vote, other);
+    assertASharedStreamIsRefusedAndAudited(vote, other);
     assertThat(statusOf(vote, authority.issue("client", "borough://borough/client/shop")))
         .isEqualTo(Status.Code.UNAVAILABLE);
     await().until(() -> a.audited().stream().anyMatch(line -> line.contains("\"CERTIFICATE\"")));
@@ -159,6 +168,32 @@ class RaftTlsTest {
     assertThat(statusOf(vote, security)).isEqualTo(Status.Code.PERMISSION_DENIED);
   }
 
+  private void assertASharedStreamIsRefusedAndAudited(RequestVoteRequestProto vote, SecurityOptions security)
+      throws Exception {
+    int before = a.audited().size();
+    ManagedChannel channel = channelWith(security);
+    try {
+      ClientCall<AppendEntriesRequestProto, AppendEntriesReplyProto> call =
+          SharedCalls.on(channel).newCall(RaftServerProtocolServiceGrpc.getAppendEntriesMethod(), CallOptions.DEFAULT);
+      call.start(new ClientCall.Listener<>() {}, new Metadata());
+      call.sendMessage(AppendEntriesRequestProto.newBuilder().setServerRequest(vote.getServerRequest())
+          .setLeaderTerm(vote.getCandidateTerm()).build());
+      await().atMost(PATIENCE)
+          .until(() -> a.audited().stream().skip(before).anyMatch(line -> line.contains("\"MESSAGE\"")));
+    } finally {
+      assertThat(channel.shutdownNow().awaitTermination(10, TimeUnit.SECONDS)).isTrue();
+    }
+  }
+
+  private ManagedChannel channelWith(SecurityOptions security) throws IOException {
+    NodeCertificates own = NodeCertificates.open(new BoroughOptions().setRole(Role.CLIENT).setSecurity(security));
+    certificates.add(own);
+    return NettyChannelBuilder.forAddress("127.0.0.1", a.row().raftPort())
+        .sslContext(GrpcSslContexts.forClient()
+            .keyManager(own.keyManager()).trustManager(own.trustManager(true)).build())
+        .build();
+  }
+
   /** Sends a request to a with a certificate. */
   private Status.Code statusOf(RequestVoteRequestProto vote, SecurityOptions security) throws Exception {
     return statusOf(RaftServerProtocolServiceGrpc.getRequestVoteMethod(), vote.toByteArray(), security);
@@ -166,12 +201,7 @@ class RaftTlsTest {
 
   private <Q> Status.Code statusOf(MethodDescriptor<Q, ?> method, byte[] request, SecurityOptions security)
       throws Exception {
-    NodeCertificates own = NodeCertificates.open(new BoroughOptions().setRole(Role.CLIENT).setSecurity(security));
-    certificates.add(own);
-    ManagedChannel channel = NettyChannelBuilder.forAddress("127.0.0.1", a.row().raftPort())
-        .sslContext(GrpcSslContexts.forClient()
-            .keyManager(own.keyManager()).trustManager(own.trustManager(true)).build())
-        .build();
+    ManagedChannel channel = channelWith(security);
     try {
       ClientCalls.blockingUnaryCall(channel, method, CallOptions.DEFAULT.withDeadlineAfter(20, TimeUnit.SECONDS),
           method.parseRequest(new ByteArrayInputStream(request)));

@@ -87,6 +87,7 @@ class StuckShardsTest extends ThreeNodes {
   @Test
   @LongTest
   void aLeaderStepsDownWhenTheVoterThatItNeedsIsInALaterTerm() {
+    a.closeSharedStreams();
     a.grow(GROUP, b, c);
     CodeInjectionForTesting.put(SEND, failingOnce((from, to, args) -> isEntriesTo("b", args[0])));
     await(a.put("k", "1"));
@@ -108,6 +109,7 @@ class StuckShardsTest extends ThreeNodes {
   @Test
   @LongTest
   void aVoterThatWasGivenUpWithANewReplicaGetsEntriesAgain() {
+    a.closeSharedStreams();
     a.grow(GROUP, b, c);
     CodeInjectionForTesting.put(SEND, failingOnce((from, to, args) -> isEntriesTo("b", args[0])));
     await(a.put("k", "1"));

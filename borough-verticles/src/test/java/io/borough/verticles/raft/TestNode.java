@@ -297,6 +297,16 @@ public final class TestNode implements PeerDirectory {
     return valueOf(raft, "borough.replicas.failed.total");
   }
 
+  /** Returns one of the counts of its shared streams: requests, entries or fallbacks. */
+  long shared(String count) {
+    return valueOf(raft, "borough.raft.shared." + count + ".total");
+  }
+
+  /** Has Ratis's own senders send all its entries. */
+  void closeSharedStreams() {
+    raft.server().streams().close();
+  }
+
   long snapshotBytesSent() {
     return valueOf(raft, "borough.snapshots.sent.bytes");
   }

@@ -61,6 +61,17 @@ public final class WatchedNegotiator implements ProtocolNegotiator {
         : InternalProtocolNegotiators.serverTls(tls(certificates)), guard));
   }
 
+  /** Returns the TLS with which Ratis connects to its peers; null without certificates. */
+  public static SslContext clientTls(NodeCertificates certificates) {
+    try {
+      return certificates == null ? null : GrpcSslContexts.configure(SslContextBuilder.forClient()
+          .keyManager(certificates.keyManager())
+          .trustManager(certificates.trustManager(true)), PROVIDER).build();
+    } catch (SSLException e) {
+      throw new IllegalStateException("the TLS of Raft's connections does not begin", e);
+    }
+  }
+
   /** Returns what Ratis itself makes of a {@code GrpcTlsConfig}. */
   private static SslContext tls(NodeCertificates certificates) {
     try {

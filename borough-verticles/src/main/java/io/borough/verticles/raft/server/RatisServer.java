@@ -3,9 +3,12 @@ package io.borough.verticles.raft.server;
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.error.Failures;
+import io.borough.impl.async.Ticker;
 import io.borough.impl.security.NodeCertificates;
 import io.borough.options.RaftOptions;
 import io.borough.verticles.logging.EscapingLogger;
+import io.borough.verticles.raft.append.SharedStreams;
+import io.borough.verticles.raft.append.StreamSplitter;
 import io.borough.verticles.raft.folder.MaxEntrySizeFile;
 import io.borough.verticles.raft.folder.ReplicaFolders;
 import io.borough.verticles.raft.peer.PeerDirectory;
@@ -67,16 +70,20 @@ public final class RatisServer implements AutoCloseable {
   private final ReplicaFolders folders;
   private final Map<RaftGroupId, StateMachine> prepared;
   private final OpenReplicasOnly openOnly;
+  private final SharedStreams streams;
+  private final StreamSplitter splitter;
   private final GroupClosings closings = new GroupClosings(MAX_CLOSING_MS);
   private final ClientId clientId = ClientId.randomId();
   private final AtomicLong callIds = new AtomicLong();
 
   private RatisServer(RaftServer server, ReplicaFolders folders, Map<RaftGroupId, StateMachine> prepared,
-      OpenReplicasOnly openOnly) {
+      OpenReplicasOnly openOnly, SharedStreams streams, StreamSplitter splitter) {
     this.server = server;
     this.folders = folders;
     this.prepared = prepared;
     this.openOnly = openOnly;
+    this.streams = streams;
+    this.splitter = splitter;
   }
 
   /**
@@ -122,20 +129,24 @@ public final class RatisServer implements AutoCloseable {
     DurableVotes votes = new DurableVotes(group -> health(built.get(), group).syncVote());
     SerializedRequests serialized = new SerializedRequests(group -> built.get().getDivision(group));
     OpenReplicasOnly openOnly = new OpenReplicasOnly(group -> built.get().getDivision(group));
+    SharedStreams streams = new SharedStreams(
+        setup.peerId(), SharedStreams.Mode.ofJvm(), WatchedNegotiator.clientTls(setup.certificates()), Ticker.SYSTEM);
+    StreamSplitter splitter = new StreamSplitter(setup.peerId(), SerialExecutor::new, Ticker.SYSTEM);
+    Parameters parameters = parameters(setup, List.of(openOnly, serialized, votes, peersOnly), splitter);
+    ThrottledGrpc.use(parameters, rate, resumer, heldBack, streams);
     RaftServer server = null;
     try {
       server = RaftServer.newBuilder().setThreadGroup(RatisPatches.THREADS)
           .setServerId(RaftPeerId.valueOf(setup.peerId()))
           .setProperties(properties)
-          .setParameters(parameters(
-              setup, List.of(openOnly, serialized, votes, peersOnly), rate, resumer, heldBack))
+          .setParameters(parameters)
           .setStateMachineRegistry(group -> stateMachineOf(prepared, group))
           .build();
       built.set(server);
       RatisPatches.openGroupsInParallel(server);
       RaftServerConfigKeys.setStorageDir(properties, List.of(folder.toFile())); // Ratis reads this for each group
       server.start();
-      return new RatisServer(server, folders, prepared, openOnly);
+      return new RatisServer(server, folders, prepared, openOnly, streams, splitter);
     } catch (IOException | RuntimeException e) {
       closeQuietly(server);
       throw startFailure(setup.host(), setup.raftPort(), e);
@@ -156,6 +167,7 @@ public final class RatisServer implements AutoCloseable {
 
   /** Closes the connections to a peer without waiting for their streams, which begin again on new connections. */
   public void reconnect(RaftPeerId peer) {
+    streams.reconnect(peer);
     Thread.currentThread().interrupt(); // Ratis waits up to 3 s for the streams of each connection otherwise
     try {
       server.getServerRpc().handleException(peer, new IOException("the peer does not reply"), true);
@@ -165,13 +177,12 @@ public final class RatisServer implements AutoCloseable {
   }
 
   private static Parameters parameters(
-      RaftConfig setup, List<ServerInterceptor> interceptors, SnapshotRateLimiter rate, SnapshotResumer resumer,
-      ThrottledGrpc.HeldBack heldBack) {
+      RaftConfig setup, List<ServerInterceptor> interceptors, StreamSplitter splitter) {
     NodeCertificates certificates = setup.certificates();
     Parameters parameters = new Parameters();
-    ThrottledGrpc.use(parameters, rate, resumer, heldBack);
     GrpcConfigKeys.Server.setServicesCustomizer(parameters, (builder, types) -> {
       interceptors.forEach(builder::intercept); // the last one sees a request first
+      builder.intercept(splitter).callExecutor(splitter);
       return WatchedNegotiator.watch(builder, certificates, setup.handshakes());
     });
     if (certificates != null) {
@@ -235,6 +246,11 @@ public final class RatisServer implements AutoCloseable {
       close(group);
       throw e;
     }
+  }
+
+  /** Returns the streams on which this node's leaders send to followers that are in step. */
+  public SharedStreams streams() {
+    return streams;
   }
 
   /** Returns the folders of the groups' replicas. */
@@ -315,6 +331,7 @@ public final class RatisServer implements AutoCloseable {
 
   /** Changes a group's configuration if it is the expected one. */
   public CompletableFuture<RaftClientReply> setConfiguration(UUID group, List<RaftPeer> expected, List<RaftPeer> next) {
+    streams.hurry();
     SetConfigurationRequest.Arguments change = SetConfigurationRequest.Arguments.newBuilder()
         .setMode(SetConfigurationRequest.Mode.COMPARE_AND_SET)
         .setServersInCurrentConf(expected)
@@ -349,7 +366,12 @@ public final class RatisServer implements AutoCloseable {
   @Override
   public void close() {
     openOnly.close();
-    closeQuietly(server);
+    try {
+      closeQuietly(server);
+    } finally {
+      streams.close();
+      splitter.close();
+    }
   }
 
   private interface Call<T> {

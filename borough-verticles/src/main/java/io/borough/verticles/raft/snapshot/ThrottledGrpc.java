@@ -2,6 +2,8 @@ package io.borough.verticles.raft.snapshot;
 
 import io.borough.impl.async.Ticker;
 import io.borough.verticles.logging.EscapingLogger;
+import io.borough.verticles.raft.append.SharedAppender;
+import io.borough.verticles.raft.append.SharedStreams;
 import io.borough.verticles.raft.snapshot.SnapshotTransfer.Prepared;
 import java.io.IOException;
 import java.util.Iterator;
@@ -35,6 +37,7 @@ public final class ThrottledGrpc implements RpcType {
   private static final String RATE = SnapshotRateLimiter.class.getName();
   private static final String RESUMER = SnapshotResumer.class.getName();
   private static final String HELD_BACK = HeldBack.class.getName();
+  private static final String STREAMS = SharedStreams.class.getName();
 
   ThrottledGrpc() {}
 
@@ -50,8 +53,9 @@ public final class ThrottledGrpc implements RpcType {
   }
 
   /** Passes what decides on sending to the transport of the server that is started with these parameters. */
-  public static void use(
-      Parameters parameters, SnapshotRateLimiter rate, SnapshotResumer resumer, HeldBack heldBack) {
+  public static void use(Parameters parameters, SnapshotRateLimiter rate, SnapshotResumer resumer, HeldBack heldBack,
+      SharedStreams streams) {
+    parameters.put(STREAMS, streams, SharedStreams.class);
     parameters.put(HELD_BACK, heldBack, HeldBack.class);
     parameters.put(RATE, rate, SnapshotRateLimiter.class);
     parameters.put(RESUMER, resumer, SnapshotResumer.class);
@@ -67,17 +71,18 @@ public final class ThrottledGrpc implements RpcType {
     SnapshotRateLimiter rate = parameters.getNonNull(RATE, SnapshotRateLimiter.class);
     SnapshotResumer resumer = parameters.getNonNull(RESUMER, SnapshotResumer.class);
     HeldBack heldBack = parameters.getNonNull(HELD_BACK, HeldBack.class);
+    SharedStreams streams = parameters.getNonNull(STREAMS, SharedStreams.class);
     return new GrpcFactory(parameters) {
       @Override
       public LogAppender newLogAppender(RaftServer.Division server, LeaderState leader, FollowerInfo follower) {
-        return new Appender(server, leader, follower, rate, resumer, heldBack);
+        return new Appender(server, leader, follower, rate, resumer, heldBack, streams);
       }
     };
   }
 
   /**
    * Sends to one follower of one group, on a thread of its own. While the follower needs a snapshot that cannot be sent
-   * yet, it gets heartbeats only; so it does while it is held back.
+   * yet, it gets heartbeats only; so it does while it is held back, and while its {@link SharedAppender} sends.
    *
    * <p>A new replica becomes a voter when it has nearly all entries. Ratis alone also makes one a voter whose sending
    * has failed, though it may be empty, and never rechecks one that has ended while the group is busy.
@@ -93,6 +98,7 @@ public final class ThrottledGrpc implements RpcType {
     private final HeldBack heldBack;
     private final UUID groupId;
     private final FollowerPosition position;
+    private final SharedAppender shared;
     private final SnapshotStore snapshots;
     private final LongSupplier firstNeeded = this::firstNeeded;
     private volatile SnapshotTransfer transfer; // null when none has begun; the sending thread sets it
@@ -102,7 +108,7 @@ public final class ThrottledGrpc implements RpcType {
     private boolean sent; // whether Ratis has begun to send the transfer's snapshot
 
     Appender(RaftServer.Division server, LeaderState leader, FollowerInfo follower, SnapshotRateLimiter rate,
-        SnapshotResumer resumer, HeldBack heldBack) {
+        SnapshotResumer resumer, HeldBack heldBack, SharedStreams streams) {
       super(server, leader, follower);
       this.rate = rate;
       this.resumer = resumer;
@@ -110,6 +116,7 @@ public final class ThrottledGrpc implements RpcType {
       this.groupId = server.getMemberId().getGroupId().getUuid();
       this.position = new FollowerPosition(follower.getName(), server.properties().minRpcTimeoutMs(), Ticker.SYSTEM);
       this.snapshots = (SnapshotStore) server.getStateMachine().getStateMachineStorage();
+      this.shared = streams.appenderBeside(this, () -> isRunning() && !needsSnapshot && !isHeldBack());
     }
 
     /** Returns the first entry that the log must keep for the follower: none while it is away or held back. */
@@ -181,12 +188,13 @@ public final class ThrottledGrpc implements RpcType {
      */
     @Override
     public boolean hasPendingDataRequests() {
-      return !sendFailed && super.hasPendingDataRequests();
+      return !sendFailed && super.hasPendingDataRequests() || shared.hasOpenRequests();
     }
 
     @Override
     protected long getNextIndexForInconsistency(long requestFirstIndex, long replyNextIndex) {
       sendFailed = false;
+      shared.stop();
       if (position.hasLostEntries(getFollower().getMatchIndex(), replyNextIndex)) {
         return replyNextIndex == requestFirstIndex ? Math.max(0, replyNextIndex - 1) : replyNextIndex;
       }
@@ -214,7 +222,15 @@ public final class ThrottledGrpc implements RpcType {
 
     @Override
     public boolean hasAppendEntries() {
-      return super.hasAppendEntries() && !isHeldBack();
+      return !shared.isActive() && super.hasAppendEntries() && !isHeldBack();
+    }
+
+    /** Ratis calls this after each append and each commit, on threads that may wait for the log. */
+    @Override
+    public void notifyLogAppender() {
+      if (!shared.send()) {
+        super.notifyLogAppender();
+      }
     }
 
     /** Returns the snapshot to send, once it is prepared. Ratis calls this again when the sending has ended. */
@@ -229,9 +245,10 @@ public final class ThrottledGrpc implements RpcType {
       if (!needsSnapshot) {
         return null;
       }
+      shared.stop();
       if (begun == null) {
         if (hasReplied()) { // otherwise a dead follower would take turns from living ones
-          transfer = resumer.begin(groupId, getFollowerId().toString(), snapshots, this::notifyLogAppender);
+          transfer = resumer.begin(groupId, getFollowerId().toString(), snapshots, super::notifyLogAppender);
         }
         return null;
       }
@@ -264,7 +281,7 @@ public final class ThrottledGrpc implements RpcType {
     @Override
     public AppendEntriesRequestProto newAppendEntriesRequest(long callId, boolean heartbeat)
         throws RaftLogIOException {
-      boolean heartbeatsOnly = needsSnapshot || isHeldBack();
+      boolean heartbeatsOnly = needsSnapshot || shared.isActive() || isHeldBack();
       if (!heartbeatsOnly && !hasAppendEntries()) {
         recoverLostReply();
       }
@@ -277,6 +294,7 @@ public final class ThrottledGrpc implements RpcType {
 
     @Override
     public long getWaitTimeMs() {
+      shared.poll(!super.hasPendingDataRequests());
       SnapshotTransfer begun = transfer;
       boolean waiting = needsSnapshot && (begun == null || begun.prepared() == null && !begun.hasEnded());
       return waiting ? Math.max(1, getHeartbeatWaitTimeMs()) : super.getWaitTimeMs();
@@ -285,6 +303,7 @@ public final class ThrottledGrpc implements RpcType {
     @Override
     public CompletableFuture<LifeCycle.State> stopAsync() {
       snapshots.followers().remove(firstNeeded);
+      shared.stop();
       CompletableFuture<LifeCycle.State> stopped = super.stopAsync();
       stopped.whenComplete((state, failure) -> endTransfer()); // the sending thread begins no other
       return stopped;

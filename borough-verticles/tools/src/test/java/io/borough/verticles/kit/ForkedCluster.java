@@ -10,6 +10,7 @@ import io.borough.options.BoroughOptions;
 import io.borough.options.Role;
 import io.borough.options.SecurityOptions;
 import io.borough.options.Transport;
+import io.borough.verticles.raft.append.SharedStreams;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -33,8 +34,8 @@ public final class ForkedCluster implements AutoCloseable {
   private static final int LOG_LINES = 30;
 
   /** The system property {@code borough.nodeFlags} adds flags, such as another collector, with blanks between them. */
-  private static final List<String> JVM_FLAGS =
-      List.of(("-Xmx256m " + System.getProperty("borough.nodeFlags", "")).strip().split("\\s+"));
+  private static final List<String> JVM_FLAGS = List.of(("-Xmx256m -D" + SharedStreams.PROPERTY + "="
+      + SharedStreams.Mode.ofJvm() + " " + System.getProperty("borough.nodeFlags", "")).strip().split("\\s+"));
 
   private final Path folder;
   private final List<String> flags;

@@ -1,0 +1,174 @@
+package io.borough.verticles.raft.append;
+
+import io.borough.impl.async.Ticker;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.proto.grpc.RaftServerProtocolServiceGrpc;
+import org.apache.ratis.thirdparty.io.grpc.CallOptions;
+import org.apache.ratis.thirdparty.io.grpc.ClientCall;
+import org.apache.ratis.thirdparty.io.grpc.ManagedChannel;
+import org.apache.ratis.thirdparty.io.grpc.Metadata;
+import org.apache.ratis.thirdparty.io.grpc.Status;
+import org.apache.ratis.thirdparty.io.grpc.netty.NettyChannelBuilder;
+import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslContext;
+
+/**
+ * The stream to one peer that carries the appends of all groups. The requests of one tick of its event loop leave in
+ * one frame. It is a call of Ratis's own method for appends, with a header that a {@link StreamSplitter} repeats. A
+ * peer without one never does, and is sent nothing here.
+ *
+ * <p>Thread: any; no method waits. Replies arrive on gRPC's event loop. Bound: {@value #MAX_OPEN_BYTES} bytes of open
+ * requests, and one request more for each sending thread.
+ */
+final class SharedStream {
+  static final Metadata.Key<String> HEADER = Metadata.Key.of("borough-shared", Metadata.ASCII_STRING_MARSHALLER);
+  static final String VERSION = "1";
+  static final int MAX_OPEN_BYTES = 4 * 1024 * 1024;
+  private static final int WINDOW_BYTES = 1024 * 1024; // a fixed window, or gRPC sends pings to measure the line
+
+  private final ManagedChannel channel;
+  private final ClientCall<AppendEntriesRequestProto, AppendEntriesReplyProto> call; // its sending is guarded by it
+  private final Ticker ticker;
+  private final long openedNanos;
+  private final AtomicLong callIds = new AtomicLong();
+  private final AtomicLong openBytes = new AtomicLong();
+  private final Map<Long, Open> open = new ConcurrentHashMap<>(); // by call id
+  private volatile long repliedNanos;
+  private volatile boolean accepted;
+  private volatile boolean closed;
+
+  /** Takes the outcomes of requests. Called on any thread; must not wait. */
+  interface Sender {
+    /** The peer has answered a request, perhaps with a refusal. */
+    void replied(AppendEntriesReplyProto reply);
+
+    /** The stream has ended before a request was answered. */
+    void broken();
+  }
+
+  private record Open(Sender sender, int bytes) {}
+
+  /**
+   * Begins to connect.
+   *
+   * @param target the peer's address in Ratis
+   * @param tls null for plain text
+   */
+  SharedStream(String target, SslContext tls, Ticker ticker) {
+    this.ticker = ticker;
+    this.openedNanos = ticker.nanos();
+    this.repliedNanos = openedNanos;
+    NettyChannelBuilder builder = NettyChannelBuilder.forTarget(target).proxyDetector(address -> null).disableRetry()
+        .flowControlWindow(WINDOW_BYTES).directExecutor();
+    this.channel = (tls == null ? builder.usePlaintext() : builder.useTransportSecurity().sslContext(tls)).build();
+    this.call = channel.newCall(RaftServerProtocolServiceGrpc.getAppendEntriesMethod(), CallOptions.DEFAULT);
+    call.start(new Replies(), headers());
+    call.request(Integer.MAX_VALUE);
+  }
+
+  /** Returns the headers by which both ends say that a stream is a shared one. */
+  static Metadata headers() {
+    Metadata headers = new Metadata();
+    headers.put(HEADER, VERSION);
+    return headers;
+  }
+
+  static boolean isShared(Metadata headers) {
+    return VERSION.equals(headers.get(HEADER));
+  }
+
+  /** Returns whether the peer has accepted the stream, and it has not ended. */
+  boolean isReady() {
+    return accepted && !closed;
+  }
+
+  boolean isClosed() {
+    return closed;
+  }
+
+  boolean hasCapacity() {
+    return openBytes.get() < MAX_OPEN_BYTES;
+  }
+
+  long openedNanos() {
+    return openedNanos;
+  }
+
+  /** Returns when the last reply of any group arrived, or when the stream was opened. */
+  long repliedNanos() {
+    return repliedNanos;
+  }
+
+  long nextCallId() {
+    return callIds.incrementAndGet();
+  }
+
+  /** Sends a request that has the {@link #nextCallId}. */
+  void send(AppendEntriesRequestProto request, Sender sender) {
+    int bytes = request.getSerializedSize();
+    openBytes.addAndGet(bytes);
+    open.put(request.getServerRequest().getCallId(), new Open(sender, bytes));
+    if (closed) {
+      failOpen();
+      return;
+    }
+    try {
+      synchronized (call) {
+        call.sendMessage(request);
+      }
+    } catch (RuntimeException | Error e) { // gRPC has cancelled the call
+      close();
+      throw e;
+    }
+  }
+
+  /** Stops waiting for the reply to a request. */
+  void forget(long callId) {
+    take(callId);
+  }
+
+  private Sender take(long callId) {
+    Open request = open.remove(callId);
+    if (request == null) {
+      return null;
+    }
+    openBytes.addAndGet(-request.bytes());
+    return request.sender();
+  }
+
+  /** Closes the connection. The senders of open requests are told. */
+  void close() {
+    closed = true;
+    channel.shutdownNow();
+    failOpen();
+  }
+
+  private void failOpen() {
+    open.keySet().stream().map(this::take).filter(Objects::nonNull).forEach(Sender::broken);
+  }
+
+  private final class Replies extends ClientCall.Listener<AppendEntriesReplyProto> {
+    @Override
+    public void onHeaders(Metadata headers) {
+      accepted = isShared(headers);
+    }
+
+    @Override
+    public void onMessage(AppendEntriesReplyProto reply) {
+      repliedNanos = ticker.nanos();
+      Sender sender = take(reply.getServerReply().getCallId());
+      if (sender != null) {
+        sender.replied(reply);
+      }
+    }
+
+    @Override
+    public void onClose(Status status, Metadata trailers) {
+      close();
+    }
+  }
+}
