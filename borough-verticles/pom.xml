@@ -135,6 +135,7 @@
             <exclude>**/BlobClientTest.java</exclude>
             <exclude>**/BlobLifetimesTest.java</exclude>
             <exclude>**/BlobUploadsTest.java</exclude>
+            <exclude>**/CachedValuesTest.java</exclude>
             <exclude>**/CallDeadlinesTest.java</exclude>
             <exclude>**/CutListsTest.java</exclude>
             <exclude>**/DeclaredStateTest.java</exclude>

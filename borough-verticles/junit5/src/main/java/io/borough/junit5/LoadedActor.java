@@ -3,19 +3,19 @@ package io.borough.junit5;
 import io.borough.ActorCalls;
 import io.borough.PartitionActor;
 import io.borough.impl.async.Contexts;
-import io.borough.verticles.handler.turn.view.DeclaredValues;
 import io.borough.verticles.handler.turn.view.ReadView;
+import io.borough.verticles.handler.turn.view.ValueCache;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.util.Objects;
 import java.util.function.Function;
 
-/** An application's actor with its declared values, which a {@link StrictActor} calls. Thread: the actor's context. */
+/** An application's actor with its cache, which a {@link StrictActor} calls. Thread: the actor's context. */
 final class LoadedActor {
   private final PartitionActor actor;
   private final Context context;
-  private DeclaredValues values = DeclaredValues.NONE;
+  private ValueCache values; // null before the activation
 
   LoadedActor(PartitionActor actor, Context context) {
     this.actor = actor;
@@ -28,10 +28,9 @@ final class LoadedActor {
 
   /** Loads the declared values, and then activates the actor. */
   Future<Void> activate(ReadView state) {
-    return DeclaredValues.load(state, ActorCalls.valueKeys(actor)).compose(loaded -> {
-      values = loaded;
-      return call(state, called -> called.activate(state));
-    });
+    values = state.cache();
+    return values.declare(state, ActorCalls.valueKeys(actor))
+        .compose(loaded -> call(state, called -> called.activate(state)));
   }
 
   /** Calls the actor in a task of its context, so that it may await, and inherits nothing from the former call. */

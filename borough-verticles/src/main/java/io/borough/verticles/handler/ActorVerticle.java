@@ -32,7 +32,7 @@ public final class ActorVerticle extends VerticleBase {
   @Override
   public Future<?> start() {
     runner = new TurnRunner(host, context, registry.metrics(), registry.wrapped(actors.actor()), true, options, maxOpen,
-        registry.rulesOf(options), actors.pattern());
+        registry.rulesOf(options), actors.pattern(), partition -> registry.serves(actors, partition));
     actors.add(runner);
     return Future.succeededFuture();
   }

@@ -25,7 +25,7 @@ public sealed interface Deployment {
    * Functions that take turns, on a context that the node creates for them.
    *
    * @param actor creates an actor that calls the functions
-   * @param keepsIdle whether an actor without requests is kept, for reads beside turns
+   * @param keepsIdle whether an actor without requests is kept even if it has cached no value, for its reads
    */
   record Functions(String pattern, Supplier<? extends PartitionActor> actor, boolean keepsIdle) implements Deployment {}
 

@@ -21,6 +21,7 @@ import io.borough.verticles.handler.turn.TurnMetrics;
 import io.borough.verticles.handler.turn.TurnRunner;
 import io.borough.verticles.handler.turn.view.SendRules;
 import io.vertx.core.Future;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -43,6 +44,7 @@ public final class DeploymentRegistry {
   private volatile BiConsumer<List<String>, List<String>> listener = (turns, handlers) -> { };
   private final Ticker ticker;
   private volatile UnaryOperator<Supplier<? extends PartitionActor>> wrapper = UnaryOperator.identity();
+  private volatile Collection<TurnRunner> functionRunners = List.of();
   private volatile long changedNanos;
 
   /** Creates an empty registry. */
@@ -136,7 +138,13 @@ public final class DeploymentRegistry {
     forEachRunner(runner -> runner.leadershipChanged(shard));
   }
 
+  /** Sets a live view of the runners of functions, which belong to the node's current run. */
+  void setFunctionRunners(Collection<TurnRunner> runners) {
+    functionRunners = runners;
+  }
+
   private void forEachRunner(Consumer<TurnRunner> action) {
+    functionRunners.forEach(action);
     for (Deployment each : deployments.values()) {
       if (each instanceof Actors actors) {
         actors.forEachRunner(action);
@@ -184,6 +192,11 @@ public final class DeploymentRegistry {
   Deployment find(String partition) {
     String pattern = deployments.isEmpty() ? null : NamePattern.longest(deployments.keySet(), partition);
     return pattern == null ? null : deployments.get(pattern);
+  }
+
+  /** Returns whether a deployment may begin a turn of a partition: another may have got it while requests waited. */
+  boolean serves(Deployment deployment, String partition) {
+    return deployment == missing || deployment == find(partition);
   }
 
   /** Returns the functions of durable tasks. */

@@ -1,7 +1,6 @@
 package io.borough.verticles.handler;
 
 import io.borough.error.ErrorCode;
-import io.borough.impl.async.CallerContext;
 import io.borough.impl.async.Ticker;
 import io.borough.impl.client.HandlerHost;
 import io.borough.impl.client.routing.RoutingTable;
@@ -36,8 +35,8 @@ import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.VerticleBase;
-import java.util.HashMap;
 import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -64,7 +63,7 @@ public final class RequestDispatcherVerticle extends VerticleBase implements Met
   private final HandlerPool handlers;
   private final DeploymentRegistry registry;
   private final Ticker ticker;
-  private final Map<Functions, TurnRunner> functionRunners = new HashMap<>();
+  private final Map<Functions, TurnRunner> functionRunners = new ConcurrentHashMap<>(); // also read by who deploys
   private final int maxOpen;
   private final Supplier<Context> functionContext;
   private final HandlerFailureLog failureLog = new HandlerFailureLog();
@@ -100,8 +99,9 @@ public final class RequestDispatcherVerticle extends VerticleBase implements Met
     gate = new RequestGate(vertx, ticker);
     handlerRunner = new HandlerRunner(host.cluster(), host.callers(), membership, host.budget().get(), nodeId,
         handlers, new OpenRequests(vertx, gate, failureLog, ticker), failureLog, maxOpen, functionContext);
-    routes.onLeader(leader -> leadershipChanged(leader.shard()));
-    routes.onLeadershipLost(this::leadershipChanged);
+    routes.onLeader(leader -> registry.leadershipChanged(leader.shard()));
+    routes.onLeadershipLost(registry::leadershipChanged);
+    registry.setFunctionRunners(functionRunners.values());
     return messenger.handle(new MessageDispatcher(Service.HANDLER)
         .on(HandlerRequest.class, this::handleRequest)
         .on(RepeatedRequest.class, inbound -> askActor(inbound, inbound.message().request(), false))
@@ -112,11 +112,6 @@ public final class RequestDispatcherVerticle extends VerticleBase implements Met
         .on(WithdrawCalls.class, this::withdraw)
         .on(Deliver.class, this::deliver)
         .on(PauseRequests.class, gate::pause));
-  }
-
-  private void leadershipChanged(ShardId shard) {
-    registry.leadershipChanged(shard);
-    CallerContext.run(context, () -> functionRunners.values().forEach(runner -> runner.leadershipChanged(shard)));
   }
 
   /**
@@ -331,7 +326,8 @@ public final class RequestDispatcherVerticle extends VerticleBase implements Met
 
   private TurnRunner newRunner(Functions functions) {
     return new TurnRunner(host, functionContext.get(), registry.metrics(), registry.wrapped(functions.actor()),
-        functions.keepsIdle(), new ActorOptions(), maxOpen, registry.rulesOf(new ActorOptions()), functions.pattern());
+        functions.keepsIdle(), new ActorOptions(), maxOpen, registry.rulesOf(new ActorOptions()), functions.pattern(),
+        partition -> registry.serves(functions, partition));
   }
 
   /** Returns this node's leadership of a request's shard, or fails the request and returns null. */

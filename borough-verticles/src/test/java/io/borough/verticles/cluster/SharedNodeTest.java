@@ -3,6 +3,7 @@ package io.borough.verticles.cluster;
 import io.borough.impl.client.BlobClientTest;
 import io.borough.testing.NodeTest;
 import io.borough.verticles.cluster.values.BlobLifetimesTest;
+import io.borough.verticles.cluster.values.CachedValuesTest;
 import io.borough.verticles.cluster.values.CutListsTest;
 import io.borough.verticles.cluster.values.DeclaredStateTest;
 import io.borough.verticles.cluster.values.PlainResultsTest;
@@ -29,6 +30,9 @@ class SharedNodeTest {
 
   @Nested
   class BlobUploads extends BlobUploadsTest {}
+
+  @Nested
+  class CachedValues extends CachedValuesTest {}
 
   @Nested
   class CallDeadlines extends CallDeadlinesTest {}

@@ -36,7 +36,8 @@ import java.util.function.Function;
  *
  * <p>A blob with a time to live has a head that expires, and a lease with the same time under the key, a zero byte and
  * the first 15 bytes of the id. Entries of one time expire in the order of their keys, so the head goes first. The key
- * differs from that of the upload's lease, which a late renewal could shorten, and readers seek past it.
+ * differs from that of the upload's lease, which a late renewal could shorten, and readers seek past it. {@code
+ * LeaseKeys} relies on the form of both keys.
  *
  * <p>Thread: the one that uses the stream, and the caller's context after its end.
  */

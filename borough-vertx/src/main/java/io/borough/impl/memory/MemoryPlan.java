@@ -75,6 +75,11 @@ public record MemoryPlan(long heapBytes) {
     return heapBytes / 4_096;
   }
 
+  /** Returns the bytes of the values that all actors cache, a thirty-second: the store has a cache behind them. */
+  public long actorCacheBytes() {
+    return heapBytes / 32;
+  }
+
   /** Returns the bytes of writes that wait for one shard, a thirty-second: a longer queue is also a longer wait. */
   public long queuedWriteBytes() {
     return heapBytes / 32;

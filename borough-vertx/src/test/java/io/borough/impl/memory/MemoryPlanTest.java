@@ -19,6 +19,7 @@ class MemoryPlanTest {
     assertThat(plan.clientConnections(128 * 1_024)).isEqualTo(512);
     assertThat(plan.waitingMessages()).isEqualTo(32_768);
     assertThat(plan.actors()).isEqualTo(65_536);
+    assertThat(plan.actorCacheBytes()).isEqualTo(8 * MIB);
     assertThat(plan.queuedWriteBytes()).isEqualTo(8 * MIB);
     assertThat(plan.appendBytes()).isEqualTo(16 * MIB);
     assertThat(plan.entriesBetweenSnapshots()).isEqualTo(32_768);

@@ -7,8 +7,8 @@ import io.borough.error.ErrorCode;
 import io.borough.impl.async.CallerContext;
 import io.borough.impl.message.MembershipMessages.LeaderHint;
 import io.borough.impl.stream.OutboundStream;
-import io.borough.verticles.handler.turn.view.DeclaredValues;
 import io.borough.verticles.handler.turn.view.ReadView;
+import io.borough.verticles.handler.turn.view.ValueCache;
 import io.borough.verticles.logging.EscapingLogger;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
@@ -22,7 +22,7 @@ import java.util.function.Function;
 import org.slf4j.Logger;
 
 /**
- * An actor of one partition, from its activation to its end, with the streams by which it answers callers.
+ * An actor of one partition, from its activation to its end, with its cache and the streams by which it answers.
  *
  * <p>Its end fails these streams, because the partition's next actor does not know their readers: a reader of a chat
  * room's messages would wait for ever.
@@ -39,7 +39,7 @@ final class Activation {
   private final long directWrite;
   private final int maxStreams;
   private final Set<OutboundStream> streams = new HashSet<>(0); // open ones
-  private DeclaredValues values = DeclaredValues.NONE;
+  private final ValueCache values;
   private ActorEnd end; // null while the actor may be called
 
   /**
@@ -58,6 +58,7 @@ final class Activation {
     this.actor = actor;
     this.leader = leader;
     this.directWrite = directWrite;
+    this.values = new ValueCache(metrics.caches());
     metrics.activated();
   }
 
@@ -75,10 +76,8 @@ final class Activation {
     if (keys.isEmpty()) {
       return call(state, called -> called.activate(state));
     }
-    return DeclaredValues.load(state, keys).compose(loaded -> {
-      values = loaded;
-      return activateLoaded(state);
-    });
+    state.use(values);
+    return values.declare(state, keys).compose(loaded -> activateLoaded(state));
   }
 
   private Future<Void> activateLoaded(ReadView state) {
@@ -90,8 +89,8 @@ final class Activation {
   }
 
   /**
-   * Calls a method of the actor. Every call with a view passes here, so that the actor's declared state finds the view.
-   * A turn that has written and does not take effect must end the activation.
+   * Calls a method of the actor. Every call with a view passes here, so that the actor's declared state finds the view,
+   * and the view the actor's cache. A turn that has written and does not take effect must end the activation.
    */
   <T> Future<T> call(ReadView view, Function<PartitionActor, Future<T>> method) {
     view.use(values);
@@ -109,6 +108,10 @@ final class Activation {
   /** Returns whether the actor must not be called any more. */
   boolean isOver() {
     return end != null;
+  }
+
+  boolean hasCachedValues() {
+    return values.hasCachedValues();
   }
 
   boolean hasStreams() {
@@ -139,6 +142,7 @@ final class Activation {
       return;
     }
     end = why;
+    values.close();
     metrics.ended(why);
     List<OutboundStream> open = List.copyOf(streams);
     streams.clear();

@@ -146,6 +146,10 @@ final class ActivePartition implements RequestSlots.Queue, BlockedRequests {
     return turns.hasActor();
   }
 
+  boolean hasCachedValues() {
+    return hasActor() && turns.active().hasCachedValues();
+  }
+
   /** Fails the requests that wait, and ends the actor. */
   void stop() {
     queue.takeBack();

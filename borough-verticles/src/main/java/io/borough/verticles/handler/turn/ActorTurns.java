@@ -141,6 +141,10 @@ final class ActorTurns {
     }
     return TurnChain.begin(shared.replicas(), request)
         .compose(begun -> {
+          if (!shared.serves().test(name)) { // the actor of the partition's new deployment would miss this turn
+            begun.abandon();
+            return Future.failedFuture(TakenRequests.undeployed());
+          }
           chain = begun;
           views.begun(begun.start());
           // Only now: the last write of a former turn has ended, and may have failed.

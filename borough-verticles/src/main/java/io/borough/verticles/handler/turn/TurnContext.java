@@ -19,6 +19,7 @@ import io.borough.verticles.handler.turn.view.SendRules;
 import io.borough.verticles.handler.turn.view.TurnCalls;
 import io.vertx.core.Context;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
@@ -32,13 +33,14 @@ import java.util.function.Supplier;
  * @param streams creates the streams of a request from a peer, and of its reply
  * @param views creates the source of a partition's views
  * @param pattern under which the actors are deployed
+ * @param serves tells whether a partition belongs to the deployment now
  */
 record TurnContext(Context context, Supplier<? extends PartitionActor> actors, ActorOptions options,
     int maxActorStreams, TurnMetrics metrics, Supplier<ByteBudget> budget, Function<BusId, PayloadStreams> streams,
     Function<String, PartitionViews> views, LocalReplicas replicas, RequestSlots slots, TakenRequests requests,
     ReplyMemory replies, ReadConfirmer confirmer, CallDeadlines deadlines, FailedActivations failedActivations,
     CurrentTerms currentTerms, DeadlockDetector deadlocks, Ticker ticker, NodeClock clock, String pattern,
-    Interceptors interceptors, SendRules rules) {
+    Interceptors interceptors, SendRules rules, Predicate<String> serves) {
 
   /**
    * Creates the shared parts of a runner without requests.
@@ -46,7 +48,8 @@ record TurnContext(Context context, Supplier<? extends PartitionActor> actors, A
    * @param maxOpen the most requests that may wait or be open
    */
   static TurnContext of(HandlerHost host, Context context, Supplier<? extends PartitionActor> actors,
-      ActorOptions options, TurnMetrics metrics, int maxOpen, SendRules rules, String pattern) {
+      ActorOptions options, TurnMetrics metrics, int maxOpen, SendRules rules, String pattern,
+      Predicate<String> serves) {
     LocalReplicas replicas = new LocalReplicas(host.messenger());
     RequestSlots slots = new RequestSlots(maxOpen);
     ReplyMemory replies = new ReplyMemory(host.budget(), host.ticker());
@@ -58,6 +61,6 @@ record TurnContext(Context context, Supplier<? extends PartitionActor> actors, A
         host.callers()::payloadStreams, name -> new PartitionViews(host, name, outlet, rules), replicas, slots,
         new TakenRequests(slots, replies), replies, new ReadConfirmer(replicas, context), new CallDeadlines(),
         new FailedActivations(host.ticker()), new CurrentTerms(), deadlocks, host.ticker(), host.clock(), pattern,
-        host.cluster().interceptors(), rules);
+        host.cluster().interceptors(), rules, serves);
   }
 }

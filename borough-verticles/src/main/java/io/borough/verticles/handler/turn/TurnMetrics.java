@@ -5,7 +5,9 @@ import io.borough.error.BoroughException;
 import io.borough.error.HandlerException;
 import io.borough.impl.async.Ticker;
 import io.borough.impl.intercept.CallTarget;
+import io.borough.impl.memory.MemoryPlan;
 import io.borough.verticles.handler.deadlock.DeadlockMetrics;
+import io.borough.verticles.handler.turn.view.ValueCaches;
 import io.borough.verticles.metrics.MetricRegistrar;
 import io.borough.verticles.metrics.MetricSource;
 import io.borough.verticles.metrics.TimerFamily;
@@ -27,6 +29,7 @@ public final class TurnMetrics implements MetricSource {
   private final LongAdder waiting = new LongAdder();
   private final LongAdder activations = new LongAdder();
   private final DeadlockMetrics deadlocks = new DeadlockMetrics();
+  private final ValueCaches caches = new ValueCaches(MemoryPlan.ofJvm().actorCacheBytes());
   private final TimerFamily<Labels> latencies = new TimerFamily<>("borough.turns.duration",
       "Turns and reads, from the call of the actor until the outcome is known");
   private final AtomicLong actors = new AtomicLong();
@@ -83,6 +86,10 @@ public final class TurnMetrics implements MetricSource {
     return deadlocks;
   }
 
+  ValueCaches caches() {
+    return caches;
+  }
+
   void failed() {
     failures.increment();
   }
@@ -112,6 +119,7 @@ public final class TurnMetrics implements MetricSource {
   @Override
   public void registerMetrics(MetricRegistrar metrics) {
     deadlocks.registerMetrics(metrics);
+    caches.registerMetrics(metrics);
     metrics.register(latencies);
     metrics.register("borough.turns.total", "Times that actors were called for a turn", turns::sum);
     metrics.register("borough.turns.failed.total", "Turns that failed, but for those that actors refused",

@@ -54,15 +54,16 @@ public final class TurnRunner {
    *
    * @param metrics counts what the actors do
    * @param actors creates an actor
-   * @param keepsIdle whether an actor without requests is kept for later ones
+   * @param keepsIdle whether an actor without requests is kept for later ones even if it has cached no value
    * @param maxOpen the most requests that may wait or be open
    * @param rules for the messages, timers and tasks of turns
    * @param pattern under which the actors are deployed
+   * @param serves tells whether a partition belongs to the deployment now
    */
   public TurnRunner(HandlerHost host, Context context, TurnMetrics metrics,
       Supplier<? extends PartitionActor> actors, boolean keepsIdle, ActorOptions options, int maxOpen,
-      SendRules rules, String pattern) {
-    this.shared = TurnContext.of(host, context, actors, options, metrics, maxOpen, rules, pattern);
+      SendRules rules, String pattern, Predicate<String> serves) {
+    this.shared = TurnContext.of(host, context, actors, options, metrics, maxOpen, rules, pattern, serves);
     this.leaders = host.leaders();
     this.keepsIdle = keepsIdle;
   }
@@ -137,7 +138,7 @@ public final class TurnRunner {
     boolean stopped = shared.requests().isStopped();
     active.remove(name, partition);
     shared.slots().forget(partition);
-    if (!keepsIdle || stopped || !partition.hasActor()) {
+    if (stopped || !(keepsIdle ? partition.hasActor() : partition.hasCachedValues())) {
       partition.giveUp(stopped ? ActorEnd.UNDEPLOYED : ActorEnd.IDLE);
       return;
     }

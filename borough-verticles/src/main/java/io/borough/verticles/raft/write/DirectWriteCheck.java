@@ -3,6 +3,7 @@ package io.borough.verticles.raft.write;
 import io.borough.error.ErrorCode;
 import io.borough.impl.client.request.StoredTimer;
 import io.borough.impl.command.CommandView;
+import io.borough.impl.command.LeaseKeys;
 import io.borough.impl.command.OutboxChange;
 import io.borough.impl.command.TaskChange;
 import io.borough.impl.topology.FeatureLevel;
@@ -10,7 +11,7 @@ import io.vertx.core.buffer.Buffer;
 
 /**
  * Refuses what no caller's write contains, unless the caller is hostile: a stored reply or a message, which only turns
- * write, and a timer that could neither run nor be removed. Thread: any.
+ * write, a timer that could neither run nor be removed, and a lease of keys that actors cache. Thread: any.
  */
 record DirectWriteCheck(byte[] bytes, int maxTimerBytes) implements CommandView.Visitor<RuntimeException> {
   private static final int MAX_TIMER_BYTES = 1 << 20; // more than the largest body and headers, with their lengths
@@ -51,6 +52,20 @@ record DirectWriteCheck(byte[] bytes, int maxTimerBytes) implements CommandView.
     if (atMs == 0 || idLength < 1 || idLength > StoredTimer.MAX_ID_BYTES || timerLength > maxTimerBytes
         || !StoredTimer.isNew(Buffer.buffer(timerLength).appendBytes(bytes, timer, timerLength))) {
       throw ErrorCode.INVALID_ARGUMENT.failure("the write sets a timer that is malformed or too large");
+    }
+  }
+
+  @Override
+  public void putLease(int key, int keyLength, int value, int valueLength, long ttlMs) {
+    if (!LeaseKeys.mayBeLeased(Buffer.buffer(keyLength).appendBytes(bytes, key, keyLength))) {
+      throw ErrorCode.INVALID_ARGUMENT.failure("the write has a lease whose key is not that of a blob's chunks");
+    }
+  }
+
+  @Override
+  public void putUntil(int key, int keyLength, int value, int valueLength, long expiresMs, boolean isLease) {
+    if (isLease) {
+      putLease(key, keyLength, value, valueLength, 0);
     }
   }
 

@@ -27,6 +27,7 @@ import io.borough.impl.message.RaftMessages.WriteRequest;
 import io.borough.impl.message.Service;
 import io.borough.impl.message.StorageMessages.ReadReply;
 import io.borough.impl.message.StorageMessages.ReadRequest;
+import io.borough.impl.message.StorageMessages.ReadResult;
 import io.borough.impl.message.StorageMessages.ScanOpen;
 import io.borough.impl.topology.Ring;
 import io.borough.impl.topology.RingNode;
@@ -65,7 +66,9 @@ final class ActorNode implements AutoCloseable {
   final Queue<Inbound<ConfirmReads>> questions = new ConcurrentLinkedQueue<>();
   final Queue<Inbound<ScanOpen>> scans = new ConcurrentLinkedQueue<>();
   final AtomicInteger closedGates = new AtomicInteger(); // chains of turns that have begun, less those ended by EndTurn
+  final AtomicInteger storeReads = new AtomicInteger();
   volatile long directWrite; // the number of the last one
+  volatile String stored; // the value of every key
   final DeploymentRegistry turns = new DeploymentRegistry(Ticker.SYSTEM);
   final HandlerPool handlers = new HandlerPool(Ticker.SYSTEM);
   final TurnMetrics metrics;
@@ -105,10 +108,17 @@ final class ActorNode implements AutoCloseable {
           end.reply(new Ack());
         })
         .on(ScanOpen.class, scans::add)
-        .on(ReadRequest.class, read -> read.reply(new ReadReply(List.of())))
+        .on(ReadRequest.class, this::answer)
         .on(WriteRequest.class, writes::add)
         .on(ConfirmReads.class, questions::add)));
     Awaitility.await().until(() -> client.membership().turnsOf("actor-a") != null);
+  }
+
+  private void answer(Inbound<ReadRequest> read) {
+    List<Buffer> keys = read.message().keys();
+    storeReads.addAndGet(keys.isEmpty() ? 0 : 1);
+    read.reply(new ReadReply(
+        keys.stream().map(key -> new ReadResult(stored == null ? null : Buffer.buffer(stored), 1)).toList()));
   }
 
   void lead(long term) {

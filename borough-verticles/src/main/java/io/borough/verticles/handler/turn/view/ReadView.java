@@ -13,6 +13,7 @@ import io.borough.codec.Codec;
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.impl.async.CallerContext;
+import io.borough.impl.async.Contexts;
 import io.borough.impl.client.ClusterClient;
 import io.borough.impl.client.Overlay;
 import io.borough.impl.client.PartitionCalls;
@@ -24,10 +25,12 @@ import io.borough.impl.intercept.CallTarget;
 import io.borough.impl.intercept.ServedCall;
 import io.borough.impl.message.HandlerMessages.HandlerRequest;
 import io.borough.impl.message.MembershipMessages.LeaderHint;
+import io.borough.impl.message.StorageMessages.ReadResult;
 import io.borough.impl.transport.Inbound;
 import io.borough.options.RequestOptions;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
+import io.vertx.core.Promise;
 import io.vertx.core.buffer.Buffer;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -38,7 +41,8 @@ import java.util.function.UnaryOperator;
 
 /**
  * A partition as an actor reads it: this node's replica, with the writes of turns that are on their way to it. Its
- * owner sees to it that nothing else is written to the partition meanwhile, or has the actor read again.
+ * owner sees to it that nothing else is written to the partition meanwhile, or has the actor read again. Values that
+ * the actor's {@link ValueCache} has are not read from the replica.
  *
  * <p>Thread: the actor's context.
  */
@@ -47,6 +51,8 @@ public class ReadView extends ReceivedCall implements TurnCalls.Source, ActorCal
   static final int MAX_CHAIN = 32;
 
   private static final long READ_MS = 10_000; // of one read of this node's own disk
+  /** Of so many reads from the cache one completes later, because a loop of completed futures fills the stack. */
+  private static final int HITS_PER_TASK = 64;
 
   private final ClusterClient cluster;
   private final LeaderHint leader;
@@ -59,7 +65,8 @@ public class ReadView extends ReceivedCall implements TurnCalls.Source, ActorCal
   private TurnCalls.Outlet outlet;
   private Future<?> formerWrites;
   private Set<TurnPages> scans; // the open ones; null before the first
-  private DeclaredValues declared = DeclaredValues.NONE;
+  private ValueCache cache; // of the actor that is called
+  private int hits;
   private ServedCall served; // null without a tracer and interceptors
   private int stored; // the payloads that were given the headers of served
   private long nowMs;
@@ -118,7 +125,9 @@ public class ReadView extends ReceivedCall implements TurnCalls.Source, ActorCal
 
   /** Returns a view from which a second actor is activated for a {@link #duplicate}. The caller ends it. */
   public final ReadView duplicateForActivation() {
-    return new ReadView(this, null, List.of(writesBefore()));
+    ReadView state = new ReadView(this, null, List.of(writesBefore()));
+    state.use(new ValueCache()); // that actor reads the store, as after a fail-over
+    return state;
   }
 
   /** Returns the writes of former turns that may not be applied yet. */
@@ -177,9 +186,9 @@ public class ReadView extends ReceivedCall implements TurnCalls.Source, ActorCal
     return hasEnded();
   }
 
-  /** Sets the values of the actor, before it is called. */
-  public final void use(DeclaredValues values) {
-    declared = values;
+  /** Sets the values of the actor, before it is called or the view is read. */
+  public final void use(ValueCache values) {
+    cache = values;
   }
 
   /** Returns what has caused the call. */
@@ -216,18 +225,18 @@ public class ReadView extends ReceivedCall implements TurnCalls.Source, ActorCal
             input);
   }
 
-  final DeclaredValues declared() {
-    return declared;
+  public final ValueCache cache() {
+    return cache;
   }
 
   @Override
   public Buffer loaded(Buffer key) {
     if (hasEnded()) {
       throw isOver();
-    } else if (!declared.has(key)) {
+    } else if (!cache.isDeclared(key)) {
       throw new IllegalStateException("the actor of partition " + partition.name() + " has not declared " + key);
     }
-    return declared.get(key);
+    return cache.declared(key);
   }
 
   @Override
@@ -285,8 +294,7 @@ public class ReadView extends ReceivedCall implements TurnCalls.Source, ActorCal
         return Future.succeededFuture(each.get(key));
       }
     }
-    return partition.readOwnReplica(leader.shard(), List.of(key.copy()), READ_MS)
-        .map(reply -> reply.found().get(0).value());
+    return stored(List.of(key)).map(values -> values.get(0));
   }
 
   @Override
@@ -295,7 +303,7 @@ public class ReadView extends ReceivedCall implements TurnCalls.Source, ActorCal
       return Future.failedFuture(hasEnded() ? isOver() : ErrorCode.INVALID_ARGUMENT.failure("the keys are null"));
     }
     List<Buffer> values = new ArrayList<>(keys.size());
-    List<Buffer> asked = new ArrayList<>(); // of the store
+    List<Buffer> asked = new ArrayList<>(); // of the cache or the store
     List<Integer> places = new ArrayList<>(); // of these keys' values
     for (Buffer key : keys) {
       BoroughException bad = partition.limits().ofKey(key);
@@ -304,18 +312,39 @@ public class ReadView extends ReceivedCall implements TurnCalls.Source, ActorCal
       }
       Overlay deciding = writes.stream().filter(each -> each.decides(key)).findFirst().orElse(null);
       if (deciding == null) {
-        asked.add(key.copy());
+        asked.add(key);
         places.add(values.size());
       }
       values.add(deciding == null ? null : deciding.get(key));
     }
-    return asked.isEmpty() ? Future.succeededFuture(values)
-        : partition.readOwnReplica(leader.shard(), asked, READ_MS).map(reply -> {
-          for (int i = 0; i < places.size(); i++) {
-            values.set(places.get(i), reply.found().get(i).value());
-          }
-          return values;
-        });
+    return asked.isEmpty() ? Future.succeededFuture(values) : stored(asked).map(found -> {
+      for (int i = 0; i < places.size(); i++) {
+        values.set(places.get(i), found.get(i));
+      }
+      return values;
+    });
+  }
+
+  /** Reads keys that no pending write decides: from the cache if it has them all, otherwise from the store. */
+  private Future<List<Buffer>> stored(List<Buffer> keys) {
+    ValueCache values = cache;
+    List<Buffer> cached = values.find(keys, partition.limits().maxBatchBytes());
+    if (cached != null) {
+      return ++hits % HITS_PER_TASK != 0 ? CallerContext.succeeded(partition.vertx(), cached) : later(cached);
+    }
+    long writesBefore = values.writes();
+    List<Buffer> asked = keys.stream().map(Buffer::copy).toList(); // the actor may change its own buffers
+    return partition.readOwnReplica(leader.shard(), asked, READ_MS).map(reply -> {
+      values.fill(asked, reply.found(), writesBefore);
+      return reply.found().stream().map(ReadResult::value).toList();
+    });
+  }
+
+  private <T> Future<T> later(T result) {
+    Context caller = CallerContext.of(partition.vertx());
+    Promise<T> promise = Contexts.promise(caller);
+    return CallerContext.runLater(caller, () -> promise.complete(result)) ? promise.future()
+        : Future.succeededFuture(result);
   }
 
   @Override

@@ -118,7 +118,7 @@ public final class TurnView extends ReadView implements Turn, TurnWrites {
     Buffer ownKey = copy(key);
     Buffer ownValue = copy(value);
     check(() -> batch.put(ownKey, ownValue));
-    declared().put(ownKey, ownValue);
+    cache().put(ownKey, ownValue);
     own.put(ownKey, ownValue);
     return this;
   }
@@ -127,11 +127,12 @@ public final class TurnView extends ReadView implements Turn, TurnWrites {
   public Turn put(Buffer key, Buffer value, Duration ttl) {
     Buffer ownKey = copy(key);
     Buffer ownValue = copy(value);
-    if (declared().has(ownKey)) { // it would not expire in the actor's memory
+    if (cache().isDeclared(ownKey)) { // it would not expire in the actor's memory
       check(() -> batch.refuse(
           ErrorCode.INVALID_ARGUMENT.failure("the key " + ownKey + " is a declared value, which cannot expire")));
     }
     check(() -> batch.put(ownKey, ownValue, ttl));
+    cache().putExpiring(ownKey);
     own.put(ownKey, ownValue);
     return this;
   }
@@ -140,7 +141,7 @@ public final class TurnView extends ReadView implements Turn, TurnWrites {
   public Turn delete(Buffer key) {
     Buffer ownKey = copy(key);
     check(() -> batch.delete(ownKey));
-    declared().put(ownKey, null);
+    cache().put(ownKey, null);
     own.put(ownKey, null);
     return this;
   }
@@ -148,7 +149,7 @@ public final class TurnView extends ReadView implements Turn, TurnWrites {
   @Override
   public Turn clear(KeyRange range) {
     check(() -> batch.clear(range));
-    declared().clear(range);
+    cache().clear(range);
     own.clear(range);
     return this;
   }
