@@ -22,6 +22,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
@@ -160,6 +161,30 @@ class FaultsTest {
     borough.partition("lost").compareAndPut(KEY, KEY, 0).await();
     assertThat(ofWrite.succeeded()).isTrue();
     assertThat(cluster.report()).contains("lose a reply");
+  }
+
+  @Test
+  void theNextLeaderHasTheReplyThatTheFormerOneCouldNotDeliver() {
+    Counter counter = Counter.of(borough, "undelivered");
+    AtomicBoolean losing = new AtomicBoolean(true);
+    Future<Void> lost = loseRepliesWhile(losing);
+    Future<Long> added = counter.add(1);
+    lost.await();
+
+    cluster.deposeLeaderOf("counter/undelivered");
+    losing.set(false);
+
+    assertThat(added.await()).isEqualTo(1);
+    assertThat(counter.count().await()).isEqualTo(1);
+  }
+
+  /** Completes when the first reply has been lost. */
+  private Future<Void> loseRepliesWhile(AtomicBoolean losing) {
+    return cluster.loseNextReply().onSuccess(lost -> {
+      if (losing.get()) {
+        loseRepliesWhile(losing);
+      }
+    });
   }
 
   @Test

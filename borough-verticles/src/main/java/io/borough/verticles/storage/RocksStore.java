@@ -6,6 +6,7 @@ import io.borough.error.StorageException;
 import io.borough.error.UnavailableException;
 import io.borough.impl.async.Deadline;
 import io.borough.impl.command.CommandResult;
+import io.borough.impl.command.GeneratedId;
 import io.borough.impl.command.LogEntry;
 import io.borough.impl.command.MessageHold;
 import io.borough.impl.message.OutboxMessages.QueueName;
@@ -24,10 +25,12 @@ import io.borough.verticles.statemachine.ShardStore.Reclaimed;
 import io.borough.verticles.statemachine.TaskTotals;
 import io.borough.verticles.storage.apply.EntryApplier;
 import io.borough.verticles.storage.apply.ExpiryIndex;
+import io.borough.verticles.storage.apply.ReplyTable;
 import io.borough.verticles.storage.apply.SessionTable;
 import io.borough.verticles.storage.compaction.CompactionPlan;
 import io.borough.verticles.storage.compaction.StoreCompactor;
 import io.borough.verticles.storage.format.KeyLayout;
+import io.borough.verticles.storage.format.ReplyRecord;
 import io.borough.verticles.storage.rocks.GuardedRocksDb;
 import io.borough.verticles.storage.rocks.MultiGet;
 import io.borough.verticles.storage.rocks.ReadBounds;
@@ -442,6 +445,33 @@ final class RocksStore implements ShardStore {
   List<ReadResult> getMany(List<byte[]> keys, ReadBounds readBounds) {
     return keys.isEmpty() ? List.of()
         : onCurrent(current -> current.getMany("read shard " + shard, keys, readBounds));
+  }
+
+  /**
+   * Returns the stored reply to a request, from its session or from a record of its own; a null value for none.
+   *
+   * @param prefix of the request's partition
+   * @throws io.borough.error.UnknownOutcomeException {@code TIMEOUT} when the caller has released the reply
+   */
+  ReadResult storedReply(byte[] prefix, Buffer requestId) {
+    GeneratedId generated = GeneratedId.of(requestId);
+    long index = generated == null ? ReplyTable.NONE : entries.replies().find(generated);
+    if (index == ReplyTable.NONE) {
+      return getMany(List.of(KeyLayout.reply(prefix, requestId))).get(0);
+    }
+    ReadResult found = index == ReplyTable.RELEASED ? null : sessionReply(generated, index);
+    if (found == null) {
+      throw ErrorCode.TIMEOUT.failure("this copy of the request came after its caller had stopped waiting");
+    }
+    return found;
+  }
+
+  /** Reads a reply from the record of a log entry. Returns null when that record has just been removed. */
+  private ReadResult sessionReply(GeneratedId request, long index) {
+    return onCurrent(current -> current.use("read a reply of shard " + shard, db -> {
+      byte[] record = db.get(KeyLayout.replySession(request.session(), index));
+      return record == null ? null : ReplyRecord.read(record).find(request.sequence());
+    }));
   }
 
   /** Reads the keys of different callers, each at a moment of its own. */

@@ -140,9 +140,9 @@ final class StoreQueries {
     answer(inbound, request -> {
       RocksStore store = store(request.shard());
       byte[] prefix = KeyLayout.prefix(request.partition());
-      List<ReadResult> found = store.getMany(List.of(KeyLayout.reply(prefix, request.requestId())));
+      ReadResult found = store.storedReply(prefix, request.requestId());
       store.ensureHeld(prefix);
-      return new ReadReply(found);
+      return new ReadReply(List.of(found));
     });
   }
 

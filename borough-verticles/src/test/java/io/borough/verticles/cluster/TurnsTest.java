@@ -16,11 +16,18 @@ import io.borough.ServiceActor;
 import io.borough.Shared;
 import io.borough.Turn;
 import io.borough.TypedTurn;
+import io.borough.codec.BodyCodec;
 import io.borough.codec.Codec;
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.error.Failures;
 import io.borough.error.HandlerException;
+import io.borough.impl.client.routing.RetryPolicy;
+import io.borough.impl.message.HandlerMessages.HandlerRequest;
+import io.borough.impl.message.HandlerMessages.PayloadHeader;
+import io.borough.impl.message.HandlerMessages.PayloadParts;
+import io.borough.impl.message.HandlerMessages.RepeatedRequest;
+import io.borough.impl.node.AbstractNode;
 import io.borough.options.RequestOptions;
 import io.borough.testing.LongTest;
 import io.borough.testing.NodeTest;
@@ -32,10 +39,13 @@ import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.buffer.Buffer;
 import java.time.Instant;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -54,6 +64,7 @@ class TurnsTest {
   private static volatile Promise<Void> held = Promise.promise();
   private static volatile Promise<Void> holding = Promise.promise(); // completed by the turn that waits for held
   private static volatile EntryIterator forgotten;
+  private static final AtomicInteger ID_TURNS = new AtomicInteger();
 
   /** Counts without a compare-and-put, in a field as well: a turn would show when the two differ. */
   static final class Counter extends PartitionActor {
@@ -139,6 +150,10 @@ class TurnsTest {
       }
       case "list all" -> turn.list(new ScanOptions()).map("listed")
           .otherwise(cause -> Failures.of(cause).code().name()).map(Payload::of);
+      case "id" -> {
+        ID_TURNS.incrementAndGet();
+        yield Future.succeededFuture(Payload.of(turn.put(KEY, Buffer.buffer(turn.id())).id()));
+      }
       case "misuse" -> Future.failedFuture(ErrorCode.KEY_TOO_LARGE.failure("a key of the turn"));
       case "hold" -> {
         turn.put(KEY, Buffer.buffer("turn"));
@@ -333,6 +348,27 @@ class TurnsTest {
         .isBetween(before.plusSeconds(590), Instant.now().plusSeconds(600));
     assertThat(codeOf(cluster.node(2).request(partition, Payload.of("two"), options)))
         .isEqualTo(ErrorCode.REQUEST_ID_REUSED);
+  }
+
+  @Test
+  void aCopyThatComesAfterItsCallerHasReleasedTheReplyIsRefused() {
+    String partition = name("turns-");
+    Buffer id = Buffer.buffer(HexFormat.of().parseHex(await(ask(partition, "id")).<String>body()));
+    AbstractNode node = (AbstractNode) cluster.node(0);
+    PayloadParts payload = new PayloadParts(
+        BodyCodec.KIND_STRING, null, Buffer.buffer("body"), List.of(new PayloadHeader("do", "id")), List.of());
+    Supplier<Future<?>> copy = () -> node.router().call(partition, (shard, busId) -> new RepeatedRequest(
+        new HandlerRequest(shard, partition, payload, id, false, true, List.of(), 0, List.of(), 1)),
+        RetryPolicy.ONCE, null, 30_000);
+    await(copy.get()); // the stored reply
+
+    Awaitility.await().untilAsserted(() -> { // a request of another test may hold the release back
+      await(ask(partition, "id"));
+      int turns = ID_TURNS.get();
+      assertThatThrownBy(() -> await(copy.get())).hasMessageContaining("its caller had stopped waiting");
+      assertThat(ID_TURNS).hasValue(turns);
+    });
+    assertThat(await(ask(partition, "get")).<String>body()).isNotEqualTo(HexFormat.of().formatHex(id.getBytes()));
   }
 
   @Test

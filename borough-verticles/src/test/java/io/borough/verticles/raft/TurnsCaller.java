@@ -11,6 +11,8 @@ import io.borough.error.ErrorCode;
 import io.borough.error.Failures;
 import io.borough.error.UnavailableException;
 import io.borough.error.UnknownOutcomeException;
+import io.borough.impl.async.Ticker;
+import io.borough.impl.client.request.RequestSession;
 import io.borough.impl.command.Command;
 import io.borough.impl.command.Command.Mutation;
 import io.borough.impl.command.WriteId;
@@ -60,6 +62,7 @@ final class TurnsCaller {
     final String partition;
     private final Map<String, Long> replies = new TreeMap<>(); // the value before each request that has counted
     private final List<String> named = new ArrayList<>(); // requests that may be sent again by others
+    private final RequestSession session = new RequestSession(Ticker.SYSTEM); // the callers share a node
     private int fired; // timers
     private long acknowledged; // the highest value that a caller knows of
     private Throwable failure;
@@ -118,6 +121,7 @@ final class TurnsCaller {
   private Kind kind; // of the open request, or null
   private String id;
   private boolean named;
+  private RequestSession.Numbered numbered; // the last request, unless that is named; null before the first
   private List<String> timers = List.of(); // that were set and have to fire
   private long known; // what was acknowledged when the request began
   private int attempts;
@@ -154,6 +158,9 @@ final class TurnsCaller {
   void step() {
     if (!late.isEmpty() && ledger.random.nextInt(25) == 0) {
       deliver(late.keySet().iterator().next());
+    }
+    if (kind == null && numbered != null) {
+      ledger.session.end(numbered);
     }
     if (hasEnded()) {
       return;
@@ -212,6 +219,7 @@ final class TurnsCaller {
     } else if (named && (kind == Kind.TURN || kind == Kind.AGAIN)) {
       ledger.named.add(id);
     }
+    numbered = named ? null : ledger.session.begin(TIMEOUT_MS);
     known = ledger.acknowledged;
     attempts = 0;
     waits = false;
@@ -219,7 +227,7 @@ final class TurnsCaller {
   }
 
   private WireMessage message(SimulatedReplica to) {
-    Buffer key = Buffer.buffer(id);
+    Buffer key = named ? Buffer.buffer(id) : numbered.id().toBuffer();
     if (kind == Kind.FIRE) {
       return new FireTimer(SHARD, ledger.partition,
           timers.stream().map(each -> new DueTimer(ledger.partition, Buffer.buffer(each), DUE_MS)).toList(), DUE_MS);
@@ -232,9 +240,10 @@ final class TurnsCaller {
       case TIMER -> id;
       default -> "count";
     };
+    long firstOpen = named || ledger.random.nextInt(5) == 0 ? 0 : numbered.firstOpen(); // an earlier level ignores it
     HandlerRequest request = new HandlerRequest(SHARD, ledger.partition,
         to.client.callers().payloadStreams(to.client.messenger().busId()).send(Payload.of(asks)), key, named, true,
-        List.of(), to.client.routes().leaderOf(SHARD).term());
+        List.of(), to.client.routes().leaderOf(SHARD).term(), List.of(), firstOpen);
     return kind == Kind.READ ? new ReadTurnRequest(request) : unknown ? new RepeatedRequest(request) : request;
   }
 

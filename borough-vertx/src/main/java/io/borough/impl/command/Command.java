@@ -17,9 +17,9 @@ import java.util.List;
  * <p>Format 1: the format (1 byte), flags (1), the term if flag 1 is set (8), the partition's name, the conditions, and
  * the mutations, each behind its kind (1). Texts, keys and values have their length before them (4), lists their count.
  * The kinds of mutations: 1 put, 2 delete, 3 clear, 4 put with a time to live, 6 set a timer, 7 remove a timer, 10
- * store the reply of a turn, 11 drop the partition, 12 put a lease, 24 put until a time. Kinds 8, 9
- * and 13 to 17 are those of {@link OutboxChange}, and 20 to 23 those of {@link TaskChange}. Reserved: 5 add to a
- * number.
+ * store the reply of a turn, 11 drop the partition, 12 put a lease, 24 put until a time, 25 store a
+ * reply in a session. Kinds 8, 9 and 13 to 17 are those of {@link OutboxChange}, and 20 to 23 those of {@link
+ * TaskChange}. Reserved: 5 add to a number.
  *
  * @param partition the name
  * @param term when not 0, the Raft term in which alone the command counts: a handler's writes end with its leadership
@@ -47,6 +47,7 @@ public record Command(String partition, long term, List<Condition> conditions, L
   static final int DROP = 11;
   static final int PUT_LEASE = 12;
   static final int PUT_UNTIL = 24;
+  static final int SESSION_REPLY = 25;
 
   public Command {
     conditions = List.copyOf(conditions);
@@ -124,7 +125,7 @@ public record Command(String partition, long term, List<Condition> conditions, L
       } else if (mutation instanceof Mutation.PutLease put) {
         length += put.key().length() + put.value().length() + Long.BYTES;
       } else if (mutation instanceof Mutation.StoreReply stored) {
-        length += stored.requestId().length() + stored.reply().length() + Long.BYTES;
+        length += stored.requestId().length() + stored.reply().length() + (stored.isInSession() ? 2 : 1) * Long.BYTES;
       } else if (mutation instanceof Mutation.SetTimer set) {
         length += set.id().length() + set.timer().length() + Long.BYTES;
       } else if (mutation instanceof Mutation.RemoveTimer remove) {
@@ -152,7 +153,11 @@ public record Command(String partition, long term, List<Condition> conditions, L
     } else if (mutation instanceof Mutation.PutLease put) {
       wire.int8(PUT_LEASE).bytes(put.key()).bytes(put.value()).int64(put.ttlMs());
     } else if (mutation instanceof Mutation.StoreReply stored) {
-      wire.int8(STORE_REPLY).bytes(stored.requestId()).bytes(stored.reply()).int64(stored.keepMs());
+      wire.int8(stored.isInSession() ? SESSION_REPLY : STORE_REPLY);
+      wire.bytes(stored.requestId()).bytes(stored.reply()).int64(stored.keepMs());
+      if (stored.isInSession()) {
+        wire.int64(stored.firstOpen());
+      }
     } else if (mutation instanceof Mutation.SetTimer set) {
       wire.int8(SET_TIMER).bytes(set.id()).bytes(set.timer()).int64(set.atMs());
     } else if (mutation instanceof Mutation.RemoveTimer remove) {
@@ -269,8 +274,20 @@ public record Command(String partition, long term, List<Condition> conditions, L
      * @param requestId 1 to 64 bytes, the same for every attempt of a request
      * @param reply what the turn answered, encoded
      * @param keepMs how long the reply is kept, by the log's clock; 1 or more
+     * @param firstOpen 0 gives the reply a record of its own. Otherwise the id is a {@link GeneratedId}, its session
+     *     keeps the reply, and that session's replies below this number are released. The command is refused if the
+     *     session has or has released the number of the command's first such reply
      */
-    record StoreReply(Buffer requestId, Buffer reply, long keepMs) implements Mutation {}
+    record StoreReply(Buffer requestId, Buffer reply, long keepMs, long firstOpen) implements Mutation {
+      /** A reply with a record of its own. */
+      public StoreReply(Buffer requestId, Buffer reply, long keepMs) {
+        this(requestId, reply, keepMs, 0);
+      }
+
+      public boolean isInSession() {
+        return firstOpen != 0;
+      }
+    }
 
     /**
      * Sets a timer in place of the one with the same id.

@@ -31,6 +31,7 @@ public final class CommandView {
   private final int end;
   private boolean malformed;
   private boolean setsMark;
+  private GeneratedId answered;
   private int numbered; // the messages that its mutations may number
   private int numberedTasks; // likewise the changes of tasks
 
@@ -121,6 +122,11 @@ public final class CommandView {
     return setsMark;
   }
 
+  /** Returns the request of the first reply that the command stores in a session, or null. */
+  public GeneratedId answered() {
+    return answered;
+  }
+
   /** Returns whether the id stands inside the command, as in logs of former versions. */
   boolean holdsId() {
     return (bytes[start + 1] & Command.FLAG_ID) != 0;
@@ -180,6 +186,7 @@ public final class CommandView {
         wire.bool();
       }
       case Command.STORE_REPLY -> checkExpiring(wire, FeatureLevel.TURNS);
+      case Command.SESSION_REPLY -> checkSessionReply(wire);
       case Command.SET_TIMER -> {
         wire.skip(wire.int32());
         wire.skip(wire.int32());
@@ -207,6 +214,21 @@ public final class CommandView {
       }
     }
     return true;
+  }
+
+  private void checkSessionReply(WireReader wire) {
+    int idLength = wire.int32();
+    int idAt = wire.position();
+    wire.skip(idLength);
+    wire.skip(wire.int32());
+    long keepMs = wire.int64();
+    long firstOpen = wire.int64();
+    GeneratedId request = GeneratedId.of(bytes, idAt, idLength);
+    if (request == null || keepMs < 1 || !request.isOpen(firstOpen)) {
+      throw new WireFormatException("a reply in a session has no generated id, or is released at once");
+    }
+    level = Math.max(level, FeatureLevel.MESSAGES);
+    answered = answered == null ? request : answered;
   }
 
   private boolean checkOutbox(OutboxChange change) {
@@ -335,6 +357,8 @@ public final class CommandView {
           visitor.putUntil(key, keyLength, other, otherLength, wire.int64(), wire.bool());
         } else if (kind == Command.STORE_REPLY) {
           visitor.storeReply(key, keyLength, other, otherLength, wire.int64());
+        } else if (kind == Command.SESSION_REPLY) {
+          visitor.storeSessionReply(key, keyLength, other, otherLength, wire.int64(), wire.int64());
         } else if (kind == Command.SET_TIMER) {
           visitor.setTimer(key, keyLength, other, otherLength, wire.int64());
         } else {
@@ -370,6 +394,12 @@ public final class CommandView {
     /** See {@link Mutation.StoreReply}. By default refuses a command that has one. */
     default void storeReply(int requestId, int requestIdLength, int reply, int replyLength, long keepMs) throws E {
       throw new UnsupportedOperationException("a command with the reply of a turn");
+    }
+
+    /** See {@link Mutation.StoreReply#firstOpen}. By default visits it as any reply. */
+    default void storeSessionReply(int requestId, int requestIdLength, int reply, int replyLength, long keepMs,
+        long firstOpen) throws E {
+      storeReply(requestId, requestIdLength, reply, replyLength, keepMs);
     }
 
     /** See {@link Mutation.SetTimer}. By default refuses a command that has one. */

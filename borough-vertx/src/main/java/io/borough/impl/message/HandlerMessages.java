@@ -32,12 +32,21 @@ public sealed interface HandlerMessages extends RecordMessage {
    *     request that arrives in another term may come late, after another attempt was answered
    * @param digests of the streams whose bytes the sender of a named request holds completely in memory; empty from an
    *     earlier build
+   * @param firstOpen of a request that is numbered in a session of its sender: the lowest number that the sender may
+   *     send again. 0 for other requests, and from an earlier build
    */
   record HandlerRequest(ShardId shard, String partition, PayloadParts payload, Buffer requestId, boolean named,
-      boolean readsRefusals, List<String> chain, long term, List<StreamDigest> digests) implements HandlerMessages {
+      boolean readsRefusals, List<String> chain, long term, List<StreamDigest> digests, long firstOpen)
+      implements HandlerMessages {
     public HandlerRequest {
       chain = List.copyOf(chain);
       digests = List.copyOf(digests);
+    }
+
+    /** A request without a session. */
+    public HandlerRequest(ShardId shard, String partition, PayloadParts payload, Buffer requestId, boolean named,
+        boolean readsRefusals, List<String> chain, long term, List<StreamDigest> digests) {
+      this(shard, partition, payload, requestId, named, readsRefusals, chain, term, digests, 0);
     }
 
     /** A request without digests. */
@@ -55,14 +64,18 @@ public sealed interface HandlerMessages extends RecordMessage {
     @Override
     public void writeTo(WireWriter wire) {
       wire.message(shard).text(partition).message(payload).bytes(requestId).bool(named).bool(readsRefusals);
-      if (!chain.isEmpty() || term != 0 || !digests.isEmpty()) {
+      boolean followsTerm = !digests.isEmpty() || firstOpen != 0;
+      if (!chain.isEmpty() || term != 0 || followsTerm) {
         wire.list(chain, WireWriter::text);
       }
-      if (term != 0 || !digests.isEmpty()) {
+      if (term != 0 || followsTerm) {
         wire.int64(term);
       }
-      if (!digests.isEmpty()) {
+      if (followsTerm) {
         wire.list(digests, WireWriter::message);
+      }
+      if (firstOpen != 0) {
+        wire.int64(firstOpen);
       }
     }
 
@@ -104,7 +117,9 @@ public sealed interface HandlerMessages extends RecordMessage {
       List<String> chain = wire.remaining() == 0 ? List.of() : wire.list(WireReader::text);
       long term = wire.remaining() == 0 ? 0 : wire.int64();
       List<StreamDigest> digests = wire.remaining() == 0 ? List.of() : wire.list(StreamDigest::readFrom);
-      return new HandlerRequest(shard, partition, payload, requestId, named, readsRefusals, chain, term, digests);
+      long firstOpen = wire.remaining() == 0 ? 0 : wire.int64();
+      return new HandlerRequest(
+          shard, partition, payload, requestId, named, readsRefusals, chain, term, digests, firstOpen);
     }
   }
 

@@ -46,7 +46,10 @@ public interface FeatureLevel {
   /** Leases: entries whose expiry also removes the keys that begin with theirs, such as the parts of an upload. */
   int LEASES = 9;
 
-  /** Messages between partitions, durable tasks, timers that call methods, deadlock probes, backups and exports. */
+  /**
+   * Messages between partitions, durable tasks, timers that call methods, deadlock probes, backups, exports, and
+   * replies in sessions.
+   */
   int MESSAGES = 10;
 
   /** The highest level that this version reads. */

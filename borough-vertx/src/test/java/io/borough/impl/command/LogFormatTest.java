@@ -212,6 +212,28 @@ class LogFormatTest {
   }
 
   @Test
+  void aReplyInASessionIsTheseBytes() {
+    GeneratedId id = new GeneratedId(new UUID(1, 2), 3);
+    byte[] bytes = hex("01 00 00000001 70 00000000 00000001 19 00000019 00 0000000000000001 0000000000000002"
+        + " 0000000000000003 00000001 72 0000000000000102 0000000000000002");
+    assertThat(Command.of("p", new Mutation.StoreReply(id.toBuffer(), Buffer.buffer("r"), 258, 2)).toBytes())
+        .isEqualTo(bytes);
+    assertThat(CommandView.checked(bytes).level()).isEqualTo(FeatureLevel.MESSAGES);
+    assertThat(CommandView.checked(bytes).answered()).isEqualTo(id);
+  }
+
+  @Test
+  void aReplyInASessionNeedsAGeneratedIdThatIsOpen() {
+    Buffer id = new GeneratedId(new UUID(1, 2), 3).toBuffer();
+    for (Mutation reply : List.of(new Mutation.StoreReply(Buffer.buffer("named"), id, 1, 1),
+        new Mutation.StoreReply(id, id, 1, 4), new Mutation.StoreReply(id, id, 1, -1),
+        new Mutation.StoreReply(id, id, 0, 1))) {
+      assertThatThrownBy(() -> CommandView.checked(Command.of("p", reply).toBytes())).isInstanceOfSatisfying(
+          RejectedException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.INVALID_ARGUMENT));
+    }
+  }
+
+  @Test
   void aTimerIsTheseBytes() {
     Command timers = new Command.Builder("p")
         .add(new Mutation.SetTimer(Buffer.buffer("i"), Buffer.buffer("t"), 258))

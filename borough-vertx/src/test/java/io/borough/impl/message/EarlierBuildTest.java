@@ -149,13 +149,27 @@ class EarlierBuildTest {
 
   /** An earlier build stops reading before them. */
   @Test
-  void theDigestsOfARequestsStreamsComeLast() {
+  void theDigestsOfARequestsStreamsFollowItsTerm() {
     PayloadParts nothing = new PayloadParts(0, null, Buffer.buffer(), List.of(), List.of());
     HandlerRequest request = new HandlerRequest(ShardId.of(1), "p", nothing, Buffer.buffer("id"), true, true, List.of(),
         0, List.of(new StreamDigest("b", 3, true, Buffer.buffer("x"))));
     assertThat(hex(request)).endsWith("6964" + "01" + "01" + "00000000" + "0000000000000000"
         + "00000001" + "0000000162" + "0000000000000003" + "01" + "0000000178");
     assertThat(MessageType.HANDLER_REQUEST.read(reader(hex(request)))).isEqualTo(request);
+  }
+
+  /** An earlier build stops reading before it, and sends none. */
+  @Test
+  void theFirstOpenRequestOfASessionComesLast() {
+    PayloadParts nothing = new PayloadParts(0, null, Buffer.buffer(), List.of(), List.of());
+    HandlerRequest request = new HandlerRequest(ShardId.of(1), "p", nothing, Buffer.buffer("id"), false, true,
+        List.of(), 0, List.of(), 258);
+    String now = hex(request);
+    assertThat(now).endsWith("6964" + "00" + "01" + "00000000" + "0000000000000000" + "00000000" + "0000000000000102");
+    assertThat(MessageType.HANDLER_REQUEST.read(reader(now))).isEqualTo(request);
+    HandlerRequest earlier =
+        (HandlerRequest) MessageType.HANDLER_REQUEST.read(reader(now.substring(0, now.length() - 24)));
+    assertThat(earlier.firstOpen()).isZero();
   }
 
   /** An earlier build stops reading after the IP address, and finds no turns. */

@@ -22,6 +22,7 @@ import io.borough.verticles.handler.turn.queue.TakenRequests;
 import io.borough.verticles.handler.turn.queue.TurnRequest;
 import io.borough.verticles.handler.turn.reply.Refusals;
 import io.borough.verticles.handler.turn.reply.RequestFingerprint;
+import io.borough.verticles.handler.turn.reply.SessionReplies;
 import io.borough.verticles.handler.turn.reply.StoredReply;
 import io.borough.verticles.handler.turn.reply.StreamComparison;
 import io.borough.verticles.handler.turn.view.PartitionViews;
@@ -73,6 +74,10 @@ final class ActorCall {
 
   TurnRequest request() {
     return request;
+  }
+
+  SessionReplies sessionReplies() {
+    return shared.sessionReplies();
   }
 
   TurnObserver observer() {

@@ -46,7 +46,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 
@@ -54,10 +53,10 @@ import org.slf4j.Logger;
  * Turns of one partition that follow each other while the partition is kept from direct writes. Each sees the writes of
  * those before, which are on their way to the log.
  *
- * <p>Sound because a turn's write has a condition that the log checks: the stored reply of the turn before, or the mark
- * of its message. If that is missing, the write changes nothing, nor does any that builds on it. A reply that only
- * reads is sent when all former writes are applied and this node was found to lead in the same term. A timer has no
- * caller, and stores an empty reply for that purpose when another turn follows it.
+ * <p>Sound because a turn's write has a condition that the log checks: the stored reply of the turn before, the mark of
+ * its message, or else its link ({@link SessionReplies}). If that is missing, the write changes nothing, nor does any
+ * that builds on it. A reply that only reads is sent when all former writes are applied and this node was found to lead
+ * in the same term.
  *
  * <p>Thread: the context of the partition's actor.
  */
@@ -66,7 +65,6 @@ final class TurnChain {
   private static final int MAX_TURNS = 256;
   private static final long MAX_BYTES = 4 << 20;
   private static final long MAX_NANOS = 250_000_000;
-  private static final long KEEP_MARK_MS = 10_000; // of a timer's reply: the next write is queued already
   private static final long OUTCOME_MS = 60_000; // how long commit handlers wait for a write of unknown outcome
 
   private final LocalReplicas replicas;
@@ -169,14 +167,21 @@ final class TurnChain {
    * @param nextMs how long the partition is kept for the next turn; 0 ends the chain
    */
   Future<WriteReply> write(ActorCall call, TurnView view, StoreReply reply, long nextMs) {
-    propose(call, view, view.command(1).withLast(List.of(reply)), repliedTo(reply.requestId()), nextMs);
+    TurnRequest request = call.request();
+    StoreReply placed = call.sessionReplies().placed(reply, request.message(), request.inbound().remainingMs());
+    Command changes = view.command(1).withLast(List.of(placed));
+    if (placed.isInSession()) {
+      writeUnasked(call, view, changes, nextMs);
+    } else {
+      propose(call, view, changes, repliedTo(reply.requestId()), nextMs);
+    }
     otherBytes += reply.reply().length();
     replies.put(reply.requestId(), new Written(reply, lastWrite));
     return lastWrite;
   }
 
   /**
-   * Proposes the changes of a turn that stores neither a reply nor a mark, as {@link #write} does.
+   * Proposes the changes of a turn that needs a link for the next one, as {@link #write} does.
    *
    * @param view null when no actor was called
    */
@@ -184,10 +189,8 @@ final class TurnChain {
     if (nextMs == 0) {
       return propose(call, view, changes, null, nextMs);
     }
-    ThreadLocalRandom random = ThreadLocalRandom.current();
-    Buffer id = Buffer.buffer().appendLong(random.nextLong()).appendLong(random.nextLong());
-    return propose(call, view, changes.withLast(List.of(new StoreReply(id, Buffer.buffer(), KEEP_MARK_MS))),
-        repliedTo(id), nextMs);
+    return call.sessionReplies().linked(call.request().workMs(),
+        next -> propose(call, view, changes.withLast(List.of(next)), repliedTo(next.requestId()), nextMs));
   }
 
   /**

@@ -13,6 +13,7 @@ import io.borough.verticles.handler.deadlock.DeadlockDetector;
 import io.borough.verticles.handler.turn.queue.ReplyMemory;
 import io.borough.verticles.handler.turn.queue.RequestSlots;
 import io.borough.verticles.handler.turn.queue.TakenRequests;
+import io.borough.verticles.handler.turn.reply.SessionReplies;
 import io.borough.verticles.handler.turn.view.LocalReplicas;
 import io.borough.verticles.handler.turn.view.PartitionViews;
 import io.borough.verticles.handler.turn.view.SendRules;
@@ -40,7 +41,7 @@ record TurnContext(Context context, Supplier<? extends PartitionActor> actors, A
     Function<String, PartitionViews> views, LocalReplicas replicas, RequestSlots slots, TakenRequests requests,
     ReplyMemory replies, ReadConfirmer confirmer, CallDeadlines deadlines, FailedActivations failedActivations,
     CurrentTerms currentTerms, DeadlockDetector deadlocks, Ticker ticker, NodeClock clock, String pattern,
-    Interceptors interceptors, SendRules rules, Predicate<String> serves) {
+    Interceptors interceptors, SendRules rules, Predicate<String> serves, SessionReplies sessionReplies) {
 
   /**
    * Creates the shared parts of a runner without requests.
@@ -61,6 +62,7 @@ record TurnContext(Context context, Supplier<? extends PartitionActor> actors, A
         host.callers()::payloadStreams, name -> new PartitionViews(host, name, outlet, rules), replicas, slots,
         new TakenRequests(slots, replies), replies, new ReadConfirmer(replicas, context), new CallDeadlines(),
         new FailedActivations(host.ticker()), new CurrentTerms(), deadlocks, host.ticker(), host.clock(), pattern,
-        host.cluster().interceptors(), rules, serves);
+        host.cluster().interceptors(), rules, serves,
+        new SessionReplies(() -> host.router().get().routes().featureLevel(), host.ticker()));
   }
 }

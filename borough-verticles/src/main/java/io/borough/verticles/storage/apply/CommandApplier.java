@@ -3,6 +3,7 @@ package io.borough.verticles.storage.apply;
 import io.borough.impl.command.Command.Condition;
 import io.borough.impl.command.CommandResult;
 import io.borough.impl.command.CommandView;
+import io.borough.impl.command.GeneratedId;
 import io.borough.impl.command.ImportMark;
 import io.borough.impl.command.OutboxChange;
 import io.borough.impl.command.OutboxCondition;
@@ -13,11 +14,15 @@ import io.borough.impl.topology.Arc;
 import io.borough.impl.topology.FeatureLevel;
 import io.borough.verticles.statemachine.TaskTotals;
 import io.borough.verticles.storage.format.KeyLayout;
+import io.borough.verticles.storage.format.ReplyRecord;
 import io.vertx.core.buffer.Buffer;
+import java.nio.ByteBuffer;
 import java.util.Arrays;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import org.rocksdb.RocksDB;
@@ -41,6 +46,7 @@ final class CommandApplier implements CommandView.Visitor<RocksDBException> {
   private final long timeMs;
   private final long timersMs;
   private final SessionTable sessions;
+  private final ReplyTable sessionReplies;
   private final ExpiryIndex expiries;
   private final ExpiryIndex replies;
   private final ExpiryIndex timers;
@@ -48,6 +54,7 @@ final class CommandApplier implements CommandView.Visitor<RocksDBException> {
   private final Map<String, TaskTotals> taskTotals;
   private final Arc arc;
   private final NavigableMap<byte[], Long> watched = new TreeMap<>(Arrays::compareUnsigned); // revisions so far
+  private Set<ByteBuffer> storedReplies; // the keys of the entry's own; null when no command depends on a reply
   private RangeChecks ranges; // null when no command of the entry has a condition on a range
   private OutboxApplier outboxes; // null when no command of the entry concerns messages
   private TaskApplier tasks; // null when no command of the entry concerns tasks
@@ -60,12 +67,13 @@ final class CommandApplier implements CommandView.Visitor<RocksDBException> {
   private boolean isOurs; // whether the shard holds that partition
 
   private CommandApplier(RocksDB db, long term, long timeMs, long timersMs, long revision, SessionTable sessions,
-      ExpiryIndex.All indexes, Map<String, TaskTotals> taskTotals, Arc arc, int bytes) {
+      ReplyTable sessionReplies, ExpiryIndex.All indexes, Map<String, TaskTotals> taskTotals, Arc arc, int bytes) {
     this.db = db;
     this.term = term;
     this.timeMs = timeMs;
     this.timersMs = timersMs;
     this.sessions = sessions;
+    this.sessionReplies = sessionReplies;
     this.expiries = indexes.entries();
     this.replies = indexes.replies();
     this.timers = indexes.timers();
@@ -86,15 +94,16 @@ final class CommandApplier implements CommandView.Visitor<RocksDBException> {
    * @param timersMs the time by which timers run
    * @param revision the last revision that was given
    * @param sessions the sessions, which have begun the entry
+   * @param sessionReplies the replies in sessions, which have begun the entry too
    * @param indexes what expires, and the timers
    * @param taskTotals how many tasks each queue has
    * @param arc the partitions that the shard holds; null when the shard does not know yet
    */
   static CommandApplier begin(RocksDB db, byte[] entry, List<CommandView> commands, long term, long timeMs,
-      long timersMs, long revision, SessionTable sessions, ExpiryIndex.All indexes, Map<String, TaskTotals> taskTotals,
-      Arc arc) throws RocksDBException {
-    CommandApplier stage = new CommandApplier(db, term, timeMs, timersMs, revision, sessions, indexes, taskTotals, arc,
-        entry.length + METADATA_BYTES);
+      long timersMs, long revision, SessionTable sessions, ReplyTable sessionReplies, ExpiryIndex.All indexes,
+      Map<String, TaskTotals> taskTotals, Arc arc) throws RocksDBException {
+    CommandApplier stage = new CommandApplier(db, term, timeMs, timersMs, revision, sessions, sessionReplies, indexes,
+        taskTotals, arc, entry.length + METADATA_BYTES);
     for (CommandView command : commands) {
       if (!command.conditions().isEmpty()) {
         stage.watch(command);
@@ -104,14 +113,17 @@ final class CommandApplier implements CommandView.Visitor<RocksDBException> {
   }
 
   private void watch(CommandView command) throws RocksDBException {
-    usePrefixOf(command);
     for (Condition condition : command.conditions()) {
       if (condition.revision() == Condition.UNCHANGED) {
         ranges = ranges == null ? new RangeChecks() : ranges;
         continue;
+      } else if (condition.revision() == Condition.REPLIED) {
+        storedReplies = storedReplies == null ? new HashSet<>() : storedReplies;
+        continue;
       } else if (OutboxCondition.isOne(condition) || TaskCondition.isOne(condition)) {
         continue;
       }
+      usePrefixOf(command);
       byte[] key = keyOf(condition);
       if (!watched.containsKey(key)) {
         byte[] header = new byte[KeyLayout.EXPIRING_HEADER_BYTES]; // the whole value may be large
@@ -125,11 +137,17 @@ final class CommandApplier implements CommandView.Visitor<RocksDBException> {
   }
 
   private byte[] keyOf(Condition condition) {
-    if (ImportMark.isCondition(condition)) {
-      return KeyLayout.importMark(prefix);
+    return ImportMark.isCondition(condition) ? KeyLayout.importMark(prefix) : KeyLayout.key(prefix, condition.key());
+  }
+
+  private boolean hasReply(Buffer requestId) throws RocksDBException {
+    GeneratedId generated = GeneratedId.of(requestId);
+    if (generated != null && sessionReplies.has(generated)) {
+      return true;
     }
-    return condition.revision() == Condition.REPLIED ? KeyLayout.reply(prefix, condition.key())
-        : KeyLayout.key(prefix, condition.key());
+    byte[] key = KeyLayout.reply(prefix, requestId);
+    return storedReplies.contains(ByteBuffer.wrap(key))
+        || db.get(key, new byte[KeyLayout.EXPIRING_HEADER_BYTES]) != RocksDB.NOT_FOUND;
   }
 
   private void usePrefixOf(CommandView command) {
@@ -177,9 +195,17 @@ final class CommandApplier implements CommandView.Visitor<RocksDBException> {
     if (!isOurs) {
       return new CommandResult(CommandResult.Status.MOVED, 0);
     }
+    if (command.answered() != null && sessionReplies.find(command.answered()) != ReplyTable.NONE) {
+      return new CommandResult(CommandResult.Status.REFUSED, 0); // another copy of the request may have taken effect
+    }
     for (Condition condition : command.conditions()) {
       if (condition.revision() == Condition.UNCHANGED) {
         if (!isUnchanged(RangeCondition.of(condition))) {
+          return new CommandResult(CommandResult.Status.REFUSED, 0);
+        }
+        continue;
+      } else if (condition.revision() == Condition.REPLIED) {
+        if (!hasReply(condition.key())) {
           return new CommandResult(CommandResult.Status.REFUSED, 0);
         }
         continue;
@@ -225,6 +251,7 @@ final class CommandApplier implements CommandView.Visitor<RocksDBException> {
   /** Returns the changes, including those of the sessions. The caller may add metadata. */
   RawWriteBatch finish() {
     sessions.finish(batch);
+    sessionReplies.finish(batch);
     if (outboxes != null) {
       outboxes.finish();
     }
@@ -321,8 +348,18 @@ final class CommandApplier implements CommandView.Visitor<RocksDBException> {
     byte[] stored = KeyLayout.reply(prefix, id(requestId, requestIdLength));
     replies.add(batch, stored, expiresMs);
     put(stored, expiresMs, reply, replyLength);
-    if (!watched.isEmpty()) {
-      watched.replace(stored, revision);
+    if (storedReplies != null) {
+      storedReplies.add(ByteBuffer.wrap(stored));
+    }
+  }
+
+  @Override
+  public void storeSessionReply(int requestId, int requestIdLength, int reply, int replyLength, long keepMs,
+      long firstOpen) {
+    GeneratedId request = GeneratedId.of(current.bytes(), requestId, requestIdLength);
+    ReplyRecord.Reply kept = new ReplyRecord.Reply(request.sequence(), revision, current.bytes(), reply, replyLength);
+    if (!sessionReplies.add(request.session(), kept, firstOpen, timeMs + Math.min(keepMs, MAX_TTL_MS))) {
+      storeReply(requestId, requestIdLength, reply, replyLength, keepMs);
     }
   }
 

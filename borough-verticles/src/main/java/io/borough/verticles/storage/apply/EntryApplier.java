@@ -48,6 +48,7 @@ public final class EntryApplier {
 
   private final WriteOptions writes;
   private final SessionTable sessions;
+  private final ReplyTable replies;
   private final AppliedDigestChain digests = new AppliedDigestChain();
   private final ExpiryIndex.All indexes;
   private int format; // of the database
@@ -61,13 +62,15 @@ public final class EntryApplier {
   private boolean passedOver; // whether the field applied is ahead of the one on the disk
 
   private EntryApplier(WriteOptions writes, int format, AppliedState applied, Arc arc, long clockLagMs,
-      SessionTable sessions, ExpiryIndex.All indexes, OutboxTotals outboxTotals, Map<String, TaskTotals> taskTotals) {
+      SessionTable sessions, ReplyTable replies, ExpiryIndex.All indexes, OutboxTotals outboxTotals,
+      Map<String, TaskTotals> taskTotals) {
     this.writes = writes;
     this.format = format;
     this.applied = applied;
     this.arc = arc;
     this.clockLagMs = clockLagMs;
     this.sessions = sessions;
+    this.replies = replies;
     this.indexes = indexes;
     this.outboxTotals = outboxTotals;
     this.taskTotals = taskTotals;
@@ -78,6 +81,7 @@ public final class EntryApplier {
     EntryApplier loaded = new EntryApplier(settings.writes(), database.format(), database.applied(), database.arc(),
         database.clockLagMs(),
         database.use("read the sessions", db -> SessionTable.load(db, bounds)),
+        database.use("read the replies in sessions", ReplyTable::load),
         database.use("read what expires", db -> ExpiryIndex.All.load(db, settings.uncached())),
         database.use("count messages", db -> OutboxLayout.totalsOf(db.get(OutboxLayout.TOTALS_KEY))),
         database.use("count tasks", TaskApplier::readTotals));
@@ -153,9 +157,14 @@ public final class EntryApplier {
     return sessions;
   }
 
+  /** Returns the replies in sessions. Any thread. */
+  public ReplyTable replies() {
+    return replies;
+  }
+
   /** Returns when the next entry or stored reply expires, by the log's clock, or {@link ExpiryIndex#NEVER}. */
   public long nextExpiryMs() {
-    return Math.min(indexes.entries().nextMs(), indexes.replies().nextMs());
+    return Math.min(Math.min(indexes.entries().nextMs(), indexes.replies().nextMs()), replies.nextExpiryMs());
   }
 
   /** Returns the timers by the time at which they run next. */
@@ -189,10 +198,11 @@ public final class EntryApplier {
       Consumer<List<QueueName>> onMessages, Consumer<Map<String, TaskPosition>> onTasks) throws RocksDBException {
     long timeMs = Math.max(applied.timeMs(), decoded.timeMs()); // the log's clock never goes back
     sessions.begin(index, timeMs);
+    replies.begin(index, timeMs);
     indexes.begin();
     List<CommandView> commands = decoded.commands();
     CommandApplier applier = CommandApplier.begin(db, entry, commands, term, timeMs,
-        LogEntry.timersMs(timeMs, clockLagMs), applied.revision(), sessions, indexes, taskTotals, arc);
+        LogEntry.timersMs(timeMs, clockLagMs), applied.revision(), sessions, replies, indexes, taskTotals, arc);
     List<CommandResult> outcomes = new ArrayList<>(Math.max(1, commands.size()));
     for (CommandView command : commands) {
       outcomes.add(applier.add(command, timeMs < hold.untilMs()));

@@ -30,13 +30,14 @@ import java.util.UUID;
  * 04 | NAME | id of a timer           -> 02 | int64 revision | int64 when it runs next | the timer
  * 05 to 0A, and 15                    messages between partitions: see {@link OutboxLayout}
  * 0B, 0C, 16 and 17                   durable tasks: see {@link TaskLayout}
+ * 0D | 16 bytes of a session's id | int64 index -> {@link ReplyRecord}; since feature level 10
  * 12 | int64 when it expires | NAME | key       -> nothing; since format 3
  *                                     or 01 when the entry is a lease; since feature level 9
  * 13 | int64 when it runs next | NAME | id of a timer      -> nothing
  * 14 | int64 when it is forgotten | NAME | id of a request -> nothing
  * </pre>
  *
- * <p>Spaces 01 to 0C hold the truth. Those of partitions lie in the order of the partitions' hashes, so that a part of
+ * <p>Spaces 01 to 0D hold the truth. Those of partitions lie in the order of the partitions' hashes, so that a part of
  * the arc is one range of each. Spaces 12 to 15 lie in the order of time and hold only pointers into the others. A
  * pointer may be stale, and is checked when its time has come: a range of the truth can be deleted without them.
  *
@@ -82,6 +83,7 @@ public final class KeyLayout {
   private static final byte SESSION = 2;
   private static final byte REPLY = 3;
   private static final byte TIMER = 4;
+  private static final byte REPLY_SESSION = 0x0D;
   private static final byte EXPIRY = 0x12;
   private static final byte TIMER_DUE = 0x13;
   private static final byte REPLY_EXPIRY = 0x14;
@@ -160,6 +162,18 @@ public final class KeyLayout {
     INT64.set(key, 1, session.getMostSignificantBits());
     INT64.set(key, 9, session.getLeastSignificantBits());
     INT64.set(key, 17, index);
+    return key;
+  }
+
+  /** Returns the first key of the records with replies of sessions. */
+  public static byte[] replySessions() {
+    return new byte[] {REPLY_SESSION};
+  }
+
+  /** Returns the key of the record with the replies that one log entry has added to a session. */
+  public static byte[] replySession(UUID session, long index) {
+    byte[] key = session(session, index);
+    key[0] = REPLY_SESSION;
     return key;
   }
 

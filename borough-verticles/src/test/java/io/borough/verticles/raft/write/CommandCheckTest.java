@@ -14,6 +14,7 @@ import io.borough.impl.command.Command;
 import io.borough.impl.command.Command.Mutation;
 import io.borough.impl.command.CommandResult;
 import io.borough.impl.command.CommandView;
+import io.borough.impl.command.GeneratedId;
 import io.borough.impl.command.WriteId;
 import io.borough.impl.message.HandlerMessages.PayloadParts;
 import io.borough.impl.message.RaftMessages.WriteRequest;
@@ -283,6 +284,8 @@ class CommandCheckTest {
     malformed.setByte(malformed.toString("ISO-8859-1").indexOf('T'), (byte) 0xff); // no UTF-8
     assertRefused(ErrorCode.INVALID_ARGUMENT, Command.of("p", new Mutation.SetTimer(KEY, malformed, 5)).toBytes());
     assertRefused(ErrorCode.FORBIDDEN, Command.of("p", new Mutation.StoreReply(KEY, KEY, 5)).toBytes());
+    Buffer generated = new GeneratedId(UUID.randomUUID(), 1).toBuffer();
+    assertRefused(ErrorCode.FORBIDDEN, Command.of("p", new Mutation.StoreReply(generated, KEY, 5, 1)).toBytes());
     assertThat(add(Command.of("p", TestNode.timer("t", 5)).toBytes()).future().isComplete()).isFalse();
   }
 }

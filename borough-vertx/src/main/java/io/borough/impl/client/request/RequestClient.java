@@ -8,6 +8,7 @@ import io.borough.impl.async.CallerContext;
 import io.borough.impl.async.Deadline;
 import io.borough.impl.client.routing.RequestRouter;
 import io.borough.impl.client.routing.RetryPolicy;
+import io.borough.impl.command.GeneratedId;
 import io.borough.impl.intercept.PayloadCopies;
 import io.borough.impl.message.HandlerMessages.HandlerRefusal;
 import io.borough.impl.message.HandlerMessages.HandlerReply;
@@ -44,7 +45,8 @@ public final class RequestClient {
   private final int maxBodyBytes;
   private final Predicate<String> hasTurns;
   private final Supplier<String> patterns;
-  private final UUID id = UUID.randomUUID(); // with a number it is the id of a request
+  private final RequestSession turns;
+  private final UUID id = UUID.randomUUID(); // with a number it is the id of another request
   private final AtomicLong requests = new AtomicLong();
 
   /**
@@ -61,6 +63,7 @@ public final class RequestClient {
     this.router = router;
     this.transport = transport;
     this.maxBodyBytes = maxBodyBytes;
+    this.turns = new RequestSession(router.ticker());
   }
 
   /**
@@ -72,7 +75,6 @@ public final class RequestClient {
   public Future<Payload> request(String partition, Payload payload, RequestOptions options, List<String> chain,
       CallOrigin origin) {
     String named = options.getRequestId();
-    Buffer requestId = named.isEmpty() ? nextId() : Buffer.buffer(named);
     if (!named.isEmpty() && !RequestIds.isValid(named)) {
       return failed(ErrorCode.INVALID_ARGUMENT.failure(
           "requestId: more than " + RequestIds.MAX_BYTES + " bytes, or with control characters"));
@@ -82,8 +84,11 @@ public final class RequestClient {
           "no node has actors for partition " + partition + ", and only actors answer reads; " + patterns.get()));
     }
     Payload sent = headed(payload == null ? Payload.of(null) : payload, options);
-    Sending sending = new Sending(partition, sent, requestId, !named.isEmpty(), options.isRead(), chain);
     RetryPolicy policy = policy(partition, options);
+    RequestSession.Numbered turn =
+        policy == RetryPolicy.TURN && named.isEmpty() ? turns.begin(options.getTimeoutMs()) : null;
+    Buffer requestId = turn != null ? turn.id().toBuffer() : named.isEmpty() ? nextId() : Buffer.buffer(named);
+    Sending sending = new Sending(partition, sent, requestId, turn, !named.isEmpty(), options.isRead(), chain);
     if (origin == null) {
       return send(sending, policy, options.getTimeoutMs());
     }
@@ -97,6 +102,7 @@ public final class RequestClient {
     Deadline deadline = Deadline.after(router.ticker(), timeoutMs);
     sending.encodeNow();
     return origin.awaitClearance(timeoutMs)
+        .onFailure(cause -> sending.release())
         .compose(cleared -> send(sending, policy, Math.max(1, deadline.remainingMs())));
   }
 
@@ -121,8 +127,7 @@ public final class RequestClient {
 
   /** Returns an id that no caller can choose, because it begins with a control character. */
   private Buffer nextId() {
-    return Buffer.buffer(25).appendByte((byte) 0).appendLong(id.getMostSignificantBits())
-        .appendLong(id.getLeastSignificantBits()).appendLong(requests.incrementAndGet());
+    return new GeneratedId(id, requests.incrementAndGet()).toBuffer();
   }
 
   /** Returns the payload with the headers of the options added, without changing the caller's payload. */
@@ -143,6 +148,7 @@ public final class RequestClient {
     private final String partition;
     private final Payload payload;
     private final Buffer requestId;
+    private final RequestSession.Numbered turn; // null unless the reply is kept in this node's session
     private final boolean named;
     private final boolean read;
     private final List<String> chain;
@@ -151,8 +157,9 @@ public final class RequestClient {
     private PayloadStreams streams;
     private BusId receiver; // of the last attempt
 
-    Sending(String partition, Payload payload, Buffer requestId, boolean named, boolean read,
-        List<String> chain) {
+    Sending(String partition, Payload payload, Buffer requestId, RequestSession.Numbered turn, boolean named,
+        boolean read, List<String> chain) {
+      this.turn = turn;
       this.read = read;
       this.chain = chain;
       this.partition = partition;
@@ -202,13 +209,14 @@ public final class RequestClient {
       receiver = busId;
       PayloadParts parts = encoded == null ? streams.send(next) : streams.send(next, encoded);
       LeaderHint leader = router.routes().leaderOf(shard);
-      HandlerRequest request = new HandlerRequest(
-          shard, partition, parts, requestId, named, true, chain, leader == null ? 0 : leader.term(), digests);
+      HandlerRequest request = new HandlerRequest(shard, partition, parts, requestId, named, true, chain,
+          leader == null ? 0 : leader.term(), digests, turn == null ? 0 : turn.firstOpen());
       return read ? new ReadTurnRequest(request) : request;
     }
 
     /** Decodes the reply. A reply that cannot be decoded still has streams, which are abandoned. */
     Payload received(BusId from, WireMessage reply) {
+      release();
       if (reply instanceof HandlerRefusal refusal) {
         throw refusal.toException();
       }
@@ -227,7 +235,15 @@ public final class RequestClient {
       }
     }
 
+    /** Lets the shard release the reply, because the request is not sent again. */
+    void release() {
+      if (turn != null) {
+        turns.end(turn);
+      }
+    }
+
     void end() {
+      release();
       if (streams != null) {
         streams.abandon();
       }

@@ -1,0 +1,174 @@
+package io.borough.verticles.storage.apply;
+
+import io.borough.impl.command.GeneratedId;
+import io.borough.verticles.storage.format.KeyLayout;
+import io.borough.verticles.storage.format.ReplyRecord;
+import io.borough.verticles.storage.rocks.RangeIterator;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import org.rocksdb.RocksDB;
+import org.rocksdb.RocksDBException;
+import org.rocksdb.RocksIterator;
+
+/**
+ * Keeps the replies to requests with generated ids in their callers' sessions: one record for each session and log
+ * entry, and in memory the numbers that each record has.
+ *
+ * <p>A record is removed when its caller has released all its replies, or when they have expired by the log's clock.
+ * None is evicted. A reply that is large, or that finds the table full, is not taken, and gets a record of its own. The
+ * table is the same on every replica, because only the log decides; other bounds need a feature level of their own.
+ *
+ * <p>Threads: one at a time changes it, and readers call {@link #find} and {@link #nextExpiryMs}. The table must not be
+ * used after a failed write.
+ *
+ * @see "docs/decisions/0014-replies-in-sessions.md"
+ */
+public final class ReplyTable {
+  /** The place of a reply that no session has or has released. */
+  public static final long NONE = -1;
+
+  /** The place of a reply that its caller has released, whether or not there was one. */
+  public static final long RELEASED = -2;
+
+  /** The most bytes of one reply, because a repeated request reads a whole record. */
+  public static final int MAX_REPLY_BYTES = 1_024;
+
+  /** The most replies of all sessions; each takes some 70 bytes of the heap. */
+  public static final int MAX_REPLIES = 131_072;
+
+  /** The most records of all sessions, and so the most sessions. */
+  public static final int MAX_RECORDS = 16_384;
+
+  private static final long EXPIRY_STEP_MS = 1_000; // so that all sessions are passed once a second at most
+
+  private final Map<UUID, ReplySession> byId = new HashMap<>();
+  private final List<ReplySession> opened = new ArrayList<>(); // by the entry that is being applied
+  private final List<byte[]> removed = new ArrayList<>(); // likewise, the keys of records
+  private int replies;
+  private int records;
+  private long index;
+  private volatile long nextExpiryMs = ExpiryIndex.NEVER;
+
+  private ReplyTable() {}
+
+  /**
+   * Reads the sessions of a store.
+   *
+   * @throws io.borough.error.StorageException {@code CORRUPT_DATA} when a record cannot be read
+   */
+  public static ReplyTable load(RocksDB db) throws RocksDBException {
+    ReplyTable table = new ReplyTable();
+    try (RangeIterator range = RangeIterator.toEndOfSpace(db, KeyLayout.replySessions())) {
+      RocksIterator stored = range.first();
+      for (; stored.isValid(); stored.next()) {
+        table.restore(stored.key(), ReplyRecord.read(stored.value()));
+      }
+      stored.status();
+    }
+    return table;
+  }
+
+  private void restore(byte[] key, ReplyRecord record) {
+    ReplySession session = byId.computeIfAbsent(KeyLayout.session(key), ReplySession::new);
+    count(session, -1);
+    session.open(KeyLayout.sessionIndex(key));
+    session.advance(record.firstOpen(), record.expiresMs());
+    record.replies().forEach(session::add);
+    session.close();
+    count(session, 1);
+    nextExpiryMs = Math.min(nextExpiryMs, record.expiresMs());
+  }
+
+  private void count(ReplySession session, int sign) {
+    replies += sign * session.replies();
+    records += sign * session.records();
+  }
+
+  /** Returns the index of the log entry whose record has a request's reply, {@link #NONE} or {@link #RELEASED}. */
+  public synchronized long find(GeneratedId request) {
+    ReplySession session = byId.get(request.session());
+    return session == null ? NONE : session.find(request.sequence());
+  }
+
+  /** Returns whether a session's record has a request's reply. */
+  synchronized boolean has(GeneratedId request) {
+    ReplySession session = byId.get(request.session());
+    return session != null && session.has(request.sequence());
+  }
+
+  /** Returns a time of the log's clock before which no record expires, or {@link ExpiryIndex#NEVER}. */
+  public long nextExpiryMs() {
+    return nextExpiryMs;
+  }
+
+  /** Begins an entry, and removes the records that have expired. */
+  void begin(long entryIndex, long timeMs) {
+    index = entryIndex;
+    if (timeMs >= nextExpiryMs) {
+      expire(timeMs);
+    }
+  }
+
+  private synchronized void expire(long timeMs) {
+    long nextMs = ExpiryIndex.NEVER;
+    for (ReplySession session : byId.values()) {
+      count(session, -1);
+      while (session.records() > 0 && session.nextExpiryMs() <= timeMs) {
+        removed.add(session.removeOldest());
+      }
+      count(session, 1);
+      nextMs = Math.min(nextMs, session.nextExpiryMs());
+    }
+    byId.values().removeIf(session -> session.records() == 0);
+    nextExpiryMs = nextMs;
+  }
+
+  /**
+   * Releases a session's replies below its first open number, and adds a reply.
+   *
+   * @param expiresMs until when the reply is kept at least, unless it is released
+   * @return false when the reply is not added, because it is large or the table is full
+   */
+  synchronized boolean add(UUID id, ReplyRecord.Reply reply, long firstOpen, long expiresMs) {
+    ReplySession session = byId.get(id);
+    if (session == null || !session.isOpen()) {
+      boolean releases = session != null && session.releasesOldest(firstOpen); // which pays for the new record
+      if (!releases && (records >= MAX_RECORDS || !takes(reply))) {
+        return false;
+      }
+      session = byId.computeIfAbsent(id, ReplySession::new);
+      session.open(index);
+      records++;
+      opened.add(session);
+    }
+    count(session, -1);
+    session.advance(firstOpen, (expiresMs / EXPIRY_STEP_MS + 1) * EXPIRY_STEP_MS);
+    while (session.releasesOldest(firstOpen)) {
+      removed.add(session.removeOldest());
+    }
+    count(session, 1);
+    if (!takes(reply)) {
+      return false;
+    }
+    replies += session.add(reply) ? 1 : 0;
+    return true;
+  }
+
+  private boolean takes(ReplyRecord.Reply reply) {
+    return reply.length() <= MAX_REPLY_BYTES && replies < MAX_REPLIES;
+  }
+
+  /** Ends an entry: adds the new records to its batch, and the deletions of those that were removed. */
+  void finish(RawWriteBatch batch) {
+    for (ReplySession session : opened) {
+      batch.put(KeyLayout.replySession(session.id(), index), session.close().toBytes());
+      nextExpiryMs = Math.min(nextExpiryMs, session.nextExpiryMs());
+    }
+    opened.clear();
+    removed.forEach(batch::delete);
+    removed.clear();
+  }
+}
