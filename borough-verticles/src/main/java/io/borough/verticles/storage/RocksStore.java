@@ -63,6 +63,7 @@ final class RocksStore implements ShardStore {
   private static final Logger LOG = EscapingLogger.of(RocksStore.class);
 
   private final ShardId shard;
+  private final MultiGet gets = new MultiGet();
   private final StoreFolder folder;
   private final RocksSettings settings;
   private final SessionTable.Bounds sessionBounds;
@@ -444,7 +445,7 @@ final class RocksStore implements ShardStore {
    */
   List<ReadResult> getMany(List<byte[]> keys, ReadBounds readBounds) {
     return keys.isEmpty() ? List.of()
-        : onCurrent(current -> current.getMany("read shard " + shard, keys, readBounds));
+        : onCurrent(current -> current.use("read shard " + shard, rocks -> gets.read(rocks, keys, readBounds)));
   }
 
   /**
@@ -477,7 +478,12 @@ final class RocksStore implements ShardStore {
   /** Reads the keys of different callers, each at a moment of its own. */
   List<ReadResult> getEach(List<byte[]> keys) {
     return keys.isEmpty() ? List.of()
-        : onCurrent(current -> current.use("read shard " + shard, rocks -> MultiGet.readEach(rocks, keys)));
+        : onCurrent(current -> current.use("read shard " + shard, rocks -> gets.readEach(rocks, keys)));
+  }
+
+  /** Returns how many keys {@link #getEach} may get now. */
+  int valuesAtOnce(ReadBounds readBounds) {
+    return gets.valuesAtOnce(readBounds);
   }
 
   /** Opens a scan over the current state. */

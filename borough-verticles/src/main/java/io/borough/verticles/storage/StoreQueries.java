@@ -70,8 +70,12 @@ final class StoreQueries {
    */
   void read(ShardId shard, List<Inbound<ReadRequest>> reads) {
     Prefixes prefixes = new Prefixes();
-    for (int from = 0; from < reads.size(); from += bounds.valuesAtOnce()) {
-      readTogether(shard, reads.subList(from, Math.min(reads.size(), from + bounds.valuesAtOnce())), prefixes);
+    RocksStore store = stores.find(shard);
+    int from = 0;
+    while (from < reads.size()) {
+      int end = Math.min(reads.size(), from + (store == null ? 1 : store.valuesAtOnce(bounds)));
+      readTogether(shard, reads.subList(from, end), prefixes);
+      from = end;
     }
   }
 

@@ -154,4 +154,9 @@ public record MemoryPlan(long heapBytes) {
   public static long uncountedReadBytes(long budgetBytes) {
     return budgetBytes / 32;
   }
+
+  /** Returns the same for a worker that has expected small values, an eighth: it reads so much once, by surprise. */
+  public static long unexpectedReadBytes(long budgetBytes) {
+    return budgetBytes / 8;
+  }
 }

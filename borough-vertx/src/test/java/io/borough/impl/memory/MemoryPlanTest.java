@@ -44,5 +44,6 @@ class MemoryPlanTest {
     assertThat(MemoryPlan.actorQueueBytes(budget)).isEqualTo(32 * MIB);
     assertThat(MemoryPlan.expectedReplyBytes(budget)).isEqualTo(160 * MIB);
     assertThat(MemoryPlan.uncountedReadBytes(budget)).isEqualTo(10 * MIB);
+    assertThat(MemoryPlan.unexpectedReadBytes(budget)).isEqualTo(40 * MIB);
   }
 }

@@ -3,7 +3,6 @@ package io.borough.verticles.storage.rocks;
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.error.StorageException;
-import io.borough.impl.message.StorageMessages.ReadResult;
 import io.borough.impl.topology.Arc;
 import io.borough.impl.wire.WireFormatException;
 import io.borough.impl.wire.WireReader;
@@ -210,17 +209,6 @@ public final class GuardedRocksDb {
 
   private BoroughException wasClosed() {
     return ErrorCode.NOT_LEADER.failure("this node's replica was closed");
-  }
-
-  /**
-   * Reads stored keys as they all were at one moment.
-   *
-   * @param what names the call in the message of a failure
-   * @param bounds of all values together; not checked for a single key
-   * @throws io.borough.error.RejectedException {@code BATCH_TOO_LARGE} when the values have more bytes
-   */
-  public List<ReadResult> getMany(String what, List<byte[]> keys, ReadBounds bounds) {
-    return use(what, rocks -> MultiGet.read(rocks, keys, bounds));
   }
 
   /** Returns the files of the database's tables. */

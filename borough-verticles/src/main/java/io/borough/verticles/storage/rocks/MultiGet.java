@@ -10,9 +10,22 @@ import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.Snapshot;
 
-/** Reads several stored keys by one call. Any thread; the caller keeps the database open. */
+/**
+ * Reads several keys of one store.
+ *
+ * <p>RocksDB's multiGet saves a quarter of the time of a present key. But its Java side reports a failed read as an
+ * absent key, so each key without a value needs a single get as well, which reports the failure. While most keys are
+ * absent, they are therefore read once, by single gets alone.
+ *
+ * <p>Thread: any; the caller keeps the database open.
+ */
 public final class MultiGet {
-  private MultiGet() {}
+  private final RecentReads recent = new RecentReads();
+
+  /** Returns how many keys of different callers {@link #readEach} may get. */
+  public int valuesAtOnce(ReadBounds bounds) {
+    return recent.valuesAtOnce(bounds);
+  }
 
   /**
    * Returns the results in the order of the keys, as they all were at one moment.
@@ -20,28 +33,30 @@ public final class MultiGet {
    * @param bounds of all values together; not checked for a single key
    * @throws io.borough.error.RejectedException {@code BATCH_TOO_LARGE} when the values have more bytes
    */
-  static List<ReadResult> read(RocksDB db, List<byte[]> keys, ReadBounds bounds) throws RocksDBException {
-    return keys.size() == 1 ? readEach(db, keys) : readMany(db, keys, bounds);
+  public List<ReadResult> read(RocksDB db, List<byte[]> keys, ReadBounds bounds) throws RocksDBException {
+    return keys.size() == 1 ? List.of(KeyLayout.found(db.get(keys.get(0)))) : readMany(db, keys, bounds);
   }
 
   /** Reads keys of different callers, which need no common moment and therefore no snapshot. */
-  public static List<ReadResult> readEach(RocksDB db, List<byte[]> keys) throws RocksDBException {
+  public List<ReadResult> readEach(RocksDB db, List<byte[]> keys) throws RocksDBException {
     if (keys.size() == 1) {
-      return List.of(KeyLayout.found(db.get(keys.get(0))));
+      List<ReadResult> found = List.of(KeyLayout.found(db.get(keys.get(0))));
+      recent.note(found);
+      return found;
     }
     try (ReadOptions options = new ReadOptions()) {
       return getSome(db, options, keys);
     }
   }
 
-  private static List<ReadResult> readMany(RocksDB db, List<byte[]> keys, ReadBounds bounds) throws RocksDBException {
-    int atOnce = bounds.valuesAtOnce();
+  private List<ReadResult> readMany(RocksDB db, List<byte[]> keys, ReadBounds bounds) throws RocksDBException {
     Snapshot snapshot = db.getSnapshot();
     try (ReadOptions options = new ReadOptions().setSnapshot(snapshot)) {
       List<ReadResult> found = new ArrayList<>(keys.size());
       long bytes = 0;
-      for (int from = 0; from < keys.size(); from += atOnce) {
-        for (ReadResult each : getSome(db, options, keys.subList(from, Math.min(from + atOnce, keys.size())))) {
+      while (found.size() < keys.size()) {
+        int end = Math.min(found.size() + valuesAtOnce(bounds), keys.size());
+        for (ReadResult each : getSome(db, options, keys.subList(found.size(), end))) {
           bytes += each.value() == null ? 0 : each.value().length();
           found.add(each);
         }
@@ -56,14 +71,14 @@ public final class MultiGet {
     }
   }
 
-  private static List<ReadResult> getSome(RocksDB db, ReadOptions options, List<byte[]> keys) throws RocksDBException {
-    List<byte[]> values = db.multiGetAsList(options, keys);
+  private List<ReadResult> getSome(RocksDB db, ReadOptions options, List<byte[]> keys) throws RocksDBException {
+    List<byte[]> values = recent.wereMostlyAbsent() ? null : db.multiGetAsList(options, keys);
     List<ReadResult> found = new ArrayList<>(keys.size());
     for (int i = 0; i < keys.size(); i++) {
-      byte[] value = values.get(i);
-      // The Java side of multiGet reports a failed read as an absent key; a single get reports the failure.
+      byte[] value = values == null ? null : values.set(i, null); // so that no value stays in memory twice
       found.add(KeyLayout.found(value != null ? value : db.get(options, keys.get(i))));
     }
+    recent.note(found);
     return found;
   }
 }
