@@ -353,8 +353,10 @@ class TurnsTest {
   @Test
   void aCopyThatComesAfterItsCallerHasReleasedTheReplyIsRefused() {
     String partition = name("turns-");
-    Buffer id = Buffer.buffer(HexFormat.of().parseHex(await(ask(partition, "id")).<String>body()));
     AbstractNode node = (AbstractNode) cluster.node(0);
+    RequestOptions patient = new RequestOptions().addHeader("do", "id").setTimeoutMs(600_000); // so no deadline helps
+    Supplier<String> turn = () -> await(node.request(partition, Payload.of("body"), patient)).body();
+    Buffer id = Buffer.buffer(HexFormat.of().parseHex(turn.get()));
     PayloadParts payload = new PayloadParts(
         BodyCodec.KIND_STRING, null, Buffer.buffer("body"), List.of(new PayloadHeader("do", "id")), List.of());
     Supplier<Future<?>> copy = () -> node.router().call(partition, (shard, busId) -> new RepeatedRequest(
@@ -363,7 +365,7 @@ class TurnsTest {
     await(copy.get()); // the stored reply
 
     Awaitility.await().untilAsserted(() -> { // a request of another test may hold the release back
-      await(ask(partition, "id"));
+      turn.get();
       int turns = ID_TURNS.get();
       assertThatThrownBy(() -> await(copy.get())).hasMessageContaining("its caller had stopped waiting");
       assertThat(ID_TURNS).hasValue(turns);
