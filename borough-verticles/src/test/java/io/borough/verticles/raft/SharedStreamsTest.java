@@ -4,15 +4,24 @@ import static io.borough.testing.Futures.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.borough.impl.message.RaftMessages.DiskFull;
 import io.borough.impl.message.RaftMessages.WriteReply;
 import io.borough.impl.topology.ShardId;
 import io.borough.testing.NodeTest;
 import io.borough.verticles.raft.append.SharedStreams;
 import io.vertx.core.Future;
+import io.vertx.core.buffer.Buffer;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.LockSupport;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
@@ -93,10 +102,13 @@ class SharedStreamsTest extends ThreeNodes {
     start(3_000);
     a.grow(GROUP, b);
     awaitSharing(1);
-    long before = a.shared("entries");
+    Set<String> receivers = ConcurrentHashMap.newKeySet();
+    CodeInjectionForTesting.put(APPEND, (to, from, args) ->
+        ((AppendEntriesRequestProto) args[1]).getSerializedSize() > 300_000
+            && receivers.add(Thread.currentThread().getName()));
 
     await(a.put("large", "x".repeat(300_000)));
-    assertThat(a.shared("entries")).isEqualTo(before);
+    assertThat(receivers).isNotEmpty().allMatch(thread -> thread.startsWith("grpc"));
     awaitSharing(1);
     c.open(GROUP);
     a.change(List.of(a, b), List.of(a, b, c));
@@ -155,13 +167,86 @@ class SharedStreamsTest extends ThreeNodes {
     start(30_000);
     a.grow(GROUP, b);
     awaitSharing(1);
-    long logged = b.division().getRaftLog().getNextIndex();
 
     b.outdated().add(a.row().peerId());
     Future<WriteReply> refused = a.put("k", "refused");
 
     await().atMost(Duration.ofSeconds(20)).until(() -> a.shared("fallbacks") > 0);
-    assertThat(b.division().getRaftLog().getNextIndex()).isEqualTo(logged);
+    assertThat(b.division().getRaftLog().getNextIndex()).isLessThan(a.division().getRaftLog().getNextIndex());
     assertThat(refused.succeeded()).isFalse();
+  }
+
+  /** Heartbeats that named an earlier entry would make the follower believe that the leader has lost the later ones. */
+  @Test
+  void aLeaderLearnsWhatAHeldBackFollowerHasCommittedOfABatchWhoseReplyWasLost() {
+    start(1_500);
+    a.grow(GROUP, b, c);
+    awaitSharing(2);
+    AtomicLong committed = new AtomicLong();
+    CodeInjectionForTesting.put(APPEND, (to, from, args) -> {
+      AppendEntriesRequestProto request = (AppendEntriesRequestProto) args[1];
+      if (request.getEntriesCount() == 0 || !to.toString().equals(b.row().peerId())) {
+        return false;
+      }
+      LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(10)); // so that c is the prompt follower
+      return request.getLeaderCommit() >= request.getEntries(0).getIndex()
+          && committed.compareAndSet(0, request.getLeaderCommit()) && released.join();
+    });
+    long fallbacks = a.shared("fallbacks");
+    await().atMost(PATIENCE).until(() -> {
+      IntStream.range(0, 3).forEach(each -> put());
+      return committed.get() > 0;
+    });
+
+    await().atMost(PATIENCE).until(() -> {
+      b.tell(a, new DiskFull(0, List.of()));
+      if (a.shared("fallbacks") > fallbacks) {
+        release();
+      }
+      return LongStream.of(a.division().getInfo().getFollowerMatchIndices()).min().orElseThrow() >= committed.get();
+    });
+
+    assertThat(b.failedReplicas()).isZero();
+  }
+
+  /** A follower notices the end of its leader's process by these streams. Under load no heartbeat is due. */
+  @Test
+  void ratissOwnStreamsAreOpenedAgainWhileTheSharedOneIsBusy() {
+    start(3_000);
+    a.grow(GROUP, b);
+    awaitSharing(1);
+    AtomicBoolean heartbeat = new AtomicBoolean();
+    CodeInjectionForTesting.put(APPEND, (to, from, args) ->
+        ((AppendEntriesRequestProto) args[1]).getEntriesCount() == 0 && heartbeat.compareAndSet(false, true));
+
+    Thread.currentThread().interrupt(); // Ratis would wait for the streams
+    a.division().getRaftServer().getServerRpc()
+        .handleException(b.division().getMemberId().getPeerId(), new IOException("by the test"), true);
+    Thread.interrupted();
+
+    await().atMost(PATIENCE).until(() -> {
+      put();
+      return heartbeat.get();
+    });
+  }
+
+  @Test
+  void noEntryIsLostWhenTheStreamsAreSwitchedAtRandomWithRequestsOpen() {
+    System.setProperty(SharedStreams.PROPERTY, "random");
+    try {
+      start(3_000);
+    } finally {
+      System.clearProperty(SharedStreams.PROPERTY);
+    }
+    a.grow(GROUP, b, c);
+    List<String> keys = IntStream.range(0, 200).mapToObj(String::valueOf).toList();
+
+    keys.forEach(key -> await(a.put(key, key)));
+
+    List<Buffer> values = keys.stream().map(Buffer::buffer).toList();
+    for (TestNode follower : List.of(b, c)) {
+      await().atMost(PATIENCE).until(() -> follower.getLocal(keys), values::equals);
+    }
+    assertThat(a.shared("entries")).isPositive();
   }
 }

@@ -31,6 +31,8 @@ import org.apache.ratis.util.CodeInjectionForTesting;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Errors within Ratis after which a shard would take no writes, although a majority of its replicas is whole. */
 @NodeTest
@@ -147,9 +149,13 @@ class StuckShardsTest extends ThreeNodes {
   }
 
   /** The connection breaks between an entry and its reply. No later entry follows: writes wait for this one. */
-  @Test
+  @ParameterizedTest(name = "shared stream: {0}")
+  @ValueSource(booleans = {false, true})
   @LongTest
-  void anEntryWhoseOnlyConfirmationWasLostIsCommitted() {
+  void anEntryWhoseOnlyConfirmationWasLostIsCommitted(boolean shared) {
+    if (!shared) {
+      a.closeSharedStreams();
+    }
     AtomicBoolean losing = new AtomicBoolean();
     Queue<NetSocket> open = new ConcurrentLinkedQueue<>();
     NetClient client = vertx.createNetClient();

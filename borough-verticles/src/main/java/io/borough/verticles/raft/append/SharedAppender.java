@@ -50,8 +50,9 @@ public final class SharedAppender {
   private final long timeoutNanos;
   private final Lock sending = new ReentrantLock(); // keeps the requests in order; never taken under this monitor
 
-  private volatile Period period; // null while Ratis sends; changed under this monitor, which guards the next three
+  private volatile Period period; // null while Ratis sends; changed under this monitor, which guards the next four
   private long endedIndex = RaftLog.INVALID_LOG_INDEX; // Ratis must get further before the next period
+  private long lastSentIndex = RaftLog.INVALID_LOG_INDEX; // of the last period, until it is confirmed
   private long pausedUntilNanos;
   private boolean watched; // by the timer of the streams
 
@@ -82,12 +83,29 @@ public final class SharedAppender {
    * @param idle whether that sender has no open request with entries
    */
   public void poll(boolean idle) {
-    if (period != null && !isInStep()) {
+    if (period == null) {
+      recoverIgnoredReplies();
+      if (idle && mayBegin()) {
+        begin(streams.readyStreamTo(follower.getPeer()));
+      }
+    } else if (!isInStep()) {
       stop(); // a heartbeat has shown that the follower lacks entries
-    } else if (period == null && idle && mayBegin()) {
-      begin(streams.readyStreamTo(follower.getPeer()));
     }
     send();
+  }
+
+  /**
+   * Counts the entries of the last period that the follower has committed as confirmed. It would refuse them if they
+   * were sent again, and take heartbeats that name an earlier entry for those of a leader that has lost writes.
+   */
+  private synchronized void recoverIgnoredReplies() {
+    long committed = Math.min(follower.getCommitIndex(), lastSentIndex);
+    if (follower.updateMatchIndex(committed)) {
+      follower.updateNextIndex(committed + 1);
+    }
+    if (follower.getMatchIndex() >= lastSentIndex) {
+      lastSentIndex = RaftLog.INVALID_LOG_INDEX; // a snapshot may lower the match index, which must then stay low
+    }
   }
 
   private synchronized boolean isInStep() {
@@ -145,7 +163,7 @@ public final class SharedAppender {
   }
 
   /**
-   * Ends a period whose reply is overdue, and has Ratis's thread send entries that must wait no longer.
+   * Closes the stream when a reply is overdue, and has Ratis's thread send entries that must wait no longer.
    *
    * @return whether to be checked again
    */
@@ -165,10 +183,7 @@ public final class SharedAppender {
       }
     }
     if (overdue) {
-      current.broken();
-      if (now - current.stream.repliedNanos() >= timeoutNanos) {
-        current.stream.close(); // the connection hangs, and not only this group's disk
-      }
+      current.stream.close(); // the connection may hang, or the group's part of it, which only a new stream replaces
     }
     return true;
   }
@@ -333,6 +348,7 @@ public final class SharedAppender {
       open.forEach(request -> stream.forget(request.callId()));
       open.clear();
       endedIndex = follower.getMatchIndex();
+      lastSentIndex = sentIndex;
       period = null;
       wakeRatis();
     }

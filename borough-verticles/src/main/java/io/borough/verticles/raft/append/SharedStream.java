@@ -1,6 +1,5 @@
 package io.borough.verticles.raft.append;
 
-import io.borough.impl.async.Ticker;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
@@ -32,12 +31,10 @@ final class SharedStream {
 
   private final ManagedChannel channel;
   private final ClientCall<AppendEntriesRequestProto, AppendEntriesReplyProto> call; // its sending is guarded by it
-  private final Ticker ticker;
   private final long openedNanos;
   private final AtomicLong callIds = new AtomicLong();
   private final AtomicLong openBytes = new AtomicLong();
   private final Map<Long, Open> open = new ConcurrentHashMap<>(); // by call id
-  private volatile long repliedNanos;
   private volatile boolean accepted;
   private volatile boolean closed;
 
@@ -58,10 +55,8 @@ final class SharedStream {
    * @param target the peer's address in Ratis
    * @param tls null for plain text
    */
-  SharedStream(String target, SslContext tls, Ticker ticker) {
-    this.ticker = ticker;
-    this.openedNanos = ticker.nanos();
-    this.repliedNanos = openedNanos;
+  SharedStream(String target, SslContext tls, long nowNanos) {
+    this.openedNanos = nowNanos;
     NettyChannelBuilder builder = NettyChannelBuilder.forTarget(target).proxyDetector(address -> null).disableRetry()
         .flowControlWindow(WINDOW_BYTES).directExecutor();
     this.channel = (tls == null ? builder.usePlaintext() : builder.useTransportSecurity().sslContext(tls)).build();
@@ -96,11 +91,6 @@ final class SharedStream {
 
   long openedNanos() {
     return openedNanos;
-  }
-
-  /** Returns when the last reply of any group arrived, or when the stream was opened. */
-  long repliedNanos() {
-    return repliedNanos;
   }
 
   long nextCallId() {
@@ -159,7 +149,6 @@ final class SharedStream {
 
     @Override
     public void onMessage(AppendEntriesReplyProto reply) {
-      repliedNanos = ticker.nanos();
       Sender sender = take(reply.getServerReply().getCallId());
       if (sender != null) {
         sender.replied(reply);

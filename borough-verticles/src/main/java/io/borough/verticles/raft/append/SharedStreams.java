@@ -104,8 +104,9 @@ public final class SharedStreams implements MetricSource, AutoCloseable {
     if (mode == Mode.OFF) {
       return null;
     }
-    streams.values().removeIf(each -> each.isClosed() && ticker.nanos() - each.openedNanos() >= REOPEN_NANOS);
-    SharedStream stream = streams.computeIfAbsent(peer.getId(), id -> new SharedStream(peer.getAddress(), tls, ticker));
+    long now = ticker.nanos();
+    streams.values().removeIf(each -> each.isClosed() && now - each.openedNanos() >= REOPEN_NANOS);
+    SharedStream stream = streams.computeIfAbsent(peer.getId(), id -> new SharedStream(peer.getAddress(), tls, now));
     return stream.isReady() ? stream : null;
   }
 

@@ -281,12 +281,14 @@ public final class ThrottledGrpc implements RpcType {
     @Override
     public AppendEntriesRequestProto newAppendEntriesRequest(long callId, boolean heartbeat)
         throws RaftLogIOException {
-      boolean heartbeatsOnly = needsSnapshot || shared.isActive() || isHeldBack();
+      boolean sharing = shared.isActive();
+      boolean heartbeatsOnly = needsSnapshot || sharing || isHeldBack();
+      boolean reopening = sharing && shouldSendAppendEntries(); // a heartbeat opens Ratis's streams after a failure
       if (!heartbeatsOnly && !hasAppendEntries()) {
         recoverLostReply();
       }
       readingLog = true;
-      AppendEntriesRequestProto request = heartbeatsOnly && getHeartbeatWaitTimeMs() > 0 ? null
+      AppendEntriesRequestProto request = heartbeatsOnly && !reopening && getHeartbeatWaitTimeMs() > 0 ? null
           : super.newAppendEntriesRequest(callId, heartbeat || heartbeatsOnly);
       readingLog = false;
       return request;

@@ -79,7 +79,7 @@ class StreamSplitterTest {
     NettyServerBuilder builder = NettyServerBuilder.forAddress(new InetSocketAddress("127.0.0.1", 0));
     server = (splits ? builder.intercept(splitter).callExecutor(splitter) : builder).addService(new Replicas())
         .build().start();
-    stream = new SharedStream("127.0.0.1:" + server.getPort(), null, Ticker.SYSTEM);
+    stream = new SharedStream("127.0.0.1:" + server.getPort(), null, 0);
   }
 
   /** Returns the result of a request; none when the stream has ended. */
