@@ -9,7 +9,7 @@
   <version>0.1.0-SNAPSHOT</version>
   <packaging>pom</packaging>
   <name>peers</name>
-  <description>Measures Borough beside etcd, RheaKV and Hazelcast's IMap; built on demand only</description>
+  <description>Measures Borough beside Pekko, etcd, RheaKV and Hazelcast's IMap; built on demand only</description>
 
   <!-- One after the other, with a .mvn folder of their own: the runner starts when the others are built. -->
   <modules>
@@ -18,6 +18,7 @@
     <module>etcd</module>
     <module>rheakv</module>
     <module>imap</module>
+    <module>pekko</module>
     <module>runner</module>
   </modules>
 
@@ -33,6 +34,9 @@
     <jetcd.version>0.8.7</jetcd.version>
     <jetcd.netty.version>4.2.15.Final</jetcd.netty.version>
     <rheakv.version>1.3.15</rheakv.version>
+    <pekko.version>1.7.0</pekko.version>
+    <pekko.jdbc.version>1.1.1</pekko.jdbc.version>
+    <postgresql.driver.version>42.7.15</postgresql.driver.version>
     <!-- The one that Borough comes with. -->
     <hazelcast.version>5.6.0</hazelcast.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
@@ -56,6 +60,12 @@
         <groupId>org.slf4j</groupId>
         <artifactId>slf4j-simple</artifactId>
         <version>${slf4j.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.junit.jupiter</groupId>
+        <artifactId>junit-jupiter</artifactId>
+        <version>${junit.version}</version>
+        <scope>test</scope>
       </dependency>
     </dependencies>
   </dependencyManagement>

@@ -11,7 +11,7 @@
 
   <artifactId>peers-harness</artifactId>
   <name>peers-harness</name>
-  <description>The closed loop, and the process that runs it for one system</description>
+  <description>The loops, and the process that runs them for one system</description>
 
   <dependencies>
     <dependency>
@@ -22,8 +22,6 @@
     <dependency>
       <groupId>org.junit.jupiter</groupId>
       <artifactId>junit-jupiter</artifactId>
-      <version>${junit.version}</version>
-      <scope>test</scope>
     </dependency>
   </dependencies>
 </project>

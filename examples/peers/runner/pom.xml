@@ -25,6 +25,10 @@
       <groupId>io.borough</groupId>
       <artifactId>peers-harness</artifactId>
     </dependency>
+    <dependency>
+      <groupId>org.junit.jupiter</groupId>
+      <artifactId>junit-jupiter</artifactId>
+    </dependency>
   </dependencies>
 
   <profiles>

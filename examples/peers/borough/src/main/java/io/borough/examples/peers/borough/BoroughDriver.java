@@ -1,7 +1,9 @@
 package io.borough.examples.peers.borough;
 
 import io.borough.examples.peers.harness.Driver;
+import io.borough.options.Transport;
 import java.util.List;
+import java.util.Locale;
 
 /** The driver of Borough. */
 public final class BoroughDriver {
@@ -10,9 +12,10 @@ public final class BoroughDriver {
   /**
    * Runs it.
    *
-   * @param addresses host:port of each node
+   * @param arguments the nodes' transport, and host:port of all nodes, separated by commas
    */
-  public static void main(String[] addresses) {
-    Driver.serve(() -> new BoroughStore(List.of(addresses)));
+  public static void main(String[] arguments) {
+    Driver.serve(() -> new BoroughClient(
+        Transport.valueOf(arguments[0].toUpperCase(Locale.ROOT)), List.of(arguments[1].split(","))));
   }
 }

@@ -5,43 +5,53 @@ import io.borough.Partition;
 import io.borough.error.ErrorCode;
 import io.borough.error.Failures;
 import io.borough.examples.peers.harness.Store;
-import io.borough.options.BoroughOptions;
-import io.borough.options.Role;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
+import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.UnaryOperator;
+import java.util.stream.IntStream;
 
-/** One partition of a cluster: one replicated log, as the peers that keep what they write have one. */
-final class BoroughStore implements Store {
+/** Keys in partitions of a cluster. One partition is one replicated log, as etcd and RheaKV have; many use them all. */
+class BoroughStore implements Store {
   private static final String PARTITION = "bench";
 
-  private final Borough borough;
-  private final Partition partition;
+  final Borough borough;
+  final List<Partition> partitions;
 
-  BoroughStore(List<String> addresses) {
-    borough = Borough.create(new BoroughOptions().setRole(Role.CLIENT).setBase(addresses));
-    borough.start().await();
-    partition = borough.partition(PARTITION);
+  BoroughStore(Borough borough, int count) {
+    this.borough = borough;
+    this.partitions = count == 1 ? List.of(borough.partition(PARTITION))
+        : IntStream.range(0, count).mapToObj(i -> borough.partition(PARTITION + "-" + i)).toList();
+  }
+
+  @Override
+  public Store spread(int count) {
+    return new BoroughStore(borough, count);
+  }
+
+  private Partition partitionOf(byte[] key) {
+    return partitions.get(Math.floorMod(ByteBuffer.wrap(key).getInt(key.length - Integer.BYTES), partitions.size()));
   }
 
   @Override
   public CompletableFuture<?> put(byte[] key, byte[] value) {
-    return completable(partition.put(Buffer.buffer(key), Buffer.buffer(value)));
+    return completable(partitionOf(key).put(Buffer.buffer(key), Buffer.buffer(value)));
   }
 
   @Override
   public CompletableFuture<byte[]> get(byte[] key) {
-    return completable(partition.get(Buffer.buffer(key)).map(value -> value == null ? null : value.getBytes()));
+    return completable(partitionOf(key).get(Buffer.buffer(key)).map(value -> value == null ? null : value.getBytes()));
   }
 
-  private static <T> CompletableFuture<T> completable(Future<T> future) {
+  static <T> CompletableFuture<T> completable(Future<T> future) {
     return future.toCompletionStage().toCompletableFuture();
   }
 
   @Override
   public CompletableFuture<Boolean> update(byte[] key, UnaryOperator<byte[]> next) {
+    Partition partition = partitionOf(key);
     return completable(partition.getEntry(Buffer.buffer(key))
         .compose(read -> partition.compareAndPut(
             read.key(), Buffer.buffer(next.apply(read.value().getBytes())), read.revision()))

@@ -6,14 +6,23 @@ import java.io.BufferedReader;
 import java.io.InputStreamReader;
 import java.io.PrintStream;
 import java.nio.ByteBuffer;
+import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 /**
- * The client process of one system. It says {@link #READY} once a put was acknowledged; then each line on stdin is a
- * command and is answered with a line on stdout: {@code fill 100000} with {@code filled}, {@code put/64 5.0} (for so
- * many seconds) with a {@link Result}, and what fails with {@code failed} and why. It ends with its stdin.
+ * The client process of one system. It says {@link #READY} once a write was acknowledged, and ends with its stdin. Each
+ * line on stdin is a command and is answered with a line on stdout, which begins with {@link #FAILED} if it fails.
+ *
+ * <ul>
+ *   <li>{@code settle} waits until the system has all its replicas.
+ *   <li>{@code fill KEYS PARTITIONS} writes every entry.
+ *   <li>{@code load WORK SECONDS PREFIX} is answered with a {@link Result}; the prefix is that of the counters' names.
+ *   <li>{@code check} compares the counters with the increments, and is answered with their sum.
+ *   <li>{@code followers} is answered with the indexes of the servers that follow.
+ * </ul>
  *
  * <p>Thread: the main one, which waits.
  */
@@ -23,23 +32,26 @@ public final class Driver {
   /** Begins an answer that tells why there is none. */
   public static final String FAILED = "failed ";
 
+  private static final String DONE = "done";
   private static final byte[] COUNTER = "counter".getBytes(UTF_8);
 
-  private final Store store;
+  private final Client client;
+  private final Ledger ledger; // null for a system without counters
   private Entries entries = new Entries(1);
 
-  private Driver(Store store) {
-    this.store = store;
+  Driver(Client client) {
+    this.client = client;
+    this.ledger = client instanceof Counters counters ? new Ledger(counters) : null;
   }
 
   /** Runs it and ends the process. */
-  public static void serve(Store.Opener opener) {
+  public static void serve(Client.Opener opener) {
     PrintStream answers = System.out;
     System.setOut(System.err); // what a library prints is no answer
     int code = 0;
-    try (Store store = opener.open()) {
-      Driver driver = new Driver(store);
-      driver.fill(1);
+    try (Client client = opener.open()) {
+      Driver driver = new Driver(client);
+      driver.writeOnce();
       answers.println(READY);
       BufferedReader commands = new BufferedReader(new InputStreamReader(System.in, UTF_8));
       for (String line = commands.readLine(); line != null; line = commands.readLine()) {
@@ -52,41 +64,60 @@ public final class Driver {
     System.exit(code); // a client may leave threads behind
   }
 
-  private String answer(String command) {
-    String[] words = command.split(" ");
-    try {
-      if (words[0].equals("fill")) {
-        fill(Integer.parseInt(words[1]));
-        return "filled";
-      }
-      return load(Work.parse(words[0]), Double.parseDouble(words[1])).toLine();
-    } catch (Exception e) {
-      return FAILED + Errors.kindOf(e);
+  private void writeOnce() throws Exception {
+    if (client instanceof Store) {
+      fill(1, 1);
+    } else {
+      ledger().account(Counters.ORDINARY + 0).increment().get();
     }
   }
 
-  private void fill(int count) throws Exception {
+  String answer(String command) {
+    String[] words = command.split(" ");
+    try {
+      return switch (words[0]) {
+        case "settle" -> settle();
+        case "fill" -> fill(Integer.parseInt(words[1]), Integer.parseInt(words[2]));
+        case "load" -> load(Work.parse(words[1]), Double.parseDouble(words[2]), words[3]).toLine();
+        case "check" -> Long.toString(ledger().check());
+        case "followers" -> client.followers().stream().map(String::valueOf).collect(Collectors.joining(" "));
+        default -> throw new IllegalArgumentException("no such command");
+      };
+    } catch (Exception e) {
+      return FAILED + e.toString().replaceAll("\\p{Cntrl}+", " ");
+    }
+  }
+
+  private String settle() throws InterruptedException {
+    client.awaitReplicas();
+    return DONE;
+  }
+
+  private String fill(int count, int partitions) throws Exception {
     entries = new Entries(count);
-    new Filling(store, entries).run();
-    store.put(COUNTER, new byte[Long.BYTES]).get();
+    new Filling(store(partitions), entries).run();
+    store(1).put(COUNTER, new byte[Long.BYTES]).get();
+    return DONE;
   }
 
-  private Result load(Work work, double seconds) throws InterruptedException {
-    Function<SplittableRandom, CompletableFuture<?>> operation = switch (work.operation()) {
-      case PUT -> this::put;
-      case GET -> this::get;
-      case MIXED -> random -> random.nextBoolean() ? put(random) : get(random);
-      case CAS -> random -> count();
+  private Result load(Work work, double seconds, String prefix) throws InterruptedException {
+    Load load = switch (work.operation()) {
+      case PUT -> puts(store(work.partitions()));
+      case GET -> gets(store(work.partitions()));
+      case MIXED -> either(puts(store(work.partitions())), gets(store(work.partitions())));
+      case CAS -> random -> count(store(1));
+      case TURN -> turns(prefix, work.partitions());
     };
-    return new ClosedLoop(operation, work.inFlight()).run(seconds);
+    return work.fixedRate() ? new OpenLoop(load, work.amount(), Work.MAX_IN_FLIGHT).run(seconds)
+        : new ClosedLoop(load, work.amount()).run(seconds);
   }
 
-  private CompletableFuture<?> put(SplittableRandom random) {
-    return store.put(entries.anyKey(random), entries.anyValue(random));
+  private Load puts(Store store) {
+    return random -> store.put(entries.anyKey(random), entries.anyValue(random));
   }
 
-  private CompletableFuture<?> get(SplittableRandom random) {
-    return store.get(entries.anyKey(random)).thenApply(value -> {
+  private Load gets(Store store) {
+    return random -> store.get(entries.anyKey(random)).thenApply(value -> {
       if (value == null || value.length != Entries.VALUE_BYTES) { // an answer that is wrong is no success
         throw new IllegalStateException("a value is missing or has another length");
       }
@@ -94,8 +125,31 @@ public final class Driver {
     });
   }
 
-  private CompletableFuture<Void> count() {
+  private static Load either(Load one, Load other) {
+    return random -> (random.nextBoolean() ? one : other).begin(random);
+  }
+
+  private static CompletableFuture<Void> count(Store store) {
     return store.update(COUNTER, read -> ByteBuffer.allocate(Long.BYTES).putLong(ByteBuffer.wrap(read).getLong() + 1)
-        .array()).thenCompose(written -> written ? CompletableFuture.completedFuture(null) : count());
+        .array()).thenCompose(written -> written ? CompletableFuture.completedFuture(null) : count(store));
+  }
+
+  private Load turns(String prefix, int counters) {
+    List<Ledger.Account> accounts = IntStream.range(0, counters).mapToObj(i -> ledger().account(prefix + i)).toList();
+    return random -> accounts.get(random.nextInt(counters)).increment();
+  }
+
+  private Store store(int partitions) {
+    if (client instanceof Store store) {
+      return partitions == 1 ? store : store.spread(partitions);
+    }
+    throw new UnsupportedOperationException("the system is no store");
+  }
+
+  private Ledger ledger() {
+    if (ledger == null) {
+      throw new UnsupportedOperationException("the system has no counters");
+    }
+    return ledger;
   }
 }

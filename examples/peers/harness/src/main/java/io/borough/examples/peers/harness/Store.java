@@ -3,8 +3,8 @@ package io.borough.examples.peers.harness;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.UnaryOperator;
 
-/** A system, as its client sees it. Thread: any; futures complete on whichever the client uses. */
-public interface Store extends AutoCloseable {
+/** A system of keys and values. Thread: any; futures complete on whichever the client uses. */
+public interface Store extends Client {
   /** Writes a value; completes when the system acknowledges it. */
   CompletableFuture<?> put(byte[] key, byte[] value);
 
@@ -19,12 +19,11 @@ public interface Store extends AutoCloseable {
    */
   CompletableFuture<Boolean> update(byte[] key, UnaryOperator<byte[]> next);
 
-  @Override
-  void close();
-
-  /** Connects to a system. */
-  interface Opener {
-    /** Opens it; may be called before the system serves, if its client waits for that by itself. */
-    Store open() throws Exception;
+  /**
+   * Returns a view that keeps each key in one of so many partitions, chosen by the key's last four bytes. A system
+   * without partitions returns itself. The view is not closed.
+   */
+  default Store spread(int partitions) {
+    return this;
   }
 }

@@ -1,15 +1,25 @@
 package io.borough.examples.peers.harness;
 
 import java.util.Locale;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /**
- * One thing to measure, written as {@code put/64}.
+ * One thing to measure, written as {@code put/64}, {@code turn/512@1000} or {@code turn/2000/s@1000}.
  *
  * @param operation what is done
- * @param inFlight how many operations are open at any time, 1 to 10,000
+ * @param amount how many operations are open at any time, or at a fixed rate how many begin in a second
+ * @param fixedRate whether operations begin by the clock, and not when others end
+ * @param partitions over how many partitions the keys are spread; for turns, how many counters there are
  */
-public record Work(Operation operation, int inFlight) {
-  private static final int MAX_IN_FLIGHT = 10_000;
+public record Work(Operation operation, int amount, boolean fixedRate, int partitions) {
+  /** The most operations that are open at a time. */
+  public static final int MAX_IN_FLIGHT = 10_000;
+
+  private static final int MAX_PER_SECOND = 1_000_000;
+  private static final int MAX_PARTITIONS = 100_000;
+  private static final Pattern FORM = Pattern.compile(
+      "(put|get|mixed|cas|turn)/(\\d{1,9})(/s)?(?:@(\\d{1,9}))?", Pattern.CASE_INSENSITIVE);
 
   /** What is done with a random key. */
   public enum Operation {
@@ -17,29 +27,50 @@ public record Work(Operation operation, int inFlight) {
     /** Put or get, by chance. */
     MIXED,
     /** Counts in one key, the same for all, by a get and a compare-and-put, again until that succeeds. */
-    CAS
+    CAS,
+    /** Asks an actor to increment its durable counter. */
+    TURN
+  }
+
+  /**
+   * Checks the ranges.
+   *
+   * @throws IllegalArgumentException when a number is out of its range
+   */
+  public Work {
+    if (amount < 1 || amount > (fixedRate ? MAX_PER_SECOND : MAX_IN_FLIGHT)) {
+      throw new IllegalArgumentException("1 to " + MAX_IN_FLIGHT + " operations may be in flight, or 1 to "
+          + MAX_PER_SECOND + " begin in a second, not " + amount);
+    }
+    if (partitions < 1 || partitions > (operation == Operation.CAS ? 1 : MAX_PARTITIONS)) {
+      throw new IllegalArgumentException("a work has 1 to " + MAX_PARTITIONS + " partitions, and cas has one, not "
+          + partitions);
+    }
   }
 
   /**
    * Reads it.
    *
-   * @throws IllegalArgumentException when it is not an operation, a slash and a number in range
+   * @throws IllegalArgumentException when it has another form, or a number is out of its range
    */
   public static Work parse(String text) {
-    String[] parts = text.split("/");
-    try {
-      int inFlight = parts.length == 2 ? Integer.parseInt(parts[1]) : 0;
-      if (inFlight >= 1 && inFlight <= MAX_IN_FLIGHT) {
-        return new Work(Operation.valueOf(parts[0].toUpperCase(Locale.ROOT)), inFlight);
-      }
-    } catch (IllegalArgumentException e) { // no such operation, or no number
-      throw new IllegalArgumentException(text + " is no work: it is put, get, mixed or cas, as in put/64", e);
+    Matcher parts = FORM.matcher(text);
+    if (!parts.matches()) {
+      throw new IllegalArgumentException(
+          text + " is no work: it is put, get, mixed, cas or turn, as in put/64, turn/512@1000 or put/2000/s");
     }
-    throw new IllegalArgumentException(text + ": 1 to " + MAX_IN_FLIGHT + " operations may be in flight");
+    return new Work(Operation.valueOf(parts.group(1).toUpperCase(Locale.ROOT)), Integer.parseInt(parts.group(2)),
+        parts.group(3) != null, parts.group(4) == null ? 1 : Integer.parseInt(parts.group(4)));
+  }
+
+  /** Returns whether it needs {@link Counters}, and not a {@link Store}. */
+  public boolean isTurn() {
+    return operation == Operation.TURN;
   }
 
   @Override
   public String toString() {
-    return operation.name().toLowerCase(Locale.ROOT) + "/" + inFlight;
+    return operation.name().toLowerCase(Locale.ROOT) + "/" + amount + (fixedRate ? "/s" : "")
+        + (partitions > 1 ? "@" + partitions : "");
   }
 }

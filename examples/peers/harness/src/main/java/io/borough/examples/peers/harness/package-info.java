@@ -1,5 +1,5 @@
 /**
- * What is the same for every system: the work, the closed loop that does it, and the process that is told to.
+ * What is the same for every system: the work, the loops that do it, and the process that is told to.
  *
  * <p>Start with {@link io.borough.examples.peers.harness.Driver}.
  */

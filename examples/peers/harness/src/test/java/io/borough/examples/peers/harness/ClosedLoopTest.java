@@ -7,6 +7,8 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
@@ -14,7 +16,7 @@ class ClosedLoopTest {
   /** Operations that end at once would otherwise overflow the stack. */
   @Test
   void operationsThatEndAtOnceDoNotRecurse() throws InterruptedException {
-    Result result = new ClosedLoop(random -> CompletableFuture.completedFuture(null), 1).run(0.2);
+    Result result = new ClosedLoop(random -> CompletableFuture.completedFuture(null), 1).run(0.5);
 
     assertTrue(result.operations() > 20_000, result.toLine());
     assertEquals(Map.of(), result.errors());
@@ -25,10 +27,12 @@ class ClosedLoopTest {
   void soManyOperationsAreOpenAndNoMore() throws InterruptedException {
     AtomicInteger open = new AtomicInteger();
     ConcurrentLinkedQueue<Integer> seen = new ConcurrentLinkedQueue<>();
+    ExecutorService replies = Executors.newSingleThreadExecutor(); // on two cores the default starts a thread for each
     Result result = new ClosedLoop(random -> {
       seen.add(open.incrementAndGet());
-      return CompletableFuture.runAsync(open::decrementAndGet);
-    }, 7).run(0.2);
+      return CompletableFuture.runAsync(open::decrementAndGet, replies);
+    }, 7).run(0.5);
+    replies.shutdown();
 
     assertTrue(result.operations() > 100, result.toLine());
     assertTrue(seen.stream().mapToInt(Integer::intValue).max().orElse(0) <= 7, "more than 7 were open");
@@ -53,7 +57,7 @@ class ClosedLoopTest {
   /** The runner learns of a result by its line alone. */
   @Test
   void aResultIsReadAsItWasWritten() {
-    Result result = new Result(7, 2.5, 0.25, 1.5, 17, Map.of("TimeoutException:after_ms", 3L, "others", 1L));
+    Result result = new Result(7, 2.5, 3, 2, 0.25, 1.5, 17, Map.of("TimeoutException:after_ms", 3L, "others", 1L));
 
     assertEquals(result, Result.parse(result.toLine()));
   }

@@ -14,22 +14,31 @@ import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.TimeUnit;
 
-/** A process, with its stderr in a file. Thread: one at a time; {@link #kill} any. */
+/** A process, with its stderr in a file. Thread: one at a time; {@link #kill} and {@link #signal} any. */
 final class Child {
   private static final int MAX_LINES = 64; // waiting to be read: there is one answer to each command
   private static final int LOG_LINES = 15;
+  private static final long END_SECONDS = 10;
 
   private final String name;
   private final Path log;
+  private final String endSignal;
   private final Process process;
   private final BlockingQueue<Optional<String>> lines = new ArrayBlockingQueue<>(MAX_LINES); // empty: stdout has ended
 
-  Child(String name, List<String> command, Path log) throws IOException {
+  /**
+   * Starts it.
+   *
+   * @param endSignal the name of the signal that ends it; null for SIGKILL
+   */
+  Child(String name, List<String> command, Path log, String endSignal) throws IOException {
+    this.endSignal = endSignal;
     this.name = name;
     this.log = log;
     ProcessBuilder builder = new ProcessBuilder(command).redirectError(log.toFile());
     builder.environment().keySet().removeIf(variable -> variable.endsWith("JAVA_OPTIONS") // all get the same flags
-        || variable.endsWith("JAVA_TOOL_OPTIONS") || variable.startsWith("ETCD_"));
+        || variable.endsWith("JAVA_TOOL_OPTIONS") || variable.startsWith("ETCD_")
+        || variable.startsWith("BOROUGH_") || variable.startsWith("PG"));
     process = builder.start();
     Thread reader = new Thread(this::read, name + "-stdout");
     reader.setDaemon(true);
@@ -72,15 +81,48 @@ final class Child {
     return process.toHandle();
   }
 
+  /** Sends it a signal, such as {@code STOP}, unless it has ended. */
+  void signal(String signal) {
+    if (!process.isAlive()) { // its id may be another process's by now
+      return;
+    }
+    try {
+      Process kill = new ProcessBuilder("sh", "-c", "kill -" + signal + " " + process.pid()).start();
+      if (kill.onExit().join().exitValue() != 0 && process.isAlive()) {
+        throw new IllegalStateException("SIG" + signal + " could not be sent to " + name);
+      }
+    } catch (IOException e) {
+      throw new IllegalStateException("SIG" + signal + " could not be sent to " + name + ": " + e.getMessage(), e);
+    }
+  }
+
   void kill() {
-    process.destroyForcibly();
+    if (endSignal == null) {
+      process.destroyForcibly();
+      return;
+    }
+    try {
+      signal(endSignal);
+    } catch (IllegalStateException e) {
+      process.destroyForcibly();
+    }
   }
 
+  /** Waits for its end after {@link #kill}, and enforces that after a while. */
   void awaitEnd() {
-    process.toHandle().onExit().join();
+    process.onExit().completeOnTimeout(process, END_SECONDS, TimeUnit.SECONDS).join();
+    process.destroyForcibly().onExit().join();
   }
 
-  private String lastLines() {
+  /** Waits until it ends by itself, and returns whether its exit code is 0. */
+  boolean succeeds(long seconds) throws InterruptedException {
+    if (!process.waitFor(seconds, TimeUnit.SECONDS)) {
+      throw new IllegalStateException(name + " has not ended for " + seconds + " s:\n" + lastLines());
+    }
+    return process.exitValue() == 0;
+  }
+
+  String lastLines() {
     try {
       List<String> all = Files.readAllLines(log);
       return String.join("\n", all.subList(Math.max(0, all.size() - LOG_LINES), all.size()));

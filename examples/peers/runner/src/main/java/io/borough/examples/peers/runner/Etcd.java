@@ -22,6 +22,6 @@ final class Etcd {
     } catch (IOException e) { // said below
     }
     throw new IllegalStateException(command + " cannot be run: install etcd (on Debian `apt-get install etcd-server`), "
-        + "say where it is with --etcd PATH, or leave it out with --systems borough,rheakv,imap");
+        + "say where it is with --etcd PATH, or leave it out with --systems");
   }
 }

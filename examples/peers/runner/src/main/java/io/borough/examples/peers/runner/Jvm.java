@@ -6,6 +6,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 
 /** How every JVM is started, servers and drivers of all systems alike: as the borough command starts a node. */
 final class Jvm {
@@ -22,42 +23,63 @@ final class Jvm {
       "-Dvertx.logger-delegate-factory-class-name=io.vertx.core.logging.SLF4JLogDelegateFactory",
       "-Dorg.slf4j.simpleLogger.defaultLogLevel=warn", "-Dorg.slf4j.simpleLogger.log.io.borough=info");
 
-  private Jvm() {}
+  private final String classPath;
+  private final List<String> ownFlags;
+
+  private Jvm(String classPath, List<String> ownFlags) {
+    this.classPath = classPath;
+    this.ownFlags = ownFlags;
+  }
+
+  /** Returns the JVMs of one of the modules beside this one. */
+  static Jvm of(String module, List<String> flags) {
+    return new Jvm(classes(module) + File.pathSeparator + dependencies(module), flags);
+  }
+
+  /** Returns the JVMs that run this checkout's driver and actor on the jars of a build of Borough. */
+  static Jvm ofBuild(Path build, List<String> flags) {
+    Path jars = librariesOf(build);
+    return new Jvm(String.join(File.pathSeparator, jars + File.separator + "*", classes("borough"), classes("harness")),
+        flags).with("-Djava.library.path=" + jars.resolve("native"));
+  }
+
+  /**
+   * Returns the folder of the jars of a distribution, or of a checkout's distribution: all builds install their jars
+   * under one name.
+   */
+  static Path librariesOf(Path build) {
+    return Stream.of("lib", "borough-verticles/target/borough/lib").map(build::resolve).filter(Files::isDirectory)
+        .findFirst().orElseThrow(() -> new IllegalStateException(
+            build + " is neither a distribution of Borough nor a checkout in which `mvn package` has made one"));
+  }
+
+  /** Returns the same JVMs with one more flag. */
+  Jvm with(String flag) {
+    return new Jvm(classPath, Stream.concat(Stream.of(flag), ownFlags.stream()).toList());
+  }
 
   /** Returns the command that runs a class. */
-  static List<String> command(String classPath, String mainClass, List<String> arguments) {
+  List<String> command(String mainClass, List<String> arguments) {
     List<String> words = new ArrayList<>();
     words.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
     if (CORES <= 2) {
       words.add("-XX:+UseSerialGC"); // G1's threads beside the work take what two cores do not have to spare
     }
     words.addAll(FLAGS);
+    words.addAll(ownFlags);
     words.addAll(List.of("-cp", classPath, mainClass));
     words.addAll(arguments);
     return words;
   }
 
-  /**
-   * Returns the class path of Borough and its driver in another checkout. The jars are those of the checkout's
-   * distribution, because both builds install theirs under one name.
-   */
-  static String classPathOf(Path checkout) {
-    Path jars = checkout.resolve("borough-verticles/target/borough/lib");
-    Path driver = checkout.resolve("examples/peers/borough/target/classes");
-    Path harness = checkout.resolve("examples/peers/harness/target/classes");
-    for (Path folder : List.of(jars, driver, harness)) {
-      if (!Files.isDirectory(folder)) {
-        throw new IllegalStateException("--before: " + folder + " is missing: build that checkout first");
-      }
-    }
-    return String.join(File.pathSeparator, jars + File.separator + "*", driver.toString(), harness.toString());
+  private static String classes(String module) {
+    return Path.of(module, "target", "classes").toAbsolutePath().toString();
   }
 
-  /** Returns the class path of one of the modules beside this one. */
-  static String classPath(String module) {
+  private static String dependencies(String module) {
     Path target = Path.of(module, "target").toAbsolutePath();
     try {
-      return target.resolve("classes") + File.pathSeparator + Files.readString(target.resolve("class-path")).strip();
+      return Files.readString(target.resolve("class-path")).strip();
     } catch (IOException e) {
       throw new IllegalStateException(
           target + " has no class path: build first, and run this in the folder examples/peers", e);

@@ -1,12 +1,15 @@
 package io.borough.examples.peers.runner;
 
+import io.borough.examples.peers.harness.Result;
 import io.borough.examples.peers.harness.Work;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 
 /**
  * Measures systems side by side: all are up, one at a time is asked, and the order turns from round to round, so that
@@ -18,7 +21,7 @@ public final class Peers {
   private static final double WARM_UP_SLICE_SECONDS = 2;
 
   private final Settings settings;
-  private final List<Running> systems = new ArrayList<>();
+  private final Map<Setup, Running> running = new LinkedHashMap<>();
 
   private Peers(Settings settings) {
     this.settings = settings;
@@ -39,61 +42,101 @@ public final class Peers {
   }
 
   private void run() throws IOException, InterruptedException {
-    if (settings.systems().contains("etcd")) {
-      Etcd.check(settings.etcd());
-    }
+    checkPrograms();
     try (Children children = new Children(settings.data())) {
       start(children);
       warmUp();
+      Idle.awaitRest(List.copyOf(running.values()));
       Report report = measure();
-      System.out.println("\n" + report.text());
+      System.out.print("\n" + report.text());
       if (settings.json() != null) {
         Files.writeString(settings.json(), Json.of(report.toJson()) + "\n");
       }
     }
   }
 
-  private void start(Children children) throws IOException, InterruptedException {
-    for (String name : settings.systems()) {
-      say("%s: starts", name);
-      Running system = new Running(name, settings, children);
-      systems.add(system);
-      say("%s: a put was acknowledged after %.1f s; writes %,d entries", name, system.startSeconds(), settings.keys());
-      system.fill(settings.keys());
+  /** Fails at once for what would be missed minutes later. */
+  private void checkPrograms() throws IOException, InterruptedException {
+    for (Setup setup : settings.setups()) {
+      if (setup.kind() == Setup.Kind.ETCD) {
+        Etcd.check(settings.etcd());
+      } else if (setup.kind().isPekko()) {
+        Postgres.find(settings.postgres());
+      } else if (setup.build() != null) {
+        Jvm.librariesOf(setup.build());
+      }
     }
   }
 
-  /** All works in turn, a slice each, and all systems with each of them. */
+  private void start(Children children) throws IOException, InterruptedException {
+    for (Setup setup : settings.setups()) {
+      say("%s: starts", setup.name());
+      Running system = new Running(setup, settings, children);
+      running.put(setup, system);
+      say("%s: a write was acknowledged after %.1f s", setup.name(), system.startSeconds());
+      for (int partitions : partitionsToFill(setup)) {
+        say("%s: writes %,d entries, partitions: %,d", setup.name(), settings.keys(), partitions);
+        system.fill(settings.keys(), partitions);
+      }
+    }
+  }
+
+  private List<Integer> partitionsToFill(Setup setup) {
+    return settings.rows().stream().filter(setup::supports).map(Row::work).filter(work -> !work.isTurn())
+        .map(work -> setup.kind() == Setup.Kind.BOROUGH ? work.partitions() : 1).distinct().toList();
+  }
+
+  /** A work of the warm-up, and the system that does it. */
+  private record Exercise(Contender system, Work work) {}
+
+  /** All setups in turn, a slice each, so that each gets the same time; each goes round its own works. */
   private void warmUp() throws IOException, InterruptedException {
     double left = settings.warmUpSeconds();
     for (int slice = 0; left > 0; slice++) {
-      Work work = settings.works().get(slice % settings.works().size());
       double seconds = Math.min(WARM_UP_SLICE_SECONDS, left);
-      for (Running system : systems) {
-        Cell cell = system.measure(work, seconds);
-        say("warm-up, %.0f s left: %s %s: %,.0f/s", left, work, system.name(), cell.perSecond());
+      for (Setup setup : settings.setups()) {
+        List<Exercise> exercises = exercises(setup);
+        Exercise next = exercises.get(slice % exercises.size());
+        Result result = running.get(setup).load(next.work(), seconds, next.system().counterPrefix());
+        say("warm-up, %.0f s left: %s %s: %,.0f/s", left, next.work(), next.system().name(), result.perSecond());
       }
       left -= seconds;
     }
   }
 
+  private List<Exercise> exercises(Setup setup) {
+    return settings.rows().stream().flatMap(row -> settings.systemsOf(row).stream()
+        .filter(system -> system.setup().equals(setup)).map(system -> new Exercise(system, row.warmUp())))
+        .distinct().toList();
+  }
+
   private Report measure() throws IOException, InterruptedException {
     Report report = new Report(settings);
-    List<Running> order = new ArrayList<>(systems);
-    for (int round = 1; round <= settings.rounds(); round++) {
-      for (Work work : settings.works()) {
-        for (Running system : order) {
-          Cell cell = system.measure(work, settings.seconds());
-          report.add(work, system.name(), cell);
-          say("round %d of %d: %s %s: %,.0f/s, %d errors", round, settings.rounds(), work, system.name(),
-              cell.perSecond(), cell.result().errorCount());
+    int rounds = settings.rows().stream().mapToInt(Row::rounds).max().orElseThrow();
+    for (int round = 1; round <= rounds; round++) {
+      for (Row row : settings.rows()) {
+        if (round <= row.rounds()) {
+          measure(row, round, report);
         }
       }
-      Collections.rotate(order, 1);
     }
     say("watches them idle");
-    report.add(Idle.watch(systems));
+    report.add(Idle.watch(List.copyOf(running.values())));
     return report;
+  }
+
+  private void measure(Row row, int round, Report report) throws IOException, InterruptedException {
+    List<Contender> order = new ArrayList<>(settings.systemsOf(row));
+    Collections.rotate(order, round - 1);
+    for (Contender system : order) {
+      Cell cell = running.get(system.setup()).measure(row, system.counterPrefix());
+      report.add(row, system.name(), cell);
+      say("round %d of %d: %s %s: %,.0f/s, %d errors", round, row.rounds(), row.name(), system.name(),
+          cell.perSecond(), cell.result().errorCount());
+      if (row.isSustained()) {
+        Idle.awaitRest(List.copyOf(running.values()));
+      }
+    }
   }
 
   private static void say(String format, Object... values) {

@@ -1,9 +1,11 @@
 package io.borough.examples.peers.runner;
 
+import io.borough.examples.peers.harness.Counters;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * The processes of one system.
@@ -13,37 +15,50 @@ import java.util.stream.IntStream;
  * @param driver the command of its client
  */
 record Plan(List<List<String>> servers, boolean announced, List<String> driver) {
-  static final String BOROUGH = "borough";
-  static final String BEFORE = "before";
-  static final List<String> SYSTEMS = List.of(BOROUGH, "etcd", "rheakv", "imap");
-
   static final int SERVERS = 3;
   private static final String PACKAGE = "io.borough.examples.peers.";
+  private static final String TRANSPORT = "--transport=";
   private static final long ETCD_QUOTA_BYTES = 8L << 30; // it keeps every version: a long run passes the default
 
   /**
    * Plans a system on free ports.
    *
    * @param folder where its servers keep their data
+   * @param postgres its database; null unless it is Pekko
    */
-  static Plan of(String system, Path folder, Settings settings) {
-    return switch (system) {
-      case BOROUGH -> borough(folder, Jvm.classPath(BOROUGH));
-      case BEFORE -> borough(folder, Jvm.classPathOf(settings.before()));
-      case "etcd" -> etcd(folder, settings.etcd());
-      case "rheakv" -> rheaKv(folder);
-      case "imap" -> imap();
-      default -> throw new IllegalArgumentException(system);
+  static Plan of(Setup setup, Path folder, Settings settings, Postgres postgres) {
+    return switch (setup.kind()) {
+      case BOROUGH -> borough(setup, folder);
+      case ETCD -> etcd(folder, settings.etcd());
+      case RHEAKV -> rheaKv(Jvm.of("rheakv", setup.jvmFlags()), folder);
+      case IMAP -> imap(Jvm.of("imap", setup.jvmFlags()));
+      case PEKKO, PEKKO_SINGLE -> pekko(Jvm.of("pekko", setup.jvmFlags()).with(postgres.passwordFlag()), postgres);
     };
   }
 
-  private static Plan borough(Path folder, String classPath) {
+  private static Plan borough(Setup setup, Path folder) {
+    Jvm jvm = setup.build() == null ? Jvm.of("borough", setup.jvmFlags())
+        : Jvm.ofBuild(setup.build(), setup.jvmFlags());
     List<Integer> ports = Ports.free(SERVERS);
-    List<String> addresses = Ports.addresses(ports);
+    String base = String.join(",", Ports.addresses(ports));
+    String transport = setup.nodeFlags().stream().filter(flag -> flag.startsWith(TRANSPORT))
+        .map(flag -> flag.substring(TRANSPORT.length())).findFirst().orElse("auto"); // the client needs the same
     return new Plan(
-        each(i -> Jvm.command(classPath, "io.borough.verticles.cli.BoroughCommand", List.of("node",
-            "--data", node(folder, i), "--port", ports.get(i).toString(), "--base", String.join(",", addresses)))),
-        true, Jvm.command(classPath, PACKAGE + "borough.BoroughDriver", addresses));
+        each(i -> jvm.command("io.borough.verticles.cli.BoroughCommand", Stream.concat(
+            Stream.of("node", "--data", node(folder, i), "--port", ports.get(i).toString(), "--base", base,
+                "--actor", Counters.ORDINARY + "*=" + PACKAGE + "borough.CounterActor"),
+            setup.nodeFlags().stream()).toList())),
+        true, jvm.command(PACKAGE + "borough.BoroughDriver", List.of(transport, base)));
+  }
+
+  private static Plan pekko(Jvm jvm, Postgres postgres) {
+    List<Integer> ports = Ports.free(SERVERS);
+    String servers = String.join(",", Ports.addresses(ports));
+    return new Plan(
+        each(i -> jvm.command(PACKAGE + "pekko.PekkoServer",
+            List.of(ports.get(i).toString(), servers, postgres.jdbcUrl()))),
+        true, jvm.command(PACKAGE + "pekko.PekkoDriver",
+            List.of(servers, postgres.jdbcUrl(), Integer.toString(postgres.standbys()))));
   }
 
   private static Plan etcd(Path folder, String etcd) {
@@ -56,27 +71,25 @@ record Plan(List<List<String>> servers, boolean announced, List<String> driver) 
             "--listen-peer-urls", peers.get(i), "--initial-advertise-peer-urls", peers.get(i),
             "--listen-client-urls", clients.get(i), "--advertise-client-urls", clients.get(i),
             "--initial-cluster", cluster, "--initial-cluster-state", "new")),
-        false, Jvm.command(Jvm.classPath("etcd"), PACKAGE + "etcd.EtcdDriver", clients));
+        false, Jvm.of("etcd", List.of()).command(PACKAGE + "etcd.EtcdDriver", clients));
   }
 
-  private static Plan rheaKv(Path folder) {
-    String classPath = Jvm.classPath("rheakv");
+  private static Plan rheaKv(Jvm jvm, Path folder) {
     List<Integer> ports = Ports.free(SERVERS);
     String servers = String.join(",", Ports.addresses(ports));
     return new Plan(
-        each(i -> Jvm.command(classPath, PACKAGE + "rheakv.RheaKvServer",
+        each(i -> jvm.command(PACKAGE + "rheakv.RheaKvServer",
             List.of(node(folder, i), ports.get(i).toString(), servers))),
-        true, Jvm.command(classPath, PACKAGE + "rheakv.RheaKvDriver", List.of(servers)));
+        true, jvm.command(PACKAGE + "rheakv.RheaKvDriver", List.of(servers)));
   }
 
-  private static Plan imap() {
-    String classPath = Jvm.classPath("imap");
+  private static Plan imap(Jvm jvm) {
     List<Integer> ports = Ports.free(SERVERS);
     List<String> members = Ports.addresses(ports);
     return new Plan(
-        each(i -> Jvm.command(classPath, PACKAGE + "imap.ImapServer",
+        each(i -> jvm.command(PACKAGE + "imap.ImapServer",
             List.of(ports.get(i).toString(), String.join(",", members)))),
-        true, Jvm.command(classPath, PACKAGE + "imap.ImapDriver", members));
+        true, jvm.command(PACKAGE + "imap.ImapDriver", members));
   }
 
   private static List<List<String>> each(IntFunction<List<String>> command) {

@@ -1,7 +1,8 @@
 package io.borough.examples.peers.runner;
 
-import io.borough.examples.peers.harness.Work;
+import io.borough.examples.peers.harness.Result;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -15,16 +16,21 @@ final class Report {
   private static final double MIB = 1024 * 1024;
 
   private final Settings settings;
-  private final Map<Work, Map<String, List<Cell>>> cells = new LinkedHashMap<>(); // a cell for each round
+  private final Map<Series, List<Cell>> cells = new HashMap<>(); // a cell for each round
   private final List<Idle> idle = new ArrayList<>();
 
   Report(Settings settings) {
     this.settings = settings;
   }
 
-  void add(Work work, String system, Cell cell) {
-    cells.computeIfAbsent(work, none -> new LinkedHashMap<>())
-        .computeIfAbsent(system, none -> new ArrayList<>()).add(cell);
+  /** The rounds of one system with one row. */
+  private record Series(Row row, String system) {}
+
+  /** Two series that are compared round by round. */
+  private record Pair(Series ours, Series theirs) {}
+
+  void add(Row row, String system, Cell cell) {
+    cells.computeIfAbsent(new Series(row, system), none -> new ArrayList<>()).add(cell);
   }
 
   void add(List<Idle> seen) {
@@ -32,62 +38,91 @@ final class Report {
   }
 
   String text() {
-    StringBuilder text = new StringBuilder();
-    text.append(line("%-10s %-8s %11s %9s %9s %9s %13s %13s  %s", "work", "system", "ops/s", "p50 ms", "p99 ms",
-        "p99.9 ms", "servers' CPU", "driver's CPU", "errors"));
-    for (Work work : settings.works()) {
-      for (String system : settings.systems()) {
-        Figures figures = figures(work, system);
-        text.append(line("%-10s %-8s %,11.0f %9.2f %9.2f %9.2f %13.2f %13.2f  %s", work, system, figures.perSecond(),
-            figures.p50Ms(), figures.p99Ms(), figures.p999Ms(), figures.serverCost(), figures.driverCost(),
-            errors(work, system)));
+    return results() + sustained() + ratios("borough / ...", peerPairs())
+        + ratios("over one partition", spreadPairs()) + idle();
+  }
+
+  private String results() {
+    Table table = new Table(2, "work", "system", "ops/s", "p50 ms", "p99 ms", "p99.9 ms", "servers' CPU",
+        "driver's CPU", "errors");
+    for (Series series : series()) {
+      Figures figures = figures(series);
+      table.add(series.row().name(), series.system(), whole(figures.perSecond()), fraction(figures.p50Ms()),
+          fraction(figures.p99Ms()), fraction(figures.p999Ms()), fraction(figures.serverCost()),
+          fraction(figures.driverCost()), errors(series).toString());
+    }
+    return table.text("CPU: seconds for 100,000 operations; the servers' is of all three, and of their database");
+  }
+
+  private String sustained() {
+    String window = Result.WINDOW_SECONDS + " s";
+    Table table = new Table(2, "work", "sustained", "first " + window, "last " + window, "whole / first",
+        "last / first");
+    for (Series series : series()) {
+      if (series.row().isSustained()) {
+        Course course = course(series);
+        table.add(series.row().name(), series.system(), whole(course.first()), whole(course.last()),
+            fraction(course.wholeOverFirst()), fraction(course.lastOverFirst()));
       }
     }
-    text.append("CPU: seconds for 100,000 operations; the servers' is of all three\n\n");
-    text.append(line("%-10s %-20s %8s %8s %8s %13s", "work", "borough / ...", "ops/s", "p50", "p99", "servers' CPU"));
-    for (Work work : settings.works()) {
-      for (String peer : peers()) {
-        Figures ratio = ratio(work, peer);
-        text.append(line("%-10s %-20s %8.2f %8.2f %8.2f %13.2f", work, peer, ratio.perSecond(), ratio.p50Ms(),
-            ratio.p99Ms(), ratio.serverCost()));
-      }
+    return table.text();
+  }
+
+  private String ratios(String heading, List<Pair> pairs) {
+    Table table = new Table(2, "work", heading, "ops/s", "p50", "p99", "servers' CPU");
+    for (Pair pair : pairs) {
+      Figures ratio = ratio(pair);
+      table.add(pair.ours().row().name(), pair.theirs().system(), fraction(ratio.perSecond()), fraction(ratio.p50Ms()),
+          fraction(ratio.p99Ms()), fraction(ratio.serverCost()));
     }
-    text.append(line("%n%-8s %19s %19s %19s %16s", "system", "start to a put, s", "idle servers, CPU %",
-        "idle driver, CPU %", "MiB a server"));
+    return table.text();
+  }
+
+  private String idle() {
+    Table table = new Table(1, "system", "start to a write, s", "idle servers, CPU %", "idle driver, CPU %",
+        "MiB a server");
     for (Idle each : idle) {
-      text.append(line("%-8s %19.1f %19.1f %19.1f %16.0f", each.system(), each.startSeconds(), each.serversPercent(),
-          each.driverPercent(), each.serversBytes() / MIB / Plan.SERVERS));
+      table.add(each.system(), fraction(each.startSeconds()), fraction(each.serversPercent()),
+          fraction(each.driverPercent()), whole(each.serversBytes() / MIB / Plan.SERVERS));
     }
-    return text.append("idle: of one core, while all systems were up and none was asked\n").toString();
+    return table.text("idle: of one core, while all systems were up and none was asked");
   }
 
   Map<String, Object> toJson() {
-    List<Object> results = new ArrayList<>();
-    List<Object> ratios = new ArrayList<>();
-    for (Work work : settings.works()) {
-      for (String system : settings.systems()) {
-        Map<String, Object> result = json(work, "system", system, figures(work, system));
-        result.put("errors", errors(work, system));
-        result.put("perSecondOfRounds", cells.get(work).get(system).stream().map(Cell::perSecond).toList());
-        results.add(result);
-      }
-      peers().forEach(peer -> ratios.add(json(work, "boroughOver", peer, ratio(work, peer))));
-    }
     Map<String, Object> json = new LinkedHashMap<>();
     json.put("keys", settings.keys());
     json.put("rounds", settings.rounds());
     json.put("seconds", settings.seconds());
     json.put("warmUpSeconds", settings.warmUpSeconds());
     json.put("cores", Runtime.getRuntime().availableProcessors());
-    json.put("results", results);
-    json.put("ratios", ratios);
+    json.put("results", series().stream().map(this::json).toList());
+    json.put("ratios", json("boroughOver", peerPairs()));
+    json.put("overOnePartition", json("system", spreadPairs()));
     json.put("idle", idle.stream().map(Report::json).toList());
     return json;
   }
 
-  private static Map<String, Object> json(Work work, String role, String system, Figures figures) {
+  private Map<String, Object> json(Series series) {
+    Map<String, Object> json = json(series.row(), "system", series.system(), figures(series));
+    json.put("errors", errors(series));
+    json.put("perSecondOfRounds", cells.get(series).stream().map(Cell::perSecond).toList());
+    if (series.row().isSustained()) {
+      Course course = course(series);
+      json.put("firstPerSecond", course.first());
+      json.put("lastPerSecond", course.last());
+      json.put("wholeOverFirst", course.wholeOverFirst());
+      json.put("lastOverFirst", course.lastOverFirst());
+    }
+    return json;
+  }
+
+  private List<Map<String, Object>> json(String role, List<Pair> pairs) {
+    return pairs.stream().map(pair -> json(pair.ours().row(), role, pair.theirs().system(), ratio(pair))).toList();
+  }
+
+  private static Map<String, Object> json(Row row, String role, String system, Figures figures) {
     Map<String, Object> json = new LinkedHashMap<>();
-    json.put("work", work.toString());
+    json.put("work", row.name());
     json.put(role, system);
     json.put("perSecond", figures.perSecond());
     json.put("p50Ms", figures.p50Ms());
@@ -116,11 +151,6 @@ final class Report {
           median(all, Figures::p999Ms), median(all, Figures::serverCost), median(all, Figures::driverCost));
     }
 
-    private static double median(List<Figures> all, ToDoubleFunction<Figures> figure) {
-      double[] sorted = all.stream().mapToDouble(figure).sorted().toArray();
-      return (sorted[(sorted.length - 1) / 2] + sorted[sorted.length / 2]) / 2;
-    }
-
     static Figures of(Cell cell) {
       return new Figures(cell.perSecond(), cell.result().p50Ms(), cell.result().p99Ms(), cell.result().p999Ms(),
           cell.serverCost(), cell.driverCost());
@@ -132,35 +162,67 @@ final class Report {
     }
   }
 
-  private List<String> peers() {
-    return settings.systems().contains(Plan.BOROUGH)
-        ? settings.systems().stream().filter(system -> !system.equals(Plan.BOROUGH)).toList() : List.of();
+  /** How the rate of a sustained run changes. */
+  private record Course(double first, double last, double wholeOverFirst, double lastOverFirst) {}
+
+  private List<Series> series() {
+    return settings.rows().stream()
+        .flatMap(row -> settings.systemsOf(row).stream().map(system -> new Series(row, system.name()))).toList();
   }
 
-  private List<Figures> rounds(Work work, String system) {
-    return cells.get(work).get(system).stream().map(Figures::of).toList();
+  /** Pairs Borough with each other system. */
+  private List<Pair> peerPairs() {
+    return series().stream().filter(series -> !series.system().equals(Settings.BOROUGH))
+        .map(series -> new Pair(new Series(series.row(), Settings.BOROUGH), series))
+        .filter(pair -> cells.containsKey(pair.ours())).toList();
   }
 
-  private Figures figures(Work work, String system) {
-    return Figures.medians(rounds(work, system));
+  /** Pairs each work in many partitions with the same work in one. */
+  private List<Pair> spreadPairs() {
+    return series().stream().flatMap(series -> settings.rows().stream().filter(series.row()::spreads)
+        .map(one -> new Pair(series, new Series(one, series.system())))).toList();
+  }
+
+  private List<Figures> rounds(Series series) {
+    return cells.get(series).stream().map(Figures::of).toList();
+  }
+
+  private Figures figures(Series series) {
+    return Figures.medians(rounds(series));
+  }
+
+  private Course course(Series series) {
+    List<Result> all = cells.get(series).stream().map(Cell::result).toList();
+    return new Course(median(all, Result::firstPerSecond), median(all, Result::lastPerSecond),
+        median(all, result -> result.perSecond() / result.firstPerSecond()),
+        median(all, result -> result.lastPerSecond() / result.firstPerSecond()));
   }
 
   /** Of each round by itself, as the machine may be slower in one than in another. */
-  private Figures ratio(Work work, String peer) {
-    List<Figures> ours = rounds(work, Plan.BOROUGH);
-    List<Figures> theirs = rounds(work, peer);
+  private Figures ratio(Pair pair) {
+    List<Figures> ours = rounds(pair.ours());
+    List<Figures> theirs = rounds(pair.theirs());
     return Figures.medians(IntStream.range(0, ours.size()).mapToObj(i -> ours.get(i).over(theirs.get(i))).toList());
   }
 
   /** Of all rounds together. */
-  private Map<String, Long> errors(Work work, String system) {
+  private Map<String, Long> errors(Series series) {
     Map<String, Long> errors = new TreeMap<>();
-    cells.get(work).get(system).forEach(cell ->
+    cells.get(series).forEach(cell ->
         cell.result().errors().forEach((kind, count) -> errors.merge(kind, count, Long::sum)));
     return errors;
   }
 
-  private static String line(String format, Object... values) {
-    return String.format(Locale.ROOT, format, values).stripTrailing() + "\n";
+  private static <T> double median(List<T> all, ToDoubleFunction<T> figure) {
+    double[] sorted = all.stream().mapToDouble(figure).sorted().toArray();
+    return (sorted[(sorted.length - 1) / 2] + sorted[sorted.length / 2]) / 2;
+  }
+
+  private static String whole(double value) {
+    return String.format(Locale.ROOT, "%,.0f", value);
+  }
+
+  private static String fraction(double value) {
+    return String.format(Locale.ROOT, "%.2f", value);
   }
 }

@@ -7,24 +7,28 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 
-/** A system that is up: its servers and its driver. Thread: the main one, which waits. */
+/** A setup that is up: its servers, its database if it has one, and its driver. Thread: the main one, which waits. */
 final class Running {
   private static final long START_SECONDS = 120;
   private static final long FILL_SECONDS = 600;
-  private static final long SPARE_SECONDS = 60; // for the last answers of a closed loop
+  private static final long SPARE_SECONDS = 90; // for the last answers of a loop
 
   private final String name;
-  private final List<Child> servers = new ArrayList<>();
+  private final List<Child> servers = new ArrayList<>(); // the database's come last
   private final Child driver;
   private final double startSeconds;
 
-  /** Starts it; returns when a first put was acknowledged. */
-  Running(String name, Settings settings, Children children) throws IOException, InterruptedException {
-    this.name = name;
+  /** Starts it; returns when a first write was acknowledged and all replicas are there. */
+  Running(Setup setup, Settings settings, Children children) throws IOException, InterruptedException {
+    name = setup.name();
     Path folder = children.newFolder(name);
-    Plan plan = Plan.of(name, folder, settings);
     long began = System.nanoTime();
+    Postgres postgres = !setup.kind().isPekko() ? null : new Postgres(Postgres.find(settings.postgres()), name, folder,
+        setup.kind() == Setup.Kind.PEKKO ? Plan.SERVERS - 1 : 0, children);
+    List<Child> database = postgres == null ? List.of() : postgres.start();
+    Plan plan = Plan.of(setup, folder, settings, postgres);
     for (int i = 0; i < plan.servers().size(); i++) {
       servers.add(children.start(name + "-" + i, plan.servers().get(i)));
     }
@@ -33,42 +37,68 @@ final class Running {
         server.readLine(START_SECONDS);
       }
     }
+    servers.addAll(database);
     driver = children.start(name + "-driver", plan.driver());
     driver.readLine(START_SECONDS);
     startSeconds = (System.nanoTime() - began) / 1e9;
+    ask("settle", START_SECONDS);
   }
 
   String name() {
     return name;
   }
 
-  /** From the first process's start until a put was acknowledged, the start of the driver's JVM among it. */
+  /** From the first process's start until a write was acknowledged, the start of the driver's JVM among it. */
   double startSeconds() {
     return startSeconds;
   }
 
   /** Writes every entry. */
-  void fill(int keys) throws IOException, InterruptedException {
-    ask("fill " + keys, FILL_SECONDS);
+  void fill(int keys, int partitions) throws IOException, InterruptedException {
+    ask("fill " + keys + " " + partitions, FILL_SECONDS);
   }
 
-  Cell measure(Work work, double seconds) throws IOException, InterruptedException {
-    Cost serversBefore = serverCost();
-    Cost driverBefore = driverCost();
-    Result result = Result.parse(ask(work + " " + seconds, (long) seconds + SPARE_SECONDS));
-    Cost serversAfter = serverCost();
-    Cost driverAfter = driverCost();
+  /** Runs a work without looking at its cost. */
+  Result load(Work work, double seconds, String counterPrefix) throws IOException, InterruptedException {
+    Result result = Result.parse(
+        ask("load " + work + " " + seconds + " " + counterPrefix, (long) seconds + SPARE_SECONDS));
     servers.forEach(Child::check);
-    return new Cell(result, serversAfter.cpuSeconds() - serversBefore.cpuSeconds(),
-        driverAfter.cpuSeconds() - driverBefore.cpuSeconds());
+    return result;
   }
 
-  Cost serverCost() {
-    return Cost.of(servers);
+  /**
+   * Measures one round of a row.
+   *
+   * @throws IllegalStateException when the counters do not match the increments afterwards
+   */
+  Cell measure(Row row, String counterPrefix) throws IOException, InterruptedException {
+    List<Child> slowed = row.slowFollower() ? followers() : List.of();
+    double serversBefore = serverCpuSeconds();
+    double driverBefore = driverCpuSeconds();
+    SlowFollower slow = new SlowFollower(slowed, row.seconds());
+    Result result = load(row.work(), row.seconds(), counterPrefix);
+    Cell cell = new Cell(result, serverCpuSeconds() - serversBefore, driverCpuSeconds() - driverBefore);
+    slow.awaitEnd();
+    if (row.work().isTurn()) {
+      ask("check", FILL_SECONDS);
+    }
+    return cell;
   }
 
-  Cost driverCost() {
-    return Cost.of(List.of(driver));
+  private List<Child> followers() throws IOException, InterruptedException {
+    return Stream.of(ask("followers", SPARE_SECONDS).split(" ")).map(Integer::valueOf).map(servers::get).toList();
+  }
+
+  double serverCpuSeconds() {
+    return Cost.cpuSeconds(servers);
+  }
+
+  double driverCpuSeconds() {
+    return Cost.cpuSeconds(List.of(driver));
+  }
+
+  long serverBytes() {
+    return Cost.memoryBytes(servers);
   }
 
   private String ask(String command, long seconds) throws IOException, InterruptedException {

@@ -1,8 +1,12 @@
 package io.borough.examples.peers.runner;
 
-import io.borough.examples.peers.harness.Work;
+import io.borough.examples.peers.harness.Counters;
+import io.borough.examples.peers.runner.Setup.Kind;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -12,74 +16,175 @@ import java.util.stream.Stream;
 /**
  * What is measured, and how long.
  *
- * @param systems their names, in the order of the first round; those that Borough is compared with come after it
- * @param works what each of them does
- * @param rounds how often; 1 or more
- * @param seconds how long each work takes in a round
- * @param warmUpSeconds how long each system works before the first round
+ * @param systems in the order of the first round; each has a row that it supports
+ * @param rows what they do; each has a system that supports it
+ * @param rounds how often a row is measured unless it says otherwise; 1 or more
+ * @param seconds how long a row takes in a round unless it says otherwise
+ * @param warmUpSeconds how long each set of servers works before the first round
  * @param keys how many entries there are
  * @param data where the folder of the servers' data is made: the disk that is measured
  * @param etcd the command that runs etcd
- * @param before another checkout of Borough, whose build runs as the system {@code before}; null for none
+ * @param postgres the folder of PostgreSQL's programs; null for Debian's
  * @param json where the report is written as JSON; null for nowhere
  */
-record Settings(List<String> systems, List<Work> works, int rounds, double seconds, double warmUpSeconds, int keys,
-    Path data, String etcd, Path before, Path json) {
+record Settings(List<Contender> systems, List<Row> rows, int rounds, double seconds, double warmUpSeconds, int keys,
+    Path data, String etcd, Path postgres, Path json) {
+  static final String BOROUGH = "borough";
   static final String USAGE = """
       Measures systems side by side; all flags are optional:
-        --systems LIST    of borough,etcd,rheakv,imap; all of them by default
-        --work LIST       of put, get, mixed and cas with how many are in flight;
-                          put/1,put/64,put/512,get/1,get/64,get/512,mixed/64 by default
+        --systems LIST    of borough,etcd,rheakv,imap,pekko,pekko-async,pekko-single,pekko-single-async;
+                          by default the first six, as far as they can do one of the works
+        --work LIST       each is put, get, mixed, cas or turn, followed by
+                            /64 for so many in flight, or /2000/s for arrivals at a fixed rate; and optionally
+                            @1000 for so many partitions or counters instead of one,
+                            +slow for a follower of Borough that is stopped half of the time,
+                            :1x60 for its own rounds and seconds. By default
+                          put/1,put/64,put/512,put/512@1000,get/1,get/64,get/512,mixed/64,
+                          turn/1000/s@1000,turn/512@1000:1x60,turn/64:1x60
         --rounds COUNT    how often each work is measured; 3 by default
         --seconds COUNT   how long, each time; 5 by default
         --warmup COUNT    how many seconds each system works before; 40 by default
         --keys COUNT      how many entries there are; 100000 by default
+        --shards COUNT    of every cluster of Borough; its default of 3 by default
+        --borough FOLDER  a distribution or built checkout for the system "borough"; Maven's jars by default
+        --before FOLDER   another one, measured as the system "before"
+        --add NAME=BASE[,FLAG...]
+                          a further system, made from a system or such a folder; may be repeated. Flags such as
+                          --shards=16 go to Borough's nodes, and flags such as -Dname=value to each JVM
+        --jvm LIST        flags for the JVMs of all systems
         --data FOLDER     where the servers keep their data meanwhile; target by default
         --etcd PATH       the etcd to run; the one on the PATH by default
-        --before FOLDER   another checkout of Borough, built as this one; measured as the system "before"
+        --postgres FOLDER the folder with initdb and postgres; the newest /usr/lib/postgresql/*/bin by default
         --json FILE       where the report goes as JSON too""";
 
+  private static final String BEFORE = "before";
   private static final Set<String> FLAGS = Set.of("--systems", "--work", "--rounds", "--seconds", "--warmup", "--keys",
-      "--data", "--etcd", "--before", "--json");
-  private static final String WORKS = "put/1,put/64,put/512,get/1,get/64,get/512,mixed/64";
+      "--shards", "--borough", "--before", "--add", "--jvm", "--data", "--etcd", "--postgres", "--json");
+  private static final String SYSTEMS = "borough,etcd,rheakv,imap,pekko,pekko-async";
+  private static final String WORKS = "put/1,put/64,put/512,put/512@1000,get/1,get/64,get/512,mixed/64,"
+      + "turn/1000/s@1000,turn/512@1000:1x60,turn/64:1x60";
 
   /**
    * Reads the command line.
    *
    * @throws IllegalArgumentException for a flag that is not known or a value that is not right
    */
-  static Settings parse(String[] arguments) {
+  static Settings parse(String... arguments) {
     Map<String, String> flags = new HashMap<>();
+    List<String> added = new ArrayList<>();
     for (int i = 0; i < arguments.length; i += 2) {
       if (!FLAGS.contains(arguments[i]) || i + 1 == arguments.length) {
         throw new IllegalArgumentException(arguments[i] + " is no flag, or has no value\n" + USAGE);
       }
-      flags.put(arguments[i], arguments[i + 1]);
+      if (arguments[i].equals("--add")) {
+        added.add(arguments[i + 1]);
+      } else {
+        flags.put(arguments[i], arguments[i + 1]);
+      }
     }
-    String json = flags.get("--json");
-    String before = flags.get("--before");
-    List<String> systems = systems(flags.getOrDefault("--systems", String.join(",", Plan.SYSTEMS)));
-    return new Settings(
-        before == null ? systems : Stream.concat(systems.stream(), Stream.of(Plan.BEFORE)).toList(),
-        Stream.of(flags.getOrDefault("--work", WORKS).split(",")).map(Work::parse).distinct().toList(),
-        number(flags, "--rounds", "3", Integer::valueOf, 1),
-        number(flags, "--seconds", "5", Double::valueOf, 0.1),
+    int rounds = number(flags, "--rounds", "3", Integer::valueOf, 1);
+    double seconds = number(flags, "--seconds", "5", Double::valueOf, 0.1);
+    List<Row> asked = split(flags.getOrDefault("--work", WORKS)).stream()
+        .map(text -> Row.parse(text, rounds, seconds)).distinct().toList();
+    List<Contender> offered = systems(flags, added);
+
+    // A default that nothing matches is left out; what the user has named must be measured.
+    List<Contender> systems = offered.stream()
+        .filter(system -> asked.stream().anyMatch(system.setup()::supports)).toList();
+    List<Row> rows = asked.stream()
+        .filter(row -> offered.stream().anyMatch(system -> system.setup().supports(row))).toList();
+    for (Contender system : offered) {
+      if (!systems.contains(system) && (flags.containsKey("--systems") || !split(SYSTEMS).contains(system.name()))) {
+        throw new IllegalArgumentException(system.name() + " can do none of the works");
+      }
+    }
+    for (Row row : asked) {
+      if (!rows.contains(row) && flags.containsKey("--work")) {
+        throw new IllegalArgumentException("none of the systems can do " + row.name());
+      }
+    }
+    return new Settings(systems, rows, rounds, seconds,
         number(flags, "--warmup", "40", Double::valueOf, 0),
         number(flags, "--keys", "100000", Integer::valueOf, 1),
         Path.of(flags.getOrDefault("--data", "target")),
         flags.getOrDefault("--etcd", "etcd"),
-        before == null ? null : Path.of(before).toAbsolutePath(),
-        json == null ? null : Path.of(json));
+        path(flags.get("--postgres")),
+        path(flags.get("--json")));
   }
 
-  private static List<String> systems(String list) {
-    List<String> systems = Stream.of(list.split(",")).distinct().toList();
-    for (String system : systems) {
-      if (!Plan.SYSTEMS.contains(system)) {
-        throw new IllegalArgumentException("--systems: " + system + " is none of " + Plan.SYSTEMS);
+  /** Returns the systems that can be measured with a row. */
+  List<Contender> systemsOf(Row row) {
+    return systems.stream().filter(system -> system.setup().supports(row)).toList();
+  }
+
+  List<Setup> setups() {
+    return systems.stream().map(Contender::setup).distinct().toList();
+  }
+
+  private static List<Contender> systems(Map<String, String> flags, List<String> added) {
+    List<String> jvm = flags.containsKey("--jvm") ? split(flags.get("--jvm")) : List.of();
+    List<String> borough = new ArrayList<>(jvm);
+    if (flags.containsKey("--shards")) {
+      borough.add("--shards=" + number(flags, "--shards", null, Integer::valueOf, 1));
+    }
+    Map<String, Contender> known = new LinkedHashMap<>();
+    know(known, new Setup(BOROUGH, Kind.BOROUGH, path(flags.get("--borough")), borough));
+    know(known, new Setup("etcd", Kind.ETCD, null, List.of()));
+    know(known, new Setup("rheakv", Kind.RHEAKV, null, jvm));
+    know(known, new Setup("imap", Kind.IMAP, null, jvm));
+    know(known, new Setup("pekko", Kind.PEKKO, null, jvm));
+    know(known, new Setup("pekko-single", Kind.PEKKO_SINGLE, null, jvm));
+    List<String> names = new ArrayList<>(split(flags.getOrDefault("--systems", SYSTEMS)));
+    if (flags.containsKey("--before")) {
+      know(known, new Setup(BEFORE, Kind.BOROUGH, path(flags.get("--before")), borough));
+      names.add(BEFORE);
+    }
+    for (String text : added) {
+      Contender system = added(text, known, borough);
+      known.put(system.name(), system);
+      names.add(system.name());
+    }
+    for (String name : names) {
+      if (!known.containsKey(name)) {
+        throw new IllegalArgumentException("--systems: " + name + " is none of " + known.keySet());
       }
     }
-    return systems;
+    return names.stream().distinct().map(known::get).toList();
+  }
+
+  private static void know(Map<String, Contender> known, Setup setup) {
+    known.put(setup.name(), new Contender(setup.name(), setup, Counters.ORDINARY));
+    if (setup.kind().isPekko()) {
+      known.put(setup.name() + "-async", new Contender(setup.name() + "-async", setup, Counters.ASYNC));
+    }
+  }
+
+  private static Contender added(String text, Map<String, Contender> known, List<String> boroughFlags) {
+    String[] parts = text.split("=", 2);
+    String name = parts[0];
+    if (parts.length < 2 || !name.matches("[a-z][a-z0-9-]{0,31}") || known.containsKey(name)) {
+      throw new IllegalArgumentException("--add " + text + ": it must begin with NAME=, where the name is new and has "
+          + "up to 32 small letters, digits and dashes");
+    }
+    List<String> words = split(parts[1]);
+    List<String> flags = words.subList(1, words.size());
+    Contender base = known.get(words.get(0));
+    if (base != null) {
+      return new Contender(name, base.setup().with(name, flags), base.counterPrefix());
+    }
+    if (words.get(0).isEmpty() || !Files.isDirectory(Path.of(words.get(0)))) {
+      throw new IllegalArgumentException("--add " + text + ": its base is no folder and none of " + known.keySet());
+    }
+    Setup setup = new Setup(name, Kind.BOROUGH, path(words.get(0)), boroughFlags);
+    return new Contender(name, setup.with(name, flags), Counters.ORDINARY);
+  }
+
+  private static List<String> split(String list) {
+    return Stream.of(list.split(",", -1)).toList();
+  }
+
+  private static Path path(String text) {
+    return text == null ? null : Path.of(text).toAbsolutePath();
   }
 
   private static <T extends Number> T number(Map<String, String> flags, String flag, String otherwise,

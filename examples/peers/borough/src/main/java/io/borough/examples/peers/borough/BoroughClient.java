@@ -1,0 +1,73 @@
+package io.borough.examples.peers.borough;
+
+import io.borough.Borough;
+import io.borough.Payload;
+import io.borough.examples.peers.harness.Counters;
+import io.borough.info.RingInfo;
+import io.borough.options.BoroughOptions;
+import io.borough.options.Role;
+import io.borough.options.Transport;
+import io.vertx.core.Future;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.json.JsonArray;
+import io.vertx.core.json.JsonObject;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+
+/** A CLIENT node: the store of one partition, and counters with a partition each. */
+final class BoroughClient extends BoroughStore implements Counters {
+  private static final int READS_AT_ONCE = 256;
+  private static final long POLL_MS = 200;
+
+  private final List<String> addresses;
+
+  BoroughClient(Transport transport, List<String> addresses) {
+    super(start(transport, addresses), 1);
+    this.addresses = addresses;
+  }
+
+  private static Borough start(Transport transport, List<String> addresses) {
+    // As JSON: calls of the setters that are compiled against this build do not link with earlier ones.
+    Borough borough = Borough.create(new BoroughOptions(new JsonObject()
+        .put("role", Role.CLIENT.name()).put("transport", transport.name()).put("base", new JsonArray(addresses))));
+    borough.start().await();
+    return borough;
+  }
+
+  @Override
+  public CompletableFuture<Long> increment(String name) {
+    return completable(borough.request(name, Payload.of(null)).map(reply -> reply.<Buffer>body().getLong(0)));
+  }
+
+  @Override
+  public List<Long> stored(List<String> names) {
+    List<Long> counts = new ArrayList<>();
+    for (int first = 0; first < names.size(); first += READS_AT_ONCE) {
+      List<Future<Buffer>> reads = names.subList(first, Math.min(names.size(), first + READS_AT_ONCE)).stream()
+          .map(name -> borough.partition(name).get(CounterActor.KEY)).toList();
+      reads.forEach(read -> counts.add(CounterActor.countOf(read.await())));
+    }
+    return counts;
+  }
+
+  @Override
+  public void awaitReplicas() throws InterruptedException {
+    RingInfo ring = borough.ring().await();
+    while (ring.nodes().size() < addresses.size() || !ring.isSettled()) { // the runner limits the wait
+      TimeUnit.MILLISECONDS.sleep(POLL_MS);
+      ring = borough.ring().await();
+    }
+  }
+
+  @Override
+  public List<Integer> followers() {
+    String leader = partitions.get(0).info().await().leader();
+    if (leader == null) {
+      throw new IllegalStateException("the partition has no leader");
+    }
+    return borough.ring().await().nodes().stream().filter(node -> !node.nodeId().equals(leader))
+        .map(node -> addresses.indexOf(node.host() + ":" + node.port())).toList();
+  }
+}

@@ -1,0 +1,78 @@
+package io.borough.examples.peers.pekko;
+
+import io.borough.examples.peers.harness.Counters;
+import io.borough.examples.peers.pekko.Messages.Counted;
+import io.borough.examples.peers.pekko.Messages.Increment;
+import java.sql.SQLException;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import org.apache.pekko.actor.AbstractActor;
+import org.apache.pekko.actor.ActorRef;
+import org.apache.pekko.actor.ActorSystem;
+import org.apache.pekko.actor.Props;
+import org.apache.pekko.cluster.sharding.ClusterSharding;
+
+/**
+ * A member without counters, whose proxy sends each request straight to its counter's server. One actor receives all
+ * replies, which spares the temporary actor and the timer of an {@code ask}. A lost request is never answered.
+ */
+final class PekkoCounters implements Counters {
+  private static final long POLL_MS = 200;
+
+  private final Map<Long, CompletableFuture<Long>> open = new ConcurrentHashMap<>(); // bounded by the loops
+  private final AtomicLong lastId = new AtomicLong();
+  private final Journal journal;
+  private final ActorSystem system;
+  private final ActorRef proxy;
+  private final ActorRef replies;
+
+  PekkoCounters(List<String> servers, Journal journal) throws SQLException, InterruptedException {
+    this.journal = journal;
+    while (!journal.isDurable()) { // the runner limits the wait
+      TimeUnit.MILLISECONDS.sleep(POLL_MS);
+    }
+    system = Member.start("client", 0, servers, journal.jdbcUrl());
+    proxy = ClusterSharding.get(system).startProxy(Member.ENTITY_TYPE, Optional.of(Member.SERVER), Member.EXTRACTOR);
+    replies = system.actorOf(Props.create(Replies.class, () -> new Replies(open)), "replies");
+  }
+
+  @Override
+  public CompletableFuture<Long> increment(String name) {
+    long id = lastId.incrementAndGet();
+    CompletableFuture<Long> reply = new CompletableFuture<>();
+    open.put(id, reply);
+    proxy.tell(new Increment(id, name), replies);
+    return reply;
+  }
+
+  @Override
+  public List<Long> stored(List<String> names) throws SQLException {
+    if (!journal.isDurable()) {
+      throw new IllegalStateException("the database has lost a standby");
+    }
+    return journal.events(names);
+  }
+
+  @Override
+  public void close() {
+    system.terminate();
+  }
+
+  private static final class Replies extends AbstractActor {
+    private final Map<Long, CompletableFuture<Long>> open;
+
+    Replies(Map<Long, CompletableFuture<Long>> open) {
+      this.open = open;
+    }
+
+    @Override
+    public Receive createReceive() {
+      return receiveBuilder().match(Counted.class, reply -> open.remove(reply.id()).complete(reply.count())).build();
+    }
+  }
+}
