@@ -280,8 +280,8 @@ public final class RaftVerticle extends VerticleBase implements MetricSource {
 
   /** Holds the groups and handlers of a started server, and acts on the events of the groups. */
   private final class Running implements HostedGroups.Observer {
-    private final HostedGroups groups =
-        new HostedGroups(server, stores, setup, clocks, space, leadership, eventLoop, workers, this);
+    private final HostedGroups groups = new HostedGroups(server, stores, setup, clocks, space, leadership,
+        (ms, task) -> vertx.setTimer(ms, timer -> runUnlessStopped(task)), eventLoop, workers, this);
     private final LeadershipTransfer transfers =
         new LeadershipTransfer(vertx, messenger, server.elections(), transferring, eventLoop, this::changed);
     private final MembershipChanges changes = new MembershipChanges(server, groups, transfers, eventLoop);

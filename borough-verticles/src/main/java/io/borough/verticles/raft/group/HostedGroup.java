@@ -22,6 +22,7 @@ import io.borough.verticles.raft.time.LedShard;
 import io.borough.verticles.raft.time.ReplicaClock;
 import io.borough.verticles.raft.time.TermClock;
 import io.borough.verticles.raft.write.CommandBatcher;
+import io.borough.verticles.raft.write.EntryGathering;
 import io.borough.verticles.raft.write.InFlightEntry;
 import java.util.Collection;
 import java.util.UUID;
@@ -69,7 +70,7 @@ public class HostedGroup implements RaftReplica, LedShard {
 
   HostedGroup(ShardId shard, UUID groupId, RatisServer server, RaftServer.Division division,
       ShardStateMachine stateMachine, ReplicaClock heard, LeadershipTracker leadership, RaftConfig setup,
-      VoterClocks clocks, Executor eventLoop, Executor workers) {
+      VoterClocks clocks, EntryGathering gathering, Executor eventLoop, Executor workers) {
     this.shard = shard;
     this.groupId = groupId;
     this.server = server;
@@ -83,7 +84,7 @@ public class HostedGroup implements RaftReplica, LedShard {
     this.lastEntry = LastLogEntry.of(division, executor, eventLoop, ticker);
     this.clock = new TermClock(setup.clock(), heard, this::appliedClockLagMs, () -> clocks.median(peers(), self()));
     this.batcher = new CommandBatcher(setup.options(), setup.features(), level -> clock.isSet(role().term())
-        && (level < FeatureLevel.TIMERS || !ClockLagProposer.isUnrecorded(this)), this::enqueue, ticker);
+        && (level < FeatureLevel.TIMERS || !ClockLagProposer.isUnrecorded(this)), this::enqueue, gathering, ticker);
   }
 
   @Override

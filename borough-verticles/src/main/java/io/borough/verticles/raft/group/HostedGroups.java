@@ -4,6 +4,7 @@ import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.error.Failures;
 import io.borough.error.StorageException;
+import io.borough.impl.async.Scheduler;
 import io.borough.impl.message.Ack;
 import io.borough.impl.message.RaftMessages.CloseGroup;
 import io.borough.impl.message.RaftMessages.OpenGroup;
@@ -17,6 +18,8 @@ import io.borough.verticles.raft.server.RaftConfig;
 import io.borough.verticles.raft.server.RatisServer;
 import io.borough.verticles.raft.server.ShardStateMachine;
 import io.borough.verticles.raft.time.ReplicaClock;
+import io.borough.verticles.raft.write.EntryGathering;
+import io.borough.verticles.raft.write.WriteLoad;
 import io.borough.verticles.statemachine.ShardStores;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -26,6 +29,7 @@ import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.server.RaftConfiguration;
 import org.apache.ratis.server.RaftServer;
@@ -44,6 +48,7 @@ public final class HostedGroups {
   private final ShardStores stores;
   private final RaftConfig setup;
   private final VoterClocks clocks;
+  private final Supplier<EntryGathering> gatherings;
   private final DiskSpaceGuard space;
   private final LeadershipTracker leadership;
   private final Executor eventLoop;
@@ -57,11 +62,14 @@ public final class HostedGroups {
 
   /** Creates a registry without groups. */
   public HostedGroups(RatisServer server, ShardStores stores, RaftConfig setup, VoterClocks clocks,
-      DiskSpaceGuard space, LeadershipTracker leadership, Executor eventLoop, Executor workers, Observer observer) {
+      DiskSpaceGuard space, LeadershipTracker leadership, Scheduler scheduler, Executor eventLoop, Executor workers,
+      Observer observer) {
     this.server = server;
     this.stores = stores;
     this.setup = setup;
     this.clocks = clocks;
+    WriteLoad load = new WriteLoad(WriteLoad::ofProcessors, workers, setup.ticker());
+    this.gatherings = () -> new EntryGathering(load, scheduler, setup.ticker());
     this.space = space;
     this.leadership = leadership;
     this.eventLoop = eventLoop;
@@ -257,7 +265,7 @@ public final class HostedGroups {
       RaftServer.Division division = server.open(request.groupId(), initial, stateMachine);
       stateMachine.compareWith(division.getRaftLog());
       HostedGroup group = new HostedGroup(request.shard(), request.groupId(), server, division, stateMachine,
-          clock, leadership, setup, clocks, eventLoop, workers);
+          clock, leadership, setup, clocks, gatherings.get(), eventLoop, workers);
       return () -> opened(group);
     } catch (RuntimeException | Error e) {
       BoroughException failure = Failures.of(e);

@@ -77,6 +77,7 @@ public final class LeadershipTransfer {
     }
     Promise<Void> ended = Promise.promise();
     open.put(group, ended.future());
+    group.batcher().setHurried(true);
     return pause(group, pauseMs(failedPauses.getOrDefault(group, 0)))
         .onSuccess(idle -> failedPauses.remove(group))
         .onFailure(busy -> failedPauses.merge(group, 1, Integer::sum))
@@ -85,6 +86,7 @@ public final class LeadershipTransfer {
         .andThen(done -> {
           changed.accept(group); // before the pause ends: a request must not begin in a term that has passed
           group.setRetiring(false);
+          group.batcher().setHurried(false);
           pause(group, 0);
           open.remove(group);
           ended.complete();

@@ -33,9 +33,10 @@ import java.util.function.LongSupplier;
  *
  * <p>Ratis costs time per entry. So writes that arrive while an entry is in flight wait for the next entry, unless they
  * are large together: then further entries are sent beside it, up to the allowed number. When no entry is in flight, a
- * write is sent at once. Writes keep their order. Every write to a shard's log passes through here and is checked,
- * so that only what replicas can apply is proposed. Thread: the event loop. Bounds: waiting commands and bytes,
- * commands and bytes of an entry, entries in flight.
+ * write is sent at once, unless the node is busy and more writes are about to come: see {@link EntryGathering}. Writes
+ * keep their order. Every write to a shard's log passes through here and is checked, so that only what replicas can
+ * apply is proposed. Thread: the event loop. Bounds: waiting commands and bytes, commands and bytes of an entry,
+ * entries in flight.
  *
  * <p>One partition may take all the capacity for waiting writes while no other needs any. When there is none, a write
  * takes the place of the last write of a partition that has more: see {@link WriteShares}.
@@ -44,6 +45,8 @@ import java.util.function.LongSupplier;
  */
 public final class CommandBatcher {
   private static final long LARGE_ENTRY_BYTES = 256 * 1024;
+  /** A write that is this close to its deadline does not wait for others. */
+  private static final long URGENT_MS = 500;
   /** How many times larger than the largest entry the store's write batch of an entry may be. */
   private static final int MAX_GROWTH = 8;
   private static final int READ_ENTRY_BYTES = 64; // so that an entry of the log has some 65,000 of them read at most
@@ -58,6 +61,7 @@ public final class CommandBatcher {
   private final FeatureLevel features;
   private final IntPredicate clockAllows;
   private final Consumer<InFlightEntry> proposer;
+  private final EntryGathering gathering;
   private final Ticker ticker;
   private final ArrayDeque<Waiting> queue = new ArrayDeque<>();
   private final Set<InFlightEntry> openEntries = new HashSet<>();
@@ -66,6 +70,13 @@ public final class CommandBatcher {
   private final TurnOutcomes outcomes = new TurnOutcomes();
   private long queuedBytes;
   private long queuedWrites; // so far: the number of the last write
+  private boolean hurried;
+
+  /** Makes a batcher without writes, whose entries never wait for more writes. */
+  public CommandBatcher(RaftOptions options, FeatureLevel features, IntPredicate clockAllows,
+      Consumer<InFlightEntry> proposer, Ticker ticker) {
+    this(options, features, clockAllows, proposer, EntryGathering.never(ticker), ticker);
+  }
 
   /**
    * Makes a batcher without writes.
@@ -76,7 +87,8 @@ public final class CommandBatcher {
    * @param proposer submits an entry and then calls {@link #applied} or {@link #failed} on the event loop, once
    */
   public CommandBatcher(RaftOptions options, FeatureLevel features, IntPredicate clockAllows,
-      Consumer<InFlightEntry> proposer, Ticker ticker) {
+      Consumer<InFlightEntry> proposer, EntryGathering gathering, Ticker ticker) {
+    this.gathering = gathering;
     this.ticker = ticker;
     maxEntryBytes = options.getMaxEntryBytes();
     maxEntryCommands = options.getMaxEntryCommands();
@@ -130,6 +142,9 @@ public final class CommandBatcher {
     Waiting waiting = new Waiting(write, partition, bytes, ++queuedWrites);
     queue.add(waiting);
     count(waiting, 1);
+    if (gathering.isOpen() && waiting.isUrgent()) {
+      gathering.end();
+    }
   }
 
   private int sizeOf(CommandView checked, WriteId id, int length) {
@@ -255,6 +270,7 @@ public final class CommandBatcher {
   /** Proposes the queued writes, as far as entries may be in flight. */
   public void flush() {
     while (!queue.isEmpty() && mayBegin()) {
+      gathering.end();
       long first = queue.peek().number();
       List<Inbound<WriteRequest>> writes = nextEntry();
       if (!writes.isEmpty()) {
@@ -263,6 +279,12 @@ public final class CommandBatcher {
         proposer.accept(flight);
       }
     }
+  }
+
+  /** Notes whether the leadership is being handed over. Meanwhile no entry waits for more writes. */
+  public void setHurried(boolean next) {
+    hurried = next;
+    flush();
   }
 
   /**
@@ -282,8 +304,14 @@ public final class CommandBatcher {
    * share an entry.
    */
   private boolean mayBegin() {
-    return openEntries.isEmpty()
-        || openEntries.size() < maxEntriesInFlight && queuedBytes >= LARGE_ENTRY_BYTES;
+    return openEntries.isEmpty() ? hurried || !gathering.waits(queue.size()) || isFullEnough()
+        : openEntries.size() < maxEntriesInFlight && queuedBytes >= LARGE_ENTRY_BYTES;
+  }
+
+  /** Returns whether the queued writes make a large entry, or come near the bounds of an entry or of the queue. */
+  private boolean isFullEnough() {
+    return queue.size() >= Math.min(maxEntryCommands, maxQueuedCommands / 2)
+        || queuedBytes >= Math.min(LARGE_ENTRY_BYTES, maxEntryBytes / 2);
   }
 
   private List<Inbound<WriteRequest>> nextEntry() {
@@ -310,9 +338,19 @@ public final class CommandBatcher {
   public void applied(InFlightEntry flight) {
     openEntries.remove(flight);
     flight.noteTurns(write -> write.expiresWithin(RaftReplica.REPLY_MARGIN_MS), outcomes);
+    if (flight.writeCount() > 0) {
+      gather(flight);
+    }
     flight.reply();
     flush();
     gates.poll(oldestWrite());
+  }
+
+  private void gather(InFlightEntry applied) {
+    gathering.applied(applied.writeCount(), applied.sentNanos(), queue.size(), this::flush);
+    if (gathering.waits(queue.size()) && queue.stream().anyMatch(Waiting::isUrgent)) {
+      gathering.end();
+    }
   }
 
   /** Fails an entry that, as far as is known, was not applied, and proposes the writes that wait. */
@@ -380,5 +418,9 @@ public final class CommandBatcher {
   }
 
   /** A waiting write, the size that it counts as in an entry, and its place in the order of all writes. */
-  private record Waiting(Inbound<WriteRequest> write, String partition, int bytes, long number) {}
+  private record Waiting(Inbound<WriteRequest> write, String partition, int bytes, long number) {
+    boolean isUrgent() {
+      return write.expiresWithin(URGENT_MS);
+    }
+  }
 }

@@ -122,6 +122,11 @@ public final class InFlightEntry implements Message {
     return firstWrite;
   }
 
+  /** Returns the number of writes; 0 for an entry of the leader's own. */
+  int writeCount() {
+    return writes.size();
+  }
+
   /** Returns when the entry was made, by the ticker. */
   long sentNanos() {
     return sentNanos;

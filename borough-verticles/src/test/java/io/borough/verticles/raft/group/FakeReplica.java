@@ -13,6 +13,7 @@ import io.borough.verticles.raft.server.Elections;
 import io.borough.verticles.raft.server.RaftConfig;
 import io.borough.verticles.raft.server.ShardStateMachine;
 import io.borough.verticles.raft.time.ReplicaClock;
+import io.borough.verticles.raft.write.EntryGathering;
 import io.borough.verticles.statemachine.ShardStore;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -95,8 +96,8 @@ public final class FakeReplica {
     Executor workers = loop.workers();
     Executor disk = task -> (diskHangs ? (Executor) blocked::add : workers).execute(task);
     group = new HostedGroup(
-        ShardId.of(1), groupId.getUuid(), null, division(stateMachine), stateMachine, clock, null, setup, null, loop,
-        disk) {
+        ShardId.of(1), groupId.getUuid(), null, division(stateMachine), stateMachine, clock, null, setup, null,
+        EntryGathering.never(loop.ticker()), loop, disk) {
       @Override
       public long nextExpiryMs() {
         return ShardStore.NEVER; // it has no store
