@@ -6,7 +6,6 @@ import com.hazelcast.config.JoinConfig;
 import com.hazelcast.config.MapConfig;
 import com.hazelcast.config.MultiMapConfig;
 import com.hazelcast.config.NetworkConfig;
-import com.hazelcast.config.TcpIpConfig;
 import com.hazelcast.instance.EndpointQualifier;
 import com.hazelcast.spi.MemberAddressProvider;
 import io.borough.impl.security.CertificateFiles;
@@ -23,7 +22,6 @@ import io.vertx.core.http.ClientAuth;
 import io.vertx.core.spi.cluster.ClusterManager;
 import io.vertx.core.tracing.TracingOptions;
 import java.net.InetSocketAddress;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
 
@@ -93,7 +91,7 @@ final class HazelcastVertx {
    * Returns a cluster manager.
    *
    * @param endpoint Hazelcast's port, which is not 0
-   * @param peers returns host:port of the other members with resolved hosts; called each time Hazelcast reads them
+   * @param peers returns host:port of the members as {@link HazelcastJoin#configure} says
    */
   static RejoiningClusterManager manager(String clusterName, BusEndpoint endpoint, Supplier<List<String>> peers) {
     return new RejoiningClusterManager(hazelcast(clusterName, endpoint, peers));
@@ -113,6 +111,7 @@ final class HazelcastVertx {
     boolean behindNat = !endpoint.reached().equals(endpoint.bound()); // then connections cannot begin at that address
     config.setProperty("hazelcast.socket.client.bind.any", Boolean.toString(behindNat));
     config.setProperty("hazelcast.wait.seconds.before.join", "0");
+    config.setProperty("hazelcast.connect.all.wait.seconds", "0"); // a member that has joined would sleep for a second
     config.setProperty("hazelcast.heartbeat.interval.seconds", "1");
     config.setProperty("hazelcast.max.no.heartbeat.seconds", "5");
     config.setProperty("hazelcast.operation.call.timeout.millis", Integer.toString(LostCalls.TIMEOUT_MS));
@@ -128,11 +127,7 @@ final class HazelcastVertx {
     JoinConfig join = network.getJoin();
     join.getAutoDetectionConfig().setEnabled(false);
     join.getMulticastConfig().setEnabled(false);
-    join.setTcpIpConfig(new DynamicMembers(() -> {
-      List<String> members = new ArrayList<>(peers.get());
-      members.add(endpoint.reachedText());
-      return members;
-    }).setEnabled(true).setConnectionTimeoutSeconds(2));
+    HazelcastJoin.configure(config, endpoint.reachedText(), peers);
     return config;
   }
 
@@ -146,25 +141,6 @@ final class HazelcastVertx {
         "java.net.", "java.math.", "java.time.", "[");
     filter.getBlacklist().addPrefixes("java.lang.reflect.", "java.lang.invoke.");
     return filter;
-  }
-
-  /**
-   * A member list that is resolved each time Hazelcast reads it: when it joins, and when it searches for missing
-   * members. Hazelcast itself would use one address of a name.
-   *
-   * <p>Thread: Hazelcast's, which may block.
-   */
-  private static final class DynamicMembers extends TcpIpConfig {
-    private final Supplier<List<String>> members;
-
-    DynamicMembers(Supplier<List<String>> members) {
-      this.members = members;
-    }
-
-    @Override
-    public List<String> getMembers() {
-      return members.get();
-    }
   }
 
   /** Tells Hazelcast which address to bind and which one to tell others, instead of having it search the interfaces. */

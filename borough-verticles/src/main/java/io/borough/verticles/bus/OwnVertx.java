@@ -18,6 +18,7 @@ import io.borough.verticles.net.SeedAddresses;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import java.net.BindException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -81,7 +82,7 @@ public final class OwnVertx implements VertxSource {
 
   private Future<Vertx> open(int portBefore, int busPortBefore, List<String> peers, int attempts) {
     return DedicatedThread.run("ports", () -> prepare(portBefore, busPortBefore))
-        .compose(ports -> start(ports, peers).recover(failure -> {
+        .compose(ports -> start(ports, peers, portBefore).recover(failure -> {
           if (attempts == 1 || !maySucceedLater(failure)) {
             return Future.failedFuture(failure);
           }
@@ -109,10 +110,14 @@ public final class OwnVertx implements VertxSource {
         BusEndpoint.of(host, busPort, options.getAdvertisedBusPort()));
   }
 
-  private Future<Vertx> start(Ports ports, List<String> peers) {
+  private Future<Vertx> start(Ports ports, List<String> peers, int portBefore) {
+    List<String> members = new ArrayList<>(peers);
+    if (ports.hazelcast.bound().getPort() == portBefore) { // the others have this address in their rings
+      members.add(ports.hazelcast.reachedText());
+    }
     HostResolver namesOfPeers = names.ofNodesLike(ports.host.ip());
     RejoiningClusterManager manager = HazelcastVertx.manager(options.getClusterName(), ports.hazelcast,
-        () -> SeedAddresses.of(peers, namesOfPeers).found());
+        () -> SeedAddresses.of(members, namesOfPeers).found());
     return Future.succeededFuture()
         .compose(ready -> // a step of its own, since start may throw
             HazelcastVertx.start(manager, ports.bus, options, guards))
