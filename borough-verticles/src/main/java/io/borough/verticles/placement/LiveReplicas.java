@@ -67,10 +67,10 @@ record LiveReplicas(NodeId nodeId, Messenger messenger, RoutingTable routes,
   /**
    * Returns whether another node's replica follows, and applies within half a second what is committed now. A transfer
    * pauses its shard until the replica has every entry, and a node that has just started may be seconds behind with
-   * only a few of them.
+   * only a few of them. The last entry is left out: an idle shard's follower learns of its commit only by a heartbeat.
    */
   Future<Boolean> keepsUp(Vertx vertx, RingShard row, NodeId node, long commitIndex) {
-    return appliesBefore(vertx, row, node, commitIndex, messenger.ticker().nanos() + MAX_LAG_NANOS);
+    return appliesBefore(vertx, row, node, commitIndex - 1, messenger.ticker().nanos() + MAX_LAG_NANOS);
   }
 
   private Future<Boolean> appliesBefore(Vertx vertx, RingShard row, NodeId node, long index, long untilNanos) {

@@ -53,8 +53,9 @@ import org.slf4j.Logger;
  * deletes replicas that were removed. For the shards that the node leads, it adds and removes the replicas that the
  * ring's moves name, and transfers the leadership to the preferred leader.
  *
- * <p>Reconciles at every tick and at every new ring: begins, for each shard, the one step that {@link ReconcileAction}
- * decides. A failed step is decided again. Thread: one event loop, which alone touches the fields. It never blocks.
+ * <p>Reconciles at every tick, at every new ring, and when this node becomes a leader: begins, for each shard, the one
+ * step that {@link ReconcileAction} decides. A failed step is decided again. Thread: one event loop, which alone
+ * touches the fields. It never blocks.
  */
 public final class PlacementVerticle extends VerticleBase {
   private static final Logger LOG = EscapingLogger.of(PlacementVerticle.class);
@@ -107,6 +108,11 @@ public final class PlacementVerticle extends VerticleBase {
         new MessageDispatcher(Service.PLACEMENT).on(PrepareReplica.class, this::prepareReplica);
     return messenger.handle(dispatcher).onSuccess(served -> {
       routes.onRing(ring -> loop.runOnContext(news -> reconcile()));
+      routes.onLeader(leader -> {
+        if (leader.nodeId().equals(nodeId)) {
+          loop.runOnContext(news -> reconcile());
+        }
+      });
       timer = vertx.setPeriodic(options.getTickMs(), tick -> reconcile());
       reconcile();
     });
@@ -312,7 +318,8 @@ public final class PlacementVerticle extends VerticleBase {
         : Future.succeededFuture());
     return transferred.onFailure(cause -> transferBackoff.failed(ticker.nanos())).onSuccess(done -> {
       if (done != null) {
-        transferBackoff.succeeded(ticker.nanos());
+        transferBackoff.succeeded(ticker.nanos(), commitIndex);
+        context.runOnContext(next -> reconcile());
         return;
       }
       LOG.trace("Shard {}: node {} is too far behind to lead", row.shard(), nodeId);

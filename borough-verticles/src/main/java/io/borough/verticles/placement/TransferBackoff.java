@@ -16,6 +16,8 @@ final class TransferBackoff {
   static final long PAUSE_MS = 1_000;
   static final long FIRST_WAIT_MS = 5_000;
   static final long LONGEST_WAIT_MS = 60_000;
+  /** The log of a new shard has a few entries for each of its replicas, and that of the system shard for each move. */
+  static final long USED_ENTRIES = 100;
 
   private static final Backoff BACKOFF = new Backoff(FIRST_WAIT_MS, LONGEST_WAIT_MS);
 
@@ -46,9 +48,18 @@ final class TransferBackoff {
     nextNanos = nowNanos + TimeUnit.MILLISECONDS.toNanos(PAUSE_MS);
   }
 
-  void succeeded(long nowNanos) {
+  /**
+   * Ends a transfer that has succeeded. No pause follows that of a shard that has hardly been used: it brings its new
+   * leader no load, and the leaders of a new cluster spread at once.
+   *
+   * @param commitIndex that of the shard
+   */
+  void succeeded(long nowNanos, long commitIndex) {
     waits.remove(underWay);
     putOff(nowNanos);
+    if (commitIndex < USED_ENTRIES) {
+      nextNanos = nowNanos;
+    }
   }
 
   void failed(long nowNanos) {

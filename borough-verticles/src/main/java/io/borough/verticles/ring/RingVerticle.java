@@ -41,6 +41,8 @@ import org.slf4j.Logger;
 public final class RingVerticle extends VerticleBase {
   private static final Logger LOG = EscapingLogger.of(RingVerticle.class);
   private static final long STEP_MS = 200;
+  /** A node that joins is refused until the system shard has a leader, and is not told when it has one. */
+  private static final long STARTING_STEP_MS = 50;
 
   /** The input of a plan. The same input needs no second plan. */
   private record PlanInput(
@@ -97,14 +99,25 @@ public final class RingVerticle extends VerticleBase {
         this::enterTerm, audit);
     return node.messenger().handle(requests.dispatcher()).onSuccess(served -> {
       node.routes().onRing(ring -> loop.runOnContext(news -> step()));
+      node.routes().onLeader(leader -> {
+        if (leader.shard().isSystem()) {
+          loop.runOnContext(news -> step());
+        }
+      });
       node.liveNodes().onChange(changed -> step());
       node.liveNodes().setSelf(node.announcement());
       if (node.folder().ring() != null) {
         replicator.take(node.folder().ring());
       }
-      timer = vertx.setPeriodic(STEP_MS, tick -> step());
-      step();
+      tick();
     });
+  }
+
+  private void tick() {
+    if (!stopped) {
+      timer = vertx.setTimer(ready.future().isComplete() ? STEP_MS : STARTING_STEP_MS, next -> tick());
+      step();
+    }
   }
 
   @Override
@@ -294,6 +307,9 @@ public final class RingVerticle extends VerticleBase {
         return;
       }
       settled = input;
+      if (coordinator.known() != ring) { // it has changed during the plan
+        step();
+      }
     });
   }
 

@@ -432,7 +432,7 @@ class PlacementVerticleTest {
     await().until(() -> bus.sent(ReplicaRequest.class).size() >= 13 || !bus.sent(TransferLeader.class).isEmpty());
     assertThat(bus.sent(TransferLeader.class)).isEmpty();
 
-    groups.followersApplied = 5_000;
+    groups.followersApplied = 4_999; // an idle follower learns of the last commit only by a heartbeat
     await().until(() -> nodeId("b").equals(groups.leader(SHARD)));
   }
 

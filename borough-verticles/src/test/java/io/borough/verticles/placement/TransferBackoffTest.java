@@ -23,7 +23,7 @@ class TransferBackoffTest {
   void thereIsOneAtATime() {
     assertThat(transferBackoff.begin(B, at(0))).isTrue();
     assertThat(transferBackoff.begin(B, at(100_000))).isFalse();
-    transferBackoff.succeeded(at(100_000));
+    transferBackoff.succeeded(at(100_000), TransferBackoff.USED_ENTRIES);
     assertThat(transferBackoff.begin(B, at(100_000 + TransferBackoff.PAUSE_MS - 1))).isFalse();
     assertThat(transferBackoff.begin(B, at(100_000 + TransferBackoff.PAUSE_MS))).isTrue();
   }
@@ -41,7 +41,7 @@ class TransferBackoffTest {
       wait = Math.min(TransferBackoff.LONGEST_WAIT_MS, 2 * wait);
     }
     assertThat(transferBackoff.begin(B, at(now))).isTrue();
-    transferBackoff.succeeded(at(now));
+    transferBackoff.succeeded(at(now), TransferBackoff.USED_ENTRIES);
     assertThat(transferBackoff.begin(B, at(now + TransferBackoff.PAUSE_MS))).isTrue();
     transferBackoff.failed(at(now + TransferBackoff.PAUSE_MS));
     assertThat(transferBackoff.begin(B, at(now + TransferBackoff.PAUSE_MS + TransferBackoff.FIRST_WAIT_MS))).isTrue();
@@ -53,7 +53,7 @@ class TransferBackoffTest {
     assertThat(transferBackoff.begin(B, at(0))).isTrue();
     transferBackoff.failed(at(0));
     assertThat(transferBackoff.begin(nodeId("c"), at(TransferBackoff.PAUSE_MS))).isTrue();
-    transferBackoff.succeeded(at(TransferBackoff.PAUSE_MS));
+    transferBackoff.succeeded(at(TransferBackoff.PAUSE_MS), TransferBackoff.USED_ENTRIES);
     assertThat(transferBackoff.begin(B, at(2 * TransferBackoff.PAUSE_MS))).isFalse();
     assertThat(transferBackoff.begin(B, at(TransferBackoff.FIRST_WAIT_MS))).isTrue();
   }
@@ -63,5 +63,12 @@ class TransferBackoffTest {
     assertThat(transferBackoff.begin(B, at(0))).isTrue();
     transferBackoff.putOff(at(0));
     assertThat(transferBackoff.begin(B, at(TransferBackoff.PAUSE_MS))).isTrue();
+  }
+
+  @Test
+  void noPauseFollowsTheTransferOfAShardThatHasHardlyBeenUsed() {
+    assertThat(transferBackoff.begin(B, at(0))).isTrue();
+    transferBackoff.succeeded(at(10), TransferBackoff.USED_ENTRIES - 1);
+    assertThat(transferBackoff.begin(B, at(10))).isTrue();
   }
 }
