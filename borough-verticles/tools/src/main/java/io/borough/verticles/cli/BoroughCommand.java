@@ -66,7 +66,17 @@ public final class BoroughCommand {
   /** Runs the command with the given streams and returns its exit code. */
   static int run(Console console, String... arguments) {
     CommandLine command = new CommandLine(new BoroughCommand(console))
-        .addSubcommand(new NodeCommand(console, Borough::create))
+        .addSubcommand(new NodeCommand(console, Borough::create));
+    // Reading the annotations of all commands slows a node's start. It needs them only to know their variables.
+    boolean isNode = arguments.length > 0 && arguments[0].equals("node");
+    if (!isNode || !new EnvironmentDefaults(console.environment()).unknown(command).isEmpty()) {
+      addOtherCommands(command, console);
+    }
+    return execute(console, command, arguments);
+  }
+
+  private static void addOtherCommands(CommandLine command, Console console) {
+    command
         .addSubcommand(new EntryCommands.Get())
         .addSubcommand(new EntryCommands.Put())
         .addSubcommand(new EntryCommands.Delete())
@@ -97,7 +107,6 @@ public final class BoroughCommand {
         .addSubcommand(new RecoverCommand(console))
         .addSubcommand(CaCommand.with(console))
         .addSubcommand(new ArchiveCommand());
-    return execute(console, command, arguments);
   }
 
   /** Runs a command with the rules that all share: arguments are taken literally, and a failure is one line. */
