@@ -252,6 +252,9 @@ final class ActorTurns {
           end(ActorEnd.FAILED); // its fields may have changed before it failed
         }
         return confirmed(call).compose(ended -> Future.failedFuture(refusal));
+      } catch (RuntimeException | Error thrown) { // by the code of the reply's body or streams
+        end(ActorEnd.FAILED); // its fields and its cache have writes that are not proposed
+        throw thrown;
       }
     });
   }

@@ -33,6 +33,14 @@ class ActorCacheFaultsTest {
   private final Queue<Promise<Payload>> open = new ConcurrentLinkedQueue<>();
   private ActorNode node;
 
+  /** A body whose encoding throws an error. */
+  public record Unsendable(int number) {
+    @Override
+    public int number() {
+      throw new NoClassDefFoundError("a class of the reply");
+    }
+  }
+
   /** Replies with the value that it finds. Its request says what else to do. */
   private final class Actor extends PartitionActor {
     @Override
@@ -42,7 +50,8 @@ class ActorCacheFaultsTest {
         if (asked != null && asked.startsWith("put")) {
           turn.put(KEY, Buffer.buffer(asked));
         }
-        return "put slowly".equals(asked) ? Future.future(open::add) : Future.succeededFuture(found);
+        return "put slowly".equals(asked) ? Future.future(open::add)
+            : Future.succeededFuture("put unsendable".equals(asked) ? Payload.of(new Unsendable(1)) : found);
       });
     }
 
@@ -87,6 +96,14 @@ class ActorCacheFaultsTest {
   }
 
   @Test
+  void aTurnAfterOneWhoseReplyHasThrownAnErrorReadsTheStore() {
+    assertThat(ActorNode.failureOf(node.turn("put unsendable"))).isEqualTo(ErrorCode.INTERNAL);
+    assertThat(node.writes).isEmpty();
+
+    assertThat(turn("get")).isEqualTo("first");
+  }
+
+  @Test
   void aTurnAndAReadOfANewTermReadTheStore() {
     turn("get");
     node.stored = "second"; // by another leader
@@ -112,6 +129,7 @@ class ActorCacheFaultsTest {
   /** Its write would be no direct one, so the cache of the new deployment would keep the former value. */
   @Test
   void aRequestThatWaitsWhileAnotherDeploymentGetsItsPartitionHasNoTurn() {
+    node.freezeTime();
     Future<Payload> slow = node.turn("put slowly");
     Promise<Payload> end = take(open);
     Future<?> waiting = node.sendOnce("actor-a", false, 30_000);
@@ -123,7 +141,7 @@ class ActorCacheFaultsTest {
     node.answered(slow);
 
     assertThat(ActorNode.failureOf(waiting)).isEqualTo(ErrorCode.UNAVAILABLE);
-    assertThat(node.closedGates).hasValue(0);
+    Awaitility.await().untilAsserted(() -> assertThat(node.closedGates).hasValue(0));
   }
 
   @Test

@@ -9,6 +9,7 @@ import io.borough.Payload;
 import io.borough.codec.BodyCodec;
 import io.borough.error.ErrorCode;
 import io.borough.error.Failures;
+import io.borough.impl.async.NodeClock;
 import io.borough.impl.async.Ticker;
 import io.borough.impl.client.ClientRuntime;
 import io.borough.impl.message.Ack;
@@ -61,7 +62,7 @@ final class ActorNode implements AutoCloseable {
   static final String PATTERN = "actor-*";
   static final long NOW_MS = 1_000_000;
 
-  final ClientRuntime client = new ClientRuntime(new BoroughOptions());
+  final ClientRuntime client = new ClientRuntime(new BoroughOptions(), this::nanos, NodeClock.SYSTEM);
   final Queue<Inbound<WriteRequest>> writes = new ConcurrentLinkedQueue<>();
   final Queue<Inbound<ConfirmReads>> questions = new ConcurrentLinkedQueue<>();
   final Queue<Inbound<ScanOpen>> scans = new ConcurrentLinkedQueue<>();
@@ -75,6 +76,7 @@ final class ActorNode implements AutoCloseable {
   final Deployment.Actors kind;
   private final Vertx vertx;
   private final String deployment;
+  private volatile Long frozenNanos; // null while the time runs
 
   ActorNode(Vertx vertx, Supplier<? extends PartitionActor> actors) {
     this(vertx, actors, new DeploymentOptions());
@@ -119,6 +121,16 @@ final class ActorNode implements AutoCloseable {
     storeReads.addAndGet(keys.isEmpty() ? 0 : 1);
     read.reply(new ReadReply(
         keys.stream().map(key -> new ReadResult(stored == null ? null : Buffer.buffer(stored), 1)).toList()));
+  }
+
+  private long nanos() {
+    Long frozen = frozenNanos;
+    return frozen != null ? frozen : Ticker.SYSTEM.nanos();
+  }
+
+  /** Stops the node's ticker, so that a stall of the test ends no chain of turns. */
+  void freezeTime() {
+    frozenNanos = nanos();
   }
 
   void lead(long term) {
