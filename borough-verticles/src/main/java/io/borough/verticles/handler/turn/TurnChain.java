@@ -204,9 +204,13 @@ final class TurnChain {
         new MarkIs(mark.sender(), mark.number()).toCondition(), nextMs);
   }
 
-  /** Proposes a write that changes nothing, and is applied if the chain's former writes are. */
+  /**
+   * Proposes a write that changes nothing, and is applied if the chain's former writes are. It does not pass their link
+   * on, which may be released before the next write is proposed.
+   */
   Future<WriteReply> writeNothing(ActorCall call, long nextMs) {
-    return propose(call, null, new Command.Builder(partition).build(), unapplied(), nextMs);
+    Command nothing = new Command.Builder(partition).build();
+    return unapplied() == null ? propose(call, null, nothing, null, nextMs) : writeUnasked(call, null, nothing, nextMs);
   }
 
   private static Condition repliedTo(Buffer requestId) {

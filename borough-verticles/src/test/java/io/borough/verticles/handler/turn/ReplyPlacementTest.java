@@ -18,6 +18,11 @@ import io.borough.impl.message.Service;
 import io.borough.impl.message.StorageMessages.ReadReply;
 import io.borough.impl.message.StorageMessages.ReadResult;
 import io.borough.impl.message.StorageMessages.StoredReplyRequest;
+import io.borough.impl.message.TaskMessages.EndTask;
+import io.borough.impl.message.TaskMessages.FindTask;
+import io.borough.impl.message.TaskMessages.FoundTask;
+import io.borough.impl.message.TaskMessages.StoredTask;
+import io.borough.impl.message.TaskMessages.TaskPosition;
 import io.borough.impl.topology.FeatureLevel;
 import io.borough.impl.topology.Ring;
 import io.borough.impl.topology.ShardId;
@@ -86,6 +91,7 @@ class ReplyPlacementTest {
 
   /** Returns the writes of two requests that follow each other in a chain. */
   private List<CommandView> chain() {
+    node.freezeTime();
     request(new RequestOptions());
     Awaitility.await().until(() -> !held.isEmpty());
     request(new RequestOptions());
@@ -106,6 +112,30 @@ class ReplyPlacementTest {
     assertThat(writes).extracting(CommandView::mutations).containsExactly(3, 2);
     assertThat(writes.get(1).conditions()).extracting(Condition::key).extracting(GeneratedId::of).singleElement()
         .extracting(GeneratedId::session).isNotEqualTo(writes.get(0).answered().session());
+  }
+
+  /** The first link is released when its write is applied, which may be before the third write is proposed. */
+  @Test
+  void aWriteThatChangesNothingHasALinkOfItsOwn() {
+    setLevel(FeatureLevel.MESSAGES);
+    node.freezeTime();
+    await(node.client.messenger().handle(new MessageDispatcher(Service.STORAGE)
+        .on(FindTask.class, asked -> asked.reply(new FoundTask(null, null)))));
+    request(new RequestOptions());
+    Awaitility.await().until(() -> !held.isEmpty());
+    StoredTask cancelled = new StoredTask("actor-a", "key", "name", 1, 1, true, 0, null, new TaskPosition(1, 1));
+    node.client.messenger().request(node.client.messenger().busId(), new EndTask(ShardId.of(1), cancelled, null),
+        60_000);
+    Awaitility.await().until(() -> node.metric("turns.waiting") == 1);
+    request(new RequestOptions());
+    Awaitility.await().until(() -> node.metric("turns.waiting") == 2);
+
+    nextWrite();
+    CommandView nothing = CommandView.checked(take(node.writes).message().command());
+
+    assertThat(nothing.conditions()).hasSize(1);
+    assertThat(nextWrite().conditions()).extracting(Condition::key).extracting(GeneratedId::of)
+        .containsExactly(nothing.answered());
   }
 
   @Test
