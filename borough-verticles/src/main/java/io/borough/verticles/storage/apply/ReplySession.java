@@ -19,9 +19,12 @@ import java.util.UUID;
  * ReplyTable}, whose lock guards what {@link #find} reads.
  */
 final class ReplySession {
+  private static final int SHRINK_FROM_REPLIES = 2_048;
+
   private final UUID id;
   private final ArrayDeque<Stored> records = new ArrayDeque<>(2); // oldest first
-  private final Map<Long, Stored> byNumber = new HashMap<>();
+  private Map<Long, Stored> byNumber = new HashMap<>();
+  private int mostReplies; // that this map has had
   private List<ReplyRecord.Reply> added; // by the entry that is being applied; null when it has no record here
   private long firstOpen;
 
@@ -120,8 +123,13 @@ final class ReplySession {
   /** Removes the oldest record, which is closed, and returns its key. */
   byte[] removeOldest() {
     Stored oldest = records.removeFirst();
+    mostReplies = Math.max(mostReplies, byNumber.size());
     for (long sequence : oldest.numbers) {
       byNumber.remove(sequence);
+    }
+    if (mostReplies >= SHRINK_FROM_REPLIES && byNumber.size() < mostReplies / 16) {
+      byNumber = new HashMap<>(byNumber); // a map keeps its largest table, and a session lives as long as its node
+      mostReplies = 0;
     }
     return KeyLayout.replySession(id, oldest.index);
   }

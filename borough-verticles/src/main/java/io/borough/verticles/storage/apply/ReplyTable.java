@@ -36,11 +36,11 @@ public final class ReplyTable {
   /** The most bytes of one reply, because a repeated request reads a whole record. */
   public static final int MAX_REPLY_BYTES = 1_024;
 
-  /** The most replies of all sessions; each takes some 70 bytes of the heap. */
-  public static final int MAX_REPLIES = 131_072;
+  /** The most replies of all sessions; each takes some 70 bytes of the heap, and a node has many replicas. */
+  public static final int MAX_REPLIES = 32_768;
 
   /** The most records of all sessions, and so the most sessions. */
-  public static final int MAX_RECORDS = 16_384;
+  public static final int MAX_RECORDS = 4_096;
 
   private static final long EXPIRY_STEP_MS = 1_000; // so that all sessions are passed once a second at most
 
