@@ -88,7 +88,7 @@ final class WriteHandler {
     } else if (space.isFull()) {
       return ErrorCode.DISK_FULL.failure("the disk of node " + config.nodeId() + " has " + space.bytes()
           + " bytes free, less than storage.minFreeBytes = " + config.minFreeBytes());
-    } else if (fullDisks.blocks(group.quorum(),
+    } else if (fullDisks.hasReports() && fullDisks.blocks(group.quorum(),
         voter -> group.isLive(voter, config.options().getElectionTimeoutMs()))) {
       return ErrorCode.DISK_FULL.failure("disks are full, and the replicas of shard " + shard
           + " that have space and can be reached are no majority");

@@ -100,7 +100,7 @@ final class ActorCall {
 
   /** Returns what the turn has read of the streams of a named request that came without their digests. */
   List<StreamDigest> streamsRead() {
-    return hashers.stream().map(StreamHasher::finish).toList();
+    return hashers.isEmpty() ? List.of() : hashers.stream().map(StreamHasher::finish).toList();
   }
 
   /** Completes when the interceptors let the request have its stored reply. */

@@ -245,7 +245,7 @@ final class TurnChain {
         otherBytes += task.roughBytes();
       }
     }
-    if (view != null) {
+    if (view != null && nextMs != 0) { // otherwise no turn reads them
       view.addTo(pending);
     }
     lastWrite = replicas.request(new WriteRequest(leader.shard(), null, bytes, turn, nextMs),

@@ -81,6 +81,11 @@ public final class FullDisks {
     reports.values().removeIf(report -> now - report.atNanos() > VALID_NANOS);
   }
 
+  /** Returns false when no group is blocked, which a write finds out without collecting its group's voters. */
+  public boolean hasReports() {
+    return !reports.isEmpty();
+  }
+
   /** Returns whether the disk of any of these voters is full. */
   public boolean includesFull(Quorum voters) {
     return !full(voters).isEmpty();

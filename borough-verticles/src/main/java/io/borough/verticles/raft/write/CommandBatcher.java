@@ -68,6 +68,7 @@ public final class CommandBatcher {
   private final WriteShares shares;
   private final PartitionGates gates;
   private final TurnOutcomes outcomes = new TurnOutcomes();
+  private int allowedLevel = FeatureLevel.BASE; // by the clock, which is asked once for the writes of one flush
   private long queuedBytes;
   private long queuedWrites; // so far: the number of the last write
   private boolean hurried;
@@ -149,8 +150,11 @@ public final class CommandBatcher {
 
   private int sizeOf(CommandView checked, WriteId id, int length) {
     Feature.requireForWrite(checked.level(), features.level());
-    if (checked.level() > FeatureLevel.BASE && !clockAllows.test(checked.level())) {
-      throw ErrorCode.UNAVAILABLE.failure("the shard's new leader does not know the time of a majority yet");
+    if (checked.level() > allowedLevel) {
+      if (!clockAllows.test(checked.level())) {
+        throw ErrorCode.UNAVAILABLE.failure("the shard's new leader does not know the time of a majority yet");
+      }
+      allowedLevel = checked.level();
     }
     return CommandBatch.lengthOf(id, bytesOf(checked, length));
   }
@@ -269,6 +273,7 @@ public final class CommandBatcher {
 
   /** Proposes the queued writes, as far as entries may be in flight. */
   public void flush() {
+    allowedLevel = FeatureLevel.BASE;
     while (!queue.isEmpty() && mayBegin()) {
       gathering.end();
       long first = queue.peek().number();

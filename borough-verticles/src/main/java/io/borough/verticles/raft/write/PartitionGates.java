@@ -59,7 +59,7 @@ final class PartitionGates {
     private final long directWrite;
     private final LongSupplier nowMs;
     private final LongSupplier revision;
-    private final ArrayDeque<Inbound<WriteRequest>> writes = new ArrayDeque<>(); // held back
+    private final ArrayDeque<Inbound<WriteRequest>> writes = new ArrayDeque<>(0); // held back; mostly none
     private Inbound<BeginTurn> begin; // null when the turn has begun
 
     Gate(long turn, Inbound<BeginTurn> begin, long after, long directWrite, LongSupplier nowMs,
