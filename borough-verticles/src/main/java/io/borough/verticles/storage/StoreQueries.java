@@ -41,7 +41,6 @@ import io.borough.impl.wire.WireMessage;
 import io.borough.verticles.logging.EscapingLogger;
 import io.borough.verticles.storage.format.KeyLayout;
 import io.borough.verticles.storage.rocks.ReadBounds;
-import io.vertx.core.buffer.Buffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
@@ -84,14 +83,18 @@ final class StoreQueries {
     List<byte[]> keys = new ArrayList<>(reads.size());
     for (Inbound<ReadRequest> inbound : reads) {
       guarded(inbound, () -> {
-        List<byte[]> wanted = prefixes.keysOf(inbound.message());
-        if (wanted.size() > 1) {
+        ReadRequest read = inbound.message();
+        byte[] prefix = prefixes.of(read.partition());
+        if (read.keys().size() > 1) {
+          List<byte[]> wanted = read.keys().stream().map(key -> KeyLayout.key(prefix, key)).toList();
           RocksStore store = store(shard);
           List<ReadResult> found = store.getMany(wanted, bounds);
           store.ensureHeld(wanted.get(0));
           inbound.reply(new ReadReply(found));
         } else {
-          keys.addAll(wanted);
+          if (!read.keys().isEmpty()) {
+            keys.add(KeyLayout.key(prefix, read.keys().get(0)));
+          }
           asked.add(inbound);
         }
       });
@@ -109,16 +112,12 @@ final class StoreQueries {
     private String partition;
     private byte[] prefix;
 
-    List<byte[]> keysOf(ReadRequest read) {
-      if (!read.partition().equals(partition)) {
-        partition = read.partition();
-        prefix = KeyLayout.prefix(partition);
+    byte[] of(String name) {
+      if (!name.equals(partition)) {
+        prefix = KeyLayout.prefix(name); // first, because it may refuse the name
+        partition = name;
       }
-      List<byte[]> keys = new ArrayList<>(read.keys().size());
-      for (Buffer key : read.keys()) {
-        keys.add(KeyLayout.key(prefix, key));
-      }
-      return keys;
+      return prefix;
     }
   }
 
@@ -126,12 +125,12 @@ final class StoreQueries {
       RocksStore store, List<Inbound<ReadRequest>> asked, List<byte[]> keys, List<ReadResult> found) {
     int next = 0;
     for (Inbound<ReadRequest> inbound : asked) {
-      int end = next + inbound.message().keys().size();
+      int end = next + inbound.message().keys().size(); // one key, or none
       try {
         if (next < end) {
           store.ensureHeld(keys.get(next));
         }
-        inbound.reply(new ReadReply(found.subList(next, end)));
+        inbound.reply(new ReadReply(next < end ? List.of(found.get(next)) : List.of()));
       } catch (UnavailableException e) { // fails this read alone
         inbound.fail(e);
       }

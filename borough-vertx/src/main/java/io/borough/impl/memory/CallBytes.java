@@ -44,9 +44,9 @@ public final class CallBytes {
   public synchronized boolean end() {
     boolean wasOpen = !ended;
     ended = true;
-    releaseMessage();
-    if (replyBytes > 0) {
-      account.release(replyBytes);
+    if (messageBytes > 0 || replyBytes > 0) {
+      account.release((long) messageBytes + replyBytes);
+      messageBytes = 0;
       replyBytes = 0;
     }
     return wasOpen;

@@ -52,8 +52,8 @@ public sealed interface StorageMessages extends RecordMessage {
     @Override
     public int heldBytes() {
       long bytes = 0;
-      for (Buffer key : keys) {
-        bytes += ITEM_BYTES + key.length();
+      for (int i = 0; i < keys.size(); i++) { // without an iterator, as every get passes here
+        bytes += ITEM_BYTES + keys.get(i).length();
       }
       return (int) Math.min(Integer.MAX_VALUE, bytes);
     }
@@ -78,8 +78,9 @@ public sealed interface StorageMessages extends RecordMessage {
     @Override
     public int heldBytes() {
       long bytes = 0;
-      for (ReadResult each : found) {
-        bytes += ITEM_BYTES + (each.value() == null ? 0 : each.value().length());
+      for (int i = 0; i < found.size(); i++) { // without an iterator, as every get passes here
+        Buffer value = found.get(i).value();
+        bytes += ITEM_BYTES + (value == null ? 0 : value.length());
       }
       return (int) Math.min(Integer.MAX_VALUE, bytes);
     }
