@@ -86,7 +86,7 @@ class ArchitectureTest {
   void onlyClassesThatLeaveTheEventLoopReadTheLog() {
     noClasses().that().haveNameNotMatching(
             ".*\\.(LastLogEntry|Elections|VoterElection|SerializedRequests|ReplicaContinuity|StoreRecovery"
-                + "|ShardStateMachine|ReplicaHealth)")
+                + "|ShardStateMachine|ReplicaHealth|SharedAppender\\$Period)")
         .should().callMethodWhere(target(owner(assignableTo("org.apache.ratis.server.raftlog.RaftLog")))
             .and(target(nameMatching("getLastCommittedIndex|getFlushIndex|getClass")).negate())) // these have no lock
         .check(classes);
@@ -139,7 +139,7 @@ class ArchitectureTest {
     String allowed = String.join("|",
         "Ticker", "NodeClock", "DataNode", "ClientNode", "OwnVertx", // the defaults of a node
         "ClientRuntime", "FrameMessenger", "RocksStores", "StoreVerifier", "AccessControl", // also used without a node
-        "ThrottledGrpc"); // Ratis creates it, and it measures Ratis's timeout
+        "ThrottledGrpc", "SharedStreams", "StreamSplitter"); // they work beside Ratis, which runs in real time
     noClasses().that().resideOutsideOfPackages(TOOLS).and().haveNameNotMatching(".*\\.(" + allowed + ")(\\$.*)?")
         .should().accessField(Ticker.class, "SYSTEM").orShould().accessField(NodeClock.class, "SYSTEM")
         .check(classes);

@@ -40,7 +40,7 @@ public final class SharedStreams implements MetricSource, AutoCloseable {
   private static final int SWITCH_ODDS = 16;
 
   private final SslContext tls;
-  private final Ticker ticker;
+  private final Ticker ticker = Ticker.SYSTEM; // as Ratis's timeouts
   private final ScheduledThreadPoolExecutor timer;
   private final Map<RaftPeerId, SharedStream> streams = new HashMap<>(); // guarded by this, as is the next
   private final Map<LeaderState, Pacing> pacings = new WeakHashMap<>();
@@ -71,12 +71,10 @@ public final class SharedStreams implements MetricSource, AutoCloseable {
    * Creates the sending side, which has no streams and no thread until a follower is in step.
    *
    * @param tls that of Ratis's own connections; null for plain text
-   * @param ticker must follow the machine's time, as Ratis's timeouts do
    */
-  public SharedStreams(String peerId, Mode mode, SslContext tls, Ticker ticker) {
+  public SharedStreams(String peerId, Mode mode, SslContext tls) {
     this.mode = mode;
     this.tls = tls;
-    this.ticker = ticker;
     this.hurriedUntilNanos = ticker.nanos();
     this.timer = new ScheduledThreadPoolExecutor(1, daemons(peerId + "-batches"), new DiscardPolicy()); // once closed
   }

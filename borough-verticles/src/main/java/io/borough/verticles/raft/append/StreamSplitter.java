@@ -50,17 +50,16 @@ public final class StreamSplitter implements ServerInterceptor, ServerCallExecut
 
   private final ExecutorService threads;
   private final UnaryOperator<Executor> inOrder;
-  private final Ticker ticker;
+  private final Ticker ticker = Ticker.SYSTEM;
 
   /**
    * Creates the splitter of a node's server.
    *
    * @param inOrder returns an executor that runs one task at a time on the given one
    */
-  public StreamSplitter(String peerId, UnaryOperator<Executor> inOrder, Ticker ticker) {
+  public StreamSplitter(String peerId, UnaryOperator<Executor> inOrder) {
     this.threads = Executors.newCachedThreadPool(SharedStreams.daemons(peerId + "-appends"));
     this.inOrder = inOrder;
-    this.ticker = ticker;
   }
 
   private static boolean isShared(ServerCall<?, ?> call, Metadata headers) {

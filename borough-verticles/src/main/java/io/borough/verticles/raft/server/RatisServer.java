@@ -3,7 +3,6 @@ package io.borough.verticles.raft.server;
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.error.Failures;
-import io.borough.impl.async.Ticker;
 import io.borough.impl.security.NodeCertificates;
 import io.borough.options.RaftOptions;
 import io.borough.verticles.logging.EscapingLogger;
@@ -130,8 +129,8 @@ public final class RatisServer implements AutoCloseable {
     SerializedRequests serialized = new SerializedRequests(group -> built.get().getDivision(group));
     OpenReplicasOnly openOnly = new OpenReplicasOnly(group -> built.get().getDivision(group));
     SharedStreams streams = new SharedStreams(
-        setup.peerId(), SharedStreams.Mode.ofJvm(), WatchedNegotiator.clientTls(setup.certificates()), Ticker.SYSTEM);
-    StreamSplitter splitter = new StreamSplitter(setup.peerId(), SerialExecutor::new, Ticker.SYSTEM);
+        setup.peerId(), SharedStreams.Mode.ofJvm(), WatchedNegotiator.clientTls(setup.certificates()));
+    StreamSplitter splitter = new StreamSplitter(setup.peerId(), SerialExecutor::new);
     Parameters parameters = parameters(setup, List.of(openOnly, serialized, votes, peersOnly), splitter);
     ThrottledGrpc.use(parameters, rate, resumer, heldBack, streams);
     RaftServer server = null;

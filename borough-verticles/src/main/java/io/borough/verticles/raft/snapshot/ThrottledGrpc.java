@@ -281,9 +281,9 @@ public final class ThrottledGrpc implements RpcType {
     @Override
     public AppendEntriesRequestProto newAppendEntriesRequest(long callId, boolean heartbeat)
         throws RaftLogIOException {
-      boolean sharing = shared.isActive();
-      boolean heartbeatsOnly = needsSnapshot || sharing || isHeldBack();
-      boolean reopening = sharing && shouldSendAppendEntries(); // a heartbeat opens Ratis's streams after a failure
+      boolean heartbeatsOnly = needsSnapshot || shared.isActive() || isHeldBack();
+      // After a failure Ratis wants to send until its streams are open again, which a heartbeat does.
+      boolean reopening = heartbeatsOnly && !needsSnapshot && shouldSendAppendEntries();
       if (!heartbeatsOnly && !hasAppendEntries()) {
         recoverLostReply();
       }

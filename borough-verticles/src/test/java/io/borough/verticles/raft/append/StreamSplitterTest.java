@@ -3,7 +3,6 @@ package io.borough.verticles.raft.append;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.borough.impl.async.Ticker;
 import io.borough.testing.UnitTest;
 import io.borough.verticles.raft.server.SerialExecutor;
 import java.io.IOException;
@@ -33,7 +32,7 @@ import org.junit.jupiter.api.Test;
 class StreamSplitterTest {
   private static final Duration PATIENCE = Duration.ofSeconds(30);
 
-  private final StreamSplitter splitter = new StreamSplitter("b", SerialExecutor::new, Ticker.SYSTEM);
+  private final StreamSplitter splitter = new StreamSplitter("b", SerialExecutor::new);
   private final CompletableFuture<Void> released = new CompletableFuture<>();
   private final AtomicInteger calls = new AtomicInteger();
   private Server server;
