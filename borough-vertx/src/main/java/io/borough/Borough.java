@@ -355,7 +355,7 @@ public interface Borough {
 
   /**
    * Lets a function answer the requests to partitions, one after the other for each partition: a {@link PartitionActor}
-   * without memory. To be called on every node, before or after it has started.
+   * without fields. To be called on every node, before or after it has started.
    *
    * <pre>{@code
    * borough.turns("counter/*", turn -> {

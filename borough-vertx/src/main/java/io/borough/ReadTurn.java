@@ -46,7 +46,8 @@ public interface ReadTurn extends Call {
   long revision();
 
   /**
-   * Reads a value.
+   * Reads a value. One that the actor has lately read or written comes from memory, and then the future may be complete
+   * when this method returns.
    *
    * @param key at most {@code maxKeyBytes}
    * @return the value, with the turn's own writes; null when the key is absent

@@ -120,6 +120,14 @@ class StorageVerticleTest {
     return new ReadRequest(shard, false, partition, wanted);
   }
 
+  @Test
+  void aRefusedNameIsNotReadAsThePartitionBeforeIt() {
+    ReadRequest refused = read(SHARD, "x".repeat(70_000), "a");
+    List<Asked> asked = messenger.ask(read(SHARD, "p", "a"), refused, refused);
+
+    assertFails(ErrorCode.NAME_INVALID, asked.get(2));
+  }
+
   /** A batch is read at once, and everyone must still get his own answer, or his own failure. */
   @Test
   void aBatchOfReadsIsAnsweredOneByOne() throws Exception {
