@@ -41,7 +41,8 @@ import org.slf4j.Logger;
  * Hazelcast's partitions, and each member that joins later costs a migration of them.
  *
  * <p>Hazelcast alone decides who becomes the master. A member that is not in its own list skips no round: the others
- * may not know it, and would not ask for its consent.
+ * may not know it, and would not ask for its consent. A member that restarts first asks for the master for half a
+ * second. It may have been the master, to whose address the others consent until its question shows them the restart.
  *
  * <p>Thread: the one that starts Hazelcast, which may block. Any thread of Hazelcast may call {@link #getMembers}.
  */
@@ -54,13 +55,15 @@ final class HazelcastJoin extends TcpIpConfig implements LifecycleListener, Haze
 
   private final String own;
   private final Supplier<List<String>> peers;
+  private volatile boolean restarts; // whether an earlier member had this address
   private volatile boolean listed; // whether the peers include this member
   private volatile HazelcastInstance starting; // null when the start needs no more help
   private int rounds; // of this start
   private volatile long voters; // the members that were connected when this one skipped a round
 
-  private HazelcastJoin(String own, Supplier<List<String>> peers) {
+  private HazelcastJoin(String own, boolean restarts, Supplier<List<String>> peers) {
     this.own = own;
+    this.restarts = restarts;
     this.peers = peers;
   }
 
@@ -68,10 +71,11 @@ final class HazelcastJoin extends TcpIpConfig implements LifecycleListener, Haze
    * Makes the members of a configuration join by TCP.
    *
    * @param own host:port at which the others reach this member
+   * @param restarts whether this node had the same address at its last start
    * @param peers returns host:port of the members with resolved hosts, among them {@code own} if the others know it
    */
-  static void configure(Config config, String own, Supplier<List<String>> peers) {
-    HazelcastJoin join = new HazelcastJoin(own, peers);
+  static void configure(Config config, String own, boolean restarts, Supplier<List<String>> peers) {
+    HazelcastJoin join = new HazelcastJoin(own, restarts, peers);
     config.getNetworkConfig().getJoin().setTcpIpConfig(join.setEnabled(true));
     config.addListenerConfig(new ListenerConfig(join));
   }
@@ -102,6 +106,7 @@ final class HazelcastJoin extends TcpIpConfig implements LifecycleListener, Haze
       return;
     }
     starting = null;
+    restarts = true; // when this configuration is used again
     try {
       for (int poll = 0; poll < POLLS_A_SECOND && event.getState() == LifecycleState.STARTED
           && instance.getCluster().getMembers().size() <= voters; poll++) {
@@ -129,12 +134,12 @@ final class HazelcastJoin extends TcpIpConfig implements LifecycleListener, Haze
 
   private int beforeRound(Node node) throws InterruptedException {
     Collection<Address> others = ((TcpIpJoiner) node.getJoiner()).getFilteredPossibleAddresses();
-    if (others.isEmpty() || rounds == 1 && listed && connectToAll(node, others)) {
+    if (others.isEmpty() || rounds == 1 && listed && connectToAll(node, others) && !rejoins(node, others)) {
       voters = others.stream().filter(other -> !node.getJoiner().isBlacklisted(other)).count();
       return 0;
     }
     rounds = 2;
-    askOften(node, others);
+    askOften(node, others, ROUND_SECONDS * POLLS_A_SECOND);
     return 1; // without a master, a last question of the joiner's own
   }
 
@@ -150,11 +155,20 @@ final class HazelcastJoin extends TcpIpConfig implements LifecycleListener, Haze
     return false;
   }
 
-  /** Asks until this member has joined, for two seconds at most, and for one second while nobody can be reached. */
-  private static void askOften(Node node, Collection<Address> others) throws InterruptedException {
+  /** Returns whether this member restarts, and learns of a master within half a second. */
+  private boolean rejoins(Node node, Collection<Address> others) throws InterruptedException {
+    if (!restarts) {
+      return false;
+    }
+    askOften(node, others, POLLS_A_SECOND / 2);
+    return node.getClusterService().getMasterAddress() != null;
+  }
+
+  /** Asks until this member has joined, for so many polls at most, and for one second while nobody can be reached. */
+  private static void askOften(Node node, Collection<Address> others, int polls) throws InterruptedException {
     ClusterServiceImpl cluster = node.getClusterService();
     Set<Address> asked = new HashSet<>();
-    for (int poll = 0; poll < ROUND_SECONDS * POLLS_A_SECOND && node.isRunning() && !cluster.isJoined(); poll++) {
+    for (int poll = 0; poll < polls && node.isRunning() && !cluster.isJoined(); poll++) {
       if (poll >= POLLS_A_SECOND && others.stream().allMatch(node.getJoiner()::isBlacklisted)) {
         return;
       }

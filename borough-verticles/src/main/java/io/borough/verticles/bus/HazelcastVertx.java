@@ -94,10 +94,21 @@ final class HazelcastVertx {
    * @param peers returns host:port of the members as {@link HazelcastJoin#configure} says
    */
   static RejoiningClusterManager manager(String clusterName, BusEndpoint endpoint, Supplier<List<String>> peers) {
-    return new RejoiningClusterManager(hazelcast(clusterName, endpoint, peers));
+    return manager(clusterName, endpoint, false, peers);
   }
 
-  private static Config hazelcast(String clusterName, BusEndpoint endpoint, Supplier<List<String>> peers) {
+  /**
+   * Returns a cluster manager of a node that may have run before.
+   *
+   * @param restarts whether the node had the same endpoint at its last start
+   */
+  static RejoiningClusterManager manager(String clusterName, BusEndpoint endpoint, boolean restarts,
+      Supplier<List<String>> peers) {
+    return new RejoiningClusterManager(hazelcast(clusterName, endpoint, restarts, peers));
+  }
+
+  private static Config hazelcast(String clusterName, BusEndpoint endpoint, boolean restarts,
+      Supplier<List<String>> peers) {
     Config config = new Config(); // reads no file: a file on the class path is for the application's own Hazelcast
     config.setClusterName(clusterName);
     for (String map : List.of("__vertx.haInfo", "__vertx.nodeInfo")) { // as in vertx-hazelcast's default-cluster.xml
@@ -127,7 +138,7 @@ final class HazelcastVertx {
     JoinConfig join = network.getJoin();
     join.getAutoDetectionConfig().setEnabled(false);
     join.getMulticastConfig().setEnabled(false);
-    HazelcastJoin.configure(config, endpoint.reachedText(), peers);
+    HazelcastJoin.configure(config, endpoint.reachedText(), restarts, peers);
     return config;
   }
 

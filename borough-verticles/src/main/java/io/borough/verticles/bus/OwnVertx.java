@@ -112,11 +112,12 @@ public final class OwnVertx implements VertxSource {
 
   private Future<Vertx> start(Ports ports, List<String> peers, int portBefore) {
     List<String> members = new ArrayList<>(peers);
-    if (ports.hazelcast.bound().getPort() == portBefore) { // the others have this address in their rings
+    boolean restarts = ports.hazelcast.bound().getPort() == portBefore;
+    if (restarts) { // the others have this address in their rings
       members.add(ports.hazelcast.reachedText());
     }
     HostResolver namesOfPeers = names.ofNodesLike(ports.host.ip());
-    RejoiningClusterManager manager = HazelcastVertx.manager(options.getClusterName(), ports.hazelcast,
+    RejoiningClusterManager manager = HazelcastVertx.manager(options.getClusterName(), ports.hazelcast, restarts,
         () -> SeedAddresses.of(members, namesOfPeers).found());
     return Future.succeededFuture()
         .compose(ready -> // a step of its own, since start may throw

@@ -18,6 +18,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.UUID;
 import java.util.stream.Stream;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -38,8 +39,12 @@ class HazelcastJoinTest {
   }
 
   private Config config(int index) {
-    return HazelcastVertx.manager(name, BusEndpoint.of(HOST, ports.get(index)), () -> base).current().getConfig()
-        .setProperty("hazelcast.merge.first.run.delay.seconds", "600");
+    return config(index, false);
+  }
+
+  private Config config(int index, boolean restarts) {
+    return HazelcastVertx.manager(name, BusEndpoint.of(HOST, ports.get(index)), restarts, () -> base).current()
+        .getConfig().setProperty("hazelcast.merge.first.run.delay.seconds", "600");
   }
 
   private Future<HazelcastInstance> start(Config config) {
@@ -71,5 +76,18 @@ class HazelcastJoinTest {
     Stream.of(0, 1, 2).filter(index -> !addresses.get(index).equals(highest)).map(this::config).forEach(this::start);
 
     assertThat(starts.stream().map(start -> masterOf(await(start)))).containsOnly(highest);
+  }
+
+  /** The members of a master consent to its address for as long as they have not noticed its end. */
+  @Test
+  void aMasterThatRestartsAtOnceJoinsItsFormerMembers() {
+    Stream.of(0, 1, 2).map(this::config).forEach(this::start);
+    List<HazelcastInstance> members = starts.stream().map(start -> await(start)).toList();
+    Awaitility.await().until(() -> members.stream().allMatch(member -> member.getCluster().getMembers().size() == 3));
+    int master = ports.indexOf(masterOf(members.get(0)).getPort());
+    Config again = config(master, true);
+    members.get(master).getLifecycleService().terminate();
+
+    assertThat(await(start(again)).getCluster().getMembers()).hasSize(3);
   }
 }
