@@ -55,7 +55,15 @@ public final class EntryGathering {
     wanted = pays ? (answered + queued) * 9 / 10 : 0;
     untilNanos = nowNanos + TimeUnit.MILLISECONDS.toNanos(waitMs);
     if (queued < wanted) {
-      scheduler.after(waitMs, timeUp);
+      long dueNanos = untilNanos;
+      scheduler.after(waitMs, () -> {
+        if (untilNanos == dueNanos) { // no later timer follows, so this one ends the wait whatever the ticker says
+          end();
+        }
+        timeUp.run();
+      });
+    } else {
+      end(); // the queue may shrink before it is proposed, and no timer would end that wait
     }
   }
 

@@ -132,6 +132,25 @@ class EntryGatheringTest {
   }
 
   @Test
+  void theTimerEndsTheWaitAlthoughTheTickerStands() {
+    beginWait();
+    timers.forEach(timer -> timer.task().run());
+    assertThat(proposed).hasSize(1);
+  }
+
+  @Test
+  void aQueueThatWasLongEnoughAndShrinksDoesNotWait() {
+    becomeBusy();
+    batcher.propose(clock -> new byte[0], () -> { });
+    add(900);
+    apply();
+    batcher.failQueued(write -> write.fail(ErrorCode.UNAVAILABLE.failure("refused")));
+    batcher.failed(proposed.remove(), ErrorCode.UNAVAILABLE.failure("refused"));
+    add(1);
+    assertThat(proposed).hasSize(1);
+  }
+
+  @Test
   void theWaitAfterAnEntryThatStalledIsShort() {
     becomeBusy();
     add(20);
