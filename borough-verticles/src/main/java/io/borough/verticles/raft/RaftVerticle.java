@@ -282,8 +282,8 @@ public final class RaftVerticle extends VerticleBase implements MetricSource {
   private final class Running implements HostedGroups.Observer {
     private final HostedGroups groups = new HostedGroups(server, stores, setup, clocks, space, leadership,
         (ms, task) -> vertx.setTimer(ms, timer -> runUnlessStopped(task)), eventLoop, workers, this);
-    private final LeadershipTransfer transfers =
-        new LeadershipTransfer(vertx, messenger, server.elections(), transferring, eventLoop, this::changed);
+    private final LeadershipTransfer transfers = new LeadershipTransfer(
+        vertx, messenger, server.elections(), transferring, eventLoop, server.streams()::hurry, this::changed);
     private final MembershipChanges changes = new MembershipChanges(server, groups, transfers, eventLoop);
     private final WriteHandler writes = new WriteHandler(setup, groups, space, fullDisks, metrics);
     private final ReadHandler reads = new ReadHandler(messenger, peers, groups, setup.clock(), metrics,

@@ -237,9 +237,6 @@ public class HostedGroup implements RaftReplica, LedShard {
   /** Notes whether a transfer of leadership is under way, during which no writes are taken. */
   void setRetiring(boolean next) {
     retiring = next;
-    if (next) {
-      server.streams().hurry(); // the successor needs every entry
-    }
   }
 
   @Override

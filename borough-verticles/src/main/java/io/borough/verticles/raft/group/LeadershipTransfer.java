@@ -39,6 +39,7 @@ public final class LeadershipTransfer {
   private final Elections elections;
   private final Executor workers;
   private final Executor eventLoop;
+  private final Runnable hurry;
   private final Consumer<HostedGroup> changed;
   /** How many transfers in a row open requests have prevented. Weak, so that a record ends with its group. */
   private final Map<HostedGroup, Integer> failedPauses = new WeakHashMap<>();
@@ -48,15 +49,17 @@ public final class LeadershipTransfer {
   /**
    * Creates the transfers of a node.
    *
+   * @param hurry ends the batching of entries to followers for a moment, since the transferee needs every entry
    * @param changed called for each group after its transfer
    */
   public LeadershipTransfer(Vertx vertx, Messenger messenger, Elections elections, Executor workers, Executor eventLoop,
-      Consumer<HostedGroup> changed) {
+      Runnable hurry, Consumer<HostedGroup> changed) {
     this.vertx = vertx;
     this.messenger = messenger;
     this.elections = elections;
     this.workers = workers;
     this.eventLoop = eventLoop;
+    this.hurry = hurry;
     this.changed = changed;
   }
 
@@ -138,6 +141,7 @@ public final class LeadershipTransfer {
   private Future<Void> drain(HostedGroup group) {
     pause(group, PAUSE_MS); // again: open requests may have used the time that the writes and the election need
     group.setRetiring(true);
+    hurry.run();
     group.batcher().endTurns(group::refuse); // they have written nothing, and are sent to the next leader
     Promise<Void> idle = Promise.promise();
     awaitIdle(group, messenger.ticker().nanos() + TimeUnit.MILLISECONDS.toNanos(DRAIN_MS), idle);

@@ -22,6 +22,7 @@ import io.borough.verticles.raft.monitor.StepDownOnStop;
 import io.vertx.core.Future;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -34,8 +35,9 @@ class HandOverStepsTest {
   private final ManualMessenger bus = new ManualMessenger(loop);
   private final FakeReplica a = new FakeReplica(loop, "abc");
   private final List<Long> pausesAtChange = new ArrayList<>();
-  private final LeadershipTransfer transfers = new LeadershipTransfer(
-      loop.vertx(), bus, a.elections(), loop.workers(), loop, group -> pausesAtChange.addAll(pausesMs()));
+  private final AtomicBoolean hurried = new AtomicBoolean();
+  private final LeadershipTransfer transfers = new LeadershipTransfer(loop.vertx(), bus, a.elections(), loop.workers(),
+      loop, () -> hurried.set(true), group -> pausesAtChange.addAll(pausesMs()));
 
   @BeforeEach
   void start() {
@@ -142,6 +144,7 @@ class HandOverStepsTest {
     loop.advanceMs(1_990);
     assertThat(a.group().mayPropose()).isFalse();
     assertThat(a.asked()).isEmpty();
+    assertThat(hurried).as("no follower's entries wait for a batch").isTrue();
     a.setDiskHangs(false);
     loop.advanceMs(5);
     assertSucceeds(transfer);

@@ -41,7 +41,8 @@ class IsolatedLeadersTest {
       }
     });
     monitor = new IsolatedLeaders(bus, BusId::new,
-        new LeadershipTransfer(loop.vertx(), bus, a.elections(), loop.workers(), loop, group -> ended++), ELECTION_MS);
+        new LeadershipTransfer(loop.vertx(), bus, a.elections(), loop.workers(), loop, () -> { }, group -> ended++),
+        ELECTION_MS);
     pollFor(0);
   }
 
