@@ -86,7 +86,7 @@ class LostWritesTest {
     a.start();
     a.open(GROUP);
     await().atMost(PATIENCE).until(() -> a.state().role() == RaftRole.CLOSED);
-    assertThat(a.failedReplicas()).isPositive();
+    await().atMost(PATIENCE).until(() -> a.failedReplicas() > 0);
     assertThat((b.leads() ? b : c).get("k")).isEqualTo("v");
   }
 
