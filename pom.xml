@@ -105,6 +105,7 @@
     <s3proxy.version>3.3.0</s3proxy.version>
     <!-- Its jar has 100 MB, which a build that runs no test against it does not download. -->
     <s3proxy.skip>false</s3proxy.skip>
+    <selenium.version>4.55.0</selenium.version>
     <snakeyaml.version>2.7</snakeyaml.version>
     <!-- The last that runs on Java 17. -->
     <checkstyle.version>12.3.1</checkstyle.version>
@@ -282,6 +283,24 @@
         <groupId>io.opentelemetry</groupId>
         <artifactId>opentelemetry-sdk-testing</artifactId>
         <version>${opentelemetry.version}</version>
+      </dependency>
+      <!-- Only what speaks WebDriver to a driver that the test has started. Left out are Selenium Manager, which
+           downloads browsers and sends statistics, and Selenium's own versions of OpenTelemetry and Byte Buddy. -->
+      <dependency>
+        <groupId>org.seleniumhq.selenium</groupId>
+        <artifactId>selenium-http</artifactId>
+        <version>${selenium.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.seleniumhq.selenium</groupId>
+        <artifactId>selenium-remote-driver</artifactId>
+        <version>${selenium.version}</version>
+        <exclusions>
+          <exclusion>
+            <groupId>*</groupId>
+            <artifactId>*</artifactId>
+          </exclusion>
+        </exclusions>
       </dependency>
       <dependency>
         <groupId>org.yaml</groupId>
