@@ -6,6 +6,7 @@ import io.borough.impl.node.BoroughFactory;
 import io.borough.impl.node.SharedNode;
 import io.borough.info.Health;
 import io.borough.info.RingInfo;
+import io.borough.info.ViewInfo;
 import io.borough.options.BoroughOptions;
 import io.borough.options.RequestOptions;
 import io.borough.options.TaskOptions;
@@ -559,6 +560,53 @@ public interface Borough {
    */
   default Borough interceptIncoming(Interceptor<? super Invocation.Incoming> interceptor) {
     throw Unimplemented.failure(this, "interceptIncoming");
+  }
+
+  /**
+   * Declares a view: rows that Borough derives from the entries of partitions, and keeps up to date from their changes.
+   * May be called before or after {@link #start()}, on data nodes and on clients. Does no I/O.
+   *
+   * <pre>{@code
+   * borough.view("by-status", 1, "order/*", ViewFunction.ofValue("order", Order.class,
+   *     (partition, order) -> List.of(ViewRow.of(order.status(), order.customer()))));
+   * }</pre>
+   *
+   * <p>One of the nodes that have declared the highest version keeps the view, and another one takes over when it
+   * fails. Nothing is built before the cluster has feature level 10. Declaring the same version and pattern again on
+   * one node keeps the first function, so that every instance of a verticle may declare the view.
+   *
+   * @param name 1 to 64 ASCII letters, digits, {@code _}, {@code .} or {@code -}, beginning with a letter or a digit
+   * @param version 1 or more. Raise it when the function or the pattern changes: the new rows are built beside the
+   *     former ones, which are served until then. A lower version than the stored one only reads
+   * @param partitions a partition's name, or the beginning of names followed by {@code *}. The partitions of views,
+   *     whose names begin with {@code .view/}, are never followed
+   * @param function makes the rows of an entry
+   * @return the view
+   * @throws io.borough.error.RejectedException {@code INVALID_ARGUMENT} when an argument is null or malformed, or when
+   *     this node has declared the view with a higher version, or with this version and other partitions or keys
+   */
+  default View view(String name, int version, String partitions, ViewFunction function) {
+    throw Unimplemented.failure(this, "view");
+  }
+
+  /**
+   * Returns a view that any node has declared. Does no I/O; may be called before {@link #start()}.
+   *
+   * @param name the view's name
+   * @return the view; it may be kept
+   * @throws io.borough.error.RejectedException {@code INVALID_ARGUMENT} when the name is malformed
+   */
+  default View view(String name) {
+    throw Unimplemented.failure(this, "view");
+  }
+
+  /**
+   * Returns the state of each view of the cluster, as {@link View#info()} does.
+   *
+   * @return the views in the order of their names
+   */
+  default Future<List<ViewInfo>> views() {
+    return Unimplemented.future(this, "views");
   }
 
   /**

@@ -48,17 +48,23 @@ final class Declarations {
     if (closed) {
       throw new IllegalStateException("the " + kind + " " + name + " is declared after its actor's activation has"
           + " begun: declare it in a field's initializer or in the constructor");
-    } else if (name == null || !NAME.matcher(name).matches()) {
-      throw Declaration.invalid(
-          "the name of a " + kind + " has 1 to 64 ASCII letters, digits, '_', '.' or '-', and is not " + name, null);
     } else if (names.contains(name)) {
       throw Declaration.invalid(actor.getClass().getName() + " declares the name " + name + " twice", null);
     }
     names.add(name);
-    return new Declaration(actor, "the " + kind + " " + name, Buffer.buffer(":" + name + separator), null);
+    return new Declaration(actor, "the " + kind + " " + name, keyOf(kind, name, separator), null);
   }
 
-  private static void requireCodec(String name, Codec<?> codec) {
+  /** Checks a name, and returns the key of its value or the prefix of its table. */
+  static Buffer keyOf(String kind, String name, String separator) {
+    if (name == null || !NAME.matcher(name).matches()) {
+      throw Declaration.invalid(
+          "the name of a " + kind + " has 1 to 64 ASCII letters, digits, '_', '.' or '-', and is not " + name, null);
+    }
+    return Buffer.buffer(":" + name + separator);
+  }
+
+  static void requireCodec(String name, Codec<?> codec) {
     if (codec == null) {
       throw Declaration.invalid("the declaration of " + name + " has null for a class or a codec", null);
     }

@@ -1,0 +1,11 @@
+package io.borough;
+
+import java.util.List;
+
+/** A view's function that is given only the entries of a range. */
+record RangedViewFunction(KeyRange keys, ViewFunction function) implements ViewFunction {
+  @Override
+  public List<ViewRow> rows(String partition, Entry entry) {
+    return function.rows(partition, entry);
+  }
+}

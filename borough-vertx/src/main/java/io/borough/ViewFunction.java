@@ -1,0 +1,104 @@
+package io.borough;
+
+import io.borough.codec.Codec;
+import io.vertx.core.buffer.Buffer;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.BiFunction;
+
+/**
+ * Makes the rows of a {@link View} from one entry. The rows must depend on the arguments alone, because the function
+ * may be called more than once for an entry, and on any node that has declared the view.
+ *
+ * <p>Thread: a worker of the node's Vert.x, one call at a time for each view.
+ */
+@FunctionalInterface
+public interface ViewFunction {
+  /**
+   * Returns the rows of an entry, which replace its former rows. An exception, a null or too large a result makes the
+   * view stuck: the call is repeated until it succeeds, or until the entry is changed or removed.
+   *
+   * @param partition the entry's partition
+   * @param entry the entry, with its key and value; do not change its buffers
+   * @return at most 1,000 rows, which take at most a quarter of {@code maxBatchBytes}; empty for none
+   */
+  List<ViewRow> rows(String partition, Entry entry);
+
+  /**
+   * Returns the keys whose entries the function is given. Other entries, such as the parts of blobs, are not sent to
+   * the node that keeps the view. Changing the range needs a new version of the view.
+   *
+   * @return all keys, unless this method is overridden
+   */
+  default KeyRange keys() {
+    return KeyRange.all();
+  }
+
+  /**
+   * Makes a function of a {@link Value} that actors declare. A value that is not stored has no rows, whatever its
+   * initial value.
+   *
+   * @param name the value's name
+   * @param type its class
+   * @param rows is given the partition and the value
+   * @param <T> the value's type
+   * @return a function of that value alone
+   */
+  static <T> ViewFunction ofValue(String name, Class<T> type, BiFunction<String, T, List<ViewRow>> rows) {
+    return ofValue(name, Declarations.valuesOf(name, type), rows);
+  }
+
+  /**
+   * Makes a function of a {@link Value} that actors declare with a codec.
+   *
+   * @param name the value's name
+   * @param codec its codec
+   * @param rows is given the partition and the value
+   * @param <T> the value's type
+   * @return a function of that value alone
+   */
+  static <T> ViewFunction ofValue(String name, Codec<T> codec, BiFunction<String, T, List<ViewRow>> rows) {
+    Declarations.requireCodec(name, codec);
+    Objects.requireNonNull(rows, "rows");
+    Buffer key = Declarations.keyOf("value", name, "");
+    return new RangedViewFunction(KeyRange.all().gte(key).lte(key),
+        (partition, entry) -> rows.apply(partition, codec.decode(entry.value())));
+  }
+
+  /**
+   * Makes a function of each row of a {@link Table} that actors declare.
+   *
+   * @param name the table's name
+   * @param keys the class of its keys
+   * @param values the class of its values
+   * @param rows is given the partition and the table's row
+   * @param <K> the keys' type
+   * @param <V> the values' type
+   * @return a function of that table alone
+   */
+  static <K, V> ViewFunction ofTable(String name, Class<K> keys, Class<V> values,
+      BiFunction<String, Page.Row<K, V>, List<ViewRow>> rows) {
+    return ofTable(name, Declarations.keysOf(name, keys), Declarations.valuesOf(name, values), rows);
+  }
+
+  /**
+   * Makes a function of each row of a {@link Table} that actors declare with codecs.
+   *
+   * @param name the table's name
+   * @param keys the codec of its keys
+   * @param values the codec of its values
+   * @param rows is given the partition and the table's row
+   * @param <K> the keys' type
+   * @param <V> the values' type
+   * @return a function of that table alone
+   */
+  static <K, V> ViewFunction ofTable(String name, Codec<K> keys, Codec<V> values,
+      BiFunction<String, Page.Row<K, V>, List<ViewRow>> rows) {
+    Declarations.requireCodec(name, keys);
+    Declarations.requireCodec(name, values);
+    Objects.requireNonNull(rows, "rows");
+    Buffer prefix = Declarations.keyOf("table", name, "/");
+    return new RangedViewFunction(KeyRange.prefix(prefix), (partition, entry) -> rows.apply(partition, new Page.Row<>(
+        keys.decode(entry.key().getBuffer(prefix.length(), entry.key().length())), values.decode(entry.value()))));
+  }
+}
