@@ -127,6 +127,7 @@
           <excludes>
             <exclude>**/*$*</exclude>
             <!-- SharedClusterTest runs these. -->
+            <exclude>**/ChangeFeedsTest.java</exclude>
             <exclude>**/DeadlocksTest.java</exclude>
             <exclude>**/PartitionOperationsTest.java</exclude>
             <exclude>**/StreamsTest.java</exclude>

@@ -251,6 +251,19 @@ public interface Borough {
   }
 
   /**
+   * Follows the changes of all partitions whose names have a prefix, including those that are first written later.
+   * {@link ChangeStream} says what is delivered and what ends the feed. The feed reads from every shard, and its
+   * snapshot costs a look-up for each partition of the cluster.
+   *
+   * @param prefix the beginning of the names, not a pattern; empty for all
+   * @param options where to begin and what to deliver; copied
+   * @return a feed that has begun, to be closed
+   */
+  default ChangeStream changes(String prefix, ChangeOptions options) {
+    throw Unimplemented.failure(this, "changes");
+  }
+
+  /**
    * Returns the outboxes that hold a message or a dead letter, also those of dropped partitions, in the order of their
    * names' hashes. Each shard is read linearizably, one after the other. Fails also with {@code UNSUPPORTED} while a
    * node of an earlier version is in the cluster.

@@ -495,6 +495,17 @@ public interface Partition {
   EntryIterator iterator(ScanOptions options);
 
   /**
+   * Follows the changes of the partition's entries: from now, after a cursor, or from a snapshot. {@link ChangeStream}
+   * says what is delivered and what ends the feed; the feed has no deadline.
+   *
+   * @param options where to begin and what to deliver; copied
+   * @return a feed that has begun, to be closed
+   */
+  default ChangeStream changes(ChangeOptions options) {
+    throw Unimplemented.failure(this, "changes");
+  }
+
+  /**
    * Writes the partition's entries, blobs and timers as lines of JSON, all as they were at one moment; linearizable.
    * Every later release imports the lines. Revisions, stored replies, messages and tasks are left out; the first line
    * and the result count the omitted messages and tasks.

@@ -147,4 +147,14 @@ public interface TypedPartition<K, V> {
    * @return a stream, paused until a handler is set
    */
   TypedEntryStream<K, V> scan(ScanOptions options);
+
+  /**
+   * Follows the partition's changes, as {@link Partition#changes} does.
+   *
+   * @param options where to begin and what to deliver, with bounds in encoded form; copied
+   * @return a feed that has begun, to be closed
+   */
+  default TypedChangeStream<K, V> changes(ChangeOptions options) {
+    throw Unimplemented.failure(this, "changes");
+  }
 }

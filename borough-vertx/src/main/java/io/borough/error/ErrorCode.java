@@ -18,6 +18,7 @@ import java.util.Objects;
  *   <tr><td>404</td><td>{@link #NOT_FOUND} (the key), {@link #NO_SUCH_ROUTE} (the path)</td></tr>
  *   <tr><td>405</td><td>{@link #METHOD_NOT_ALLOWED}</td></tr>
  *   <tr><td>409</td><td>{@link #PARTITION_NOT_EMPTY}</td></tr>
+ *   <tr><td>410</td><td>{@link #COMPACTED}</td></tr>
  *   <tr><td>412</td><td>{@link #REVISION_MISMATCH}</td></tr>
  *   <tr><td>413</td><td>{@link #VALUE_TOO_LARGE}, {@link #BATCH_TOO_LARGE}, {@link #PAYLOAD_TOO_LARGE}</td></tr>
  *   <tr><td>415</td><td>{@link #CONTENT_TYPE_REFUSED}</td></tr>
@@ -117,6 +118,10 @@ public enum ErrorCode {
   DATA_DIR_OUTDATED(136),
   /** An import that is too large for one write needs an empty partition. */
   PARTITION_NOT_EMPTY(137),
+  /** No replica has the changes after a feed's cursor any more: begin with a snapshot. */
+  COMPACTED(138),
+  /** A feed's cursor is malformed, is of another partition, prefix or cluster, or lies beyond the last write. */
+  INVALID_CURSOR(139),
 
   // 2xx unavailable: nothing was written; send it again
 
@@ -252,6 +257,7 @@ public enum ErrorCode {
       case NOT_FOUND, NO_SUCH_ROUTE -> 404;
       case METHOD_NOT_ALLOWED -> 405;
       case PARTITION_NOT_EMPTY -> 409;
+      case COMPACTED -> 410;
       case REVISION_MISMATCH -> 412;
       case VALUE_TOO_LARGE, BATCH_TOO_LARGE, PAYLOAD_TOO_LARGE -> 413;
       case CONTENT_TYPE_REFUSED -> 415;

@@ -146,6 +146,7 @@ public final class BoroughOptions extends AbstractOptions<BoroughOptions> implem
   private static final Option<SecurityOptions> SECURITY =
       SCHEMA.nested("security", SecurityOptions::new, SecurityOptions::new);
   private static final Option<BackupOptions> BACKUP = SCHEMA.nested("backup", BackupOptions::new, BackupOptions::new);
+  private static final Option<FeedOptions> FEED = SCHEMA.nested("feed", FeedOptions::new, FeedOptions::new);
   private static final Option<PlacementOptions> PLACEMENT =
       SCHEMA.nested("placement", PlacementOptions::new, PlacementOptions::new);
 
@@ -845,5 +846,21 @@ public final class BoroughOptions extends AbstractOptions<BoroughOptions> implem
    */
   public BoroughOptions setBackup(BackupOptions backup) {
     return set(BACKUP, backup);
+  }
+
+  /** {@return the options of change feeds; the settings themselves, so that one can be set in place; never null} */
+  public FeedOptions getFeed() {
+    return get(FEED);
+  }
+
+  /**
+   * Sets the options of change feeds.
+   *
+   * @param feed copied
+   * @return this
+   * @throws NullPointerException when null
+   */
+  public BoroughOptions setFeed(FeedOptions feed) {
+    return set(FEED, feed);
   }
 }

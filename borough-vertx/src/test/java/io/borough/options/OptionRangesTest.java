@@ -33,11 +33,12 @@ class OptionRangesTest {
     Function<JsonObject, Object> stream = StreamOptions::new;
     Function<JsonObject, Object> placement = PlacementOptions::new;
     Function<JsonObject, Object> backup = BackupOptions::new;
+    Function<JsonObject, Object> feed = FeedOptions::new;
     Function<JsonObject, Object> request = RequestOptions::new;
     Function<JsonObject, Object> read = ReadOptions::new;
     return Stream.of(
         arguments("everyMs", backup, 0, 31_622_400_000L), arguments("keep", backup, 1, 1_000),
-        arguments("bytesPerSecond", backup, 0, 1_024 * GIB),
+        arguments("bytesPerSecond", backup, 0, 1_024 * GIB), arguments("windowBytes", feed, -1, 64 * GIB),
         arguments("port", node, 0, 65_535), arguments("busPort", node, 0, 65_535),
         arguments("raftPort", node, 0, 65_535), arguments("httpPort", node, -1, 65_535),
         arguments("advertisedPort", node, 0, 65_535), arguments("advertisedBusPort", node, 0, 65_535),

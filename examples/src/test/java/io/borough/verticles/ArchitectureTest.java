@@ -207,11 +207,11 @@ class ArchitectureTest {
         .should().dependOnClassesThat().resideInAPackage("io.borough.web").check(classes);
   }
 
-  /** The API's own streams are package-private, so their base is no part of it. */
+  /** The API's own streams are package-private, so their base is no part of it. A cursor has a factory too. */
   @Test
   void theApiImportsNoImplementationButItsFactoryAndTheBaseOfStreams() {
     noClasses().that().resideInAnyPackage("io.borough", "io.borough.options", "io.borough.error", "io.borough.codec",
-        "io.borough.info").and().haveNameNotMatching("io.borough.Borough")
+        "io.borough.info").and().haveNameNotMatching("io.borough.(Borough|ChangeCursor)")
         .should().dependOnClassesThat(resideInAPackage("io.borough.impl..").and(not(equivalentTo(PullStream.class))))
         .check(classes);
   }
@@ -251,10 +251,10 @@ class ArchitectureTest {
     assertOrder("verticles.raft", "", ".monitor", ".outbox", ".task", ".group", ".server", ".write", ".time",
         ".peer", ".folder");
     assertOrder("verticles.handler", "", ".turn", ".turn.view", ".turn.queue", ".turn.reply", ".deadlock");
-    assertOrder("verticles.storage", "", ".apply", ".compaction", ".rocks", ".format");
+    assertOrder("verticles.storage", "", ".apply", ".feed", ".compaction", ".rocks", ".format");
     assertOrder("verticles.gateway", "", ".route", ".flow", ".exchange", ".syntax");
     assertOrder("verticles", "", ".node", ".bus", ".net", ".metrics");
-    assertOrder("impl", ".node", ".client", ".client.scan", ".client.request", ".client.routing");
+    assertOrder("impl", ".node", ".client", ".client.feed", ".client.scan", ".client.request", ".client.routing");
     assertOrder("impl", ".transport.peer", ".transport.bus", ".transport.socket", ".transport.frame", ".transport",
         ".memory", ".async");
   }

@@ -185,7 +185,7 @@ public final class NodeBootstrap implements NodeLifecycle.Run {
   private Future<Data> deployData(NodeHome home, NodeNetwork.Opened network) {
     PartDeployer parts = new PartDeployer(network.vertx(), client.messengerContext(), resources,
         new EventLoopWatchdog(2 * options.getRaft().getElectionTimeoutMs(), this::stepDownOnStall));
-    RocksStores stores = new RocksStores(options.getStorage(), client.ticker());
+    RocksStores stores = new RocksStores(options.getStorage(), options.getFeed(), client.ticker());
     resources.add(() -> DedicatedThread.run("close", () -> {
       stores.close();
       return null;

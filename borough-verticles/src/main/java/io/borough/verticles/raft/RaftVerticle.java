@@ -6,6 +6,8 @@ import io.borough.impl.client.routing.RoutingTable;
 import io.borough.impl.message.BackupMessages.CheckpointRequest;
 import io.borough.impl.message.BackupMessages.HoldMessages;
 import io.borough.impl.message.DeadlockMessages.HeldWriteRequest;
+import io.borough.impl.message.FeedMessages.FeedHeadRequest;
+import io.borough.impl.message.FeedMessages.FeedSnapshotOpen;
 import io.borough.impl.message.OutboxListMessages.DeadLettersRequest;
 import io.borough.impl.message.OutboxListMessages.OutboxRequest;
 import io.borough.impl.message.OutboxListMessages.OutboxesRequest;
@@ -309,6 +311,8 @@ public final class RaftVerticle extends VerticleBase implements MetricSource {
           .on(ReadRequest.class, reads::read)
           .on(ScanOpen.class, reads::openScan)
           .on(ExportOpen.class, reads::openExport)
+          .on(FeedHeadRequest.class, head -> reads.beginFeed(head, head.message().shard()))
+          .on(FeedSnapshotOpen.class, open -> reads.beginFeed(open, open.message().scope().shard()))
           .on(ConfirmReads.class, reads::confirm)
           .on(TimersRequest.class, reads::listTimers)
           .on(PartitionsRequest.class, reads::listPartitions)

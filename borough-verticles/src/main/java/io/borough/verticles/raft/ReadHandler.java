@@ -84,6 +84,11 @@ final class ReadHandler {
     read(message, message.message().shard(), false);
   }
 
+  /** Passes on a read with which a feed begins. */
+  void beginFeed(Inbound<?> message, ShardId shard) {
+    read(message, shard, false);
+  }
+
   /** Passes on a read of a shard's outboxes. */
   void listOutbox(Inbound<?> message, ShardId shard) {
     read(message, shard, false);

@@ -9,6 +9,7 @@ import io.borough.impl.command.CommandResult;
 import io.borough.impl.command.GeneratedId;
 import io.borough.impl.command.LogEntry;
 import io.borough.impl.command.MessageHold;
+import io.borough.impl.message.FeedMessages.FeedScope;
 import io.borough.impl.message.OutboxMessages.QueueName;
 import io.borough.impl.message.RaftMessages.Digest;
 import io.borough.impl.message.StorageMessages.ExportOpen;
@@ -29,6 +30,8 @@ import io.borough.verticles.storage.apply.ReplyTable;
 import io.borough.verticles.storage.apply.SessionTable;
 import io.borough.verticles.storage.compaction.CompactionPlan;
 import io.borough.verticles.storage.compaction.StoreCompactor;
+import io.borough.verticles.storage.feed.FeedWindow;
+import io.borough.verticles.storage.feed.FeedWindows;
 import io.borough.verticles.storage.format.KeyLayout;
 import io.borough.verticles.storage.format.ReplyRecord;
 import io.borough.verticles.storage.rocks.GuardedRocksDb;
@@ -69,6 +72,7 @@ final class RocksStore implements ShardStore {
   private final SessionTable.Bounds sessionBounds;
   private final ScanRegistry scans;
   private final WriteBuffers buffers;
+  private final FeedWindow history;
   private final Runnable onClose;
   private volatile GuardedRocksDb database; // replaced by an install
   private volatile EntryApplier entries; // of the database
@@ -81,7 +85,7 @@ final class RocksStore implements ShardStore {
   private boolean closed;
 
   private RocksStore(ShardId shard, StoreFolder folder, RocksSettings settings, SessionTable.Bounds sessionBounds,
-      ScanRegistry scans, WriteBuffers buffers, Runnable onClose, GuardedRocksDb database) {
+      ScanRegistry scans, WriteBuffers buffers, FeedWindows windows, Runnable onClose, GuardedRocksDb database) {
     this.shard = shard;
     this.folder = folder;
     this.settings = settings;
@@ -92,6 +96,7 @@ final class RocksStore implements ShardStore {
     this.database = database;
     this.entries = load(database);
     this.compactor = new StoreCompactor(database, settings, entries::rangeDeletions);
+    this.history = windows.open(shard, revision(), this::arc);
   }
 
   private EntryApplier load(GuardedRocksDb from) {
@@ -111,11 +116,12 @@ final class RocksStore implements ShardStore {
    * @param onClose called once when the store has closed
    */
   static RocksStore open(ShardId shard, Path root, Path snapshot, RocksSettings settings,
-      SessionTable.Bounds sessionBounds, ScanRegistry scans, WriteBuffers buffers, Runnable onClose) {
+      SessionTable.Bounds sessionBounds, ScanRegistry scans, WriteBuffers buffers, FeedWindows windows,
+      Runnable onClose) {
     StoreFolder folder = StoreFolder.open(root);
     GuardedRocksDb database = new StoreRecovery(folder, settings).open(snapshot);
     try {
-      return new RocksStore(shard, folder, settings, sessionBounds, scans, buffers, onClose, database);
+      return new RocksStore(shard, folder, settings, sessionBounds, scans, buffers, windows, onClose, database);
     } catch (BoroughException e) {
       database.close();
       throw e;
@@ -133,7 +139,7 @@ final class RocksStore implements ShardStore {
       }
       LogEntry decoded = EntryApplier.decode(shard, index, entry); // before any command is applied: one may be damaged
       List<CommandResult> outcomes = database.use("apply entry " + index,
-          db -> entries.apply(db, entry, decoded, term, index, this::messagesAdded, this::tasksAdded));
+          db -> entries.apply(db, entry, decoded, term, index, history, this::messagesAdded, this::tasksAdded));
       done = true;
       if (decoded.hold() != null) {
         holdEnd = Deadline.after(settings.ticker(), Math.max(0, hold().untilMs() - timeMs()));
@@ -163,6 +169,7 @@ final class RocksStore implements ShardStore {
       entries.leap(db, revisions);
       return null;
     });
+    history.continueAt(revision());
   }
 
   @Override
@@ -393,6 +400,7 @@ final class RocksStore implements ShardStore {
     database = next;
     compactor = new StoreCompactor(next, settings, installed::rangeDeletions);
     failure = null; // it was a failure of the replaced state
+    history.continueAt(revision());
     old.close();
     scans.drop(old);
     try {
@@ -407,6 +415,7 @@ final class RocksStore implements ShardStore {
     if (!closed) {
       closed = true;
       try {
+        history.close();
         database.close();
         scans.drop(database);
       } finally {
@@ -494,6 +503,11 @@ final class RocksStore implements ShardStore {
   /** Opens an export of the current state. */
   ExportCursor export(ExportOpen request, int pageBytes, BusId owner) {
     return onCurrent(current -> new ExportCursor(current, request, pageBytes, owner, e -> failed(current, e)));
+  }
+
+  /** Opens a feed's snapshot of the current state. */
+  FeedSnapshotCursor feedSnapshot(FeedScope scope, int pageBytes, BusId owner) {
+    return onCurrent(current -> new FeedSnapshotCursor(current, scope, pageBytes, owner, e -> failed(current, e)));
   }
 
   /** Returns roughly the bytes of a range, in memory and in files. */

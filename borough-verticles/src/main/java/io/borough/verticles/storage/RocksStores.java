@@ -2,13 +2,16 @@ package io.borough.verticles.storage;
 
 import io.borough.error.ErrorCode;
 import io.borough.impl.async.Ticker;
+import io.borough.impl.memory.MemoryPlan;
 import io.borough.impl.topology.ShardId;
+import io.borough.options.FeedOptions;
 import io.borough.options.StorageOptions;
 import io.borough.verticles.metrics.MetricRegistrar;
 import io.borough.verticles.metrics.MetricSource;
 import io.borough.verticles.statemachine.ShardStore;
 import io.borough.verticles.statemachine.ShardStores;
 import io.borough.verticles.storage.apply.SessionTable;
+import io.borough.verticles.storage.feed.FeedServer;
 import io.borough.verticles.storage.rocks.RocksSettings;
 import io.borough.verticles.storage.rocks.StoreFolder;
 import io.borough.verticles.storage.rocks.TableVerifier;
@@ -33,19 +36,25 @@ public final class RocksStores implements ShardStores, AutoCloseable, MetricSour
   private final SessionTable.Bounds sessionBounds;
   private final ScanRegistry scans;
   private final WriteBuffers buffers;
+  private final FeedServer feeds;
   private boolean closed;
 
   /** Creates the objects that stores share outside of a node. */
   public RocksStores(StorageOptions options) {
-    this(options, Ticker.SYSTEM);
+    this(options, Ticker.SYSTEM, SessionTable.Bounds.USUAL);
   }
 
   /** Creates the objects that the stores of a node share. */
-  public RocksStores(StorageOptions options, Ticker ticker) {
-    this(options, ticker, SessionTable.Bounds.USUAL);
+  public RocksStores(StorageOptions options, FeedOptions feed, Ticker ticker) {
+    this(options, ticker, SessionTable.Bounds.USUAL, new FeedServer(feed, MemoryPlan.ofJvm()));
   }
 
   RocksStores(StorageOptions options, Ticker ticker, SessionTable.Bounds sessionBounds) {
+    this(options, ticker, sessionBounds, FeedServer.withoutHistory());
+  }
+
+  private RocksStores(StorageOptions options, Ticker ticker, SessionTable.Bounds sessionBounds, FeedServer feeds) {
+    this.feeds = feeds;
     this.sessionBounds = sessionBounds;
     settings = new RocksSettings(options, ticker);
     scans = new ScanRegistry(options, ticker);
@@ -69,7 +78,8 @@ public final class RocksStores implements ShardStores, AutoCloseable, MetricSour
       }
       RocksStore store = null;
       try {
-        store = RocksStore.open(shard, root, snapshot, settings, sessionBounds, scans, buffers, () -> forget(shard));
+        store = RocksStore.open(shard, root, snapshot, settings, sessionBounds, scans, buffers, feeds.windows(),
+            () -> forget(shard));
         stores.put(shard, store);
         return store;
       } finally {
@@ -130,6 +140,12 @@ public final class RocksStores implements ShardStores, AutoCloseable, MetricSour
         tables()::bytes);
     metrics.register("borough.storage.damaged.total", "Times that a file of a store was found damaged or unreadable",
         tables()::damaged);
+    feeds.registerMetrics(metrics);
+  }
+
+  /** Returns what answers the polls of feeds from the stores' histories. */
+  FeedServer feeds() {
+    return feeds;
   }
 
   /** Returns the open scans of all stores. */
@@ -161,6 +177,7 @@ public final class RocksStores implements ShardStores, AutoCloseable, MetricSour
         closed = true;
         scans.closeAll();
         List.copyOf(stores.values()).forEach(RocksStore::close);
+        feeds.close();
         settings.close();
       }
     } finally {

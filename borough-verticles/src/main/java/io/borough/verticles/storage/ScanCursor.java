@@ -79,7 +79,7 @@ final class ScanCursor extends SnapshotCursor {
       long bytes = 0;
       while (iterator.isValid() && entries.size() < Math.max(1, request.pageEntries())) {
         byte[] key = iterator.key();
-        ScanEntry entry = entry(key, iterator);
+        ScanEntry entry = entry(key, iterator, request.keys(), request.values());
         bytes += bytes(entry);
         if (bytes > pageBytes && last != null) { // a page has at least one entry, however large
           break;
@@ -109,20 +109,5 @@ final class ScanCursor extends SnapshotCursor {
     } else {
       from = KeyLayout.after(last);
     }
-  }
-
-  private ScanEntry entry(byte[] key, RocksIterator iterator) {
-    byte[] value;
-    if (request.values()) {
-      value = iterator.value();
-    } else {
-      value = new byte[KeyLayout.EXPIRING_HEADER_BYTES];
-      iterator.value(value); // copies only the header, and of a short value all
-    }
-    return new ScanEntry(
-        request.keys() ? KeyLayout.userKey(key) : null,
-        request.values() ? KeyLayout.userValue(value) : null,
-        KeyLayout.revision(value),
-        KeyLayout.expiresMs(value));
   }
 }

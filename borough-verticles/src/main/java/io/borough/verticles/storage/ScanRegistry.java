@@ -4,6 +4,7 @@ import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.error.UnavailableException;
 import io.borough.impl.async.Ticker;
+import io.borough.impl.message.FeedMessages.FeedScope;
 import io.borough.impl.message.StorageMessages.ExportOpen;
 import io.borough.impl.message.StorageMessages.ScanNext;
 import io.borough.impl.message.StorageMessages.ScanOpen;
@@ -59,6 +60,11 @@ final class ScanRegistry {
   /** Opens an export, which counts as a scan from then on, and reads its first page. */
   ScanPage open(RocksStore store, ExportOpen request, BusId owner) {
     return open(() -> store.export(request, pageBytes, owner));
+  }
+
+  /** Opens the snapshot of a feed, which counts as a scan from then on, and reads its first page. */
+  ScanPage open(RocksStore store, FeedScope scope, BusId owner) {
+    return open(() -> store.feedSnapshot(scope, pageBytes, owner));
   }
 
   private ScanPage open(Supplier<SnapshotCursor> opening) {

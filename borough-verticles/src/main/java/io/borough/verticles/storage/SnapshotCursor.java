@@ -11,6 +11,7 @@ import io.vertx.core.buffer.Buffer;
 import java.util.function.Function;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
+import org.rocksdb.RocksIterator;
 import org.rocksdb.Snapshot;
 
 /**
@@ -104,6 +105,22 @@ abstract class SnapshotCursor {
     } catch (StorageException e) {
       throw onFailure.apply(e);
     }
+  }
+
+  /** Returns the entry at which an iterator stands, with or without its key and its value. */
+  static ScanEntry entry(byte[] key, RocksIterator iterator, boolean keys, boolean values) {
+    byte[] value;
+    if (values) {
+      value = iterator.value();
+    } else {
+      value = new byte[KeyLayout.EXPIRING_HEADER_BYTES];
+      iterator.value(value); // copies only the header, and of a short value all
+    }
+    return new ScanEntry(
+        keys ? KeyLayout.userKey(key) : null,
+        values ? KeyLayout.userValue(value) : null,
+        KeyLayout.revision(value),
+        KeyLayout.expiresMs(value));
   }
 
   /** Returns the bytes that an entry counts as in a page. */

@@ -4,6 +4,9 @@ import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.error.Failures;
 import io.borough.impl.message.Ack;
+import io.borough.impl.message.FeedMessages.FeedHeadRequest;
+import io.borough.impl.message.FeedMessages.FeedPoll;
+import io.borough.impl.message.FeedMessages.FeedSnapshotOpen;
 import io.borough.impl.message.OutboxListMessages.DeadLettersRequest;
 import io.borough.impl.message.OutboxListMessages.OutboxRequest;
 import io.borough.impl.message.OutboxListMessages.OutboxesRequest;
@@ -36,6 +39,7 @@ import io.borough.impl.transport.MessageDispatcher;
 import io.borough.impl.transport.Messenger;
 import io.borough.impl.wire.WireMessage;
 import io.borough.options.StorageOptions;
+import io.borough.verticles.storage.feed.FeedServer;
 import io.borough.verticles.storage.rocks.ReadBounds;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
@@ -81,6 +85,7 @@ public final class StorageVerticle extends VerticleBase {
   private StoreScrubber scrubber;
   private long scrub = -1; // no timer: the ids of Vert.x begin at 0
   private long sweep = -1;
+  private long pollSweep = -1; // runs while polls of feeds are open
   private int waitingRequests;
   private int waitingCompactions;
   private Promise<Void> stopping; // completes when no work is left; null while running
@@ -131,6 +136,9 @@ public final class StorageVerticle extends VerticleBase {
         .onForwarded(OutboxRequest.class, byScanner(requests::outbox))
         .onForwarded(DeadLettersRequest.class, byScanner(requests::deadLetters))
         .onForwarded(OutboxesRequest.class, byScanner(requests::outboxes))
+        .onForwarded(FeedSnapshotOpen.class, byScanner(requests::openFeedSnapshot))
+        .onForwarded(FeedHeadRequest.class, requests::feedHead)
+        .on(FeedPoll.class, this::poll)
         .on(QueueAgesRequest.class, byScanner(requests::queueAges))
         .on(ScanNext.class, byScanner(requests::nextPage))
         .on(ScanClose.class, this::closeScan)
@@ -184,6 +192,21 @@ public final class StorageVerticle extends VerticleBase {
       refuse(asked, ErrorCode.OVERLOADED.failure(waitingRequests + " requests wait for the disk"));
     } else {
       run(workers, asked, task);
+    }
+  }
+
+  private void poll(Inbound<FeedPoll> inbound) {
+    stores.feeds().poll(inbound);
+    if (pollSweep < 0) {
+      pollSweep = vertx.setPeriodic(FeedServer.SWEEP_MS, timer -> sweepPolls());
+    }
+  }
+
+  private void sweepPolls() {
+    stores.feeds().releaseDue();
+    if (!stores.feeds().hasOpenPolls()) {
+      vertx.cancelTimer(pollSweep);
+      pollSweep = -1;
     }
   }
 
@@ -265,6 +288,7 @@ public final class StorageVerticle extends VerticleBase {
     stopping = Promise.promise();
     vertx.cancelTimer(sweep);
     vertx.cancelTimer(scrub);
+    vertx.cancelTimer(pollSweep);
     stores.cancelCompactions();
     long cancelling = vertx.setPeriodic(CANCEL_AGAIN_MS, timer -> stores.cancelCompactions()); // also new ones
     stopWhenIdle();

@@ -6,6 +6,10 @@ import io.borough.error.Failures;
 import io.borough.error.UnavailableException;
 import io.borough.impl.memory.ByteBudget;
 import io.borough.impl.message.Ack;
+import io.borough.impl.message.FeedMessages.FeedHead;
+import io.borough.impl.message.FeedMessages.FeedHeadRequest;
+import io.borough.impl.message.FeedMessages.FeedScope;
+import io.borough.impl.message.FeedMessages.FeedSnapshotOpen;
 import io.borough.impl.message.OutboxListMessages.DeadLettersRequest;
 import io.borough.impl.message.OutboxListMessages.OutboxRequest;
 import io.borough.impl.message.OutboxListMessages.OutboxesRequest;
@@ -43,6 +47,7 @@ import io.borough.verticles.storage.format.KeyLayout;
 import io.borough.verticles.storage.rocks.ReadBounds;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import org.slf4j.Logger;
 
@@ -235,14 +240,31 @@ final class StoreQueries {
     open(inbound, request.shard(), request.partition(), store -> stores.scans().open(store, request, inbound.from()));
   }
 
+  /** Opens the snapshot of a feed and answers with its first page. */
+  void openFeedSnapshot(Inbound<FeedSnapshotOpen> inbound) {
+    FeedScope scope = inbound.message().scope();
+    open(inbound, scope.shard(), store -> scope.ensureHeldBy(store.arc()),
+        store -> stores.scans().open(store, scope, inbound.from()));
+  }
+
+  /** Answers with the store's last revision. Does not block. */
+  void feedHead(Inbound<FeedHeadRequest> inbound) {
+    answer(inbound, request -> new FeedHead(store(request.shard()).revision()));
+  }
+
   private void open(Inbound<?> inbound, ShardId shard, String partition, Function<RocksStore, ScanPage> opening) {
+    open(inbound, shard, store -> store.ensureHeld(KeyLayout.prefix(partition)), opening);
+  }
+
+  private void open(
+      Inbound<?> inbound, ShardId shard, Consumer<RocksStore> ensureHeld, Function<RocksStore, ScanPage> opening) {
     answer(inbound, request -> {
       ensureRoom(inbound);
       RocksStore store = store(shard);
       ScanPage page = opening.apply(store);
       try {
-        store.ensureHeld(KeyLayout.prefix(partition));
-      } catch (UnavailableException e) {
+        ensureHeld.accept(store);
+      } catch (BoroughException e) {
         stores.scans().close(page.scanId());
         throw e;
       }

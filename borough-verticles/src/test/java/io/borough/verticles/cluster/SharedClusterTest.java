@@ -11,6 +11,9 @@ import org.junit.jupiter.api.Nested;
 @NodeTest
 class SharedClusterTest {
   @Nested
+  class ChangeFeeds extends ChangeFeedsTest {}
+
+  @Nested
   class Deadlocks extends DeadlocksTest {}
 
   @Nested

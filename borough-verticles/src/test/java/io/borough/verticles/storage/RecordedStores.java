@@ -12,6 +12,7 @@ import io.borough.verticles.kit.disk.RecordedFolder;
 import io.borough.verticles.statemachine.ShardStore;
 import io.borough.verticles.statemachine.ShardStores;
 import io.borough.verticles.storage.apply.SessionTable;
+import io.borough.verticles.storage.feed.FeedServer;
 import io.borough.verticles.storage.rocks.RocksSettings;
 import io.borough.verticles.storage.rocks.StoreFolder;
 import io.vertx.core.buffer.Buffer;
@@ -47,7 +48,7 @@ public final class RecordedStores implements ShardStores, AutoCloseable {
   @Override
   public ShardStore open(ShardId shard, Path root, Path snapshot) {
     store = RocksStore.open(shard, root, snapshot, settings, SessionTable.Bounds.USUAL, scans,
-        new WriteBuffers(List.of(), 0), () -> { });
+        new WriteBuffers(List.of(), 0), FeedServer.withoutHistory().windows(), () -> { });
     return store;
   }
 

@@ -6,6 +6,7 @@ import io.borough.error.ErrorCode;
 import io.borough.impl.async.Contexts;
 import io.borough.impl.async.NodeClock;
 import io.borough.impl.async.Ticker;
+import io.borough.impl.client.feed.Feeds;
 import io.borough.impl.client.request.RequestClient;
 import io.borough.impl.client.request.SizeLimits;
 import io.borough.impl.client.routing.ClientSessions;
@@ -123,7 +124,8 @@ public final class ClientRuntime {
     state.open(new ClientState.Parts(vertx, messenger, membership, routes, streams, router,
         new RequestClient(vertx, router, streams, limits.maxBatchBytes(),
             partition -> membership.turnsOf(partition) != null, membership::describePatterns), new ClientSessions(),
-        messenger.budget().account(MemoryPlan.TURN_WRITES_SHARE)));
+        messenger.budget().account(MemoryPlan.TURN_WRITES_SHARE), new Feeds(messenger, membership, router,
+            options.getRequestTimeoutMs(), options.getStream().getMaxPendingCalls())));
   }
 
   /** Releases what a late reply still holds on its sender: an open scan, or unread streams. */
@@ -142,6 +144,7 @@ public final class ClientRuntime {
     if (closing == null) {
       return Future.succeededFuture();
     }
+    closing.feeds().close();
     closing.router().close();
     return closing.streams().close()
         .transform(done -> closing.membership().close())

@@ -1,12 +1,17 @@
 package io.borough.impl.client;
 
+import io.borough.ChangeOptions;
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.error.Failures;
 import io.borough.impl.async.CallerContext;
 import io.borough.impl.async.NodeClock;
 import io.borough.impl.async.Ticker;
+import io.borough.impl.client.feed.FeedRequest;
+import io.borough.impl.client.feed.FeedStream;
+import io.borough.impl.client.feed.Feeds;
 import io.borough.impl.client.request.RequestClient;
+import io.borough.impl.client.request.SizeLimits;
 import io.borough.impl.client.routing.ClientSessions;
 import io.borough.impl.client.routing.RequestRouter;
 import io.borough.impl.client.routing.RoutingTable;
@@ -32,7 +37,7 @@ final class ClientState {
   /** The parts that exist from a start of the node to its stop. */
   record Parts(Vertx vertx, FrameMessenger messenger, Membership membership, RoutingTable routes,
       MessageStreams streams, RequestRouter router, RequestClient requests, ClientSessions sessions,
-      ByteBudget.Account turnWrites) {}
+      ByteBudget.Account turnWrites, Feeds feeds) {}
 
   ClientState(Ticker ticker, NodeClock clock) {
     this.ticker = ticker;
@@ -71,16 +76,32 @@ final class ClientState {
   Parts parts() {
     Parts now = parts;
     if (now == null) {
-      throw stopped ? ErrorCode.STOPPED.failure("the node has stopped")
-          : Failures.received(ErrorCode.NOT_STARTED.failure("the node was not started"));
+      throw notRunning();
     }
     return now;
+  }
+
+  private BoroughException notRunning() {
+    return stopped ? ErrorCode.STOPPED.failure("the node has stopped")
+        : Failures.received(ErrorCode.NOT_STARTED.failure("the node was not started"));
   }
 
   /** Returns the pattern that a partition has in the cluster; null when it has none, or the node does not run. */
   String patternOf(String partition) {
     Parts now = parts;
     return now == null ? null : now.membership().patternOf(partition);
+  }
+
+  /** Returns what a feed of a partition or of a prefix is opened with, on the caller's context. */
+  FeedStream.Opening feed(String name, boolean byPrefix, ChangeOptions options, SizeLimits limits) {
+    Parts now = parts;
+    return new FeedStream.Opening(now == null ? Vertx.currentContext() : CallerContext.of(now.vertx()),
+        () -> {
+          if (now == null) {
+            throw notRunning();
+          }
+          return now.feeds();
+        }, () -> FeedRequest.checked(name, byPrefix, options, limits));
   }
 
   /** Returns a failed future, which is on the caller's context while the node runs. */

@@ -1,6 +1,8 @@
 package io.borough.impl.client;
 
 import io.borough.Admin;
+import io.borough.ChangeOptions;
+import io.borough.ChangeStream;
 import io.borough.Invocation.Kind;
 import io.borough.OutboxSummary;
 import io.borough.Partition;
@@ -10,6 +12,7 @@ import io.borough.error.ErrorCode;
 import io.borough.error.Failures;
 import io.borough.impl.async.CallerContext;
 import io.borough.impl.async.Deadline;
+import io.borough.impl.client.feed.FeedStream;
 import io.borough.impl.client.request.CallOrigin;
 import io.borough.impl.client.request.SizeLimits;
 import io.borough.impl.intercept.CallTarget;
@@ -73,6 +76,11 @@ public final class ClusterClient {
   /** Returns the names of partitions as a stream: see {@link io.borough.Borough#partitions}. */
   public ReadStream<String> partitions(String prefix) {
     return new PartitionNames(state, Objects.requireNonNull(prefix, "prefix"), defaultTimeoutMs);
+  }
+
+  /** Opens the feed of a prefix: see {@link io.borough.Borough#changes}. */
+  public ChangeStream changes(String prefix, ChangeOptions options) {
+    return FeedStream.of(state.feed(prefix, true, options, limits));
   }
 
   /**

@@ -1,5 +1,6 @@
 package io.borough.impl.client;
 
+import io.borough.ChangeOptions;
 import io.borough.Entry;
 import io.borough.EntryStream;
 import io.borough.Invocation.Kind;
@@ -10,6 +11,7 @@ import io.borough.error.ErrorCode;
 import io.borough.error.Failures;
 import io.borough.impl.async.Deadline;
 import io.borough.impl.async.NodeClock;
+import io.borough.impl.client.feed.FeedStream;
 import io.borough.impl.client.request.CallOrigin;
 import io.borough.impl.client.request.SizeLimits;
 import io.borough.impl.client.routing.RetryPolicy;
@@ -202,6 +204,11 @@ public final class PartitionCalls {
     }
     return new ScanPages(node.parts().vertx(), () -> node.parts().messenger(), () -> node.parts().router(), limits,
         name, new ScanOptions(options), hold, timeoutMs, node.ticker());
+  }
+
+  /** Returns what a feed of the partition is opened with. */
+  FeedStream.Opening feed(ChangeOptions options) {
+    return node.feed(name, false, options, limits);
   }
 
   /** Returns the pages of an export that is not open yet, with at most so many items each. */

@@ -1,6 +1,8 @@
 package io.borough.impl.client;
 
 import io.borough.BlobStream;
+import io.borough.ChangeOptions;
+import io.borough.ChangeStream;
 import io.borough.DeadLetter;
 import io.borough.Entry;
 import io.borough.EntryIterator;
@@ -20,6 +22,7 @@ import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.impl.async.CallerContext;
 import io.borough.impl.async.Deadline;
+import io.borough.impl.client.feed.FeedStream;
 import io.borough.impl.client.request.SizeLimits;
 import io.borough.impl.client.scan.FailedScan;
 import io.borough.impl.client.scan.ScanIterator;
@@ -270,6 +273,11 @@ final class PartitionClient implements Partition {
   }
 
   @Override
+  public ChangeStream changes(ChangeOptions options) {
+    return FeedStream.of(calls.feed(options));
+  }
+
+  @Override
   public Future<ExportInfo> exportTo(WriteStream<Buffer> out) {
     try {
       return out == null ? calls.failed(ErrorCode.INVALID_ARGUMENT.failure("the stream is null"))
@@ -311,6 +319,6 @@ final class PartitionClient implements Partition {
 
   @Override
   public <K, V> TypedPartition<K, V> as(Codec<K> keys, Codec<V> values) {
-    return new TypedPartitionClient<>(this, keys, values);
+    return new TypedPartitionClient<>(this, calls, keys, values);
   }
 }

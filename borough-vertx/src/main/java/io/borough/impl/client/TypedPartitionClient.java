@@ -1,10 +1,13 @@
 package io.borough.impl.client;
 
+import io.borough.ChangeOptions;
 import io.borough.Entry;
 import io.borough.EntryStream;
 import io.borough.Listing;
 import io.borough.Partition;
 import io.borough.ScanOptions;
+import io.borough.TypedChange;
+import io.borough.TypedChangeStream;
 import io.borough.TypedEntry;
 import io.borough.TypedEntryStream;
 import io.borough.TypedPartition;
@@ -12,6 +15,7 @@ import io.borough.codec.Codec;
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.error.Failures;
+import io.borough.impl.client.feed.FeedStream;
 import io.borough.impl.stream.FinalEvent;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
@@ -27,11 +31,13 @@ import java.util.function.Supplier;
 /** Implements a typed partition: encodes keys and values for a partition and decodes its results. */
 final class TypedPartitionClient<K, V> implements TypedPartition<K, V> {
   private final Partition partition;
+  private final PartitionCalls calls;
   private final Codec<K> keys;
   private final Codec<V> values;
 
-  TypedPartitionClient(Partition partition, Codec<K> keys, Codec<V> values) {
+  TypedPartitionClient(Partition partition, PartitionCalls calls, Codec<K> keys, Codec<V> values) {
     this.partition = partition;
+    this.calls = calls;
     this.keys = Objects.requireNonNull(keys, "keys");
     this.values = Objects.requireNonNull(values, "values");
   }
@@ -110,10 +116,19 @@ final class TypedPartitionClient<K, V> implements TypedPartition<K, V> {
     return new TypedScanStream<>(partition.scan(options), this::entry);
   }
 
+  @Override
+  public TypedChangeStream<K, V> changes(ChangeOptions options) {
+    return FeedStream.typed(calls.feed(options),
+        change -> new TypedChange<>(key(change.key()), value(change.value()), change));
+  }
+
   private TypedEntry<K, V> entry(Entry entry) {
+    return new TypedEntry<>(key(entry.key()), value(entry.value()), entry.revision(), entry.expiresAt());
+  }
+
+  private K key(Buffer bytes) {
     try {
-      K key = entry.key() == null ? null : keys.decode(entry.key());
-      return new TypedEntry<>(key, value(entry.value()), entry.revision(), entry.expiresAt());
+      return bytes == null ? null : keys.decode(bytes);
     } catch (RuntimeException e) { // also anything that a user's codec throws
       throw refused(e);
     }

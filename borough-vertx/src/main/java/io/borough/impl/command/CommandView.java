@@ -31,6 +31,7 @@ public final class CommandView {
   private final int end;
   private boolean malformed;
   private boolean setsMark;
+  private boolean changesEntries;
   private GeneratedId answered;
   private int numbered; // the messages that its mutations may number
   private int numberedTasks; // likewise the changes of tasks
@@ -111,6 +112,35 @@ public final class CommandView {
     return checked;
   }
 
+  /** Reads a command again that a replica has applied, by its {@link #start} and {@link #length} in its entry. */
+  public static CommandView applied(byte[] entry, int start, int length) {
+    return new CommandView(entry, start, length, null, FeatureLevel.NEWEST);
+  }
+
+  /** Returns the partition's name of such a command, without reading the rest. */
+  public static String partitionOf(byte[] entry, int start, int length) {
+    WireReader wire = new WireReader(entry, start, length);
+    int flags = Command.readFlags(wire);
+    wire.skip((flags & Command.FLAG_TERM) == 0 ? 0 : Long.BYTES);
+    wire.skip((flags & Command.FLAG_ID) == 0 ? 0 : WriteId.BYTES);
+    return wire.text();
+  }
+
+  /** Returns the command's position in {@link #bytes()}. */
+  public int start() {
+    return start;
+  }
+
+  /** Returns the command's length in bytes. */
+  public int length() {
+    return end - start;
+  }
+
+  /** Returns whether the command writes or removes entries, and not only timers, replies, messages or tasks. */
+  public boolean changesEntries() {
+    return changesEntries;
+  }
+
   /** Returns the failure of a write with more than {@link Command#MAX_CONDITIONS}. */
   public static BoroughException tooManyConditions() {
     return ErrorCode.BATCH_TOO_LARGE.failure("a write depends on more than " + Command.MAX_CONDITIONS
@@ -174,6 +204,7 @@ public final class CommandView {
   /** Skips a mutation, or returns false when its kind is unknown. */
   private boolean check(WireReader wire) {
     int kind = wire.int8();
+    changesEntries |= isOfEntries(kind);
     switch (kind) {
       case Command.PUT -> {
         wire.skip(wire.int32());
@@ -214,6 +245,14 @@ public final class CommandView {
       }
     }
     return true;
+  }
+
+  private static boolean isOfEntries(int kind) {
+    return switch (kind) {
+      case Command.PUT, Command.PUT_EXPIRING, Command.PUT_LEASE, Command.PUT_UNTIL, Command.DELETE, Command.CLEAR,
+          Command.DROP -> true;
+      default -> false;
+    };
   }
 
   private void checkSessionReply(WireReader wire) {

@@ -80,6 +80,21 @@ public record MemoryPlan(long heapBytes) {
     return heapBytes / 32;
   }
 
+  /** Returns the bytes of recent writes that all replicas keep for change feeds, a thirty-second. */
+  public long feedWindowBytes() {
+    return heapBytes / 32;
+  }
+
+  /** Returns the most that an option may give to these writes, half: the budget and the log need the rest. */
+  public long maxFeedWindowBytes() {
+    return heapBytes / 2;
+  }
+
+  /** Returns how many polls of feeds may be open: the budget does not count them, and they take a thirty-second. */
+  public long feedPolls() {
+    return heapBytes / 32 / ByteBudget.COUNTED_BYTES;
+  }
+
   /** Returns the bytes of writes that wait for one shard, a thirty-second: a longer queue is also a longer wait. */
   public long queuedWriteBytes() {
     return heapBytes / 32;

@@ -24,6 +24,11 @@ import io.borough.impl.message.DeadlockMessages.HeldWriteRequest;
 import io.borough.impl.message.DeadlockMessages.WaitProbe;
 import io.borough.impl.message.DeadlockMessages.WaitReport;
 import io.borough.impl.message.DeadlockMessages.WithdrawCalls;
+import io.borough.impl.message.FeedMessages.FeedHead;
+import io.borough.impl.message.FeedMessages.FeedHeadRequest;
+import io.borough.impl.message.FeedMessages.FeedPage;
+import io.borough.impl.message.FeedMessages.FeedPoll;
+import io.borough.impl.message.FeedMessages.FeedSnapshotOpen;
 import io.borough.impl.message.HandlerMessages.FireTimer;
 import io.borough.impl.message.HandlerMessages.HandlerRefusal;
 import io.borough.impl.message.HandlerMessages.HandlerReply;
@@ -264,7 +269,13 @@ public enum MessageType {
   UPLOAD_REQUEST(164, UploadRequest.class, Service.BACKUP, Sender.NODE),
   UPLOAD_STATE(165, UploadState.class, null, Sender.NODE),
   ABANDON_UPLOAD(166, AbandonUpload.class, Service.BACKUP, Sender.NODE),
-  EXPORT_OPEN(170, ExportOpen.class, Service.RAFT, Sender.CLUSTER);
+  EXPORT_OPEN(170, ExportOpen.class, Service.RAFT, Sender.CLUSTER),
+
+  FEED_POLL(180, FeedPoll.class, Service.STORAGE, Sender.CLUSTER),
+  FEED_PAGE(181, FeedPage.class, null, Sender.NODE),
+  FEED_HEAD_REQUEST(182, FeedHeadRequest.class, Service.RAFT, Sender.CLUSTER),
+  FEED_HEAD(183, FeedHead.class, null, Sender.NODE),
+  FEED_SNAPSHOT_OPEN(184, FeedSnapshotOpen.class, Service.RAFT, Sender.CLUSTER);
 
   /**
    * The senders that a node accepts a message from, be it a request or a reply. Whether a sender is a client is known

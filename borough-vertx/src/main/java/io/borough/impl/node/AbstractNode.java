@@ -2,6 +2,8 @@ package io.borough.impl.node;
 
 import io.borough.Admin;
 import io.borough.Borough;
+import io.borough.ChangeOptions;
+import io.borough.ChangeStream;
 import io.borough.Interceptor;
 import io.borough.Invocation;
 import io.borough.OutboxSummary;
@@ -57,6 +59,11 @@ public abstract class AbstractNode implements Borough {
   @Override
   public final ReadStream<String> partitions(String prefix) {
     return client.cluster().partitions(prefix);
+  }
+
+  @Override
+  public final ChangeStream changes(String prefix, ChangeOptions options) {
+    return client.cluster().changes(prefix, options);
   }
 
   @Override

@@ -17,7 +17,8 @@ public enum Feature {
   EXPIRING_BLOBS(FeatureLevel.LEASES, "a blob with a time to live"),
   MESSAGES(FeatureLevel.MESSAGES, "a message or a task"),
   BACKUPS(FeatureLevel.MESSAGES, "a backup"),
-  EXPORTS(FeatureLevel.MESSAGES, "an export or an import");
+  EXPORTS(FeatureLevel.MESSAGES, "an export or an import"),
+  FEEDS(FeatureLevel.MESSAGES, "a change feed");
 
   private final int firstLevel;
   private final String description;

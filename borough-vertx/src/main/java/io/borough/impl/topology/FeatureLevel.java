@@ -47,8 +47,8 @@ public interface FeatureLevel {
   int LEASES = 9;
 
   /**
-   * Messages between partitions, durable tasks, timers that call methods, deadlock probes, backups, exports, and
-   * replies in sessions.
+   * Messages between partitions, durable tasks, timers that call methods, deadlock probes, backups, exports,
+   * replies in sessions, and change feeds.
    */
   int MESSAGES = 10;
 

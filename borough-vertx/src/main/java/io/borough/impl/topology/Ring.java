@@ -26,6 +26,9 @@ public final class Ring implements WireMessage {
   /** The redundancy of a ring that an older version wrote: it was not set yet. */
   public static final int NO_REDUNDANCY = -1;
 
+  /** By how much a restore and a recovery raise the epoch. */
+  public static final long EPOCH_LEAP = 1 << 20;
+
   private static final int VERSION = 3; // 1 had no tombstones, 2 no redundancy; feature levels follow, see writeTo
   private static final BigInteger CIRCLE = BigInteger.ONE.shiftLeft(64);
 
@@ -260,6 +263,11 @@ public final class Ring implements WireMessage {
 
   public RingBackups backups() {
     return backups;
+  }
+
+  /** Returns false if the cluster was never restored or recovered, so that it has never had another id. */
+  public boolean mayBeRestored() {
+    return epoch >= EPOCH_LEAP;
   }
 
   /** Returns whether the ring has a node of this id that is UP. */

@@ -21,7 +21,8 @@ import java.util.stream.Stream;
 public final class MessageSamples {
   private static final List<Class<?>> FILES = List.of(DeadlockMessages.class, HandlerMessages.class,
       MembershipMessages.class, PlacementMessages.class, RaftMessages.class, RingMessages.class, StorageMessages.class,
-      StreamMessages.class, TaskMessages.class, OutboxListMessages.class, OutboxMessages.class, BackupMessages.class);
+      StreamMessages.class, TaskMessages.class, OutboxListMessages.class, OutboxMessages.class, BackupMessages.class,
+      FeedMessages.class);
 
   private int counter;
 

@@ -13,6 +13,7 @@ import io.borough.impl.command.TaskCondition;
 import io.borough.impl.topology.Arc;
 import io.borough.impl.topology.FeatureLevel;
 import io.borough.verticles.statemachine.TaskTotals;
+import io.borough.verticles.storage.feed.FeedRecord;
 import io.borough.verticles.storage.format.KeyLayout;
 import io.borough.verticles.storage.format.ReplyRecord;
 import io.vertx.core.buffer.Buffer;
@@ -24,7 +25,6 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.concurrent.TimeUnit;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 
@@ -36,8 +36,7 @@ import org.rocksdb.RocksDBException;
  * that expires, and a deletion while anything expires, looks for a former expiry of its key. One thread.
  */
 final class CommandApplier implements CommandView.Visitor<RocksDBException> {
-  /** The longest time to live or delay: a thousand years, so that no sum overflows. */
-  static final long MAX_TTL_MS = TimeUnit.DAYS.toMillis(365_000);
+  static final long MAX_TTL_MS = KeyLayout.MAX_TTL_MS;
 
   private static final int METADATA_BYTES = 256;
 
@@ -58,6 +57,7 @@ final class CommandApplier implements CommandView.Visitor<RocksDBException> {
   private RangeChecks ranges; // null when no command of the entry has a condition on a range
   private OutboxApplier outboxes; // null when no command of the entry concerns messages
   private TaskApplier tasks; // null when no command of the entry concerns tasks
+  private FeedRecord.Builder recorded; // null when the node keeps no history
   private final RawWriteBatch batch;
   private long revision;
   private CommandView current;
@@ -110,6 +110,11 @@ final class CommandApplier implements CommandView.Visitor<RocksDBException> {
       }
     }
     return stage;
+  }
+
+  /** Notes the entry's changes in a record for feeds; null for none. */
+  void recordIn(FeedRecord.Builder record) {
+    recorded = record;
   }
 
   private void watch(CommandView command) throws RocksDBException {
@@ -226,6 +231,9 @@ final class CommandApplier implements CommandView.Visitor<RocksDBException> {
     revision++;
     current = command;
     command.forEach(this);
+    if (recorded != null) { // here and not by the results: a repeated write has its first result
+      recorded.applied(command, revision);
+    }
     return new CommandResult(CommandResult.Status.APPLIED, revision);
   }
 
@@ -237,8 +245,8 @@ final class CommandApplier implements CommandView.Visitor<RocksDBException> {
    */
   CommandResult expire(int limit, int level) throws RocksDBException {
     // A request with a stored reply gets no second turn, so a reply is never replaced and its pointer never stale.
-    replies.remove(db, batch, timeMs, limit, level < FeatureLevel.UNREAD_REPLIES);
-    boolean removed = expiries.remove(db, batch, timeMs, limit, true) > 0;
+    replies.remove(db, batch, timeMs, limit, level < FeatureLevel.UNREAD_REPLIES, null);
+    boolean removed = expiries.remove(db, batch, timeMs, limit, true, recorded) > 0;
     revision += removed ? 1 : 0;
     return new CommandResult(CommandResult.Status.APPLIED, removed ? revision : 0);
   }
@@ -308,12 +316,12 @@ final class CommandApplier implements CommandView.Visitor<RocksDBException> {
 
   @Override
   public void putExpiring(int key, int keyLength, int value, int valueLength, long ttlMs) throws RocksDBException {
-    putExpiring(key, keyLength, value, valueLength, timeMs + Math.min(ttlMs, MAX_TTL_MS), false);
+    putExpiring(key, keyLength, value, valueLength, KeyLayout.expiryAfter(timeMs, ttlMs), false);
   }
 
   @Override
   public void putLease(int key, int keyLength, int value, int valueLength, long ttlMs) throws RocksDBException {
-    putExpiring(key, keyLength, value, valueLength, timeMs + Math.min(ttlMs, MAX_TTL_MS), true);
+    putExpiring(key, keyLength, value, valueLength, KeyLayout.expiryAfter(timeMs, ttlMs), true);
   }
 
   @Override

@@ -20,6 +20,8 @@ import io.borough.impl.wire.WireWriter;
 import io.borough.verticles.logging.EscapingLogger;
 import io.borough.verticles.statemachine.OutboxTotals;
 import io.borough.verticles.statemachine.TaskTotals;
+import io.borough.verticles.storage.feed.FeedRecord;
+import io.borough.verticles.storage.feed.FeedWindow;
 import io.borough.verticles.storage.format.AppliedDigestChain;
 import io.borough.verticles.storage.format.AppliedState;
 import io.borough.verticles.storage.format.KeyLayout;
@@ -191,11 +193,13 @@ public final class EntryApplier {
    * Applies the entry after the last one: writes its changes, its results that are kept, and its index in one batch.
    *
    * @param entry the bytes of {@code decoded}
+   * @param history gets the entry's record after the write, if the entry has taken a revision
    * @param onMessages called after the write, if the entry has added messages, with the queues that have grown
    * @param onTasks called after the write, if the entry has queued tasks, with the first new position of each queue
    */
   public List<CommandResult> apply(RocksDB db, byte[] entry, LogEntry decoded, long term, long index,
-      Consumer<List<QueueName>> onMessages, Consumer<Map<String, TaskPosition>> onTasks) throws RocksDBException {
+      FeedWindow history, Consumer<List<QueueName>> onMessages, Consumer<Map<String, TaskPosition>> onTasks)
+      throws RocksDBException {
     long timeMs = Math.max(applied.timeMs(), decoded.timeMs()); // the log's clock never goes back
     sessions.begin(index, timeMs);
     replies.begin(index, timeMs);
@@ -203,6 +207,9 @@ public final class EntryApplier {
     List<CommandView> commands = decoded.commands();
     CommandApplier applier = CommandApplier.begin(db, entry, commands, term, timeMs,
         LogEntry.timersMs(timeMs, clockLagMs), applied.revision(), sessions, replies, indexes, taskTotals, arc);
+    long before = applied.revision();
+    FeedRecord.Builder recorded = history.isRecording() ? new FeedRecord.Builder(before, commands.size()) : null;
+    applier.recordIn(recorded);
     List<CommandResult> outcomes = new ArrayList<>(Math.max(1, commands.size()));
     for (CommandView command : commands) {
       outcomes.add(applier.add(command, timeMs < hold.untilMs()));
@@ -245,6 +252,9 @@ public final class EntryApplier {
     digests.applied(applied, next);
     applied = next;
     passedOver = false;
+    if (recorded != null && next.revision() > before) {
+      history.append(recorded.build(entry, next));
+    }
     if (applier.changedOutboxes() != null) {
       outboxesWritten(db, applier.changedOutboxes(), onMessages);
     }

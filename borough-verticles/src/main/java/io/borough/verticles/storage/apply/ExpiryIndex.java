@@ -1,6 +1,7 @@
 package io.borough.verticles.storage.apply;
 
 import io.borough.verticles.statemachine.ShardStore;
+import io.borough.verticles.storage.feed.FeedRecord;
 import io.borough.verticles.storage.format.KeyLayout;
 import io.borough.verticles.storage.format.KeyLayout.Expiring;
 import io.borough.verticles.storage.rocks.RangeIterator;
@@ -132,9 +133,11 @@ public final class ExpiryIndex {
    * @param upToMs the log's clock
    * @param limit how many pointers it follows at most; fewer when their values are large
    * @param mayBeStale false when no entry is overwritten before its expiry, so that none has to be read
+   * @param recorded is told each entry that is removed; null for none
    * @return how many entries it removes
    */
-  int remove(RocksDB db, RawWriteBatch changes, long upToMs, int limit, boolean mayBeStale) throws RocksDBException {
+  int remove(RocksDB db, RawWriteBatch changes, long upToMs, int limit, boolean mayBeStale,
+      FeedRecord.Builder recorded) throws RocksDBException {
     int removed = 0;
     byte[] last = from;
     try (RangeIterator range = RangeIterator.toEndOfSpace(db, from)) {
@@ -148,7 +151,11 @@ public final class ExpiryIndex {
         last = pointer;
         byte[] key = kind.pointedTo(pointer);
         if (!mayBeStale || expiryOf(db, key) == expiresMs) {
-          if (isLease(pointers.value())) {
+          boolean isLease = isLease(pointers.value());
+          if (recorded != null) {
+            recorded.expired(key, isLease);
+          }
+          if (isLease) {
             changes.deleteRange(key, KeyLayout.afterAll(key));
           } else {
             changes.delete(key);

@@ -15,6 +15,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;
 import java.util.UUID;
+import java.util.concurrent.TimeUnit;
 
 /**
  * What is in a shard's RocksDB, byte by byte. Format {@value #FORMAT}; all numbers big-endian. NAME stands for int64
@@ -72,6 +73,9 @@ public final class KeyLayout {
   public static final int VALUE_HEADER_BYTES = 9;
   /** The bytes of a stored value that expires before the user's bytes. */
   public static final int EXPIRING_HEADER_BYTES = 17;
+  /** The longest time to live or delay: a thousand years, so that no sum overflows. */
+  public static final long MAX_TTL_MS = TimeUnit.DAYS.toMillis(365_000);
+
   /** The bytes that a pointer has more than the key that it points to. */
   static final int POINTER_BYTES = 8;
 
@@ -148,6 +152,21 @@ public final class KeyLayout {
   /** Returns whether the partition of a stored key, or of a prefix, is one of an arc. */
   public static boolean isWithin(Arc arc, byte[] stored) {
     return arc.contains((long) INT64.get(stored, 1), stored, NAME_AT, nameLength(stored));
+  }
+
+  /** Returns the prefix of the partition of a stored key. */
+  public static byte[] prefixOf(byte[] stored) {
+    return Arrays.copyOf(stored, NAME_AT + nameLength(stored));
+  }
+
+  /** Returns what the key of every entry begins with. */
+  public static byte[] entries() {
+    return new byte[] {ENTRY};
+  }
+
+  /** Returns when a value expires that is written at a time with a time to live. */
+  public static long expiryAfter(long timeMs, long ttlMs) {
+    return timeMs + Math.min(ttlMs, MAX_TTL_MS);
   }
 
   /** Returns the first key of the sessions' records. */

@@ -42,7 +42,7 @@ import java.util.UUID;
  * Revisions leap too ({@link StoreSeed#leap}), so that none is given twice.
  */
 public final class Recovery {
-  static final long LEAP = 1 << 20;
+  static final long LEAP = Ring.EPOCH_LEAP;
 
   private static final String RING_PARTITION = RingShard.SYSTEM_PARTITION;
   private static final Buffer RING_KEY = Buffer.buffer("table");

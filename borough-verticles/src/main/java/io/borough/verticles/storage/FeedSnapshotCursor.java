@@ -1,0 +1,120 @@
+package io.borough.verticles.storage;
+
+import io.borough.error.BoroughException;
+import io.borough.error.ErrorCode;
+import io.borough.error.StorageException;
+import io.borough.impl.message.FeedMessages.FeedScope;
+import io.borough.impl.message.StorageMessages.ScanEntry;
+import io.borough.impl.message.StorageMessages.ScanPage;
+import io.borough.impl.topology.BusId;
+import io.borough.verticles.storage.format.AppliedState;
+import io.borough.verticles.storage.format.KeyLayout;
+import io.borough.verticles.storage.rocks.GuardedRocksDb;
+import io.borough.verticles.storage.rocks.RangeIterator;
+import io.vertx.core.buffer.Buffer;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.function.Function;
+import org.rocksdb.ReadOptions;
+import org.rocksdb.RocksDB;
+import org.rocksdb.RocksDBException;
+import org.rocksdb.RocksIterator;
+
+/**
+ * One open snapshot of a feed: gives the snapshot's revision, and then the entries of the feed's partitions, as {@link
+ * io.borough.impl.message.FeedMessages.FeedSnapshotOpen} says. It cannot seek.
+ */
+final class FeedSnapshotCursor extends SnapshotCursor {
+  private static final int PAGE_ITEMS = 2_048;
+  private static final int PAGE_SEEKS = 10_000; // some hundredths of a second when the tables are in memory
+
+  private final FeedScope scope;
+  private final int pageBytes;
+  private final byte[] end; // stored keys, as the following
+  private byte[] from; // null before the first page
+  private byte[] partition; // the prefix of the last key that was examined
+  private byte[] wantedFrom; // the feed's keys in that partition
+  private byte[] wantedTo;
+  private boolean named; // whether the reader has the name of that partition
+
+  /** Opens a snapshot of the current state of the database; the parameters are those of a {@link ScanCursor}. */
+  FeedSnapshotCursor(GuardedRocksDb database, FeedScope scope, int pageBytes, BusId owner,
+      Function<StorageException, BoroughException> onFailure) {
+    super(database, scope.name(), owner, onFailure);
+    this.scope = scope;
+    this.pageBytes = pageBytes;
+    this.end = KeyLayout.afterAll(start());
+  }
+
+  /** Returns what all keys of the scan begin with. */
+  private byte[] start() {
+    return scope.byPrefix() ? KeyLayout.entries() : prefix();
+  }
+
+  @Override
+  boolean held() {
+    return false;
+  }
+
+  @Override
+  ScanPage read(RocksDB db, long id, Buffer seek) throws RocksDBException {
+    if (seek != null) {
+      throw ErrorCode.INVALID_ARGUMENT.failure("the snapshot of a feed cannot seek");
+    }
+    if (from == null) {
+      from = start();
+      return new ScanPage(id, List.of(new ScanEntry(null, null, revision(db))), false);
+    }
+    try (RangeIterator range = new RangeIterator(db, from, end, snapshot())) {
+      RocksIterator keys = range.first();
+      List<ScanEntry> items = items(keys);
+      keys.status(); // throws after a failure, which looks like the end of the range
+      from = keys.isValid() ? keys.key() : end;
+      return new ScanPage(id, items, !keys.isValid());
+    }
+  }
+
+  /** Reads the revision through the snapshot: the store's own may be later, and changes would be missed. */
+  private long revision(RocksDB db) throws RocksDBException {
+    try (ReadOptions options = new ReadOptions().setSnapshot(snapshot())) {
+      byte[] applied = db.get(options, KeyLayout.APPLIED_KEY);
+      return (applied == null ? AppliedState.NOTHING : AppliedState.read(applied)).revision();
+    }
+  }
+
+  private List<ScanEntry> items(RocksIterator keys) {
+    List<ScanEntry> items = new ArrayList<>();
+    long bytes = 0;
+    for (int seeks = 0; keys.isValid() && items.size() < PAGE_ITEMS && bytes < pageBytes && seeks < PAGE_SEEKS;) {
+      byte[] key = keys.key();
+      enterPartitionOf(key);
+      boolean isPast = Arrays.compareUnsigned(key, wantedTo) >= 0;
+      if (isPast || Arrays.compareUnsigned(key, wantedFrom) < 0) {
+        keys.seek(isPast ? KeyLayout.afterAll(partition) : wantedFrom);
+        seeks++;
+        continue;
+      }
+      if (!named) {
+        named = true;
+        items.add(new ScanEntry(null, Buffer.buffer(KeyLayout.partition(key)), 0));
+        bytes += partition.length;
+      }
+      ScanEntry entry = entry(key, keys, true, scope.values());
+      items.add(entry);
+      bytes += bytes(entry);
+      keys.next();
+    }
+    return items;
+  }
+
+  private void enterPartitionOf(byte[] key) {
+    byte[] own = KeyLayout.prefixOf(key);
+    if (!Arrays.equals(own, partition)) {
+      partition = own;
+      named = false;
+      wantedFrom = KeyLayout.key(own, scope.from());
+      wantedTo = scope.has(KeyLayout.partition(key)) ? KeyLayout.end(own, scope.to()) : own;
+    }
+  }
+}

@@ -1,0 +1,103 @@
+package io.borough.verticles.storage.feed;
+
+import io.borough.impl.command.CommandView;
+import io.borough.verticles.storage.format.AppliedState;
+import io.borough.verticles.storage.format.KeyLayout;
+import io.vertx.core.buffer.Buffer;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+
+/**
+ * What one log entry has done to a shard's entries: all that is needed to tell its changes without the store. It refers
+ * to the entry's bytes, and says where the commands are that took effect, so that nothing is decoded until it is read.
+ *
+ * <p>Each record begins at the revision at which the one before ends, which shows a history to be without holes. A
+ * revision without a change, such as that of a timer, has no write here. Nobody changes the arrays.
+ *
+ * @param timeMs the log's clock when the entry was applied
+ * @param afterRevision the shard's revision before the entry
+ * @param revision the shard's revision after the entry; higher
+ * @param entry the entry's bytes; none when there are no writes
+ * @param writes three numbers for each command that has changed entries, in their order: its revision less {@code
+ *     afterRevision}, its position in the entry, and its length
+ * @param expired what the entry has removed under {@code revision}; an entry with writes has none
+ */
+public record FeedRecord(long term, long index, long timeMs, long afterRevision, long revision, byte[] entry,
+    int[] writes, List<Expired> expired) {
+  private static final int WRITE_FIELDS = 3;
+  private static final int OBJECT_BYTES = 128; // what a record or an expired key takes besides its contents, roughly
+  private static final byte[] NO_ENTRY = {};
+
+  /**
+   * A key that has expired.
+   *
+   * @param isLease whether all keys that begin with it were removed too
+   */
+  public record Expired(String partition, Buffer key, boolean isLease) {}
+
+  /** Returns whether a feed can have a change from this record. */
+  public boolean hasChanges() {
+    return writes.length > 0 || !expired.isEmpty();
+  }
+
+  /** Returns about how much memory the record takes. */
+  public long heldBytes() {
+    long bytes = OBJECT_BYTES + entry.length + (long) Integer.BYTES * writes.length;
+    for (Expired each : expired) {
+      bytes += OBJECT_BYTES + each.partition().length() + each.key().length();
+    }
+    return bytes;
+  }
+
+  int writeCount() {
+    return writes.length / WRITE_FIELDS;
+  }
+
+  long revisionOf(int write) {
+    return afterRevision + writes[WRITE_FIELDS * write];
+  }
+
+  String partitionOf(int write) {
+    return CommandView.partitionOf(entry, writes[WRITE_FIELDS * write + 1], writes[WRITE_FIELDS * write + 2]);
+  }
+
+  CommandView commandOf(int write) {
+    return CommandView.applied(entry, writes[WRITE_FIELDS * write + 1], writes[WRITE_FIELDS * write + 2]);
+  }
+
+  /** Collects a record while its entry is applied. One thread. */
+  public static final class Builder {
+    private final long afterRevision;
+    private final int[] writes;
+    private final List<Expired> expired = new ArrayList<>();
+    private int length;
+
+    /** Begins the record of an entry with so many commands. */
+    public Builder(long afterRevision, int commands) {
+      this.afterRevision = afterRevision;
+      this.writes = new int[WRITE_FIELDS * commands];
+    }
+
+    /** Notes a command that takes effect for the first time. */
+    public void applied(CommandView command, long revision) {
+      if (command.changesEntries()) {
+        writes[length++] = (int) (revision - afterRevision);
+        writes[length++] = command.start();
+        writes[length++] = command.length();
+      }
+    }
+
+    /** Notes the stored key of an entry that expires. */
+    public void expired(byte[] stored, boolean isLease) {
+      expired.add(new Expired(KeyLayout.partition(stored), KeyLayout.userKey(stored), isLease));
+    }
+
+    /** Returns the record of an entry that has led to this state. */
+    public FeedRecord build(byte[] entry, AppliedState state) {
+      return new FeedRecord(state.term(), state.index(), state.timeMs(), afterRevision, state.revision(),
+          length == 0 ? NO_ENTRY : entry, length == writes.length ? writes : Arrays.copyOf(writes, length),
+          List.copyOf(expired));
+    }
+  }
+}

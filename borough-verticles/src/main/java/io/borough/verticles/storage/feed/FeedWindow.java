@@ -1,0 +1,176 @@
+package io.borough.verticles.storage.feed;
+
+import io.borough.impl.topology.Arc;
+import io.borough.impl.topology.ShardId;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+
+/**
+ * The recent history of one replica, in memory, and the polls that wait for its next change.
+ *
+ * <p>The window has every change after its floor and up to its head, which is the store's revision. A poll waits only
+ * at the head, and each record that has one of its partitions wakes it. So a waiting poll is known to have no change up
+ * to the head: it reads nothing that it has passed, and eviction cannot overtake it.
+ *
+ * <p>Thread: the public methods are the store's, which calls one at a time. The others may be called from any thread.
+ */
+public final class FeedWindow {
+  /** The most records that one page examines, which bounds the time of a worker and of the lock. */
+  static final int SLICE_RECORDS = 4_096;
+
+  private final FeedWindows all;
+  private final ShardId shard;
+  private final Supplier<Arc> arc;
+  private final List<FeedRecord> records = new ArrayList<>(); // guarded by this, as all that follows
+  private final WaitingPolls waiting = new WaitingPolls();
+  private int evicted; // so many records at the beginning of the list are null
+  private long bytes;
+  private long floor;
+  private long head;
+  private boolean closed;
+
+  FeedWindow(FeedWindows all, ShardId shard, long revision, Supplier<Arc> arc) {
+    this.all = all;
+    this.shard = shard;
+    this.arc = arc;
+    this.floor = revision;
+    this.head = revision;
+  }
+
+  /** Returns whether the store is to append its records. */
+  public boolean isRecording() {
+    return all.keepsHistory();
+  }
+
+  /** Adds the record of an entry that the store has written, and wakes the polls of its partitions. */
+  public void append(FeedRecord record) {
+    continueAt(record.afterRevision());
+    long size = record.heldBytes();
+    List<OpenPoll> woken;
+    synchronized (this) {
+      head = record.revision();
+      if (!record.hasChanges()) {
+        return;
+      }
+      records.add(record);
+      bytes += size;
+      woken = waiting.takeFor(record);
+    }
+    woken.forEach(poll -> poll.pass(record.afterRevision()));
+    all.wake(woken);
+    all.added(this, size);
+  }
+
+  /**
+   * Notes the store's revision after its state was replaced. If that is not the head, then the replica has not seen the
+   * changes in between, and its history begins anew.
+   */
+  public void continueAt(long revision) {
+    if (revision != head()) {
+      empty(revision, false);
+    }
+  }
+
+  /** Frees the records, and has the waiting polls answered with the head, so that their readers go on elsewhere. */
+  public void close() {
+    all.remove(shard, this);
+    empty(head(), true);
+  }
+
+  private void empty(long revision, boolean closes) {
+    all.evictAll(this);
+    List<OpenPoll> released;
+    synchronized (this) {
+      released = takeIf(poll -> true);
+      floor = revision;
+      head = revision;
+      closed = closes;
+    }
+    all.wake(released);
+  }
+
+  /** Returns the partitions that the shard holds; null while it does not know them. */
+  Arc arc() {
+    return arc.get();
+  }
+
+  synchronized long head() {
+    return head;
+  }
+
+  synchronized boolean isClosed() {
+    return closed;
+  }
+
+  /** Returns the next records after a revision, or null when the window lacks some or is closed. */
+  synchronized FeedSlice after(long revision) {
+    if (closed || revision < floor) {
+      return null;
+    }
+    int from = evicted;
+    for (int high = records.size(); from < high;) { // the first record that ends after the revision
+      int middle = from + high >>> 1;
+      if (records.get(middle).revision() <= revision) {
+        from = middle + 1;
+      } else {
+        high = middle;
+      }
+    }
+    int to = Math.min(records.size(), from + SLICE_RECORDS);
+    long end = to < records.size() ? records.get(to).afterRevision() : Math.max(revision, head);
+    return new FeedSlice(new ArrayList<>(records.subList(from, to)), end, head);
+  }
+
+  /** Keeps a poll until it is woken. Returns false, and does not keep it, when it has not reached the head. */
+  synchronized boolean await(OpenPoll poll) {
+    if (closed || poll.position() < head) {
+      return false;
+    }
+    waiting.add(poll);
+    return true;
+  }
+
+  /** Has the polls answered whose time is over, and those that want to know that the head has moved. */
+  void releaseDue() {
+    all.wake(takeIf(poll -> !poll.mayWait() || poll.request().progress() && poll.request().after() < head));
+  }
+
+  /** Has the polls answered whose readers have an earlier cursor than the head. */
+  void releaseOutdated() {
+    all.wake(takeIf(poll -> poll.request().after() < head));
+  }
+
+  private synchronized List<OpenPoll> takeIf(Predicate<OpenPoll> condition) {
+    List<OpenPoll> taken = waiting.takeIf(condition);
+    for (OpenPoll poll : taken) {
+      poll.pass(head);
+      poll.endWait();
+    }
+    return taken;
+  }
+
+  /** Removes the oldest record, and returns its bytes. */
+  synchronized long evictOldest() {
+    FeedRecord oldest = records.set(evicted++, null);
+    floor = oldest.revision();
+    if (evicted > records.size() / 2) {
+      records.subList(0, evicted).clear();
+      evicted = 0;
+    }
+    long size = oldest.heldBytes();
+    bytes -= size;
+    return size;
+  }
+
+  /** Removes all records, and returns their bytes. */
+  synchronized long evictAll() {
+    long size = bytes;
+    records.clear();
+    evicted = 0;
+    bytes = 0;
+    floor = head;
+    return size;
+  }
+}

@@ -1,0 +1,116 @@
+package io.borough.verticles.storage.feed;
+
+import io.borough.impl.topology.Arc;
+import io.borough.impl.topology.ShardId;
+import java.util.ArrayDeque;
+import java.util.List;
+import java.util.Map;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+/**
+ * The windows of all replicas of a node. They share one capacity, from which the oldest record is evicted first. The
+ * newest record stays however large it is, so that a reader that has caught up gets every write.
+ *
+ * <p>The reader of a waiting poll has an older cursor than the poll's position, and needs the cursor when this node
+ * dies. So waiting polls are answered whenever a quarter of the capacity has been written: their cursors then stay
+ * within the other replicas' windows. Thread: any.
+ */
+public final class FeedWindows {
+  private static final int REFRESHES = 4; // while the capacity is written once
+
+  private final long capacityBytes;
+  private final Consumer<List<OpenPoll>> onWake;
+  private final Map<ShardId, FeedWindow> windows = new ConcurrentHashMap<>();
+  private final Queue<FeedWindow> owners = new ArrayDeque<>(); // of each record, oldest first; guarded by this
+  private long bytes; // guarded by this, as the next two
+  private long writtenBytes;
+  private long refreshedBytes; // what was written at the last refresh
+
+  /**
+   * Creates a node's windows.
+   *
+   * @param capacityBytes 0 keeps no history
+   * @param onWake takes polls that have stopped waiting; called on threads that apply entries, so it must be quick
+   */
+  FeedWindows(long capacityBytes, Consumer<List<OpenPoll>> onWake) {
+    this.capacityBytes = capacityBytes;
+    this.onWake = onWake;
+  }
+
+  /**
+   * Opens the window of a store, without a history.
+   *
+   * @param revision the store's
+   * @param arc returns the partitions that the shard holds, or null, on any thread
+   */
+  public FeedWindow open(ShardId shard, long revision, Supplier<Arc> arc) {
+    FeedWindow window = new FeedWindow(this, shard, revision, arc);
+    windows.put(shard, window);
+    return window;
+  }
+
+  void remove(ShardId shard, FeedWindow window) {
+    windows.remove(shard, window);
+  }
+
+  /** Returns a shard's window, or null when this node has no open store of the shard. */
+  FeedWindow find(ShardId shard) {
+    return windows.get(shard);
+  }
+
+  boolean keepsHistory() {
+    return capacityBytes > 0;
+  }
+
+  void wake(List<OpenPoll> polls) {
+    if (!polls.isEmpty()) {
+      onWake.accept(polls);
+    }
+  }
+
+  /** Counts a window's new record, and evicts what does not fit any more. */
+  void added(FeedWindow window, long recordBytes) {
+    synchronized (this) {
+      owners.add(window);
+      bytes += recordBytes;
+      writtenBytes += recordBytes;
+      while (bytes > capacityBytes && owners.size() > 1) {
+        bytes -= owners.remove().evictOldest();
+      }
+      if (writtenBytes - refreshedBytes < capacityBytes / REFRESHES) {
+        return;
+      }
+      refreshedBytes = writtenBytes;
+    }
+    windows.values().forEach(FeedWindow::releaseOutdated);
+  }
+
+  synchronized void evictAll(FeedWindow window) {
+    long freed = window.evictAll();
+    if (freed > 0) {
+      bytes -= freed;
+      owners.removeIf(owner -> owner == window);
+    }
+  }
+
+  /** See {@link FeedWindow#releaseDue}. */
+  void releaseDue() {
+    windows.values().forEach(FeedWindow::releaseDue);
+  }
+
+  long capacityBytes() {
+    return capacityBytes;
+  }
+
+  synchronized long bytes() {
+    return bytes;
+  }
+
+  /** Returns the bytes of all records since the start. */
+  synchronized long writtenBytes() {
+    return writtenBytes;
+  }
+}

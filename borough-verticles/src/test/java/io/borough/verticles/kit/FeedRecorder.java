@@ -1,0 +1,124 @@
+package io.borough.verticles.kit;
+
+import static io.borough.testing.Futures.await;
+
+import io.borough.Borough;
+import io.borough.Change;
+import io.borough.Change.Kind;
+import io.borough.ChangeCursor;
+import io.borough.ChangeStream;
+import io.borough.Entry;
+import io.borough.ScanOptions;
+import io.borough.error.ErrorCode;
+import io.borough.testing.Futures;
+import io.vertx.core.Promise;
+import io.vertx.core.buffer.Buffer;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import org.awaitility.Awaitility;
+
+/** Reads a feed, and keeps each item with the cursor that the feed had in its handler. Thread: the test's. */
+public final class FeedRecorder implements AutoCloseable {
+  private final ChangeStream feed;
+  private final List<Item> items = new ArrayList<>(); // guarded by itself
+  private final Promise<Void> failed = Promise.promise();
+
+  /** A change or a mark, and the cursor after it. */
+  public record Item(Change change, ChangeCursor cursor) {}
+
+  /** Sets the handlers of a feed. */
+  public FeedRecorder(ChangeStream feed) {
+    this.feed = feed;
+    feed.exceptionHandler(failed::fail).handler(change -> {
+      synchronized (items) {
+        items.add(new Item(change, feed.cursor()));
+      }
+    });
+  }
+
+  /** Sets the handlers of a feed, and waits until the feed has started. */
+  public static FeedRecorder started(ChangeStream feed) {
+    FeedRecorder recorder = new FeedRecorder(feed);
+    await(feed.started());
+    return recorder;
+  }
+
+  public ChangeStream feed() {
+    return feed;
+  }
+
+  public List<Item> items() {
+    synchronized (items) {
+      return List.copyOf(items);
+    }
+  }
+
+  public List<Change> changes() {
+    return items().stream().map(Item::change).toList();
+  }
+
+  public List<Kind> kinds() {
+    return changes().stream().map(Change::kind).toList();
+  }
+
+  /** Waits until a condition holds. Fails at once when the feed does. */
+  public FeedRecorder until(Predicate<FeedRecorder> condition) {
+    Awaitility.await().pollInSameThread().pollInterval(5, TimeUnit.MILLISECONDS).atMost(60, TimeUnit.SECONDS)
+        .until(() -> condition.test(this) || failed.future().failed());
+    if (failed.future().failed()) {
+      throw new AssertionError("the feed has failed", failed.future().cause());
+    }
+    return this;
+  }
+
+  /** Waits for the last change of a write. */
+  public FeedRecorder untilWrite(String partition, long revision) {
+    return until(read -> read.items().stream().anyMatch(item -> item.cursor().includes(partition, revision)));
+  }
+
+  /** Waits until the feed fails. */
+  public ErrorCode failure() {
+    return Futures.failureCode(failed.future(), Duration.ofSeconds(60));
+  }
+
+  /** Returns the entries that result from applying changes to none, by partition and key. */
+  public static Map<String, Map<Buffer, Entry>> replay(List<Change> changes) {
+    Map<String, Map<Buffer, Entry>> partitions = new HashMap<>();
+    for (Change change : changes) {
+      Map<Buffer, Entry> entries = partitions.computeIfAbsent(change.partition(), name -> new HashMap<>());
+      switch (change.kind()) {
+        case PUT -> entries.put(
+            change.key(), new Entry(change.key(), change.value(), change.revision(), change.expiresAt()));
+        case DELETE, EXPIRED -> entries.remove(change.key());
+        case CLEAR -> entries.keySet().removeIf(change.range()::contains);
+        case DROPPED -> entries.clear();
+        case SNAPSHOT_BEGIN -> partitions.clear();
+        default -> { }
+      }
+    }
+    partitions.values().removeIf(Map::isEmpty);
+    return partitions;
+  }
+
+  /** Returns the entries of the partitions with a prefix, as {@link #replay} does. */
+  public static Map<String, Map<Buffer, Entry>> scan(Borough node, String prefix) {
+    Map<String, Map<Buffer, Entry>> partitions = new HashMap<>();
+    for (String name : await(node.partitions(prefix).collect(Collectors.toList()))) {
+      partitions.put(name, await(node.partition(name).scan(new ScanOptions())
+          .collect(Collectors.toMap(Entry::key, entry -> entry))));
+    }
+    partitions.values().removeIf(Map::isEmpty);
+    return partitions;
+  }
+
+  @Override
+  public void close() {
+    await(feed.close());
+  }
+}

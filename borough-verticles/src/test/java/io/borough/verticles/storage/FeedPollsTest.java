@@ -1,0 +1,163 @@
+package io.borough.verticles.storage;
+
+import static io.borough.testing.Futures.await;
+import static io.borough.testing.Futures.failureCode;
+import static io.borough.verticles.storage.StoreFixture.bytes;
+import static io.borough.verticles.storage.StoreFixture.put;
+import static io.borough.verticles.storage.StoreFixture.putFor;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.tuple;
+
+import io.borough.Change;
+import io.borough.Change.Kind;
+import io.borough.KeyRange;
+import io.borough.error.ErrorCode;
+import io.borough.impl.async.Ticker;
+import io.borough.impl.command.Command;
+import io.borough.impl.command.Command.Mutation;
+import io.borough.impl.command.CommandBatch;
+import io.borough.impl.command.CommandResult;
+import io.borough.impl.command.LogEntry;
+import io.borough.impl.command.WriteId;
+import io.borough.impl.memory.MemoryPlan;
+import io.borough.impl.message.ChangeReader;
+import io.borough.impl.message.FeedMessages.FeedPage;
+import io.borough.impl.message.FeedMessages.FeedPoll;
+import io.borough.impl.message.FeedMessages.FeedScope;
+import io.borough.impl.topology.Arc;
+import io.borough.impl.topology.FeatureLevel;
+import io.borough.impl.topology.ShardId;
+import io.borough.impl.transport.Inbound;
+import io.borough.options.FeedOptions;
+import io.borough.testing.UnitTest;
+import io.borough.verticles.statemachine.ShardStore;
+import io.borough.verticles.storage.DirectMessenger.Asked;
+import io.borough.verticles.storage.feed.FeedServer;
+import io.borough.verticles.storage.feed.FeedWindow;
+import io.vertx.core.Future;
+import io.vertx.core.buffer.Buffer;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.UUID;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** What a store records for feeds, and how its node answers polls from that. */
+@UnitTest
+class FeedPollsTest extends OpenStore {
+  private static final FeedScope ALL = new FeedScope(SHARD, 0, -1, "", true, Buffer.buffer(), null, true);
+
+  @BeforeEach
+  @Override
+  void open() {
+    stores = new RocksStores(StoreFixture.options(), new FeedOptions(), Ticker.SYSTEM);
+    stores.open(SHARD, root.resolve("shard"), null);
+    store = stores.find(SHARD);
+  }
+
+  @SuppressWarnings("unchecked") // the message is a poll
+  private static Future<FeedPage> ask(FeedServer server, FeedPoll poll) {
+    Asked asked = new Asked(poll, 30_000);
+    server.poll((Inbound<FeedPoll>) (Inbound<?>) asked);
+    return asked.answer().map(FeedPage.class::cast);
+  }
+
+  private Future<FeedPage> poll(long after, int waitMs) {
+    return ask(stores.feeds(), new FeedPoll(ALL, after, waitMs, 1 << 16, true, false));
+  }
+
+  private static List<Change> changes(Future<FeedPage> page) {
+    List<Change> changes = new ArrayList<>();
+    new ChangeReader(await(page).changes(), KeyRange.all()).forEachRemaining(changes::add);
+    return changes;
+  }
+
+  @Test
+  void aRepeatedWriteIsRecordedOnce() {
+    UUID session = new UUID(1, 2);
+    byte[] command = put("p", "k", "v").toBytes();
+    apply(StoreFixture.entry(0, List.of(new CommandBatch.Item(WriteId.registering(session), command))));
+    byte[] entry = StoreFixture.entry(0, List.of(new CommandBatch.Item(new WriteId(session, 1, 1), command)));
+    assertThat(apply(entry)).isEqualTo(apply(entry)).extracting(CommandResult::status)
+        .containsExactly(CommandResult.Status.APPLIED);
+    assertThat(changes(poll(0, 0))).hasSize(1);
+  }
+
+  @Test
+  void oneExpiryIsOneWriteWithTheKeysAndLeasesOfSeveralPartitions() {
+    apply(100, putFor(1, "p", "k", "v"), putFor(1, "p", "kept", "v"), put("p", "kept", "for ever"),
+        Command.of("q", new Mutation.PutLease(bytes("blob"), bytes(""), 2)));
+    apply(LogEntry.expire(FeatureLevel.NEWEST, 200, 10));
+    assertThat(changes(poll(4, 0)))
+        .extracting(Change::kind, Change::partition, Change::key, Change::range, Change::revision, Change::last)
+        .containsExactly(tuple(Kind.EXPIRED, "p", bytes("k"), null, 5L, false),
+            tuple(Kind.CLEAR, "q", null, KeyRange.all().gte(bytes("blob")).lt(bytes("bloc")), 5L, true));
+  }
+
+  @Test
+  void anImportedEntryWhoseTimeHasPassedIsAnExpiry() {
+    apply(100, new Command.Builder("p").add(new Mutation.PutUntil(bytes("late"), bytes("v"), 100, false))
+        .add(new Mutation.PutUntil(bytes("kept"), bytes("v"), 101, false)).build());
+    assertThat(changes(poll(0, 0))).extracting(Change::kind, Change::expiresAt)
+        .containsExactly(tuple(Kind.EXPIRED, null), tuple(Kind.PUT, Instant.ofEpochMilli(101)));
+  }
+
+  @Test
+  void aPageHasWholeWritesAndExceedsItsSizeOnlyWhenThePollAllowsIt() {
+    Command batch = put("p", "a", "v".repeat(100)).withLast(List.of(new Mutation.Delete(bytes("b"))));
+    apply(0, batch, batch);
+    FeedPage refused = await(ask(stores.feeds(), new FeedPoll(ALL, 0, 0, 140, false, false)));
+    assertThat(refused).isEqualTo(new FeedPage(Buffer.buffer(), 0, 2));
+
+    Future<FeedPage> first = ask(stores.feeds(), new FeedPoll(ALL, 0, 0, 140, true, false));
+    assertThat(changes(first)).extracting(Change::revision).containsExactly(1L, 1L);
+    assertThat(first.result().revision()).isEqualTo(1);
+    assertThat(changes(poll(1, 0))).extracting(Change::revision).containsExactly(2L, 2L);
+  }
+
+  @Test
+  void aReplicaThatIsBehindThePollWaits() {
+    Future<FeedPage> page = poll(1, 10_000);
+    apply(0, put("p", "known", "v"));
+    apply(0, put("p", "new", "v"));
+    assertThat(changes(page)).extracting(Change::key).containsExactly(bytes("new"));
+  }
+
+  @Test
+  void anInstalledSnapshotAndALeapLeaveNoHistory() {
+    ShardStore leader = stores.open(ShardId.of(2), root.resolve("leader"), null);
+    leader.apply(1, 5, StoreFixture.entry(put("p", "a", "v"), put("p", "b", "v")));
+    leader.checkpoint(root.resolve("snapshot"));
+    apply(0, put("p", "a", "v"));
+    Future<FeedPage> waiting = poll(1, 10_000);
+
+    store.install(root.resolve("snapshot"));
+    assertThat(failureCode(waiting)).isEqualTo(ErrorCode.COMPACTED);
+    assertThat(changes(poll(2, 0))).isEmpty();
+    store.leap(1_000);
+    assertThat(failureCode(poll(2, 0))).isEqualTo(ErrorCode.COMPACTED);
+  }
+
+  @Test
+  void aShardWithAnotherArcThanTheFeedExpectsSkipsNothing() {
+    apply(LogEntry.setArc(FeatureLevel.NEWEST, 0, new Arc(0, -1, 1, List.of(), List.of("hot"))));
+    assertThat(failureCode(poll(0, 0))).isEqualTo(ErrorCode.COMPACTED);
+  }
+
+  @Test
+  void waitingPollsAreBoundedAndLeaveCapacityForOthers() {
+    FeedServer small = new FeedServer(new FeedOptions(), new MemoryPlan(8 * 32 * 1_024));
+    FeedWindow window = small.windows().open(SHARD, 0, () -> null);
+    FeedPoll waits = new FeedPoll(ALL, 0, 10_000, 100, true, false);
+    List<Future<FeedPage>> waiting = IntStream.range(0, 7).mapToObj(i -> ask(small, waits)).toList();
+
+    assertThat(failureCode(ask(small, waits))).isEqualTo(ErrorCode.OVERLOADED);
+    assertThat(changes(ask(small, new FeedPoll(ALL, 0, 0, 100, true, false)))).isEmpty();
+    window.close();
+    assertThat(waiting).allMatch(poll -> failureCode(poll) == ErrorCode.NOT_LEADER);
+    assertThat(small.hasOpenPolls()).isFalse();
+    small.close();
+  }
+}

@@ -1,0 +1,49 @@
+package io.borough;
+
+import io.vertx.core.Future;
+import io.vertx.core.Handler;
+import io.vertx.core.streams.ReadStream;
+
+/**
+ * A {@link ChangeStream} whose keys and values are decoded by codecs.
+ *
+ * <p>Made by {@link TypedPartition#changes}. It behaves as a {@link ChangeStream} does. When a codec cannot decode a
+ * change, the stream fails with {@code INVALID_ARGUMENT}, and its cursor stays before that change's write.
+ *
+ * @param <K> the type of keys
+ * @param <V> the type of values
+ */
+public interface TypedChangeStream<K, V> extends ReadStream<TypedChange<K, V>> {
+  @Override
+  TypedChangeStream<K, V> exceptionHandler(Handler<Throwable> handler);
+
+  /** Sets the handler of the changes. To remove that of a feed that is not paused closes the feed, as a pipe does. */
+  @Override
+  TypedChangeStream<K, V> handler(Handler<TypedChange<K, V>> handler);
+
+  @Override
+  TypedChangeStream<K, V> pause();
+
+  @Override
+  TypedChangeStream<K, V> resume();
+
+  @Override
+  TypedChangeStream<K, V> fetch(long amount);
+
+  /** Sets a handler that is never called, because a feed has no end. */
+  @Override
+  TypedChangeStream<K, V> endHandler(Handler<Void> endHandler);
+
+  /** {@return the position, as {@link ChangeStream#cursor()} does} */
+  ChangeCursor cursor();
+
+  /** {@return when the position is fixed, as {@link ChangeStream#started()} does} */
+  Future<Void> started();
+
+  /**
+   * Ends the feed, as {@link ChangeStream#close()} does.
+   *
+   * @return completes on the caller's context; never fails
+   */
+  Future<Void> close();
+}

@@ -1,0 +1,55 @@
+package io.borough.impl.client.feed;
+
+import io.borough.ChangeOptions;
+import io.borough.error.BoroughException;
+import io.borough.error.ErrorCode;
+import io.borough.impl.client.request.SizeLimits;
+import io.borough.impl.message.FeedMessages.FeedScope;
+import io.borough.impl.topology.PartitionHash;
+import io.borough.impl.topology.Ring;
+import io.borough.impl.topology.ShardId;
+import io.vertx.core.buffer.Buffer;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * What an application has asked for.
+ *
+ * @param name of the partition, or the beginning of the partitions' names
+ * @param options a copy that nobody changes
+ */
+public record FeedRequest(String name, boolean byPrefix, ChangeOptions options) {
+  /** Checks the arguments of a feed, and throws when one is invalid. */
+  public static FeedRequest checked(String name, boolean byPrefix, ChangeOptions options, SizeLimits limits) {
+    if (name == null || options == null) {
+      throw ErrorCode.INVALID_ARGUMENT.failure(name == null ? "the prefix is null" : "the options are null");
+    }
+    try {
+      if (!name.isEmpty()) {
+        SizeLimits.name(name);
+      }
+    } catch (IllegalArgumentException e) {
+      throw ErrorCode.NAME_INVALID.failure("no partition has the prefix: " + e.getMessage());
+    }
+    BoroughException bad = limits.ofRange(options.getRange());
+    if (bad != null) {
+      throw bad;
+    }
+    return new FeedRequest(name, byPrefix, new ChangeOptions(options));
+  }
+
+  /** Returns what the feed reads from each of its shards, in the order of their arcs. */
+  List<FeedScope> scopes(Ring ring) {
+    Buffer from = options.getRange().startInclusive();
+    Buffer to = options.getRange().endExclusive();
+    List<FeedScope> scopes = new ArrayList<>();
+    long first = byPrefix ? 0 : PartitionHash.of(name);
+    do {
+      ShardId shard = ring.shardAt(first).shard();
+      long last = byPrefix ? ring.arcOf(shard).last() : first;
+      scopes.add(new FeedScope(shard, first, last, name, byPrefix, from, to, options.isValues()));
+      first = last + 1;
+    } while (byPrefix && first != 0); // the circle ends at -1
+    return scopes;
+  }
+}

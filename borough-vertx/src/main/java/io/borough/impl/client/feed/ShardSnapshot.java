@@ -1,0 +1,138 @@
+package io.borough.impl.client.feed;
+
+import io.borough.Change;
+import io.borough.Page;
+import io.borough.error.BoroughException;
+import io.borough.error.ErrorCode;
+import io.borough.error.Failures;
+import io.borough.impl.client.scan.ScanPages;
+import io.borough.impl.message.FeedMessages.FeedScope;
+import io.borough.impl.message.FeedMessages.FeedSnapshotOpen;
+import io.borough.impl.message.StorageMessages.ScanClose;
+import io.borough.impl.message.StorageMessages.ScanEntry;
+import io.borough.impl.message.StorageMessages.ScanNext;
+import io.borough.impl.message.StorageMessages.ScanPage;
+import io.borough.impl.topology.BusId;
+import io.vertx.core.Context;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.LongConsumer;
+
+/**
+ * Reads a feed's entries in one shard from one snapshot, on the node that led the shard when the scan began. Fails the
+ * feed with {@code SCAN_EXPIRED} when the snapshot is lost. Thread: the feed's context.
+ */
+final class ShardSnapshot extends ShardSource {
+  /** How many shards of a feed are scanned at once: each scan holds a page here, and a snapshot on its node. */
+  static final int OPEN_SCANS = 4;
+
+  /** A page may pass over millions of deleted entries, and a time-out would begin the whole snapshot again. */
+  private static final long PAGE_TIMEOUT_MS = 60_000;
+
+  private final Permits scans;
+  private final LongConsumer onEnd;
+  private BusId holder; // null unless the scan is open
+  private long scanId;
+  private long revision;
+  private String partition; // of the next entries
+
+  /**
+   * Creates a scan that has not begun.
+   *
+   * @param scans shared by the feed's scans
+   * @param onEnd takes the snapshot's revision when every entry was delivered
+   */
+  ShardSnapshot(Feeds node, Context context, Sink sink, FeedScope scope, int arc, Permits scans, LongConsumer onEnd) {
+    super(node, context, sink, scope, arc);
+    this.scans = scans;
+    this.onEnd = onEnd;
+  }
+
+  void begin() {
+    scans.acquire(this::open);
+  }
+
+  private void open() {
+    if (isStopped()) {
+      return;
+    }
+    node.<ScanPage>askLeader(scope, new FeedSnapshotOpen(scope)).onComplete(answer -> {
+      if (answer.succeeded()) {
+        opened(answer.result().busId(), answer.result().reply());
+      } else if (!isStopped()) {
+        scans.release(); // an unavailable shard must not hold up the others
+        retry(Failures.of(answer.cause()), this::begin);
+      }
+    });
+  }
+
+  private void opened(BusId busId, ScanPage first) {
+    holder = busId;
+    scanId = first.scanId();
+    revision = first.entries().get(0).revision();
+    if (isStopped()) {
+      release();
+    } else {
+      next();
+    }
+  }
+
+  private void next() {
+    if (isStopped()) {
+      return;
+    }
+    node.messenger().<ScanPage>request(holder, new ScanNext(scanId, null), PAGE_TIMEOUT_MS).onComplete(answer -> {
+      if (isStopped()) {
+        return;
+      }
+      if (answer.succeeded()) {
+        take(answer.result());
+      } else {
+        failed(Failures.of(answer.cause()));
+      }
+    });
+  }
+
+  private void failed(BoroughException failure) {
+    if (failure.code() == ErrorCode.OVERLOADED) { // refused before the page was read, so the scan is where it was
+      retry(failure, this::next);
+    } else {
+      sink.fail(ErrorCode.SCAN_EXPIRED.failure("the snapshot of shard " + scope.shard() + " is lost", failure));
+    }
+  }
+
+  private void take(ScanPage page) {
+    succeeded();
+    List<Change> entries = new ArrayList<>(page.entries().size());
+    for (ScanEntry item : page.entries()) {
+      if (item.key() == null) {
+        partition = item.value().toString();
+      } else {
+        entries.add(new Change(Change.Kind.PUT, partition, item.key(), item.value(), null, item.revision(), null,
+            ScanPages.instant(item.expiresMs()), null, true));
+      }
+    }
+    if (page.last()) {
+      holder = null; // the node has closed the scan
+    }
+    sink.add(new Page(arc, entries.iterator(), revision, true, page.last() ? this::end : this::next));
+  }
+
+  private void end() {
+    scans.release();
+    onEnd.accept(revision);
+  }
+
+  @Override
+  void stop() {
+    super.stop();
+    release();
+  }
+
+  private void release() {
+    if (holder != null) {
+      node.messenger().send(holder, new ScanClose(scanId));
+      holder = null;
+    }
+  }
+}

@@ -1,0 +1,111 @@
+package io.borough.impl.client.feed;
+
+import io.borough.Change;
+import io.borough.error.BoroughException;
+import io.borough.error.RejectedException;
+import io.borough.impl.async.Backoff;
+import io.borough.impl.async.Contexts;
+import io.borough.impl.message.FeedMessages.FeedScope;
+import io.borough.impl.text.EscapingLog;
+import io.borough.impl.text.LogLimiter;
+import io.vertx.core.Context;
+import java.time.Duration;
+import java.util.Iterator;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ThreadLocalRandom;
+
+/** The part of a feed that reads from one shard, one page at a time. Thread: the feed's context. */
+abstract class ShardSource {
+  /** Each pause is random, up to this delay, because the feeds of a node that dies fail together. */
+  private static final Backoff BACKOFF = new Backoff(10, 1_000);
+
+  private static final int LOGGED_FAILURES = 30; // after a quarter of a minute or more
+  private static final LogLimiter LIMITER = new LogLimiter(1, Duration.ofSeconds(10)); // thousands may wait
+  private static final EscapingLog LOG = new EscapingLog(ShardSource.class);
+
+  final Feeds node;
+  final Sink sink;
+  final FeedScope scope;
+  final int arc;
+  private final Context context;
+  private int failures; // in a row
+  private boolean stopped;
+
+  /**
+   * Changes or entries of one shard.
+   *
+   * @param revision the shard's position when all are delivered
+   * @param ofSnapshot whether the changes are entries of a snapshot, whose revisions are no positions
+   * @param delivered called when all are delivered
+   */
+  record Page(int arc, Iterator<Change> changes, long revision, boolean ofSnapshot, Runnable delivered) {}
+
+  /** Takes what the sources of a feed have read. */
+  interface Sink {
+    /** Takes a page, which may be empty. A source has one page at a time. */
+    void add(Page page);
+
+    /** Notes that a replica has served the arc's position. The page follows. */
+    void served(int arc, boolean caughtUp);
+
+    /** Notes that a call has failed and is repeated. */
+    void stalled(int arc);
+
+    /** Ends all sources of the feed. */
+    void fail(BoroughException failure);
+  }
+
+  /**
+   * Creates a source that has not begun.
+   *
+   * @param arc the shard's place among those of the feed
+   */
+  ShardSource(Feeds node, Context context, Sink sink, FeedScope scope, int arc) {
+    this.node = node;
+    this.context = context;
+    this.sink = sink;
+    this.scope = scope;
+    this.arc = arc;
+  }
+
+  /** Ends the source: it sends nothing more, and ignores replies. */
+  void stop() {
+    stopped = true;
+  }
+
+  final boolean isStopped() {
+    return stopped;
+  }
+
+  /** Resets the back-off. */
+  final void succeeded() {
+    failures = 0;
+  }
+
+  /** Runs a task after a back-off, or fails the feed when the failure says that no attempt can succeed. */
+  final void retry(BoroughException failure, Runnable task) {
+    if (failure instanceof RejectedException) {
+      sink.fail(failure);
+      return;
+    }
+    if (failures == LOGGED_FAILURES && LIMITER.allows()) {
+      LOG.warn("A feed has failed " + LOGGED_FAILURES + " times in a row to read shard " + scope.shard()
+          + ", and keeps trying: " + failure);
+    }
+    sink.stalled(arc);
+    after(context, 1 + ThreadLocalRandom.current().nextLong(BACKOFF.delayMs(failures++)), () -> {
+      if (!stopped) {
+        task.run();
+      }
+    });
+  }
+
+  /** Runs a task on a context after a delay, unless the context ends first. */
+  static void after(Context context, long delayMs, Runnable task) {
+    try {
+      Contexts.setTimer(context, delayMs, timer -> task.run());
+    } catch (RejectedExecutionException e) {
+      return; // the Vert.x was closed, and no handler can be called any more
+    }
+  }
+}
