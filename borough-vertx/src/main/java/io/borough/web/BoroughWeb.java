@@ -2,24 +2,17 @@ package io.borough.web;
 
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
+import io.borough.impl.http.ErrorResponse;
 import io.borough.impl.text.EscapingLog;
 import io.vertx.core.Handler;
-import io.vertx.core.buffer.Buffer;
-import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpServerResponse;
 import io.vertx.ext.web.RoutingContext;
-import java.util.List;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
 
 /** Handlers for the router of an application. Needs vertx-web. */
 public final class BoroughWeb {
   private static final EscapingLog LOG = new EscapingLog(BoroughWeb.class);
-
-  /** The headers that describe the body that a route had meant to send. */
-  private static final List<CharSequence> OF_THE_BODY = List.of(HttpHeaders.CONTENT_ENCODING, HttpHeaders.CONTENT_RANGE,
-      HttpHeaders.CONTENT_DISPOSITION, HttpHeaders.TRANSFER_ENCODING, HttpHeaders.ETAG, HttpHeaders.LAST_MODIFIED,
-      HttpHeaders.CACHE_CONTROL, HttpHeaders.EXPIRES);
 
   private BoroughWeb() {}
 
@@ -57,13 +50,7 @@ public final class BoroughWeb {
       response.reset();
       return;
     }
-    Buffer body = failure.toJson().toBuffer();
-    OF_THE_BODY.forEach(response.headers()::remove);
-    failure.httpHeaders().forEach(response::putHeader);
-    response.setStatusCode(failure.httpStatus())
-        .putHeader(HttpHeaders.CONTENT_TYPE, "application/json")
-        .putHeader(HttpHeaders.CONTENT_LENGTH, Integer.toString(body.length()))
-        .end(body);
+    ErrorResponse.send(response, failure);
   }
 
   private static Throwable unwrapped(Throwable failure) {

@@ -10,6 +10,8 @@ import io.vertx.core.Vertx;
 import java.net.InetAddress;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
 
 /**
  * Finds the grant for the credentials of a request: a token of {@code security.httpToken} or of the tokens file, a JSON
@@ -28,6 +30,7 @@ public final class AccessControl {
   private final boolean open;
   private final FollowedFile file; // null for none
   private final WebTokens webTokens; // null for none
+  private final AtomicLong fileVersion = new AtomicLong();
   private volatile Tokens tokens;
 
   /**
@@ -41,7 +44,10 @@ public final class AccessControl {
     Tokens fixed = Tokens.of(security.getHttpToken());
     tokens = fixed;
     file = security.getTokensPath().isEmpty() ? null : new FollowedFile("security.tokensPath",
-        security.getTokensPath(), content -> tokens = fixed.with(TextFiles.decode(content)));
+        security.getTokensPath(), content -> {
+          tokens = fixed.with(TextFiles.decode(content));
+          fileVersion.incrementAndGet();
+        });
     webTokens = security.getJwtKeys().isEmpty() ? null : new WebTokens(vertx, security, ticker);
     open = fixed.isEmpty() && file == null && webTokens == null && !certificates;
   }
@@ -119,6 +125,18 @@ public final class AccessControl {
     Grant grant = tokens.ofToken(token);
     return grant == null && webTokens != null && WebTokens.isOne(token) ? webTokens.grantOf(token)
         : Future.succeededFuture(grant);
+  }
+
+  /** Returns a number that grows after each change of the tokens or the keys. */
+  long version() {
+    return fileVersion.get() + (webTokens == null ? 0 : webTokens.keysVersion());
+  }
+
+  /** Returns a test of whether the token of an accepted {@code Authorization}, or of null, has expired. */
+  BooleanSupplier expiryOf(String authorization) {
+    String token = open || authorization == null ? null : authorization.substring(BEARER.length()).trim();
+    return token != null && webTokens != null && tokens.ofToken(token) == null && WebTokens.isOne(token)
+        ? WebTokens.expiryOf(token) : () -> false;
   }
 
   private Grant grantOf(CertificateIdentity certificate) {

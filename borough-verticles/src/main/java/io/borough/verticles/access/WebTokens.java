@@ -23,6 +23,8 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 
 /**
@@ -58,6 +60,7 @@ final class WebTokens {
     }
   };
   private final Map<Question, Future<Grant>> checks = new HashMap<>(); // under way; of the event loop
+  private final AtomicLong keysVersion = new AtomicLong();
   private volatile Keys keys; // null until they were fetched for the first time
   private int waiting; // for the provider; of the event loop
 
@@ -112,6 +115,7 @@ final class WebTokens {
     JWTAuth next = JWTAuth.create(vertx, options);
     Grant.that(next.authenticate(new TokenCredentials(unsigned())).failed(), "it has no key that can check signatures");
     keys = new Keys(next, ids);
+    keysVersion.incrementAndGet();
   }
 
   /** Returns a token that nobody has signed. Vert.x accepts such tokens when it has no key that it can use. */
@@ -132,6 +136,22 @@ final class WebTokens {
   /** Asks the provider, if there is one and that is due. Completes as {@link KeyProvider#refresh} does. */
   Future<Void> refresh() {
     return provider == null ? Future.succeededFuture() : provider.refresh();
+  }
+
+  /** Returns a number that grows after each change of the keys. */
+  long keysVersion() {
+    return keysVersion.get();
+  }
+
+  /** Returns a test of whether a token, whose signature was checked, has expired. */
+  static BooleanSupplier expiryOf(String token) {
+    try {
+      JsonObject claims = new JsonObject(Buffer.buffer(Base64.getUrlDecoder().decode(token.split("\\.", -1)[1])));
+      long untilSeconds = claims.getLong("exp", 0L) + LEEWAY_S;
+      return () -> untilSeconds <= System.currentTimeMillis() / 1_000;
+    } catch (IllegalArgumentException | DecodeException | ClassCastException e) {
+      return () -> true; // a token whose expiry cannot be read must not last for ever
+    }
   }
 
   boolean hasKeys() {

@@ -4,6 +4,7 @@ import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.error.Failures;
 import io.borough.impl.client.request.SizeLimits;
+import io.borough.impl.http.FeedResponse;
 import io.borough.impl.memory.ByteBudget;
 import io.borough.impl.memory.MemoryPlan;
 import io.borough.impl.security.NodeCertificates;
@@ -11,6 +12,7 @@ import io.borough.options.BoroughOptions;
 import io.borough.options.RequestOptions;
 import io.borough.verticles.access.AccessControl;
 import io.borough.verticles.access.AuditLog;
+import io.borough.verticles.access.LastingGrant;
 import io.borough.verticles.gateway.exchange.ConnectionTracker;
 import io.borough.verticles.gateway.exchange.GatewayMetrics;
 import io.borough.verticles.gateway.exchange.OpenExchanges;
@@ -22,6 +24,7 @@ import io.borough.verticles.gateway.route.BatchRoute;
 import io.borough.verticles.gateway.route.BlobRoutes;
 import io.borough.verticles.gateway.route.EntryRoutes;
 import io.borough.verticles.gateway.route.ExportRoutes;
+import io.borough.verticles.gateway.route.FeedRoutes;
 import io.borough.verticles.gateway.route.GatewayNode;
 import io.borough.verticles.gateway.route.HealthProbes;
 import io.borough.verticles.gateway.route.ListRoutes;
@@ -35,6 +38,7 @@ import io.borough.verticles.gateway.syntax.JsonArrayReader;
 import io.borough.verticles.io.SystemErrors;
 import io.vertx.core.Future;
 import io.vertx.core.VerticleBase;
+import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpServer;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -49,6 +53,8 @@ public final class GatewayVerticle extends VerticleBase {
   /** 4,096: with more open requests a node is overloaded, not slow. */
   private static final int MAX_REQUESTS = 4_096;
 
+  /** Half of the open requests: feeds last, and must leave capacity for other requests. */
+  private static final int MAX_FEEDS = MAX_REQUESTS / 2;
   /** 8,192, or a quarter of the files that this process may open. */
   private static final int MAX_CONNECTIONS = 8_192;
 
@@ -71,6 +77,7 @@ public final class GatewayVerticle extends VerticleBase {
   private GatewayMetrics metrics;
   private HttpServer server;
   private OpenExchanges exchanges;
+  private FeedRoutes feeds;
   private volatile List<String> routes = List.of();
   private volatile HealthProbes probes;
   private boolean reloading;
@@ -136,6 +143,7 @@ public final class GatewayVerticle extends VerticleBase {
     vertx.setPeriodic(0, AccessControl.RELOAD_MS, tick -> access.refreshKeys());
     vertx.setPeriodic(OpenExchanges.SWEEP_MS, tick -> exchanges.sweep());
     vertx.setPeriodic(ConnectionTracker.SWEEP_MS, tick -> connections.sweep(node.ticker().nanos()));
+    vertx.setPeriodic(FeedResponse.TICK_MS, tick -> feeds.tick());
     return server.listen()
         .onSuccess(bound -> port = bound.actualPort())
         .recover(cause -> {
@@ -167,6 +175,9 @@ public final class GatewayVerticle extends VerticleBase {
     StreamMemory uploads =
         new StreamMemory(vertx, node.budget().account(MemoryPlan.HTTP_UPLOADS_SHARE), BlobRoutes.UPLOAD_BYTES,
         node.ticker());
+    feeds = new FeedRoutes(node, streams, request -> new LastingGrant(access,
+        request.getHeader(HttpHeaders.AUTHORIZATION), connections.clientOf(request.connection())), MAX_FEEDS);
+    metrics.publish("borough.http.feeds", "Open responses of change feeds", feeds, FeedRoutes::size);
     PartitionRoutes partitions = new PartitionRoutes(bodies,
         new EntryRoutes(node, bodies, reads, whole, options.getMaxValueBytes()),
         new ScanRoute(vertx, node, streams, options.getMaxValueBytes()),
@@ -176,7 +187,8 @@ public final class GatewayVerticle extends VerticleBase {
         new ListRoutes(node),
         new OutboxRoutes(node),
         new BlobRoutes(vertx, node, bodies, uploads, streams),
-        new ExportRoutes(vertx, node, bodies, uploads, streams, SizeLimits.of(options)));
+        new ExportRoutes(vertx, node, bodies, uploads, streams, SizeLimits.of(options)),
+        feeds);
     probes = new HealthProbes(node, access::hasKeys);
     OperatorRoutes operators = new OperatorRoutes(vertx, node, metrics, probes, bodies);
     routes = Stream.concat(partitions.names(), operators.names()).toList();
@@ -197,6 +209,7 @@ public final class GatewayVerticle extends VerticleBase {
   @Override
   public Future<?> stop() {
     port = -1;
+    feeds.stop();
     vertx.setTimer(ENDLESS_MS, timer -> exchanges.resetEndless()); // timers end with the verticle
     vertx.setTimer(FINISH_MS, timer -> exchanges.failStopped());
     return server.shutdown(FINISH_MS + FLUSH_MS, TimeUnit.MILLISECONDS).eventually(() -> {

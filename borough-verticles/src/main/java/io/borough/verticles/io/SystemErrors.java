@@ -6,6 +6,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
+import java.nio.channels.Pipe;
 import java.nio.channels.SocketChannel;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -18,6 +19,7 @@ import java.nio.file.StandardOpenOption;
  */
 public final class SystemErrors {
   private static final String ENGLISH_NO_SPACE = "No space left on device";
+  private static final String ENGLISH_BROKEN_PIPE = "Broken pipe";
   private static final String ENGLISH_IN_USE = "Address already in use";
 
   private static volatile String noSpace; // null until it has been learned
@@ -41,6 +43,11 @@ public final class SystemErrors {
     return says(failure, inUse) || says(failure, ENGLISH_IN_USE);
   }
 
+  /** Returns whether a failure itself, not one of its causes, says that the reader of a pipe has closed it. */
+  public static boolean isBrokenPipe(Throwable failure) {
+    return says(failure, ENGLISH_BROKEN_PIPE) || says(failure, writeToClosedPipe());
+  }
+
   private static boolean says(Throwable failure, String text) {
     return text != null && failure.getMessage() != null && failure.getMessage().contains(text);
   }
@@ -54,6 +61,24 @@ public final class SystemErrors {
       } catch (IOException e) {
         return e.getMessage();
       }
+    } catch (IOException e) {
+      return null;
+    }
+  }
+
+  /** Returns the text of a write to a pipe without a reader; null when no pipe can be opened. */
+  private static String writeToClosedPipe() {
+    try {
+      Pipe pipe = Pipe.open();
+      try (Pipe.SinkChannel sink = pipe.sink()) {
+        pipe.source().close();
+        try {
+          sink.write(ByteBuffer.allocate(1));
+        } catch (IOException e) {
+          return e.getMessage();
+        }
+      }
+      return null;
     } catch (IOException e) {
       return null;
     }

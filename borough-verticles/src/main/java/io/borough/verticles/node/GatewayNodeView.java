@@ -1,6 +1,8 @@
 package io.borough.verticles.node;
 
 import io.borough.Admin;
+import io.borough.ChangeOptions;
+import io.borough.ChangeStream;
 import io.borough.Entry;
 import io.borough.OutboxSummary;
 import io.borough.Partition;
@@ -15,6 +17,7 @@ import io.borough.impl.memory.ByteBudget;
 import io.borough.impl.message.RingMessages.LeaveRequest;
 import io.borough.impl.topology.BusId;
 import io.borough.impl.topology.NodeId;
+import io.borough.impl.topology.Ring;
 import io.borough.impl.transport.Messenger;
 import io.borough.info.NodeState;
 import io.borough.info.RingInfo;
@@ -86,6 +89,17 @@ final class GatewayNodeView implements GatewayNode {
   @Override
   public Future<List<String>> partitions(String prefix, String after, int limit, long timeoutMs) {
     return cluster.partitions(prefix, after, limit, timeoutMs);
+  }
+
+  @Override
+  public ChangeStream changes(String prefix, ChangeOptions options) {
+    return cluster.changes(prefix, options);
+  }
+
+  @Override
+  public int shards() {
+    Ring known = network.routes().ring();
+    return known == null ? 1 : Math.max(1, known.shards().size() - 1); // without the system shard
   }
 
   @Override

@@ -17,6 +17,8 @@ import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonArray;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
@@ -54,6 +56,7 @@ class HeededHeadersTest {
       read("GET", "/partitions"), read("HEAD", "/partitions"),
       read("GET", "/partitions/{p}"), read("HEAD", "/partitions/{p}"), write("DELETE", "/partitions/{p}", null, 204),
       read("GET", "/partitions/{p}/timers"), read("HEAD", "/partitions/{p}/timers"),
+      read("GET", "/partitions/{p}/changes"), read("GET", "/changes"),
       read("GET", "/outboxes"), read("HEAD", "/outboxes"),
       read("GET", "/partitions/{p}/outbox"), read("HEAD", "/partitions/{p}/outbox"),
       read("GET", "/partitions/{p}/dead-letters"), read("HEAD", "/partitions/{p}/dead-letters"),
@@ -124,7 +127,7 @@ class HeededHeadersTest {
           + "Cookie: a=b\r\nTE: trailers\r\nPrefer: respond-async\r\nPriority: u=0\r\nVia: 1.1 proxy\r\n"
           + "X-Forwarded-For: 127.0.0.2\r\nX-Forwarded-For: 127.0.0.3\r\nX-Request-Id: 7", s -> SERVED),
       new Addition("a query", s -> s.send("?dryRun=true", s.body),
-          s -> s.pattern.matches("/partitions.*|/outboxes|/backups.*") ? 400 : s.refusedIfWrites()),
+          s -> s.pattern.matches("/partitions.*|/changes|/outboxes|/backups.*") ? 400 : s.refusedIfWrites()),
       new Addition("a deadline", s -> s.send("?timeoutMs=30000", s.body), s -> SERVED),
       new Addition("a body", s -> s.send("", s.body != null ? s.body : "{\"prefix\":\"YQ==\"}"),
           s -> s.body != null ? SERVED : 400),
@@ -176,13 +179,29 @@ class HeededHeadersTest {
     }
 
     RawHttp.Answer send(String query, String content, String... headers) {
-      return RawHttp.ask(port, method, target() + query, content == null ? null : content.getBytes(UTF_8), headers);
+      byte[] bytes = content == null ? null : content.getBytes(UTF_8);
+      try (RawHttp http = new RawHttp(port)) {
+        return answer(http.request(method, target() + query, bytes, headers));
+      }
+    }
+
+    /** Returns only the head of a feed, whose body has no end. */
+    RawHttp.Answer answer(RawHttp http) {
+      if (!pattern.endsWith("/changes")) {
+        return http.read();
+      }
+      try {
+        RawHttp.Answer head = http.readHead();
+        return head.status() == 100 ? http.readHead() : head;
+      } catch (IOException e) {
+        throw new UncheckedIOException(e);
+      }
     }
 
     RawHttp.Answer sendChunked(String content) {
       try (RawHttp http = new RawHttp(port)) {
         String chunk = content.isEmpty() ? "" : Integer.toHexString(content.length()) + "\r\n" + content + "\r\n";
-        return http.request(method, target(), null, "Transfer-Encoding: chunked").send(chunk + "0\r\n\r\n").read();
+        return answer(http.request(method, target(), null, "Transfer-Encoding: chunked").send(chunk + "0\r\n\r\n"));
       }
     }
 

@@ -78,6 +78,8 @@ class RolesHttpTest {
       "GET, /partitions/p/timers, reader writer",
       "GET, /partitions/p/export, reader writer",
       "POST, /partitions/p/import, writer",
+      "GET, /partitions/p/changes, reader writer",
+      "GET, /changes, reader writer",
       "GET, /outboxes, reader writer operator",
       "GET, /partitions/p/outbox, reader writer operator",
       "GET, /partitions/p/dead-letters, reader writer operator",
@@ -109,11 +111,15 @@ class RolesHttpTest {
         assertThat(status("GET", "/partitions/" + closed + route, cartToken)).as(closed + route).isEqualTo(403);
       }
       assertThat(status("POST", "/partitions/" + closed + "/requests", cartToken)).as(closed).isEqualTo(403);
+      assertThat(status("GET", "/partitions/" + closed + "/changes", cartToken)).as(closed).isEqualTo(403);
+      assertThat(status("GET", "/changes?prefix=" + closed, cartToken)).as(closed).isEqualTo(403);
       assertThat(status("POST", "/partitions/" + closed + "/import", cartToken)).as(closed).isEqualTo(403);
     }
     assertThat(status("GET", "/partitions?prefix=cart/1", cartToken)).isEqualTo(200);
     assertThat(status("GET", "/partitions?prefix=car", cartToken)).isEqualTo(403);
     assertThat(status("GET", "/outboxes?prefix=cart/", cartToken)).isNotEqualTo(403);
+    assertThat(status("GET", "/changes?prefix=cart/", cartToken)).isNotEqualTo(403);
+    assertThat(status("GET", "/changes", cartToken)).isEqualTo(403);
     assertThat(status("GET", "/outboxes", cartToken)).isEqualTo(403);
     assertThat(Stream.of("/ring", "/metrics").map(path -> status("GET", path, cartToken))).containsOnly(200);
   }

@@ -164,6 +164,26 @@ public final class StreamMemory {
       return entryBytes <= largest || take(entryBytes);
     }
 
+    /**
+     * Reserves bytes that are in memory already, for a stream that holds nothing while its client keeps up. The stream
+     * counts as waiting for its client until it calls {@link #release}.
+     *
+     * @return false when there is no capacity, even without the streams that have stalled
+     */
+    public boolean hold(long heldBytes) {
+      if (!budget.tryReserve(heldBytes)) {
+        endStalled(ticker.nanos());
+        if (!budget.tryReserve(heldBytes)) {
+          return false;
+        }
+      }
+      bytes += heldBytes;
+      waited = now -> now - readNanos;
+      read();
+      taken.add(this);
+      return true;
+    }
+
     /** Runs a task as soon as there is capacity for an entry that does not fit. */
     public void grow(long entryBytes, Runnable task) {
       later(new Waiting(exchange, this, entryBytes, task));

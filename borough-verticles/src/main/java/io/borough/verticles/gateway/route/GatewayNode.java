@@ -1,6 +1,8 @@
 package io.borough.verticles.gateway.route;
 
 import io.borough.Admin;
+import io.borough.ChangeOptions;
+import io.borough.ChangeStream;
 import io.borough.Entry;
 import io.borough.OutboxSummary;
 import io.borough.Partition;
@@ -46,6 +48,20 @@ public interface GatewayNode {
    * @return the next names, fewer than the limit only when there are no more
    */
   Future<List<String>> partitions(String prefix, String after, int limit, long timeoutMs);
+
+  /**
+   * Opens the feed of all partitions with a prefix, like {@link io.borough.Borough#changes} does.
+   *
+   * @throws io.borough.error.RejectedException {@code UNSUPPORTED} by default
+   */
+  default ChangeStream changes(String prefix, ChangeOptions options) {
+    throw ErrorCode.UNSUPPORTED.failure("this node has no feeds");
+  }
+
+  /** Returns the number of shards with partitions; 1 when it is not known. */
+  default int shards() {
+    return 1;
+  }
 
   /**
    * Lists outboxes, like {@link io.borough.Borough#outboxes} does.

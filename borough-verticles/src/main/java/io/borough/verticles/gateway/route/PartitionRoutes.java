@@ -14,7 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** The router for paths below {@code /partitions}, and {@code /outboxes}: maps paths and methods to routes. */
+/** Maps the paths below {@code /partitions}, {@code /outboxes} and {@code /changes}, and methods, to routes. */
 public final class PartitionRoutes {
   private static final int PARTITION = 1;
   private static final int KIND = 2;
@@ -39,10 +39,12 @@ public final class PartitionRoutes {
   private final Route<Target> task;
   private final Route<Target> exports;
   private final Route<Target> imports;
+  private final Route<Target> changes;
+  private final Route<Target> allChanges;
 
   public PartitionRoutes(BodyReader bodies, EntryRoutes entries, ScanRoute scans, BatchRoute batches,
       MultiGetRoute manyReads, RequestRoute handlers, ListRoutes lists, OutboxRoutes messages, BlobRoutes blobs,
-      ExportRoutes transfers) {
+      ExportRoutes transfers, FeedRoutes feeds) {
     this.bodies = bodies;
     entry = route("/partitions/{p}/entries/{key}")
         .onGet(Permission.READ, Heeds.reading(Part.ENTITY_TAGS), entries::get)
@@ -79,6 +81,8 @@ public final class PartitionRoutes {
     exports = route("/partitions/{p}/export").on(HttpMethod.GET, Permission.READ, Heeds.reading(), transfers::export);
     imports = route("/partitions/{p}/import")
         .on(HttpMethod.POST, Permission.WRITE, Heeds.writing(Part.BODY), transfers::importBody);
+    changes = route("/partitions/{p}/changes").on(HttpMethod.GET, Permission.READ, Heeds.reading(), feeds::ofPartition);
+    allChanges = route("/changes").on(HttpMethod.GET, Permission.READ, Heeds.reading(), feeds::ofPrefix);
   }
 
   private Route<Target> route(String pattern) {
@@ -111,7 +115,7 @@ public final class PartitionRoutes {
 
   private Route<Target> routeOf(RawPath path) {
     if (path.size() == PARTITION) {
-      return path.is(0, "outboxes") ? outboxes : all;
+      return path.is(0, "outboxes") ? outboxes : path.is(0, "changes") ? allChanges : all;
     } else if (path.size() == PARTITION + 1) {
       return info;
     } else if (path.is(KIND, "outbox") && path.size() == KIND + 1) {
@@ -126,7 +130,7 @@ public final class PartitionRoutes {
     Route<Target> kind = path.is(KIND, "entries") ? range : path.is(KIND, "batch") ? batch
         : path.is(KIND, "reads") ? reads : path.is(KIND, "requests") ? requests
         : path.is(KIND, "timers") ? timers : path.is(KIND, "export") ? exports
-        : path.is(KIND, "import") ? imports : null;
+        : path.is(KIND, "import") ? imports : path.is(KIND, "changes") ? changes : null;
     if (kind != null && path.size() == KIND + 1) {
       return kind;
     }

@@ -1,5 +1,7 @@
 package io.borough.verticles.gateway.syntax;
 
+import io.borough.ChangeCursor;
+import io.borough.ChangeOptions;
 import io.borough.KeyRange;
 import io.borough.ScanOptions;
 import io.borough.error.BoroughException;
@@ -86,8 +88,12 @@ public final class QueryParameters {
   }
 
   public KeyRange range(ByteEncoding encoding) {
+    return range(encoding, "prefix");
+  }
+
+  private KeyRange range(ByteEncoding encoding, String keyPrefix) {
     return KeyRange.all().gt(bound("gt", encoding)).gte(bound("gte", encoding)).lt(bound("lt", encoding))
-        .lte(bound("lte", encoding)).withPrefix(bound("prefix", encoding));
+        .lte(bound("lte", encoding)).withPrefix(bound(keyPrefix, encoding));
   }
 
   /** Returns the range, direction, limit and fields of a scan. */
@@ -96,6 +102,19 @@ public final class QueryParameters {
     return new ScanOptions().setRange(range(encoding)).setReverse(flag("reverse", false)).setKeys(flag("keys", true))
         .setValues(flag("values", true))
         .setLimit(limit == null ? ScanOptions.DEFAULT_LIMIT : wholeNumber("limit", limit));
+  }
+
+  /**
+   * Returns where a feed begins and what it has.
+   *
+   * @param keyPrefix the name of the parameter with the beginning of the keys
+   * @throws io.borough.error.RejectedException also {@code INVALID_CURSOR}
+   */
+  public ChangeOptions changes(ByteEncoding encoding, String keyPrefix) {
+    String after = text("after");
+    return new ChangeOptions().setAfter(after == null ? null : ChangeCursor.parse(after))
+        .setSnapshot(flag("snapshot", false)).setStartOver(flag("startOver", false))
+        .setRange(range(encoding, keyPrefix)).setValues(flag("values", true)).setProgress(flag("progress", false));
   }
 
   /** Returns whether a scan ends with a line that says whether its limit has cut it. */

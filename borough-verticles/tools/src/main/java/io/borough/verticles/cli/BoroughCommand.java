@@ -81,6 +81,7 @@ public final class BoroughCommand {
         .addSubcommand(new EntryCommands.Put())
         .addSubcommand(new EntryCommands.Delete())
         .addSubcommand(new ScanCommand())
+        .addSubcommand(new WatchCommand())
         .addSubcommand(new EntryCommands.Batch())
         .addSubcommand(new ClusterCommands.Info())
         .addSubcommand(new RequestCommand())

@@ -78,7 +78,12 @@ abstract class ClientCommand implements Callable<Integer> {
 
   /** Sends a request and returns its response, which may be a failure. */
   final GatewayResponse send(GatewayClient gateway, GatewayRequest request) throws CommandException {
-    return gateway.send(request, timeoutMs == null ? RequestOptions.DEFAULT_TIMEOUT_MS : timeoutMs);
+    return gateway.send(request, timeoutMs == null ? defaultTimeoutMs() : timeoutMs);
+  }
+
+  /** Returns the deadline that the command's route has without {@code --timeout-ms}. */
+  long defaultTimeoutMs() {
+    return RequestOptions.DEFAULT_TIMEOUT_MS;
   }
 
   /** Adds the parameter {@code timeoutMs} when {@code --timeout-ms} is given. */

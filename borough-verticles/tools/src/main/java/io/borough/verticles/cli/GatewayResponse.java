@@ -5,16 +5,17 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.borough.error.ErrorCode;
 import io.vertx.core.MultiMap;
 import io.vertx.core.buffer.Buffer;
+import io.vertx.core.http.HttpClientResponse;
 import io.vertx.core.http.HttpClosedException;
 import io.vertx.core.json.DecodeException;
 import io.vertx.core.json.Json;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
-import io.vertx.core.streams.ReadStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
 
 /**
  * A response of the gateway. Its body is received while it is read.
@@ -23,7 +24,7 @@ import java.util.concurrent.LinkedBlockingQueue;
  * @param headers the HTTP headers
  * @param body can be read once; a read fails when the connection breaks before the end of the body
  */
-record GatewayResponse(int status, MultiMap headers, InputStream body) {
+record GatewayResponse(int status, MultiMap headers, BodyStream body) {
   /** 16 MiB: far more than any JSON response that is read as a whole. */
   private static final int MAX_WHOLE_BYTES = 16 * 1024 * 1024;
 
@@ -42,9 +43,14 @@ record GatewayResponse(int status, MultiMap headers, InputStream body) {
     if (decoded(text) instanceof JsonObject failure && failure.getValue("code") instanceof String code) {
       throw new CommandException(
           ErrorCode.NOT_FOUND.name().equals(code) ? ExitCodes.ABSENT : ExitCodes.FAILED,
-          code + " (" + failure.getValue("number") + "): " + failure.getValue("message"));
+          describe(failure));
     }
     throw new CommandException(ExitCodes.FAILED, "HTTP status " + status + ": " + text); // for example from a proxy
+  }
+
+  /** Returns the JSON of a failure as a line for the user. */
+  static String describe(JsonObject failure) {
+    return failure.getValue("code") + " (" + failure.getValue("number") + "): " + failure.getValue("message");
   }
 
   /** Reads the whole body. */
@@ -110,20 +116,27 @@ record GatewayResponse(int status, MultiMap headers, InputStream body) {
     private static final int BUFFERS_AHEAD = 8;
     private static final Object END = new Object();
 
-    private final ReadStream<Buffer> source;
+    private final HttpClientResponse source;
     private final BlockingQueue<Object> received = new LinkedBlockingQueue<>(); // at most BUFFERS_AHEAD and one end
     private Buffer current = Buffer.buffer();
     private int position;
+    private long maxSilenceMs = Long.MAX_VALUE;
     private Object end; // END or a Throwable, once the reader has reached it
 
     /** Takes over a stream; called on the stream's context before the stream delivers anything. */
-    BodyStream(ReadStream<Buffer> source) {
+    BodyStream(HttpClientResponse source) {
       this.source = source;
       source.pause();
       source.exceptionHandler(received::add);
       source.endHandler(ended -> received.add(END));
       source.handler(received::add);
       source.fetch(BUFFERS_AHEAD);
+    }
+
+    /** Makes a read fail, and ends the request, when nothing arrives for that long. */
+    BodyStream setMaxSilenceMs(long newMaxSilenceMs) {
+      maxSilenceMs = newMaxSilenceMs;
+      return this;
     }
 
     @Override
@@ -158,7 +171,12 @@ record GatewayResponse(int status, MultiMap headers, InputStream body) {
       while (position == current.length()) {
         if (end == null) {
           try {
-            take(received.take());
+            Object next = received.poll(maxSilenceMs, TimeUnit.MILLISECONDS);
+            if (next == null) {
+              source.request().reset(); // frees the connection
+              throw new IOException("nothing was received for " + maxSilenceMs + " ms");
+            }
+            take(next);
           } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new IOException("interrupted while reading the response", e);

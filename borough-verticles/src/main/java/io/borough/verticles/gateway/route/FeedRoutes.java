@@ -1,0 +1,151 @@
+package io.borough.verticles.gateway.route;
+
+import io.borough.ChangeOptions;
+import io.borough.ChangeStream;
+import io.borough.error.BoroughException;
+import io.borough.error.ErrorCode;
+import io.borough.impl.http.FeedResponse;
+import io.borough.verticles.access.Grant;
+import io.borough.verticles.access.LastingGrant;
+import io.borough.verticles.access.Permission;
+import io.borough.verticles.gateway.exchange.HttpExchange;
+import io.borough.verticles.gateway.flow.StreamMemory;
+import io.borough.verticles.gateway.syntax.ByteEncoding;
+import io.borough.verticles.gateway.syntax.QueryParameters;
+import io.vertx.core.Future;
+import io.vertx.core.http.HttpServerRequest;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Function;
+
+/**
+ * Serves the change feeds of a partition and of a prefix, and ends them when their credentials end or the gateway
+ * stops. Belongs to the event loop.
+ */
+public final class FeedRoutes {
+  /** What a {@link ChangeStream} reads ahead: a page for each shard, and smaller pages for many shards. */
+  private static final long PAGE_BYTES = 256 * 1_024;
+  private static final int MAX_PAGES = 24;
+
+  private final GatewayNode node;
+  private final StreamMemory rooms;
+  private final Function<HttpServerRequest, LastingGrant> grants;
+  private final int maxFeeds;
+  private final Set<OpenFeed> open = new LinkedHashSet<>(); // at most maxFeeds
+  private boolean stopped;
+
+  /**
+   * Creates the routes, whose owner calls {@link #tick} and {@link #stop}.
+   *
+   * @param grants follows the credentials of a request
+   * @param maxFeeds how many feeds may be open
+   */
+  public FeedRoutes(GatewayNode node, StreamMemory rooms, Function<HttpServerRequest, LastingGrant> grants,
+      int maxFeeds) {
+    this.node = node;
+    this.rooms = rooms;
+    this.grants = grants;
+    this.maxFeeds = maxFeeds;
+  }
+
+  void ofPartition(HttpExchange exchange, PartitionRoutes.Target target) {
+    serve(exchange, target.parameters(), "prefix", 1,
+        options -> node.partition(target.partition(), exchange.remainingMs()).changes(options));
+  }
+
+  void ofPrefix(HttpExchange exchange, PartitionRoutes.Target target) {
+    serve(exchange, target.parameters(), "keyPrefix", Math.min(MAX_PAGES, node.shards()),
+        options -> node.changes(target.partition(), options));
+  }
+
+  private void serve(HttpExchange exchange, QueryParameters parameters, String keyPrefix, int pages,
+      Function<ChangeOptions, ChangeStream> opener) {
+    ByteEncoding encoding = parameters.encoding();
+    ChangeOptions options = parameters.changes(encoding, keyPrefix);
+    parameters.end();
+    if (parameters.text("timeoutMs") == null) {
+      exchange.setTimeoutMs(FeedResponse.START_TIMEOUT_MS);
+    }
+    OpenFeed feed = new OpenFeed(exchange, encoding, pages * PAGE_BYTES);
+    if (stopped) {
+      feed.response.fail(stopping());
+    } else if (open.size() >= maxFeeds) {
+      feed.response.fail(ErrorCode.OVERLOADED.failure(maxFeeds + " feeds of this gateway are open"));
+    } else if (!exchange.isEnded()) {
+      open.add(feed);
+      feed.response.outcome().onComplete(ended -> open.remove(feed));
+      exchange.onEnd(feed.response::clientLeft);
+      exchange.onStall(feed.response::fail); // the deadline is for the head
+      feed.response.begin(options, opener);
+    }
+  }
+
+  /** Checks the credentials of each feed, and sends its heartbeat. Called every {@link FeedResponse#TICK_MS}. */
+  public void tick() {
+    List.copyOf(open).forEach(OpenFeed::tick);
+  }
+
+  /** Ends all feeds at once, and refuses further ones. */
+  public void stop() {
+    stopped = true;
+    List.copyOf(open).forEach(feed -> feed.response.fail(stopping()));
+  }
+
+  /** Returns the number of open feeds. */
+  public int size() {
+    return open.size();
+  }
+
+  private static BoroughException stopping() {
+    return ErrorCode.STOPPED.failure("the node stops; resume the feed at any node");
+  }
+
+  /** One response. It reserves memory only while its client is behind, so that idle feeds take none. */
+  private final class OpenFeed implements FeedResponse.Host {
+    private final HttpExchange exchange;
+    private final FeedResponse response;
+    private final StreamMemory.Room room;
+    private final LastingGrant grant;
+    private final long readAheadBytes;
+
+    OpenFeed(HttpExchange exchange, ByteEncoding encoding, long readAheadBytes) {
+      this.readAheadBytes = readAheadBytes;
+      this.exchange = exchange;
+      this.response = new FeedResponse(exchange.context(), exchange.request(), encoding == ByteEncoding.BASE64, this);
+      this.room = rooms.of(exchange, 0);
+      this.grant = grants.apply(exchange.request());
+    }
+
+    void tick() {
+      Future<Grant> current = grant.current();
+      if (current.succeeded() && current.result() == null) {
+        response.fail(ErrorCode.UNAUTHORIZED.failure("the token of this feed has expired or was withdrawn"));
+      } else if (current.succeeded() && !current.result().allows(Permission.READ, exchange.partition())) {
+        response.fail(ErrorCode.FORBIDDEN.failure("these credentials have lost the right to read this feed"));
+      } else {
+        response.tick();
+      }
+    }
+
+    @Override
+    public void refuse(BoroughException failure) {
+      exchange.fail(failure);
+    }
+
+    @Override
+    public void reset() {
+      exchange.reset();
+    }
+
+    @Override
+    public boolean hold(long bytes) {
+      return room.hold(readAheadBytes + bytes);
+    }
+
+    @Override
+    public void release() {
+      room.release();
+    }
+  }
+}

@@ -1,0 +1,28 @@
+package io.borough.impl.http;
+
+import io.borough.error.BoroughException;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.http.HttpHeaders;
+import io.vertx.core.http.HttpServerResponse;
+import java.util.List;
+
+/** Answers a request to an application's server with a failure, as the gateway does. */
+public final class ErrorResponse {
+  /** The headers that describe the body that a route had meant to send. */
+  private static final List<CharSequence> OF_THE_BODY = List.of(HttpHeaders.CONTENT_ENCODING, HttpHeaders.CONTENT_RANGE,
+      HttpHeaders.CONTENT_DISPOSITION, HttpHeaders.TRANSFER_ENCODING, HttpHeaders.ETAG, HttpHeaders.LAST_MODIFIED,
+      HttpHeaders.CACHE_CONTROL, HttpHeaders.EXPIRES);
+
+  private ErrorResponse() {}
+
+  /** Sends the status, headers and JSON of a failure. The response must not have begun; its other headers are kept. */
+  public static void send(HttpServerResponse response, BoroughException failure) {
+    Buffer body = failure.toJson().toBuffer();
+    OF_THE_BODY.forEach(response.headers()::remove);
+    failure.httpHeaders().forEach(response::putHeader);
+    response.setStatusCode(failure.httpStatus())
+        .putHeader(HttpHeaders.CONTENT_TYPE, "application/json")
+        .putHeader(HttpHeaders.CONTENT_LENGTH, Integer.toString(body.length()))
+        .end(body);
+  }
+}

@@ -1,0 +1,349 @@
+package io.borough.impl.http;
+
+import io.borough.Change;
+import io.borough.ChangeCursor;
+import io.borough.ChangeOptions;
+import io.borough.ChangeStream;
+import io.borough.error.BoroughException;
+import io.borough.error.ErrorCode;
+import io.borough.error.Failures;
+import io.borough.error.UnavailableException;
+import io.borough.impl.async.CallerContext;
+import io.borough.impl.async.Contexts;
+import io.borough.impl.memory.ByteBudget;
+import io.vertx.core.Context;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.http.HttpConnection;
+import io.vertx.core.http.HttpHeaders;
+import io.vertx.core.http.HttpMethod;
+import io.vertx.core.http.HttpServerRequest;
+import io.vertx.core.http.HttpServerResponse;
+import io.vertx.core.http.HttpVersion;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.Function;
+
+/**
+ * Writes a change feed as the response to a request, as fast as the client reads.
+ *
+ * <p>The head is sent when the feed has started, so that a lost or foreign cursor is an error response. The first event
+ * gives the client a cursor at once. Later failures are a last event; where that cannot be written, the response is
+ * reset. Belongs to the context on which it was created.
+ */
+public final class FeedResponse {
+  /** The request header in which an {@code EventSource} names the last cursor that it has received. */
+  public static final String LAST_EVENT_ID = "Last-Event-ID";
+  /** 15 s: proxies commonly close a response that is silent for 30 s or a minute. */
+  public static final long HEARTBEAT_MS = 15_000;
+  /** 15 s: a feed waits for five seconds for a silent replica before it says that its cursor is lost. */
+  public static final long START_TIMEOUT_MS = 15_000;
+  /** 1,000 ms: the cursor of a client whose filter matches nothing is at most this old, so the history has it. */
+  public static final long TICK_MS = 1_000;
+  /** Ten minutes, as for a scan: a client that reads nothing for so long loses its response. */
+  static final long STALLED_MS = 600_000;
+  /** Many events share a chunk of this size, and the feed pauses when so much waits for the client. */
+  private static final int CHUNK_BYTES = 16 * 1_024;
+
+  private final Context context;
+  private final HttpServerRequest request;
+  private final HttpServerResponse response;
+  private final Host host;
+  private final FeedFraming framing;
+  private final FeedText text;
+  private final Promise<Void> outcome;
+  private ChangeStream feed; // null until it is open
+  private Buffer chunk = Buffer.buffer();
+  private long unwrittenBytes;
+  private boolean flushing;
+  private boolean blocked; // the client is behind: the feed is paused, and the host has reserved what waits
+  private BoroughException lateFailure; // the feed's failure, when it came while the client was behind
+  private long quietMs; // since the last event, or since the client last took something
+  private boolean done;
+
+  /** What the gateway does otherwise than the server of an application. */
+  public interface Host {
+    /** Sends an error response. */
+    void refuse(BoroughException failure);
+
+    /** Breaks the response off, and drops what the client has not read. */
+    void reset();
+
+    /**
+     * Reserves a page of the feed and further bytes, which wait for a client that is behind.
+     *
+     * @return false when there is no capacity; the response is then reset, and the client resumes by its cursor
+     */
+    default boolean hold(long bytes) {
+      return true;
+    }
+
+    /** Releases what {@link #hold} has reserved. */
+    default void release() {
+      // nothing was reserved
+    }
+  }
+
+  /**
+   * Creates a response, whose owner then calls {@link #begin}, {@link #tick} and {@link #clientLeft}.
+   *
+   * @param base64 whether keys and values are base64, and not text
+   */
+  public FeedResponse(Context context, HttpServerRequest request, boolean base64, Host host) {
+    this.context = context;
+    this.request = request;
+    this.response = request.response();
+    this.host = host;
+    this.framing = FeedFraming.of(request.headers().getAll(HttpHeaders.ACCEPT));
+    this.text = new FeedText(framing, base64);
+    this.outcome = Contexts.promise(context);
+  }
+
+  /**
+   * Opens the feed, after the cursor of {@code Last-Event-ID} if the request has one.
+   *
+   * @param options is not changed
+   * @param opener may throw, which the client is told
+   */
+  public void begin(ChangeOptions options, Function<ChangeOptions, ChangeStream> opener) {
+    try {
+      feed = Objects.requireNonNull(opener.apply(resumed(options)), "the function has returned no feed");
+    } catch (RuntimeException e) {
+      fail(Failures.of(e));
+      return;
+    }
+    feed.pause();
+    feed.exceptionHandler(this::feedFailed);
+    feed.handler(this::write);
+    feed.started().onComplete(started -> CallerContext.run(context, () -> {
+      if (started.failed()) {
+        fail(Failures.of(started.cause()));
+      } else if (!done) {
+        start();
+      }
+    }));
+  }
+
+  /** Fails the response unless its feed has started. */
+  public void checkStarted() {
+    if (!response.headWritten()) {
+      fail(ErrorCode.READ_TIMEOUT.failure("the feed has not started in time: a shard is unavailable"));
+    }
+  }
+
+  /** Returns a future that succeeds when the client has left, and fails with what else has ended the response. */
+  public Future<Void> outcome() {
+    return outcome.future();
+  }
+
+  private ChangeOptions resumed(ChangeOptions options) {
+    List<String> ids = request.headers().getAll(LAST_EVENT_ID).stream().distinct().toList();
+    if (ids.size() > 1) {
+      throw ErrorCode.INVALID_ARGUMENT.failure(LAST_EVENT_ID + ": is given twice, with different values");
+    }
+    ChangeOptions own = new ChangeOptions(options);
+    return ids.isEmpty() || ids.get(0).isEmpty() ? own : own.setAfter(ChangeCursor.parse(ids.get(0)));
+  }
+
+  private void start() {
+    if (response.ended() || response.closed()) {
+      clientLeft();
+      return;
+    }
+    putHead();
+    if (request.method() == HttpMethod.HEAD) {
+      end(null);
+      return;
+    }
+    response.writeHead();
+    if (feed.cursor() != null) { // otherwise a snapshot begins, whose mark has the first cursor
+      text.appendProgress(chunk, feed.cursor());
+    }
+    proceed();
+  }
+
+  private void putHead() {
+    response.putHeader(HttpHeaders.CONTENT_TYPE, framing.contentType())
+        .putHeader(HttpHeaders.CACHE_CONTROL, "no-cache")
+        .putHeader("X-Accel-Buffering", "no") // nginx would collect the events
+        .setChunked(true);
+    if (framing == FeedFraming.EVENTS) {
+      chunk.appendString("retry: 1000\n"); // browsers wait for three to five seconds by default
+    }
+  }
+
+  private void write(Change change) {
+    if (!done) { // or it was delivered before the close took effect
+      text.append(chunk, change, change.last() ? feed.cursor() : null);
+      pump();
+    }
+  }
+
+  /** Writes the rest of the present change as far as the client takes it. */
+  private void pump() {
+    while (!done && !blocked) {
+      if (chunk.length() >= CHUNK_BYTES) {
+        flush();
+      } else if (text.hasRest()) {
+        text.appendRest(chunk);
+      } else {
+        flushSoon();
+        return;
+      }
+    }
+  }
+
+  private void flushSoon() {
+    if (!flushing && chunk.length() > 0) { // the changes of a page share a chunk
+      flushing = true;
+      CallerContext.runLater(context, () -> {
+        flushing = false;
+        flush();
+      });
+    }
+  }
+
+  private void flush() {
+    if (done || chunk.length() == 0) {
+      return;
+    }
+    Buffer full = chunk;
+    int bytes = full.length();
+    chunk = Buffer.buffer();
+    unwrittenBytes += bytes;
+    quietMs = 0;
+    try {
+      response.write(full).onComplete(sent -> CallerContext.run(context, () -> written(bytes, sent.succeeded())));
+    } catch (IllegalStateException e) { // the application has ended the response
+      clientLeft();
+    }
+    if (!done && !blocked && unwrittenBytes >= CHUNK_BYTES) {
+      blocked = true;
+      feed.pause();
+      if (!host.hold(unwrittenBytes + text.heldBytes())) {
+        reset(ByteBudget.exhausted());
+      }
+    }
+  }
+
+  private void written(int bytes, boolean succeeded) {
+    unwrittenBytes -= bytes;
+    if (!succeeded) {
+      clientLeft();
+    } else if (!done && blocked && unwrittenBytes == 0) {
+      blocked = false;
+      quietMs = 0;
+      host.release();
+      proceed();
+    }
+  }
+
+  private void proceed() {
+    pump();
+    if (done || blocked) {
+      return;
+    }
+    if (lateFailure == null) {
+      feed.resume();
+    } else {
+      fail(lateFailure);
+    }
+  }
+
+  private void feedFailed(Throwable cause) {
+    if (blocked) {
+      lateFailure = Failures.of(cause);
+    } else {
+      fail(Failures.of(cause));
+    }
+  }
+
+  /** Sends a moved cursor or a heartbeat, and ends a response that has stalled. Called every {@link #TICK_MS}. */
+  public void tick() {
+    quietMs += TICK_MS;
+    if (response.ended() || response.closed()) {
+      clientLeft();
+    }
+    if (done || !response.headWritten()) {
+      return;
+    }
+    if (blocked) {
+      if (quietMs >= STALLED_MS) {
+        reset(ErrorCode.STREAM_RESET.failure("the client has read nothing for " + STALLED_MS + " ms"));
+      }
+    } else if (!text.isWithinEvent() && (quietMs >= HEARTBEAT_MS || text.isNew(feed.cursor()))) {
+      text.appendProgress(chunk, feed.cursor());
+      flush();
+    }
+  }
+
+  /** Ends the response with a failure, without waiting for a client that is behind. */
+  public void fail(BoroughException failure) {
+    if (done) {
+      return;
+    }
+    if (response.ended() || response.closed()) {
+      clientLeft();
+    } else if (blocked || text.isWithinEvent()) {
+      reset(failure);
+    } else if (response.headWritten()) {
+      text.appendFailure(chunk, failure, feed.cursor());
+      end(failure);
+    } else if (framing == FeedFraming.EVENTS && mayPass(failure)) {
+      putHead(); // an EventSource gives up for good at any other status than 200
+      text.appendFailure(chunk, failure, null);
+      end(failure);
+    } else {
+      if (finish()) {
+        host.refuse(failure);
+      }
+      outcome.fail(failure);
+    }
+  }
+
+  /** Returns whether the same request may succeed later. */
+  private static boolean mayPass(BoroughException failure) {
+    return failure instanceof UnavailableException || failure.code() == ErrorCode.NOT_STARTED;
+  }
+
+  /** Closes the feed, because the connection or the response has ended. */
+  public void clientLeft() {
+    if (!done) {
+      finish();
+      outcome.complete();
+    }
+  }
+
+  private void end(BoroughException failure) {
+    if (finish()) {
+      HttpConnection connection = request.connection();
+      boolean closes = request.version() == HttpVersion.HTTP_1_0; // without chunks, the close marks the end
+      response.end(chunk).onComplete(sent -> {
+        if (closes) {
+          connection.close();
+        }
+      });
+    }
+    outcome.complete(null, failure);
+  }
+
+  private void reset(BoroughException failure) {
+    if (finish()) {
+      host.reset();
+    }
+    outcome.fail(failure);
+  }
+
+  /** Closes the feed and frees its memory. Returns whether the response can still be written. */
+  private boolean finish() {
+    done = true;
+    if (feed != null) {
+      feed.close();
+    }
+    if (blocked) {
+      host.release();
+    }
+    return !response.ended() && !response.closed();
+  }
+}
