@@ -40,6 +40,15 @@ public interface ChangeCursor {
   boolean includes(ChangeCursor other);
 
   /**
+   * Returns by how many revisions this position is ahead of another one, summed over the shards. Writes to all
+   * partitions count, so a reader can tell when a saved cursor is worth replacing.
+   *
+   * @param earlier any cursor
+   * @return 0 or more; {@link Long#MAX_VALUE} for a cursor of another feed, and when either was taken within a snapshot
+   */
+  long revisionsSince(ChangeCursor earlier);
+
+  /**
    * Returns the cursor as text.
    *
    * @return letters, digits, '-' and '_': about 40, and for a prefix up to 12 more for each further shard

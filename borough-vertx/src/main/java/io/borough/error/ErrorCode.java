@@ -15,9 +15,10 @@ import java.util.Objects;
  *   <tr><th>status</th><th>codes</th></tr>
  *   <tr><td>400</td><td>every 1xx that is not named below</td></tr>
  *   <tr><td>401, 403</td><td>{@link #UNAUTHORIZED}, {@link #FORBIDDEN}, {@link #ORIGIN_REFUSED}</td></tr>
- *   <tr><td>404</td><td>{@link #NOT_FOUND} (the key), {@link #NO_SUCH_ROUTE} (the path)</td></tr>
+ *   <tr><td>404</td><td>{@link #NOT_FOUND} (the key), {@link #NO_SUCH_ROUTE} (the path), {@link
+ *       #NO_SUCH_VIEW}</td></tr>
  *   <tr><td>405</td><td>{@link #METHOD_NOT_ALLOWED}</td></tr>
- *   <tr><td>409</td><td>{@link #PARTITION_NOT_EMPTY}</td></tr>
+ *   <tr><td>409</td><td>{@link #PARTITION_NOT_EMPTY}, {@link #VIEW_NAME_TAKEN}</td></tr>
  *   <tr><td>410</td><td>{@link #COMPACTED}</td></tr>
  *   <tr><td>412</td><td>{@link #REVISION_MISMATCH}</td></tr>
  *   <tr><td>413</td><td>{@link #VALUE_TOO_LARGE}, {@link #BATCH_TOO_LARGE}, {@link #PAYLOAD_TOO_LARGE}</td></tr>
@@ -122,6 +123,10 @@ public enum ErrorCode {
   COMPACTED(138),
   /** A feed's cursor is malformed, is of another partition, prefix or cluster, or lies beyond the last write. */
   INVALID_CURSOR(139),
+  /** No node has declared the view, or it was removed. */
+  NO_SUCH_VIEW(140),
+  /** The partition of a view holds entries that no view has written. */
+  VIEW_NAME_TAKEN(141),
 
   // 2xx unavailable: nothing was written; send it again
 
@@ -155,6 +160,8 @@ public enum ErrorCode {
   SESSION_EXPIRED(213),
   /** The partition belongs to another shard than the request was sent to: the caller's ring was old. */
   PARTITION_MOVED(214),
+  /** A view did not get the awaited writes, or its first rows, in time. */
+  VIEW_BEHIND(215),
 
   // 3xx unknown outcome: a write may have happened; read before sending it again
 
@@ -254,9 +261,9 @@ public enum ErrorCode {
     return switch (this) {
       case UNAUTHORIZED -> 401;
       case FORBIDDEN, ORIGIN_REFUSED -> 403;
-      case NOT_FOUND, NO_SUCH_ROUTE -> 404;
+      case NOT_FOUND, NO_SUCH_ROUTE, NO_SUCH_VIEW -> 404;
       case METHOD_NOT_ALLOWED -> 405;
-      case PARTITION_NOT_EMPTY -> 409;
+      case PARTITION_NOT_EMPTY, VIEW_NAME_TAKEN -> 409;
       case COMPACTED -> 410;
       case REVISION_MISMATCH -> 412;
       case VALUE_TOO_LARGE, BATCH_TOO_LARGE, PAYLOAD_TOO_LARGE -> 413;

@@ -31,8 +31,10 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Queue;
 import java.util.Random;
+import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -46,6 +48,7 @@ import java.util.stream.Stream;
  * what is missing. Thread: the test's; the methods that inject a fault or wait block.
  */
 public final class BoroughCluster {
+  private static final Duration VIEW_WAIT = Duration.ofSeconds(1); // then a view may turn out to be removed
   private static final Waiter BEFORE_A_JUMP = new Waiter(Duration.ofSeconds(2));
   private static final int OPENING_TIMEOUTS = 5; // election timeouts in which all nodes open their groups
 
@@ -199,7 +202,7 @@ public final class BoroughCluster {
 
   /**
    * Waits until no message or task is left, including those that they cause, and until the timers that are due have
-   * run. Delayed messages that are not due, and dead letters, are not awaited.
+   * run and the declared views have every write. Delayed messages that are not due, and dead letters, are not awaited.
    */
   public void awaitDrained() {
     awaitDrained(waiter.timeout());
@@ -212,6 +215,17 @@ public final class BoroughCluster {
    */
   public void awaitDrained(Duration timeout) {
     new Waiter(timeout).until("messages and tasks to drain", backlog(0, true)::poll);
+    new Waiter(timeout).until("views to catch up", this::laggingViews);
+  }
+
+  private List<String> laggingViews() {
+    Map<String, Future<Void>> waits = new TreeMap<>();
+    for (AbstractNode node : callers()) {
+      node.keptViews().forEach(name -> waits.computeIfAbsent(name, first -> node.view(name).awaitCurrent(VIEW_WAIT)));
+    }
+    return waits.values().stream()
+        .map(wait -> waiter.result("a view", wait.<String>mapEmpty().otherwise(Throwable::getMessage)))
+        .filter(Objects::nonNull).toList();
   }
 
   /**

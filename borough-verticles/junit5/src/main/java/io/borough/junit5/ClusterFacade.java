@@ -55,6 +55,10 @@ final class ClusterFacade implements InvocationHandler {
     } else if (LIFECYCLE.contains(method.getName())) {
       return Future.failedFuture(ErrorCode.UNSUPPORTED.failure(
           method.getName() + ": the test kit starts and stops its nodes; use the methods of TestNode"));
+    } else if (method.getName().equals("view") && arguments.length > 1) {
+      Object view = call(client, method, arguments); // so that the test's own calls wait for this version
+      deploy(new Deployment(method, arguments));
+      return view;
     } else if (DEPLOYING.contains(method.getName())) {
       if (method.getName().equals("interceptOutgoing")) { // the test's own calls leave from the client
         call(client, method, arguments);

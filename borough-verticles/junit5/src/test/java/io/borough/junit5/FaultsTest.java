@@ -6,6 +6,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.borough.Borough;
 import io.borough.Partition;
 import io.borough.Payload;
+import io.borough.ScanOptions;
+import io.borough.View;
+import io.borough.ViewPage;
+import io.borough.ViewRow;
 import io.borough.error.UnavailableException;
 import io.borough.error.UnknownOutcomeException;
 import io.borough.info.NodeState;
@@ -20,6 +24,7 @@ import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -61,6 +66,20 @@ class FaultsTest {
     assertThat(ring.nodes()).hasSize(3).allMatch(node -> node.state() == NodeState.UP);
     assertThat(ring.shards()).hasSize(4).allMatch(shard -> shard.replicas().size() == 3 && shard.leader() != null);
     assertThat(cluster.nodes()).allMatch(TestNode::isReachable);
+  }
+
+  @Test
+  void drainingAwaitsTheDeclaredViews() {
+    View view = borough.view("copies", 1, "viewed/*", (partition, entry) -> List.of(ViewRow.of(partition, "")));
+    cluster.awaitDrained();
+    borough.partition("viewed/1").put(KEY, KEY).await();
+
+    cluster.awaitDrained();
+
+    assertThat(view.list(new ScanOptions()).await().rows()).map(ViewPage.Row::partition).containsExactly("viewed/1");
+    assertThat(cluster.nodes()).allMatch(node -> node.controlled().borough().keptViews().contains("copies"));
+    view.remove().await();
+    cluster.awaitDrained();
   }
 
   @Test

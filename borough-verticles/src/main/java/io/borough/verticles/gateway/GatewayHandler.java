@@ -139,7 +139,8 @@ final class GatewayHandler implements Handler<HttpServerRequest> {
   }
 
   private void route(HttpExchange exchange, RawPath path, int openBefore) {
-    if (!path.is(0, "partitions") && !(path.size() == 1 && (path.is(0, "outboxes") || path.is(0, "changes")))) {
+    if (!path.is(0, "partitions") && !path.is(0, "views")
+        && !(path.size() == 1 && (path.is(0, "outboxes") || path.is(0, "changes")))) {
       operators.serve(exchange, path);
       return;
     }

@@ -34,6 +34,7 @@ import io.borough.verticles.gateway.route.OutboxRoutes;
 import io.borough.verticles.gateway.route.PartitionRoutes;
 import io.borough.verticles.gateway.route.RequestRoute;
 import io.borough.verticles.gateway.route.ScanRoute;
+import io.borough.verticles.gateway.route.ViewRoutes;
 import io.borough.verticles.gateway.syntax.JsonArrayReader;
 import io.borough.verticles.io.SystemErrors;
 import io.vertx.core.Future;
@@ -188,7 +189,8 @@ public final class GatewayVerticle extends VerticleBase {
         new OutboxRoutes(node),
         new BlobRoutes(vertx, node, bodies, uploads, streams),
         new ExportRoutes(vertx, node, bodies, uploads, streams, SizeLimits.of(options)),
-        feeds);
+        feeds,
+        new ViewRoutes(node, streams, whole));
     probes = new HealthProbes(node, access::hasKeys);
     OperatorRoutes operators = new OperatorRoutes(vertx, node, metrics, probes, bodies);
     routes = Stream.concat(partitions.names(), operators.names()).toList();

@@ -19,6 +19,7 @@ import io.borough.impl.topology.BusId;
 import io.borough.impl.topology.NodeId;
 import io.borough.impl.topology.Ring;
 import io.borough.impl.transport.Messenger;
+import io.borough.impl.view.Views;
 import io.borough.info.NodeState;
 import io.borough.info.RingInfo;
 import io.borough.options.RequestOptions;
@@ -42,6 +43,7 @@ final class GatewayNodeView implements GatewayNode {
 
   private final NodeId nodeId;
   private final ClusterClient cluster;
+  private final Views views;
   private final Network network;
   private final Supplier<RingVerticle> ring;
   private final BooleanSupplier stopping;
@@ -67,10 +69,11 @@ final class GatewayNodeView implements GatewayNode {
    * @param metrics the metrics of the node
    * @param applicationRegistry may be null
    */
-  GatewayNodeView(NodeId nodeId, ClusterClient cluster, Network network, Supplier<RingVerticle> ring,
+  GatewayNodeView(NodeId nodeId, ClusterClient cluster, Views views, Network network, Supplier<RingVerticle> ring,
       BooleanSupplier stopping, Supplier<String> blockedLoop, MetricSource metrics, MeterRegistry applicationRegistry) {
     this.nodeId = nodeId;
     this.cluster = cluster;
+    this.views = views;
     this.network = network;
     this.ring = ring;
     this.stopping = stopping;
@@ -115,6 +118,11 @@ final class GatewayNodeView implements GatewayNode {
   @Override
   public Future<Payload> request(String partition, Payload request, RequestOptions options) {
     return cluster.request(partition, request, options);
+  }
+
+  @Override
+  public Views views() {
+    return views;
   }
 
   @Override

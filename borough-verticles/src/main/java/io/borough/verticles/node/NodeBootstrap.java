@@ -248,7 +248,8 @@ public final class NodeBootstrap implements NodeLifecycle.Run {
             client.membership(), client.routes()::featureLevel, client.budget(), client.refusals())))
         .compose(deployed -> {
           NodeGauges gauges = new NodeGauges(
-              List.of(data.raft(), data.stores(), data.backups(), dispatcher, guards, openFailures),
+              List.of(data.raft(), data.stores(), data.backups(), dispatcher, guards, openFailures,
+                  new ViewMetrics(client.views())),
               client.routes()::featureLevel, client.budget(), client.streams(), data.home().certificates());
           resources.add(gauges.publish(given, nodeId));
           GatewayNodeView view = viewOf(data, gauges);
@@ -262,7 +263,7 @@ public final class NodeBootstrap implements NodeLifecycle.Run {
     GatewayNodeView.Network network = new GatewayNodeView.Network(client.vertx(), client.messengerContext(),
         client.messenger(), client.membership(), client.routes(), client.budget(),
         data.network().ports().busPort() > 0);
-    return new GatewayNodeView(data.home().nodeId(), client.cluster(), network, this::ringOrNull,
+    return new GatewayNodeView(data.home().nodeId(), client.cluster(), client.views(), network, this::ringOrNull,
         () -> retiring.get() || closeHook != null && closeHook.isClosing(), data.parts()::blockedLoop, gauges,
         ApplicationRegistry.of(given));
   }

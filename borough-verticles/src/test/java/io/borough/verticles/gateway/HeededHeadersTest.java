@@ -22,6 +22,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
@@ -57,6 +58,8 @@ class HeededHeadersTest {
       read("GET", "/partitions/{p}"), read("HEAD", "/partitions/{p}"), write("DELETE", "/partitions/{p}", null, 204),
       read("GET", "/partitions/{p}/timers"), read("HEAD", "/partitions/{p}/timers"),
       read("GET", "/partitions/{p}/changes"), read("GET", "/changes"),
+      read("GET", "/views"), read("HEAD", "/views"), read("GET", "/views/{name}"), read("HEAD", "/views/{name}"),
+      read("GET", "/views/{name}/rows"),
       read("GET", "/outboxes"), read("HEAD", "/outboxes"),
       read("GET", "/partitions/{p}/outbox"), read("HEAD", "/partitions/{p}/outbox"),
       read("GET", "/partitions/{p}/dead-letters"), read("HEAD", "/partitions/{p}/dead-letters"),
@@ -127,7 +130,7 @@ class HeededHeadersTest {
           + "Cookie: a=b\r\nTE: trailers\r\nPrefer: respond-async\r\nPriority: u=0\r\nVia: 1.1 proxy\r\n"
           + "X-Forwarded-For: 127.0.0.2\r\nX-Forwarded-For: 127.0.0.3\r\nX-Request-Id: 7", s -> SERVED),
       new Addition("a query", s -> s.send("?dryRun=true", s.body),
-          s -> s.pattern.matches("/partitions.*|/changes|/outboxes|/backups.*") ? 400 : s.refusedIfWrites()),
+          s -> s.pattern.matches("/partitions.*|/changes|/views.*|/outboxes|/backups.*") ? 400 : s.refusedIfWrites()),
       new Addition("a deadline", s -> s.send("?timeoutMs=30000", s.body), s -> SERVED),
       new Addition("a body", s -> s.send("", s.body != null ? s.body : "{\"prefix\":\"YQ==\"}"),
           s -> s.body != null ? SERVED : 400),
@@ -175,7 +178,7 @@ class HeededHeadersTest {
 
     String target() {
       return pattern.replace("{p}", "p").replace("{key}", isEntry() ? "k" : "b").replace("{number}", "7")
-          .replace("{node}", writes ? "nobody" : node.nodeId());
+          .replace("{name}", "v").replace("{node}", writes ? "nobody" : node.nodeId());
     }
 
     RawHttp.Answer send(String query, String content, String... headers) {
@@ -251,6 +254,7 @@ class HeededHeadersTest {
       return Future.succeededFuture(Payload.of(null));
     });
     cluster.awaitSettled();
+    await(node.view("v", 1, "unused", (partition, entry) -> List.of()).awaitCurrent(Duration.ofSeconds(60)));
     port = await(node.ring()).nodes().get(0).httpPort();
   }
 

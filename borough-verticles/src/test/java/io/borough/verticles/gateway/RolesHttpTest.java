@@ -39,7 +39,8 @@ class RolesHttpTest {
     for (AccessRole role : AccessRole.values()) {
       TOKENS.put(role, add(file, new Grant("a " + role, EnumSet.of(role), List.of())));
     }
-    cartToken = add(file, new Grant("shop", EnumSet.of(AccessRole.WRITER, AccessRole.CALLER), List.of("cart/", "x")));
+    cartToken = add(file, new Grant("shop", EnumSet.of(AccessRole.WRITER, AccessRole.CALLER),
+        List.of("cart/", "x", ".view/cart-")));
     gateway = new GatewayVerticle(new MemoryNode(), new BoroughOptions().setHttpPort(0)
         .setSecurity(new SecurityOptions().setTokensPath(file.toString())));
     vertx.deployVerticle(gateway).onComplete(test.succeedingThenComplete());
@@ -80,6 +81,9 @@ class RolesHttpTest {
       "POST, /partitions/p/import, writer",
       "GET, /partitions/p/changes, reader writer",
       "GET, /changes, reader writer",
+      "GET, /views, reader writer operator",
+      "GET, /views/v, reader writer operator",
+      "GET, /views/v/rows, reader writer",
       "GET, /outboxes, reader writer operator",
       "GET, /partitions/p/outbox, reader writer operator",
       "GET, /partitions/p/dead-letters, reader writer operator",
@@ -98,6 +102,15 @@ class RolesHttpTest {
     assertThat(TOKENS.keySet().stream().filter(role -> status(method, path, TOKENS.get(role)) != 403))
         .map(AccessRole::toString).containsExactlyInAnyOrder(roles.split(" "));
     assertThat(status(method, path, "borough_another")).isEqualTo(401);
+  }
+
+  /** A view shows data of partitions that the token may not read, whatever its name. */
+  @Test
+  void aTokenWithPrefixesOpensOnlyTheViewsWhosePartitionsItMayRead() {
+    assertThat(Stream.of("/views", "/views?prefix=x", "/views/x", "/views/x/rows", "/views/cart%2F1/rows"))
+        .map(path -> status("GET", path, cartToken)).containsOnly(403);
+    assertThat(Stream.of("/views?prefix=cart-", "/views/cart-open", "/views/cart-open/rows"))
+        .map(path -> status("GET", path, cartToken)).containsOnly(501); // this node has no views
   }
 
   @Test

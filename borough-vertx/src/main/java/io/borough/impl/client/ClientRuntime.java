@@ -29,6 +29,8 @@ import io.borough.impl.transport.RefusalLog;
 import io.borough.impl.transport.bus.BusCarrier;
 import io.borough.impl.transport.frame.Carrier;
 import io.borough.impl.transport.peer.FrameMessenger;
+import io.borough.impl.view.ViewHost;
+import io.borough.impl.view.Views;
 import io.borough.impl.wire.WireMessage;
 import io.borough.info.NodeState;
 import io.borough.options.BoroughOptions;
@@ -53,6 +55,7 @@ public final class ClientRuntime {
   private final ClientState state;
   private final ClusterClient cluster;
   private final Callers callers;
+  private final Views views;
 
   public ClientRuntime(BoroughOptions options) {
     this(options, Ticker.SYSTEM, NodeClock.SYSTEM);
@@ -65,6 +68,7 @@ public final class ClientRuntime {
     this.limits = SizeLimits.of(options);
     this.cluster = new ClusterClient(state, limits, options.getRequestTimeoutMs());
     this.callers = new Callers(state, limits.maxBatchBytes());
+    this.views = new Views(new ViewHost(cluster::partition, cluster::changes, options, ticker, clock));
   }
 
   /** Returns the node's ticker, also while the node does not run. */
@@ -126,6 +130,7 @@ public final class ClientRuntime {
             partition -> membership.turnsOf(partition) != null, membership::describePatterns), new ClientSessions(),
         messenger.budget().account(MemoryPlan.TURN_WRITES_SHARE), new Feeds(messenger, membership, router,
             options.getRequestTimeoutMs(), options.getStream().getMaxPendingCalls())));
+    views.open(vertx);
   }
 
   /** Releases what a late reply still holds on its sender: an open scan, or unread streams. */
@@ -144,6 +149,7 @@ public final class ClientRuntime {
     if (closing == null) {
       return Future.succeededFuture();
     }
+    views.close();
     closing.feeds().close();
     closing.router().close();
     return closing.streams().close()
@@ -169,6 +175,11 @@ public final class ClientRuntime {
   /** Sends a request to a partition's handler through {@link #cluster}. */
   public Future<Payload> request(String partition, Payload payload, RequestOptions requestOptions) {
     return cluster.request(partition, payload, requestOptions);
+  }
+
+  /** Returns the views that the node declares and reads, also while it does not run. */
+  public Views views() {
+    return views;
   }
 
   /** Returns the senders of the requests that this node answers. */

@@ -11,6 +11,8 @@ import io.borough.Partition;
 import io.borough.Payload;
 import io.borough.Subscription;
 import io.borough.Turn;
+import io.borough.View;
+import io.borough.ViewFunction;
 import io.borough.impl.async.CallerContext;
 import io.borough.impl.client.ClientRuntime;
 import io.borough.impl.client.request.FollowingStream;
@@ -19,6 +21,7 @@ import io.borough.impl.intercept.Interceptors;
 import io.borough.impl.transport.peer.FrameMessenger;
 import io.borough.info.Health;
 import io.borough.info.RingInfo;
+import io.borough.info.ViewInfo;
 import io.borough.options.RequestOptions;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
@@ -98,6 +101,26 @@ public abstract class AbstractNode implements Borough {
     return new FollowingStream<>(context, (delayMs, task) -> context.owner().setTimer(delayMs, now -> task.run()),
         client::isOpen, after, Objects.requireNonNull(subscribe, "subscribe"),
         Objects.requireNonNull(cursor, "cursor"), client.ticker());
+  }
+
+  @Override
+  public final View view(String name, int version, String partitions, ViewFunction function) {
+    return client.views().declare(name, version, partitions, function, this::nodeId);
+  }
+
+  @Override
+  public final View view(String name) {
+    return client.views().view(name);
+  }
+
+  @Override
+  public final Future<List<ViewInfo>> views() {
+    return client.views().list("");
+  }
+
+  /** Returns the names of the views that this node may keep, for the test kit. */
+  public final List<String> keptViews() {
+    return client.views().kept();
   }
 
   @Override

@@ -11,6 +11,7 @@ import io.borough.error.ErrorCode;
 import io.borough.impl.async.Ticker;
 import io.borough.impl.memory.ByteBudget;
 import io.borough.impl.topology.FeatureLevel;
+import io.borough.impl.view.Views;
 import io.borough.info.RingInfo;
 import io.borough.options.RequestOptions;
 import io.borough.verticles.metrics.MetricSource;
@@ -223,5 +224,10 @@ public interface GatewayNode {
    */
   default Future<Void> leave(String nodeId) {
     return Future.failedFuture(ErrorCode.UNSUPPORTED.failure("this version cannot drain a node: " + nodeId));
+  }
+
+  /** Returns the way to the cluster's views. */
+  default Views views() {
+    throw ErrorCode.UNSUPPORTED.failure("this node has no views");
   }
 }

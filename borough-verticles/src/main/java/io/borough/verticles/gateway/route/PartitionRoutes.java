@@ -41,10 +41,13 @@ public final class PartitionRoutes {
   private final Route<Target> imports;
   private final Route<Target> changes;
   private final Route<Target> allChanges;
+  private final Route<Target> views;
+  private final Route<Target> view;
+  private final Route<Target> viewRows;
 
   public PartitionRoutes(BodyReader bodies, EntryRoutes entries, ScanRoute scans, BatchRoute batches,
       MultiGetRoute manyReads, RequestRoute handlers, ListRoutes lists, OutboxRoutes messages, BlobRoutes blobs,
-      ExportRoutes transfers, FeedRoutes feeds) {
+      ExportRoutes transfers, FeedRoutes feeds, ViewRoutes derived) {
     this.bodies = bodies;
     entry = route("/partitions/{p}/entries/{key}")
         .onGet(Permission.READ, Heeds.reading(Part.ENTITY_TAGS), entries::get)
@@ -83,6 +86,9 @@ public final class PartitionRoutes {
         .on(HttpMethod.POST, Permission.WRITE, Heeds.writing(Part.BODY), transfers::importBody);
     changes = route("/partitions/{p}/changes").on(HttpMethod.GET, Permission.READ, Heeds.reading(), feeds::ofPartition);
     allChanges = route("/changes").on(HttpMethod.GET, Permission.READ, Heeds.reading(), feeds::ofPrefix);
+    views = route("/views").onGet(Permission.INSPECT, Heeds.reading(), derived::list);
+    view = route("/views/{name}").onGet(Permission.INSPECT, Heeds.reading(), derived::info);
+    viewRows = route("/views/{name}/rows").on(HttpMethod.GET, Permission.READ, Heeds.reading(), derived::rows);
   }
 
   private Route<Target> route(String pattern) {
@@ -107,14 +113,17 @@ public final class PartitionRoutes {
       return;
     }
     QueryParameters parameters = QueryParameters.parse(path.query());
-    String name = path.size() == PARTITION ? parameters.prefix() : nameOf(path);
+    String name = path.is(0, "views") ? ViewRoutes.partitionOf(path, parameters)
+        : path.size() == PARTITION ? parameters.prefix() : nameOf(path);
     exchange.requirePermission(action.needed(), name);
     exchange.setTimeoutMs(parameters.timeoutMs());
     action.run(exchange, bodies, new Target(name, path.size() > KEY ? path.bytes(KEY) : null, parameters));
   }
 
   private Route<Target> routeOf(RawPath path) {
-    if (path.size() == PARTITION) {
+    if (path.is(0, "views")) {
+      return viewRouteOf(path);
+    } else if (path.size() == PARTITION) {
       return path.is(0, "outboxes") ? outboxes : path.is(0, "changes") ? allChanges : all;
     } else if (path.size() == PARTITION + 1) {
       return info;
@@ -142,6 +151,15 @@ public final class PartitionRoutes {
       throw ErrorCode.INVALID_ARGUMENT.failure("the path has an extra /; within a name or key write it as %2F");
     }
     throw ErrorCode.NO_SUCH_ROUTE.failure("there is no such path below /partitions");
+  }
+
+  private Route<Target> viewRouteOf(RawPath path) {
+    if (path.size() <= KIND) {
+      return path.size() == KIND ? view : views;
+    } else if (path.size() == KIND + 1 && path.is(KIND, "rows")) {
+      return viewRows;
+    }
+    throw ErrorCode.NO_SUCH_ROUTE.failure("there is no such path below /views");
   }
 
   private static String nameOf(RawPath path) {

@@ -127,6 +127,22 @@ public final class QueryParameters {
     return flag("all", false);
   }
 
+  /** Returns whether the greatest key comes first. */
+  public boolean reverse() {
+    return flag("reverse", false);
+  }
+
+  /** Returns whether a view is to have every acknowledged write before it is read. */
+  public boolean waits() {
+    return flag("wait", false);
+  }
+
+  /** Returns the revision of the write that a view is to have, or null. */
+  public Long revision() {
+    String text = text("revision");
+    return text == null ? null : wholeNumber("revision", text);
+  }
+
   /** Returns the number behind which a list begins; 0 for its beginning. */
   public long afterNumber() {
     String text = text("after");

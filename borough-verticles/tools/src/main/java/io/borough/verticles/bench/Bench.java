@@ -70,7 +70,8 @@ public final class Bench implements AutoCloseable {
     JsonArray results = new JsonArray();
     for (Operation operation : settings.operations()) {
       for (int inFlight : settings.inFlight()) {
-        results.add(measure(operation, inFlight));
+        results.add(operation == Operation.VIEWTURN ? target.withView(() -> measure(operation, inFlight))
+            : measure(operation, inFlight));
       }
     }
     JsonObject report = new JsonObject()

@@ -3,6 +3,7 @@ package io.borough.verticles.bench;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.json.JsonObject;
+import java.util.function.Supplier;
 
 /** The measured cluster. Thread: see each method. */
 interface BenchTarget extends AutoCloseable {
@@ -18,6 +19,11 @@ interface BenchTarget extends AutoCloseable {
 
   /** Runs a closed loop of gets on the node that leads a partition; any thread. */
   Future<Measurement> localGets(int inFlight, double seconds);
+
+  /** Measures while a view follows the counters, and adds its lag to the result; blocks. */
+  default JsonObject withView(Supplier<JsonObject> measure) {
+    throw new UnsupportedOperationException("a view cannot be declared over HTTP");
+  }
 
   /** Returns the event loop of the driver. */
   Context context();

@@ -17,6 +17,7 @@ import io.vertx.core.Vertx;
 import io.vertx.core.json.JsonObject;
 import java.util.Locale;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 
 /** Node processes on this machine, used by a CLIENT node in this process. */
 final class EmbeddedTarget implements BenchTarget {
@@ -90,6 +91,11 @@ final class EmbeddedTarget implements BenchTarget {
     return borough.request(workload.partition(0), Payload.of(BenchVerticle.gets(workload, 0, inFlight, seconds)),
             new RequestOptions().setTimeoutMs((long) (seconds * 1_000) + SPARE_MS))
         .map(reply -> Measurement.decode(reply.body()));
+  }
+
+  @Override
+  public JsonObject withView(Supplier<JsonObject> measure) {
+    return BenchView.around(borough, context.owner(), measure);
   }
 
   @Override

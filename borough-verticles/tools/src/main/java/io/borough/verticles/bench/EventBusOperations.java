@@ -47,7 +47,7 @@ final class EventBusOperations {
       case MIXED -> units -> random.nextBoolean() ? put(units) : get(units);
       case BATCH -> this::batch;
       case REQUEST -> this::request;
-      case TURN -> this::turn;
+      case TURN, VIEWTURN -> this::turn;
       case READTURN -> this::readTurn;
       case CAS -> this::compareAndPut;
       case TIMER -> this::timer;

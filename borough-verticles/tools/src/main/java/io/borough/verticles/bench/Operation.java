@@ -16,6 +16,8 @@ public enum Operation {
   REQUEST("operations"),
   /** Counts in a partition by a turn: a get, a put and the reply in one entry of the log. */
   TURN("operations"),
+  /** Counts by a turn while a view follows the counters. */
+  VIEWTURN("operations"),
   /** Reads such a counter by its actor's memory, linearizable. */
   READTURN("operations"),
   /** Counts in a partition by a get and a compare-and-put. Only the attempts that succeed are units. */

@@ -49,6 +49,7 @@ final class BenchCommand implements Callable<Integer> {
 
   @Option(names = "--op", split = FlagValues.COMMA, splitSynopsisLabel = ",", paramLabel = "OPERATION", description = {
     "put, putttl (with a time to live), get, mixed (randomly put or get), batch, request (an echo), turn (a counter), "
+        + "viewturn (a turn while a view follows the counters), "
         + "readturn (reads the counter), cas (a counter by compare-and-put), timer (set and run), send (a transfer by "
         + "a message), fanin (transfers to one account), task (started, and ended by its result), stream, scan or "
         + "localget (in the handler); a list is separated by commas. put by default."

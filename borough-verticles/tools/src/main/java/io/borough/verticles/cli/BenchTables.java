@@ -23,6 +23,9 @@ final class BenchTables {
     text.append(String.format(Locale.ROOT, "%n%,d entries in %,d partitions, values of %,d bytes%n%n",
         workload.getInteger("keys"), workload.getInteger("partitions"), workload.getInteger("valueBytes")));
     text.append(results(report));
+    TextTable.objects(report.getJsonArray("results")).stream().filter(result -> result.containsKey("maxViewLagMs"))
+        .forEach(result -> text.append(String.format(Locale.ROOT, "%nthe view lagged by at most %,d ms, %d in flight",
+            result.getLong("maxViewLagMs"), result.getInteger("inFlight"))));
     JsonObject idle = report.getJsonObject("idle");
     if (idle != null) {
       text.append(String.format(Locale.ROOT, "%n%nidle: %.1f%% of a core and %.0f MiB a node",

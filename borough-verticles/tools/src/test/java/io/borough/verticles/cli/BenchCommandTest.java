@@ -22,7 +22,8 @@ class BenchCommandTest {
   @Test
   void everyOperationIsMeasuredOnNodesOfItsOwnWhichAreGoneAfterwards() {
     Run run = Run.of("bench", "--embedded", "1", "--data", folder.toString(), "-o", "json",
-        "--op", "put,putttl,get,mixed,batch,request,turn,readturn,cas,timer,send,fanin,task,stream,scan,localget",
+        "--op", "put,putttl,get,mixed,batch,request,turn,readturn,cas,timer,send,fanin,task,stream,scan,localget,"
+            + "viewturn",
         "--inflight", "4", "--keys", "1001",
         "--partitions", "3", "--batch", "20", "--stream-bytes", "200000", "--seconds", "0.5", "--warmup", "0.2");
 
@@ -41,7 +42,8 @@ class BenchCommandTest {
     assertThat(report.getJsonObject("target").getInteger("shards")).isEqualTo(3);
     assertThat(report.getJsonObject("target").getDouble("firstPutSeconds")).isPositive();
     assertThat(folder).isEmptyDirectory();
-    assertThat(BenchTables.of(report)).contains("1 nodes, 3 shards").contains("localget").contains("idle:");
+    assertThat(BenchTables.of(report)).contains("1 nodes, 3 shards").contains("localget").contains("idle:")
+        .contains("the view lagged by at most");
   }
 
   @Test

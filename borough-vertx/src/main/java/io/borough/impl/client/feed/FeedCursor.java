@@ -178,6 +178,14 @@ public final class FeedCursor implements ChangeCursor {
   }
 
   @Override
+  public long revisionsSince(ChangeCursor other) {
+    FeedCursor earlier = of(other);
+    return isWithinSnapshot() || !origin.equals(earlier.origin) || !earlier.hasArcs(starts) ? Long.MAX_VALUE
+        : IntStream.range(0, starts.length).mapToLong(arc -> Math.max(0, revisions[arc] - earlier.revisions[arc]))
+            .sum();
+  }
+
+  @Override
   public boolean equals(Object other) {
     return other instanceof FeedCursor cursor && origin.equals(cursor.origin) && cursor.hasArcs(starts)
         && Arrays.equals(revisions, cursor.revisions);

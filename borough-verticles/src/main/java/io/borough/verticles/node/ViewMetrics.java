@@ -1,0 +1,20 @@
+package io.borough.verticles.node;
+
+import io.borough.impl.view.Views;
+import io.borough.verticles.metrics.MetricRegistrar;
+import io.borough.verticles.metrics.MetricSource;
+
+/** The metrics of the views that this node follows. */
+record ViewMetrics(Views views) implements MetricSource {
+  @Override
+  public void registerMetrics(MetricRegistrar metrics) {
+    metrics.register("borough.views.following", "Views that this node keeps up to date",
+        () -> views.totals().following());
+    metrics.register("borough.views.building", "Views that this node builds from a snapshot",
+        () -> views.totals().building());
+    metrics.register("borough.views.stuck", "Views of this node that cannot make or store the rows of an entry",
+        () -> views.totals().stuck());
+    metrics.register("borough.views.lag.milliseconds", "Age of the oldest change that a view of this node lacks",
+        () -> views.totals().maxLagMs());
+  }
+}

@@ -1,0 +1,476 @@
+package io.borough.verticles;
+
+import static io.borough.testing.Futures.await;
+import static io.borough.testing.Futures.failureCode;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.tuple;
+
+import io.borough.Borough;
+import io.borough.ChangeOptions;
+import io.borough.ChangeStream;
+import io.borough.Entry;
+import io.borough.PartitionActor;
+import io.borough.Payload;
+import io.borough.ScanOptions;
+import io.borough.Table;
+import io.borough.Turn;
+import io.borough.Value;
+import io.borough.View;
+import io.borough.ViewFunction;
+import io.borough.ViewPage;
+import io.borough.ViewRow;
+import io.borough.WriteBatch;
+import io.borough.error.ErrorCode;
+import io.borough.error.RejectedException;
+import io.borough.info.ViewInfo;
+import io.borough.options.BoroughOptions;
+import io.borough.options.Role;
+import io.borough.testing.Futures;
+import io.borough.testing.NodeTest;
+import io.borough.verticles.kit.HttpApi;
+import io.borough.verticles.kit.LocalCluster;
+import io.borough.verticles.kit.ViewWorkload;
+import io.vertx.core.DeploymentOptions;
+import io.vertx.core.Future;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.json.JsonArray;
+import io.vertx.core.json.JsonObject;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.assertj.core.api.ThrowableAssert;
+import org.awaitility.Awaitility;
+import org.awaitility.core.ThrowingRunnable;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Views through the Java API and HTTP, on one node with small batches and a short history. */
+@NodeTest
+class ViewsTest {
+  private static final Duration LIMIT = Duration.ofSeconds(60);
+  private static final Buffer KEY = Buffer.buffer("k");
+  private static final int BATCH_BYTES = 128 * 1_024;
+  private static final int WINDOW_BYTES = 4 << 20;
+  private static final ViewFunction BY_VALUE = (partition, entry) -> List.of(new ViewRow(entry.value(), entry.key()));
+
+  @TempDir
+  private static Path folder;
+
+  private static LocalCluster cluster;
+  private static Borough node;
+  private static HttpApi http;
+
+  private final List<Borough> clients = new ArrayList<>();
+
+  enum Status { OPEN, PAID }
+
+  record Order(Status status, long cents) {}
+
+  record ByStatus(Status status, long cents) {}
+
+  record OfStatus(Status status) {}
+
+  /** Stores the order that it is sent. */
+  public static final class OrderActor extends PartitionActor {
+    private final Value<Order> order = declareValue("order", Order.class, null);
+    private final Table<Long, String> items = declareTable("items", Long.class, String.class);
+
+    @Override
+    public Future<Payload> turn(Turn turn) {
+      JsonObject sent = turn.payload().body();
+      order.set(new Order(Status.valueOf(sent.getString("status")), sent.getLong("cents")));
+      items.put(sent.getLong("cents"), "tea");
+      return Future.succeededFuture(Payload.of("done"));
+    }
+  }
+
+  @BeforeAll
+  static void start() {
+    cluster = new LocalCluster(folder).withShards(2);
+    BoroughOptions options = small(cluster.options(0)).setHttpPort(0);
+    options.getFeed().setWindowBytes(WINDOW_BYTES);
+    node = cluster.add(options);
+    http = new HttpApi("http://127.0.0.1:" + await(node.ring()).nodes().get(0).httpPort());
+  }
+
+  private static BoroughOptions small(BoroughOptions options) {
+    return options.setMaxValueBytes(BATCH_BYTES / 2).setMaxBatchBytes(BATCH_BYTES).setRequestTimeoutMs(20_000);
+  }
+
+  @AfterEach
+  void clean() {
+    clients.forEach(client -> await(client.stop()));
+    await(node.views()).forEach(view -> await(node.view(view.name()).remove()));
+  }
+
+  @AfterAll
+  static void stop() {
+    cluster.close();
+  }
+
+  private Borough client() {
+    Borough client = Borough.create(small(cluster.options(1)).setRole(Role.CLIENT));
+    clients.add(client);
+    await(client.start());
+    return client;
+  }
+
+  private static long put(String partition, String key, String value) {
+    return await(node.partition(partition).put(Buffer.buffer(key), Buffer.buffer(value)));
+  }
+
+  private static List<String> keys(View view, ScanOptions options) {
+    return ViewWorkload.all(view, options).stream().map(row -> row.key().toString()).toList();
+  }
+
+  private static List<String> currentKeys(View view) {
+    await(view.awaitCurrent(LIMIT));
+    return keys(view, new ScanOptions());
+  }
+
+  private static void eventually(ThrowingRunnable assertion) {
+    Awaitility.await().pollInSameThread().pollDelay(Duration.ZERO).pollInterval(Duration.ofMillis(20)).atMost(LIMIT)
+        .ignoreExceptionsInstanceOf(RejectedException.class).untilAsserted(assertion);
+  }
+
+  private static Entry headOf(String view) {
+    return await(node.partition(".view/" + view).getEntry(Buffer.buffer("h")));
+  }
+
+  @Test
+  void rowsAreListedByPrefixAndRangeInBothDirectionsAndInPages() {
+    List<String> sorted = List.of("", "a", "a", "a\0", "a\0b", "a\1", "ab", "b", "\u00e9");
+    IntStream.range(0, sorted.size()).forEach(i -> put("range/" + i, "k", sorted.get(i)));
+    put("ranges", "k", "of another partition");
+    View view = node.view("range", 1, "range/*", BY_VALUE);
+
+    assertThat(keys(view, new ScanOptions().setLimit(2))).isEqualTo(sorted);
+    assertThat(keys(view, new ScanOptions().setLimit(1).setReverse(true).setPrefix(Buffer.buffer("a"))))
+        .containsExactly("ab", "a\1", "a\0b", "a\0", "a", "a");
+    assertThat(keys(view, new ScanOptions().setGt(Buffer.buffer("a")).setLte(Buffer.buffer("a\0b"))))
+        .containsExactly("a\0", "a\0b");
+    ViewPage equal = await(client().view("range").list(
+        new ScanOptions().setGte(Buffer.buffer("a")).setLte(Buffer.buffer("a")).setLimit(2)));
+    assertThat(equal.more()).isFalse();
+    assertThat(equal.rows()).containsExactlyInAnyOrder(new ViewPage.Row(Buffer.buffer("a"), KEY, "range/1", KEY),
+        new ViewPage.Row(Buffer.buffer("a"), KEY, "range/2", KEY));
+    assertThat(await(view.list(new ScanOptions().setPrefix(Buffer.buffer("b")), equal.cursor())).rows())
+        .as("a cursor does not lead out of the range").hasSize(1);
+  }
+
+  @Test
+  void declaredStateIsFoundAsSoonAsItsRequestIsAwaited() {
+    await(node.deployActor("order/*", OrderActor::new, new DeploymentOptions()));
+    View byStatus = node.view("by-status", 1, "order/*", ViewFunction.ofValue("order", Order.class,
+        (partition, order) -> List.of(ViewRow.of(new ByStatus(order.status(), order.cents()), order))));
+    View byItem = node.view("by-item", 1, "order/*", ViewFunction.ofTable("items", Long.class, String.class,
+        (partition, item) -> List.of(ViewRow.of(item.value(), item.key()))));
+    await(byStatus.awaitCurrent(LIMIT));
+
+    await(node.request("order/1", Payload.of(JsonObject.of("status", "OPEN", "cents", 300))));
+    await(node.request("order/2", Payload.of(JsonObject.of("status", "OPEN", "cents", -5))));
+    await(node.request("order/3", Payload.of(JsonObject.of("status", "OPEN", "cents", 7))));
+    await(node.request("order/3", Payload.of(JsonObject.of("status", "PAID", "cents", 7))));
+    await(byStatus.awaitCurrent(LIMIT));
+
+    List<ViewPage.Row> open =
+        await(byStatus.list(new ScanOptions().setPrefix(ViewRow.keyOf(new OfStatus(Status.OPEN))))).rows();
+    assertThat(open).map(ViewPage.Row::partition).containsExactly("order/2", "order/1");
+    assertThat(open.get(0).valueAs(Order.class)).isEqualTo(new Order(Status.OPEN, -5));
+    assertThat(open.get(0).keyAs(ByStatus.class)).isEqualTo(new ByStatus(Status.OPEN, -5));
+    await(byItem.awaitCurrent(LIMIT));
+    assertThat(await(byItem.list(new ScanOptions())).rows()).map(row -> row.valueAs(Long.class))
+        .containsExactlyInAnyOrder(300L, -5L, 7L);
+    assertThat(await(node.views())).extracting(ViewInfo::name, ViewInfo::state, ViewInfo::lag).containsExactly(
+        tuple("by-item", ViewInfo.State.CURRENT, Duration.ZERO),
+        tuple("by-status", ViewInfo.State.CURRENT, Duration.ZERO));
+  }
+
+  /** The rows of the write and of its drop exceed a batch many times, and a node stops between two batches. */
+  @Test
+  void aLargeWriteAndItsDropTakeSeveralBatchesAndSurviveAStop() throws InterruptedException {
+    CountDownLatch halfway = new CountDownLatch(1);
+    CountDownLatch stopped = new CountDownLatch(1);
+    Borough follower = client();
+    View view = follower.view("large", 1, "large/*", (partition, entry) -> {
+      if (entry.key().toString().equals("600") && halfway.getCount() > 0) {
+        halfway.countDown();
+        block(stopped);
+      }
+      return List.of(ViewRow.of("x".repeat(500) + entry.key(), ""));
+    });
+    await(view.awaitCurrent(LIMIT));
+    WriteBatch batch = node.partition("large/" + "n".repeat(506)).batch().put(Buffer.buffer(new byte[1_024]), KEY);
+    IntStream.range(0, 1_200).forEach(i -> batch.put(Buffer.buffer(Integer.toString(i)), KEY));
+    await(batch.delete(Buffer.buffer(new byte[1_024])).write());
+
+    assertThat(halfway.await(60, TimeUnit.SECONDS)).isTrue();
+    assertThat(keys(node.view("large"), new ScanOptions())).hasSizeBetween(1, 600);
+    Future<Void> stopping = follower.stop();
+    eventually(() -> assertThat(view.info().cause()).isNotNull());
+    stopped.countDown();
+    await(stopping.compose(done -> follower.start()));
+    assertThat(currentKeys(view)).hasSize(1_200).doesNotHaveDuplicates();
+
+    await(node.partition("large/" + "n".repeat(506)).drop());
+    assertThat(currentKeys(view)).isEmpty();
+    assertThat(await(node.partition(".view/large").list(new ScanOptions().setPrefix(Buffer.buffer("g"))))).isEmpty();
+  }
+
+  private static void block(CountDownLatch latch) {
+    try {
+      assertThat(latch.await(60, TimeUnit.SECONDS)).isTrue();
+    } catch (InterruptedException e) {
+      throw new IllegalStateException(e);
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"throws, no rows today", "null, returned null", "key, maxKeyBytes", "value, quarter of maxBatchBytes"})
+  void aBadResultMakesTheViewStuckUntilItsEntryIsCorrected(String fault, String message) {
+    String name = "stuck-" + fault;
+    View view = node.view(name, 1, name + "/*", (partition, entry) -> switch (entry.value().toString()) {
+      case "throws" -> throw new AssertionError("no rows today");
+      case "null" -> null;
+      case "key" -> List.of(ViewRow.of("x".repeat(995), ""));
+      case "value" -> List.of(ViewRow.of("x", "x".repeat(BATCH_BYTES / 4)));
+      default -> BY_VALUE.rows(partition, entry);
+    });
+    put(name + "/1", "before", "good");
+    assertThat(currentKeys(view)).containsExactly("good");
+
+    put(name + "/1", "k", fault);
+    eventually(() -> assertThat(await(view.info()).failure()).matches(now -> now != null && now.attempts() > 1));
+    ViewInfo info = await(view.info());
+    assertThat(info.state()).isEqualTo(ViewInfo.State.STUCK);
+    assertThat(info.lag()).isPositive();
+    assertThat(info.failure()).extracting(ViewInfo.Failure::partition, ViewInfo.Failure::key)
+        .containsExactly(name + "/1", KEY);
+    assertThat(info.failure().message()).contains(message);
+    assertThat(failureCode(view.awaitCurrent(Duration.ofMillis(20)))).isEqualTo(ErrorCode.VIEW_BEHIND);
+    assertThat(keys(view, new ScanOptions())).containsExactly("good");
+
+    await(view.awaitWrite(name + "/1", put(name + "/1", "k", "fixed"), LIMIT));
+    assertThat(keys(view, new ScanOptions())).containsExactly("fixed", "good");
+    assertThat(await(view.info()).failure()).isNull();
+  }
+
+  @Test
+  void aNewVersionIsBuiltBesideTheServedRowsAndAnOlderNodeNeverGoesBack() {
+    put("version/1", "k", "a");
+    View old = node.view("version", 1, "version/*", BY_VALUE);
+    assertThat(currentKeys(old)).containsExactly("a");
+
+    CountDownLatch slow = new CountDownLatch(1);
+    Borough newer = client();
+    View view = newer.view("version", 2, "version/*", (partition, entry) -> {
+      block(slow);
+      return List.of(ViewRow.of("new " + entry.value(), ""));
+    });
+    eventually(() -> assertThat(await(old.info())).extracting(ViewInfo::state, ViewInfo::version,
+        ViewInfo::servedVersion, ViewInfo::node).containsExactly(ViewInfo.State.BUILDING, 2, 1, newer.nodeId()));
+    put("version/2", "k", "b");
+    assertThat(keys(view, new ScanOptions())).as("a blocked function blocks no call").containsExactly("a");
+    slow.countDown();
+
+    assertThat(currentKeys(view)).containsExactly("new a", "new b");
+    assertThat(await(node.partition(".view/version").list(new ScanOptions().setPrefix(Buffer.buffer("g")))))
+        .as("two rows and two sources").hasSize(4);
+    await(newer.stop());
+    node.view("version", 1, "version/*", BY_VALUE);
+    put("version/3", "k", "c");
+    eventually(() -> assertThat(await(old.info()).state()).isEqualTo(ViewInfo.State.BEHIND));
+    assertThat(await(old.info()).version()).isEqualTo(2);
+    assertThat(keys(old, new ScanOptions())).containsExactly("new a", "new b");
+  }
+
+  @Test
+  void aViewIsBuiltAgainOnlyWhenItsCursorIsLost() {
+    AtomicInteger calls = new AtomicInteger();
+    Borough follower = client();
+    put("lost/1", "k", "a");
+    View view = follower.view("lost", 1, "lost/*", (partition, entry) -> {
+      calls.addAndGet(partition.equals("lost/1") ? 1 : 0);
+      return BY_VALUE.rows(partition, entry);
+    });
+    await(view.awaitCurrent(LIMIT));
+
+    whileStopped(follower, () -> put("lost/2", "k", "b"));
+    assertThat(currentKeys(view)).containsExactly("a", "b");
+    assertThat(calls).as("after a restart").hasValue(1);
+
+    whileStopped(follower, () -> {
+      await(node.partition("lost/2").drop());
+      Buffer large = Buffer.buffer(new byte[BATCH_BYTES / 2]);
+      for (int bytes = 0; bytes <= WINDOW_BYTES; bytes += large.length()) {
+        await(node.partition("lost/2").batch().put(KEY, large).delete(KEY).write());
+      }
+    });
+    assertThat(currentKeys(view)).containsExactly("a");
+    assertThat(calls).as("past the history").hasValue(2);
+
+    whileStopped(follower, () -> {
+      ChangeStream other = node.changes("other/", new ChangeOptions());
+      await(other.started().eventually(other::close));
+      put(".view/lost", "h", headOf("lost").value().toJsonObject().put("cursor", other.cursor().toString()).encode());
+    });
+    assertThat(currentKeys(view)).containsExactly("a");
+    assertThat(calls).as("with a foreign cursor").hasValue(3);
+  }
+
+  private static void whileStopped(Borough follower, Runnable work) {
+    await(follower.stop());
+    work.run();
+    await(follower.start());
+  }
+
+  @Test
+  void idleViewsWriteNothingButStoreTheirCursorsInABusyCluster() throws InterruptedException {
+    List<String> seen = new CopyOnWriteArrayList<>();
+    View everything = node.view("everything", 1, "*", (partition, entry) -> {
+      seen.add(partition);
+      return List.of();
+    });
+    View quiet = node.view("quiet", 1, "quiet", BY_VALUE);
+    put("quiet", "k", "a");
+    put("quieter", "k", "b");
+    assertThat(currentKeys(quiet)).containsExactly("a");
+    await(everything.awaitCurrent(LIMIT));
+    List<Entry> heads = List.of(headOf("everything"), headOf("quiet"));
+    Thread.sleep(1_600); // longer than the pause between checkpoints and the tick that makes them
+    assertThat(List.of(headOf("everything"), headOf("quiet"))).isEqualTo(heads);
+    assertThat(seen).contains("quiet").noneMatch(partition -> partition.startsWith(".view/"));
+
+    await(Future.all(IntStream.range(0, 100).mapToObj(i -> node.partition("busy").put(KEY, KEY)).toList()));
+    eventually(() -> assertThat(headOf("quiet").revision()).isGreaterThan(heads.get(1).revision()));
+  }
+
+  @Test
+  void aRemovedViewIsGoneUntilItIsDeclaredAgain() {
+    put("removed/1", "k", "a");
+    View view = node.view("removed", 1, "removed/*", BY_VALUE);
+    await(view.awaitCurrent(LIMIT));
+
+    await(view.remove());
+    put("removed/2", "k", "b");
+    assertThat(failureCode(view.list(new ScanOptions()), LIMIT)).isEqualTo(ErrorCode.NO_SUCH_VIEW);
+    assertThat(await(node.partition(".view/removed").list(new ScanOptions()))).isEmpty();
+    assertThat(await(node.views())).isEmpty();
+    await(view.remove());
+
+    assertThat(currentKeys(node.view("removed", 1, "removed/*", BY_VALUE))).containsExactly("a", "b");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"h", "mine"})
+  void aPartitionOfTheApplicationIsNeverOverwritten(String key) {
+    long revision = put(".view/taken-" + key, key, "{}");
+    View view = node.view("taken-" + key, 1, "taken/*", BY_VALUE);
+
+    assertThat(Stream.of(view.awaitCurrent(LIMIT), view.info(), view.list(new ScanOptions()), view.remove()))
+        .map(Futures::failureCode).containsOnly(ErrorCode.VIEW_NAME_TAKEN);
+    await(node.view("free-" + key, 1, "taken/*", BY_VALUE).awaitCurrent(LIMIT)); // declared later, on the same context
+    assertThat(await(node.partition(".view/taken-" + key).list(new ScanOptions())))
+        .containsExactly(new Entry(Buffer.buffer(key), Buffer.buffer("{}"), revision));
+  }
+
+  @Test
+  void badArgumentsAreRefused() {
+    View view = node.view("strict", 2, "strict/*", BY_VALUE);
+    List<ThrowableAssert.ThrowingCallable> declarations = List.of(() -> node.view(null), () -> node.view("a/b"),
+        () -> node.view("v", 0, "*", BY_VALUE), () -> node.view("v", 1, "a*b", BY_VALUE),
+        () -> node.view("v", 1, ".view/*", BY_VALUE), () -> node.view("v", 1, "*", null),
+        () -> node.view("strict", 1, "strict/*", BY_VALUE), () -> node.view("strict", 2, "other/*", BY_VALUE));
+    declarations.forEach(call -> assertThatThrownBy(call).isInstanceOfSatisfying(RejectedException.class,
+        e -> assertThat(e.code()).isEqualTo(ErrorCode.INVALID_ARGUMENT)));
+
+    assertThat(Stream.of(view.list(null), view.list(new ScanOptions().setLimit(0)),
+        view.list(new ScanOptions().setLimit(1_001)), view.list(new ScanOptions().setValues(false)),
+        view.list(new ScanOptions(), "no cursor"), view.list(new ScanOptions(), "AAAA"), view.awaitCurrent(null),
+        view.awaitCurrent(Duration.ZERO), view.awaitWrite("other/1", 1, LIMIT), view.awaitWrite("strict/1", 0, LIMIT),
+        view.awaitWrite("strict/1", Long.MAX_VALUE, LIMIT)))
+        .map(Futures::failureCode).containsOnly(ErrorCode.INVALID_ARGUMENT);
+    assertThat(failureCode(node.view("unknown").info())).isEqualTo(ErrorCode.NO_SUCH_VIEW);
+    assertThat(failureCode(Borough.create(new BoroughOptions().setRole(Role.CLIENT)).view("strict").info()))
+        .isEqualTo(ErrorCode.NOT_STARTED);
+  }
+
+  @Test
+  void theGatewayServesRowsAndStates() {
+    node.view("web", 1, "web/*", (partition, entry) -> List.of(ViewRow.of(entry.value().toString().substring(0, 3),
+        entry.value())));
+    put("web/1", "k", "one \"1\"");
+    put("web/2", "k", "two");
+    JsonObject first = get("/views/web/rows?wait&encoding=utf8&limit=1&reverse");
+    assertThat(first.getBoolean("more")).isTrue();
+    assertThat(first.getJsonArray("rows")).containsExactly(
+        JsonObject.of("key", "two", "value", "two", "partition", "web/2", "sourceKey", "k"));
+    JsonObject second = get("/views/web/rows?encoding=utf8&reverse&cursor=" + first.getString("cursor"));
+    assertThat(second.getBoolean("more")).isFalse();
+    assertThat(second.getJsonArray("rows").getJsonObject(0).getString("value")).isEqualTo("one \"1\"");
+    assertThat(get("/views/web/rows?prefix=c2l4&partition=web%2F6&revision=" + put("web/6", "k", "six"))
+        .getJsonArray("rows")).containsExactly(
+            JsonObject.of("key", "c2l4", "value", "c2l4", "partition", "web/6", "sourceKey", "aw=="));
+    assertThat(get("/views/web/rows?prefix=eg").encode()).isEqualTo("{\"rows\":[],\"more\":false,\"cursor\":null}");
+    assertThat(new JsonArray(http.send("GET", "/views", null).body())).containsExactly(JsonObject.of("name", "web",
+        "version", 1, "servedVersion", 1, "partitions", "web/*", "state", "CURRENT", "lagMs", 0,
+        "node", node.nodeId()));
+
+    put("web/7", "short", "x");
+    eventually(() -> assertThat(get("/views/web").getString("state")).isEqualTo("STUCK"));
+    assertThat(get("/views/web?encoding=utf8").getJsonObject("failure").getMap())
+        .containsEntry("partition", "web/7").containsEntry("key", "short");
+    eventually(() -> assertThat(http.send("GET", "/metrics", null).body())
+        .containsPattern("borough_views_stuck\\S* 1").containsPattern("borough_views_lag_milliseconds\\S* [1-9]"));
+    Map.of("/views/web/rows?wait&timeoutMs=50", 503, "/views/none", 404, "/views/none/rows", 404, "/views/web/x", 404,
+        "/views/a%20b", 400, "/views/web/rows?revision=1", 400, "/views/web/rows?cursor=!", 400,
+        "/views/web/rows?limit=0", 400, "/views/web/rows?keys=false", 400)
+        .forEach((path, status) -> assertThat(http.send("GET", path, null).status()).as(path).isEqualTo(status));
+  }
+
+  private static JsonObject get(String path) {
+    HttpApi.Answer answer = http.send("GET", path + (path.contains("?") ? "&" : "?") + "timeoutMs=60000", null);
+    assertThat(answer.status()).as(answer.body()).isEqualTo(200);
+    return new JsonObject(answer.body());
+  }
+
+  /** A node that stops writes nothing more for its views, so for them it is as if it were killed. */
+  @Test
+  void aViewEqualsItsFunctionOverAScanAfterRandomWritesAndTheLossOfItsNode() {
+    ViewWorkload load = new ViewWorkload(node, "random", Long.getLong("seed", System.nanoTime()));
+    load.write(40);
+    Borough first = client();
+    View view = load.declare(first);
+    load.write(200);
+    load.verify();
+
+    Borough second = client();
+    load.declare(second);
+    load.write(100);
+    Borough lost = await(view.info()).node().equals(first.nodeId()) ? first : second;
+    Future<Void> stopping = lost.stop();
+    load.write(200);
+    await(stopping);
+    load.verify();
+    assertThat(await(node.view("random").info()).node()).isNotEqualTo(lost.nodeId());
+
+    await(lost.start());
+    load.write(200);
+    load.verify();
+  }
+}

@@ -1,0 +1,160 @@
+package io.borough.impl.view;
+
+import io.borough.Change;
+import io.borough.ChangeCursor;
+import io.borough.ChangeStream;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.Iterator;
+import java.util.List;
+
+/**
+ * The changes that a follower has read and not yet stored. It pauses the feed when it is full. Thread: the keeper's
+ * context.
+ */
+final class ChangeQueue {
+  static final int MAX_STEP_CHANGES = 1_024;
+
+  private static final int MAX_CHANGES = 2 * MAX_STEP_CHANGES; // the next step is read while one is written
+  private static final long MAX_BYTES = 4 << 20;
+
+  private final ChangeStream feed;
+  private final ViewScope scope;
+  private final Deque<Item> items = new ArrayDeque<>();
+  private long bytes;
+  private boolean inSnapshot; // as far as the feed has come
+  private boolean paused;
+  private ChangeCursor position;
+
+  /** A change that may change rows, or a mark of a snapshot. */
+  static final class Item {
+    private final Change change;
+    private final boolean ofSnapshot;
+    private ChangeCursor after; // null within a write and within a snapshot
+    private boolean skipped;
+
+    private Item(Change change, boolean ofSnapshot) {
+      this.change = change;
+      this.ofSnapshot = ofSnapshot;
+    }
+
+    Change change() {
+      return change;
+    }
+
+    /** Returns a cursor from which the feed has everything behind this item, or null. */
+    ChangeCursor after() {
+      return after;
+    }
+
+    /** Returns whether readers may see the rows as they are behind this item. */
+    boolean endsWrite() {
+      return after != null || ofSnapshot;
+    }
+
+    boolean isMark() {
+      return change.isMark();
+    }
+
+    boolean isSkipped() {
+      return skipped;
+    }
+
+    void skip() {
+      skipped = true;
+    }
+
+    private long bytes() {
+      return (change.key() == null ? 0 : change.key().length())
+          + (change.value() == null ? 0 : change.value().length());
+    }
+  }
+
+  /** Makes the queue of a feed that begins after a cursor, or with a snapshot if it is null. */
+  ChangeQueue(ChangeStream feed, ViewScope scope, ChangeCursor position) {
+    this.feed = feed;
+    this.scope = scope;
+    this.position = position;
+    this.inSnapshot = position == null;
+  }
+
+  /** Takes the event that the feed is delivering. */
+  void add(Change change) {
+    boolean begins = change.kind() == Change.Kind.SNAPSHOT_BEGIN;
+    boolean ends = change.kind() == Change.Kind.SNAPSHOT_END;
+    inSnapshot = begins || inSnapshot && !ends;
+    if (begins || ends || scope.includes(change)) {
+      items.add(new Item(change, inSnapshot));
+      bytes += items.getLast().bytes();
+    }
+    if (!inSnapshot && change.last()) {
+      if (items.isEmpty()) {
+        position = feed.cursor();
+      } else {
+        items.getLast().after = feed.cursor();
+      }
+    }
+    if (!paused && isFull()) {
+      paused = true;
+      feed.pause();
+    }
+  }
+
+  private boolean isFull() {
+    return items.size() >= MAX_CHANGES || bytes >= MAX_BYTES;
+  }
+
+  /**
+   * Returns what the next write of the view takes: one mark, or whole writes. A write is split only when it is too
+   * large. The list is empty while the rest of the first write is still coming.
+   */
+  List<Item> next(int limit) {
+    if (!items.isEmpty() && items.getFirst().isMark()) {
+      return List.of(items.getFirst());
+    }
+    List<Item> first = items.stream().limit(limit).takeWhile(item -> !item.isMark()).toList();
+    List<Item> whole = wholeWrites(first);
+    return whole.isEmpty() && (paused || first.size() < items.size()) ? first : whole;
+  }
+
+  /** Returns the items up to the end of the last write that they have whole. */
+  static List<Item> wholeWrites(List<Item> some) {
+    int count = some.size();
+    while (count > 0 && !some.get(count - 1).endsWrite()) {
+      count--;
+    }
+    return some.subList(0, count);
+  }
+
+  /** Returns the position behind the first items; null within a snapshot. */
+  ChangeCursor positionAfter(int count) {
+    ChangeCursor after = position;
+    Iterator<Item> each = items.iterator();
+    for (int i = 0; i < count; i++) {
+      Item item = each.next();
+      after = item.endsWrite() ? item.after : after;
+    }
+    return after;
+  }
+
+  /** Removes the first items, whose rows are stored. */
+  void remove(int count) {
+    position = positionAfter(count);
+    for (int i = 0; i < count; i++) {
+      bytes -= items.remove().bytes();
+    }
+    if (paused && !isFull()) {
+      paused = false;
+      feed.resume();
+    }
+  }
+
+  /** Returns the oldest change, or null. */
+  Change first() {
+    return items.isEmpty() ? null : items.getFirst().change;
+  }
+
+  int size() {
+    return items.size();
+  }
+}

@@ -1,0 +1,313 @@
+package io.borough.impl.view;
+
+import io.borough.Change;
+import io.borough.ChangeCursor;
+import io.borough.ChangeOptions;
+import io.borough.ChangeStream;
+import io.borough.Entry;
+import io.borough.KeyRange;
+import io.borough.ViewRow;
+import io.borough.WriteBatch;
+import io.borough.error.ErrorCode;
+import io.borough.error.UnavailableException;
+import io.borough.error.UnknownOutcomeException;
+import io.borough.impl.async.Backoff;
+import io.borough.impl.async.Contexts;
+import io.borough.impl.async.Deadline;
+import io.borough.impl.text.EscapingLog;
+import io.borough.info.ViewInfo;
+import io.vertx.core.AsyncResult;
+import io.vertx.core.Context;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import io.vertx.core.buffer.Buffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+
+/**
+ * Follows the feed of one view, and stores its rows, until a write finds another head. One step at a time takes changes
+ * from the queue, calls the function on a worker, and writes the rows together with the cursor. A step that fails
+ * leaves its changes in the queue, and is repeated.
+ *
+ * <p>Thread: the keeper's context.
+ */
+final class ViewFollower {
+  /** How many revisions the feed may pass without a change of the view before its cursor is stored. */
+  static final long CHECKPOINT_REVISIONS = 64;
+
+  private static final EscapingLog LOG = new EscapingLog(ViewFollower.class);
+  private static final Backoff RETRIES = new Backoff(100, 4_000);
+  private static final long PAUSE_MS = 10; // between two writes, so that the changes of that time share one
+  private static final long HEARTBEAT_MS = 750;
+  private static final long CHECKPOINT_MS = 1_000;
+  private static final long QUIET_CHECKPOINT_MS = 60_000;
+  private static final long MAX_FUNCTION_MS = 250; // then the rows that are made so far are stored
+  private static final int MAX_STEP_BYTES = 1 << 20;
+  private static final int MAX_MESSAGE_CHARS = 1_000;
+
+  private final Context context;
+  private final ViewHost host;
+  private final ViewDeclaration declared;
+  private final ViewStore store;
+  private final ChangeStream feed;
+  private final ChangeQueue queue;
+  private final long stepBytes; // leaves room for the former and the new rows of one more entry, and for the head
+  private final Promise<Void> ended = Promise.promise();
+  private ViewHead head;
+  private int stepChanges = ChangeQueue.MAX_STEP_CHANGES;
+  private int failures; // in a row
+  private boolean busy; // a step runs, or the pause behind it
+  private boolean calling; // the function, or the reads for its rows
+  private long writtenNanos;
+  private volatile boolean closed; // also read by the worker
+
+  /**
+   * The results of the function for the first items of a step.
+   *
+   * @param rows null for an item that has none: a clear, a drop, or a skipped put
+   * @param failure of the item behind them; null when the function has not failed
+   */
+  private record Results(List<EntryRows> rows, Throwable failure) {}
+
+  /** Begins to follow. The head names this node. */
+  ViewFollower(Context context, ViewHost host, ViewDeclaration declared, ViewStore store, ViewHead head,
+      boolean fromSnapshot) {
+    this.context = context;
+    this.host = host;
+    this.declared = declared;
+    this.store = store;
+    this.head = head;
+    this.stepBytes = Math.min(MAX_STEP_BYTES, host.options().getMaxBatchBytes() / 4);
+    this.writtenNanos = host.ticker().nanos();
+    ChangeCursor from = fromSnapshot ? null : head.cursor();
+    ChangeOptions options = declared.scope().options().setStartOver(true);
+    this.feed = host.feed(declared.scope(), from == null ? options.setSnapshot(true) : options.setAfter(from));
+    this.queue = new ChangeQueue(feed, declared.scope(), from);
+    feed.exceptionHandler(this::end).handler(this::changed);
+  }
+
+  /** Returns a future that fails with the feed's failure, and succeeds when another node follows or after a close. */
+  Future<Void> ended() {
+    return ended.future();
+  }
+
+  ViewHead head() {
+    return head;
+  }
+
+  /** Returns the age of the oldest change that is read and not stored. */
+  long lagMs() {
+    Change first = queue.first();
+    long sinceMs = head.isBuilding() ? head.timeMs()
+        : first == null || first.time() == null ? Long.MAX_VALUE : first.time().toEpochMilli();
+    return Math.max(0, host.clock().wallMs() - sinceMs);
+  }
+
+  void close() {
+    end(null);
+  }
+
+  private void end(Throwable cause) {
+    if (!closed) {
+      closed = true;
+      feed.close();
+      ended.complete(null, cause);
+    }
+  }
+
+  /** Called twice a second: shows other nodes that a slow step is alive, or stores a cursor that has moved on. */
+  void tick() {
+    if ((calling || head.isBuilding() && head.failure() == null) && host.msSince(writtenNanos) >= HEARTBEAT_MS) {
+      writtenNanos = host.ticker().nanos();
+      store.partition().batch().expect(ViewLayout.HEAD, head.revision()).put(ViewLayout.HEARTBEAT, Buffer.buffer())
+          .write(); // a failure costs at most a takeover
+    } else if (!busy && queue.size() == 0 && isCheckpointDue()) {
+      busy = true;
+      write(store.partition().batch(), head.at(queue.positionAfter(0), host.clock().wallMs()), 0)
+          .onComplete(this::stepped);
+    }
+  }
+
+  /** A checkpoint moves the feed by one revision, which is therefore no reason for the next one. */
+  private boolean isCheckpointDue() {
+    ChangeCursor position = queue.positionAfter(0);
+    long revisions = head.isBuilding() || position == null ? 0 : position.revisionsSince(head.cursor());
+    return revisions > 1
+        && host.msSince(writtenNanos) >= (revisions >= CHECKPOINT_REVISIONS ? CHECKPOINT_MS : QUIET_CHECKPOINT_MS);
+  }
+
+  private void changed(Change change) {
+    if (closed) {
+      return;
+    }
+    queue.add(change);
+    if (!busy && queue.size() > 0) {
+      busy = true;
+      context.runOnContext(later -> step()); // behind the rest of the feed's page
+    }
+  }
+
+  private void step() {
+    List<ChangeQueue.Item> items = closed ? List.of() : queue.next(stepChanges);
+    busy = !items.isEmpty();
+    if (busy) {
+      (items.get(0).isMark() ? mark(items.get(0)) : apply(items)).onComplete(this::stepped);
+    }
+  }
+
+  /** Begins a build, or serves its rows. The same write removes the generation that is replaced. */
+  private Future<Void> mark(ChangeQueue.Item item) {
+    boolean begins = item.change().kind() == Change.Kind.SNAPSHOT_BEGIN;
+    long replaced = begins ? head.builds().building() : head.builds().served();
+    WriteBatch batch = store.partition().batch();
+    if (replaced != ViewHead.NONE) {
+      batch.clear(ViewLayout.generation(replaced));
+    }
+    return write(batch, begins ? head.building() : head.switched(item.after(), host.clock().wallMs()), 1)
+        .onSuccess(written -> LOG.info("the view " + declared.name() + ", version " + declared.version()
+            + (begins ? ", is being built from a snapshot" : ", is built")));
+  }
+
+  private Future<Void> apply(List<ChangeQueue.Item> items) {
+    long generation = head.written();
+    boolean[] endsWrite = new boolean[items.size()]; // the worker must not read what this context still changes
+    for (int i = 0; i < endsWrite.length; i++) {
+      endsWrite[i] = items.get(i).endsWrite();
+    }
+    calling = true;
+    return context.executeBlocking(() -> call(items, endsWrite, generation), false).compose(results -> {
+      List<ChangeQueue.Item> done = items.subList(0, results.rows().size());
+      List<ChangeQueue.Item> taken = results.failure() == null ? done : ChangeQueue.wholeWrites(done);
+      if (taken.isEmpty()) {
+        return closed ? Future.<Void>succeededFuture() : failed(items.get(done.size()), results.failure());
+      }
+      List<EntryRows> rows = results.rows().subList(0, taken.size());
+      RowBatch batch = new RowBatch(store, generation, stepBytes);
+      return batch.load(rows.stream().filter(Objects::nonNull).map(EntryRows::sourceKey).distinct().toList())
+          .compose(loaded -> fill(batch, taken, rows, 0))
+          .compose(count -> write(batch.toBatch(), head.at(queue.positionAfter(count), host.clock().wallMs()), count));
+    }).andThen(done -> calling = false);
+  }
+
+  /** Calls the function until it fails, or its results are enough for a write. Thread: a worker. */
+  private Results call(List<ChangeQueue.Item> items, boolean[] endsWrite, long generation) {
+    Deadline enough = Deadline.after(host.ticker(), MAX_FUNCTION_MS);
+    List<EntryRows> results = new ArrayList<>();
+    long bytes = 0;
+    for (int i = 0; i < items.size() && bytes < stepBytes && !closed; i++) {
+      try {
+        results.add(items.get(i).isSkipped() ? null : rowsOf(items.get(i).change(), generation));
+      } catch (Throwable e) { // also an Error of the application's, such as a missing class
+        return new Results(results, e);
+      }
+      bytes += results.get(i) == null ? 0 : results.get(i).bytes();
+      if (endsWrite[i] && (bytes >= stepBytes / 2 || enough.hasPassed())) {
+        break;
+      }
+    }
+    return new Results(results, null);
+  }
+
+  private EntryRows rowsOf(Change change, long generation) {
+    if (clearedBy(change) != null) {
+      return null;
+    }
+    List<ViewRow> rows = change.kind() != Change.Kind.PUT ? List.of() : declared.function()
+        .rows(change.partition(), new Entry(change.key(), change.value(), change.revision(), change.expiresAt()));
+    return EntryRows.of(generation, change.partition(), change.key(), rows, host.options());
+  }
+
+  private static KeyRange clearedBy(Change change) {
+    return change.kind() == Change.Kind.DROPPED ? KeyRange.all()
+        : change.kind() == Change.Kind.CLEAR ? change.range() : null;
+  }
+
+  /** Adds items to a batch until it is full, and returns how many it has whole. A clear may need further batches. */
+  private Future<Integer> fill(RowBatch batch, List<ChangeQueue.Item> items, List<EntryRows> rows, int from) {
+    for (int i = from; i < items.size(); i++) {
+      if (i > 0 && (items.get(i - 1).endsWrite() ? batch.isHalfFull() : batch.isFull())) {
+        return Future.succeededFuture(i);
+      }
+      Change change = items.get(i).change();
+      KeyRange cleared = clearedBy(change);
+      if (cleared != null) {
+        int at = i;
+        return batch.clear(change.partition(), cleared)
+            .compose(all -> all ? fill(batch, items, rows, at + 1) : Future.succeededFuture(at));
+      } else if (rows.get(i) != null) {
+        batch.replace(rows.get(i));
+      }
+    }
+    return Future.succeededFuture(items.size());
+  }
+
+  /**
+   * Skips a value that has been replaced or removed since, because the feed still brings that change. Without this
+   * rule, correcting the entry would not help.
+   */
+  private Future<Void> failed(ChangeQueue.Item item, Throwable cause) {
+    Change change = item.change();
+    return host.partitions().apply(change.partition()).getEntry(change.key()).compose(present -> {
+      if (present != null && present.revision() == change.revision() && present.value().equals(change.value())) {
+        return stuck(change, cause);
+      }
+      item.skip();
+      return head.failure() == null ? Future.succeededFuture() : write(store.partition().batch(), head.stuck(null), 0);
+    });
+  }
+
+  private Future<Void> stuck(Change change, Throwable cause) {
+    String message = cause.toString();
+    failures++;
+    if (head.failure() == null) {
+      LOG.warn("the view " + declared.name() + " is stuck at an entry of " + change.partition(), cause);
+    }
+    ViewInfo.Failure failure = new ViewInfo.Failure(change.partition(),
+        change.key() == null ? Buffer.buffer() : change.key(),
+        message.substring(0, Math.min(message.length(), MAX_MESSAGE_CHARS)), failures);
+    return store.write(store.partition().batch(), head.stuck(failure)).map(stored -> {
+      head = stored;
+      return null;
+    });
+  }
+
+  private Future<Void> write(WriteBatch batch, ViewHead next, int items) {
+    return closed ? Future.succeededFuture() : store.write(batch, next).map(stored -> {
+      head = stored;
+      failures = 0;
+      writtenNanos = host.ticker().nanos();
+      stepChanges = Math.min(ChangeQueue.MAX_STEP_CHANGES, stepChanges + stepChanges / 8 + 1);
+      queue.remove(items);
+      return null;
+    });
+  }
+
+  private void stepped(AsyncResult<Void> step) {
+    Throwable cause = step.cause();
+    Change first = queue.first();
+    if (closed || ViewStore.has(cause, ErrorCode.REVISION_MISMATCH)) {
+      close(); // also when a write of this follower was applied without a reply: the keeper reads the head again
+    } else if (ViewStore.has(cause, ErrorCode.BATCH_TOO_LARGE) && stepChanges > 1) { // of the sources that were read
+      stepChanges = Math.max(1, stepChanges / 8);
+      step();
+    } else if (cause instanceof UnavailableException || cause instanceof UnknownOutcomeException) {
+      failures++;
+      pause();
+    } else if (cause != null && first != null && !first.isMark()) {
+      stuck(first, cause).onSuccess(shown -> pause()).onFailure(this::end);
+    } else if (cause != null) {
+      end(cause);
+    } else {
+      pause();
+    }
+  }
+
+  private void pause() {
+    if (failures == 0 && (queue.size() >= stepChanges || head.isBuilding())) {
+      context.runOnContext(later -> step());
+    } else {
+      Contexts.setTimer(context, failures == 0 ? PAUSE_MS : RETRIES.delayMs(failures - 1), now -> step());
+    }
+  }
+}

@@ -1,0 +1,137 @@
+package io.borough.impl.view;
+
+import io.borough.ChangeCursor;
+import io.borough.Entry;
+import io.borough.error.ErrorCode;
+import io.borough.error.Failures;
+import io.borough.info.ViewInfo;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.json.JsonObject;
+import java.util.Objects;
+import java.util.UUID;
+
+/**
+ * The record that says which rows a view serves and how far they are. Every write of the view's partition expects its
+ * revision, so a follower that has been replaced writes nothing. It is stored as JSON.
+ *
+ * @param id tells this view from a removed one of the same name
+ * @param version the highest version that was declared
+ * @param scope of that version
+ * @param node the follower
+ * @param builds the generations of the rows
+ * @param cursor up to which the served rows are complete; null from the need for a build until its end
+ * @param timeMs when the cursor was last stored, or the view was created
+ * @param failure null unless the view is stuck
+ * @param revision of the stored record; 0 before it is stored
+ */
+record ViewHead(String id, int version, ViewScope scope, String node, Builds builds, ChangeCursor cursor, long timeMs,
+    ViewInfo.Failure failure, long revision) {
+  /** The generation of rows that do not exist. */
+  static final long NONE = 0;
+
+  private static final String FORMAT_FIELD = "boroughView";
+  private static final int FORMAT = 1;
+
+  /**
+   * The generations of a view's rows.
+   *
+   * @param served the one that readers list, or {@link #NONE}
+   * @param servedVersion the version that has built it, or 0
+   * @param building the one that is being built, or {@link #NONE}
+   */
+  record Builds(long served, int servedVersion, long building) {}
+
+  static ViewHead first(ViewDeclaration declared, String node, long nowMs) {
+    return new ViewHead(UUID.randomUUID().toString(), declared.version(), declared.scope(), node,
+        new Builds(NONE, 0, NONE), null, nowMs, null, 0);
+  }
+
+  /** Returns the head with another follower, whose version is at least this one's. */
+  ViewHead claimedBy(ViewDeclaration declared, String follower) {
+    return new ViewHead(id, declared.version(), declared.scope(), follower, builds,
+        declared.version() == version ? cursor : null, timeMs, null, revision);
+  }
+
+  /** Returns the head of a build that begins. Revisions make its generation differ from those of a removed view. */
+  ViewHead building() {
+    long next = Math.max(revision, Math.max(builds.served, builds.building) + 1);
+    return new ViewHead(id, version, scope, node, new Builds(builds.served, builds.servedVersion, next), null, timeMs,
+        null, revision);
+  }
+
+  /** Returns the head that serves the rows which were just built. */
+  ViewHead switched(ChangeCursor position, long nowMs) {
+    return new ViewHead(id, version, scope, node, new Builds(builds.building, version, NONE), position, nowMs, null,
+        revision);
+  }
+
+  /** Returns the head after a write of rows. A build has no position. */
+  ViewHead at(ChangeCursor position, long nowMs) {
+    return new ViewHead(id, version, scope, node, builds, position, position == null ? timeMs : nowMs, null, revision);
+  }
+
+  ViewHead stuck(ViewInfo.Failure cause) {
+    return new ViewHead(id, version, scope, node, builds, cursor, timeMs, cause, revision);
+  }
+
+  ViewHead stored(long newRevision) {
+    return new ViewHead(id, version, scope, node, builds, cursor, timeMs, failure, newRevision);
+  }
+
+  boolean isBuilding() {
+    return cursor == null;
+  }
+
+  /** Returns the generation that the follower writes. */
+  long written() {
+    return isBuilding() ? builds.building : builds.served;
+  }
+
+  Buffer encode() {
+    JsonObject json = new JsonObject().put(FORMAT_FIELD, FORMAT).put("id", id).put("version", version)
+        .put("partitions", scope.partitions()).put("start", scope.start()).put("end", scope.end()).put("node", node)
+        .put("served", builds.served).put("servedVersion", builds.servedVersion).put("building", builds.building)
+        .put("cursor", Objects.toString(cursor, null)).put("timeMs", timeMs);
+    if (failure != null) {
+      json.put("failure", new JsonObject().put("partition", failure.partition()).put("key", failure.key())
+          .put("message", failure.message()).put("attempts", failure.attempts()));
+    }
+    return json.toBuffer();
+  }
+
+  /**
+   * Reads a head.
+   *
+   * @return null when the entry is something else
+   * @throws BoroughException {@code FORMAT_TOO_NEW}
+   */
+  static ViewHead decode(Entry entry) {
+    int format = 0;
+    try {
+      JsonObject json = new JsonObject(entry.value());
+      format = json.getInteger(FORMAT_FIELD, 0);
+      if (format == FORMAT) {
+        return read(json, entry.revision());
+      }
+    } catch (RuntimeException e) { // an application's value, which may be anything
+      return null;
+    }
+    if (format > FORMAT) {
+      throw Failures.received(ErrorCode.FORMAT_TOO_NEW.failure("the view is stored in the format " + format));
+    }
+    return null;
+  }
+
+  private static ViewHead read(JsonObject json, long revision) {
+    String cursor = json.getString("cursor");
+    JsonObject failure = json.getJsonObject("failure");
+    return new ViewHead(json.getString("id"), json.getInteger("version"),
+        new ViewScope(json.getString("partitions"), json.getBuffer("start"), json.getBuffer("end")),
+        json.getString("node"),
+        new Builds(json.getLong("served"), json.getInteger("servedVersion"), json.getLong("building")),
+        cursor == null ? null : ChangeCursor.parse(cursor), json.getLong("timeMs"),
+        failure == null ? null : new ViewInfo.Failure(failure.getString("partition"), failure.getBuffer("key"),
+            failure.getString("message"), failure.getInteger("attempts")),
+        revision);
+  }
+}

@@ -1,0 +1,29 @@
+package io.borough.impl.view;
+
+import io.borough.ChangeOptions;
+import io.borough.ChangeStream;
+import io.borough.Partition;
+import io.borough.impl.async.NodeClock;
+import io.borough.impl.async.Ticker;
+import io.borough.options.BoroughOptions;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BiFunction;
+import java.util.function.Function;
+
+/**
+ * What views need from their node.
+ *
+ * @param partitions as {@code Borough.partition}
+ * @param changes as {@code Borough.changes}
+ * @param options the node's, for its limits and its deadline
+ */
+public record ViewHost(Function<String, Partition> partitions, BiFunction<String, ChangeOptions, ChangeStream> changes,
+    BoroughOptions options, Ticker ticker, NodeClock clock) {
+  ChangeStream feed(ViewScope scope, ChangeOptions from) {
+    return changes.apply(scope.prefix(), from);
+  }
+
+  long msSince(long nanos) {
+    return TimeUnit.NANOSECONDS.toMillis(ticker.nanos() - nanos);
+  }
+}

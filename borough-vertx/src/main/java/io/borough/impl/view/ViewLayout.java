@@ -1,0 +1,189 @@
+package io.borough.impl.view;
+
+import io.borough.Entry;
+import io.borough.KeyRange;
+import io.borough.ViewPage;
+import io.vertx.core.buffer.Buffer;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+
+/**
+ * The partitions, keys and values of views. They are a stored format.
+ *
+ * <pre>
+ * h                                          the head, see ViewHead
+ * b                                          the heartbeat of a follower that is busy; empty
+ * g GENERATION r ROWKEY 00 00 ENTRY ORDINAL  a row: the sizes and bytes of its partition and source key, and its value
+ * g GENERATION s PARTITION KEY               a source: the sizes and bytes of its key and of its rows' positions
+ * </pre>
+ *
+ * GENERATION has 8 bytes, and tells one build from another. ROWKEY has {@code 00 ff} for each {@code 00}, so that rows
+ * sort by it. ENTRY and PARTITION are the first 16 bytes of a SHA-256, and ORDINAL counts the entry's rows of one key.
+ * A KEY above {@value #WHOLE_KEY_BYTES} bytes is cut there and followed by its digest, so that an entry with the
+ * longest name and key has a source too. A row's <em>position</em> is its key from ROWKEY on.
+ */
+final class ViewLayout {
+  static final String PREFIX = ".view/";
+  /** The partition whose keys are the names of the views. */
+  static final String CATALOG = PREFIX;
+  static final Buffer HEAD = Buffer.buffer("h");
+  static final Buffer HEARTBEAT = Buffer.buffer("b");
+
+  private static final int WHOLE_KEY_BYTES = 200;
+  private static final int DIGEST_BYTES = 16;
+  private static final int SECTION_BYTES = 1 + Long.BYTES + 1;
+  private static final int SUFFIX_BYTES = 2 + DIGEST_BYTES + Short.BYTES;
+
+  /** What a row's stored key has besides its position. */
+  static final int ROW_PREFIX_BYTES = SECTION_BYTES;
+
+  /**
+   * What the view remembers of an entry.
+   *
+   * @param positions of its rows
+   */
+  record Source(Buffer key, List<Buffer> positions) {
+    Buffer encode() {
+      Buffer bytes = sized(Buffer.buffer(), key);
+      positions.forEach(position -> sized(bytes, position));
+      return bytes;
+    }
+
+    static Source decode(Buffer bytes) {
+      List<Buffer> parts = new ArrayList<>();
+      for (int at = 0; at < bytes.length(); at += Integer.BYTES + bytes.getInt(at)) {
+        parts.add(sizedAt(bytes, at));
+      }
+      return new Source(parts.get(0), parts.subList(1, parts.size()));
+    }
+  }
+
+  private ViewLayout() {}
+
+  static boolean isOfViews(String partition) {
+    return partition.startsWith(PREFIX);
+  }
+
+  /** Returns the rows and the sources of one build. */
+  static KeyRange generation(long generation) {
+    return KeyRange.prefix(Buffer.buffer("g").appendLong(generation));
+  }
+
+  private static Buffer section(long generation, char kind) {
+    return Buffer.buffer().appendByte((byte) 'g').appendLong(generation).appendByte((byte) kind);
+  }
+
+  /** Returns what tells the rows of an entry from those of other entries with the same key. */
+  static Buffer entryId(String partition, Buffer key) {
+    return digest(sized(Buffer.buffer(), Buffer.buffer(partition)).appendBuffer(key));
+  }
+
+  static Buffer position(Buffer rowKey, Buffer entryId, int ordinal) {
+    return escaped(rowKey).appendShort((short) 0).appendBuffer(entryId).appendShort((short) ordinal);
+  }
+
+  static boolean isPosition(Buffer bytes) {
+    return bytes.length() >= SUFFIX_BYTES && bytes.getShort(bytes.length() - SUFFIX_BYTES) == 0;
+  }
+
+  static Buffer positionOf(Buffer storedKey) {
+    return storedKey.getBuffer(SECTION_BYTES, storedKey.length());
+  }
+
+  static Buffer rowKey(long generation, Buffer position) {
+    return section(generation, 'r').appendBuffer(position);
+  }
+
+  static Buffer rowValue(String partition, Buffer sourceKey, Buffer value) {
+    return sized(sized(Buffer.buffer(), Buffer.buffer(partition)), sourceKey).appendBuffer(value);
+  }
+
+  static ViewPage.Row row(Entry stored) {
+    Buffer key = Buffer.buffer();
+    for (int at = SECTION_BYTES; at < stored.key().length() - SUFFIX_BYTES; at++) {
+      byte each = stored.key().getByte(at);
+      key.appendByte(each);
+      at += each == 0 ? 1 : 0;
+    }
+    Buffer bytes = stored.value();
+    Buffer partition = sizedAt(bytes, 0);
+    Buffer sourceKey = sizedAt(bytes, Integer.BYTES + partition.length());
+    Buffer value = bytes.getBuffer(2 * Integer.BYTES + partition.length() + sourceKey.length(), bytes.length());
+    return new ViewPage.Row(key, value, partition.toString(), sourceKey);
+  }
+
+  /**
+   * Returns the stored keys of the rows in a range.
+   *
+   * @param after a position behind which to begin, in the direction of the scan; null for none
+   */
+  static KeyRange rows(long generation, KeyRange keys, Buffer after, boolean reverse) {
+    Buffer start = rowKey(generation, escaped(keys.startInclusive()));
+    Buffer end = keys.endExclusive() == null ? section(generation, 's')
+        : rowKey(generation, escaped(keys.endExclusive()));
+    Buffer last = after == null ? null : rowKey(generation, after);
+    if (last != null && reverse && compare(last, end) < 0) {
+      return KeyRange.all().gte(start).lt(last);
+    } else if (last != null && !reverse && compare(last, start) >= 0) {
+      return KeyRange.all().gt(last).lt(end);
+    }
+    return KeyRange.all().gte(start).lt(end);
+  }
+
+  static Buffer sourceKey(long generation, String partition, Buffer key) {
+    Buffer stored = sourcePrefix(generation, partition).appendBuffer(cut(key));
+    return key.length() > WHOLE_KEY_BYTES ? stored.appendBuffer(digest(key)) : stored;
+  }
+
+  /** Returns the stored keys of the sources in a range, and of those that share the cut key of a long bound. */
+  static KeyRange sources(long generation, String partition, KeyRange keys) {
+    Buffer prefix = sourcePrefix(generation, partition);
+    Buffer end = keys.endExclusive();
+    Buffer behind = end == null ? KeyRange.prefix(prefix).endExclusive()
+        : end.length() <= WHOLE_KEY_BYTES ? prefix.copy().appendBuffer(end)
+        : KeyRange.prefix(prefix.copy().appendBuffer(cut(end))).endExclusive();
+    return KeyRange.all().gte(prefix.copy().appendBuffer(cut(keys.startInclusive()))).lt(behind);
+  }
+
+  private static Buffer sourcePrefix(long generation, String partition) {
+    return section(generation, 's').appendBuffer(digest(Buffer.buffer(partition)));
+  }
+
+  private static Buffer cut(Buffer key) {
+    return key.length() > WHOLE_KEY_BYTES ? key.getBuffer(0, WHOLE_KEY_BYTES) : key;
+  }
+
+  private static Buffer escaped(Buffer key) {
+    Buffer bytes = Buffer.buffer(key.length() + SUFFIX_BYTES);
+    for (int at = 0; at < key.length(); at++) {
+      bytes.appendByte(key.getByte(at));
+      if (key.getByte(at) == 0) {
+        bytes.appendByte((byte) 0xff);
+      }
+    }
+    return bytes;
+  }
+
+  private static Buffer sized(Buffer target, Buffer part) {
+    return target.appendInt(part.length()).appendBuffer(part);
+  }
+
+  private static Buffer sizedAt(Buffer bytes, int at) {
+    return bytes.getBuffer(at + Integer.BYTES, at + Integer.BYTES + bytes.getInt(at));
+  }
+
+  private static int compare(Buffer one, Buffer other) {
+    return Arrays.compareUnsigned(one.getBytes(), other.getBytes());
+  }
+
+  private static Buffer digest(Buffer bytes) {
+    try {
+      return Buffer.buffer(Arrays.copyOf(MessageDigest.getInstance("SHA-256").digest(bytes.getBytes()), DIGEST_BYTES));
+    } catch (NoSuchAlgorithmException e) {
+      throw new IllegalStateException("every Java platform has SHA-256", e);
+    }
+  }
+}

@@ -1,0 +1,163 @@
+package io.borough.impl.view;
+
+import io.borough.View;
+import io.borough.ViewFunction;
+import io.borough.error.ErrorCode;
+import io.borough.impl.async.CallerContext;
+import io.borough.impl.async.Contexts;
+import io.borough.info.ViewInfo;
+import io.vertx.core.Context;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import io.vertx.core.Vertx;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+/**
+ * The views of one node: its declarations, which outlast restarts, and a keeper for each of them while the node runs.
+ * Thread: any.
+ */
+public final class Views {
+  private final ViewHost host;
+  private final Map<String, Declared> declared = new ConcurrentHashMap<>(); // changed under this lock
+  private volatile Run run; // changed under this lock; null while the node does not run
+
+  private record Declared(ViewDeclaration view, Supplier<String> node, AtomicBoolean resigned) {
+    Declared renewed() {
+      return new Declared(view, node, new AtomicBoolean());
+    }
+  }
+
+  /** The keepers of one start of the node. Only the context changes them. */
+  private record Run(Context context, Map<String, ViewKeeper> keepers) {}
+
+  /** The sums over the views that a node follows, for its metrics. */
+  public record Totals(long following, long building, long stuck, long maxLagMs) {}
+
+  public Views(ViewHost host) {
+    this.host = host;
+  }
+
+  /** Returns the partition that stores a view. */
+  public static String partitionOf(String name) {
+    return ViewLayout.PREFIX + name;
+  }
+
+  /**
+   * Declares a view, as {@code Borough.view} says.
+   *
+   * @param node returns the node's id while it runs
+   */
+  public synchronized View declare(String name, int version, String partitions, ViewFunction function,
+      Supplier<String> node) {
+    ViewDeclaration view = ViewDeclaration.of(name, version, partitions, function);
+    Declared former = declared.get(name);
+    if (former == null || former.view().version() < version) {
+      declared.put(name, new Declared(view, node, new AtomicBoolean()));
+    } else if (former.view().version() > version || !former.view().scope().equals(view.scope())) {
+      throw ViewDeclaration.invalid("this node has declared the view " + name + " with the version "
+          + former.view().version() + "; another declaration needs a higher version");
+    } else {
+      declared.put(name, former.renewed());
+    }
+    if (run != null) {
+      keep(run, declared.get(name));
+    }
+    return view(name);
+  }
+
+  /** Returns a view that any node has declared. */
+  public View view(String name) {
+    return view(name, host.options().getRequestTimeoutMs());
+  }
+
+  /** Returns a view whose lists wait this long for its first build. */
+  public View view(String name, long timeoutMs) {
+    return new ViewClient(this, host, ViewDeclaration.requireName(name), timeoutMs);
+  }
+
+  /** Returns the state of the views whose names begin with a prefix. They are asked one after the other. */
+  public Future<List<ViewInfo>> list(String prefix) {
+    return call(context -> ViewStore.names(host).compose(names -> {
+      List<ViewInfo> infos = new ArrayList<>();
+      Future<Boolean> all = Future.succeededFuture();
+      for (String name : names.stream().filter(each -> each.startsWith(prefix)).toList()) {
+        all = all.compose(before -> view(name).info().map(infos::add).recover(
+            cause -> ViewStore.has(cause, ErrorCode.NO_SUCH_VIEW) || ViewStore.has(cause, ErrorCode.VIEW_NAME_TAKEN)
+                ? Future.succeededFuture() : Future.failedFuture(cause))); // its partition was dropped
+      }
+      return all.map(last -> List.copyOf(infos));
+    }));
+  }
+
+  /** Begins to keep the declared views. The node can send calls. */
+  public synchronized void open(Vertx vertx) {
+    run = new Run(CallerContext.ofNode(vertx), new ConcurrentHashMap<>());
+    declared.replaceAll((name, each) -> each.renewed());
+    declared.values().forEach(each -> keep(run, each));
+  }
+
+  /** Stops keeping the views. What is stored lets any node go on. */
+  public synchronized void close() {
+    Run closing = run;
+    run = null;
+    if (closing != null) {
+      CallerContext.runLater(closing.context(), () -> closing.keepers().values().forEach(ViewKeeper::close));
+    }
+  }
+
+  private void keep(Run running, Declared each) {
+    CallerContext.runLater(running.context(), () -> {
+      ViewKeeper former = running.keepers().get(each.view().name());
+      Runnable resigned = () -> each.resigned().set(true);
+      if (former == null || !former.declareAgain(each.view(), resigned)) {
+        if (former != null) {
+          former.close();
+        }
+        ViewKeeper keeper = new ViewKeeper(running.context(), host, each.view(), each.node().get(), resigned);
+        running.keepers().put(each.view().name(), keeper);
+        keeper.start();
+      }
+    });
+  }
+
+  /** Returns what the views that this node follows were doing at most half a second ago. */
+  public Totals totals() {
+    Run now = run;
+    List<ViewKeeper.Status> all =
+        now == null ? List.of() : now.keepers().values().stream().map(ViewKeeper::status).toList();
+    return new Totals(all.stream().filter(ViewKeeper.Status::following).count(),
+        all.stream().filter(ViewKeeper.Status::building).count(), all.stream().filter(ViewKeeper.Status::stuck).count(),
+        all.stream().mapToLong(ViewKeeper.Status::lagMs).max().orElse(0));
+  }
+
+  /** Returns the views that this node has declared, without those that were removed or have a newer version. */
+  public List<String> kept() {
+    return declared.keySet().stream().filter(name -> keptVersion(name) > 0).toList();
+  }
+
+  /** Returns the version in which this node keeps a view, or 0. */
+  int keptVersion(String name) {
+    Declared each = declared.get(name);
+    return each == null || each.resigned().get() ? 0 : each.view().version();
+  }
+
+  /** Runs a call on its caller's context, and returns what it throws as a failure. */
+  <T> Future<T> call(Function<Context, Future<T>> work) {
+    Run now = run;
+    if (now == null) { // a partition knows whether the node has stopped or was not started
+      return ViewStore.names(host).compose(opened -> call(work));
+    }
+    Context context = CallerContext.of(now.context().owner());
+    Promise<T> result = Contexts.promise(context);
+    if (!CallerContext.run(context, () -> Future.succeededFuture(context).compose(work).onComplete(result))) {
+      return Future.failedFuture(ErrorCode.STOPPED.failure("the caller's context is closed"));
+    }
+    return result.future();
+  }
+}

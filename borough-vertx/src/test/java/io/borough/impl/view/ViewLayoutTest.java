@@ -1,0 +1,58 @@
+package io.borough.impl.view;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.borough.Entry;
+import io.borough.ViewRow;
+import io.borough.error.BoroughException;
+import io.borough.error.ErrorCode;
+import io.borough.info.ViewInfo;
+import io.borough.options.BoroughOptions;
+import io.borough.testing.UnitTest;
+import io.vertx.core.buffer.Buffer;
+import java.util.HexFormat;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** Views are stored, so their bytes must not change by accident. */
+@UnitTest
+class ViewLayoutTest {
+  private static final Buffer KEY = Buffer.buffer("k");
+
+  private static String hex(Buffer bytes) {
+    return HexFormat.of().formatHex(bytes.getBytes());
+  }
+
+  @Test
+  void rowsAndSourcesAreTheseBytes() {
+    EntryRows rows = EntryRows.of(7, "p", KEY, List.of(ViewRow.of("a\0", "v")), new BoroughOptions());
+    String position = "6100ff" + "0000" + "29151198d87d8e8881ac0354dcebe526" + "0000";
+
+    assertThat(hex(ViewLayout.rowKey(7, rows.source().positions().get(0))))
+        .isEqualTo("67" + "0000000000000007" + "72" + position);
+    assertThat(hex(rows.values().get(0))).isEqualTo("0000000170" + "000000016b" + "76");
+    assertThat(hex(rows.sourceKey()))
+        .isEqualTo("67" + "0000000000000007" + "73" + "148de9c5a7a44d19e56cd9ae1a554bf6" + "6b");
+    assertThat(hex(rows.source().encode())).isEqualTo("000000016b" + "00000017" + position);
+  }
+
+  @Test
+  void aHeadIsThisText() {
+    Buffer stored = Buffer.buffer("{\"boroughView\":1,\"id\":\"i\",\"version\":2,\"partitions\":\"order/*\","
+        + "\"start\":\"aw\",\"end\":null,\"node\":\"n\",\"served\":5,\"servedVersion\":1,\"building\":9,"
+        + "\"cursor\":null,\"timeMs\":1000,"
+        + "\"failure\":{\"partition\":\"order/1\",\"key\":\"aw\",\"message\":\"m\",\"attempts\":3}}");
+    ViewHead head = new ViewHead("i", 2, new ViewScope("order/*", KEY, null), "n", new ViewHead.Builds(5, 1, 9), null,
+        1_000, new ViewInfo.Failure("order/1", KEY, "m", 3), 11);
+
+    assertThat(head.encode()).isEqualTo(stored);
+    assertThat(ViewHead.decode(new Entry(ViewLayout.HEAD, stored, 11))).isEqualTo(head);
+  }
+
+  @Test
+  void aHeadOfALaterFormatIsRefused() {
+    assertThatThrownBy(() -> ViewHead.decode(new Entry(ViewLayout.HEAD, Buffer.buffer("{\"boroughView\":2}"), 1)))
+        .isInstanceOfSatisfying(BoroughException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.FORMAT_TOO_NEW));
+  }
+}
