@@ -261,6 +261,7 @@ final class SocketPeers {
 
   private void failWaiting(String address, int lane) {
     peers.values().stream().filter(peer -> peer.addresses().contains(address))
+        .toList() // a failed frame may remove its peer
         .forEach(peer -> peer.failWaiting(lane));
   }
 
