@@ -20,7 +20,9 @@ import io.borough.verticles.kit.LocalCluster;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import java.nio.file.Path;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -123,5 +125,31 @@ class FeedLimitsTest {
       await(lone.stop());
       assertThat(open.failure()).isEqualTo(ErrorCode.STOPPED);
     }
+  }
+
+  @Test
+  void aShardThatIsDownDoesNotHoldUpTheOthersAndIsReadWhenItIsBack(@TempDir Path folder) {
+    try (LocalCluster own = new LocalCluster(folder).withShards(3)) {
+      Borough stays = own.add(own.options(0).setRedundancy(0));
+      Borough leaves = own.add(own.options(1).setRedundancy(0));
+      Awaitility.await().atMost(60, TimeUnit.SECONDS).until(() -> nameOn(leaves, stays) != null);
+      own.awaitSettled();
+      String down = nameOn(leaves, stays);
+      String up = nameOn(stays, stays);
+      try (FeedRecorder reader = FeedRecorder.started(stays.changes("", new ChangeOptions()))) {
+        await(leaves.stop());
+        reader.untilWrite(up, await(stays.partition(up).put(KEY, KEY)));
+        await(leaves.start());
+        own.awaitSettled();
+        assertThat(reader.untilWrite(down, await(stays.partition(down).put(KEY, KEY))).changes())
+            .extracting(Change::partition).containsExactly(up, down);
+      }
+    }
+  }
+
+  /** Returns a partition that a node leads, or null. */
+  private static String nameOn(Borough holder, Borough asked) {
+    return IntStream.range(0, 20).mapToObj(i -> "p" + i)
+        .filter(name -> holder.nodeId().equals(await(asked.partition(name).info()).leader())).findFirst().orElse(null);
   }
 }

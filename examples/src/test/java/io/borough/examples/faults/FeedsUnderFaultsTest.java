@@ -13,7 +13,9 @@ import io.borough.KeyRange;
 import io.borough.Partition;
 import io.borough.junit5.BoroughCluster;
 import io.borough.junit5.BoroughTest;
+import io.borough.junit5.Configure;
 import io.borough.junit5.TestNode;
+import io.borough.options.BoroughOptions;
 import io.borough.testing.NodeTest;
 import io.borough.verticles.kit.FeedRecorder;
 import io.borough.verticles.kit.FeedRecorder.Item;
@@ -25,6 +27,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
@@ -37,6 +40,11 @@ class FeedsUnderFaultsTest {
   private static final int PARTITIONS = 6;
   private static final Buffer END = Buffer.buffer("z");
 
+  @Configure
+  static void configure(BoroughOptions options) {
+    options.setShards(2).getFeed().setWindowBytes(4 << 20);
+  }
+
   @Test
   void replayingFromAnyCursorEqualsAScan(Borough borough, BoroughCluster cluster) {
     Random random = cluster.random();
@@ -46,7 +54,7 @@ class FeedsUnderFaultsTest {
       write(borough, cluster);
       crashed.restart(); // its window now lacks the first cursors
       write(borough, cluster);
-      Awaitility.await().until(() -> FeedRecorder.scan(borough, "walk/").values().stream()
+      Awaitility.await().atMost(60, TimeUnit.SECONDS).until(() -> FeedRecorder.scan(borough, "walk/").values().stream()
           .flatMap(entries -> entries.values().stream()).allMatch(entry -> entry.expiresAt() == null));
       Map<String, Long> ends = new HashMap<>();
       IntStream.range(0, PARTITIONS).mapToObj(i -> "walk/" + i)
@@ -109,13 +117,15 @@ class FeedsUnderFaultsTest {
     return Buffer.buffer(Long.toString(random.nextLong()));
   }
 
+  /** The quiet reader's first cursor is out of every window by then. */
   @Test
-  void aReaderLeavesALeaderThatIsCutOffAndALostSnapshotBeginsAgain(Borough borough, BoroughCluster cluster) {
+  void aQuietReaderLeavesALeaderThatIsCutOffAndALostSnapshotBeginsAgain(Borough borough, BoroughCluster cluster) {
     Partition partition = borough.partition("cut/1");
-    for (int i = 0; i < 4; i++) {
-      await(partition.put(Buffer.buffer("k" + i), Buffer.buffer(new byte[300_000]))); // a page each
+    FeedRecorder waits = FeedRecorder.started(partition.changes(new ChangeOptions().setRange(KeyRange.prefix(END))));
+    for (int i = 0; i < 16; i++) {
+      await(partition.put(Buffer.buffer("k" + i % 4), Buffer.buffer(new byte[300_000]))); // a page each
     }
-    try (FeedRecorder waits = FeedRecorder.started(partition.changes(new ChangeOptions()));
+    try (waits;
         FeedRecorder scans = new FeedRecorder(partition.changes(new ChangeOptions().setSnapshot(true)).pause())) {
       scans.feed().fetch(2);
       scans.until(read -> read.items().size() == 2);

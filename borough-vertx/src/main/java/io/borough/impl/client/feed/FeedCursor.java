@@ -5,6 +5,7 @@ import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.error.Failures;
 import io.borough.impl.topology.PartitionHash;
+import io.borough.impl.topology.Ring;
 import io.borough.impl.wire.WireFormatException;
 import io.borough.impl.wire.WireReader;
 import io.borough.impl.wire.WireWriter;
@@ -42,7 +43,7 @@ public final class FeedCursor implements ChangeCursor {
       return new Origin(PartitionHash.of(clusterId), PartitionHash.of(name), name.length(), byPrefix);
     }
 
-    boolean hasNameOf(Origin other) {
+    private boolean hasNameOf(Origin other) {
       return name == other.name && nameLength == other.nameLength && byPrefix == other.byPrefix;
     }
 
@@ -140,8 +141,22 @@ public final class FeedCursor implements ChangeCursor {
     return Failures.received(ErrorCode.INVALID_CURSOR.failure("the text is no cursor of a feed: " + why));
   }
 
-  Origin origin() {
-    return origin;
+  /**
+   * Throws {@code INVALID_CURSOR} or {@code COMPACTED} unless a feed can resume here. A restore gives a cluster a new
+   * id, so a restored cluster cannot tell its former cursors from those of other clusters.
+   *
+   * @param arcStarts of the feed in the ring
+   */
+  void ensureResumes(Origin feed, long[] arcStarts, Ring ring) {
+    boolean isOfCluster = origin.cluster() == feed.cluster();
+    if (!origin.hasNameOf(feed)) {
+      throw ErrorCode.INVALID_CURSOR.failure("the cursor belongs to the feed of another partition or prefix");
+    } else if (!isOfCluster && !ring.mayBeRestored()) {
+      throw ErrorCode.INVALID_CURSOR.failure("the cursor belongs to another cluster");
+    } else if (!isWithinSnapshot() && !(isOfCluster && hasArcs(arcStarts))) {
+      throw ErrorCode.COMPACTED.failure(isOfCluster ? "the shards have changed since the cursor was taken"
+          : "the cursor is from before the restore of this cluster, or belongs to another one");
+    }
   }
 
   boolean isWithinSnapshot() {
@@ -149,7 +164,7 @@ public final class FeedCursor implements ChangeCursor {
   }
 
   /** Returns whether the cursor's arcs begin at these points. */
-  boolean hasArcs(long[] arcStarts) {
+  private boolean hasArcs(long[] arcStarts) {
     return Arrays.equals(starts, arcStarts);
   }
 

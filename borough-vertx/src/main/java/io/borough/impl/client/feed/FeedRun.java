@@ -4,7 +4,6 @@ import io.borough.Change;
 import io.borough.Change.Kind;
 import io.borough.ChangeOptions;
 import io.borough.error.BoroughException;
-import io.borough.error.ErrorCode;
 import io.borough.impl.async.CallerContext;
 import io.borough.impl.client.feed.ShardSource.Page;
 import io.borough.impl.message.FeedMessages.FeedScope;
@@ -66,7 +65,7 @@ final class FeedRun implements ShardSource.Sink {
     long[] starts = request.byPrefix() ? scopes.stream().mapToLong(FeedScope::firstPoint).toArray() : new long[1];
     after = startsOver || options.getAfter() == null ? null : FeedCursor.of(options.getAfter());
     if (after != null) {
-      check(after, origin, starts, ring);
+      after.ensureResumes(origin, starts, ring);
     }
     boolean hasSnapshot = after == null ? startsOver || options.isSnapshot() : after.isWithinSnapshot();
     phase = hasSnapshot ? Phase.BEFORE_SNAPSHOT : Phase.CHANGES;
@@ -80,18 +79,6 @@ final class FeedRun implements ShardSource.Sink {
       }
     }
     node.reserve(scopes.size());
-  }
-
-  private static void check(FeedCursor cursor, FeedCursor.Origin origin, long[] starts, Ring ring) {
-    boolean isOfCluster = cursor.origin().cluster() == origin.cluster();
-    if (!cursor.origin().hasNameOf(origin)) {
-      throw ErrorCode.INVALID_CURSOR.failure("the cursor belongs to the feed of another partition or prefix");
-    } else if (!isOfCluster && !ring.mayBeRestored()) {
-      throw ErrorCode.INVALID_CURSOR.failure("the cursor belongs to another cluster");
-    } else if (!cursor.isWithinSnapshot() && !(isOfCluster && cursor.hasArcs(starts))) {
-      throw ErrorCode.COMPACTED.failure(isOfCluster ? "the shards have changed since the cursor was taken"
-          : "the cursor is from before the restore of this cluster, or belongs to another one");
-    }
   }
 
   void begin() {

@@ -6,7 +6,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.borough.ChangeCursor;
 import io.borough.error.ErrorCode;
 import io.borough.error.RejectedException;
+import io.borough.impl.message.MessageSamples;
+import io.borough.impl.message.MessageType;
+import io.borough.impl.message.RingMessages;
 import io.borough.impl.topology.PartitionHash;
+import io.borough.impl.topology.Ring;
 import io.borough.testing.UnitTest;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -45,9 +49,7 @@ class FeedCursorTest {
       bad.add(text.substring(0, i));
       bad.add(text.substring(0, i) + (text.charAt(i) == '_' ? 'A' : '_') + text.substring(i + 1));
     }
-    assertThat(bad).allSatisfy(each -> assertThatThrownBy(() -> ChangeCursor.parse(each))
-        .isInstanceOfSatisfying(RejectedException.class,
-            refusal -> assertThat(refusal.code()).isEqualTo(ErrorCode.INVALID_CURSOR)));
+    assertThat(bad).allSatisfy(each -> assertRefused(() -> ChangeCursor.parse(each), ErrorCode.INVALID_CURSOR));
   }
 
   @Test
@@ -71,5 +73,21 @@ class FeedCursorTest {
     assertThat(cursor.includes(new FeedCursor(ORDERS, HALVES, new long[] {11, 1}))).isFalse();
     assertThat(cursor.includes(FeedCursor.withinSnapshot(ORDERS))).isFalse();
     assertThat(Cursors.of("cluster", "p", 9).includes(Cursors.of("another", "p", 1))).isFalse();
+  }
+
+  @Test
+  void aCursorFromBeforeARestoreOrWithOtherArcsIsCompacted() {
+    Ring ring = ((RingMessages.RingChanged) MessageSamples.of(MessageType.RING_CHANGED)).ring();
+    FeedCursor cursor = new FeedCursor(ORDERS, HALVES, new long[] {10, 20});
+    FeedCursor.Origin restored = FeedCursor.Origin.of("new id", "order/", true);
+    cursor.ensureResumes(ORDERS, HALVES, ring);
+    assertRefused(() -> cursor.ensureResumes(restored, HALVES, ring), ErrorCode.INVALID_CURSOR);
+    assertRefused(() -> cursor.ensureResumes(restored, HALVES, ring.withEpoch(Ring.EPOCH_LEAP)), ErrorCode.COMPACTED);
+    assertRefused(() -> cursor.ensureResumes(ORDERS, new long[] {0, 5}, ring), ErrorCode.COMPACTED);
+  }
+
+  private static void assertRefused(Runnable call, ErrorCode code) {
+    assertThatThrownBy(call::run)
+        .isInstanceOfSatisfying(RejectedException.class, refusal -> assertThat(refusal.code()).isEqualTo(code));
   }
 }
