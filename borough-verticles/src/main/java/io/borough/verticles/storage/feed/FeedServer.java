@@ -182,7 +182,7 @@ public final class FeedServer implements MetricSource {
   }
 
   private void answer(OpenPoll poll, FeedPage page) {
-    poll.request().scope().ensureHeldBy(poll.window().arc()); // after the read: an arc changes before its entry's record
+    poll.request().scope().ensureHeldBy(poll.window().arc()); // after the read, so that no change of it is missed
     if (ByteBudget.costOf(page) > 0 && !poll.inbound().mayTakeLargeReply()) {
       refuse(poll, ByteBudget.exhausted());
       return;

@@ -4,7 +4,7 @@ import io.borough.impl.message.FeedMessages.FeedPoll;
 import io.borough.impl.transport.Inbound;
 import java.util.concurrent.TimeUnit;
 
-/** A poll from its arrival to its answer. One thread has it at a time: a worker, or one that holds its window's lock. */
+/** A poll from its arrival to its answer. One thread has it at a time: a worker, or one with its window's lock. */
 final class OpenPoll {
   private final Inbound<FeedPoll> inbound;
   private final FeedWindow window;
