@@ -358,6 +358,15 @@ class ViewsTest {
 
     await(Future.all(IntStream.range(0, 100).mapToObj(i -> node.partition("busy").put(KEY, KEY)).toList()));
     eventually(() -> assertThat(headOf("quiet").revision()).isGreaterThan(heads.get(1).revision()));
+
+    await(everything.remove());
+    Entry head = headOf("quiet");
+    Buffer large = Buffer.buffer(new byte[BATCH_BYTES * 2 / 5]);
+    for (int bytes = 0; bytes <= WINDOW_BYTES; bytes += 2 * large.length()) { // too few to count as many revisions
+      await(node.partition("busy").batch().put(KEY, large).put(KEY, large).delete(KEY).write());
+    }
+    await(quiet.awaitCurrent(LIMIT.dividedBy(2)));
+    assertThat(headOf("quiet").revision()).isGreaterThan(head.revision());
   }
 
   @Test
@@ -437,7 +446,10 @@ class ViewsTest {
         .containsEntry("partition", "web/7").containsEntry("key", "short");
     eventually(() -> assertThat(http.send("GET", "/metrics", null).body())
         .containsPattern("borough_views_stuck\\S* 1").containsPattern("borough_views_lag_milliseconds\\S* [1-9]"));
-    Map.of("/views/web/rows?wait&timeoutMs=50", 503, "/views/none", 404, "/views/none/rows", 404, "/views/web/x", 404,
+    eventually(() -> assertThat(http.send("GET", "/views/web/rows?wait&timeoutMs=100", null))
+        .matches(answer -> answer.status() == 503 && answer.body().contains("VIEW_BEHIND")
+            && answer.body().contains("stuck at an entry of web/7")));
+    Map.of("/views/none", 404, "/views/none/rows", 404, "/views/web/x", 404,
         "/views/a%20b", 400, "/views/web/rows?revision=1", 400, "/views/web/rows?cursor=!", 400,
         "/views/web/rows?limit=0", 400, "/views/web/rows?keys=false", 400)
         .forEach((path, status) -> assertThat(http.send("GET", path, null).status()).as(path).isEqualTo(status));

@@ -154,7 +154,8 @@ final class ViewClient implements View {
       return Future.succeededFuture(since(head.timeMs()));
     }
     ViewProbe probe = new ViewProbe(host, head.scope(), context);
-    return probe.present().compose(present -> probe.between(head.cursor(), present, any -> true, requestDeadline()))
+    Deadline deadline = requestDeadline();
+    return probe.present(deadline).compose(present -> probe.between(head.cursor(), present, any -> true, deadline))
         .map(lacking -> lacking.stream().map(change -> since(change.time().toEpochMilli())).max(Duration::compareTo)
             .orElse(Duration.ZERO))
         .recover(cause -> ViewWait.isLost(cause) ? Future.succeededFuture(since(head.timeMs()))

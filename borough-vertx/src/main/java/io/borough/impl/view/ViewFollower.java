@@ -42,6 +42,7 @@ final class ViewFollower {
   private static final long HEARTBEAT_MS = 750;
   private static final long CHECKPOINT_MS = 1_000;
   private static final long QUIET_CHECKPOINT_MS = 60_000;
+  private static final long CHECK_TIMEOUT_MS = 15_000; // a feed waits five seconds for a replica that is down
   private static final long MAX_FUNCTION_MS = 250; // then the rows that are made so far are stored
   private static final int MAX_STEP_BYTES = 1 << 20;
   private static final int MAX_MESSAGE_CHARS = 1_000;
@@ -60,6 +61,9 @@ final class ViewFollower {
   private boolean busy; // a step runs, or the pause behind it
   private boolean calling; // the function, or the reads for its rows
   private long writtenNanos;
+  private Future<Boolean> check = Future.succeededFuture(); // whether the stored cursor has left the history
+  private ChangeCursor checked; // the position at the last check
+  private ChangeCursor compacted; // a stored cursor that has left it, or null
   private volatile boolean closed; // also read by the worker
 
   /**
@@ -122,19 +126,29 @@ final class ViewFollower {
       writtenNanos = host.ticker().nanos();
       store.partition().batch().expect(ViewLayout.HEAD, head.revision()).put(ViewLayout.HEARTBEAT, Buffer.buffer())
           .write(); // a failure costs at most a takeover
-    } else if (!busy && queue.size() == 0 && isCheckpointDue()) {
-      busy = true;
-      write(store.partition().batch(), head.at(queue.positionAfter(0), host.clock().wallMs()), 0)
-          .onComplete(this::stepped);
+    } else if (!busy && queue.size() == 0 && !head.isBuilding() && queue.positionAfter(0) != null) {
+      checkpointIfDue(queue.positionAfter(0));
     }
   }
 
-  /** A checkpoint moves the feed by one revision, which is therefore no reason for the next one. */
-  private boolean isCheckpointDue() {
-    ChangeCursor position = queue.positionAfter(0);
-    long revisions = head.isBuilding() || position == null ? 0 : position.revisionsSince(head.cursor());
-    return revisions > 1
-        && host.msSince(writtenNanos) >= (revisions >= CHECKPOINT_REVISIONS ? CHECKPOINT_MS : QUIET_CHECKPOINT_MS);
+  /**
+   * Stores the position of an idle view. That moves the feeds by one revision, so few revisions are rarely a reason:
+   * idle views would wake each other. But a few large writes can fill the history, which a read finds out.
+   */
+  private void checkpointIfDue(ChangeCursor position) {
+    ChangeCursor stored = head.cursor();
+    long revisions = position.revisionsSince(stored);
+    long pauseMs = revisions >= CHECKPOINT_REVISIONS ? CHECKPOINT_MS : QUIET_CHECKPOINT_MS;
+    if (stored.equals(compacted) || revisions > 1 && host.msSince(writtenNanos) >= pauseMs) {
+      busy = true;
+      compacted = null;
+      write(store.partition().batch(), head.at(position, host.clock().wallMs()), 0).onComplete(this::stepped);
+    } else if (revisions > 1 && check.isComplete() && !position.equals(checked)) {
+      checked = position;
+      check = new ViewProbe(host, declared.scope(), context)
+          .isCompacted(stored, Deadline.after(host.ticker(), CHECK_TIMEOUT_MS))
+          .onSuccess(lost -> compacted = lost ? stored : null);
+    }
   }
 
   private void changed(Change change) {

@@ -3,6 +3,7 @@ package io.borough.impl.view;
 import io.borough.ChangeOptions;
 import io.borough.ChangeStream;
 import io.borough.Partition;
+import io.borough.impl.async.Deadline;
 import io.borough.impl.async.NodeClock;
 import io.borough.impl.async.Ticker;
 import io.borough.options.BoroughOptions;
@@ -21,6 +22,10 @@ public record ViewHost(Function<String, Partition> partitions, BiFunction<String
     BoroughOptions options, Ticker ticker, NodeClock clock) {
   ChangeStream feed(ViewScope scope, ChangeOptions from) {
     return changes.apply(scope.prefix(), from);
+  }
+
+  Deadline requestDeadline() {
+    return Deadline.after(ticker, options.getRequestTimeoutMs());
   }
 
   long msSince(long nanos) {

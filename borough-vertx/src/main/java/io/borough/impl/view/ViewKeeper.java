@@ -129,14 +129,16 @@ final class ViewKeeper {
     } else if (head == null) {
       stopFollowing();
       registered = false;
-      return probe.present() // fails while the cluster has no feeds
+      return probe.present(host.requestDeadline()) // fails while the cluster has no feeds
           .compose(present -> store.create(ViewHead.first(declared, node, host.clock().wallMs()))).map(true);
     }
     viewId = head.id();
     if (head.version() > declared.version()) {
       return resign("another node has declared the version " + head.version());
     } else if (head.version() == declared.version() && !head.scope().equals(declared.scope())) {
-      return resign("another node has declared this version with other partitions or keys; raise the version");
+      LOG.warn("another node has declared the same version of the view " + declared.name()
+          + " with other partitions or keys; raise the version");
+      return resign("its declaration differs");
     } else if (follower != null && head.revision() > follower.head().revision()
         && (!node.equals(head.node()) || !head.id().equals(follower.head().id()))) {
       stopFollowing();
@@ -154,7 +156,7 @@ final class ViewKeeper {
   }
 
   private Future<Boolean> resign(String reason) {
-    LOG.warn("this node stops keeping the view " + declared.name() + ", version " + declared.version() + ": " + reason);
+    LOG.info("this node stops keeping the view " + declared.name() + ", version " + declared.version() + ": " + reason);
     resigned.run();
     close();
     return Future.succeededFuture(false);

@@ -31,12 +31,21 @@ final class ViewProbe {
   }
 
   /** Returns a cursor that includes every write which was acknowledged before the call. */
-  Future<ChangeCursor> present() {
+  Future<ChangeCursor> present(Deadline deadline) {
+    return start(null, deadline);
+  }
+
+  /** Returns whether the history has lost the changes behind a cursor; false also when that is not known. */
+  Future<Boolean> isCompacted(ChangeCursor cursor, Deadline deadline) {
+    return start(cursor, deadline).map(false).otherwise(cause -> ViewStore.has(cause, ErrorCode.COMPACTED));
+  }
+
+  private Future<ChangeCursor> start(ChangeCursor after, Deadline deadline) {
     Promise<ChangeCursor> cursor = Contexts.promise(context);
-    ChangeStream feed = host.feed(scope, scope.options().setValues(false));
+    ChangeStream feed = host.feed(scope, scope.options().setValues(false).setAfter(after));
     feed.exceptionHandler(cursor::tryFail).handler(change -> { });
     feed.started().onSuccess(started -> cursor.tryComplete(feed.cursor())).onFailure(cursor::tryFail);
-    return cursor.future().onComplete(done -> feed.close());
+    return closing(feed, cursor, deadline);
   }
 
   /**
@@ -64,8 +73,13 @@ final class ViewProbe {
         result.tryComplete(found);
       }
     });
+    return closing(feed, result, deadline);
+  }
+
+  /** Closes a feed when its result is known. A feed itself waits without a limit for a shard that is unavailable. */
+  private <T> Future<T> closing(ChangeStream feed, Promise<T> result, Deadline deadline) {
     long timer = Contexts.setTimer(context, Math.max(1, deadline.remainingMs()),
-        late -> result.tryFail(ErrorCode.READ_TIMEOUT.failure("the change feed did not answer in time")));
+        late -> result.tryFail(ErrorCode.READ_TIMEOUT.failure("a shard's change feed did not answer in time")));
     return result.future().onComplete(done -> {
       context.owner().cancelTimer(timer);
       feed.close();

@@ -72,7 +72,7 @@ final class ViewWait {
     }
     ViewProbe probe = new ViewProbe(host, head.scope(), context);
     if (!head.scope().equals(targetScope)) {
-      return probe.present().compose(present -> {
+      return probe.present(deadline).compose(present -> {
         if (partition != null && !present.includes(partition, revision)) {
           throw ViewDeclaration.invalid("no write of " + partition + " has the revision " + revision + " yet");
         }
