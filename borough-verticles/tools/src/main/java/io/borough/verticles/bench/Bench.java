@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /**
  * Measures a cluster and returns the report as JSON.
@@ -97,14 +98,19 @@ public final class Bench implements AutoCloseable {
 
   private JsonObject measure(Operation operation, int inFlight) {
     ProcessUsage[] usage = new ProcessUsage[2]; // at the begin and at the end
-    Measurement seen = operation == Operation.LOCALGET
-        ? measureLocal(inFlight, usage)
-        : measureHere(operation, inFlight, usage);
+    JsonObject details = new JsonObject();
+    Measurement seen = switch (operation) {
+      case LOCALGET -> measureLocal(inFlight, usage);
+      case CATCHUP -> measureHere(operation, writeBacklog(), inFlight, usage);
+      case WATCH -> measureWatchers(inFlight, usage, details);
+      default -> measureHere(operation, target.step(operation), inFlight, usage);
+    };
     JsonObject result = new JsonObject()
         .put("operation", operation.name().toLowerCase(Locale.ROOT))
         .put("inFlight", inFlight)
         .put("unit", operation.unit())
-        .mergeIn(seen.toJson());
+        .mergeIn(seen.toJson())
+        .mergeIn(details);
     if (target.nodes() > 0 && usage[1] != null) {
       double cpu = usage[1].cpuSecondsSince(usage[0]);
       result.put("serverCpuSeconds", cpu)
@@ -114,14 +120,39 @@ public final class Bench implements AutoCloseable {
     return result;
   }
 
-  private Measurement measureHere(Operation operation, int inFlight, ProcessUsage[] usage) {
-    LoadGenerator loop = new LoadGenerator(target.context(), target.step(operation), inFlight)
+  private Measurement measureHere(Operation operation, LoadGenerator.Step step, int inFlight, ProcessUsage[] usage) {
+    LoadGenerator loop = new LoadGenerator(target.context(), step, inFlight)
         .around(() -> usage[0] = target.usage(), () -> usage[1] = target.usage());
     String what = operation.name().toLowerCase(Locale.ROOT) + ", " + inFlight + " in flight";
-    return Future.<Measurement>future(ended -> target.context().runOnContext(now ->
-        loop.run(settings.warmUpSeconds(), settings.seconds(), seen -> progress.accept(String.format(Locale.ROOT,
-            "%s: %,d %s, %,d errors", what, seen.units(), operation.unit(), seen.errors())))
-        .onComplete(ended))).await();
+    return onDriver(() -> loop.run(settings.warmUpSeconds(), settings.seconds(), seen -> progress.accept(
+        String.format(Locale.ROOT, "%s: %,d %s, %,d errors", what, seen.units(), operation.unit(), seen.errors()))));
+  }
+
+  /** Runs work on the driver's event loop, and waits for its result. */
+  private <T> T onDriver(Supplier<Future<T>> work) {
+    return Future.<T>future(ended -> target.context().runOnContext(now -> work.get().onComplete(ended))).await();
+  }
+
+  private LoadGenerator.Step writeBacklog() {
+    progress.accept("catchup: writing the changes");
+    return onDriver(new FeedBacklog(target.client(), settings.workload())::write);
+  }
+
+  /** Adds the figures of the puts, and the nodes' heaps at the begin and at the end, to the details. */
+  private Measurement measureWatchers(int readers, ProcessUsage[] usage, JsonObject details) {
+    progress.accept("watch, " + readers + " feeds");
+    FeedWatchers watchers = new FeedWatchers(target.client(), target.context().owner(), settings.workload());
+    target.survivingHeapBytes(); // the first request for metrics is slow, and belongs to the warm-up
+    onDriver(() -> watchers.start(readers, settings.putsPerSecond()));
+    pause(settings.warmUpSeconds());
+    details.put("heapBytesAtBegin", new JsonArray(target.survivingHeapBytes()));
+    usage[0] = target.usage();
+    target.context().runOnContext(now -> watchers.begin());
+    pause(settings.seconds());
+    FeedWatchers.Result result = onDriver(watchers::end);
+    usage[1] = target.usage();
+    details.put("heapBytesAtEnd", new JsonArray(target.survivingHeapBytes())).put("puts", result.puts().toJson());
+    return result.changes();
   }
 
   private Measurement measureLocal(int inFlight, ProcessUsage[] usage) {
@@ -146,7 +177,7 @@ public final class Bench implements AutoCloseable {
   }
 
   private void pause(double seconds) {
-    target.context().owner().timer((long) (seconds * 1_000)).await();
+    target.context().owner().timer(Math.max(1, (long) (seconds * 1_000))).await();
   }
 
   @Override
@@ -162,9 +193,10 @@ public final class Bench implements AutoCloseable {
    * @param workload the entries to write and read
    * @param warmUpSeconds the warm-up before each measurement
    * @param seconds the length of each measurement
+   * @param putsPerSecond the rate of the puts of {@link Operation#WATCH}
    */
   public record Settings(List<Operation> operations, List<Integer> inFlight, Workload workload,
-      double warmUpSeconds, double seconds) {
+      double warmUpSeconds, double seconds, int putsPerSecond) {
     /** Copies the lists. */
     public Settings {
       operations = List.copyOf(operations);

@@ -74,6 +74,10 @@ final class BenchCluster implements AutoCloseable {
     return ProcessUsage.of(nodes.stream().map(BenchNode::handle).toList());
   }
 
+  List<Long> survivingHeapBytes() {
+    return nodes.stream().map(BenchNode::survivingHeapBytes).toList();
+  }
+
   int size() {
     return nodes.size();
   }

@@ -100,7 +100,7 @@ final class BenchNode {
   /** Puts an entry through the node's gateway. */
   void put() throws IOException {
     HttpRequest request = HttpRequest.newBuilder()
-        .uri(URI.create("http://127.0.0.1:" + ready.getInteger("httpPort") + "/partitions/bench-first/entries/first"))
+        .uri(gateway("/partitions/bench-first/entries/first"))
         .PUT(HttpRequest.BodyPublishers.ofString("value"))
         .build();
     try {
@@ -112,6 +112,18 @@ final class BenchNode {
     } catch (InterruptedException e) {
       throw new IllegalStateException("interrupted", e);
     }
+  }
+
+  /** Returns the bytes on the node's heap that have survived a collection, as its metrics say. */
+  long survivingHeapBytes() {
+    HttpRequest request = HttpRequest.newBuilder(gateway("/metrics")).build();
+    return HttpClient.newHttpClient().sendAsync(request, HttpResponse.BodyHandlers.ofString()).join().body().lines()
+        .filter(line -> line.startsWith("jvm_memory_used_bytes{area=\"heap\"") && !line.contains("Eden"))
+        .mapToLong(line -> (long) Double.parseDouble(line.substring(line.lastIndexOf(' ') + 1))).sum();
+  }
+
+  private URI gateway(String path) {
+    return URI.create("http://127.0.0.1:" + ready.getInteger("httpPort") + path);
   }
 
   ProcessHandle handle() {

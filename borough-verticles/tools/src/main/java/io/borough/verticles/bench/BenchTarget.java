@@ -1,8 +1,10 @@
 package io.borough.verticles.bench;
 
+import io.borough.Borough;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.json.JsonObject;
+import java.util.List;
 import java.util.function.Supplier;
 
 /** The measured cluster. Thread: see each method. */
@@ -23,6 +25,16 @@ interface BenchTarget extends AutoCloseable {
   /** Measures while a view follows the counters, and adds its lag to the result; blocks. */
   default JsonObject withView(Supplier<JsonObject> measure) {
     throw new UnsupportedOperationException("a view cannot be declared over HTTP");
+  }
+
+  /** Returns the client node that calls the cluster; null over HTTP. */
+  default Borough client() {
+    return null;
+  }
+
+  /** Returns the bytes on each node's heap that have survived a collection; none over HTTP. Blocks. */
+  default List<Long> survivingHeapBytes() {
+    return List.of();
   }
 
   /** Returns the event loop of the driver. */

@@ -15,6 +15,7 @@ import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.json.JsonObject;
+import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
@@ -96,6 +97,16 @@ final class EmbeddedTarget implements BenchTarget {
   @Override
   public JsonObject withView(Supplier<JsonObject> measure) {
     return BenchView.around(borough, context.owner(), measure);
+  }
+
+  @Override
+  public Borough client() {
+    return borough;
+  }
+
+  @Override
+  public List<Long> survivingHeapBytes() {
+    return cluster.survivingHeapBytes();
   }
 
   @Override

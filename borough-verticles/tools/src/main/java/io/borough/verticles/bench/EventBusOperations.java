@@ -57,7 +57,7 @@ final class EventBusOperations {
           .onSuccess(credited -> units.accept(1));
       case STREAM -> this::stream;
       case SCAN -> this::scan;
-      case LOCALGET -> throw new IllegalArgumentException(operation + " runs on the nodes");
+      case LOCALGET, CATCHUP, WATCH -> throw new IllegalArgumentException(operation + " is measured in its own way");
     };
   }
 

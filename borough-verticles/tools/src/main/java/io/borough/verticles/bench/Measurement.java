@@ -29,6 +29,12 @@ final class Measurement {
     errors.merge(code, 1L, Long::sum);
   }
 
+  /** Forgets all but the errors. */
+  void forgetOperations() {
+    nanos.reset();
+    units = 0;
+  }
+
   void tookSeconds(double seconds) {
     this.seconds = seconds;
   }

@@ -35,7 +35,11 @@ public enum Operation {
   /** Reads a whole partition in order. */
   SCAN("entries"),
   /** Gets one entry in the handler of its partition, on the node that leads it; linearizable. */
-  LOCALGET("operations");
+  LOCALGET("operations"),
+  /** Reads a put of every entry from a feed, after a cursor from before these puts. */
+  CATCHUP("changes"),
+  /** Delivers puts of a steady rate to feeds, each of which counts as one operation in flight. */
+  WATCH("changes");
 
   private final String unit;
 

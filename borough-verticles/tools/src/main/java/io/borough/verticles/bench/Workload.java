@@ -15,6 +15,9 @@ import java.util.SplittableRandom;
  * @param streamBytes the length of a stream
  */
 public record Workload(int partitions, int keys, int valueBytes, int batch, int streamBytes) {
+  /** What the names of the partitions begin with. */
+  static final String PREFIX = "bench-";
+
   private static final int SEED = 11;
 
   /** Returns the largest number of entries in a partition. */
@@ -29,7 +32,7 @@ public record Workload(int partitions, int keys, int valueBytes, int batch, int 
 
   /** Returns the partition of an entry. */
   String partition(int entry) {
-    return "bench-" + entry % partitions;
+    return PREFIX + entry % partitions;
   }
 
   /** Returns the key of an entry. */

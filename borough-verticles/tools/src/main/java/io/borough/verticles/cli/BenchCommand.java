@@ -36,6 +36,7 @@ final class BenchCommand implements Callable<Integer> {
   private static final int MAX_KEYS = 100_000_000;
   private static final int MAX_VALUE_BYTES = 1024 * 1024;
   private static final int MAX_BATCH = 10_000;
+  private static final int MAX_RATE = 1_000_000;
   private static final double MAX_SECONDS = 3_600;
   private static final int PROGRESS_WIDTH = 78;
 
@@ -51,8 +52,9 @@ final class BenchCommand implements Callable<Integer> {
     "put, putttl (with a time to live), get, mixed (randomly put or get), batch, request (an echo), turn (a counter), "
         + "viewturn (a turn while a view follows the counters), "
         + "readturn (reads the counter), cas (a counter by compare-and-put), timer (set and run), send (a transfer by "
-        + "a message), fanin (transfers to one account), task (started, and ended by its result), stream, scan or "
-        + "localget (in the handler); a list is separated by commas. put by default."
+        + "a message), fanin (transfers to one account), task (started, and ended by its result), stream, scan, "
+        + "localget (in the handler), catchup (a feed reads a put of each entry) or watch (feeds of one partition "
+        + "each, as many as --inflight, and puts at --rate); a list is separated by commas. put by default."
   })
   private List<Operation> operations = List.of(Operation.PUT);
 
@@ -78,6 +80,9 @@ final class BenchCommand implements Callable<Integer> {
   @Option(names = "--stream-bytes", paramLabel = "BYTES", converter = FlagValues.Bytes.class,
       description = "The length of a stream; 64MiB by default.")
   private long streamBytes = 64 * 1024 * 1024;
+
+  @Option(names = "--rate", paramLabel = "COUNT", description = "The puts a second of watch; 2000 by default.")
+  private int rate = 2_000;
 
   @Option(names = "--seconds", paramLabel = "SECONDS", converter = FlagValues.Seconds.class,
       description = "The length of a measurement; 10 by default.")
@@ -122,7 +127,7 @@ final class BenchCommand implements Callable<Integer> {
   public Integer call() throws IOException, CommandException {
     check();
     Bench.Settings settings = new Bench.Settings(operations, inFlight,
-        new Workload(partitions, keys, (int) valueBytes, batch, (int) streamBytes), warmUp, seconds);
+        new Workload(partitions, keys, (int) valueBytes, batch, (int) streamBytes), warmUp, seconds, rate);
     JsonObject report;
     try (Bench bench = open(settings, this::progress)) {
       report = bench.run();
@@ -144,6 +149,7 @@ final class BenchCommand implements Callable<Integer> {
     within("--value-bytes", valueBytes, 0, MAX_VALUE_BYTES);
     within("--batch", batch, 1, MAX_BATCH);
     within("--stream-bytes", streamBytes, 1, Integer.MAX_VALUE);
+    within("--rate", rate, 1, MAX_RATE);
     within("--seconds", seconds, 0.1, MAX_SECONDS);
     within("--warmup", warmUp, 0, MAX_SECONDS);
     if (where.nodes != null) {

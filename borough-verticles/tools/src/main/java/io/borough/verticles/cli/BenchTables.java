@@ -1,9 +1,12 @@
 package io.borough.verticles.cli;
 
+import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 /** Formats the report of a benchmark as text. */
 final class BenchTables {
@@ -26,6 +29,8 @@ final class BenchTables {
     TextTable.objects(report.getJsonArray("results")).stream().filter(result -> result.containsKey("maxViewLagMs"))
         .forEach(result -> text.append(String.format(Locale.ROOT, "%nthe view lagged by at most %,d ms, %d in flight",
             result.getLong("maxViewLagMs"), result.getInteger("inFlight"))));
+    TextTable.objects(report.getJsonArray("results")).stream().filter(result -> result.containsKey("puts"))
+        .forEach(result -> text.append(besideFeeds(result)));
     JsonObject idle = report.getJsonObject("idle");
     if (idle != null) {
       text.append(String.format(Locale.ROOT, "%n%nidle: %.1f%% of a core and %.0f MiB a node",
@@ -50,6 +55,18 @@ final class BenchTables {
           errors(result.getJsonObject("errors")));
     }
     return table;
+  }
+
+  private static String besideFeeds(JsonObject result) {
+    JsonObject puts = result.getJsonObject("puts");
+    return String.format(Locale.ROOT, "%n%nbeside %,d feeds: %,.0f puts a second, p50 %s ms, p99 %s ms; heaps from %s "
+        + "to %s MiB", result.getInteger("inFlight"), puts.getDouble("perSecond"), millis(puts, "p50Ms"),
+        millis(puts, "p99Ms"), mebibytes(result, "heapBytesAtBegin"), mebibytes(result, "heapBytesAtEnd"));
+  }
+
+  private static List<Long> mebibytes(JsonObject result, String field) {
+    JsonArray bytes = result.getJsonArray(field);
+    return IntStream.range(0, bytes.size()).mapToObj(node -> Math.round(bytes.getLong(node) / MIB)).toList();
   }
 
   private static String millis(JsonObject result, String field) {

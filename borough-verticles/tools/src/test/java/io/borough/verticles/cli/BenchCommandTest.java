@@ -23,7 +23,7 @@ class BenchCommandTest {
   void everyOperationIsMeasuredOnNodesOfItsOwnWhichAreGoneAfterwards() {
     Run run = Run.of("bench", "--embedded", "1", "--data", folder.toString(), "-o", "json",
         "--op", "put,putttl,get,mixed,batch,request,turn,readturn,cas,timer,send,fanin,task,stream,scan,localget,"
-            + "viewturn",
+            + "catchup,watch,viewturn", "--rate", "200",
         "--inflight", "4", "--keys", "1001",
         "--partitions", "3", "--batch", "20", "--stream-bytes", "200000", "--seconds", "0.5", "--warmup", "0.2");
 
@@ -32,7 +32,7 @@ class BenchCommandTest {
     List<JsonObject> results = TextTable.objects(report.getJsonArray("results"));
     assertThat(results).hasSize(Operation.values().length).allSatisfy(result -> {
       // One of these may take the whole half second; the run waits for it.
-      if (!List.of("timer", "send", "task").contains(result.getString("operation"))) {
+      if (!List.of("timer", "send", "task", "catchup").contains(result.getString("operation"))) {
         assertThat(result.getInteger("operations")).as(result.encode()).isPositive();
       }
       assertThat(result.getJsonObject("errors")).as(result.encode()).isEmpty();
@@ -43,7 +43,7 @@ class BenchCommandTest {
     assertThat(report.getJsonObject("target").getDouble("firstPutSeconds")).isPositive();
     assertThat(folder).isEmptyDirectory();
     assertThat(BenchTables.of(report)).contains("1 nodes, 3 shards").contains("localget").contains("idle:")
-        .contains("the view lagged by at most");
+        .contains("the view lagged by at most").containsPattern("beside 4 feeds: .* heaps from \\[[1-9]");
   }
 
   @Test
@@ -75,6 +75,7 @@ class BenchCommandTest {
     assertRefused("--partitions: 20 is not within 1 to 10", "--embedded", "1", "--keys", "10", "--partitions", "20");
     assertRefused("--op: scan is measured with --embedded only", "--url", "http://127.0.0.1:1", "--op", "scan");
     assertRefused("--seconds: 0.01 is not within 0.1 to 3600", "--embedded", "1", "--seconds", "0.01");
+    assertRefused("--rate: 0 is not within 1 to 1000000", "--embedded", "1", "--rate", "0");
     assertRefused("--url", "--op", "put");
     assertRefused("mutually exclusive", "--embedded", "1", "--url", "http://127.0.0.1:1");
     assertRefused("--op", "--embedded", "1", "--op", "increment");
