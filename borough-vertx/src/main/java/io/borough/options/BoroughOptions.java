@@ -202,6 +202,8 @@ public final class BoroughOptions extends AbstractOptions<BoroughOptions> implem
     atMost("twice stream.pingMs", 2 * stream.getPingMs(), "stream.idleTimeoutMs", stream.getIdleTimeoutMs());
     atMost("placement.downAfterMs", placement.getDownAfterMs(),
         "placement.replaceAfterMs", placement.getReplaceAfterMs());
+    Checks.that(getFeed().getHistoryBytes() == 0 || getFeed().getWindowBytes() != 0,
+        "feed.historyBytes: the files need a window, and feed.windowBytes is 0");
     boolean cert = !security.getCertPath().isEmpty();
     boolean key = !security.getKeyPath().isEmpty();
     boolean trust = !security.getTrustPath().isEmpty();

@@ -7,9 +7,14 @@ public final class FeedOptions extends AbstractOptions<FeedOptions> {
   /** -1, a thirty-second of the heap: enough for readers to change their node, and little beside the other limits. */
   public static final long DEFAULT_WINDOW_BYTES = -1;
 
+  /** None: files cost a part of the rate of writes, and keep values that were deleted. */
+  public static final long DEFAULT_HISTORY_BYTES = 0;
+
   private static final OptionSchema SCHEMA = new OptionSchema();
   private static final Option<Long> WINDOW_BYTES =
       SCHEMA.int64("windowBytes", DEFAULT_WINDOW_BYTES, -1, 64 * Checks.GIB);
+  private static final Option<Long> HISTORY_BYTES =
+      SCHEMA.int64("historyBytes", DEFAULT_HISTORY_BYTES, 0, 1_024 * Checks.GIB);
 
   /** Makes the default options. */
   public FeedOptions() {
@@ -51,5 +56,23 @@ public final class FeedOptions extends AbstractOptions<FeedOptions> {
    */
   public FeedOptions setWindowBytes(long windowBytes) {
     return set(WINDOW_BYTES, windowBytes);
+  }
+
+  /** {@return the bytes of recent writes that the node keeps in files; 0 for none} */
+  public long getHistoryBytes() {
+    return get(HISTORY_BYTES);
+  }
+
+  /**
+   * Sets how many bytes of recent writes the node keeps in files behind its window, for all its replicas together. With
+   * them a cursor outlives a restart of all nodes, and a reader may fall further behind. The files are not synced, so a
+   * power cut may shorten the history. They need a {@linkplain #setWindowBytes window}.
+   *
+   * @param historyBytes up to 1 TiB; 0, the default, keeps no files and deletes those of an earlier start
+   * @return this
+   * @throws IllegalArgumentException when out of that range
+   */
+  public FeedOptions setHistoryBytes(long historyBytes) {
+    return set(HISTORY_BYTES, historyBytes);
   }
 }

@@ -39,6 +39,7 @@ class OptionRangesTest {
     return Stream.of(
         arguments("everyMs", backup, 0, 31_622_400_000L), arguments("keep", backup, 1, 1_000),
         arguments("bytesPerSecond", backup, 0, 1_024 * GIB), arguments("windowBytes", feed, -1, 64 * GIB),
+        arguments("historyBytes", feed, 0, 1_024 * GIB),
         arguments("port", node, 0, 65_535), arguments("busPort", node, 0, 65_535),
         arguments("raftPort", node, 0, 65_535), arguments("httpPort", node, -1, 65_535),
         arguments("advertisedPort", node, 0, 65_535), arguments("advertisedBusPort", node, 0, 65_535),
@@ -162,6 +163,7 @@ class OptionRangesTest {
     misfit("stream.peerBudgetBytes", options -> options.getStream().setPeerBudgetBytes(128 * KIB));
     misfit("backup.everyMs", options -> options.getBackup().setEveryMs(60_000));
     misfit("backup.everyMs", options -> options.getBackup().setTo("backups").setEveryMs(6));
+    misfit("feed.historyBytes", options -> options.getFeed().setWindowBytes(0).setHistoryBytes(MIB));
     misfit("stream.idleTimeoutMs", options -> options.getStream().setPingMs(5_001));
     misfit("placement.replaceAfterMs", options -> options.getPlacement().setReplaceAfterMs(9_999));
     misfit("advertisedRaftPort: 7 leads to no port", options -> options.setAdvertisedRaftPort(7));

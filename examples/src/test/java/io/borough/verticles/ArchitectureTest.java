@@ -251,7 +251,7 @@ class ArchitectureTest {
     assertOrder("verticles.raft", "", ".monitor", ".outbox", ".task", ".group", ".server", ".write", ".time",
         ".peer", ".folder");
     assertOrder("verticles.handler", "", ".turn", ".turn.view", ".turn.queue", ".turn.reply", ".deadlock");
-    assertOrder("verticles.storage", "", ".apply", ".feed", ".compaction", ".rocks", ".format");
+    assertOrder("verticles.storage", "", ".apply", ".feed", ".history", ".compaction", ".rocks", ".format");
     assertOrder("verticles.gateway", "", ".route", ".flow", ".exchange", ".syntax");
     assertOrder("verticles", "", ".node", ".bus", ".net", ".metrics");
     assertOrder("impl", ".node", ".client", ".client.feed", ".client.scan", ".client.request", ".client.routing");

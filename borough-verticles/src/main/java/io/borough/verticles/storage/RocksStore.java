@@ -96,7 +96,7 @@ final class RocksStore implements ShardStore {
     this.database = database;
     this.entries = load(database);
     this.compactor = new StoreCompactor(database, settings, entries::rangeDeletions);
-    this.history = windows.open(shard, revision(), this::arc);
+    this.history = windows.open(shard, folder.root(), revision(), this::arc);
   }
 
   private EntryApplier load(GuardedRocksDb from) {
@@ -336,6 +336,9 @@ final class RocksStore implements ShardStore {
 
   @Override
   public Reclaimed reclaim(long roomBytes, boolean urgent) {
+    if (urgent) {
+      history.yieldSpace();
+    }
     return failure != null ? Reclaimed.NOTHING : compactor.step(roomBytes, urgent, this::rewrite);
   }
 

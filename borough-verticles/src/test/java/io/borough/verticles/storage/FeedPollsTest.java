@@ -148,8 +148,8 @@ class FeedPollsTest extends OpenStore {
 
   @Test
   void waitingPollsAreBoundedAndLeaveCapacityForOthers() {
-    FeedServer small = new FeedServer(new FeedOptions(), new MemoryPlan(8 * 32 * 1_024));
-    FeedWindow window = small.windows().open(SHARD, 0, () -> null);
+    FeedServer small = new FeedServer(new FeedOptions(), new MemoryPlan(8 * 32 * 1_024), 0, Ticker.SYSTEM);
+    FeedWindow window = small.windows().open(SHARD, root, 0, () -> null);
     FeedPoll waits = new FeedPoll(ALL, 0, 10_000, 100, true, false);
     List<Future<FeedPage>> waiting = IntStream.range(0, 7).mapToObj(i -> ask(small, waits)).toList();
 

@@ -1,6 +1,8 @@
 package io.borough.verticles.storage.feed;
 
 import io.borough.impl.command.CommandView;
+import io.borough.impl.wire.WireReader;
+import io.borough.impl.wire.WireWriter;
 import io.borough.verticles.storage.format.AppliedState;
 import io.borough.verticles.storage.format.KeyLayout;
 import io.vertx.core.buffer.Buffer;
@@ -48,6 +50,33 @@ public record FeedRecord(long term, long index, long timeMs, long afterRevision,
       bytes += OBJECT_BYTES + each.partition().length() + each.key().length();
     }
     return bytes;
+  }
+
+  /**
+   * Returns the content of this record in a {@code FeedLog}, which holds the revisions itself: term, index, time, the
+   * entry, the numbers of the writes, and the expired keys. A change of this format needs a new version of the files.
+   */
+  byte[] toBytes() {
+    WireWriter wire = new WireWriter((int) heldBytes()).int64(term).int64(index).int64(timeMs).bytes(entry);
+    wire.int32(writes.length);
+    for (int number : writes) {
+      wire.int32(number);
+    }
+    return wire.list(expired, (out, each) -> out.text(each.partition()).bytes(each.key()).bool(each.isLease()))
+        .takeBytes();
+  }
+
+  /** Reads what {@link #toBytes} has written. */
+  static FeedRecord read(long afterRevision, long revision, byte[] content) {
+    WireReader wire = new WireReader(content);
+    return new FeedRecord(wire.int64(), wire.int64(), wire.int64(), afterRevision, revision, wire.bytes(),
+        readNumbers(wire), wire.list(content.length, in -> new Expired(in.text(), in.buffer(), in.bool())));
+  }
+
+  private static int[] readNumbers(WireReader wire) {
+    int[] numbers = new int[wire.int32()];
+    Arrays.setAll(numbers, index -> wire.int32());
+    return numbers;
   }
 
   int writeCount() {

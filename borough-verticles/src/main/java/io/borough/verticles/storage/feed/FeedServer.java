@@ -2,6 +2,7 @@ package io.borough.verticles.storage.feed;
 
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
+import io.borough.impl.async.Ticker;
 import io.borough.impl.memory.ByteBudget;
 import io.borough.impl.memory.MemoryPlan;
 import io.borough.impl.message.FeedMessages.FeedPage;
@@ -12,18 +13,21 @@ import io.borough.options.FeedOptions;
 import io.borough.verticles.logging.EscapingLogger;
 import io.borough.verticles.metrics.MetricRegistrar;
 import io.borough.verticles.metrics.MetricSource;
+import io.borough.verticles.storage.history.FeedLogs;
 import io.vertx.core.buffer.Buffer;
 import java.util.List;
+import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Consumer;
 import org.slf4j.Logger;
 
 /**
- * Answers the polls of feeds from this node's windows, as far as the replicas have applied their logs.
+ * Answers the polls of feeds from this node's windows and files, as far as the replicas have applied their logs.
  *
  * <p>The node keeps nothing of a reader but its open poll, for a few seconds. Polls are bounded in number, and a page
  * counts in the budget of its reader's node until it is sent.
@@ -43,8 +47,9 @@ public final class FeedServer implements MetricSource {
 
   private final FeedWindows windows;
   private final long maxPolls;
-  private final ThreadPoolExecutor workers = new ThreadPoolExecutor(WORKERS, WORKERS, IDLE_SECONDS, TimeUnit.SECONDS,
-      new LinkedBlockingQueue<>(), FeedServer::worker); // the queue is bounded by the open polls
+  private final FeedLogs logs;
+  private final ThreadPoolExecutor workers = pool("borough-feed");
+  private final ThreadPoolExecutor fileReaders = pool("borough-feed-files"); // a slow disk delays no poll of a window
   private final AtomicInteger open = new AtomicInteger();
   private final LongAdder pages = new LongAdder();
   private final LongAdder pageBytes = new LongAdder();
@@ -54,28 +59,35 @@ public final class FeedServer implements MetricSource {
   /**
    * Creates the server of a node, which starts no thread until it is polled.
    *
+   * @param minFreeBytes what the files of the history leave free on the disk
    * @throws BoroughException {@code INVALID_OPTION} when the window does not fit the heap
    */
-  public FeedServer(FeedOptions options, MemoryPlan memory) {
+  public FeedServer(FeedOptions options, MemoryPlan memory, long minFreeBytes, Ticker ticker) {
     long windowBytes = options.getWindowBytes() < 0 ? memory.feedWindowBytes() : options.getWindowBytes();
     if (windowBytes > memory.maxFeedWindowBytes()) {
       throw ErrorCode.INVALID_OPTION.failure(
           "feed.windowBytes: " + windowBytes + " is more than half of the heap of " + memory.heapBytes() + " bytes");
     }
-    windows = new FeedWindows(windowBytes, this::serveLater);
+    logs = new FeedLogs(options.getHistoryBytes(), minFreeBytes, ticker);
+    windows = new FeedWindows(windowBytes, logs, this::serveLater);
     maxPolls = memory.feedPolls();
-    workers.allowCoreThreadTimeOut(true);
   }
 
   /** Returns a server without a history, for stores that no feed reads. */
   public static FeedServer withoutHistory() {
-    return new FeedServer(new FeedOptions().setWindowBytes(0), MemoryPlan.ofJvm());
+    return new FeedServer(new FeedOptions().setWindowBytes(0), MemoryPlan.ofJvm(), 0, Ticker.SYSTEM);
   }
 
-  private static Thread worker(Runnable task) {
-    Thread thread = new Thread(task, "borough-feed");
-    thread.setDaemon(true);
-    return thread;
+  /** Returns workers whose queue is bounded by the open polls. */
+  private static ThreadPoolExecutor pool(String name) {
+    ThreadPoolExecutor pool =
+        new ThreadPoolExecutor(WORKERS, WORKERS, IDLE_SECONDS, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), task -> {
+          Thread thread = new Thread(task, name);
+          thread.setDaemon(true);
+          return thread;
+        });
+    pool.allowCoreThreadTimeOut(true);
+    return pool;
   }
 
   public FeedWindows windows() {
@@ -123,18 +135,24 @@ public final class FeedServer implements MetricSource {
 
   private void serveLater(List<OpenPoll> polls) {
     for (int from = 0; from < polls.size(); from += POLLS_A_TASK) {
-      List<OpenPoll> some = polls.subList(from, Math.min(polls.size(), from + POLLS_A_TASK));
-      try {
-        workers.execute(() -> some.forEach(this::serveOrFail));
-      } catch (RejectedExecutionException e) {
-        some.forEach(poll -> fail(poll, ErrorCode.STOPPED.failure("this node is stopping")));
-      }
+      hand(workers, polls.subList(from, Math.min(polls.size(), from + POLLS_A_TASK)), this::serve);
     }
   }
 
-  private void serveOrFail(OpenPoll poll) {
+  private void hand(Executor pool, List<OpenPoll> polls, Consumer<OpenPoll> serving) {
     try {
-      serve(poll);
+      pool.execute(() -> polls.forEach(poll -> serveOrFail(poll, serving)));
+    } catch (RejectedExecutionException e) {
+      polls.forEach(poll -> fail(poll, ErrorCode.STOPPED.failure("this node is stopping")));
+    }
+  }
+
+  private void serveOrFail(OpenPoll poll, Consumer<OpenPoll> serving) {
+    try {
+      if (poll.inbound().expiresWithin(0)) {
+        throw ErrorCode.READ_TIMEOUT.failure("the deadline passed before the history was read");
+      }
+      serving.accept(poll);
     } catch (BoroughException e) {
       fail(poll, e);
     } catch (RuntimeException e) {
@@ -145,12 +163,12 @@ public final class FeedServer implements MetricSource {
 
   /** Answers a poll, or leaves it waiting at the head. */
   private void serve(OpenPoll poll) {
-    if (poll.inbound().expiresWithin(0)) {
-      throw ErrorCode.READ_TIMEOUT.failure("the deadline passed before the history was read");
-    }
     do {
       FeedSlice slice = poll.window().after(poll.position());
-      if (slice == null) {
+      if (slice == null && poll.window().mayHaveInFiles(poll.position())) {
+        hand(fileReaders, List.of(poll), this::serveFromFiles);
+        return;
+      } else if (slice == null) {
         answerWithoutHistory(poll);
         return;
       }
@@ -165,6 +183,15 @@ public final class FeedServer implements MetricSource {
         return;
       }
     } while (!poll.window().await(poll));
+  }
+
+  private void serveFromFiles(OpenPoll poll) {
+    FeedSlice slice = poll.window().fromFiles(poll.position());
+    if (slice == null) {
+      answerWithoutHistory(poll);
+    } else {
+      answer(poll, PageBuilder.pageOf(poll.request(), poll.position(), slice));
+    }
   }
 
   /** Tells the reader first how far its poll has come, because another replica may have the rest from there. */
@@ -214,6 +241,7 @@ public final class FeedServer implements MetricSource {
   /** Ends the threads when they have answered the polls that were woken. */
   public void close() {
     workers.shutdown();
+    fileReaders.shutdown();
   }
 
   @Override
@@ -227,5 +255,6 @@ public final class FeedServer implements MetricSource {
     metrics.register("borough.feed.sent.bytes.total", "Bytes of the changes in those pages", pageBytes::sum);
     metrics.register("borough.feed.compacted.total", "Polls whose changes this node did not have", compacted::sum);
     metrics.register("borough.feed.refused.total", "Polls that were refused as overload", refused::sum);
+    logs.registerMetrics(metrics);
   }
 }

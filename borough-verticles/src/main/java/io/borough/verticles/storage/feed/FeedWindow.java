@@ -2,13 +2,15 @@ package io.borough.verticles.storage.feed;
 
 import io.borough.impl.topology.Arc;
 import io.borough.impl.topology.ShardId;
+import io.borough.verticles.storage.history.FeedLog;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
- * The recent history of one replica, in memory, and the polls that wait for its next change.
+ * The recent history of one replica, in memory, and the polls that wait for its next change. Older changes are in the
+ * replica's {@link FeedLog}, if the node keeps files.
  *
  * <p>The window has every change after its floor and up to its head, which is the store's revision. A poll waits only
  * at the head, and each record that has one of its partitions wakes it. So a waiting poll is known to have no change up
@@ -20,9 +22,13 @@ public final class FeedWindow {
   /** The most records that one page examines, which bounds the time of a worker and of the lock. */
   static final int SLICE_RECORDS = 4_096;
 
+  /** The bytes that one page reads from the files, besides its last record: those of a reader's large page. */
+  private static final int SLICE_FILE_BYTES = 256 << 10;
+
   private final FeedWindows all;
   private final ShardId shard;
   private final Supplier<Arc> arc;
+  private final FeedLog files; // null when the node keeps none
   private final List<FeedRecord> records = new ArrayList<>(); // guarded by this, as all that follows
   private final WaitingPolls waiting = new WaitingPolls();
   private int evicted; // so many records at the beginning of the list are null
@@ -31,10 +37,11 @@ public final class FeedWindow {
   private long head;
   private boolean closed;
 
-  FeedWindow(FeedWindows all, ShardId shard, long revision, Supplier<Arc> arc) {
+  FeedWindow(FeedWindows all, ShardId shard, long revision, Supplier<Arc> arc, FeedLog files) {
     this.all = all;
     this.shard = shard;
     this.arc = arc;
+    this.files = files;
     this.floor = revision;
     this.head = revision;
   }
@@ -47,6 +54,9 @@ public final class FeedWindow {
   /** Adds the record of an entry that the store has written, and wakes the polls of its partitions. */
   public void append(FeedRecord record) {
     continueAt(record.afterRevision());
+    if (files != null) { // first, so that the files have whatever the window evicts
+      files.append(record.afterRevision(), record.revision(), record.toBytes());
+    }
     long size = record.heldBytes();
     List<OpenPoll> woken;
     synchronized (this) {
@@ -69,7 +79,17 @@ public final class FeedWindow {
    */
   public void continueAt(long revision) {
     if (revision != head()) {
+      if (files != null) {
+        files.restartAt(revision);
+      }
       empty(revision, false);
+    }
+  }
+
+  /** Deletes the files of the history if the disk is short of space. Any thread that may block. */
+  public void yieldSpace() {
+    if (files != null) {
+      files.yieldSpace();
     }
   }
 
@@ -77,6 +97,9 @@ public final class FeedWindow {
   public void close() {
     all.remove(shard, this);
     empty(head(), true);
+    if (files != null) {
+      files.close();
+    }
   }
 
   private void empty(long revision, boolean closes) {
@@ -121,6 +144,27 @@ public final class FeedWindow {
     int to = Math.min(records.size(), from + SLICE_RECORDS);
     long end = to < records.size() ? records.get(to).afterRevision() : Math.max(revision, head);
     return new FeedSlice(new ArrayList<>(records.subList(from, to)), end, head);
+  }
+
+  /** Returns whether the files may have the changes after a revision. Does not block. */
+  boolean mayHaveInFiles(long revision) {
+    return files != null && revision >= files.floor();
+  }
+
+  /** Returns the next records after a revision from the files, or null when they lack some. Blocks. */
+  FeedSlice fromFiles(long revision) {
+    List<FeedRecord> read = new ArrayList<>();
+    long[] readBytes = {0};
+    files.read(revision, (after, last, content) -> {
+      read.add(FeedRecord.read(after, last, content));
+      readBytes[0] += content.length;
+      return readBytes[0] < SLICE_FILE_BYTES;
+    });
+    if (read.isEmpty()) {
+      return null;
+    }
+    long end = read.get(read.size() - 1).revision();
+    return new FeedSlice(read, end, Math.max(end, head())); // the files have a record a moment before the window
   }
 
   /** Keeps a poll until it is woken. Returns false, and does not keep it, when it has not reached the head. */

@@ -2,6 +2,9 @@ package io.borough.verticles.storage.feed;
 
 import io.borough.impl.topology.Arc;
 import io.borough.impl.topology.ShardId;
+import io.borough.verticles.storage.history.FeedLog;
+import io.borough.verticles.storage.history.FeedLogs;
+import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Map;
@@ -22,6 +25,7 @@ public final class FeedWindows {
   private static final int REFRESHES = 4; // while the capacity is written once
 
   private final long capacityBytes;
+  private final FeedLogs logs;
   private final Consumer<List<OpenPoll>> onWake;
   private final Map<ShardId, FeedWindow> windows = new ConcurrentHashMap<>();
   private final Queue<FeedWindow> owners = new ArrayDeque<>(); // of each record, oldest first; guarded by this
@@ -35,19 +39,22 @@ public final class FeedWindows {
    * @param capacityBytes 0 keeps no history
    * @param onWake takes polls that have stopped waiting; called on threads that apply entries, so it must be quick
    */
-  FeedWindows(long capacityBytes, Consumer<List<OpenPoll>> onWake) {
+  FeedWindows(long capacityBytes, FeedLogs logs, Consumer<List<OpenPoll>> onWake) {
     this.capacityBytes = capacityBytes;
+    this.logs = logs;
     this.onWake = onWake;
   }
 
   /**
-   * Opens the window of a store, without a history.
+   * Opens the window of a store, whose history is what its files have. Blocks.
    *
+   * @param root the folder of the store's group
    * @param revision the store's
    * @param arc returns the partitions that the shard holds, or null, on any thread
    */
-  public FeedWindow open(ShardId shard, long revision, Supplier<Arc> arc) {
-    FeedWindow window = new FeedWindow(this, shard, revision, arc);
+  public FeedWindow open(ShardId shard, Path root, long revision, Supplier<Arc> arc) {
+    FeedLog files = shard.equals(ShardId.SYSTEM) ? null : logs.open(shard, root, revision); // no feed reads the ring
+    FeedWindow window = new FeedWindow(this, shard, revision, arc, files);
     windows.put(shard, window);
     return window;
   }

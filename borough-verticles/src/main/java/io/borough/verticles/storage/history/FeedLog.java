@@ -5,6 +5,7 @@ import io.borough.impl.topology.ShardId;
 import io.borough.verticles.io.DurableFiles;
 import io.borough.verticles.logging.EscapingLogger;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -75,7 +76,7 @@ public final class FeedLog implements AutoCloseable {
         add(segment);
         floor = segment.after();
       }
-    } catch (IOException e) {
+    } catch (IOException | UncheckedIOException e) {
       logs.failed();
       LOG.warn("shard {}: the history of changes does not reach the store, and begins again after revision {}: {}",
           shard, revision, e.toString());

@@ -41,6 +41,11 @@ public final class StoreFolder {
     }
   }
 
+  /** Returns the folder of the group. */
+  public Path root() {
+    return folder.getParent();
+  }
+
   /** Removes every database but the one in use. */
   public void clean() {
     Path active = active();

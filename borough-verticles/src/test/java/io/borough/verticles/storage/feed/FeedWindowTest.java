@@ -2,6 +2,7 @@ package io.borough.verticles.storage.feed;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.borough.impl.async.Ticker;
 import io.borough.impl.command.Command;
 import io.borough.impl.command.Command.Mutation;
 import io.borough.impl.command.CommandBatch;
@@ -15,20 +16,27 @@ import io.borough.impl.transport.Inbound;
 import io.borough.testing.ManualTicker;
 import io.borough.testing.UnitTest;
 import io.borough.verticles.storage.format.AppliedState;
+import io.borough.verticles.storage.history.FeedLogs;
 import io.vertx.core.buffer.Buffer;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 @UnitTest
 class FeedWindowTest {
   private static final ShardId SHARD = ShardId.of(1);
   private static final int CAPACITY = 100_000;
 
+  @TempDir
+  private static Path root;
+
   private final List<OpenPoll> woken = new ArrayList<>();
-  private final FeedWindows windows = new FeedWindows(CAPACITY, woken::addAll);
-  private final FeedWindow window = windows.open(SHARD, 10, () -> null);
+  private final FeedLogs noFiles = new FeedLogs(0, 0, Ticker.SYSTEM);
+  private final FeedWindows windows = new FeedWindows(CAPACITY, noFiles, woken::addAll);
+  private final FeedWindow window = windows.open(SHARD, root, 10, () -> null);
   private final ManualTicker ticker = new ManualTicker();
 
   private static void put(FeedWindow into, String partition, int bytes) {
@@ -79,7 +87,7 @@ class FeedWindowTest {
 
   @Test
   void allWindowsShareTheCapacityAndTheNewestRecordStaysHoweverLarge() {
-    FeedWindow other = windows.open(ShardId.of(2), 0, () -> null);
+    FeedWindow other = windows.open(ShardId.of(2), root, 0, () -> null);
     put(window, "p", 40_000);
     put(window, "p", 40_000);
     put(other, "q", 40_000);
@@ -96,7 +104,7 @@ class FeedWindowTest {
 
   @Test
   void aSliceOfALongHistoryEndsWhereItsRecordsDo() {
-    FeedWindow large = new FeedWindows(1 << 24, woken::addAll).open(SHARD, 0, () -> null);
+    FeedWindow large = new FeedWindows(1 << 24, noFiles, woken::addAll).open(SHARD, root, 0, () -> null);
     IntStream.range(0, FeedWindow.SLICE_RECORDS + 5).forEach(i -> put(large, "p", 1));
     FeedSlice slice = large.after(2);
     assertThat(slice.records().get(0).revision()).isEqualTo(3);

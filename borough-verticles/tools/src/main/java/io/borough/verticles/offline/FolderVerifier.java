@@ -9,6 +9,7 @@ import io.borough.verticles.raft.offline.StoppedGroup;
 import io.borough.verticles.ring.NodeRecord;
 import io.borough.verticles.ring.StoppedFolder;
 import io.borough.verticles.storage.StoreVerifier;
+import io.borough.verticles.storage.history.FeedLogs;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -108,6 +109,7 @@ public final class FolderVerifier {
     boolean hasState = (store == null || isStoreWhole) && (needsNoSnapshot || wholeSnapshots.get(0));
     boolean isWhole = fits && hasState && opens(files);
     List<Path> used = new ArrayList<>(List.of(root, root.resolve("current"), root.resolve("db")));
+    used.add(root.resolve(FeedLogs.FOLDER)); // only read: a crash tears it, and a node drops what is damaged in it
     snapshots.forEach(snapshot -> used.add(snapshot.folder()));
     if (active != null) {
       used.add(active);
