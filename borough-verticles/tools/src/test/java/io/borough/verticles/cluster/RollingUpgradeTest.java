@@ -5,6 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.borough.Borough;
+import io.borough.Change;
+import io.borough.ChangeOptions;
+import io.borough.ChangeStream;
 import io.borough.Partition;
 import io.borough.ScanOptions;
 import io.borough.error.ErrorCode;
@@ -23,10 +26,14 @@ import io.borough.verticles.kit.PreviousBuild;
 import io.borough.verticles.kit.SteadyLoad;
 import io.vertx.core.buffer.Buffer;
 import java.io.File;
+import java.io.IOException;
 import java.net.URISyntaxException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.stream.IntStream;
@@ -74,10 +81,12 @@ class RollingUpgradeTest {
         assertThat(nodes.get(2).api().ring().featureLevel()).as("beside a node of the previous build").isEqualTo(level);
         if (level < FeatureLevel.MESSAGES) {
           assertErrandsAreUnsupported(cluster, client, nodes.get(0));
+          assertFeedsAreUnsupported(client);
         }
         step.accept(0, null);
         awaitNewestLevel(nodes);
         assertErrandsEnd(client);
+        assertAFeedFollows(client);
         if (level < FeatureLevel.NEWEST) {
           refuseToReturn(nodes.get(1), previous);
           cluster.awaitSettled();
@@ -131,6 +140,41 @@ class RollingUpgradeTest {
     }
   }
 
+  /** The earlier build leaves the files of the history alone, so that they end before the store on the way back. */
+  @Test
+  @Timeout(value = 20, unit = TimeUnit.MINUTES)
+  void anEarlierBuildOpensAndVerifiesAFolderWithAHistory() throws IOException, InterruptedException {
+    String previous = PreviousBuild.RELEASE.classPath();
+    try (ForkedCluster cluster = new ForkedCluster(folder).onSockets()) {
+      List<ForkedNode> nodes = start(cluster, previous);
+      ForkedNode node = nodes.get(2);
+      Map<String, String> history = Map.of("BOROUGH_FEED_HISTORY_BYTES", "16MiB");
+      assertThat(node.stop()).isZero();
+      node.running(null).given(history).launch().awaitReady();
+      putAndReadLocally(node, "1");
+      assertThat(node.api().send("GET", "/metrics", null).body()).containsPattern("feed_history_bytes [1-9]");
+      assertThat(node.stop()).isZero();
+
+      Process verify = new ProcessBuilder(Path.of(System.getProperty("java.home"), "bin", "java").toString(), "-cp",
+          previous, "io.borough.verticles.cli.BoroughCommand", "verify", "--data", node.data().toString())
+          .redirectErrorStream(true).start();
+      String report = new String(verify.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+      assertThat(verify.waitFor()).as(report).isZero();
+      node.running(previous).given(Map.of()).launch().awaitReady();
+      putAndReadLocally(node, "2");
+      assertThat(node.stop()).isZero();
+
+      node.running(null).given(history).launch().awaitReady();
+      putAndReadLocally(node, "3");
+      assertThat(node.errors()).contains("the history of changes does not reach the store");
+    }
+  }
+
+  private static void putAndReadLocally(ForkedNode node, String value) {
+    Awaitility.await().atMost(60, TimeUnit.SECONDS).until(() -> node.api().put("p", "k", value).status() == 204
+        && value.equals(node.api().send("GET", "/partitions/p/entries/k?consistency=local", null).body()));
+  }
+
   private static List<ForkedNode> start(ForkedCluster cluster, String classPath) {
     List<ForkedNode> nodes = Stream.generate(() -> cluster.make().running(classPath)).limit(3).toList();
     cluster.start(nodes);
@@ -158,6 +202,24 @@ class RollingUpgradeTest {
       Awaitility.await(kind).atMost(60, TimeUnit.SECONDS)
           .until(() -> await(partition.get(Buffer.buffer("ended " + kind))) != null);
     }
+  }
+
+  private static void assertFeedsAreUnsupported(Borough client) {
+    assertThat(List.of(client.changes("p", new ChangeOptions()).started(),
+        client.partition("p0").changes(new ChangeOptions().setSnapshot(true)).started()))
+        .map(Futures::failureCode).containsOnly(ErrorCode.UNSUPPORTED);
+  }
+
+  /** The steady load writes the partition. The client learns of the level a moment after the nodes. */
+  private static void assertAFeedFollows(Borough client) {
+    Awaitility.await().until(() -> await(client.ring()).featureLevel() == FeatureLevel.NEWEST);
+    List<Change.Kind> kinds = new CopyOnWriteArrayList<>();
+    ChangeStream feed = client.partition("p0").changes(new ChangeOptions().setSnapshot(true))
+        .handler(change -> kinds.add(change.kind()));
+    await(feed.started());
+    Awaitility.await().atMost(60, TimeUnit.SECONDS).untilAsserted(() -> assertThat(kinds)
+        .startsWith(Change.Kind.SNAPSHOT_BEGIN, Change.Kind.PUT, Change.Kind.SNAPSHOT_END, Change.Kind.PUT));
+    await(feed.close());
   }
 
   private static Errands errands(Borough client, Partition partition) {
