@@ -12,13 +12,21 @@ import io.borough.TypedChangeStream;
 import io.borough.codec.Codec;
 import io.borough.junit5.BoroughTest;
 import io.borough.testing.NodeTest;
+import io.borough.web.FeedResponses;
 import io.vertx.core.Future;
+import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
+import io.vertx.core.http.HttpServer;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse.BodyHandlers;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 
@@ -78,6 +86,29 @@ class FeedRecipeTest {
     }
     assertThat(log).containsSubsequence("SNAPSHOT_BEGIN null", "PUT invoice/1", "SNAPSHOT_END null", "PUT invoice/2")
         .containsOnlyOnce("SNAPSHOT_BEGIN null", "PUT invoice/1");
+  }
+
+  @Test
+  void aServerOfTheApplicationSendsAFeed(Borough borough) throws Exception {
+    await(borough.partition("scores").put(Buffer.buffer("ada"), Buffer.buffer("7")));
+    Vertx vertx = Vertx.vertx();
+    int port = 0;
+    try {
+      // snippet: feed-pipe
+      ChangeOptions options = new ChangeOptions().setSnapshot(true).setStartOver(true);
+      Future<HttpServer> server = vertx.createHttpServer()
+          .requestHandler(request -> FeedResponses.pipe(request, options, borough.partition("scores")::changes))
+          .listen(port, "127.0.0.1");
+      // end
+      HttpRequest page = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + await(server).actualPort()))
+          .header("Accept", "text/event-stream").version(HttpClient.Version.HTTP_1_1).build();
+      try (Stream<String> lines = HttpClient.newHttpClient().send(page, BodyHandlers.ofLines()).body()) {
+        assertThat(lines.takeWhile(line -> !line.equals("event: snapshot-end")).toList())
+            .anyMatch(line -> line.matches("data: .*\"key\":\"ada\",\"value\":\"7\".*"));
+      }
+    } finally {
+      await(vertx.close());
+    }
   }
 
   private ChangeStream resume(Borough borough, AtomicReference<String> saved) {

@@ -4,6 +4,7 @@ import static io.borough.testing.Futures.await;
 import static io.borough.testing.Futures.failureCode;
 import static io.borough.verticles.gateway.FeedClient.EVENTS;
 import static io.vertx.core.buffer.Buffer.buffer;
+import static java.nio.file.StandardCopyOption.ATOMIC_MOVE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -27,15 +28,23 @@ import io.borough.verticles.access.Tokens;
 import io.borough.verticles.kit.LocalCluster;
 import io.borough.web.FeedResponses;
 import io.vertx.core.Context;
+import io.vertx.core.DeploymentOptions;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
 import io.vertx.core.Promise;
+import io.vertx.core.ThreadingModel;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
+import io.vertx.core.http.HttpClient;
+import io.vertx.core.http.HttpClientOptions;
+import io.vertx.core.http.HttpClientRequest;
+import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.HttpServer;
 import io.vertx.core.http.HttpServerRequest;
+import io.vertx.core.http.HttpVersion;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
+import io.vertx.core.parsetools.RecordParser;
 import io.vertx.ext.auth.jwt.JWTAuth;
 import io.vertx.ext.auth.jwt.JWTAuthOptions;
 import java.io.IOException;
@@ -329,7 +338,8 @@ class FeedsHttpTest {
         FeedClient lasting = new FeedClient(port, target, jwt.apply(3_600), EVENTS);
         FeedClient expiring = Awaitility.await().atMost(PATIENCE).pollDelay(Duration.ZERO) // clocks may differ by 10 s
             .until(() -> new FeedClient(port, target, jwt.apply(-8)), it -> it.header("WWW-Authenticate") == null)) {
-      Files.write(file, List.of(Tokens.line(narrowed, new Grant("reader", reader.roles(), List.of("elsewhere")))));
+      Files.move(Files.writeString(folder.resolve("next"),
+          Tokens.line(narrowed, new Grant("reader", reader.roles(), List.of("elsewhere")))), file, ATOMIC_MOVE);
       long unmatched = put("guarded", "a", "beyond the range");
 
       assertThat(first.next().getString("code")).isEqualTo("UNAUTHORIZED");
@@ -387,6 +397,38 @@ class FeedsHttpTest {
     assertThat(options.getAfter()).isNull();
   }
 
+  /** The futures of a response complete on the server's context, and a reset of HTTP/2 closes no connection. */
+  @Test
+  void aWorkerPipesOverHttp2UntilItResetsTheResponse() {
+    Promise<Context> worker = Promise.promise();
+    await(vertx.deployVerticle(context -> {
+      worker.complete(context);
+      return Future.succeededFuture();
+    }, new DeploymentOptions().setThreadingModel(ThreadingModel.WORKER)));
+    Promise<HttpServerRequest> received = Promise.promise();
+    Promise<Void> piped = Promise.promise();
+    int own = application(request -> worker.future().result().runOnContext(now -> {
+      FeedResponses.pipeBase64(request, new ChangeOptions().setSnapshot(true), node.partition("h2")::changes)
+          .onComplete(piped);
+      received.complete(request);
+    })).actualPort();
+    putLarge("h2", 1); // more than the window of a stream
+    HttpClient client = vertx.createHttpClient(
+        new HttpClientOptions().setProtocolVersion(HttpVersion.HTTP_2).setHttp2ClearTextUpgrade(false));
+    BlockingQueue<JsonObject> lines = new LinkedBlockingQueue<>();
+    vertx.runOnContext(now -> client.request(HttpMethod.GET, own, "127.0.0.1", "/").compose(HttpClientRequest::send)
+        .onSuccess(response -> RecordParser.newDelimited("\n", response).exceptionHandler(reset -> { })
+            .handler(line -> lines.add(new JsonObject(line)))));
+
+    eventually(() -> lines.size() >= 3);
+    assertThat(lines).map(line -> line.getString("type")).startsWith("snapshot", "write", "snapshot-end");
+    HttpServerRequest request = await(received.future());
+    assertThat(request.version()).isEqualTo(HttpVersion.HTTP_2);
+    request.response().reset();
+    await(piped.future());
+    await(client.close());
+  }
+
   /** An EventSource gives up for good when the status is not 200. */
   @Test
   void aFailureThatMayPassIsAnEventForAnEventSource() throws IOException {
@@ -395,7 +437,11 @@ class FeedsHttpTest {
         FeedResponses.pipe(request, new ChangeOptions(), options -> notStarted.changes("", options))).actualPort();
 
     assertThat(RawHttp.ask(own, "GET", "/").code()).isEqualTo("NOT_STARTED");
-    assertThat(RawHttp.ask(own, "GET", "/", "Accept: text/event-stream;q=0, */*").code()).isEqualTo("NOT_STARTED");
+    try (RawHttp old = new RawHttp(own)) { // without chunks, only a close ends the response
+      assertThat(old.send("GET / HTTP/1.0\r\n" + EVENTS + "\r\n\r\n").read().text()).endsWith("}\n\n");
+    }
+    assertThat(RawHttp.ask(own, "GET", "/", "Accept: text/event-stream;q=0, */*").code())
+        .isEqualTo("NOT_STARTED");
     try (FeedClient feed = new FeedClient(own, "/", "Accept: text/html, Text/Event-Stream;q=0.5")) {
       FeedClient.Event event = feed.event();
       assertThat(event.type() + " " + event.json().getString("code")).isEqualTo("failure NOT_STARTED");

@@ -11,8 +11,13 @@ import io.borough.KeyRange;
 import io.borough.Partition;
 import io.borough.testing.ProcessTest;
 import io.borough.verticles.kit.LocalCluster;
+import io.vertx.core.Promise;
 import io.vertx.core.json.JsonObject;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.channels.Channels;
+import java.nio.channels.Pipe;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -112,21 +117,29 @@ class WatchCommandTest {
 
   @Test
   void itReconnectsWithTheCursorOfItsLastWholeLineUntilAFailureIsFinal() {
+    Promise<Void> printed = Promise.promise();
+    ByteArrayOutputStream err = new ByteArrayOutputStream();
+    ByteArrayOutputStream out = new ByteArrayOutputStream() {
+      @Override
+      public void flush() {
+        printed.tryComplete();
+      }
+    };
     stub.answering(response -> {
       switch (stub.asked().size()) {
         case 1 -> response.setChunked(true).write(WRITE.formatted(1) + WRITE.formatted(2).substring(0, 40))
-            .onComplete(written -> response.reset());
+            .compose(written -> printed.future()).onComplete(ready -> response.reset());
         case 2 -> response.setStatusCode(503).end("{\"code\":\"NO_RING\",\"number\":204,\"message\":\"later\"}");
         case 3 -> response.end(WRITE.formatted(2) + "{\"type\":\"failure\",\"code\":\"STOPPED\",\"number\":207}\n");
         default -> response.setStatusCode(410).end("{\"code\":\"COMPACTED\",\"number\":138,\"message\":\"lost\"}");
       }
     });
 
-    Run run = watch(stub.url(), "p");
-    assertThat(run.out()).isEqualTo("p\t1\tdelete\tk\np\t2\tdelete\tk\n");
+    int exitCode = BoroughCommand.run(Run.with().console(out, err), "watch", "p", "--url", stub.url());
+    assertThat(out).hasToString("p\t1\tdelete\tk\np\t2\tdelete\tk\n");
     assertThat(stub.asked()).map(asked -> asked.headers().get("Last-Event-ID")).containsExactly(null, "c1", "c1", "c2");
-    assertThat(run.err()).contains("reconnecting").endsWith("borough watch: COMPACTED (138): lost\n");
-    assertThat(run.exitCode()).isEqualTo(ExitCodes.FAILED);
+    assertThat(err.toString()).contains("reconnecting").endsWith("borough watch: COMPACTED (138): lost\n");
+    assertThat(exitCode).isEqualTo(ExitCodes.FAILED);
   }
 
   @Test
@@ -142,37 +155,45 @@ class WatchCommandTest {
     assertThat(stub.asked()).hasSize(asked + 1);
   }
 
-  /** SIGINT has the handler of SIGTERM, but a shell may have made its children ignore it. */
   @Test
-  void aSignalAndAClosedPipeEndTheProcessWithZero() throws Exception {
-    await(node.partition("forked").put(buffer("k"), buffer("v")));
-    Process signalled = fork("signalled");
-    Process piped = fork("piped");
-    try {
-      for (Process process : List.of(signalled, piped)) {
-        assertThat(process.inputReader().lines().limit(3)).endsWith("snapshot-end");
+  void aClosedPipeIsNoFailureButAnotherErrorOfStdoutIs() throws IOException {
+    Pipe pipe = Pipe.open();
+    pipe.source().close();
+    OutputStream full = new OutputStream() {
+      @Override
+      public void write(int b) throws IOException {
+        throw new IOException("No space left on device");
       }
-      piped.getInputStream().close();
-      await(node.partition("forked").delete(buffer("k")));
-      assertThat(signalled.inputReader().readLine()).endsWith("delete\tk");
-      signalled.toHandle().destroy();
-
-      for (Process process : List.of(signalled, piped)) {
-        assertThat(process.waitFor(60, TimeUnit.SECONDS)).isTrue();
-        assertThat(process.exitValue()).isZero();
-      }
-      assertThat(Files.readString(folder.resolve("signalled"))).contains("borough watch: continue with --after ");
-      assertThat(Files.readString(folder.resolve("piped"))).doesNotContain("borough watch");
-    } finally {
-      signalled.destroyForcibly();
-      piped.destroyForcibly();
+    };
+    ByteArrayOutputStream err = new ByteArrayOutputStream();
+    String[] arguments = {"watch", "p", "--snapshot", "--url", url};
+    try (OutputStream closed = Channels.newOutputStream(pipe.sink())) {
+      assertThat(BoroughCommand.run(Run.with().console(closed, err), arguments)).isEqualTo(ExitCodes.DONE);
     }
+    assertThat(BoroughCommand.run(Run.with().console(full, err), arguments)).isEqualTo(ExitCodes.FAILED);
+    assertThat(err).hasToString("borough watch: No space left on device\n");
   }
 
-  private static Process fork(String errorFile) throws IOException {
-    return new ProcessBuilder(Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+  /** SIGINT has the handler of SIGTERM, but a shell may have made its children ignore it. */
+  @Test
+  void aSignalEndsTheProcessWithZeroAndItsCursor() throws Exception {
+    Path err = folder.resolve("err");
+    Process process = new ProcessBuilder(Path.of(System.getProperty("java.home"), "bin", "java").toString(),
         "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-cp", System.getProperty("java.class.path"),
         BoroughCommand.class.getName(), "watch", "forked", "--snapshot", "--url", url)
-        .redirectError(folder.resolve(errorFile).toFile()).start();
+        .redirectError(err.toFile()).start();
+    try {
+      assertThat(process.inputReader().readLine()).isEqualTo("snapshot");
+      assertThat(process.inputReader().readLine()).isEqualTo("snapshot-end");
+      await(node.partition("forked").delete(buffer("k")));
+      assertThat(process.inputReader().readLine()).endsWith("delete\tk");
+      process.toHandle().destroy();
+
+      assertThat(process.waitFor(60, TimeUnit.SECONDS)).isTrue();
+      assertThat(process.exitValue()).isZero();
+      assertThat(Files.readString(err)).contains("borough watch: continue with --after ");
+    } finally {
+      process.destroyForcibly();
+    }
   }
 }
