@@ -31,6 +31,9 @@ public interface Order {
     }
   }
 
+  /** What the shop's page shows of an order. The view and the feed read it from the value {@code summary}. */
+  record Summary(String product, int count, long cents, Status status) {}
+
   /** The steps of an order. A lapsed one is refunded if its payment succeeds late. */
   enum Status { RESERVING, PAYING, PAID, SOLD_OUT, DECLINED, LAPSED, REFUNDED }
 }

@@ -12,6 +12,7 @@ import io.vertx.core.json.JsonObject;
 public final class OrderActor extends ServiceActor implements Order {
   private final Value<Purchase> purchase = declareValue("purchase", Purchase.class, null);
   private final Value<Status> status = declareValue("status", Status.class, null);
+  private final Value<Summary> summary = declareValue("summary", Summary.class, null);
 
   // snippet: shop-place
   @Override
@@ -76,6 +77,7 @@ public final class OrderActor extends ServiceActor implements Order {
 
   private Future<Void> become(Status next) {
     status.set(next);
+    summary.set(new Summary(purchase.get().product(), purchase.get().count(), purchase.get().cents(), next));
     return Future.succeededFuture();
   }
 

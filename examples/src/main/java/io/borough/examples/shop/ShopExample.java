@@ -41,12 +41,17 @@ public final class ShopExample {
    * @return the last status of each order
    */
   public static Future<List<Status>> run(Borough borough, URI provider) {
-    Payments.register(borough, provider);
-    return borough.deployService("order/*", Order.class, OrderActor::new, new DeploymentOptions())
-        .compose(deployed -> borough.deployService("stock/*", Stock.class, StockActor::new, new DeploymentOptions()))
+    return deploy(borough, provider)
         .compose(deployed -> borough.service(Stock.class, "stock/tea").add(10))
         .compose(added -> Future.all(buy(borough, 1, "good"), buy(borough, 2, "bad"), buy(borough, 11, "good")))
         .map(orders -> orders.list());
+  }
+
+  /** Gives a data node the shop's services and tasks. */
+  public static Future<?> deploy(Borough borough, URI provider) {
+    Payments.register(borough, provider);
+    return borough.deployService("order/*", Order.class, OrderActor::new, new DeploymentOptions())
+        .compose(deployed -> borough.deployService("stock/*", Stock.class, StockActor::new, new DeploymentOptions()));
   }
 
   private static Future<Status> buy(Borough borough, int count, String card) {
