@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.borough.Borough;
+import io.borough.Change;
+import io.borough.ChangeOptions;
 import io.borough.Partition;
 import io.borough.PartitionActor;
 import io.borough.Payload;
@@ -32,6 +34,7 @@ import io.borough.verticles.backup.store.BackupStores;
 import io.borough.verticles.backup.store.BackupTarget;
 import io.borough.verticles.backup.store.Manifest;
 import io.borough.verticles.cluster.lives.DataFiles;
+import io.borough.verticles.kit.FeedRecorder;
 import io.borough.verticles.kit.HttpApi;
 import io.borough.verticles.kit.LocalCluster;
 import io.borough.verticles.offline.Restore;
@@ -181,6 +184,7 @@ class BackupCommandTest {
           .hasToString(("value " + i).repeat(1_000)));
       assertThat(await(restarted.partition("p0").get(Buffer.buffer("later")))).isNull();
       assertThat(await(restarted.partition("p0").put(KEY, KEY))).isGreaterThan(laterRevision + (1L << 39));
+      assertFormerCursorIsCompacted(restarted);
       assertThat(Run.of("status", "--url", own).out()).contains("resting", "borough resume");
       assertThat(Run.of("status", "-o", "json", "--url", own).out()).containsPattern("\"resting\" *: *true");
       Partition work = restarted.partition("work");
@@ -192,6 +196,19 @@ class BackupCommandTest {
           assertThat(await(work.list(new ScanOptions()))).map(entry -> entry.key().toString())
               .containsExactly("message", "task", "timer"));
       assertThat(Run.of("status", "--url", own).out()).doesNotContain("resting");
+    }
+  }
+
+  private static void assertFormerCursorIsCompacted(Borough restored) {
+    ChangeOptions options = new ChangeOptions();
+    try (FeedRecorder former = FeedRecorder.started(node.changes("p", options))) {
+      options.setAfter(former.feed().cursor());
+    }
+    assertThat(new FeedRecorder(restored.changes("p", options)).failure()).isEqualTo(ErrorCode.COMPACTED);
+    try (FeedRecorder again = FeedRecorder.started(restored.changes("p", options.setStartOver(true)))) {
+      again.until(read -> read.kinds().contains(Change.Kind.SNAPSHOT_END));
+      again.untilWrite("p0", await(restored.partition("p0").delete(KEY)));
+      assertThat(FeedRecorder.replay(again.changes())).isEqualTo(FeedRecorder.scan(restored, "p"));
     }
   }
 
