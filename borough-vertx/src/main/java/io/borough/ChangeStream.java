@@ -10,8 +10,9 @@ import io.vertx.core.streams.ReadStream;
  * <p>A partition's changes come in the order of their revisions, once and without holes, and only after their commit.
  * The changes of one write come together. A feed over a prefix has no order between partitions, and delivers what the
  * other shards have while one is unavailable. For the same reason the changes of a shard whose entries are complete may
- * come before {@link Change.Kind#SNAPSHOT_END}. A snapshot that breaks off, for example with its node, begins again
- * with another {@link Change.Kind#SNAPSHOT_BEGIN}.
+ * come before {@link Change.Kind#SNAPSHOT_END}. A snapshot begins again with another {@link
+ * Change.Kind#SNAPSHOT_BEGIN} when its node dies, when the reader takes nothing for {@code storage.scanIdleMs}, and
+ * when a shard's entries take more than a day.
  *
  * <p>Made by {@link Partition#changes} and {@link Borough#changes}. The feed begins at once, and holds its first
  * changes until {@link #handler} sets a handler or the stream is piped. It reads one page ahead for each shard: 256 KiB
@@ -61,7 +62,9 @@ public interface ChangeStream extends ReadStream<Change> {
   /**
    * Returns the position after the last write that was delivered whole. Within the handler's call for a write's
    * {@linkplain Change#last() last} change, the cursor includes that write. It also moves over writes that are not the
-   * feed's, and stays readable after the feed has ended.
+   * feed's, and stays readable after the feed has ended. Until a feed from now has started, its cursor is at the
+   * beginning of each shard that has not answered: a feed that resumes there has earlier writes too, or is {@code
+   * COMPACTED}.
    *
    * @return the position; null only for a feed without a cursor, before it has {@linkplain #started() started} or has
    *     delivered its {@link Change.Kind#SNAPSHOT_BEGIN}
@@ -73,8 +76,9 @@ public interface ChangeStream extends ReadStream<Change> {
    * snapshot. A feed from now has no write that was acknowledged before the feed was made. For a feed after a cursor,
    * every shard has then accepted the cursor, or the feed starts over.
    *
-   * @return completes on the caller's context, also without a handler, and not while a shard is unavailable. Fails as
-   *     the feed does if that happens first, and with {@code STOPPED} when the feed is closed first
+   * @return completes on the caller's context, also without a handler. Only a feed that begins with a snapshot starts
+   *     while a shard is unavailable. Fails as the feed does if that happens first, and with {@code STOPPED} when the
+   *     feed is closed first
    */
   Future<Void> started();
 

@@ -1,7 +1,6 @@
 package io.borough.verticles.storage;
 
 import io.borough.error.BoroughException;
-import io.borough.error.ErrorCode;
 import io.borough.error.StorageException;
 import io.borough.impl.message.FeedMessages.FeedScope;
 import io.borough.impl.message.StorageMessages.ScanEntry;
@@ -23,7 +22,7 @@ import org.rocksdb.RocksIterator;
 
 /**
  * One open snapshot of a feed: gives the snapshot's revision, and then the entries of the feed's partitions, as {@link
- * io.borough.impl.message.FeedMessages.FeedSnapshotOpen} says. It cannot seek.
+ * io.borough.impl.message.FeedMessages.FeedSnapshotOpen} says.
  */
 final class FeedSnapshotCursor extends SnapshotCursor {
   private static final int PAGE_ITEMS = 2_048;
@@ -60,7 +59,7 @@ final class FeedSnapshotCursor extends SnapshotCursor {
   @Override
   ScanPage read(RocksDB db, long id, Buffer seek) throws RocksDBException {
     if (seek != null) {
-      throw ErrorCode.INVALID_ARGUMENT.failure("the snapshot of a feed cannot seek");
+      return new ScanPage(id, List.of(), false);
     }
     if (from == null) {
       from = start();

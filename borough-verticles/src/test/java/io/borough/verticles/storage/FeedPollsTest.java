@@ -24,7 +24,11 @@ import io.borough.impl.message.ChangeReader;
 import io.borough.impl.message.FeedMessages.FeedPage;
 import io.borough.impl.message.FeedMessages.FeedPoll;
 import io.borough.impl.message.FeedMessages.FeedScope;
+import io.borough.impl.message.StorageMessages.ScanEntry;
+import io.borough.impl.message.StorageMessages.ScanNext;
+import io.borough.impl.message.StorageMessages.ScanPage;
 import io.borough.impl.topology.Arc;
+import io.borough.impl.topology.BusId;
 import io.borough.impl.topology.FeatureLevel;
 import io.borough.impl.topology.ShardId;
 import io.borough.impl.transport.Inbound;
@@ -138,6 +142,15 @@ class FeedPollsTest extends OpenStore {
     assertThat(changes(poll(2, 0))).isEmpty();
     store.leap(1_000);
     assertThat(failureCode(poll(2, 0))).isEqualTo(ErrorCode.COMPACTED);
+  }
+
+  @Test
+  void aSnapshotThatIsKeptOpenStaysWhereItIs() {
+    apply(0, put("p", "k", "v"));
+    long id = stores.scans().open(store, ALL, new BusId("reader.1")).scanId();
+    assertThat(stores.scans().next(new ScanNext(id, Buffer.buffer()))).isEqualTo(new ScanPage(id, List.of(), false));
+    assertThat(stores.scans().next(new ScanNext(id, null)).entries()).extracting(ScanEntry::value)
+        .containsExactly(bytes("p"), bytes("v"));
   }
 
   @Test

@@ -87,7 +87,8 @@ public sealed interface FeedMessages extends RecordMessage {
   /**
    * Opens a scan of the entries that a feed has in a shard; answered with the first {@link StorageMessages.ScanPage}.
    * That page has one item, whose revision is that of the scan's snapshot. In later pages an item without a key has the
-   * name of a partition as its value, and the entries of that partition follow it.
+   * name of a partition as its value, and the entries of that partition follow it. The scan cannot seek: a {@link
+   * StorageMessages.ScanNext} with a key gets an empty page, and only keeps the scan open.
    */
   record FeedSnapshotOpen(FeedScope scope) implements FeedMessages {}
 }

@@ -17,6 +17,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
+import java.util.concurrent.TimeUnit;
 
 /**
  * A feed from one beginning until it fails: merges the pages of its shards in the order of their arrival, adds the
@@ -26,6 +27,9 @@ import java.util.Queue;
  * shards in turn. Thread: the feed's context, except where a method says otherwise.
  */
 final class FeedRun implements ShardSource.Sink {
+  /** Half of the shortest {@code storage.scanIdleMs}. */
+  private static final long KEEP_OPEN_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+
   private final Feeds node;
   private final Context context;
   private final ChangeOptions options;
@@ -40,6 +44,7 @@ final class FeedRun implements ShardSource.Sink {
   private final BitSet caughtUp = new BitSet();
   private Phase phase;
   private int unscanned; // shards whose entries are not all delivered
+  private long keptOpenNanos; // when the idle time of the scans last began
   private boolean withinWrite;
   private boolean hasNews; // since the last CAUGHT_UP
   private boolean movedSilently; // since the last item
@@ -85,6 +90,7 @@ final class FeedRun implements ShardSource.Sink {
     Permits scans = new Permits(ShardSnapshot.OPEN_SCANS);
     boolean hasSnapshot = phase == Phase.BEFORE_SNAPSHOT;
     unscanned = hasSnapshot ? scopes.size() : 0;
+    keptOpenNanos = node.messenger().ticker().nanos();
     for (int arc = 0; arc < scopes.size() && !stopped; arc++) {
       ShardPoller poller = pollers.get(scopes.get(arc).shard());
       if (hasSnapshot) {
@@ -137,6 +143,8 @@ final class FeedRun implements ShardSource.Sink {
       return pages.peek().changes().next();
     } else if (!options.isProgress() || phase != Phase.CHANGES) {
       return null;
+    } else if (after == null && !hasStarted()) {
+      return null; // a mark asks the reader to save a cursor, which has no revision yet for some shards
     } else if (hasNews && caughtUp.cardinality() == scopes.size()) {
       return mark(Kind.CAUGHT_UP);
     }
@@ -158,6 +166,9 @@ final class FeedRun implements ShardSource.Sink {
       position.endSnapshot();
     } else if (!item.isMark()) {
       withinWrite = !item.last();
+      if (phase == Phase.SNAPSHOT) {
+        keepScansOpen();
+      }
       Page page = pages.element();
       if (!page.changes().hasNext()) {
         pages.remove();
@@ -166,6 +177,15 @@ final class FeedRun implements ShardSource.Sink {
       } else if (item.last() && !page.ofSnapshot()) {
         position.set(page.arc(), item.revision());
       }
+    }
+  }
+
+  /** A slow reader may need longer for the waiting pages than a scan may be idle. One that has paused loses them. */
+  private void keepScansOpen() {
+    long now = node.messenger().ticker().nanos();
+    if (now - keptOpenNanos >= KEEP_OPEN_NANOS) {
+      keptOpenNanos = now;
+      snapshots.forEach(ShardSnapshot::keepOpen);
     }
   }
 

@@ -1,7 +1,6 @@
 package io.borough.impl.client.feed;
 
 import io.borough.ChangeOptions;
-import io.borough.Page;
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.error.Failures;
@@ -186,7 +185,9 @@ final class ShardPoller extends ShardSource {
     } else if (caughtUp && !hasMore) {
       replicas.failed(replica, now()); // it may be cut off or removed, so the next wait is elsewhere
     }
-    succeeded();
+    if (caughtUp || hasMore) { // a node that refuses every wait still answers the polls in between
+      succeeded();
+    }
     confirmed = true;
     caughtUp = !hasMore && (tailing || leads);
     tailing = !hasMore;

@@ -1,7 +1,6 @@
 package io.borough.impl.client.feed;
 
 import io.borough.Change;
-import io.borough.Page;
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.error.Failures;
@@ -14,6 +13,7 @@ import io.borough.impl.message.StorageMessages.ScanNext;
 import io.borough.impl.message.StorageMessages.ScanPage;
 import io.borough.impl.topology.BusId;
 import io.vertx.core.Context;
+import io.vertx.core.buffer.Buffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.LongConsumer;
@@ -35,6 +35,7 @@ final class ShardSnapshot extends ShardSource {
   private long scanId;
   private long revision;
   private String partition; // of the next entries
+  private boolean awaitsReader; // whether the scan has more pages after one that is not delivered yet
 
   /**
    * Creates a scan that has not begun.
@@ -77,7 +78,15 @@ final class ShardSnapshot extends ShardSource {
     }
   }
 
+  /** Resets the scan's idle time while its page waits for the reader. */
+  void keepOpen() {
+    if (awaitsReader && !isStopped()) {
+      node.messenger().send(holder, new ScanNext(scanId, Buffer.buffer(0)));
+    }
+  }
+
   private void next() {
+    awaitsReader = false;
     if (isStopped()) {
       return;
     }
@@ -112,6 +121,7 @@ final class ShardSnapshot extends ShardSource {
             ScanPages.instant(item.expiresMs()), null, true));
       }
     }
+    awaitsReader = !page.last();
     if (page.last()) {
       holder = null; // the node has closed the scan
     }

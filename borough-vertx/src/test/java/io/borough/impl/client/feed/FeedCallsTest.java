@@ -1,0 +1,192 @@
+package io.borough.impl.client.feed;
+
+import static io.borough.testing.Futures.await;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.borough.Change;
+import io.borough.ChangeCursor;
+import io.borough.ChangeOptions;
+import io.borough.ChangeStream;
+import io.borough.error.ErrorCode;
+import io.borough.impl.client.AloneNode;
+import io.borough.impl.message.FeedMessages.FeedHead;
+import io.borough.impl.message.FeedMessages.FeedHeadRequest;
+import io.borough.impl.message.FeedMessages.FeedPage;
+import io.borough.impl.message.FeedMessages.FeedPoll;
+import io.borough.impl.message.Service;
+import io.borough.impl.message.StorageMessages.ScanClose;
+import io.borough.impl.message.StorageMessages.ScanEntry;
+import io.borough.impl.message.StorageMessages.ScanNext;
+import io.borough.impl.message.StorageMessages.ScanPage;
+import io.borough.impl.topology.Ring;
+import io.borough.impl.topology.RingNode;
+import io.borough.impl.topology.ShardId;
+import io.borough.impl.transport.Inbound;
+import io.borough.options.BoroughOptions;
+import io.borough.testing.Futures;
+import io.borough.testing.UnitTest;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import io.vertx.core.buffer.Buffer;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Queue;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/** What a feed asks of its shards, in the cases that a small real cluster does not have. */
+@UnitTest
+class FeedCallsTest {
+  private static final Buffer KEY = Buffer.buffer("k");
+  private static final int MOST_SHARDS = 1_024;
+
+  private final AloneNode node = new AloneNode(new BoroughOptions().setRequestTimeoutMs(60_000));
+  private final Queue<Inbound<?>> unanswered = new ConcurrentLinkedQueue<>();
+
+  @AfterEach
+  void close() {
+    node.close();
+  }
+
+  private void setRing(int shards, int level) {
+    Ring known = node.client.routes().ring();
+    RingNode self = known.nodes().get(0).withFeatureLevel(level);
+    node.client.routes().setRing(Ring.founded("borough", "c1", self, UUID.randomUUID(), shards, UUID::randomUUID)
+        .withEpoch(known.epoch() + 1));
+  }
+
+  private ChangeStream changes(ChangeOptions options) {
+    return node.client.cluster().changes("p", options);
+  }
+
+  private static void until(Callable<Boolean> condition) {
+    Awaitility.await().pollInterval(Duration.ofMillis(5)).atMost(Duration.ofSeconds(30)).until(condition);
+  }
+
+  private <M> List<M> unanswered(Class<M> type) {
+    return unanswered.stream().map(Inbound::message).filter(type::isInstance).map(type::cast).toList();
+  }
+
+  /** Serves a snapshot whose first page has more entries than a test reads. */
+  private void serveSnapshot() {
+    setRing(1, 10);
+    node.serve(Service.RAFT, open -> open.reply(new ScanPage(7, List.of(new ScanEntry(null, null, 1)), false)));
+    node.serve(Service.STORAGE, inbound -> {
+      if (inbound.message() instanceof ScanNext next && next.seek() == null) {
+        List<ScanEntry> items = new ArrayList<>(Collections.nCopies(20_000, new ScanEntry(KEY, KEY, 1)));
+        items.set(0, new ScanEntry(null, Buffer.buffer("p"), 0));
+        inbound.reply(new ScanPage(7, items, false));
+      } else {
+        unanswered.add(inbound);
+      }
+    });
+  }
+
+  @Test
+  void belowLevel10NothingIsSent() {
+    node.serve(Service.RAFT, unanswered::add).serve(Service.STORAGE, unanswered::add);
+    setRing(1, 9);
+    assertThat(List.of(changes(new ChangeOptions()), node.client.partition("p").changes(new ChangeOptions()),
+        changes(new ChangeOptions().setSnapshot(true).setStartOver(true))))
+        .map(feed -> Futures.failure(feed.started())).allSatisfy(failure -> {
+          assertThat(failure.code()).isEqualTo(ErrorCode.UNSUPPORTED);
+          assertThat(failure).hasMessageContaining("a change feed needs feature level 10");
+        });
+    assertThat(unanswered).isEmpty();
+  }
+
+  @Test
+  void undeployingAVerticleClosesItsFeedAndTheFeedsSnapshot() {
+    serveSnapshot();
+    List<Change> read = new CopyOnWriteArrayList<>();
+    String id = await(node.vertx.deployVerticle(context -> {
+      changes(new ChangeOptions().setSnapshot(true)).pause().handler(read::add).fetch(2);
+      return Future.succeededFuture();
+    }));
+    until(() -> read.size() == 2);
+    assertThat(unanswered(ScanClose.class)).isEmpty();
+    await(node.vertx.undeploy(id));
+    until(() -> unanswered(ScanClose.class).contains(new ScanClose(7)));
+  }
+
+  /** The scan would expire before the next page is asked for, and the snapshot would begin again for ever. */
+  @Test
+  void aSlowReaderKeepsItsSnapshotOpen() {
+    serveSnapshot();
+    ChangeStream feed = changes(new ChangeOptions().setSnapshot(true)).pause().handler(change -> { });
+    until(() -> {
+      feed.fetch(1);
+      return unanswered(ScanNext.class).contains(new ScanNext(7, Buffer.buffer()));
+    });
+  }
+
+  /** A node without capacity refuses only the polls that would wait. */
+  @Test
+  void aFeedBacksOffFromANodeThatLetsNoPollWait() {
+    setRing(1, 10);
+    AtomicInteger refusals = new AtomicInteger();
+    node.serve(Service.RAFT, head -> head.reply(new FeedHead(5)));
+    node.serve(Service.STORAGE, inbound -> {
+      if (inbound.message() instanceof FeedPoll poll && poll.waitMs() > 0) {
+        refusals.incrementAndGet();
+        inbound.fail(ErrorCode.OVERLOADED.failure("refused on purpose"));
+      } else {
+        inbound.reply(new FeedPage(Buffer.buffer(), 5, 5));
+      }
+    });
+    await(changes(new ChangeOptions()).started());
+    until(() -> refusals.get() > 1);
+    Awaitility.await().during(Duration.ofMillis(500)).until(() -> refusals.get() < 40);
+  }
+
+  /** A reader that saved the cursor of an earlier mark would resume at the beginning of the slow shard. */
+  @Test
+  void aFeedOfTheMostShardsHasItsFirstMarkWhenAllHaveAnsweredAndResumesEachAtItsRevision() {
+    setRing(MOST_SHARDS, 10);
+    Promise<Void> slowShard = Promise.promise();
+    node.serve(Service.RAFT, inbound -> {
+      ShardId shard = ((FeedHeadRequest) inbound.message()).shard();
+      (shard.number() == 3 ? slowShard.future() : Future.<Void>succeededFuture())
+          .onSuccess(due -> inbound.reply(new FeedHead(headOf(shard))));
+    });
+    Set<ShardId> waiting = ConcurrentHashMap.newKeySet();
+    node.serve(Service.STORAGE, inbound -> {
+      FeedPoll poll = (FeedPoll) inbound.message();
+      long head = headOf(poll.scope().shard());
+      if (poll.after() != head) {
+        inbound.fail(ErrorCode.INVALID_ARGUMENT.failure("a poll after " + poll.after() + ", not " + head));
+      } else if (poll.waitMs() == 0) {
+        inbound.reply(new FeedPage(Buffer.buffer(), head, head));
+      } else {
+        waiting.add(poll.scope().shard());
+      }
+    });
+    List<ChangeCursor> cursors = new CopyOnWriteArrayList<>();
+    ChangeStream feed = changes(new ChangeOptions().setProgress(true));
+    feed.handler(mark -> cursors.add(feed.cursor()));
+    until(() -> waiting.size() == MOST_SHARDS - 1);
+    assertThat(cursors).isEmpty();
+
+    slowShard.complete();
+    until(() -> !cursors.isEmpty());
+    await(feed.close());
+    String text = cursors.get(0).toString();
+    assertThat(text).hasSizeLessThan(40 + 12 * MOST_SHARDS);
+    await(changes(new ChangeOptions().setAfter(ChangeCursor.parse(text))).started());
+  }
+
+  /** As large as after a restore. */
+  private static long headOf(ShardId shard) {
+    return (1L << 48) + shard.number();
+  }
+}
