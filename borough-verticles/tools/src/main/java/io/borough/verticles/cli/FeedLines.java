@@ -1,5 +1,6 @@
 package io.borough.verticles.cli;
 
+import io.borough.error.ErrorCode;
 import io.borough.impl.async.Backoff;
 import io.borough.impl.http.FeedResponse;
 import io.vertx.core.json.DecodeException;
@@ -8,6 +9,8 @@ import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
@@ -50,11 +53,17 @@ final class FeedLines {
     this.warn = warn;
   }
 
-  /** Waits for the next line that has a cursor. */
-  Line next() throws CommandException, InterruptedException {
+  /** Waits for the next mark, or for all lines of the next write. The last line has the cursor that follows them. */
+  List<Line> next() throws CommandException, InterruptedException {
     while (true) {
       try {
-        return read();
+        List<Line> whole = new ArrayList<>(); // after a cut, the write comes again from its first line
+        Line line;
+        do {
+          line = read();
+          whole.add(line);
+        } while (Boolean.TRUE.equals(line.event().getValue("more")));
+        return whole;
       } catch (IOException e) {
         lines = null;
         pauseOrFail(e);
@@ -74,7 +83,8 @@ final class FeedLines {
     JsonObject event = parse(text);
     if ("failure".equals(event.getValue("type"))) {
       if (event.getValue("number") instanceof Integer number && number < 200) { // the request must be changed
-        throw new CommandException(ExitCodes.FAILED, GatewayResponse.describe(event));
+        boolean isOfToken = number == ErrorCode.UNAUTHORIZED.number() || number == ErrorCode.FORBIDDEN.number();
+        throw new CommandException(ExitCodes.FAILED, GatewayResponse.describe(event) + (isOfToken ? howToGoOn() : ""));
       }
       throw new IOException(GatewayResponse.describe(event));
     }
@@ -102,6 +112,9 @@ final class FeedLines {
       if (response == null || response.status() == 429 || response.status() >= 500 && response.status() != 501) {
         throw new IOException(e.getMessage(), e);
       }
+      if (response.status() == 401 || response.status() == 403) {
+        throw new CommandException(ExitCodes.FAILED, e.getMessage() + howToGoOn(), e);
+      }
       throw e;
     }
   }
@@ -118,7 +131,7 @@ final class FeedLines {
     }
     long leftMs = reconnectMs - TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - failingSinceNanos);
     if (leftMs <= 0) {
-      throw new CommandException(ExitCodes.FAILED, cause.getMessage() + "; continue with --after " + cursor, cause);
+      throw new CommandException(ExitCodes.FAILED, cause.getMessage() + howToGoOn(), cause);
     }
     if (failures == 0) {
       warn.accept(cause.getMessage() + "; reconnecting");
@@ -126,10 +139,18 @@ final class FeedLines {
     Thread.sleep(Math.min(leftMs, RECONNECTS.delayMs(failures++)));
   }
 
-  private static JsonObject parse(String text) throws CommandException {
+  /** Returns the end of the message of a failure that leaves the cursor valid. */
+  private String howToGoOn() {
+    return cursor == null ? "" : "; continue with --after " + cursor;
+  }
+
+  private JsonObject parse(String text) throws IOException, CommandException {
     try {
       return new JsonObject(text);
     } catch (DecodeException e) {
+      if (text.startsWith("{") && lines.read() < 0) { // a proxy may end its response normally when the gateway dies
+        throw new IOException("the response has ended within a line", e);
+      }
       throw notAnEvent(text, e);
     }
   }

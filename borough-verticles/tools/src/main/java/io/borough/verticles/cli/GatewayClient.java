@@ -79,6 +79,7 @@ final class GatewayClient implements AutoCloseable {
         return await(response, timeoutMs);
       } catch (CommandException e) {
         if (!(e.getCause() instanceof TimeoutException) || upload.sentChunks == sentBefore) { // a blob may take long
+          request.reset(); // frees the connection for a command that tries again
           throw upload.failure == null ? e : upload.failure;
         }
       }

@@ -161,11 +161,14 @@ final class WatchCommand extends ClientCommand {
     try (OutputStream out = stdout()) {
       long left = limit;
       while (left > 0 && !Thread.currentThread().isInterrupted()) {
-        FeedLines.Line line = feed.next();
-        Object type = line.event().getValue("type");
-        String cursor = line.event().getString("cursor");
+        List<FeedLines.Line> lines = feed.next();
+        JsonObject last = lines.get(lines.size() - 1).event();
+        Object type = last.getValue("type");
+        String cursor = last.getString("cursor");
         if (!"progress".equals(type) || json() && !cursor.equals(printedCursor)) {
-          out.write((json() ? line.text() + "\n" : text(line)).getBytes(UTF_8));
+          for (FeedLines.Line line : lines) {
+            out.write((json() ? line.text() + "\n" : text(line)).getBytes(UTF_8));
+          }
           out.flush();
         }
         printedCursor = cursor;

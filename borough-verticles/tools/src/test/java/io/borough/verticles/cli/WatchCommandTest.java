@@ -9,6 +9,7 @@ import io.borough.ChangeOptions;
 import io.borough.ChangeStream;
 import io.borough.KeyRange;
 import io.borough.Partition;
+import io.borough.testing.LongTest;
 import io.borough.testing.ProcessTest;
 import io.borough.verticles.kit.LocalCluster;
 import io.vertx.core.Promise;
@@ -140,6 +141,55 @@ class WatchCommandTest {
     assertThat(stub.asked()).map(asked -> asked.headers().get("Last-Event-ID")).containsExactly(null, "c1", "c1", "c2");
     assertThat(err.toString()).contains("reconnecting").endsWith("borough watch: COMPACTED (138): lost\n");
     assertThat(exitCode).isEqualTo(ExitCodes.FAILED);
+  }
+
+  /** The first event of an expiry of two partitions has the cursor from before that write. */
+  @Test
+  void aWriteOfSeveralEventsIsPrintedOnceAndCountedOnce() {
+    String first = WRITE.formatted(2).replace("\"p\"", "\"o\"")
+        .replace("\"cursor\":\"c2", "\"more\":true,\"cursor\":\"c1");
+    stub.answering(response ->
+        response.end(stub.asked().size() == 1 ? WRITE.formatted(1) + first : first + WRITE.formatted(2)));
+
+    assertThat(watch(stub.url(), "--prefix", "", "--limit", "2").out())
+        .isEqualTo("p\t1\tdelete\tk\no\t2\tdelete\tk\np\t2\tdelete\tk\n");
+    assertThat(stub.last().headers().get("Last-Event-ID")).isEqualTo("c1");
+  }
+
+  /** A proxy that speaks HTTP/1.0 to a gateway takes the gateway's death for the end of the response. */
+  @Test
+  void itReconnectsWhenAResponseEndsWithinALine() {
+    stub.answering(response -> response.end(
+        stub.asked().size() == 1 ? WRITE.formatted(1) + WRITE.formatted(2).substring(0, 40) : WRITE.formatted(2)));
+
+    assertThat(watch(stub.url(), "p", "--limit", "2").out()).isEqualTo("p\t1\tdelete\tk\np\t2\tdelete\tk\n");
+  }
+
+  @Test
+  void itNamesItsCursorWhenItsTokenEnds() {
+    stub.answering(200, WRITE.formatted(1)
+        + "{\"type\":\"failure\",\"code\":\"UNAUTHORIZED\",\"number\":110,\"message\":\"expired\"}\n");
+
+    Run run = watch(stub.url(), "p");
+    assertThat(run.err()).isEqualTo("borough watch: UNAUTHORIZED (110): expired; continue with --after c1\n");
+    assertThat(run.exitCode()).isEqualTo(ExitCodes.FAILED);
+  }
+
+  /** The client has five connections, so five abandoned requests would keep it from ever reconnecting. */
+  @Test
+  @LongTest
+  void itClosesARequestThatAGatewayDoesNotAnswer() {
+    Promise<Void> closed = Promise.promise();
+    stub.answering(response -> {
+      switch (stub.asked().size()) {
+        case 1 -> response.end(WRITE.formatted(1));
+        case 2 -> response.closeHandler(closed::tryComplete);
+        default -> closed.future().onSuccess(now -> response.end(WRITE.formatted(2)));
+      }
+    });
+
+    assertThat(watch(stub.url(), "p", "--limit", "2", "--timeout-ms", "1", "--reconnect-ms", "20s").exitCode())
+        .isEqualTo(ExitCodes.DONE);
   }
 
   @Test
