@@ -47,8 +47,10 @@ public final class FeedResponses {
    * that may pass as an event in either case. A feed that has not started after 15 seconds fails with {@code
    * READ_TIMEOUT}. The response of a client that reads nothing for ten minutes is reset.
    *
-   * <p>The caller checks who may read the feed, and may set further headers before the call. To end the feed, for
-   * example with a user's session, it resets the response. This method replaces the response's close handler.
+   * <p>The caller checks who may read the feed, and may set further headers before the call. A client chooses its own
+   * cursor, so it can read the history and a snapshot of the feed's keys, wherever the options begin. To end the feed,
+   * for example with a user's session, the caller resets the response. This method replaces the response's close
+   * handler.
    *
    * <p>Call it on a Vert.x context, such as in the request's handler. It does not block.
    *

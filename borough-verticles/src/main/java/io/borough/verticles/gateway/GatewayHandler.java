@@ -145,9 +145,10 @@ final class GatewayHandler implements Handler<HttpServerRequest> {
       return;
     }
     if (openBefore >= maxRequests) { // operator routes stay available under overload
-      throw ErrorCode.OVERLOADED.failure(maxRequests + " requests of this node are open");
+      partitions.refuse(exchange, path, ErrorCode.OVERLOADED.failure(maxRequests + " requests of this node are open"));
+    } else {
+      partitions.serve(exchange, path);
     }
-    partitions.serve(exchange, path);
   }
 
   /** Responds to malformed HTTP; the server then closes the connection. */

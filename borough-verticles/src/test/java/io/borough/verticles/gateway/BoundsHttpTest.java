@@ -37,6 +37,13 @@ class BoundsHttpTest {
       assertThat(refused.status()).isEqualTo(429);
       assertThat(refused.code()).isEqualTo("OVERLOADED");
       assertThat(refused.header("Retry-After")).isEqualTo("1");
+      for (String feed : List.of("/changes", "/partitions/p/changes")) {
+        assertThat(gateway.ask("GET", feed).status()).isEqualTo(429);
+        RawHttp.Answer event = gateway.ask("GET", feed, FeedClient.EVENTS);
+        assertThat(event.status()).as("an EventSource gives up at any other status").isEqualTo(200);
+        assertThat(event.text()).contains("event: failure", "OVERLOADED");
+      }
+      assertThat(gateway.ask("GET", "/partitions/p/entries/changes", FeedClient.EVENTS).status()).isEqualTo(429);
       assertThat(gateway.ask("GET", "/health/live").status()).isEqualTo(200);
       gate.complete();
       assertThat(clients.get(MAX_REQUESTS - 1).read().status()).isEqualTo(404);

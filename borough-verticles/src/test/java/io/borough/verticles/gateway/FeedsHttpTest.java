@@ -200,6 +200,9 @@ class FeedsHttpTest {
         JsonObject write = feed.next();
         assertThat(write.getJsonArray("changes")).hasSize(1);
         assertThat(change(write).getString("key")).isEqualTo(write.getString("partition"));
+        assertThat(write.getBoolean("more", false)).as("whether the cursor is still before %s", write)
+            .isNotEqualTo(ChangeCursor.parse(write.getString("cursor"))
+                .includes(write.getString("partition"), write.getLong("revision")));
         if (change(write).getString("kind").equals("expired")) {
           expired.add(write.getString("partition"));
         }

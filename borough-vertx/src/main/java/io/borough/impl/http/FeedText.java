@@ -41,7 +41,7 @@ final class FeedText {
       return;
     }
     if (partition != null && !partition.equals(change.partition())) {
-      endWrite(out, sent); // one expiry of several partitions: the cursor moves with its last event
+      endWrite(out, true, sent); // one expiry of several partitions: the cursor moves with its last event
     }
     if (partition == null) {
       beginWrite(out, change);
@@ -140,13 +140,13 @@ final class FeedText {
   private void endChange(Buffer out) {
     out.appendByte((byte) '}');
     if (closing != null) {
-      endWrite(out, closing);
+      endWrite(out, false, closing);
     }
   }
 
-  private void endWrite(Buffer out, ChangeCursor cursor) {
+  private void endWrite(Buffer out, boolean more, ChangeCursor cursor) {
     partition = null;
-    out.appendByte((byte) ']');
+    out.appendString(more ? "],\"more\":true" : "]");
     end(out, cursor);
   }
 

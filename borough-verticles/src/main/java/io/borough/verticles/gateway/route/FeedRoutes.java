@@ -59,6 +59,11 @@ public final class FeedRoutes {
         options -> node.changes(target.partition(), options));
   }
 
+  /** Answers without a feed. An {@code EventSource} gets a failure that may pass as an event. */
+  void refuse(HttpExchange exchange, BoroughException failure) {
+    new OpenFeed(exchange, ByteEncoding.BASE64, 0).response.fail(failure);
+  }
+
   private void serve(HttpExchange exchange, QueryParameters parameters, String keyPrefix, int pages,
       Function<ChangeOptions, ChangeStream> opener) {
     ByteEncoding encoding = parameters.encoding();

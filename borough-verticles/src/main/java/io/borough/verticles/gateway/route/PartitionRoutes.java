@@ -1,5 +1,6 @@
 package io.borough.verticles.gateway.route;
 
+import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.impl.topology.PartitionHash;
 import io.borough.verticles.access.Permission;
@@ -20,6 +21,7 @@ public final class PartitionRoutes {
   private static final int KIND = 2;
   private static final int KEY = 3;
   private final BodyReader bodies;
+  private final FeedRoutes feeds;
   private final List<Route<Target>> routes = new ArrayList<>();
   private final Route<Target> entry;
   private final Route<Target> range;
@@ -49,6 +51,7 @@ public final class PartitionRoutes {
       MultiGetRoute manyReads, RequestRoute handlers, ListRoutes lists, OutboxRoutes messages, BlobRoutes blobs,
       ExportRoutes transfers, FeedRoutes feeds, ViewRoutes derived) {
     this.bodies = bodies;
+    this.feeds = feeds;
     entry = route("/partitions/{p}/entries/{key}")
         .onGet(Permission.READ, Heeds.reading(Part.ENTITY_TAGS), entries::get)
         .on(HttpMethod.PUT, Permission.WRITE, Heeds.writing(Part.ENTITY_TAGS, Part.BODY), entries::put)
@@ -118,6 +121,17 @@ public final class PartitionRoutes {
     exchange.requirePermission(action.needed(), name);
     exchange.setTimeoutMs(parameters.timeoutMs());
     action.run(exchange, bodies, new Target(name, path.size() > KEY ? path.bytes(KEY) : null, parameters));
+  }
+
+  /** Answers a request with a failure that may pass, in the form in which its client tries again. */
+  public void refuse(HttpExchange exchange, RawPath path, BoroughException failure) {
+    boolean ofFeed = path.is(0, "changes")
+        || path.is(0, "partitions") && path.size() == KIND + 1 && path.is(KIND, "changes");
+    if (ofFeed && exchange.request().method() == HttpMethod.GET) {
+      feeds.refuse(exchange, failure);
+    } else {
+      exchange.fail(failure);
+    }
   }
 
   private Route<Target> routeOf(RawPath path) {
