@@ -44,6 +44,7 @@ import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -333,6 +334,29 @@ class ViewsTest {
     assertThat(calls).as("with a foreign cursor").hasValue(3);
   }
 
+  @Test
+  void withTheHistoryInFilesAViewGoesOnAfterAStopOfAllNodes(@TempDir Path other) {
+    try (LocalCluster alone = new LocalCluster(other).withShards(1)) {
+      BoroughOptions options = alone.options(0).setRequestTimeoutMs(20_000);
+      options.getFeed().setHistoryBytes(64 << 20);
+      Borough only = alone.add(options);
+      await(only.partition("kept/1").put(KEY, Buffer.buffer("a")));
+      List<String> calls = new CopyOnWriteArrayList<>();
+      AtomicBoolean restarted = new AtomicBoolean();
+      View view = only.view("kept", 1, "kept/*", (partition, entry) -> {
+        calls.add(partition);
+        return partition.equals("kept/1") || restarted.get() ? BY_VALUE.rows(partition, entry) : null;
+      });
+      await(view.awaitCurrent(LIMIT));
+      await(only.partition("kept/2").put(KEY, Buffer.buffer("b"))); // which the view lacks when the node stops
+
+      whileStopped(only, () -> restarted.set(true));
+
+      assertThat(currentKeys(view)).containsExactly("a", "b");
+      assertThat(calls).containsOnlyOnce("kept/1");
+    }
+  }
+
   private static void whileStopped(Borough follower, Runnable work) {
     await(follower.stop());
     work.run();
@@ -464,7 +488,7 @@ class ViewsTest {
   /** A node that stops writes nothing more for its views, so for them it is as if it were killed. */
   @Test
   void aViewEqualsItsFunctionOverAScanAfterRandomWritesAndTheLossOfItsNode() {
-    ViewWorkload load = new ViewWorkload(node, "random", Long.getLong("seed", System.nanoTime()));
+    ViewWorkload load = new ViewWorkload(node, "random", Long.getLong("borough.seed", System.nanoTime()));
     load.write(40);
     Borough first = client();
     View view = load.declare(first);

@@ -29,7 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 @LongTest
 class ViewFaultsTest {
   private static final long DISK_BYTES = 1L << 30;
-  private static final long SEED = Long.getLong("seed", System.nanoTime());
+  private static final long SEED = Long.getLong("borough.seed", System.nanoTime());
 
   private final Random random = new Random(SEED);
   private final List<PowerCutDisk> disks = new ArrayList<>();
@@ -40,13 +40,14 @@ class ViewFaultsTest {
     IntStream.range(0, 3).mapToObj(i -> PowerCutDisk.of(folder.resolve("disk-" + i), DISK_BYTES))
         .flatMap(Optional::stream).forEach(disks::add);
     System.out.println(disks.size() == 3 ? "with power cuts" : "file systems cannot be mounted here: no power cuts");
-    try (ForkedCluster cluster = new ForkedCluster(folder).onSockets()) {
+    ForkedCluster cluster = new ForkedCluster(folder).onSockets();
+    try {
       cluster.start(IntStream.range(0, 3).mapToObj(i -> disks.size() < 3 ? cluster.make()
           : cluster.make().keeping(disks.get(i).folder().resolve("data"))).toList());
       ViewWorkload load = new ViewWorkload(cluster.client(new BoroughOptions()), "faults", SEED);
       List<Borough> keepers = List.of(cluster.client(new BoroughOptions()), cluster.client(new BoroughOptions()));
       keepers.forEach(load::declare);
-      for (int round = 0; round < Integer.getInteger("rounds", 5); round++) {
+      for (int round = 0; round < Integer.getInteger("borough.rounds", 5); round++) {
         under(load, () -> loseFollower(keepers, load));
         under(load, () -> {
           cluster.node(random.nextInt(3)).kill();
@@ -59,7 +60,9 @@ class ViewFaultsTest {
         cluster.awaitSettled();
       });
     } finally {
-      disks.forEach(PowerCutDisk::close);
+      ForkedNode.killAll(cluster.nodes());
+      disks.forEach(PowerCutDisk::close); // before the cluster deletes their folder
+      cluster.close();
     }
   }
 
