@@ -25,6 +25,7 @@ import io.borough.verticles.kit.ForkedNode;
 import io.borough.verticles.kit.PreviousBuild;
 import io.borough.verticles.kit.SteadyLoad;
 import io.vertx.core.buffer.Buffer;
+import io.vertx.core.json.JsonObject;
 import java.io.File;
 import java.io.IOException;
 import java.net.URISyntaxException;
@@ -151,8 +152,10 @@ class RollingUpgradeTest {
       Map<String, String> history = Map.of("BOROUGH_FEED_HISTORY_BYTES", "16MiB");
       assertThat(node.stop()).isZero();
       node.running(null).given(history).launch().awaitReady();
-      putAndReadLocally(node, "1");
-      assertThat(node.api().send("GET", "/metrics", null).body()).containsPattern("feed_history_bytes [1-9]");
+      putOnEveryReplica(node, "1");
+      Awaitility.await().atMost(60, TimeUnit.SECONDS).untilAsserted(() -> assertThat(
+          node.api().send("GET", "/metrics", null).body().lines().filter(line -> line.startsWith("borough_feed_")))
+          .anyMatch(line -> line.matches("borough_feed_history_bytes [1-9].*")));
       assertThat(node.stop()).isZero();
 
       Process verify = new ProcessBuilder(Path.of(System.getProperty("java.home"), "bin", "java").toString(), "-cp",
@@ -161,18 +164,20 @@ class RollingUpgradeTest {
       String report = new String(verify.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
       assertThat(verify.waitFor()).as(report).isZero();
       node.running(previous).given(Map.of()).launch().awaitReady();
-      putAndReadLocally(node, "2");
+      putOnEveryReplica(node, "2");
       assertThat(node.stop()).isZero();
 
       node.running(null).given(history).launch().awaitReady();
-      putAndReadLocally(node, "3");
+      putOnEveryReplica(node, "3");
       assertThat(node.errors()).contains("the history of changes does not reach the store");
     }
   }
 
-  private static void putAndReadLocally(ForkedNode node, String value) {
-    Awaitility.await().atMost(60, TimeUnit.SECONDS).until(() -> node.api().put("p", "k", value).status() == 204
-        && value.equals(node.api().send("GET", "/partitions/p/entries/k?consistency=local", null).body()));
+  private static void putOnEveryReplica(ForkedNode node, String value) {
+    Awaitility.await().atMost(60, TimeUnit.SECONDS).until(() -> node.api().put("p", "k", value).status() == 204);
+    Awaitility.await().atMost(60, TimeUnit.SECONDS).untilAsserted(() ->
+        assertThat(new JsonObject(node.api().send("GET", "/partitions/p", null).body()).getJsonArray("replicas"))
+            .map(replica -> ((JsonObject) replica).getInteger("lag")).containsExactly(0, 0, 0));
   }
 
   private static List<ForkedNode> start(ForkedCluster cluster, String classPath) {
