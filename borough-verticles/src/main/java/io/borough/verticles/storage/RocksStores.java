@@ -51,7 +51,7 @@ public final class RocksStores implements ShardStores, AutoCloseable, MetricSour
   }
 
   RocksStores(StorageOptions options, Ticker ticker, SessionTable.Bounds sessionBounds) {
-    this(options, ticker, sessionBounds, FeedServer.withoutHistory());
+    this(options, ticker, sessionBounds, FeedServer.withoutHistory(ticker));
   }
 
   private RocksStores(StorageOptions options, Ticker ticker, SessionTable.Bounds sessionBounds, FeedServer feeds) {

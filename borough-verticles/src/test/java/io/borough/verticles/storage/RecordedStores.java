@@ -48,7 +48,7 @@ public final class RecordedStores implements ShardStores, AutoCloseable {
   @Override
   public ShardStore open(ShardId shard, Path root, Path snapshot) {
     store = RocksStore.open(shard, root, snapshot, settings, SessionTable.Bounds.USUAL, scans,
-        new WriteBuffers(List.of(), 0), FeedServer.withoutHistory().windows(), () -> { });
+        new WriteBuffers(List.of(), 0), FeedServer.withoutHistory(Ticker.SYSTEM).windows(), () -> { });
     return store;
   }
 

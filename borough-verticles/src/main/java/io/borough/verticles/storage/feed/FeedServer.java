@@ -74,8 +74,8 @@ public final class FeedServer implements MetricSource {
   }
 
   /** Returns a server without a history, for stores that no feed reads. */
-  public static FeedServer withoutHistory() {
-    return new FeedServer(new FeedOptions().setWindowBytes(0), MemoryPlan.ofJvm(), 0, Ticker.SYSTEM);
+  public static FeedServer withoutHistory(Ticker ticker) {
+    return new FeedServer(new FeedOptions().setWindowBytes(0), MemoryPlan.ofJvm(), 0, ticker);
   }
 
   /** Returns workers whose queue is bounded by the open polls. */
