@@ -253,7 +253,8 @@ public interface Borough {
   /**
    * Follows the changes of all partitions whose names have a prefix, including those that are first written later.
    * {@link ChangeStream} says what is delivered and what ends the feed. The feed reads from every shard, and its
-   * snapshot costs a look-up for each partition of the cluster.
+   * snapshot costs a look-up for each partition of the cluster. It leaves out the partitions whose names begin with
+   * {@code .view/}, which store views.
    *
    * @param prefix the beginning of the names, not a pattern; empty for all
    * @param options where to begin and what to deliver; copied

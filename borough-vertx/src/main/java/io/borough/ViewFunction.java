@@ -10,7 +10,8 @@ import java.util.function.BiFunction;
  * Makes the rows of a {@link View} from one entry. The rows must depend on the arguments alone, because the function
  * may be called more than once for an entry, and on any node that has declared the view.
  *
- * <p>Thread: a worker of the node's Vert.x, one call at a time for each view.
+ * <p>Thread: a worker of the node's Vert.x, one call at a time for each view. Only a call that outlasts a takeover or a
+ * stop of its node may run beside the next one.
  */
 @FunctionalInterface
 public interface ViewFunction {

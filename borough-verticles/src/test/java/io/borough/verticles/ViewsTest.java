@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.tuple;
 
 import io.borough.Borough;
+import io.borough.Change;
 import io.borough.ChangeOptions;
 import io.borough.ChangeStream;
 import io.borough.Entry;
@@ -354,6 +355,90 @@ class ViewsTest {
 
       assertThat(currentKeys(view)).containsExactly("a", "b");
       assertThat(calls).containsOnlyOnce("kept/1");
+    }
+  }
+
+  @Test
+  void aViewThatIsLargerThanTheHistoryIsBuiltOnce(@TempDir Path other) {
+    try (LocalCluster alone = new LocalCluster(other).withShards(1)) {
+      BoroughOptions options = alone.options(0).setRequestTimeoutMs(20_000);
+      options.getFeed().setWindowBytes(256 << 10);
+      Borough only = alone.add(options);
+      WriteBatch batch = only.partition("many/1").batch();
+      IntStream.range(0, 4_000).forEach(i -> batch.put(Buffer.buffer(Integer.toString(i)), KEY));
+      await(batch.write());
+
+      AtomicInteger builds = new AtomicInteger();
+      View view = only.view("many", 1, "many/*", (partition, entry) -> {
+        builds.addAndGet(entry.key().toString().equals("0") ? 1 : 0); // the first key of a snapshot
+        return List.of(ViewRow.of(entry.key(), "x".repeat(400)));
+      });
+      await(view.awaitCurrent(LIMIT));
+      await(only.partition("many/2").put(KEY, KEY));
+
+      assertThat(currentKeys(view)).hasSize(4_001);
+      assertThat(builds).hasValue(1);
+    }
+  }
+
+  /** Writes that are sent together share entries of the log. */
+  @Test
+  void feedsAndTheirHistoryLeaveOutThePartitionsOfViews() {
+    Buffer large = Buffer.buffer(new byte[BATCH_BYTES / 8]);
+    int writes = 2 * WINDOW_BYTES / large.length();
+    ChangeStream now = node.changes(".", new ChangeOptions());
+    await(now.started().eventually(now::close));
+    await(Future.all(IntStream.range(0, writes).boxed().flatMap(i -> Stream.of(
+        node.partition(".view/raw" + i % 4).put(KEY, large),
+        node.partition(".beside/" + i).put(KEY, Buffer.buffer(".beside/" + i)))).toList()));
+
+    for (ChangeOptions options : List.of(new ChangeOptions().setAfter(now.cursor()),
+        new ChangeOptions().setSnapshot(true))) {
+      List<Change> seen = new CopyOnWriteArrayList<>();
+      ChangeStream feed = node.changes(".", options.setProgress(true)).handler(seen::add);
+      eventually(() -> assertThat(seen).anyMatch(change -> change.kind() == Change.Kind.CAUGHT_UP));
+      await(feed.close());
+      assertThat(seen).filteredOn(change -> !change.isMark()).hasSize(writes)
+          .allMatch(change -> change.partition().equals(change.value().toString()));
+    }
+    assertThat(Stream.of(node.changes(".view/", new ChangeOptions()),
+        node.partition(".view/raw0").changes(new ChangeOptions())))
+        .map(feed -> failureCode(feed.started())).containsOnly(ErrorCode.INVALID_ARGUMENT);
+  }
+
+  /** The stored cursor lies before the write that has stored it, which the restarted node does not remember. */
+  @Test
+  void anIdleViewOfAClientIsCurrentAfterARestartOfTheDataNodes(@TempDir Path other) {
+    try (LocalCluster alone = new LocalCluster(other).withShards(1)) {
+      Borough data = alone.add(alone.options(0).setRequestTimeoutMs(20_000));
+      Borough client = alone.add(alone.options(1).setRequestTimeoutMs(20_000).setRole(Role.CLIENT));
+      View view = client.view("idle", 1, "idle/*", BY_VALUE);
+      await(view.awaitCurrent(LIMIT));
+      await(view.awaitWrite("idle/1", await(data.partition("idle/1").put(KEY, Buffer.buffer("a"))), LIMIT));
+
+      whileStopped(data, () -> { });
+
+      assertThat(currentKeys(view)).containsExactly("a");
+    }
+  }
+
+  @Test
+  void aFunctionThatHangsDoesNotHoldUpTheStopOfItsNode() {
+    CountDownLatch called = new CountDownLatch(1);
+    CountDownLatch stopped = new CountDownLatch(1);
+    put("hangs/1", "k", "a");
+    Borough follower = client();
+    follower.view("hangs", 1, "hangs/*", (partition, entry) -> {
+      called.countDown();
+      block(stopped);
+      return List.of();
+    });
+    block(called);
+
+    try {
+      await(follower.stop());
+    } finally {
+      stopped.countDown();
     }
   }
 

@@ -21,9 +21,15 @@ public sealed interface FeedMessages extends RecordMessage {
    */
   record FeedScope(ShardId shard, long firstPoint, long lastPoint, String name, boolean byPrefix, Buffer from,
       @Nullable Buffer to, boolean values) {
+    /**
+     * What the names of the partitions of views begin with. No feed and no history has them: the rows of a large build
+     * would push that build's own cursor out of the history, and it would begin again for ever.
+     */
+    public static final String VIEW_PREFIX = ".view/";
+
     /** Returns whether a partition is one of the feed's. */
     public boolean has(String partition) {
-      return byPrefix ? partition.startsWith(name) : partition.equals(name);
+      return (byPrefix ? partition.startsWith(name) : partition.equals(name)) && !partition.startsWith(VIEW_PREFIX);
     }
 
     /**

@@ -42,6 +42,7 @@ final class ViewFollower {
   private static final long HEARTBEAT_MS = 750;
   private static final long CHECKPOINT_MS = 1_000;
   private static final long QUIET_CHECKPOINT_MS = 60_000;
+  private static final long RECHECK_MS = 2_000;
   private static final long CHECK_TIMEOUT_MS = 15_000; // a feed waits five seconds for a replica that is down
   private static final long MAX_FUNCTION_MS = 250; // then the rows that are made so far are stored
   private static final int MAX_STEP_BYTES = 1 << 20;
@@ -63,6 +64,7 @@ final class ViewFollower {
   private long writtenNanos;
   private Future<Boolean> check = Future.succeededFuture(); // whether the stored cursor has left the history
   private ChangeCursor checked; // the position at the last check
+  private long checkedNanos;
   private ChangeCursor compacted; // a stored cursor that has left it, or null
   private volatile boolean closed; // also read by the worker
 
@@ -84,6 +86,7 @@ final class ViewFollower {
     this.head = head;
     this.stepBytes = Math.min(MAX_STEP_BYTES, host.options().getMaxBatchBytes() / 4);
     this.writtenNanos = host.ticker().nanos();
+    this.checkedNanos = writtenNanos;
     ChangeCursor from = fromSnapshot ? null : head.cursor();
     ChangeOptions options = declared.scope().options().setStartOver(true);
     this.feed = host.feed(declared.scope(), from == null ? options.setSnapshot(true) : options.setAfter(from));
@@ -133,7 +136,8 @@ final class ViewFollower {
 
   /**
    * Stores the position of an idle view. That moves the feeds by one revision, so few revisions are rarely a reason:
-   * idle views would wake each other. But a few large writes can fill the history, which a read finds out.
+   * idle views would wake each other. But a few large writes can fill the history, and a restart of the replicas
+   * empties it without any write. A read finds out both.
    */
   private void checkpointIfDue(ChangeCursor position) {
     ChangeCursor stored = head.cursor();
@@ -143,8 +147,10 @@ final class ViewFollower {
       busy = true;
       compacted = null;
       write(store.partition().batch(), head.at(position, host.clock().wallMs()), 0).onComplete(this::stepped);
-    } else if (revisions > 1 && check.isComplete() && !position.equals(checked)) {
+    } else if (check.isComplete()
+        && (revisions > 1 && !position.equals(checked) || revisions > 0 && host.msSince(checkedNanos) >= RECHECK_MS)) {
       checked = position;
+      checkedNanos = host.ticker().nanos();
       check = new ViewProbe(host, declared.scope(), context)
           .isCompacted(stored, Deadline.after(host.ticker(), CHECK_TIMEOUT_MS))
           .onSuccess(lost -> compacted = lost ? stored : null);

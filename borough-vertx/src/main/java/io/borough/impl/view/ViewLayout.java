@@ -3,6 +3,7 @@ package io.borough.impl.view;
 import io.borough.Entry;
 import io.borough.KeyRange;
 import io.borough.ViewPage;
+import io.borough.impl.message.FeedMessages.FeedScope;
 import io.vertx.core.buffer.Buffer;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
@@ -26,7 +27,7 @@ import java.util.List;
  * longest name and key has a source too. A row's <em>position</em> is its key from ROWKEY on.
  */
 final class ViewLayout {
-  static final String PREFIX = ".view/";
+  static final String PREFIX = FeedScope.VIEW_PREFIX;
   /** The partition whose keys are the names of the views. */
   static final String CATALOG = PREFIX;
   static final Buffer HEAD = Buffer.buffer("h");

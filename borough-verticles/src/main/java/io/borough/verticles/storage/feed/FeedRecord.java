@@ -1,11 +1,13 @@
 package io.borough.verticles.storage.feed;
 
 import io.borough.impl.command.CommandView;
+import io.borough.impl.message.FeedMessages.FeedScope;
 import io.borough.impl.wire.WireReader;
 import io.borough.impl.wire.WireWriter;
 import io.borough.verticles.storage.format.AppliedState;
 import io.borough.verticles.storage.format.KeyLayout;
 import io.vertx.core.buffer.Buffer;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -20,7 +22,7 @@ import java.util.List;
  * @param timeMs the log's clock when the entry was applied
  * @param afterRevision the shard's revision before the entry
  * @param revision the shard's revision after the entry; higher
- * @param entry the entry's bytes; none when there are no writes
+ * @param entry the entry's bytes; none when there are no writes, and only theirs when the entry also writes to a view
  * @param writes three numbers for each command that has changed entries, in their order: its revision less {@code
  *     afterRevision}, its position in the entry, and its length
  * @param expired what the entry has removed under {@code revision}; an entry with writes has none
@@ -30,6 +32,7 @@ public record FeedRecord(long term, long index, long timeMs, long afterRevision,
   private static final int WRITE_FIELDS = 3;
   private static final int OBJECT_BYTES = 128; // what a record or an expired key takes besides its contents, roughly
   private static final byte[] NO_ENTRY = {};
+  private static final byte[] VIEW_PREFIX = FeedScope.VIEW_PREFIX.getBytes(StandardCharsets.UTF_8);
 
   /**
    * A key that has expired.
@@ -101,6 +104,7 @@ public record FeedRecord(long term, long index, long timeMs, long afterRevision,
     private final int[] writes;
     private final List<Expired> expired = new ArrayList<>();
     private int length;
+    private boolean writesView;
 
     /** Begins the record of an entry with so many commands. */
     public Builder(long afterRevision, int commands) {
@@ -110,11 +114,18 @@ public record FeedRecord(long term, long index, long timeMs, long afterRevision,
 
     /** Notes a command that takes effect for the first time. */
     public void applied(CommandView command, long revision) {
-      if (command.changesEntries()) {
+      if (isOfView(command)) {
+        writesView = true;
+      } else if (command.changesEntries()) {
         writes[length++] = (int) (revision - afterRevision);
         writes[length++] = command.start();
         writes[length++] = command.length();
       }
+    }
+
+    private static boolean isOfView(CommandView command) {
+      return command.nameLength() >= VIEW_PREFIX.length && Arrays.equals(command.bytes(), command.nameAt(),
+          command.nameAt() + VIEW_PREFIX.length, VIEW_PREFIX, 0, VIEW_PREFIX.length);
     }
 
     /** Notes the stored key of an entry that expires. */
@@ -124,9 +135,25 @@ public record FeedRecord(long term, long index, long timeMs, long afterRevision,
 
     /** Returns the record of an entry that has led to this state. */
     public FeedRecord build(byte[] entry, AppliedState state) {
+      int[] noted = length == writes.length ? writes : Arrays.copyOf(writes, length);
       return new FeedRecord(state.term(), state.index(), state.timeMs(), afterRevision, state.revision(),
-          length == 0 ? NO_ENTRY : entry, length == writes.length ? writes : Arrays.copyOf(writes, length),
-          List.copyOf(expired));
+          length == 0 ? NO_ENTRY : writesView ? extract(entry, noted) : entry, noted, List.copyOf(expired));
+    }
+
+    /** Copies the commands of some writes out of their entry, and sets their positions to those in the copy. */
+    private static byte[] extract(byte[] entry, int[] noted) {
+      int size = 0;
+      for (int at = 0; at < noted.length; at += WRITE_FIELDS) {
+        size += noted[at + 2];
+      }
+      byte[] commands = new byte[size];
+      int position = 0;
+      for (int at = 0; at < noted.length; at += WRITE_FIELDS) {
+        System.arraycopy(entry, noted[at + 1], commands, position, noted[at + 2]);
+        noted[at + 1] = position;
+        position += noted[at + 2];
+      }
+      return commands;
     }
   }
 }

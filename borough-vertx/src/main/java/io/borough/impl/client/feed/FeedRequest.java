@@ -23,6 +23,9 @@ public record FeedRequest(String name, boolean byPrefix, ChangeOptions options) 
   public static FeedRequest checked(String name, boolean byPrefix, ChangeOptions options, SizeLimits limits) {
     if (name == null || options == null) {
       throw ErrorCode.INVALID_ARGUMENT.failure(name == null ? "the prefix is null" : "the options are null");
+    } else if (name.startsWith(FeedScope.VIEW_PREFIX)) {
+      throw ErrorCode.INVALID_ARGUMENT.failure(
+          "partitions whose names begin with " + FeedScope.VIEW_PREFIX + " store views, and have no feed");
     }
     try {
       if (!name.isEmpty()) {
