@@ -45,7 +45,8 @@ public final class Browser implements AutoCloseable {
   private static final Duration LIMIT = Duration.ofSeconds(60);
   private static final String DEV_TOOLS = "devTools";
   private static final String LOG = "browserLog";
-  private static final Map<String, CommandInfo> COMMANDS = Map.of( // ChromeDriver's own, beside those of the standard
+  // ChromeDriver's own commands, beside those of the standard
+  private static final Map<String, CommandInfo> COMMANDS = Map.of(
       DEV_TOOLS, new CommandInfo("/session/:sessionId/goog/cdp/execute", HttpMethod.POST),
       LOG, new CommandInfo("/session/:sessionId/se/log", HttpMethod.POST));
   private static final List<String> FLAGS = List.of(
