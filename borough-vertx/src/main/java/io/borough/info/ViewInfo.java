@@ -22,9 +22,9 @@ public record ViewInfo(String name, int version, int servedVersion, String parti
   public enum State {
     /** The rows are built from a snapshot. Former rows, if there are any, are served unchanged meanwhile. */
     BUILDING,
-    /** The view lags by less than a second. */
+    /** The view lags by less than two seconds. */
     CURRENT,
-    /** The view lags by a second or more: its function is slow, or no running node has declared its version. */
+    /** The view lags by two seconds or more: its function is slow, or no running node has declared its version. */
     BEHIND,
     /** The rows of an entry cannot be made or stored. The view tries again, and serves its rows unchanged. */
     STUCK

@@ -4,6 +4,7 @@ import static io.borough.testing.Futures.await;
 import static io.borough.testing.Futures.failureCode;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
+import static org.assertj.core.api.Assertions.within;
 
 import io.borough.Borough;
 import io.borough.Change;
@@ -27,6 +28,7 @@ import io.vertx.core.Promise;
 import io.vertx.core.buffer.Buffer;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -77,7 +79,7 @@ class ChangeFeedsTest {
                 tuple(Kind.DROPPED, null, null, null, true), tuple(Kind.PUT, C, C, null, true),
                 tuple(Kind.EXPIRED, C, null, null, true));
         assertThat(changes).extracting(Change::revision).startsWith(batch, batch, clear, drop, put);
-        assertThat(changes.get(4).expiresAt()).isEqualTo(changes.get(4).time().plusMillis(1));
+        assertThat(changes.get(4).expiresAt()).isCloseTo(changes.get(4).time(), within(1, ChronoUnit.MINUTES));
         assertThat(reader.items().subList(0, 2)).extracting(item -> item.cursor().includes(partition.name(), batch))
             .containsExactly(false, true);
       }

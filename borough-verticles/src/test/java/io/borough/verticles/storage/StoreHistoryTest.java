@@ -3,10 +3,13 @@ package io.borough.verticles.storage;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.borough.impl.async.Ticker;
+import io.borough.impl.command.LogEntry;
+import io.borough.impl.topology.FeatureLevel;
 import io.borough.impl.topology.ShardId;
 import io.borough.options.FeedOptions;
 import io.borough.testing.UnitTest;
 import io.borough.verticles.statemachine.ShardStore;
+import io.borough.verticles.storage.feed.FeedRecord;
 import io.borough.verticles.storage.history.FeedLog;
 import io.borough.verticles.storage.history.FeedLogs;
 import java.nio.file.Path;
@@ -62,6 +65,21 @@ class StoreHistoryTest {
     apply(follower, 6, 7);
     follower.close();
     assertThat(revisionsInFiles(root, 7)).containsExactly(6L, 7L);
+  }
+
+  /** The log's clock loses the idle time before each election, which a view would report as its own lag. */
+  @Test
+  void aRecordsTimeOfDayIncludesTheLagOfTheLogsClock() {
+    Path root = folder.resolve("shard");
+    ShardStore store = stores.open(SHARD, root, null);
+    store.apply(1, 1, LogEntry.setClockLag(FeatureLevel.NEWEST, 1_000, 5_000));
+    apply(store, 2, 2);
+    store.close();
+    List<FeedRecord> records = new ArrayList<>();
+    try (FeedLog log = new FeedLogs(1 << 20, 0, Ticker.SYSTEM).open(SHARD, root, 1)) {
+      log.read(0, (after, last, content) -> records.add(FeedRecord.read(after, last, content)));
+    }
+    assertThat(records).extracting(record -> record.timeOfDayMs() - record.timeMs()).containsExactly(5_000L);
   }
 
   private static void apply(ShardStore store, int first, int last) {

@@ -17,7 +17,7 @@ import java.util.List;
 /** Reads a view from its partition, on any node. Thread: any; each call runs on its caller's context. */
 final class ViewClient implements View {
   private static final int MAX_PAGE_BYTES = 1 << 20;
-  private static final Duration CURRENT_LAG = Duration.ofSeconds(1);
+  private static final Duration CURRENT_LAG = Duration.ofSeconds(2); // a change's time may be off by one
   private static final Duration LONGEST_WAIT = Duration.ofDays(365);
 
   private final Views views;

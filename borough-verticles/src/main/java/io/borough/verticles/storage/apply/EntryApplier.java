@@ -253,7 +253,7 @@ public final class EntryApplier {
     applied = next;
     passedOver = false;
     if (recorded != null && next.revision() > before) {
-      history.append(recorded.build(entry, next));
+      history.append(recorded.build(entry, next, LogEntry.timersMs(timeMs, clockLagMs)));
     }
     if (applier.changedOutboxes() != null) {
       outboxesWritten(db, applier.changedOutboxes(), onMessages);

@@ -20,6 +20,7 @@ import java.util.List;
  * revision without a change, such as that of a timer, has no write here. Nobody changes the arrays.
  *
  * @param timeMs the log's clock when the entry was applied
+ * @param timeOfDayMs that time plus the clock's recorded lag, by which timers run too
  * @param afterRevision the shard's revision before the entry
  * @param revision the shard's revision after the entry; higher
  * @param entry the entry's bytes; none when there are no writes, and only theirs when the entry also writes to a view
@@ -27,8 +28,8 @@ import java.util.List;
  *     afterRevision}, its position in the entry, and its length
  * @param expired what the entry has removed under {@code revision}; an entry with writes has none
  */
-public record FeedRecord(long term, long index, long timeMs, long afterRevision, long revision, byte[] entry,
-    int[] writes, List<Expired> expired) {
+public record FeedRecord(long term, long index, long timeMs, long timeOfDayMs, long afterRevision, long revision,
+    byte[] entry, int[] writes, List<Expired> expired) {
   private static final int WRITE_FIELDS = 3;
   private static final int OBJECT_BYTES = 128; // what a record or an expired key takes besides its contents, roughly
   private static final byte[] NO_ENTRY = {};
@@ -56,12 +57,12 @@ public record FeedRecord(long term, long index, long timeMs, long afterRevision,
   }
 
   /**
-   * Returns the content of this record in a {@code FeedLog}, which holds the revisions itself: term, index, time, the
-   * entry, the numbers of the writes, and the expired keys. A change of this format needs a new version of the files.
+   * Returns the content of this record in a {@code FeedLog}, which holds the revisions itself: term, index, both
+   * times, the entry, the numbers of the writes, and the expired keys. Another format needs a new version of the files.
    */
   byte[] toBytes() {
-    WireWriter wire = new WireWriter((int) heldBytes()).int64(term).int64(index).int64(timeMs).bytes(entry);
-    wire.int32(writes.length);
+    WireWriter wire = new WireWriter((int) heldBytes()).int64(term).int64(index).int64(timeMs).int64(timeOfDayMs);
+    wire.bytes(entry).int32(writes.length);
     for (int number : writes) {
       wire.int32(number);
     }
@@ -70,10 +71,11 @@ public record FeedRecord(long term, long index, long timeMs, long afterRevision,
   }
 
   /** Reads what {@link #toBytes} has written. */
-  static FeedRecord read(long afterRevision, long revision, byte[] content) {
+  public static FeedRecord read(long afterRevision, long revision, byte[] content) {
     WireReader wire = new WireReader(content);
-    return new FeedRecord(wire.int64(), wire.int64(), wire.int64(), afterRevision, revision, wire.bytes(),
-        readNumbers(wire), wire.list(content.length, in -> new Expired(in.text(), in.buffer(), in.bool())));
+    return new FeedRecord(wire.int64(), wire.int64(), wire.int64(), wire.int64(), afterRevision, revision,
+        wire.bytes(), readNumbers(wire),
+        wire.list(content.length, in -> new Expired(in.text(), in.buffer(), in.bool())));
   }
 
   private static int[] readNumbers(WireReader wire) {
@@ -134,9 +136,9 @@ public record FeedRecord(long term, long index, long timeMs, long afterRevision,
     }
 
     /** Returns the record of an entry that has led to this state. */
-    public FeedRecord build(byte[] entry, AppliedState state) {
+    public FeedRecord build(byte[] entry, AppliedState state, long timeOfDayMs) {
       int[] noted = length == writes.length ? writes : Arrays.copyOf(writes, length);
-      return new FeedRecord(state.term(), state.index(), state.timeMs(), afterRevision, state.revision(),
+      return new FeedRecord(state.term(), state.index(), state.timeMs(), timeOfDayMs, afterRevision, state.revision(),
           length == 0 ? NO_ENTRY : writesView ? extract(entry, noted) : entry, noted, List.copyOf(expired));
     }
 

@@ -23,8 +23,9 @@ final class PageBuilder implements CommandView.Visitor<RuntimeException> {
   private final byte[] from;
   private final byte[] to; // or null
   private final ChangeWriter page = new ChangeWriter();
-  private byte[] entry; // of the record that is being read, as the time
+  private byte[] entry; // of the record that is being read, as the times
   private long timeMs;
+  private long timeOfDayMs;
   private String requestId; // of the command that is being read
 
   private PageBuilder(FeedPoll poll) {
@@ -52,13 +53,14 @@ final class PageBuilder implements CommandView.Visitor<RuntimeException> {
   private long add(FeedRecord record, long after) {
     entry = record.entry();
     timeMs = record.timeMs();
+    timeOfDayMs = record.timeOfDayMs();
     for (int write = 0; write < record.writeCount(); write++) {
       long revision = record.revisionOf(write);
       if (revision > after && scope.has(record.partitionOf(write))) {
         int before = page.length();
         CommandView command = record.commandOf(write);
         requestId = null;
-        page.begin(revision, timeMs, entry, command.nameAt(), command.nameLength());
+        page.begin(revision, timeOfDayMs, entry, command.nameAt(), command.nameLength());
         command.forEach(this);
         page.end(requestId);
         if (!keepSince(before)) {
@@ -74,7 +76,7 @@ final class PageBuilder implements CommandView.Visitor<RuntimeException> {
   private void add(FeedRecord.Expired expired, long revision) {
     if (scope.has(expired.partition())) {
       byte[] name = expired.partition().getBytes(StandardCharsets.UTF_8);
-      page.begin(revision, timeMs, name, 0, name.length);
+      page.begin(revision, timeOfDayMs, name, 0, name.length);
       expire(expired.key(), expired.isLease());
       page.end(null);
     }

@@ -45,7 +45,7 @@ class FeedWindowTest {
     byte[] entry = new CommandBatch(0, List.of(new CommandBatch.Item(null, command))).toBytes();
     FeedRecord.Builder record = new FeedRecord.Builder(into.head(), 1);
     record.applied(LogEntry.of(entry).commands().get(0), into.head() + 1);
-    into.append(record.build(entry, new AppliedState(1, 1, into.head() + 1, 0, 0)));
+    into.append(record.build(entry, new AppliedState(1, 1, into.head() + 1, 0, 0), 0));
   }
 
   private OpenPoll waiting(String name, boolean byPrefix) {

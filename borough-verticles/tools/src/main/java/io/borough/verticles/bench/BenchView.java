@@ -17,14 +17,17 @@ final class BenchView {
 
   private BenchView() {}
 
-  /** Measures beside the view, and adds the largest lag that was seen meanwhile to the result. Blocks. */
+  /** Measures beside the view, and adds the longest wait until it had all earlier writes to the result. Blocks. */
   static JsonObject around(Borough borough, Vertx vertx, Supplier<JsonObject> measure) {
     View view = borough.view("bench", 1, BenchCounter.PATTERN,
         (partition, entry) -> List.of(new ViewRow(entry.value(), entry.key())));
     view.awaitCurrent(BUILD_LIMIT).await();
     AtomicLong maxLagMs = new AtomicLong();
-    long sampling = vertx.setPeriodic(SAMPLE_MS,
-        tick -> view.info().onSuccess(info -> maxLagMs.accumulateAndGet(info.lag().toMillis(), Math::max)));
+    long sampling = vertx.setPeriodic(SAMPLE_MS, tick -> {
+      long askedNanos = System.nanoTime();
+      view.awaitCurrent(BUILD_LIMIT).onSuccess(current ->
+          maxLagMs.accumulateAndGet(Duration.ofNanos(System.nanoTime() - askedNanos).toMillis(), Math::max));
+    });
     JsonObject result = measure.get();
     vertx.cancelTimer(sampling);
     view.awaitCurrent(BUILD_LIMIT).compose(current -> view.remove()).await();
