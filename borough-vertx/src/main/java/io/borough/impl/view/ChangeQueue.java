@@ -13,7 +13,7 @@ import java.util.List;
  * context.
  */
 final class ChangeQueue {
-  static final int MAX_STEP_CHANGES = 1_024;
+  static final int MAX_STEP_CHANGES = 8_192; // a step takes a read and a write, both slow in a busy cluster
 
   private static final int MAX_CHANGES = 2 * MAX_STEP_CHANGES; // the next step is read while one is written
   private static final long MAX_BYTES = 4 << 20;
