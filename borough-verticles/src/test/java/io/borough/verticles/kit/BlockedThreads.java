@@ -25,7 +25,6 @@ import org.junit.jupiter.api.extension.ExtensionContext;
  */
 public final class BlockedThreads implements BeforeAllCallback, AfterAllCallback {
   private static final String WARNING = "has been blocked for";
-  private static final Pattern BRIEF_WARNING = Pattern.compile("Thread (\\S+) " + WARNING + " 2\\d{3} ms");
   private static final Pattern WATCHDOG = Pattern.compile("Event loop (\\S+) of this node (.*)");
 
   private final List<String> unwanted;
@@ -73,8 +72,7 @@ public final class BlockedThreads implements BeforeAllCallback, AfterAllCallback
 
   /**
    * Returns the warnings of blocked threads in a node's log, without those of threads that the node's watchdog has
-   * found waiting for a processor at that time. Vert.x also warns after a pause of the whole process, which the
-   * watchdog does not count. So a warning of less than three seconds needs the watchdog's verdict on its thread.
+   * found waiting for a processor at that time.
    */
   static List<String> blocked(String log) {
     Set<String> waiting = new HashSet<>();
@@ -86,10 +84,6 @@ public final class BlockedThreads implements BeforeAllCallback, AfterAllCallback
         } else {
           waiting.remove(told.group(1));
         }
-      }
-      Matcher brief = BRIEF_WARNING.matcher(line);
-      if (brief.find() && !log.contains("Event loop " + brief.group(1) + " of this node is blocked")) {
-        return false;
       }
       return line.contains(WARNING) && waiting.stream().noneMatch(thread -> line.contains("Thread " + thread + " "));
     }).toList();

@@ -53,19 +53,10 @@ class BlockedThreadsTest {
     String waited = "WARN EventLoopWatchdog - Event loop loop-0 of this node has waited for a processor for 900 of the "
         + "last 1000 ms: this machine has too much to do\n";
     String responds = "WARN EventLoopWatchdog - Event loop loop-0 of this node responds again\n";
-    String blocked = "WARN BlockedThreadChecker - Thread loop-0 has been blocked for 3072 ms, time limit is 2000 ms";
+    String blocked = "WARN BlockedThreadChecker - Thread loop-0 has been blocked for 2072 ms, time limit is 2000 ms";
     assertThat(BlockedThreads.blocked(waited + blocked)).isEmpty();
     assertThat(BlockedThreads.blocked(blocked + "\n" + waited)).containsExactly(blocked);
     assertThat(BlockedThreads.blocked(waited + responds + blocked)).containsExactly(blocked);
     assertThat(BlockedThreads.blocked(waited.replace("loop-0", "loop-1") + blocked)).containsExactly(blocked);
-  }
-
-  @Test
-  void aBriefWarningCountsOnlyIfTheWatchdogHasFoundItsThreadBlocked() {
-    String brief = "WARN BlockedThreadChecker - Thread loop-0 has been blocked for 2261 ms, time limit is 2000 ms";
-    String verdict = "\nERROR EventLoopWatchdog - Event loop loop-0 of this node is blocked, and the node can serve no";
-    assertThat(BlockedThreads.blocked(brief)).isEmpty();
-    assertThat(BlockedThreads.blocked(brief + verdict)).containsExactly(brief);
-    assertThat(BlockedThreads.blocked(brief + verdict.replace("loop-0", "loop-1"))).isEmpty();
   }
 }
