@@ -57,6 +57,16 @@ class ChangeFeedsTest {
   }
 
   @Test
+  void aPutHasTheExpiryThatAReadOfItsEntryHas() {
+    Partition partition = partition("expiring");
+    try (FeedRecorder reader = FeedRecorder.started(partition.changes(new ChangeOptions()))) {
+      await(partition.put(A, B, Duration.ofHours(1)));
+      Change put = reader.until(read -> read.kinds().contains(Kind.PUT)).changes().get(0);
+      assertThat(put.expiresAt()).isNotNull().isEqualTo(await(partition.getEntry(A)).expiresAt());
+    }
+  }
+
+  @Test
   void everyNodeDeliversEachKindOfChangeFromNowOn() {
     Partition partition = partition("kinds");
     await(partition.put(D, D));

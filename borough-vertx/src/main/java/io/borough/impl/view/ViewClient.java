@@ -162,7 +162,7 @@ final class ViewClient implements View {
             : Future.failedFuture(cause));
   }
 
-  /** Is never zero, which means that nothing is lacking. */
+  /** Returns the age of a time, and at least a millisecond, because a lag of zero means that no change is lacking. */
   private Duration since(long timeMs) {
     return Duration.ofMillis(Math.max(1, host.clock().wallMs() - timeMs));
   }

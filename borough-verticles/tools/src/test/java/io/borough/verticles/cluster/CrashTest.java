@@ -28,6 +28,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
 
 /**
  * Three processes under load that are killed, lose their power or get their files damaged: what was acknowledged is
@@ -36,6 +37,7 @@ import org.junit.jupiter.api.io.TempDir;
  * <p>Each node has a disk of its own that loses, at a power cut, what was not synced, where the machine allows that.
  */
 @ProcessTest
+@Isolated // three JVMs that start beside other classes' clusters can stall for longer than Vert.x tolerates
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class CrashTest {
   private static final long DISK_BYTES = 1L << 30; // of which only the written blocks take space
