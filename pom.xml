@@ -52,6 +52,8 @@
     <bouncycastle.version>1.87</bouncycastle.version>
     <!-- A node sends its tables to nodes of the release before: RocksSettings fixes their format. -->
     <rocksdb.version>11.8.1</rocksdb.version>
+    <!-- The console's charts. The gateway reads this version from the webjar. -->
+    <uplot.version>1.6.30</uplot.version>
     <awssdk.version>2.59.7</awssdk.version>
     <picocli.version>4.7.7</picocli.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
@@ -232,6 +234,11 @@
         <groupId>org.rocksdb</groupId>
         <artifactId>rocksdbjni</artifactId>
         <version>${rocksdb.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.webjars.npm</groupId>
+        <artifactId>uplot</artifactId>
+        <version>${uplot.version}</version>
       </dependency>
       <dependency>
         <groupId>software.amazon.awssdk</groupId>

@@ -82,6 +82,12 @@
       <artifactId>jackson-databind</artifactId>
       <scope>runtime</scope>
     </dependency>
+    <!-- The console's charts: two files, which the gateway serves. -->
+    <dependency>
+      <groupId>org.webjars.npm</groupId>
+      <artifactId>uplot</artifactId>
+      <scope>runtime</scope>
+    </dependency>
     <dependency>
       <groupId>io.borough</groupId>
       <artifactId>borough-vertx</artifactId>

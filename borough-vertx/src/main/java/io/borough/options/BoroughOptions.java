@@ -94,6 +94,9 @@ public final class BoroughOptions extends AbstractOptions<BoroughOptions> implem
   /** Off: a tracer that lies on the class path for another purpose costs the node nothing. */
   public static final boolean DEFAULT_TRACING = false;
 
+  /** On: the console's files hold no data, and its pages can do only what their user's credentials allow. */
+  public static final boolean DEFAULT_HTTP_CONSOLE = true;
+
   private static final OptionSchema SCHEMA = new OptionSchema();
   private static final Option<String> HOST =
       SCHEMA.text("host", DEFAULT_HOST, host -> Checks.host("host", host));
@@ -118,6 +121,7 @@ public final class BoroughOptions extends AbstractOptions<BoroughOptions> implem
       SCHEMA.texts("httpHosts", 256, host -> Checks.httpHost("httpHosts", host));
   private static final Option<List<String>> HTTP_CORS =
       SCHEMA.texts("httpCors", 256, origin -> Checks.origin("httpCors", origin));
+  private static final Option<Boolean> HTTP_CONSOLE = SCHEMA.flag("httpConsole", DEFAULT_HTTP_CONSOLE);
   private static final Option<String> DATA_DIR = SCHEMA.path("dataDir", DEFAULT_DATA_DIR, 1, 4_096);
   private static final Option<String> ZONE = SCHEMA.text("zone", DEFAULT_ZONE, 0, 64);
   private static final Option<Integer> WEIGHT = SCHEMA.int32("weight", DEFAULT_WEIGHT, 1, 100);
@@ -494,6 +498,22 @@ public final class BoroughOptions extends AbstractOptions<BoroughOptions> implem
   @Override
   public BoroughOptions setHttpCors(List<String> httpCors) {
     return set(HTTP_CORS, httpCors);
+  }
+
+  /** {@return whether the HTTP gateway serves the console; true by default} */
+  public boolean isHttpConsole() {
+    return get(HTTP_CONSOLE);
+  }
+
+  /**
+   * Sets whether the HTTP gateway serves the console's pages below {@code /console/}. The routes that these pages call
+   * are part of the API, and are served with either value.
+   *
+   * @param httpConsole with false, {@code /console/} is an unknown path
+   * @return this
+   */
+  public BoroughOptions setHttpConsole(boolean httpConsole) {
+    return set(HTTP_CONSOLE, httpConsole);
   }
 
   /** {@return the folder of the node's data and identity; a path; never null} */

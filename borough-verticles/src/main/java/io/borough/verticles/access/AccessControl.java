@@ -7,6 +7,7 @@ import io.borough.impl.text.TextFiles;
 import io.borough.options.SecurityOptions;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
+import io.vertx.core.json.JsonObject;
 import java.net.InetAddress;
 import java.util.EnumSet;
 import java.util.List;
@@ -79,6 +80,12 @@ public final class AccessControl {
   /** Returns whether the gateway serves everybody, without credentials. */
   public boolean isOpen() {
     return open;
+  }
+
+  /** Returns what a grant of {@link #grantOf} opens, as its client is told. */
+  public static JsonObject describe(Grant client) {
+    JsonObject json = client.write(new JsonObject().put("open", client == EVERYBODY).put("name", client.name()));
+    return client.prefixes().isEmpty() ? json.putNull("prefixes") : json;
   }
 
   /** Uses files that have changed. Call this from one thread at a time. */

@@ -7,6 +7,7 @@ import io.borough.verticles.gateway.syntax.RequestHeaders;
 import io.netty.util.NetUtil;
 import io.vertx.core.MultiMap;
 import io.vertx.core.http.HttpHeaders;
+import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.http.HttpVersion;
 import java.util.HashSet;
@@ -63,10 +64,11 @@ final class CrossSiteGuard {
    * Checks the host and the origin of a request.
    *
    * @param anyName whether every host is accepted, because a page gains nothing by redirecting its name
+   * @param linkable whether the path is a page that a link on another site may open
    * @return {@code INVALID_ARGUMENT} when the request names no host or two; {@code HOST_REFUSED} when the host is not
    *     one of the gateway's; {@code ORIGIN_REFUSED} when a page of another site sent it; null when it is accepted
    */
-  BoroughException refusal(HttpServerRequest request, boolean anyName) {
+  BoroughException refusal(HttpServerRequest request, boolean anyName, boolean linkable) {
     List<String> hosts = hostsOf(request);
     if (hosts.size() > 1 || hosts.isEmpty() && request.version() != HttpVersion.HTTP_1_0) {
       return ErrorCode.INVALID_ARGUMENT.failure("the request has " + hosts.size() + " Host headers, not one");
@@ -85,7 +87,8 @@ final class CrossSiteGuard {
         return refused(host, target);
       }
     }
-    return allowedOrigin(request) != null || isSameSite(request.headers(), host) ? null
+    return allowedOrigin(request) != null || hasOwnOrigin(request.headers(), host)
+        && (isSameSite(request.headers()) || linkable && isNavigation(request)) ? null
         : ErrorCode.ORIGIN_REFUSED.failure(
             "the request comes from a web page of another site, which the gateway refuses");
   }
@@ -117,10 +120,19 @@ final class CrossSiteGuard {
             + ": use an IP address, or add the host to httpHosts");
   }
 
-  private static boolean isSameSite(MultiMap headers, Authority host) {
-    return headers.getAll(HttpHeaders.ORIGIN).stream().allMatch(origin -> isOrigin(origin, host))
-        && headers.getAll(RequestHeaders.SEC_FETCH_SITE).stream()
-            .allMatch(site -> site.equals("same-origin") || site.equals("none"));
+  private static boolean hasOwnOrigin(MultiMap headers, Authority host) {
+    return headers.getAll(HttpHeaders.ORIGIN).stream().allMatch(origin -> isOrigin(origin, host));
+  }
+
+  private static boolean isSameSite(MultiMap headers) {
+    return headers.getAll(RequestHeaders.SEC_FETCH_SITE).stream()
+        .allMatch(site -> site.equals("same-origin") || site.equals("none"));
+  }
+
+  /** Returns whether a browser loads the response into a tab or window, where the other site cannot read it. */
+  private static boolean isNavigation(HttpServerRequest request) {
+    return request.method() == HttpMethod.GET && request.headers().getAll("Sec-Fetch-Mode").equals(List.of("navigate"))
+        && request.headers().getAll("Sec-Fetch-Dest").equals(List.of("document"));
   }
 
   /** Returns whether an origin is that of the requested host; the scheme may differ behind a TLS proxy. */

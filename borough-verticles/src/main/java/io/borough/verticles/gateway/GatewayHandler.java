@@ -11,6 +11,7 @@ import io.borough.verticles.gateway.exchange.HttpErrors;
 import io.borough.verticles.gateway.exchange.HttpExchange;
 import io.borough.verticles.gateway.exchange.HttpResponses;
 import io.borough.verticles.gateway.exchange.OpenExchanges;
+import io.borough.verticles.gateway.route.ConsoleRoutes;
 import io.borough.verticles.gateway.route.HeaderRules;
 import io.borough.verticles.gateway.route.OperatorRoutes;
 import io.borough.verticles.gateway.route.PartitionRoutes;
@@ -46,17 +47,20 @@ final class GatewayHandler implements Handler<HttpServerRequest> {
   private final CrossSiteGuard guard;
   private final PartitionRoutes partitions;
   private final OperatorRoutes operators;
+  private final ConsoleRoutes console; // null when it is turned off
   private final int maxRequests;
   private final AccessControl access;
   private final AuditLog audit;
 
   GatewayHandler(OpenExchanges exchanges, ConnectionTracker connections, CrossSiteGuard guard,
-      PartitionRoutes partitions, OperatorRoutes operators, int maxRequests, AccessControl access, AuditLog audit) {
+      PartitionRoutes partitions, OperatorRoutes operators, ConsoleRoutes console, int maxRequests,
+      AccessControl access, AuditLog audit) {
     this.exchanges = exchanges;
     this.connections = connections;
     this.guard = guard;
     this.partitions = partitions;
     this.operators = operators;
+    this.console = console;
     this.maxRequests = maxRequests;
     this.access = access;
     this.audit = audit;
@@ -77,7 +81,9 @@ final class GatewayHandler implements Handler<HttpServerRequest> {
     }
     attempt(exchange, () -> {
       RawPath path = RawPath.parse(request.uri());
-      BoroughException foreign = guard.refusal(request, path.is(0, "health") || needsToken(request));
+      boolean ofConsole = console != null && ConsoleRoutes.has(path);
+      BoroughException foreign =
+          guard.refusal(request, path.is(0, "health") || needsToken(request), ofConsole && ConsoleRoutes.isPage(path));
       if (foreign != null) {
         throw foreign;
       }
@@ -87,6 +93,8 @@ final class GatewayHandler implements Handler<HttpServerRequest> {
       }
       if (path.is(0, "health")) {
         operators.serve(exchange, path);
+      } else if (ofConsole) {
+        console.serve(exchange, path);
       } else { // credentials come before the path, so that unauthenticated peers learn no paths
         authenticate(exchange, () -> route(exchange, path, openBefore));
       }

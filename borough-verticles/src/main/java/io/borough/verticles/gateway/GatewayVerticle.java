@@ -22,6 +22,7 @@ import io.borough.verticles.gateway.flow.LargeReads;
 import io.borough.verticles.gateway.flow.StreamMemory;
 import io.borough.verticles.gateway.route.BatchRoute;
 import io.borough.verticles.gateway.route.BlobRoutes;
+import io.borough.verticles.gateway.route.ConsoleRoutes;
 import io.borough.verticles.gateway.route.EntryRoutes;
 import io.borough.verticles.gateway.route.ExportRoutes;
 import io.borough.verticles.gateway.route.FeedRoutes;
@@ -89,7 +90,7 @@ public final class GatewayVerticle extends VerticleBase {
    *
    * @param node the node it serves
    * @param options the node's options; reads {@code host}, {@code advertisedHost}, {@code httpPort}, {@code httpHosts},
-   *     the sizes and {@code security}
+   *     {@code httpCors}, {@code httpConsole}, the sizes and {@code security}
    */
   public GatewayVerticle(GatewayNode node, BoroughOptions options) {
     this(node, options, options.getHost(), null);
@@ -193,10 +194,15 @@ public final class GatewayVerticle extends VerticleBase {
         new ViewRoutes(node, streams, whole));
     probes = new HealthProbes(node, access::hasKeys);
     OperatorRoutes operators = new OperatorRoutes(vertx, node, metrics, probes, bodies);
-    routes = Stream.concat(partitions.names(), operators.names()).toList();
+    ConsoleRoutes console = !options.isHttpConsole() ? null : new ConsoleRoutes(vertx, bodies,
+        new HeldResponses(vertx, node.budget().account(MemoryPlan.HTTP_CONSOLE_SHARE), node.ticker()));
+    routes = Stream
+        .of(partitions.names(), operators.names(), console == null ? Stream.<String>empty() : console.names())
+        .flatMap(names -> names).toList();
     CrossSiteGuard guard = new CrossSiteGuard(
         List.of(options.getHost(), options.getAdvertisedHost()), options.getHttpHosts(), options.getHttpCors());
-    return new GatewayHandler(exchanges, connections, guard, partitions, operators, MAX_REQUESTS, access, audit);
+    return new GatewayHandler(
+        exchanges, connections, guard, partitions, operators, console, MAX_REQUESTS, access, audit);
   }
 
   private BoroughException notBound(Throwable cause) {

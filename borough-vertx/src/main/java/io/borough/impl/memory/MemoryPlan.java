@@ -32,6 +32,9 @@ public record MemoryPlan(long heapBytes) {
   /** The unread HTTP responses: clients that do not read leave capacity for everything else. */
   public static final double HTTP_RESPONSES_SHARE = 0.25;
 
+  /** The unread files of the console, which clients get without credentials: a few pages' worth. */
+  public static final double HTTP_CONSOLE_SHARE = 0.0625;
+
   /** The uploads of blobs: slow uploads leave capacity for other bodies. */
   public static final double HTTP_UPLOADS_SHARE = 0.25;
 

@@ -90,6 +90,11 @@ public final class HttpExchange {
     return this;
   }
 
+  /** Returns who sent the request; null on routes that need no credentials. */
+  public Grant client() {
+    return client;
+  }
+
   /** Sets who sent the request. */
   public void setClient(Grant newClient) {
     this.client = newClient;

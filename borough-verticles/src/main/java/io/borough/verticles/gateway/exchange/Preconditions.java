@@ -149,7 +149,12 @@ public record Preconditions(EntityTags ifMatch, EntityTags ifNoneMatch) {
 
     /** Returns whether a revision matches by weak comparison, as the validation of a cached copy requires. */
     boolean hasWeakOrStrong(long revision) {
-      return any || tags.contains(of(revision)) || tags.contains("W/" + of(revision));
+      return hasWeakOrStrong(of(revision));
+    }
+
+    /** Returns whether a strong tag, with its quotes, matches by weak comparison. */
+    public boolean hasWeakOrStrong(String tag) {
+      return any || tags.contains(tag) || tags.contains("W/" + tag);
     }
 
     /** Returns the only revision that matches; empty when there are several tags, or one that is not a revision. */

@@ -7,6 +7,7 @@ import io.borough.info.BackupInfo;
 import io.borough.info.BackupStatus;
 import io.borough.info.NodeInfo;
 import io.borough.info.RingInfo;
+import io.borough.verticles.access.AccessControl;
 import io.borough.verticles.access.Permission;
 import io.borough.verticles.gateway.exchange.GatewayMetrics;
 import io.borough.verticles.gateway.exchange.HttpExchange;
@@ -60,6 +61,8 @@ public final class OperatorRoutes {
     get("/backups/status", Permission.VIEW, admin(200, false, admin -> admin.backupStatus().map(BackupStatus::toJson)));
     add(new Route<RawPath>("/resume").on(HttpMethod.POST, Permission.OPERATE, Heeds.writing(),
         admin(200, true, admin -> admin.resume().map(JsonObject.of("resting", false)))));
+    get("/access", Permission.VIEW,
+        (exchange, path) -> respond(exchange, 200, Future.succeededFuture(AccessControl.describe(exchange.client()))));
     get("/health/live", Permission.NONE, (exchange, path) -> probes.live(exchange.request()));
     get("/health/ready", Permission.NONE, (exchange, path) -> probes.ready(exchange.request()));
     get("/metrics", Permission.VIEW, (exchange, path) -> metrics(exchange));

@@ -8,6 +8,7 @@ import io.borough.verticles.gateway.exchange.HttpResponses;
 import io.borough.verticles.gateway.flow.StreamMemory;
 import io.borough.verticles.gateway.syntax.ByteEncoding;
 import io.borough.verticles.gateway.syntax.EntryJson;
+import io.borough.verticles.gateway.syntax.ValueWindow;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
@@ -32,13 +33,14 @@ public final class ScanRoute {
   void scan(HttpExchange exchange, PartitionRoutes.Target target) {
     ByteEncoding encoding = target.parameters().encoding();
     ScanOptions options = target.parameters().scan(encoding);
+    ValueWindow window = target.parameters().window(encoding, options);
     boolean tellsMore = target.parameters().more();
     target.parameters().end();
     long limit = options.getLimit() < 0 ? Long.MAX_VALUE : options.getLimit();
     if (tellsMore && limit < Long.MAX_VALUE) {
       options.setLimit(limit + 1);
     }
-    EntryJson lines = new EntryJson(encoding, options.isKeys(), options.isValues());
+    EntryJson lines = new EntryJson(encoding, options.isKeys(), options.isValues(), window);
     StreamMemory.Room room = rooms.of(exchange, options.isValues() ? maxValueBytes : 0);
     room.begin(() -> {
       EntryStream entries = node.partition(target.partition(), exchange.remainingMs()).scan(options);

@@ -8,19 +8,28 @@ import java.nio.charset.StandardCharsets;
  * Writes entries as JSON objects with the selected fields.
  *
  * <p>Without {@code JsonObject}, because a scan writes one object for each entry.
+ *
+ * @param window the part of each value that is written, followed by the value's size; null for whole values
  */
-public record EntryJson(ByteEncoding encoding, boolean keys, boolean values) {
+public record EntryJson(ByteEncoding encoding, boolean keys, boolean values, ValueWindow window) {
   private static final byte[] KEY = ascii("\"key\":");
   private static final byte[] VALUE = ascii("\"value\":");
+  private static final byte[] SIZE = ascii("\"size\":");
   private static final byte[] REVISION = ascii("\"revision\":");
   private static final byte[] EXPIRES = ascii(",\"expires\":\"");
+
+  /** Writes whole values. */
+  public EntryJson(ByteEncoding encoding, boolean keys, boolean values) {
+    this(encoding, keys, values, null);
+  }
 
   /** Appends the object of an entry. */
   void append(Buffer json, Entry entry) {
     appendBeforeValue(json, entry);
+    Buffer value = window == null ? entry.value() : window.of(entry.value());
     int from = 0;
-    while (values && from < entry.value().length()) {
-      from = encoding.appendSlice(json, entry.value(), from);
+    while (values && from < value.length()) {
+      from = encoding.appendSlice(json, value, from);
     }
     appendAfterValue(json, entry);
   }
@@ -42,6 +51,9 @@ public record EntryJson(ByteEncoding encoding, boolean keys, boolean values) {
   void appendAfterValue(Buffer json, Entry entry) {
     if (values) {
       json.appendByte((byte) '"').appendByte((byte) ',');
+    }
+    if (window != null) {
+      json.appendBytes(SIZE).appendBytes(ascii(Integer.toString(entry.value().length()))).appendByte((byte) ',');
     }
     json.appendBytes(REVISION).appendBytes(ascii(Long.toString(entry.revision())));
     if (entry.expiresAt() != null) {

@@ -117,6 +117,22 @@ public final class QueryParameters {
         .setRange(range(encoding, keyPrefix)).setValues(flag("values", true)).setProgress(flag("progress", false));
   }
 
+  /** Returns the part of each value that a scan sends; null for whole values. */
+  public ValueWindow window(ByteEncoding encoding, ScanOptions scan) {
+    String bytes = text("valueBytes");
+    String offset = text("valueOffset");
+    if (bytes == null && offset == null) {
+      return null;
+    } else if (bytes == null) {
+      throw bad("valueOffset", "needs valueBytes");
+    } else if (encoding != ByteEncoding.BASE64) {
+      throw bad("valueBytes", "needs the encoding base64, because a part of a value may end within a character");
+    } else if (!scan.isValues()) {
+      throw bad("valueBytes", "contradicts values=false; valueBytes=0 returns only the sizes");
+    }
+    return new ValueWindow(offset == null ? 0 : wholeNumber("valueOffset", offset), wholeNumber("valueBytes", bytes));
+  }
+
   /** Returns whether a scan ends with a line that says whether its limit has cut it. */
   public boolean more() {
     return flag("more", false);

@@ -37,6 +37,7 @@ final class NodeFlags {
       Map.entry("advertisedRaftPort", "--advertised-raft-port"),
       Map.entry("advertisedHttpPort", "--advertised-http-port"),
       Map.entry("httpHosts", "--http-hosts"),
+      Map.entry("httpConsole", "--http-console"),
       Map.entry("dataDir", "--data"),
       Map.entry("base", "--base"),
       Map.entry("transport", "--transport"),
@@ -109,6 +110,11 @@ final class NodeFlags {
     "Further host names that the gateway accepts in requests, such as a proxy's, separated by commas; * accepts all."
   })
   private List<String> httpHosts;
+
+  @Option(names = "--http-console", arity = "1", paramLabel = "true|false", description = {
+    "Whether the gateway serves the console at /console/; true by default."
+  })
+  private Boolean httpConsole;
 
   @Option(names = "--data", paramLabel = "FOLDER", description = {
     "The data folder; borough-data by default."
@@ -207,6 +213,7 @@ final class NodeFlags {
     set(advertisedRaftPort, options::setAdvertisedRaftPort);
     set(advertisedHttpPort, options::setAdvertisedHttpPort);
     set(httpHosts, hosts -> options.setHttpHosts(elements(hosts)));
+    set(httpConsole, options::setHttpConsole);
     set(data, options::setDataDir);
     set(base, addresses -> options.setBase(elements(addresses)));
     set(transport, options::setTransport);

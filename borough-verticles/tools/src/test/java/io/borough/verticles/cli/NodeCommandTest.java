@@ -47,13 +47,14 @@ class NodeCommandTest {
     run("--cluster", "c", "--host", "127.0.0.2", "--port", "5701", "--bus-port", "1", "--raft-port", "2",
         "--http-port", "0", "--http-hosts", "n1,n2:80", "--data", "d", "--base", "a:1,b:2", "--shards", "9",
         "--redundancy", "1", "--zone", "z", "--advertised-host", "n", "--advertised-port", "3",
-        "--advertised-bus-port", "4", "--advertised-raft-port", "5", "--advertised-http-port", "6");
+        "--advertised-bus-port", "4", "--advertised-raft-port", "5", "--advertised-http-port", "6",
+        "--http-console", "false");
 
     assertThat(options.toJson()).isEqualTo(new BoroughOptions().setClusterName("c").setHost("127.0.0.2").setPort(5701)
         .setBusPort(1).setRaftPort(2).setHttpPort(0).setHttpHosts(List.of("n1", "n2:80")).setDataDir("d")
         .setBase(List.of("a:1", "b:2")).setShards(9).setRedundancy(1).setZone("z")
         .setAdvertisedHost("n").setAdvertisedPort(3).setAdvertisedBusPort(4).setAdvertisedRaftPort(5)
-        .setAdvertisedHttpPort(6).toJson());
+        .setAdvertisedHttpPort(6).setHttpConsole(false).toJson());
   }
 
   @Test
