@@ -480,8 +480,8 @@ public interface Borough {
     } catch (RejectedException e) {
       return Future.failedFuture(e);
     }
-    return deployActor(partitions, new ServiceSupplier(() -> actor.get().serving(served), served.methodNames()),
-        options);
+    return deployActor(partitions,
+        new ServiceSupplier(() -> actor.get().serving(served), served.methodNames(), served.description()), options);
   }
 
   /**

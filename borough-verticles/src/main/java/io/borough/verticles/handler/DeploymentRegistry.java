@@ -10,6 +10,8 @@ import io.borough.Turn;
 import io.borough.error.ErrorCode;
 import io.borough.error.Failures;
 import io.borough.impl.async.Ticker;
+import io.borough.impl.client.DescribedActors;
+import io.borough.impl.client.ServiceDescription;
 import io.borough.impl.client.ServiceSupplier;
 import io.borough.impl.topology.NamePattern;
 import io.borough.impl.topology.ShardId;
@@ -21,6 +23,9 @@ import io.borough.verticles.handler.turn.TurnMetrics;
 import io.borough.verticles.handler.turn.TurnRunner;
 import io.borough.verticles.handler.turn.view.SendRules;
 import io.vertx.core.Future;
+import io.vertx.core.Vertx;
+import io.vertx.core.json.JsonArray;
+import io.vertx.core.json.JsonObject;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -207,6 +212,16 @@ public final class DeploymentRegistry {
   /** Returns what the turns of actors with these options must keep to. */
   SendRules rulesOf(ActorOptions options) {
     return new SendRules(options.getMaxOutbox(), options.getMaxTasks(), tasks::has, this::methodsOf);
+  }
+
+  /** Returns the pattern that this node has for a partition, and the name and methods of its typed service. */
+  public Future<JsonObject> describe(Vertx vertx, String partition) {
+    Deployment found = find(partition);
+    JsonObject json = new JsonObject().put("pattern", found == null ? null : found.pattern());
+    ServiceDescription service = found instanceof Actors actors && actors.actor() instanceof DescribedActors described
+        ? described.description() : null;
+    return service != null ? service.get(vertx).map(json::mergeIn)
+        : Future.succeededFuture(json.putNull("service").put("methods", new JsonArray()));
   }
 
   /** Returns the methods of a partition's typed service, or null when this node does not know of one. */

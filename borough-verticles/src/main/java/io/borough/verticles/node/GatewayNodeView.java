@@ -11,6 +11,7 @@ import io.borough.error.ErrorCode;
 import io.borough.impl.async.CallerContext;
 import io.borough.impl.async.Ticker;
 import io.borough.impl.client.ClusterClient;
+import io.borough.impl.client.PartitionSearch;
 import io.borough.impl.client.routing.RoutingTable;
 import io.borough.impl.membership.Membership;
 import io.borough.impl.memory.ByteBudget;
@@ -25,6 +26,7 @@ import io.borough.info.RingInfo;
 import io.borough.options.RequestOptions;
 import io.borough.verticles.bus.BusAddresses;
 import io.borough.verticles.gateway.route.GatewayNode;
+import io.borough.verticles.handler.DeploymentRegistry;
 import io.borough.verticles.metrics.MetricSource;
 import io.borough.verticles.ring.RingVerticle;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -33,6 +35,7 @@ import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
+import io.vertx.core.json.JsonObject;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
@@ -50,6 +53,7 @@ final class GatewayNodeView implements GatewayNode {
   private final Supplier<String> blockedLoop;
   private final MetricSource metrics;
   private final MeterRegistry applicationRegistry;
+  private final DeploymentRegistry deployments;
   private final CatchUpCheck catchUp;
 
   /**
@@ -70,7 +74,8 @@ final class GatewayNodeView implements GatewayNode {
    * @param applicationRegistry may be null
    */
   GatewayNodeView(NodeId nodeId, ClusterClient cluster, Views views, Network network, Supplier<RingVerticle> ring,
-      BooleanSupplier stopping, Supplier<String> blockedLoop, MetricSource metrics, MeterRegistry applicationRegistry) {
+      BooleanSupplier stopping, Supplier<String> blockedLoop, MetricSource metrics, MeterRegistry applicationRegistry,
+      DeploymentRegistry deployments) {
     this.nodeId = nodeId;
     this.cluster = cluster;
     this.views = views;
@@ -80,6 +85,7 @@ final class GatewayNodeView implements GatewayNode {
     this.blockedLoop = blockedLoop;
     this.metrics = metrics;
     this.applicationRegistry = applicationRegistry;
+    this.deployments = deployments;
     this.catchUp =
         new CatchUpCheck(nodeId, network.vertx(), network.messenger(), network.membership(), network.routes());
   }
@@ -92,6 +98,17 @@ final class GatewayNodeView implements GatewayNode {
   @Override
   public Future<List<String>> partitions(String prefix, String after, int limit, long timeoutMs) {
     return cluster.partitions(prefix, after, limit, timeoutMs);
+  }
+
+  @Override
+  public Future<PartitionSearch.Found> searchPartitions(String prefix, String cursor, int limit, long searchMs,
+      long timeoutMs) {
+    return cluster.searchPartitions(prefix, cursor, limit, searchMs, timeoutMs);
+  }
+
+  @Override
+  public Future<JsonObject> service(String partition) {
+    return deployments.describe(network.vertx(), partition);
   }
 
   @Override

@@ -265,7 +265,7 @@ public final class NodeBootstrap implements NodeLifecycle.Run {
         data.network().ports().busPort() > 0);
     return new GatewayNodeView(data.home().nodeId(), client.cluster(), client.views(), network, this::ringOrNull,
         () -> retiring.get() || closeHook != null && closeHook.isClosing(), data.parts()::blockedLoop, gauges,
-        ApplicationRegistry.of(given));
+        ApplicationRegistry.of(given), application.registry());
   }
 
   @Override

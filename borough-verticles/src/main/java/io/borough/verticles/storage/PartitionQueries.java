@@ -12,6 +12,7 @@ import io.borough.verticles.storage.rocks.RangeIterator;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.RocksIterator;
@@ -25,7 +26,8 @@ final class PartitionQueries {
 
   /** Returns the next names; with a rare prefix perhaps none, although there are more. */
   static PartitionsPage list(RocksStore store, PartitionsRequest request, Ticker ticker) {
-    return list(store, request, ticker.nanos() + MAX_NANOS, ticker);
+    long wanted = TimeUnit.MILLISECONDS.toNanos(request.searchMs());
+    return list(store, request, ticker.nanos() + (wanted > 0 ? Math.min(wanted, MAX_NANOS) : MAX_NANOS), ticker);
   }
 
   /** Returns the next names, at least one that was examined, and as many as can be found by a time. */

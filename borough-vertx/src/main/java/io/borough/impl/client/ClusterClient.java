@@ -92,6 +92,20 @@ public final class ClusterClient {
     return PartitionNames.list(state, prefix, after, limit, timeoutMs);
   }
 
+  /**
+   * Returns the next names of partitions that are found within about {@code searchMs}.
+   *
+   * @param cursor that of the search before, or null
+   * @throws io.borough.error.RejectedException {@code INVALID_ARGUMENT} when the cursor is malformed
+   */
+  public Future<PartitionSearch.Found> searchPartitions(String prefix, String cursor, int limit, long searchMs,
+      long timeoutMs) {
+    Deadline deadline = Deadline.after(state.ticker(), timeoutMs);
+    return new PartitionSearch(
+        (from, most, pageMs) -> PartitionNames.page(state, prefix, from, most, pageMs, deadline.remainingMs()),
+        PartitionSearch.positionOf(cursor), limit, Deadline.after(state.ticker(), searchMs)).run();
+  }
+
   /** Returns the next outboxes within the default time. */
   public Future<List<OutboxSummary>> outboxes(String prefix, boolean all, String after, int limit) {
     return outboxes(prefix, all, after, limit, defaultTimeoutMs);

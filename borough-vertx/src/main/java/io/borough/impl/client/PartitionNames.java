@@ -59,7 +59,7 @@ final class PartitionNames extends PullStream<String, ReadStream<String>> {
   record Page(List<String> names, Position next) {}
 
   PartitionNames(ClientState node, String prefix, long timeoutMs) {
-    this(CallerContext.of(node.parts().vertx()), from -> page(node, prefix, from, PAGE_NAMES, timeoutMs));
+    this(CallerContext.of(node.parts().vertx()), from -> page(node, prefix, from, PAGE_NAMES, 0, timeoutMs));
   }
 
   PartitionNames(Context context, Function<Position, Future<Page>> pages) {
@@ -70,8 +70,10 @@ final class PartitionNames extends PullStream<String, ReadStream<String>> {
   /**
    * Reads a page from one shard. It may have no names although there are more, because a shard examines a bounded
    * number of names for each page.
+   *
+   * @param searchMs for how long the shard searches at most; 0 for its own limit
    */
-  static Future<Page> page(ClientState node, String prefix, Position from, int limit, long timeoutMs) {
+  static Future<Page> page(ClientState node, String prefix, Position from, int limit, long searchMs, long timeoutMs) {
     RequestRouter router;
     try {
       router = node.parts().router();
@@ -81,7 +83,7 @@ final class PartitionNames extends PullStream<String, ReadStream<String>> {
     return router.<PartitionsPage>callAt(from.point(), (shard, busId) -> {
       // An earlier version does not know the message.
       Feature.PARTITION_LISTS.require(node.parts().routes().featureLevel());
-      return new PartitionsRequest(shard, from.point(), from.after(), prefix, limit);
+      return new PartitionsRequest(shard, from.point(), from.after(), prefix, limit, searchMs);
     }, RetryPolicy.READ, timeoutMs).map(answer -> {
       PartitionsPage page = answer.reply();
       return new Page(page.names(), next(node, page.shard(), page.last(), page.end()));
@@ -90,7 +92,9 @@ final class PartitionNames extends PullStream<String, ReadStream<String>> {
 
   /** Returns where the page behind a {@link PartitionsPage} begins, or null when it was the last. */
   static Position next(ClientState node, ShardId shard, String last, Long end) {
-    return last != null ? Position.after(last) : behind(end != null ? end : endOf(shard, node.parts().routes().ring()));
+    // A name beyond the shard's end is left over from a split, and the next shard may have names before it.
+    boolean inShard = last != null && (end == null || Long.compareUnsigned(PartitionHash.of(last), end) <= 0);
+    return inShard ? Position.after(last) : behind(end != null ? end : endOf(shard, node.parts().routes().ring()));
   }
 
   /**
@@ -105,7 +109,7 @@ final class PartitionNames extends PullStream<String, ReadStream<String>> {
 
   private static Future<List<String>> list(ClientState node, String prefix, Position from, int limit,
       List<String> found, Deadline deadline) {
-    return page(node, prefix, from, limit - found.size(), deadline.remainingMs()).compose(page -> {
+    return page(node, prefix, from, limit - found.size(), 0, deadline.remainingMs()).compose(page -> {
       found.addAll(page.names());
       return page.next() == null || found.size() >= limit ? Future.succeededFuture(found)
           : list(node, prefix, page.next(), limit, found, deadline);

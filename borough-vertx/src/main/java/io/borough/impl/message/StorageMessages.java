@@ -2,6 +2,7 @@ package io.borough.impl.message;
 
 import io.borough.impl.topology.PartitionHash;
 import io.borough.impl.topology.ShardId;
+import io.borough.impl.wire.RecordCodec.Added;
 import io.borough.impl.wire.RecordCodec.Nullable;
 import io.borough.impl.wire.RecordMessage;
 import io.borough.impl.wire.WireFormatException;
@@ -352,9 +353,14 @@ public sealed interface StorageMessages extends RecordMessage {
    * @param after a name of this hash behind which to begin; null for the first one
    * @param prefix the beginning of the names that are wanted
    * @param limit how many names at most
+   * @param searchMs for how long the shard searches at most; 0 for its own limit, which an earlier build always uses
    */
-  record PartitionsRequest(ShardId shard, long point, @Nullable String after, String prefix, int limit)
-      implements StorageMessages {}
+  record PartitionsRequest(ShardId shard, long point, @Nullable String after, String prefix, int limit,
+      @Added long searchMs) implements StorageMessages {
+    public PartitionsRequest(ShardId shard, long point, String after, String prefix, int limit) {
+      this(shard, point, after, prefix, limit, 0);
+    }
+  }
 
   /**
    * Names of partitions.

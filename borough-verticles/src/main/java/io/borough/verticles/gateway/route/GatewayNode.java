@@ -9,6 +9,7 @@ import io.borough.Partition;
 import io.borough.Payload;
 import io.borough.error.ErrorCode;
 import io.borough.impl.async.Ticker;
+import io.borough.impl.client.PartitionSearch;
 import io.borough.impl.memory.ByteBudget;
 import io.borough.impl.topology.FeatureLevel;
 import io.borough.impl.view.Views;
@@ -18,6 +19,7 @@ import io.borough.verticles.metrics.MetricSource;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
+import io.vertx.core.json.JsonObject;
 import java.util.List;
 
 /**
@@ -49,6 +51,27 @@ public interface GatewayNode {
    * @return the next names, fewer than the limit only when there are no more
    */
   Future<List<String>> partitions(String prefix, String after, int limit, long timeoutMs);
+
+  /**
+   * Lists the partitions that are found within about {@code searchMs}, in the order of {@link #partitions}.
+   *
+   * @param cursor that of the search before, or null
+   * @throws io.borough.error.RejectedException {@code INVALID_ARGUMENT} when the cursor is malformed; {@code
+   *     UNSUPPORTED} by default
+   */
+  default Future<PartitionSearch.Found> searchPartitions(String prefix, String cursor, int limit, long searchMs,
+      long timeoutMs) {
+    throw ErrorCode.UNSUPPORTED.failure("this node does not search partitions");
+  }
+
+  /**
+   * Describes what this node has deployed for a partition.
+   *
+   * @return the fields {@code pattern}, {@code service} and {@code methods}; {@code UNSUPPORTED} by default
+   */
+  default Future<JsonObject> service(String partition) {
+    return Future.failedFuture(ErrorCode.UNSUPPORTED.failure("this node does not describe services"));
+  }
 
   /**
    * Opens the feed of all partitions with a prefix, like {@link io.borough.Borough#changes} does.

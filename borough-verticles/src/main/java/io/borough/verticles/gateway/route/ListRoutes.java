@@ -10,9 +10,12 @@ import io.vertx.core.json.JsonObject;
 import java.util.List;
 import java.util.function.Function;
 
-/** Lists the partitions, and the timers of one. */
+/** Lists the partitions, and the timers and the service's methods of one. */
 public final class ListRoutes {
   static final int MAX_LIMIT = 1_000;
+
+  private static final String CURSOR = "Borough-Cursor";
+  private static final String SEARCHED = "Borough-Searched";
 
   private final GatewayNode node;
 
@@ -25,12 +28,42 @@ public final class ListRoutes {
   }
 
   void partitions(HttpExchange exchange, PartitionRoutes.Target target) {
+    long searchMs = target.parameters().searchMs();
+    if (searchMs > 0) {
+      search(exchange, target, searchMs);
+      return;
+    }
     String after = target.parameters().text("after");
     int limit = target.parameters().limit(MAX_LIMIT);
     target.parameters().end();
     // A full page counts as cut: the search for one more name with the prefix could take as long as all pages.
     answer(exchange, node.partitions(target.partition(), after, limit, exchange.remainingMs())
         .map(names -> new Listing<>(names, names.size() == limit)), JsonArray::new);
+  }
+
+  private void search(HttpExchange exchange, PartitionRoutes.Target target, long searchMs) {
+    String cursor = target.parameters().searchCursor();
+    int limit = target.parameters().limit(MAX_LIMIT);
+    target.parameters().end();
+    node.searchPartitions(target.partition(), cursor, limit, searchMs, exchange.remainingMs()).onSuccess(found -> {
+      if (exchange.isOpen()) {
+        exchange.response().putHeader(HttpResponses.MORE, Boolean.toString(found.cursor() != null))
+            .putHeader(SEARCHED, Double.toString(found.searched()));
+        if (found.cursor() != null) {
+          exchange.response().putHeader(CURSOR, found.cursor());
+        }
+        HttpResponses.json(exchange.request(), 200, new JsonArray(found.names()).toBuffer());
+      }
+    }).onFailure(exchange::fail);
+  }
+
+  void service(HttpExchange exchange, PartitionRoutes.Target target) {
+    target.parameters().end();
+    node.service(target.partition()).onSuccess(json -> {
+      if (exchange.isOpen()) {
+        HttpResponses.json(exchange.request(), 200, json.toBuffer());
+      }
+    }).onFailure(exchange::fail);
   }
 
   void timers(HttpExchange exchange, PartitionRoutes.Target target) {

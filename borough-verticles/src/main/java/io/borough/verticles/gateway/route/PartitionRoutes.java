@@ -31,6 +31,7 @@ public final class PartitionRoutes {
   private final Route<Target> info;
   private final Route<Target> requests;
   private final Route<Target> timers;
+  private final Route<Target> service;
   private final Route<Target> blob;
   private final Route<Target> outboxes;
   private final Route<Target> outbox;
@@ -72,6 +73,7 @@ public final class PartitionRoutes {
         .onGet(Permission.VIEW, Heeds.reading(), entries::info)
         .on(HttpMethod.DELETE, Permission.WRITE, Heeds.writing(), entries::drop);
     timers = route("/partitions/{p}/timers").onGet(Permission.READ, Heeds.reading(), lists::timers);
+    service = route("/partitions/{p}/service").onGet(Permission.CALL, Heeds.reading(), lists::service);
     requests = route("/partitions/{p}/requests").on(HttpMethod.POST, Permission.CALL,
         Heeds.writing(Part.BODY, Part.REQUEST_ID, Part.HANDLER_HEADERS), handlers::request);
     outboxes = route("/outboxes").onGet(Permission.INSPECT, Heeds.reading(), messages::outboxes);
@@ -153,7 +155,8 @@ public final class PartitionRoutes {
     Route<Target> kind = path.is(KIND, "entries") ? range : path.is(KIND, "batch") ? batch
         : path.is(KIND, "reads") ? reads : path.is(KIND, "requests") ? requests
         : path.is(KIND, "timers") ? timers : path.is(KIND, "export") ? exports
-        : path.is(KIND, "import") ? imports : path.is(KIND, "changes") ? changes : null;
+        : path.is(KIND, "import") ? imports : path.is(KIND, "changes") ? changes
+        : path.is(KIND, "service") ? service : null;
     if (kind != null && path.size() == KIND + 1) {
       return kind;
     }

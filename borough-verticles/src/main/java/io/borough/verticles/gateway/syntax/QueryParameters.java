@@ -6,6 +6,7 @@ import io.borough.KeyRange;
 import io.borough.ScanOptions;
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
+import io.borough.impl.client.PartitionSearch;
 import io.borough.options.Consistency;
 import io.borough.options.RequestOptions;
 import io.vertx.core.buffer.Buffer;
@@ -179,6 +180,26 @@ public final class QueryParameters {
       throw bad("limit", limit + " is not within 1 to " + most);
     }
     return (int) limit;
+  }
+
+  /** Returns for how long a list of partitions is searched; 0 for as long as it takes. */
+  public long searchMs() {
+    String text = text("searchMs");
+    long searchMs = text == null ? 0 : wholeNumber("searchMs", text);
+    if (text != null && (searchMs < 1 || searchMs >= timeoutMs())) {
+      throw bad("searchMs", searchMs + " is not within 1 to " + (timeoutMs() - 1) + ", below timeoutMs");
+    }
+    return searchMs;
+  }
+
+  /** Returns the cursor at which a search of partitions continues, by {@code cursor} or {@code after}; or null. */
+  public String searchCursor() {
+    String cursor = text("cursor");
+    String after = text("after");
+    if (cursor != null && after != null) {
+      throw bad("cursor", "contradicts after");
+    }
+    return after == null || after.isEmpty() ? cursor : PartitionSearch.cursorAfter(after);
   }
 
   /** Refuses parameters that were not read. */

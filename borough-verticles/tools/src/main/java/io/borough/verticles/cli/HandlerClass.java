@@ -3,6 +3,8 @@ package io.borough.verticles.cli;
 import io.borough.PartitionActor;
 import io.borough.ServiceActor;
 import io.borough.error.RejectedException;
+import io.borough.impl.client.DescribedActors;
+import io.borough.impl.client.ServiceDescription;
 import io.vertx.core.DeploymentOptions;
 import io.vertx.core.ThreadingModel;
 import java.io.File;
@@ -23,13 +25,20 @@ import java.util.function.Supplier;
  *
  * @param <T> what the class extends
  */
-final class HandlerClass<T> implements Supplier<T> {
+final class HandlerClass<T> implements Supplier<T>, DescribedActors {
   private final Constructor<? extends T> constructor;
   private final ThreadingModel threads;
+  private final ServiceDescription description; // null unless the class is a service's actor
 
-  private HandlerClass(Constructor<? extends T> constructor, ThreadingModel threads) {
+  private HandlerClass(Constructor<? extends T> constructor, ThreadingModel threads, ServiceDescription description) {
     this.constructor = constructor;
     this.threads = threads;
+    this.description = description;
+  }
+
+  @Override
+  public ServiceDescription description() {
+    return description;
   }
 
   /**
@@ -74,7 +83,7 @@ final class HandlerClass<T> implements Supplier<T> {
       if (!Modifier.isPublic(type.getModifiers()) || Modifier.isAbstract(type.getModifiers())) {
         throw refused(flag, "must be public and not abstract");
       }
-      return new HandlerClass<>(type.asSubclass(parent).getConstructor(), ThreadingModel.EVENT_LOOP);
+      return new HandlerClass<>(type.asSubclass(parent).getConstructor(), ThreadingModel.EVENT_LOOP, null);
     } catch (ClassNotFoundException e) {
       throw refused(flag, "is not found; --classpath is \"" + classPath + "\"");
     } catch (NoSuchMethodException e) {
@@ -94,8 +103,9 @@ final class HandlerClass<T> implements Supplier<T> {
     Class<? extends PartitionActor> type = actor.constructor.getDeclaringClass();
     if (ServiceActor.class.isAssignableFrom(type)) {
       try {
+        Class<? extends ServiceActor> service = type.asSubclass(ServiceActor.class);
         return new HandlerClass<>(
-            actor.constructor, ServiceActor.threadingModelOf(type.asSubclass(ServiceActor.class)));
+            actor.constructor, ServiceActor.threadingModelOf(service), ServiceDescription.ofActor(service));
       } catch (RejectedException e) {
         throw refused(flag, e.getMessage());
       }
