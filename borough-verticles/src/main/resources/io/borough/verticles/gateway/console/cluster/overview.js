@@ -1,0 +1,76 @@
+// The first page: what needs an operator, the ring, the nodes and the charts.
+import { cluster, isDown } from '../gateway/cluster.js';
+import { visible } from '../text/bytes.js';
+import { count, duration, size } from '../text/format.js';
+import { address } from '../ui/address.js';
+import { badge, card, facts, h, heading, link, name } from '../ui/dom.js';
+import { live, loading } from '../ui/states.js';
+import { table } from '../ui/table.js';
+import { lastBackup } from './backups.js';
+import { charts } from './charts.js';
+import { briefNodes } from './nodes.js';
+import { ringPicture } from './ring.js';
+
+/** The part of a partition's page that shows each kind of problem. */
+const PARTITION_TABS = {
+  STUCK_TIMER: 'timers', STUCK_TASK: 'tasks', STUCK_MESSAGE: 'messages', DEAD_LETTER: 'messages',
+};
+/** The page that shows each kind of problem that names no partition. */
+const PAGES = {
+  NO_MAJORITY: 'shards', NO_LEADER: 'shards', REPLICA: 'shards', NODE_DOWN: 'nodes', DISK: 'nodes', CERTIFICATE: 'nodes',
+  STUCK_MESSAGE: 'outboxes', DEAD_LETTER: 'outboxes', STUCK_VIEW: 'views', BACKUP: 'backups', RESTING: 'backups',
+};
+
+export function overviewPage(page) {
+  return [
+    heading('Cluster'),
+    live(page, attention),
+    h('div', { class: 'overview' },
+      card('Ring', live(page, ringPicture)),
+      h('div', {}, card(null, live(page, summary)), card('Nodes', live(page, briefNodes)))),
+    charts(page),
+    live(page, openTurns),
+  ];
+}
+
+function attention() {
+  if (!cluster.status) {
+    return loading('Asking the nodes…');
+  }
+  const items = cluster.status.attention;
+  if (items.length === 0) {
+    return h('p', { id: 'attention', class: 'notice good' }, 'Nothing needs an operator.');
+  }
+  return h('section', { id: 'attention', class: 'card' }, h('h2', {}, 'Needs attention'), h('ul', {}, items.map(item =>
+    h('li', {}, badge(item.severity, item.severity), h('span', {}, visible(item.message), ' ', linkOf(item))))));
+}
+
+function linkOf({ kind, partition }) {
+  if (partition) {
+    return link(address(['partitions', partition, PARTITION_TABS[kind] ?? 'entries']), 'Open ', name(partition));
+  }
+  return PAGES[kind] && link(address([PAGES[kind]]), `See the ${PAGES[kind]}`);
+}
+
+function summary() {
+  const { ring, status } = cluster;
+  const members = ring.nodes.filter(node => node.state !== 'LEFT');
+  const led = ring.shards.filter(shard => shard.leader && !isDown(shard.leader));
+  return facts([
+    ['Name', name(ring.clusterName)],
+    ['Nodes up', `${members.filter(node => !isDown(node.nodeId)).length} of ${members.length}`],
+    ['Shards led', link(address(['shards']), `${led.length} of ${ring.shards.length}`)],
+    ['Data', status && size(status.shards.reduce((sum, shard) => sum + Math.max(0, shard.bytes), 0))],
+    ['Last backup', status && link(address(['backups']), lastBackup(status.backup))],
+  ]);
+}
+
+function openTurns() {
+  const turns = cluster.status?.openTurns ?? [];
+  return turns.length > 0 && card('Turns that are open for a second or more', table('Open turns', [
+    ['Partition', turn => link(address(['partitions', turn.partition]), name(turn.partition))],
+    ['Node', turn => name(turn.node)],
+    ['Open for', turn => duration(turn.ageMs)],
+    ['Behind it', turn => count(turn.waiting, 'request')],
+  ], turns, turn => turn.partition));
+}

@@ -1,0 +1,71 @@
+// Turns the counters of the nodes into rates and percentiles of the whole cluster.
+
+const COUNTERS = ['turns', 'failedTurns', 'writes', 'reads', 'httpRequests', 'httpErrors'];
+const HISTOGRAMS = ['turnLatency', 'httpLatency'];
+const KEPT_SECONDS = 300;
+/** An extra status, sent for a change of the cluster, is too close to the last one for a steady rate. */
+const SHORTEST_SECONDS = 1;
+/** After a longer pause the line has a gap. */
+const LONGEST_SECONDS = 10;
+
+export class Rates {
+  /** Oldest first. Each has its `time` in seconds, each counter's rate, and `turnLatency50` and the like. */
+  samples = [];
+  #previous = new Map();
+  #time = null;
+
+  add(status) {
+    const time = Date.parse(status.time) / 1000;
+    const elapsed = time - this.#time;
+    if (elapsed >= 0 && elapsed < SHORTEST_SECONDS) {
+      return;
+    }
+    const nodes = status.nodes.filter(node => !node.error);
+    const pairs = nodes.map(node => [this.#previous.get(node.nodeId), node])
+      .filter(([earlier, later]) => earlier && later.uptimeMs > earlier.uptimeMs); // a restart resets the counters
+    this.samples = this.samples.filter(sample => sample.time > time - KEPT_SECONDS && sample.time < time);
+    this.samples.push(elapsed > LONGEST_SECONDS || pairs.length === 0 ? { time } : sampleOf(time, pairs));
+    this.#previous = new Map(nodes.map(node => [node.nodeId, node]));
+    this.#time = time;
+  }
+}
+
+function sampleOf(time, pairs) {
+  const sample = { time };
+  for (const name of COUNTERS) {
+    sample[name] = pairs.reduce((sum, [earlier, later]) =>
+      sum + Math.max(0, later[name] - earlier[name]) * 1000 / (later.uptimeMs - earlier.uptimeMs), 0);
+  }
+  for (const name of HISTOGRAMS) {
+    const buckets = bucketsOf(pairs.map(([earlier, later]) => [earlier[name], later[name]]));
+    sample[`${name}50`] = percentile(buckets, 0.5);
+    sample[`${name}99`] = percentile(buckets, 0.99);
+  }
+  return sample;
+}
+
+/** Returns what the nodes' histograms have gained, as buckets in the order of their upper bounds. */
+function bucketsOf(pairs) {
+  const buckets = new Map();
+  for (const [earlier, later] of pairs) {
+    later.counts.forEach((count, i) => {
+      const bound = later.boundsMs[i] ?? Infinity;
+      buckets.set(bound, (buckets.get(bound) ?? 0) + Math.max(0, count - (earlier.counts[i] ?? 0)));
+    });
+  }
+  return [...buckets].sort(([a], [b]) => a - b);
+}
+
+/** Interpolates within the bucket that has the percentile. Returns null when nothing was measured. */
+function percentile(buckets, fraction) {
+  let rank = fraction * buckets.reduce((sum, [, count]) => sum + count, 0);
+  let lower = 0;
+  for (const [bound, count] of buckets) {
+    if (count > 0 && rank <= count) {
+      return bound === Infinity ? lower : lower + (bound - lower) * rank / count;
+    }
+    rank -= count;
+    lower = bound;
+  }
+  return null;
+}

@@ -1,0 +1,96 @@
+// The form that calls a method of the partition's service, or sends its handler a request.
+import { beginning, invalid, json, request } from '../gateway/api.js';
+import { jsonProblem, toHex, visible } from '../text/bytes.js';
+import { duration } from '../text/format.js';
+import { changing } from '../ui/actions.js';
+import { card, facts, field, fill, form, h, hint, name, textInput } from '../ui/dom.js';
+import { empty, failed, failedChange, loaded } from '../ui/states.js';
+import { WINDOW_BYTES, formatOf, valueBlock } from './value.js';
+
+export function callPart(page) {
+  return card(null, loaded(page, async () =>
+    callForm(page, await json(['partitions', page.partition, 'service'], { signal: page.signal }))));
+}
+
+function callForm(page, { service, pattern, methods }) {
+  const isTyped = methods.length > 0;
+  const method = isTyped ? h('select', { id: 'method' }, methods.map(each => h('option', { value: each.name }, each.name)))
+    : textInput({ id: 'method' });
+  const signature = h('p', { class: 'hint' });
+  const body = textInput({ id: 'arguments', rows: 6 }, 'textarea');
+  const read = h('input', { id: 'read', type: 'checkbox' });
+  const outcome = h('div', { id: 'outcome' });
+  if (isTyped) {
+    method.onchange = () => {
+      const chosen = methods[method.selectedIndex];
+      fill(signature, name(signatureOf(chosen)));
+      body.value = chosen.example === undefined ? '' : JSON.stringify(chosen.example, null, 2);
+      read.checked = chosen.read;
+    };
+    method.onchange();
+  }
+  let unsettled = null; // a call whose outcome is not known, with the key under which it takes effect once
+  const send = changing(outcome, async () => {
+    const call = JSON.stringify([method.value, body.value, read.checked]);
+    const key = isTyped && !read.checked && (unsettled?.call === call ? unsettled.key : newKey());
+    unsettled = key ? { call, key } : null;
+    const reply = await sent(page, method.value, body.value, read.checked, key);
+    unsettled = null;
+    return reply;
+  }, failure => {
+    if (!failure.mayPass) {
+      unsettled = null;
+    }
+    return unsettled && failure.isUncertain
+      ? failed(failure, null, 'The call may have taken effect. Send it again unchanged: it takes effect only once.')
+      : failedChange(failure);
+  });
+  return form({}, send,
+    isTyped ? hint('The service ', name(service), ' answers for ', name(pattern), '.')
+      : hint('This node knows no typed service for the partition. The request goes to its handler as you enter it.'),
+    field(isTyped ? 'Method' : 'Method, if the handler has methods', method),
+    signature,
+    field('Arguments as JSON', body, 'One object as it is; several arguments, or one that is no object, in an array.'),
+    h('label', { class: 'check' }, read, 'Only read, without a turn'),
+    h('div', { class: 'actions' }, h('button', { id: 'send', class: 'solid' }, 'Send')),
+    outcome);
+}
+
+function signatureOf(method) {
+  const parameters = method.parameters.map(each => [each.type, each.name].filter(Boolean).join(' '));
+  return `${method.returns} ${method.name}(${parameters.join(', ')})`;
+}
+
+function newKey() {
+  return toHex(crypto.getRandomValues(new Uint8Array(16))).replaceAll(' ', '');
+}
+
+/** Sends a call, and returns its reply to show. */
+async function sent({ partition, signal }, method, body, isRead, key) {
+  const hasBody = body.trim() !== '';
+  if (hasBody && jsonProblem(body)) {
+    throw invalid(`the arguments are not JSON: ${jsonProblem(body)}`);
+  } else if (!/^[ -~]*$/.test(method)) {
+    throw invalid('the name of a method travels in a header, and so must be ASCII');
+  }
+  const headers = {
+    ...(method && { 'Borough-Method': method }),
+    ...(hasBody && { 'Content-Type': 'application/json' }),
+    ...(isRead && { 'Borough-Read': 'true' }),
+    ...(key && { 'Idempotency-Key': key }),
+  };
+  const start = performance.now();
+  const response = await request('POST', ['partitions', partition, 'requests'],
+    { headers, body: hasBody ? body : null, signal });
+  const { bytes, cut } = await beginning(response, WINDOW_BYTES);
+  const revision = response.headers.get('Borough-Revision');
+  return h('div', { role: 'status' }, h('h2', {}, 'Reply'),
+    facts([
+      ['Took', duration(performance.now() - start)],
+      ['Revision', revision && visible(revision)],
+      ['Replayed', response.headers.get('Borough-Replayed') === 'true' && 'yes, this is the stored reply'],
+    ]),
+    bytes.length === 0 ? empty('The call has succeeded, and its reply has no body.')
+      : valueBlock(bytes, formatOf(bytes, !cut), 0, 'Reply'),
+    cut && hint('These are its first 4 KiB.'));
+}

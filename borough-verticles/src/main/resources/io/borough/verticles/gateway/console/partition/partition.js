@@ -1,0 +1,62 @@
+// The page of one partition: where it lives, its parts, and the action that drops it.
+import { shardName } from '../cluster/replicas.js';
+import { json, request } from '../gateway/api.js';
+import { visible } from '../text/bytes.js';
+import { actionButton, announce, confirmByName } from '../ui/actions.js';
+import { address, go } from '../ui/address.js';
+import { fill, h, heading, link, name, tabs } from '../ui/dom.js';
+import { empty, refusal } from '../ui/states.js';
+import { callPart } from './call.js';
+import { entriesPart } from './entries.js';
+import { feedPart } from './feed.js';
+import { messagesPart } from './messages.js';
+import { tasksPart, timersPart } from './schedule.js';
+
+/** Each part's label, the permission that it needs, and its content. */
+const PARTS = new Map([
+  ['entries', ['Entries', 'read', entriesPart]],
+  ['timers', ['Timers', 'read', timersPart]],
+  ['messages', ['Messages', 'inspect', messagesPart]],
+  ['tasks', ['Tasks', 'read', tasksPart]],
+  ['feed', ['Live feed', 'read', feedPart]],
+  ['call', ['Call', 'call', callPart]],
+]);
+
+export function partitionPage(visited) {
+  const [, partition, shown = 'entries'] = visited.path;
+  const page = { ...visited, path: ['partitions', partition, shown], partition };
+  const [, permission, content] = PARTS.get(shown) ?? [];
+  return [
+    h('div', { class: 'title' },
+      h('div', {}, heading(name(partition)), placement(page)),
+      actionButton('Drop partition', 'write', () => drop(page), { id: 'drop', class: 'danger' })),
+    tabs('Parts of the partition', [...PARTS].map(([part, [label]]) =>
+      [label, address(['partitions', partition, part]), part === shown])),
+    h('div', {}, content ? refusal(permission) || content(page) : empty('A partition has no such part. Choose one above.')),
+  ];
+}
+
+function placement({ partition, signal }) {
+  const line = h('p', { id: 'placement', class: 'hint' }, 'Looking for its shard…');
+  json(['partitions', partition], { signal }).then(
+    info => fill(line, link(address(['shards']), shardName(info.shard)),
+      info.leader ? [', led by ', name(info.leader)] : ', without a leader'),
+    failure => fill(line, `Its shard is not known: ${visible(failure.code)}.`));
+  return line;
+}
+
+function drop(page) {
+  confirmByName(page, {
+    title: 'Drop this partition?',
+    effect: 'All its entries, timers and tasks are removed for good. Messages that it has sent are still delivered.',
+    target: visible(page.partition),
+    verb: 'Drop partition',
+    change: async () => {
+      await request('DELETE', ['partitions', page.partition]);
+      announce('Partition ', name(page.partition), ' was dropped.');
+      if (!page.signal.aborted) {
+        go(address(['partitions']));
+      }
+    },
+  });
+}

@@ -1,0 +1,43 @@
+// Shows bytes as text, JSON or hex.
+import { hexDump, indented, isPlainText, jsonProblem, readable, toHex, visible, visibleLines } from '../text/bytes.js';
+import { address } from '../ui/address.js';
+import { h, tabs } from '../ui/dom.js';
+
+/** The most bytes that a page shows of a value. */
+export const WINDOW_BYTES = 4_096;
+export const FORMATS = new Map([['text', 'Text'], ['json', 'JSON'], ['hex', 'Hex']]);
+
+/** Returns the format that suits bytes. Those that were cut may end, or begin, within a character or a token. */
+export function formatOf(bytes, isWhole) {
+  const text = readable(bytes);
+  if (isWhole ? /^\s*[{[]/.test(text) && !jsonProblem(text) : /^\s*(\{\s*"|\[\s*["{[\d])/.test(text)) {
+    return 'json';
+  }
+  const isText = isWhole ? isPlainText(bytes.filter(byte => byte !== 13))
+    : bytes.every(byte => byte >= 32 || [9, 10, 13].includes(byte)) && text.split('\\x').length <= 7;
+  return isText ? 'text' : 'hex';
+}
+
+/** Returns the links that choose a format for the page. */
+export function formatChoices(page, current, withAutomatic) {
+  const formats = [...(withAutomatic ? [[undefined, 'Automatic']] : []), ...FORMATS];
+  return tabs('Format of values', formats.map(([format, label]) =>
+    [label, address(page.path, { ...page.query, as: format }), format === current]), 'choices');
+}
+
+/** Returns bytes as a block, which the keyboard can scroll. */
+export function valueBlock(bytes, format, offset = 0, label = 'Value') {
+  const text = format === 'hex' ? hexDump(bytes, offset)
+    : visibleLines(format === 'json' ? indented(readable(bytes)) : readable(bytes));
+  return h('pre', { class: `value ${format}`, tabindex: 0, role: 'group', 'aria-label': label }, text);
+}
+
+/** Returns the beginning of a value for a table. */
+export function preview({ value, size }, chosen) {
+  const isWhole = value.length === size;
+  const format = chosen ?? formatOf(value, isWhole);
+  const text = format === 'hex' ? toHex(value)
+    : chosen === 'json' && formatOf(value, isWhole) === 'json' ? visibleLines(indented(readable(value)))
+      : visible(readable(value));
+  return size === 0 ? h('small', {}, 'empty') : h('bdi', { class: 'name' }, text, !isWhole && '…');
+}

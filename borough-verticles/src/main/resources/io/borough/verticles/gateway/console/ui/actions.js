@@ -1,0 +1,78 @@
+// Buttons that change something, and the question that a destructive one asks first.
+import { lack } from '../gateway/access.js';
+import { field, fill, form, h, name, textInput } from './dom.js';
+import { failedChange } from './states.js';
+
+const ANNOUNCED_MS = 6_000;
+
+/** Where the result of an action is shown for a moment, and read by a screen reader. */
+export const announcements = h('div', { class: 'announcements', role: 'status' });
+
+export function announce(...children) {
+  const message = h('p', {}, children);
+  fill(announcements, message);
+  setTimeout(() => message.remove(), ANNOUNCED_MS);
+}
+
+/**
+ * Returns a button for an action. Without the permission it stays in reach of the keyboard, and says what is missing.
+ *
+ * @param attributes `aria-label` names the target, where a table has such a button in each row
+ */
+export function actionButton(label, permission, action, attributes = {}) {
+  const reason = lack(permission);
+  return h('button', {
+    type: 'button',
+    'aria-disabled': reason && 'true',
+    title: reason,
+    onclick: reason ? () => announce(reason) : action,
+    ...attributes,
+  }, label);
+}
+
+/** Returns a function that runs a change, one at a time, and shows its failure in `box`. */
+export function changing(box, change, describe = failedChange) {
+  let running = false;
+  return async () => {
+    if (running) {
+      return;
+    }
+    running = true;
+    fill(box, h('p', { class: 'hint', role: 'status' }, 'Sending…'));
+    try {
+      fill(box, await change());
+    } catch (failure) {
+      fill(box, describe(failure));
+      box.scrollIntoView({ block: 'nearest' });
+    } finally {
+      running = false;
+    }
+  };
+}
+
+/**
+ * Opens a dialog that runs a destructive change when the user has typed its target's name.
+ *
+ * @param effect what the change does, in words
+ * @param target the name as it is shown, so that it can be typed
+ */
+export function confirmByName(page, { title, effect, target, verb, change, describe }) {
+  const outcome = h('div');
+  const submit = h('button', { class: 'danger solid', disabled: true }, verb);
+  const input = textInput({ id: 'confirmation', oninput: () => { submit.disabled = input.value !== target; } });
+  const run = changing(outcome, async () => {
+    await change();
+    dialog.close();
+  }, describe);
+  const dialog = h('dialog', { 'aria-labelledby': 'question', 'aria-describedby': 'effect' },
+    form({}, () => input.value === target && run(),
+      h('h2', { id: 'question' }, title),
+      h('p', { id: 'effect' }, effect),
+      field(['Type ', name(target), ' to confirm'], input),
+      outcome,
+      h('div', { class: 'actions' }, submit, h('button', { type: 'button', onclick: () => dialog.close() }, 'Cancel'))));
+  dialog.onclose = () => dialog.remove();
+  page.signal.addEventListener('abort', () => dialog.close());
+  document.body.append(dialog);
+  dialog.showModal();
+}
