@@ -17,14 +17,16 @@
     <module.name>io.borough.examples</module.name>
     <maven.deploy.skip>true</maven.deploy.skip>
     <maven.javadoc.skip>true</maven.javadoc.skip>
-    <demo.flags>${borough.jvmFlags} ${borough.jvmFlags.thisJava} ${demo.logging} ${demo.home} ${demo.secure}</demo.flags>
+    <demo.flags>${borough.jvmFlags} ${borough.jvmFlags.thisJava} ${demo.logging} ${demo.home} ${demo.modes}</demo.flags>
     <!-- The example says itself what goes wrong; its libraries warn of every connection to the node that it kills. -->
     <demo.logging>-Dorg.slf4j.simpleLogger.defaultLogLevel=off</demo.logging>
     <demo.main>io.borough.examples.cluster.Main</demo.main>
     <demo.home>"-Dborough.home=${borough.home}"</demo.home>
     <!-- With -Dsecure the cluster has certificates and a token. -->
     <secure>false</secure>
-    <demo.secure>-Dborough.secure=${secure}</demo.secure>
+    <!-- With -Ddemo.keep the cluster stays up after its checks, until Ctrl-C. -->
+    <demo.keep>false</demo.keep>
+    <demo.modes>-Dborough.secure=${secure} -Ddemo.keep=${demo.keep}</demo.modes>
   </properties>
 
   <dependencies>

@@ -1,13 +1,16 @@
 package io.borough.examples.cluster;
 
 import java.io.PrintStream;
+import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
  * Starts three nodes, writes through them, streams through them, kills one with SIGKILL, starts it again, and checks
- * whether every acknowledged write is in every node's copy.
+ * whether every acknowledged write is in every node's copy. It can then {@linkplain #keep keep} the cluster up.
  *
  * <p>Thread: the one that calls {@link #run()}.
  */
@@ -21,6 +24,7 @@ final class ClusterExample {
   private final Progress progress;
   private final Summary summary = new Summary();
   private final List<Entries> entries;
+  private Duration restartAfter; // null unless the cluster is kept
 
   /**
    * Creates the example.
@@ -35,10 +39,20 @@ final class ClusterExample {
     this.entries = IntStream.range(0, scale.partitions()).mapToObj(scale::partition).map(Entries::new).toList();
   }
 
+  /**
+   * Makes {@link #run()} keep a cluster that has passed, until this process ends.
+   *
+   * @param restartAfter how long a killed node stays down
+   */
+  void keep(Duration restartAfter) {
+    this.restartAfter = restartAfter;
+  }
+
   /** Runs the example, prints its progress, and returns whether it passed. */
   boolean run() {
     boolean passed = false;
-    try (Nodes nodes = new Nodes(command, secure)) {
+    Function<Path, List<String>> flags = restartAfter == null ? folder -> List.of() : KeptCluster::nodeFlags;
+    try (Nodes nodes = new Nodes(command, secure, flags)) {
       try {
         passed = run(nodes);
       } catch (RuntimeException e) {
@@ -46,9 +60,13 @@ final class ClusterExample {
         nodes.all().forEach(node -> node.lastLines().forEach(line -> progress.line("  " + node.name() + ": " + line)));
       }
     }
+    printVerdict(passed);
+    return passed;
+  }
+
+  private void printVerdict(boolean passed) {
     progress.line("");
     progress.line(passed ? "PASS" : "FAIL");
-    return passed;
   }
 
   private boolean run(Nodes nodes) {
@@ -56,6 +74,8 @@ final class ClusterExample {
     progress.say("three nodes serve%s: %s", secure ? ", by TLS, who has a certificate or the token" : "",
         nodes.all().stream().map(node ->
         node.name() + " (pid " + node.pid() + ", HTTP " + node.httpPort() + ")").collect(Collectors.joining(", ")));
+    progress.say("the console is at %s%s", nodes.all().get(0).console(),
+        restartAfter == null ? " while the demo runs; -Ddemo.keep keeps it up" : "");
     try (Driver driver = new Driver(nodes.addresses(), scale.partitions(), nodes.credentials())) {
       driver.start();
       Settled settled = new Settled(driver.borough(), driver, nodes.all().size());
@@ -64,7 +84,12 @@ final class ClusterExample {
       write(driver, nodes);
       stream(driver, nodes);
       new Failure(driver, settled, entries, progress, summary).run(nodes, scale.pauseMs());
-      return verify(driver, nodes);
+      boolean passed = verify(driver, nodes);
+      if (passed && restartAfter != null) {
+        printVerdict(true);
+        new KeptCluster(nodes, driver, progress, restartAfter).run();
+      }
+      return passed;
     }
   }
 

@@ -6,6 +6,7 @@ import io.vertx.core.net.PemTrustOptions;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 
@@ -39,6 +40,31 @@ record Credentials(Path folder, String token) {
     String token = run(command, "token", "new", "--file", folder.resolve(TOKENS).toString(), "--name", CLIENT,
         "--role", "writer");
     return new Credentials(folder, token);
+  }
+
+  /**
+   * Makes a token with every role, and returns the lines that tell a user how to sign in with it. The token is written
+   * to a file in the temporary folder, which only its owner can read, because the output may end in a build's log.
+   */
+  List<String> signIn(NodeCommand command) {
+    if (folder == null) {
+      return List.of();
+    }
+    String all = run(command, "token", "new", "--file", folder.resolve(TOKENS).toString(), "--name", "console",
+        "--role", "reader,writer,caller,monitor,operator");
+    try {
+      return List.of(
+          "Sign in with the token that this command prints: cat "
+              + Files.writeString(folder.resolve("console-token"), all + "\n"),
+          "The browser warns of the certificate: its authority is the demo's own, " + file("ca.pem"));
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  /** Returns the scheme of the gateways' addresses. */
+  String scheme() {
+    return folder == null ? "http" : "https";
   }
 
   /** Runs a subcommand and returns what it prints. */

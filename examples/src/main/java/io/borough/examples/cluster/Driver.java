@@ -20,7 +20,7 @@ import java.util.function.Supplier;
  * What asks the nodes: a CLIENT node on the event bus, an HTTP client, and one event loop on which everything that is
  * counted happens, so that nothing needs a lock.
  *
- * <p>Thread: the main thread, unless a method says otherwise.
+ * <p>Thread: any but the event loop, unless a method says otherwise.
  */
 final class Driver implements AutoCloseable {
   private static final long START_SECONDS = 60;

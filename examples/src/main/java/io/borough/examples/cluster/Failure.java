@@ -59,8 +59,7 @@ final class Failure {
         .row("longest pause of reads, ms", "%,d", readPauseMs);
     goOnFor(DOWN_MS);
 
-    victim.launch(List.of());
-    victim.awaitReady();
+    victim.restart();
     progress.say("node %s is back (pid %d)", victim.name(), victim.pid());
     driver.run("the last writes", CALL_SECONDS, writers::stop);
     driver.until("copies that are up to date", CATCH_UP_SECONDS, () -> settled.everyCopyIsUpToDate(entries));

@@ -49,6 +49,24 @@ record NodeCommand(List<String> words) {
     return new NodeCommand(List.copyOf(words));
   }
 
+  /** Returns this command with further flags. */
+  NodeCommand with(List<String> flags) {
+    List<String> longer = new ArrayList<>(words);
+    longer.addAll(flags);
+    return new NodeCommand(List.copyOf(longer));
+  }
+
+  /** Returns a builder of a node's process, whose JVM keeps its temporary files in a folder. */
+  ProcessBuilder builder(Path temporary) {
+    String property = "-Djava.io.tmpdir=" + temporary;
+    ProcessBuilder builder = new ProcessBuilder(new ArrayList<>(words));
+    if (words.contains("-cp")) { // Java itself, which does not read the launcher's variable
+      builder.command().add(1, property);
+    }
+    builder.environment().put("JAVA_OPTS", String.join(" ", JVM_FLAGS) + " " + property);
+    return builder;
+  }
+
   /** Returns the words that run another subcommand than {@code node}. */
   List<String> other(String... arguments) {
     List<String> other = new ArrayList<>(words.subList(0, words.indexOf("node")));

@@ -17,7 +17,7 @@ import java.util.concurrent.TimeoutException;
 /**
  * A {@code borough node} process and its data folder, which outlives it.
  *
- * <p>Thread: one at a time; {@link #discard()} any.
+ * <p>Thread: one at a time; {@link #discard()} and the accessors any.
  */
 final class NodeProcess {
   private static final long READY_SECONDS = 60;
@@ -30,7 +30,8 @@ final class NodeProcess {
   private final Credentials credentials;
   private volatile Process process;
   private volatile boolean discarded;
-  private JsonObject ready;
+  private volatile boolean serving;
+  private volatile JsonObject ready;
 
   NodeProcess(String name, Path folder, NodeCommand command, Credentials credentials) {
     this.name = name;
@@ -41,22 +42,46 @@ final class NodeProcess {
 
   /** Begins to start it; {@code base} is where the others are, empty for the first. */
   void launch(List<String> base) {
-    List<String> words = new ArrayList<>(command.words());
-    words.addAll(List.of("--data", folder.resolve("data").toString(), "--http-port", "0"));
-    words.addAll(credentials.flags(name));
+    List<String> flags = new ArrayList<>(List.of("--http-port", "0"));
     if (!base.isEmpty()) {
-      words.addAll(List.of("--base", String.join(",", base)));
+      flags.addAll(List.of("--base", String.join(",", base)));
     }
+    launchWith(flags);
+  }
+
+  /**
+   * Starts it again, and waits until it serves. It keeps its ports, so that an open console finds it again, unless
+   * another program has taken one. After a failure no process runs.
+   */
+  void restart() {
     try {
-      Path temporary = Files.createDirectories(folder.resolve("tmp"));
-      ProcessBuilder builder = new ProcessBuilder(words)
-          .redirectError(ProcessBuilder.Redirect.appendTo(log().toFile()));
-      builder.environment().put("JAVA_OPTS",
-          String.join(" ", NodeCommand.JVM_FLAGS) + " -Djava.io.tmpdir=" + temporary);
-      process = builder.start();
-      if (discarded) { // meanwhile: whoever did so may not have seen this process
-        kill();
-      }
+      start(List.of("--port", ready.getInteger("port").toString(), "--http-port", Integer.toString(httpPort())));
+    } catch (IllegalStateException e) {
+      start(List.of("--http-port", "0"));
+    }
+  }
+
+  private void start(List<String> flags) {
+    launchWith(flags);
+    try {
+      awaitReady();
+    } catch (IllegalStateException e) {
+      kill();
+      throw e;
+    }
+  }
+
+  /** Excludes {@link #discard()}, so that no process or folder appears after it. */
+  private synchronized void launchWith(List<String> flags) {
+    if (discarded) {
+      throw new IllegalStateException("the demo is ending");
+    }
+    serving = false;
+    try {
+      process = command.with(List.of("--data", folder.resolve("data").toString()))
+          .with(credentials.flags(name)).with(flags)
+          .builder(Files.createDirectories(folder.resolve("tmp")))
+          .redirectError(ProcessBuilder.Redirect.appendTo(log().toFile())).start();
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
@@ -82,6 +107,7 @@ final class NodeProcess {
         throw new IllegalStateException("node " + name + " ended before it was ready");
       }
       ready = new JsonObject(text);
+      serving = true;
     } catch (ExecutionException | TimeoutException e) {
       throw new IllegalStateException("node " + name + " was not ready within " + READY_SECONDS + " s", e);
     } catch (InterruptedException e) {
@@ -99,6 +125,20 @@ final class NodeProcess {
 
   int httpPort() {
     return ready.getInteger("httpPort");
+  }
+
+  /** Returns the address of the node's console. */
+  String console() {
+    return credentials.scheme() + "://127.0.0.1:" + httpPort() + "/console/";
+  }
+
+  /** Returns whether the process has reported that it serves, and still runs. */
+  boolean serves() {
+    return serving && process.isAlive();
+  }
+
+  boolean isDiscarded() {
+    return discarded;
   }
 
   /** What {@code --base} of another node names. */
@@ -119,8 +159,8 @@ final class NodeProcess {
     }
   }
 
-  /** Kills it, and whatever is launched from now on. */
-  void discard() {
+  /** Kills it, and refuses to launch it again. */
+  synchronized void discard() {
     discarded = true;
     kill();
   }
@@ -131,6 +171,11 @@ final class NodeProcess {
     if (running != null) {
       running.destroy();
     }
+  }
+
+  /** Waits, without a time limit, until the process has ended. */
+  void awaitExit() {
+    process.onExit().join();
   }
 
   /** Waits until the process has ended; kills it when the time limit is over. */

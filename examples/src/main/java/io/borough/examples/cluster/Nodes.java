@@ -7,6 +7,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
@@ -19,6 +20,7 @@ final class Nodes implements AutoCloseable {
   private static final List<String> NAMES = List.of("A", "B", "C");
 
   private final Path folder;
+  private final NodeCommand command;
   private final List<NodeProcess> nodes = new ArrayList<>();
   private final Credentials credentials;
   private final Thread hook = new Thread(this::discard, "discard-nodes");
@@ -27,14 +29,17 @@ final class Nodes implements AutoCloseable {
    * Makes the folders.
    *
    * @param secure whether the cluster has certificates and a token
+   * @param flags returns further flags of every node, given the temporary folder
    */
-  Nodes(NodeCommand command, boolean secure) {
+  Nodes(NodeCommand command, boolean secure, Function<Path, List<String>> flags) {
+    this.command = command;
     try {
       folder = Files.createTempDirectory("borough-cluster");
       Runtime.getRuntime().addShutdownHook(hook);
       credentials = secure ? Credentials.make(command, folder.resolve("credentials"), NAMES) : Credentials.NONE;
+      NodeCommand node = command.with(flags.apply(folder));
       for (String name : NAMES) {
-        nodes.add(new NodeProcess(name, Files.createDirectory(folder.resolve(name)), command, credentials));
+        nodes.add(new NodeProcess(name, Files.createDirectory(folder.resolve(name)), node, credentials));
       }
     } catch (IOException e) {
       throw new UncheckedIOException(e);
@@ -59,6 +64,11 @@ final class Nodes implements AutoCloseable {
     return credentials;
   }
 
+  /** Prepares a user's access to the console, and returns the lines that explain it; none for an open cluster. */
+  List<String> signIn() {
+    return credentials.signIn(command);
+  }
+
   NodeProcess byId(String nodeId) {
     return nodes.stream().filter(node -> node.nodeId().equals(nodeId)).findFirst().orElseThrow();
   }
@@ -81,8 +91,12 @@ final class Nodes implements AutoCloseable {
     Runtime.getRuntime().removeShutdownHook(hook);
   }
 
-  private void discard() {
+  /** The shutdown hook and the main thread may both call it. */
+  private synchronized void discard() {
     nodes.forEach(NodeProcess::discard);
+    if (Files.notExists(folder)) {
+      return;
+    }
     try (Stream<Path> files = Files.walk(folder)) {
       for (Path file : files.sorted(Comparator.reverseOrder()).toList()) { // files before their folder
         Files.deleteIfExists(file);

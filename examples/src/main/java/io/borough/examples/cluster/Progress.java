@@ -3,7 +3,7 @@ package io.borough.examples.cluster;
 import java.io.PrintStream;
 import java.util.Locale;
 
-/** Prints what has happened, with the seconds since the beginning. Thread: the main thread. */
+/** Prints what has happened, with the seconds since the beginning. Thread: any. */
 final class Progress {
   private final PrintStream out;
   private final long began = System.nanoTime();
