@@ -89,7 +89,7 @@ public final class FeedResponses {
     if (context == null || request.response().headWritten()) {
       throw new IllegalStateException(context == null ? "the thread has no Vert.x context" : "the response has begun");
     }
-    FeedResponse response = new FeedResponse(context, request, base64, new ApplicationHost(request));
+    FeedResponse response = new FeedResponse(context, request, base64, null, new ApplicationHost(request));
     CallerContext.run(context, () -> {
       try {
         request.response().closeHandler(closed -> CallerContext.run(context, response::clientLeft));

@@ -188,6 +188,29 @@ class FeedsHttpTest {
     }
   }
 
+  @Test
+  void valueBytesLimitsEachValueAndAddsItsSize() throws IOException {
+    putLarge("preview", 1);
+    for (String target : List.of("/partitions/preview/changes?", "/changes?prefix=preview&")) {
+      try (FeedClient feed = new FeedClient(port, target + "snapshot&lte=azA&gte=azA&valueBytes=0", TOKEN)) {
+        assertThat(feed.next().getString("type")).isEqualTo("snapshot");
+        assertThat(change(feed.next()).encode())
+            .isEqualTo("{\"kind\":\"put\",\"key\":\"azA=\",\"size\":1000000,\"value\":\"\"}");
+      }
+      try (FeedClient feed = new FeedClient(port, target + "valueBytes=3", TOKEN)) {
+        await(node.partition("preview").batch().put(buffer("a"), buffer("abcde")).put(buffer("b"), buffer("x"))
+            .delete(buffer("c")).write());
+        assertThat(feed.next().getJsonArray("changes")).isEqualTo(JsonArray.of(
+            JsonObject.of("kind", "put", "key", "YQ==", "size", 5, "value", "YWJj"),
+            JsonObject.of("kind", "put", "key", "Yg==", "size", 1, "value", "eA=="),
+            JsonObject.of("kind", "delete", "key", "Yw==")));
+      }
+      assertThat(List.of("3&encoding=utf8", "3&values=false", "3&valueOffset=1", "-1"))
+          .map(query -> RawHttp.ask(port, "GET", target + "valueBytes=" + query, TOKEN).code())
+          .containsOnly("INVALID_ARGUMENT");
+    }
+  }
+
   /** The entries that a shard lets expire at once share a revision, and an event names one partition. */
   @Test
   void anExpiryOfSeveralPartitionsIsAnEventForEach() throws IOException {
@@ -466,7 +489,7 @@ class FeedsHttpTest {
       port = application(received -> {
         request = received;
         context = Vertx.currentContext();
-        response = new FeedResponse(context, request, false, this);
+        response = new FeedResponse(context, request, false, null, this);
         response.begin(options, node.partition(partition)::changes);
       }).actualPort();
     }

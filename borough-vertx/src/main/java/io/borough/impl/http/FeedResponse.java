@@ -89,14 +89,15 @@ public final class FeedResponse {
    * Creates a response, whose owner then calls {@link #begin}, {@link #tick} and {@link #clientLeft}.
    *
    * @param base64 whether keys and values are base64, and not text
+   * @param valueBytes the most bytes that are sent of a value, together with its size; null for whole values
    */
-  public FeedResponse(Context context, HttpServerRequest request, boolean base64, Host host) {
+  public FeedResponse(Context context, HttpServerRequest request, boolean base64, Long valueBytes, Host host) {
     this.context = context;
     this.request = request;
     this.response = request.response();
     this.host = host;
     this.framing = FeedFraming.of(request.headers().getAll(HttpHeaders.ACCEPT));
-    this.text = new FeedText(framing, base64);
+    this.text = new FeedText(framing, base64, valueBytes);
     this.outcome = Contexts.promise(context);
   }
 

@@ -15,14 +15,17 @@ import java.util.Objects;
 final class FeedText {
   private final FeedFraming framing;
   private final boolean base64;
+  private final Long valueBytes; // the most bytes that are sent of a value; null for whole values
   private String partition; // of the event that has begun; null between events
   private JsonField value; // the value of which a rest is to be appended, or null
+  private int heldBytes; // the length of that value, all of which stays in memory while a part of it is sent
   private ChangeCursor closing; // the cursor that ends the event after the present change, or null
   private ChangeCursor sent; // the last cursor that an event has had, or null
 
-  FeedText(FeedFraming framing, boolean base64) {
+  FeedText(FeedFraming framing, boolean base64, Long valueBytes) {
     this.framing = framing;
     this.base64 = base64;
+    this.valueBytes = valueBytes;
   }
 
   /**
@@ -53,8 +56,18 @@ final class FeedText {
     if (change.value() == null) {
       endChange(out);
     } else {
-      value = JsonField.begin(out, "value", change.value(), base64);
+      beginValue(out, change.value());
     }
+  }
+
+  private void beginValue(Buffer out, Buffer whole) {
+    heldBytes = whole.length();
+    Buffer shown = whole;
+    if (valueBytes != null) {
+      out.appendString(",\"size\":" + whole.length());
+      shown = whole.slice(0, (int) Math.min(valueBytes, whole.length()));
+    }
+    value = JsonField.begin(out, "value", shown, base64);
   }
 
   /** Returns whether {@link #appendRest} must be called before the next item. */
@@ -72,7 +85,7 @@ final class FeedText {
 
   /** Returns the bytes of the value that waits to be appended. */
   int heldBytes() {
-    return value == null ? 0 : value.length();
+    return value == null ? 0 : heldBytes;
   }
 
   /** Returns whether an event has begun and not ended, so that no other can be appended. */

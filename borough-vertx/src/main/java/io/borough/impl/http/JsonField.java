@@ -69,11 +69,6 @@ final class JsonField {
     return true;
   }
 
-  /** Returns the length of the field's bytes. */
-  int length() {
-    return bytes.length();
-  }
-
   /** Returns where a slice ends; a slice of text ends between two characters. */
   private static int sliceEnd(Buffer bytes, int from, boolean isText) {
     if (bytes.length() - from <= SLICE_BYTES) {

@@ -61,18 +61,19 @@ public final class FeedRoutes {
 
   /** Answers without a feed. An {@code EventSource} gets a failure that may pass as an event. */
   void refuse(HttpExchange exchange, BoroughException failure) {
-    new OpenFeed(exchange, ByteEncoding.BASE64, 0).response.fail(failure);
+    new OpenFeed(exchange, ByteEncoding.BASE64, null, 0).response.fail(failure);
   }
 
   private void serve(HttpExchange exchange, QueryParameters parameters, String keyPrefix, int pages,
       Function<ChangeOptions, ChangeStream> opener) {
     ByteEncoding encoding = parameters.encoding();
     ChangeOptions options = parameters.changes(encoding, keyPrefix);
+    Long valueBytes = parameters.valueBytes(encoding, options.isValues());
     parameters.end();
     if (parameters.text("timeoutMs") == null) {
       exchange.setTimeoutMs(FeedResponse.START_TIMEOUT_MS);
     }
-    OpenFeed feed = new OpenFeed(exchange, encoding, pages * PAGE_BYTES);
+    OpenFeed feed = new OpenFeed(exchange, encoding, valueBytes, pages * PAGE_BYTES);
     if (stopped) {
       feed.response.fail(stopping());
     } else if (open.size() >= maxFeeds) {
@@ -114,10 +115,11 @@ public final class FeedRoutes {
     private final LastingGrant grant;
     private final long readAheadBytes;
 
-    OpenFeed(HttpExchange exchange, ByteEncoding encoding, long readAheadBytes) {
+    OpenFeed(HttpExchange exchange, ByteEncoding encoding, Long valueBytes, long readAheadBytes) {
       this.readAheadBytes = readAheadBytes;
       this.exchange = exchange;
-      this.response = new FeedResponse(exchange.context(), exchange.request(), encoding == ByteEncoding.BASE64, this);
+      this.response =
+          new FeedResponse(exchange.context(), exchange.request(), encoding == ByteEncoding.BASE64, valueBytes, this);
       this.room = rooms.of(exchange, 0);
       this.grant = grants.apply(exchange.request());
     }

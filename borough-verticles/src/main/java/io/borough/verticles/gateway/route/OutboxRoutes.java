@@ -11,6 +11,7 @@ import io.borough.error.ErrorCode;
 import io.borough.error.HandlerException;
 import io.borough.verticles.access.Permission;
 import io.borough.verticles.gateway.exchange.HttpExchange;
+import io.borough.verticles.gateway.syntax.ByteEncoding;
 import io.vertx.core.Future;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
@@ -42,17 +43,20 @@ public final class OutboxRoutes {
   void outbox(HttpExchange exchange, PartitionRoutes.Target target) {
     String after = target.parameters().text("after");
     int limit = target.parameters().limit(ListRoutes.MAX_LIMIT);
+    Long valueBytes = target.parameters().valueBytes(ByteEncoding.BASE64, true);
     target.parameters().end();
     boolean mayRead = exchange.allows(Permission.READ);
-    answer(exchange, partition(exchange, target).outbox(after, limit), message -> json(message, mayRead));
+    answer(exchange, partition(exchange, target).outbox(after, limit), message -> json(message, mayRead, valueBytes));
   }
 
   void deadLetters(HttpExchange exchange, PartitionRoutes.Target target) {
     long after = target.parameters().afterNumber();
     int limit = target.parameters().limit(ListRoutes.MAX_LIMIT);
+    Long valueBytes = target.parameters().valueBytes(ByteEncoding.BASE64, true);
     target.parameters().end();
     boolean mayRead = exchange.allows(Permission.READ);
-    answer(exchange, partition(exchange, target).deadLetters(after, limit), letter -> json(letter, mayRead));
+    answer(exchange, partition(exchange, target).deadLetters(after, limit),
+        letter -> json(letter, mayRead, valueBytes));
   }
 
   void retry(HttpExchange exchange, PartitionRoutes.Target target) {
@@ -90,7 +94,7 @@ public final class OutboxRoutes {
         .put("oldestMs", outbox.oldest().toMillis());
   }
 
-  private static JsonObject json(OutboxMessage message, boolean mayRead) {
+  private static JsonObject json(OutboxMessage message, boolean mayRead, Long valueBytes) {
     JsonObject shown = new JsonObject().put("number", Long.toString(message.number()))
         .put("receiver", message.receiver()).put("cursor", message.cursor());
     if (message.due() != null) {
@@ -107,13 +111,16 @@ public final class OutboxRoutes {
     if (message.failures() > 0 && mayRead) {
       shown.put("lastFailure", message.lastFailure());
     }
-    return mayRead ? shown.put("message", json(message.message())) : shown;
+    return mayRead ? shown.put("message", json(message.message(), valueBytes)) : shown;
   }
 
-  private static JsonObject json(DeadLetter letter, boolean mayRead) {
+  private static JsonObject json(DeadLetter letter, boolean mayRead, Long valueBytes) {
     JsonObject shown = new JsonObject().put("number", Long.toString(letter.number()))
         .put("receiver", letter.receiver()).put("refusal", json(letter.refusal(), mayRead));
-    return mayRead ? shown.put("undoFailure", letter.undoFailure()).put("message", json(letter.message())) : shown;
+    if (mayRead) {
+      shown.put("undoFailure", letter.undoFailure()).put("message", json(letter.message(), valueBytes));
+    }
+    return shown;
   }
 
   private static JsonObject json(HandlerException refusal, boolean mayRead) {
@@ -121,12 +128,23 @@ public final class OutboxRoutes {
     return mayRead ? shown.put("text", refusal.getMessage()) : shown;
   }
 
-  /** JSON stays text: its tree could take thirty times the memory, and its numbers would be rounded by clients. */
-  private static JsonObject json(Payload payload) {
+  /**
+   * JSON stays text: its tree could take thirty times the memory, and its numbers would be rounded by clients.
+   *
+   * @param valueBytes the most bytes that are sent of the body, together with its size; null for the whole body
+   */
+  private static JsonObject json(Payload payload, Long valueBytes) {
     JsonObject headers = new JsonObject();
     payload.headers().names().forEach(name -> headers.put(name, String.join(", ", payload.headers().getAll(name))));
     JsonObject shown = new JsonObject().put("headers", headers);
     BodyCodec.Encoded body = BodyCodec.encode(payload.rawBody());
+    if (valueBytes != null) {
+      if (body.kind() == BodyCodec.KIND_NULL) {
+        return shown.put("size", 0);
+      }
+      byte[] part = body.bytes().getBytes(0, (int) Math.min(valueBytes, body.bytes().length()));
+      return shown.put("size", body.bytes().length()).put("base64", Base64.getEncoder().encodeToString(part));
+    }
     return switch (body.kind()) {
       case BodyCodec.KIND_NULL -> shown;
       case BodyCodec.KIND_BUFFER, BodyCodec.KIND_TYPED ->

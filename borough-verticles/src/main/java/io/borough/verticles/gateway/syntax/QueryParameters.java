@@ -120,18 +120,29 @@ public final class QueryParameters {
 
   /** Returns the part of each value that a scan sends; null for whole values. */
   public ValueWindow window(ByteEncoding encoding, ScanOptions scan) {
-    String bytes = text("valueBytes");
+    Long bytes = valueBytes(encoding, scan.isValues());
     String offset = text("valueOffset");
-    if (bytes == null && offset == null) {
-      return null;
-    } else if (bytes == null) {
+    if (bytes == null && offset != null) {
       throw bad("valueOffset", "needs valueBytes");
+    }
+    return bytes == null ? null : new ValueWindow(offset == null ? 0 : wholeNumber("valueOffset", offset), bytes);
+  }
+
+  /**
+   * Returns the most bytes that are sent of each value; null for whole values.
+   *
+   * @param values whether the response has values
+   */
+  public Long valueBytes(ByteEncoding encoding, boolean values) {
+    String bytes = text("valueBytes");
+    if (bytes == null) {
+      return null;
     } else if (encoding != ByteEncoding.BASE64) {
       throw bad("valueBytes", "needs the encoding base64, because a part of a value may end within a character");
-    } else if (!scan.isValues()) {
+    } else if (!values) {
       throw bad("valueBytes", "contradicts values=false; valueBytes=0 returns only the sizes");
     }
-    return new ValueWindow(offset == null ? 0 : wholeNumber("valueOffset", offset), wholeNumber("valueBytes", bytes));
+    return wholeNumber("valueBytes", bytes);
   }
 
   /** Returns whether a scan ends with a line that says whether its limit has cut it. */

@@ -21,6 +21,7 @@ import io.borough.verticles.kit.LocalCluster;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonArray;
+import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -65,7 +66,9 @@ class OutboxCommandTest {
   private static final class Relay extends PartitionActor {
     @Override
     public Future<Payload> turn(Turn turn) {
-      if (turn.sender() == null) {
+      if (turn.sender() == null && turn.partition().equals("bodiless")) {
+        turn.send("broken", Payload.of((Object) null));
+      } else if (turn.sender() == null) {
         turn.send(turn.payload().<String>body(), Payload.of("secret 1"));
         turn.send(turn.payload().<String>body(), Payload.of("secret 2"));
       } else if (turn.partition().equals("broken")) {
@@ -141,6 +144,30 @@ class OutboxCommandTest {
     assertThat(new JsonArray(ask("GET", "/partitions/patient/outbox?after=" + cursor).body())).hasSize(1);
     soon().until(() -> metric("borough_messages_oldest_seconds") > 0);
     assertThat(metric("borough_messages_stuck")).isZero();
+  }
+
+  private static JsonObject firstMessage(String token, String path) {
+    return new JsonArray(new HttpApi(url).send("GET", path, null, "Authorization", "Bearer " + token).body())
+        .getJsonObject(0).getJsonObject("message");
+  }
+
+  @Test
+  void valueBytesLimitsEachBodyAndAddsItsSize() {
+    deadLetters("cut/dead", "never");
+    await(node.request("cut/waiting", Payload.of("broken"), new RequestOptions().setTimeoutMs(60_000)));
+    await(node.request("bodiless", Payload.of((Object) null), new RequestOptions().setTimeoutMs(60_000)));
+
+    JsonObject headers = JsonObject.of("content-type", "text/plain;charset=utf-8");
+    for (String list : List.of("/partitions/cut%2Fdead/dead-letters", "/partitions/cut%2Fwaiting/outbox")) {
+      assertThat(firstMessage(READER, list)).isEqualTo(JsonObject.of("headers", headers, "text", "secret 1"));
+      assertThat(firstMessage(READER, list + "?valueBytes=3"))
+          .isEqualTo(JsonObject.of("headers", headers, "size", 8, "base64", "c2Vj"));
+      assertThat(firstMessage(READER, list + "?valueBytes=9999999999").getString("base64")).isEqualTo("c2VjcmV0IDE=");
+      assertThat(firstMessage(OPERATOR, list + "?valueBytes=3")).isNull();
+      assertThat(ask("GET", list + "?valueBytes=-1").status()).isEqualTo(400);
+    }
+    assertThat(firstMessage(READER, "/partitions/bodiless/outbox?valueBytes=3").encode())
+        .isEqualTo("{\"headers\":{},\"size\":0}");
   }
 
   @Test
