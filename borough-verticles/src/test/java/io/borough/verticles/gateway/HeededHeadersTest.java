@@ -56,6 +56,9 @@ class HeededHeadersTest {
       new Sample("POST", "/partitions/{p}/reads", "[\"aw==\"]", 200, false),
       read("GET", "/partitions"), read("HEAD", "/partitions"),
       read("GET", "/partitions/{p}"), read("HEAD", "/partitions/{p}"), write("DELETE", "/partitions/{p}", null, 204),
+      read("GET", "/partitions/{p}/service"), read("HEAD", "/partitions/{p}/service"),
+      read("GET", "/access"), read("HEAD", "/access"), read("GET", "/console/{file}"), read("HEAD", "/console/{file}"),
+      new Sample("GET", "/console", null, 302, false), new Sample("HEAD", "/console", null, 302, false),
       read("GET", "/partitions/{p}/timers"), read("HEAD", "/partitions/{p}/timers"),
       read("GET", "/partitions/{p}/changes"), read("GET", "/changes"),
       read("GET", "/views"), read("HEAD", "/views"), read("GET", "/views/{name}"), read("HEAD", "/views/{name}"),
@@ -81,7 +84,8 @@ class HeededHeadersTest {
   private static final List<Addition> ADDITIONS = List.of(
       header("If-Match: \"999999\"", s -> s.isEntry() || s.hasTag() ? 412 : 400),
       header("If-Match: *", s -> s.isEntry() ? SERVED : s.refusedIfWrites()),
-      header("If-None-Match: *", s -> s.hasTag() ? 304 : s.is("PUT", ENTRY) ? 412 : s.refusedIfWrites()),
+      header("If-None-Match: *", s -> s.hasTag() || s.isFile() ? 304
+          : s.is("PUT", ENTRY) ? 412 : s.refusedIfWrites()),
       header("If-None-Match: \"999999\"", Sample::refusedIfWrites),
       header("If-Unmodified-Since: Thu, 01 Jan 1970 00:00:00 GMT", Sample::refusedIfWrites),
       header("If-Unmodified-Since: Thu, 01 Jan 1970 00:00:00 GMT\r\nIf-Match: *",
@@ -160,6 +164,10 @@ class HeededHeadersTest {
       return !writes && (isEntry() || pattern.equals(BLOB));
     }
 
+    boolean isFile() {
+      return pattern.endsWith("{file}");
+    }
+
     boolean isCall() {
       return pattern.endsWith("/requests");
     }
@@ -178,7 +186,7 @@ class HeededHeadersTest {
 
     String target() {
       return pattern.replace("{p}", "p").replace("{key}", isEntry() ? "k" : "b").replace("{number}", "7")
-          .replace("{name}", "v").replace("{node}", writes ? "nobody" : node.nodeId());
+          .replace("{file}", "main.js").replace("{name}", "v").replace("{node}", writes ? "nobody" : node.nodeId());
     }
 
     RawHttp.Answer send(String query, String content, String... headers) {

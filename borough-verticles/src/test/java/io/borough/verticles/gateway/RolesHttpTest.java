@@ -74,6 +74,8 @@ class RolesHttpTest {
       "POST, /partitions/p/reads, reader writer",
       "GET, /partitions/p, reader writer caller monitor operator",
       "POST, /partitions/p/requests, caller",
+      "GET, /partitions/p/service, caller",
+      "GET, /access, reader writer caller monitor operator",
       "GET, /partitions, reader writer",
       "DELETE, /partitions/p, writer",
       "GET, /partitions/p/timers, reader writer",
@@ -102,6 +104,15 @@ class RolesHttpTest {
     assertThat(TOKENS.keySet().stream().filter(role -> status(method, path, TOKENS.get(role)) != 403))
         .map(AccessRole::toString).containsExactlyInAnyOrder(roles.split(" "));
     assertThat(status(method, path, "borough_another")).isEqualTo(401);
+  }
+
+  @Test
+  void aTokenLearnsWhatItOpensAndSearchesNothingElse() {
+    assertThat(RawHttp.ask(gateway.port(), "GET", "/access", "Authorization: Bearer " + cartToken).text()).isEqualTo(
+        "{\"open\":false,\"name\":\"shop\",\"roles\":[\"writer\",\"caller\"],"
+            + "\"prefixes\":[\"cart/\",\"x\",\".view/cart-\"]}");
+    assertThat(Stream.of("/partitions?searchMs=9", "/partitions?searchMs=9&prefix=car", "/partitions/p/service"))
+        .map(path -> status("GET", path, cartToken)).containsOnly(403);
   }
 
   /** A view shows data of partitions that the token may not read, whatever its name. */

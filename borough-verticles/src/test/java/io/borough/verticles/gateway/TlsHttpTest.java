@@ -19,6 +19,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.cert.X509Certificate;
+import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -100,6 +101,19 @@ class TlsHttpTest {
         request -> request.putHeader("Origin", "https://evil.example")).status()).isEqualTo(403);
     assertThat(ask(client, HttpMethod.GET, "/ring", "",
         request -> request.putHeader("Origin", "https://127.0.0.1:" + gateway.port())).status()).isEqualTo(200);
+  }
+
+  @Test
+  void theConsoleAndItsCallsAreOfOneOriginByHttp2() {
+    HttpClient browser = gateway.client(HttpVersion.HTTP_2, null);
+    Map.of("https://node.example", HostAndPort.authority("node.example"),
+        "https://[::1]:8443", HostAndPort.create("[::1]", 8443)).forEach((origin, authority) -> {
+          assertThat(ask(browser, HttpMethod.GET, "/console/lib/uplot.js", "", request -> request.authority(authority)
+              .putHeader("Origin", origin).putHeader("Sec-Fetch-Site", "same-origin")).status()).isEqualTo(200);
+          assertThat(ask(browser, HttpMethod.PUT, "/partitions/console/entries/a", "v", request -> request
+              .authority(authority).putHeader("Origin", origin).putHeader("Sec-Fetch-Site", "same-origin")
+              .putHeader("Authorization", "Bearer token")).status()).isEqualTo(204);
+        });
   }
 
   @Test

@@ -1,5 +1,6 @@
 package io.borough.verticles.cli;
 
+import static io.borough.testing.Futures.await;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -12,6 +13,7 @@ import io.borough.options.BoroughOptions;
 import io.borough.testing.UnitTest;
 import io.vertx.core.Future;
 import io.vertx.core.ThreadingModel;
+import io.vertx.core.Vertx;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -202,6 +204,30 @@ class NodeCommandTest {
     assertThat(run.exitCode()).isEqualTo(1);
     assertThat(run.err()).contains("--actor room/*=", "implements 0 interfaces").hasLineCount(1);
     assertThat(node.done).isEmpty();
+  }
+
+  /** Is described by the gateway. */
+  public interface Counter {
+    Future<Long> add(long amount);
+  }
+
+  /** Is deployed by its class alone. */
+  public static final class CounterActor extends ServiceActor implements Counter {
+    @Override
+    public Future<Long> add(long amount) {
+      return Future.succeededFuture(amount);
+    }
+  }
+
+  @Test
+  void theActorOfAServiceIsDescribed() throws CommandException {
+    Vertx vertx = Vertx.vertx();
+    try {
+      assertThat(await(HandlerClass.loadActor("--actor", CounterActor.class.getName(), getClass().getClassLoader(), "")
+          .description().get(vertx)).encode()).contains("\"service\":\"Counter\"", "\"example\":[1]");
+    } finally {
+      await(vertx.close());
+    }
   }
 
   /** Returns no future. */
