@@ -481,7 +481,7 @@ public interface Borough {
       return Future.failedFuture(e);
     }
     return deployActor(partitions,
-        new ServiceSupplier(() -> actor.get().serving(served), served.methodNames(), served.description()), options);
+        new ServiceSupplier(() -> actor.get().serving(served), served.methodNames(), service), options);
   }
 
   /**

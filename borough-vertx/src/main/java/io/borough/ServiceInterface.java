@@ -6,7 +6,6 @@ import io.borough.error.ErrorCode;
 import io.borough.error.Failures;
 import io.borough.error.HandlerException;
 import io.borough.error.RejectedException;
-import io.borough.impl.client.ServiceDescription;
 import io.borough.options.RequestOptions;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -61,10 +60,6 @@ final class ServiceInterface {
   /** What completes later, and is not the future that a method may return. */
   private static final List<Class<?>> OTHER_FUTURES =
       List.of(Future.class, Promise.class, CompletionStage.class, java.util.concurrent.Future.class);
-
-  static {
-    ServiceDescription.setSource(service -> of(service).description());
-  }
 
   private final Class<?> type;
   private final Map<String, Map<Integer, Operation>> operations = new TreeMap<>(); // by name and number of arguments
@@ -158,13 +153,6 @@ final class ServiceInterface {
 
   Set<String> methodNames() {
     return Collections.unmodifiableSet(operations.keySet());
-  }
-
-  /** Returns the description for callers without the interface. */
-  ServiceDescription description() {
-    return new ServiceDescription(type, operations.values().stream().flatMap(overloads -> overloads.values().stream())
-        .map(each -> new ServiceDescription.Signature(
-            each.method(), each.shared(), List.of(each.arguments()), each.result())).toList());
   }
 
   /** Returns the abstract methods, without those that every object has. */

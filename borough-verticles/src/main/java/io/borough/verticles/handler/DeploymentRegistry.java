@@ -218,9 +218,9 @@ public final class DeploymentRegistry {
   public Future<JsonObject> describe(Vertx vertx, String partition) {
     Deployment found = find(partition);
     JsonObject json = new JsonObject().put("pattern", found == null ? null : found.pattern());
-    ServiceDescription service = found instanceof Actors actors && actors.actor() instanceof DescribedActors described
-        ? described.description() : null;
-    return service != null ? service.get(vertx).map(json::mergeIn)
+    Class<?> service = found instanceof Actors actors && actors.actor() instanceof DescribedActors described
+        ? described.service() : null;
+    return service != null ? ServiceDescription.of(vertx, service).map(json::mergeIn)
         : Future.succeededFuture(json.putNull("service").put("methods", new JsonArray()));
   }
 

@@ -57,12 +57,14 @@ class BrowsingHttpTest {
 
   record Card(UUID id, BigDecimal amount) implements Payment {}
 
-  interface Order {
+  interface Cancellable<R> {
+    Future<Void> cancel(R reason);
+  }
+
+  interface Order extends Cancellable<String> {
     Future<Item> add(Item item);
 
     Future<Void> add(String product, Map<String, Long> counts);
-
-    Future<Void> cancel(String reason);
 
     Future<Void> pay(Payment payment);
 

@@ -8,13 +8,23 @@ import io.borough.options.SecurityOptions;
 import io.borough.testing.UnitTest;
 import io.vertx.core.Vertx;
 import io.vertx.core.json.JsonObject;
+import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
+import java.lang.reflect.Method;
+import java.net.URL;
+import java.net.URLClassLoader;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.jar.JarEntry;
+import java.util.jar.JarOutputStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** The console's files, and who gets them. */
 @UnitTest
@@ -67,6 +77,28 @@ class ConsoleHttpTest {
     assertThat(get("/console/lib/uplot.js").text()).contains("export { uPlot as default }");
     assertThat(get("/console/", "Sec-Fetch-Site: none").header("Cross-Origin-Opener-Policy")).isEqualTo("same-origin");
     assertThat(get("/ring").status()).isEqualTo(401);
+  }
+
+  /** Tests run from folders, and a distribution from jars. */
+  @Test
+  void theFilesAreReadFromAJarWithoutEntriesForFolders(@TempDir Path folder) throws Exception {
+    Path jar = folder.resolve("console.jar");
+    try (JarOutputStream out = new JarOutputStream(Files.newOutputStream(jar))) {
+      for (String name : List.of("console/index.html", "console/pages/a.js", "console/notes.txt", "beside.js")) {
+        out.putNextEntry(new JarEntry("io/borough/verticles/gateway/" + name));
+      }
+    }
+    List<URL> classPath = new ArrayList<>(List.of(jar.toUri().toURL()));
+    for (String entry : System.getProperty("java.class.path").split(File.pathSeparator)) {
+      classPath.add(Path.of(entry).toUri().toURL());
+    }
+    try (URLClassLoader loader =
+        new URLClassLoader(classPath.toArray(URL[]::new), ClassLoader.getPlatformClassLoader())) {
+      Method read = loader.loadClass("io.borough.verticles.gateway.route.ConsoleFiles").getDeclaredMethod("read");
+      read.setAccessible(true);
+      assertThat(((Map<?, ?>) read.invoke(null)).keySet()).map(String::valueOf)
+          .containsExactlyInAnyOrder("index.html", "pages/a.js", "lib/uplot.js", "lib/uplot.css");
+    }
   }
 
   @Test

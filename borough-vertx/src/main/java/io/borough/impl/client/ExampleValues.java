@@ -13,7 +13,6 @@ import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import io.vertx.core.json.jackson.DatabindCodec;
 import java.lang.reflect.Modifier;
-import java.lang.reflect.Type;
 import java.net.URI;
 import java.time.Duration;
 import java.time.Instant;
@@ -74,9 +73,8 @@ final class ExampleValues {
   private ExampleValues() {}
 
   /** Returns a value as {@link JsonArray} holds them; null for a type whose shape is not known. */
-  static Object of(Type type) {
-    ExampleValues examples = new ExampleValues();
-    return examples.valueOf(examples.mapper.constructType(type));
+  static Object of(JavaType type) {
+    return new ExampleValues().valueOf(type);
   }
 
   private Object valueOf(JavaType type) {

@@ -1,93 +1,99 @@
 package io.borough.impl.client;
 
-import io.borough.ServiceActor;
+import com.fasterxml.jackson.databind.JavaType;
+import com.fasterxml.jackson.databind.type.TypeBindings;
+import com.fasterxml.jackson.databind.type.TypeFactory;
+import io.borough.Shared;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import io.vertx.core.streams.ReadStream;
-import java.lang.reflect.GenericArrayType;
 import java.lang.reflect.Method;
-import java.lang.reflect.ParameterizedType;
-import java.lang.reflect.Type;
+import java.lang.reflect.Modifier;
+import java.lang.reflect.Parameter;
 import java.util.Arrays;
-import java.util.List;
-import java.util.function.Function;
+import java.util.Comparator;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
-/** The methods of a typed service as JSON, for callers without its interface. Thread: any. */
+/** The methods of a typed service as JSON, for callers without its interface. Needs jackson-databind. Thread: any. */
 public final class ServiceDescription {
-  private static volatile Function<Class<?>, ServiceDescription> source; // keeps the reflection out of the public API
+  private static final ClassValue<JsonObject> DESCRIPTIONS = new ClassValue<>() {
+    @Override
+    protected JsonObject computeValue(Class<?> service) {
+      return new JsonObject().put("service", service.getSimpleName())
+          .put("methods", new JsonArray(methodsOf(service).map(method -> describe(service, method)).toList()));
+    }
+  };
 
-  private final Class<?> service;
-  private final List<Signature> methods;
-  private volatile JsonObject json; // null until somebody has asked
-
-  /**
-   * A method, with its types as they are at run time.
-   *
-   * @param read whether it only reads
-   * @param result without the future around it
-   */
-  public record Signature(Method method, boolean read, List<Type> arguments, Type result) {}
-
-  public ServiceDescription(Class<?> service, List<Signature> methods) {
-    this.service = service;
-    this.methods = methods;
-  }
-
-  /** Sets what describes interfaces. The class that inspects them calls this when it is loaded. */
-  public static void setSource(Function<Class<?>, ServiceDescription> describer) {
-    source = describer;
-  }
+  private ServiceDescription() {}
 
   /**
-   * Describes the service of an actor that is deployed by its class alone.
+   * Returns the fields {@code service} and {@code methods}, which callers share and must not change.
    *
-   * @throws io.borough.error.RejectedException as {@link ServiceActor#serviceOf} does
+   * @param service an interface that was deployed, and so has passed the checks of a service
    */
-  public static ServiceDescription ofActor(Class<? extends ServiceActor> actor) {
-    Class<?> served = ServiceActor.serviceOf(actor); // also sets the source
-    return source.apply(served);
+  public static Future<JsonObject> of(Vertx vertx, Class<?> service) {
+    return vertx.executeBlocking(() -> DESCRIPTIONS.get(service), false); // the first call loads classes
   }
 
-  /** Returns the fields {@code service} and {@code methods}, which callers share and must not change. */
-  public Future<JsonObject> get(Vertx vertx) {
-    return json != null ? Future.succeededFuture(json) : vertx.executeBlocking(this::build, false); // loads classes
+  /** Returns one method for each name and number of arguments, which is all that a request can tell apart. */
+  private static Stream<Method> methodsOf(Class<?> service) {
+    Map<Method, Method> methods =
+        new TreeMap<>(Comparator.comparing(Method::getName).thenComparing(Method::getParameterCount));
+    for (Method method : service.getMethods()) {
+      if (Modifier.isAbstract(method.getModifiers()) && !isOfObject(method)) {
+        methods.merge(method, method, ServiceDescription::oneOf);
+      }
+    }
+    return methods.values().stream();
   }
 
-  private JsonObject build() {
-    json = new JsonObject().put("service", service.getSimpleName())
-        .put("methods", new JsonArray(methods.stream().map(ServiceDescription::describe).toList()));
+  private static boolean isOfObject(Method method) {
+    return Arrays.stream(Object.class.getMethods()).anyMatch(own ->
+        own.getName().equals(method.getName()) && Arrays.equals(own.getParameterTypes(), method.getParameterTypes()));
+  }
+
+  /** Chooses the declaration that overrides the other; of two inherited ones, one that writes. */
+  private static Method oneOf(Method one, Method other) {
+    if (other.getDeclaringClass().isAssignableFrom(one.getDeclaringClass())) {
+      return one;
+    }
+    return one.getDeclaringClass().isAssignableFrom(other.getDeclaringClass()) || one.isAnnotationPresent(Shared.class)
+        ? other : one;
+  }
+
+  private static JsonObject describe(Class<?> service, Method method) {
+    TypeFactory types = TypeFactory.defaultInstance();
+    TypeBindings bindings = types.constructType(service).findSuperType(method.getDeclaringClass()).getBindings();
+    JsonArray parameters = new JsonArray();
+    JsonArray values = new JsonArray();
+    for (Parameter parameter : method.getParameters()) {
+      JavaType type = types.resolveMemberType(parameter.getParameterizedType(), bindings);
+      parameters.add(new JsonObject().put("name", parameter.getName()).put("type", nameOf(type)));
+      values.add(ExampleValues.of(type));
+    }
+    JavaType returned = types.resolveMemberType(method.getGenericReturnType(), bindings);
+    JavaType result = returned.hasRawClass(Future.class) ? returned.containedTypeOrUnknown(0) : returned;
+    JsonObject json = new JsonObject().put("name", method.getName())
+        .put("read", method.isAnnotationPresent(Shared.class)).put("parameters", parameters)
+        .put("returns", nameOf(result)).put("stream", result.hasRawClass(ReadStream.class));
+    if (!values.isEmpty()) {
+      json.put("example", values.size() == 1 && values.getValue(0) instanceof JsonObject only ? only : values);
+    }
     return json;
   }
 
-  private static JsonObject describe(Signature signature) {
-    JsonArray parameters = new JsonArray();
-    JsonArray values = new JsonArray();
-    for (Type argument : signature.arguments()) {
-      parameters.add(new JsonObject().put("name", signature.method().getParameters()[parameters.size()].getName())
-          .put("type", nameOf(argument)));
-      values.add(ExampleValues.of(argument));
-    }
-    JsonObject method = new JsonObject().put("name", signature.method().getName()).put("read", signature.read())
-        .put("parameters", parameters).put("returns", nameOf(signature.result()))
-        .put("stream", signature.result() instanceof ParameterizedType generic
-            && generic.getRawType() == ReadStream.class);
-    if (!values.isEmpty()) {
-      method.put("example", values.size() == 1 && values.getValue(0) instanceof JsonObject only ? only : values);
-    }
-    return method;
-  }
-
   /** Returns a type as a programmer writes it, without packages and outer classes. */
-  private static String nameOf(Type type) {
-    if (type instanceof ParameterizedType generic) {
-      return Arrays.stream(generic.getActualTypeArguments()).map(ServiceDescription::nameOf)
-          .collect(Collectors.joining(", ", nameOf(generic.getRawType()) + "<", ">"));
-    } else if (type instanceof GenericArrayType array) {
-      return nameOf(array.getGenericComponentType()) + "[]";
+  private static String nameOf(JavaType type) {
+    if (type.isArrayType()) {
+      return nameOf(type.getContentType()) + "[]";
     }
-    return type instanceof Class<?> plain ? plain.getSimpleName() : type.getTypeName();
+    String name = type.getRawClass().getSimpleName();
+    return !type.hasGenericTypes() ? name : type.getBindings().getTypeParameters().stream()
+        .map(ServiceDescription::nameOf).collect(Collectors.joining(", ", name + "<", ">"));
   }
 }

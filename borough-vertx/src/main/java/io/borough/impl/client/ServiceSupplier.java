@@ -10,7 +10,7 @@ import java.util.function.Supplier;
  * @param methods the names of the interface's methods
  */
 public record ServiceSupplier(Supplier<? extends PartitionActor> actors, Set<String> methods,
-    ServiceDescription description) implements Supplier<PartitionActor>, DescribedActors {
+    Class<?> service) implements Supplier<PartitionActor>, DescribedActors {
   @Override
   public PartitionActor get() {
     return actors.get();

@@ -4,7 +4,6 @@ import io.borough.PartitionActor;
 import io.borough.ServiceActor;
 import io.borough.error.RejectedException;
 import io.borough.impl.client.DescribedActors;
-import io.borough.impl.client.ServiceDescription;
 import io.vertx.core.DeploymentOptions;
 import io.vertx.core.ThreadingModel;
 import java.io.File;
@@ -28,17 +27,17 @@ import java.util.function.Supplier;
 final class HandlerClass<T> implements Supplier<T>, DescribedActors {
   private final Constructor<? extends T> constructor;
   private final ThreadingModel threads;
-  private final ServiceDescription description; // null unless the class is a service's actor
+  private final Class<?> service; // null unless the class is a service's actor
 
-  private HandlerClass(Constructor<? extends T> constructor, ThreadingModel threads, ServiceDescription description) {
+  private HandlerClass(Constructor<? extends T> constructor, ThreadingModel threads, Class<?> service) {
     this.constructor = constructor;
     this.threads = threads;
-    this.description = description;
+    this.service = service;
   }
 
   @Override
-  public ServiceDescription description() {
-    return description;
+  public Class<?> service() {
+    return service;
   }
 
   /**
@@ -103,9 +102,9 @@ final class HandlerClass<T> implements Supplier<T>, DescribedActors {
     Class<? extends PartitionActor> type = actor.constructor.getDeclaringClass();
     if (ServiceActor.class.isAssignableFrom(type)) {
       try {
-        Class<? extends ServiceActor> service = type.asSubclass(ServiceActor.class);
+        Class<? extends ServiceActor> served = type.asSubclass(ServiceActor.class);
         return new HandlerClass<>(
-            actor.constructor, ServiceActor.threadingModelOf(service), ServiceDescription.ofActor(service));
+            actor.constructor, ServiceActor.threadingModelOf(served), ServiceActor.serviceOf(served));
       } catch (RejectedException e) {
         throw refused(flag, e.getMessage());
       }

@@ -1,6 +1,5 @@
 package io.borough.verticles.cli;
 
-import static io.borough.testing.Futures.await;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -13,7 +12,6 @@ import io.borough.options.BoroughOptions;
 import io.borough.testing.UnitTest;
 import io.vertx.core.Future;
 import io.vertx.core.ThreadingModel;
-import io.vertx.core.Vertx;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -220,14 +218,9 @@ class NodeCommandTest {
   }
 
   @Test
-  void theActorOfAServiceIsDescribed() throws CommandException {
-    Vertx vertx = Vertx.vertx();
-    try {
-      assertThat(await(HandlerClass.loadActor("--actor", CounterActor.class.getName(), getClass().getClassLoader(), "")
-          .description().get(vertx)).encode()).contains("\"service\":\"Counter\"", "\"example\":[1]");
-    } finally {
-      await(vertx.close());
-    }
+  void theActorOfAServiceNamesItsInterface() throws CommandException {
+    assertThat(HandlerClass.loadActor("--actor", CounterActor.class.getName(), getClass().getClassLoader(), "")
+        .service()).isEqualTo(Counter.class);
   }
 
   /** Returns no future. */
