@@ -35,6 +35,7 @@ import io.borough.verticles.gateway.route.OutboxRoutes;
 import io.borough.verticles.gateway.route.PartitionRoutes;
 import io.borough.verticles.gateway.route.RequestRoute;
 import io.borough.verticles.gateway.route.ScanRoute;
+import io.borough.verticles.gateway.route.StatusRoutes;
 import io.borough.verticles.gateway.route.ViewRoutes;
 import io.borough.verticles.gateway.syntax.JsonArrayReader;
 import io.borough.verticles.io.SystemErrors;
@@ -42,8 +43,10 @@ import io.vertx.core.Future;
 import io.vertx.core.VerticleBase;
 import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpServer;
+import io.vertx.core.http.HttpServerRequest;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
@@ -80,6 +83,7 @@ public final class GatewayVerticle extends VerticleBase {
   private HttpServer server;
   private OpenExchanges exchanges;
   private FeedRoutes feeds;
+  private StatusRoutes status;
   private volatile List<String> routes = List.of();
   private volatile HealthProbes probes;
   private boolean reloading;
@@ -129,7 +133,7 @@ public final class GatewayVerticle extends VerticleBase {
     AuditLog audit = new AuditLog(node.ticker());
     ConnectionTracker connections =
         new ConnectionTracker(ConnectionTracker.maxConnections(MAX_CONNECTIONS), IDLE_MS, certificates, node.ticker());
-    exchanges = new OpenExchanges(vertx, metrics, connections, audit, node.ticker());
+    exchanges = new OpenExchanges(vertx, metrics, connections, audit, node.httpLoad(), node.ticker());
     ByteBudget budget = node.budget();
     ByteBudget.Account bodies = budget.account(MemoryPlan.HTTP_BODIES_SHARE);
     ByteBudget.Account responses = budget.account(MemoryPlan.HTTP_RESPONSES_SHARE);
@@ -145,7 +149,10 @@ public final class GatewayVerticle extends VerticleBase {
     vertx.setPeriodic(0, AccessControl.RELOAD_MS, tick -> access.refreshKeys());
     vertx.setPeriodic(OpenExchanges.SWEEP_MS, tick -> exchanges.sweep());
     vertx.setPeriodic(ConnectionTracker.SWEEP_MS, tick -> connections.sweep(node.ticker().nanos()));
-    vertx.setPeriodic(FeedResponse.TICK_MS, tick -> feeds.tick());
+    vertx.setPeriodic(FeedResponse.TICK_MS, tick -> {
+      feeds.tick();
+      status.tick();
+    });
     return server.listen()
         .onSuccess(bound -> port = bound.actualPort())
         .recover(cause -> {
@@ -177,8 +184,10 @@ public final class GatewayVerticle extends VerticleBase {
     StreamMemory uploads =
         new StreamMemory(vertx, node.budget().account(MemoryPlan.HTTP_UPLOADS_SHARE), BlobRoutes.UPLOAD_BYTES,
         node.ticker());
-    feeds = new FeedRoutes(node, streams, request -> new LastingGrant(access,
-        request.getHeader(HttpHeaders.AUTHORIZATION), connections.clientOf(request.connection())), MAX_FEEDS);
+    Function<HttpServerRequest, LastingGrant> grants = request -> new LastingGrant(access,
+        request.getHeader(HttpHeaders.AUTHORIZATION), connections.clientOf(request.connection()));
+    feeds = new FeedRoutes(node, streams, grants, MAX_FEEDS);
+    status = new StatusRoutes(vertx, node, streams, grants);
     metrics.publish("borough.http.feeds", "Open responses of change feeds", feeds, FeedRoutes::size);
     PartitionRoutes partitions = new PartitionRoutes(bodies,
         new EntryRoutes(node, bodies, reads, whole, options.getMaxValueBytes()),
@@ -193,7 +202,7 @@ public final class GatewayVerticle extends VerticleBase {
         feeds,
         new ViewRoutes(node, streams, whole));
     probes = new HealthProbes(node, access::hasKeys);
-    OperatorRoutes operators = new OperatorRoutes(vertx, node, metrics, probes, bodies);
+    OperatorRoutes operators = new OperatorRoutes(vertx, node, metrics, probes, bodies, status);
     ConsoleRoutes console = !options.isHttpConsole() ? null : new ConsoleRoutes(vertx, bodies,
         new HeldResponses(vertx, node.budget().account(MemoryPlan.HTTP_CONSOLE_SHARE), node.ticker()));
     routes = Stream
@@ -218,6 +227,7 @@ public final class GatewayVerticle extends VerticleBase {
   public Future<?> stop() {
     port = -1;
     feeds.stop();
+    status.stop();
     vertx.setTimer(ENDLESS_MS, timer -> exchanges.resetEndless()); // timers end with the verticle
     vertx.setTimer(FINISH_MS, timer -> exchanges.failStopped());
     return server.shutdown(FINISH_MS + FLUSH_MS, TimeUnit.MILLISECONDS).eventually(() -> {

@@ -60,6 +60,11 @@ public final class NodeMeters implements MetricRegistrar {
     timers.showIn(this);
   }
 
+  @Override
+  public void register(GaugeFamily gauges) {
+    gauges.showIn(this); // without this object's lock, which the family takes after its own
+  }
+
   /**
    * Publishes a number.
    *
@@ -81,6 +86,27 @@ public final class NodeMeters implements MetricRegistrar {
       close();
     }
     return timer;
+  }
+
+  /** Returns a gauge with labels. After {@link #close} it is in no registry. */
+  synchronized Meter gauge(String name, String description, Tags more, LongSupplier value) {
+    Meter gauge = Gauge.builder(name, value, LongSupplier::getAsLong).description(description).tags(tags.and(more))
+        .register(registry);
+    meters.put(gauge, value);
+    if (closed) {
+      close();
+    }
+    return gauge;
+  }
+
+  synchronized void remove(Meter meter) {
+    if (meters.remove(meter) != null) {
+      registry.remove(meter);
+    }
+  }
+
+  synchronized boolean isClosed() {
+    return closed;
   }
 
   /** Removes the meters. */

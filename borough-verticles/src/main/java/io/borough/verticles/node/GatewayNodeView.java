@@ -27,8 +27,10 @@ import io.borough.options.RequestOptions;
 import io.borough.verticles.bus.BusAddresses;
 import io.borough.verticles.gateway.route.GatewayNode;
 import io.borough.verticles.handler.DeploymentRegistry;
+import io.borough.verticles.metrics.HttpLoad;
 import io.borough.verticles.metrics.MetricSource;
 import io.borough.verticles.ring.RingVerticle;
+import io.borough.verticles.status.ClusterSurvey;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
@@ -55,6 +57,8 @@ final class GatewayNodeView implements GatewayNode {
   private final MeterRegistry applicationRegistry;
   private final DeploymentRegistry deployments;
   private final CatchUpCheck catchUp;
+  private final ClusterSurvey survey;
+  private final HttpLoad httpLoad = new HttpLoad();
 
   /**
    * The parts of the node's network, which is open for as long as the gateway is.
@@ -75,7 +79,8 @@ final class GatewayNodeView implements GatewayNode {
    */
   GatewayNodeView(NodeId nodeId, ClusterClient cluster, Views views, Network network, Supplier<RingVerticle> ring,
       BooleanSupplier stopping, Supplier<String> blockedLoop, MetricSource metrics, MeterRegistry applicationRegistry,
-      DeploymentRegistry deployments) {
+      DeploymentRegistry deployments, ClusterSurvey survey) {
+    this.survey = survey;
     this.nodeId = nodeId;
     this.cluster = cluster;
     this.views = views;
@@ -175,6 +180,16 @@ final class GatewayNodeView implements GatewayNode {
   @Override
   public MeterRegistry applicationRegistry() {
     return applicationRegistry;
+  }
+
+  @Override
+  public ClusterSurvey survey() {
+    return survey;
+  }
+
+  @Override
+  public HttpLoad httpLoad() {
+    return httpLoad;
   }
 
   @Override

@@ -45,6 +45,8 @@ import io.borough.verticles.ring.BaseNames;
 import io.borough.verticles.ring.DataFolder;
 import io.borough.verticles.ring.NodeRecord;
 import io.borough.verticles.ring.RingVerticle;
+import io.borough.verticles.status.ClusterSurvey;
+import io.borough.verticles.status.StatusVerticle;
 import io.borough.verticles.storage.RocksStores;
 import io.borough.verticles.storage.StorageVerticle;
 import io.borough.verticles.storage.rocks.ReadBounds;
@@ -100,7 +102,8 @@ public final class NodeBootstrap implements NodeLifecycle.Run {
       RaftVerticle raft, BackupVerticle backups) {}
 
   /** A node that takes requests. Its gateway has bound {@code httpPort}, unless that is {@link #NO_GATEWAY}. */
-  private record Front(Data data, RequestDispatcherVerticle dispatcher, int httpPort, HealthProbes probes) {
+  private record Front(Data data, RequestDispatcherVerticle dispatcher, int httpPort, HealthProbes probes,
+      NodeFigures figures) {
     /** Returns the ports that the node has bound. */
     NodeRecord.Ports ports() {
       NodeRecord.Ports transport = data.network().ports();
@@ -143,6 +146,7 @@ public final class NodeBootstrap implements NodeLifecycle.Run {
         .compose(front -> resources.open(() -> deployRing(front)))
         .compose(joining -> resources.whileOpen(joining.ring().admitted()).map(joining))
         .compose(admitted -> resources.open(() -> deployPlacement(admitted.front().data())).map(admitted))
+        .compose(placing -> resources.open(() -> deployStatus(placing.front())).map(placing))
         .compose(placing -> resources.whileOpen(readyUnlessWithoutSeeds(placing))
             .onSuccess(ready -> placing.front().dispatcher().started()))
         .timeout(options.getStartTimeoutMs(), TimeUnit.MILLISECONDS)
@@ -253,9 +257,13 @@ public final class NodeBootstrap implements NodeLifecycle.Run {
               client.routes()::featureLevel, client.budget(), client.streams(), data.home().certificates());
           resources.add(gauges.publish(given, nodeId));
           GatewayNodeView view = viewOf(data, gauges);
+          NodeFigures figures = new NodeFigures(gauges, data.raft(), application.registry().metrics(), view.httpLoad(),
+              options.getStorage().getMinFreeBytes(), client.ticker(), client.clock());
           return options.getHttpPort() < 0
-              ? Future.succeededFuture(new Front(data, dispatcher, NO_GATEWAY, new HealthProbes(view, () -> true)))
-              : deployGateway(data, view).map(gateway -> new Front(data, dispatcher, gateway.port(), gateway.probes()));
+              ? Future.succeededFuture(
+                  new Front(data, dispatcher, NO_GATEWAY, new HealthProbes(view, () -> true), figures))
+              : deployGateway(data, view)
+                  .map(gateway -> new Front(data, dispatcher, gateway.port(), gateway.probes(), figures));
         });
   }
 
@@ -265,7 +273,9 @@ public final class NodeBootstrap implements NodeLifecycle.Run {
         data.network().ports().busPort() > 0);
     return new GatewayNodeView(data.home().nodeId(), client.cluster(), client.views(), network, this::ringOrNull,
         () -> retiring.get() || closeHook != null && closeHook.isClosing(), data.parts()::blockedLoop, gauges,
-        ApplicationRegistry.of(given), application.registry());
+        ApplicationRegistry.of(given), application.registry(),
+        new ClusterSurvey(data.home().nodeId(), client.messenger(), client.membership(), client.routes(),
+            options.getBackup(), client.clock()));
   }
 
   @Override
@@ -336,6 +346,10 @@ public final class NodeBootstrap implements NodeLifecycle.Run {
   private Future<Void> deployPlacement(Data data) {
     return data.parts().deploy(new PlacementVerticle(data.home().nodeId(), options.getPlacement(), client.messenger(),
         client.routes(), client.membership()::byNodeId, openFailures));
+  }
+
+  private Future<Void> deployStatus(Front front) {
+    return front.data().parts().deploy(new StatusVerticle(client.messenger(), front.figures()));
   }
 
   /** Completes when the node is UP, but fails early when no process listens at an address of {@code base}. */

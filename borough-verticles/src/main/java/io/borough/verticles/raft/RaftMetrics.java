@@ -15,9 +15,15 @@ final class RaftMetrics implements MetricSource {
   private volatile int led;
   private volatile int held;
   private volatile int waitingWrites;
+  private volatile long diskBytes;
 
   void replicaFailed() {
     failedReplicas.increment();
+  }
+
+  /** Notes the size of the data folder's disk. Any thread. */
+  void setDiskBytes(long bytes) {
+    diskBytes = bytes;
   }
 
   void wrote() {
@@ -44,6 +50,7 @@ final class RaftMetrics implements MetricSource {
 
   @Override
   public void registerMetrics(MetricRegistrar metrics) {
+    metrics.register("borough.disk.total.bytes", "Size of the disk of the data folder", () -> diskBytes);
     metrics.register("borough.shards.held", "Shards that the node has a replica of", () -> held);
     metrics.register("borough.shards.led", "Shards that the node leads", () -> led);
     metrics.register("borough.raft.writes.total", "Writes that the node was asked for as a leader", writes::sum);

@@ -30,6 +30,8 @@ import io.borough.impl.message.RaftMessages.TransferLeader;
 import io.borough.impl.message.RaftMessages.TurnOutcomeRequest;
 import io.borough.impl.message.RaftMessages.WriteRequest;
 import io.borough.impl.message.Service;
+import io.borough.impl.message.StatusMessages.Affected;
+import io.borough.impl.message.StatusMessages.ShardFigures;
 import io.borough.impl.message.StorageMessages.ExportOpen;
 import io.borough.impl.message.StorageMessages.PartitionsRequest;
 import io.borough.impl.message.StorageMessages.ReadRequest;
@@ -77,6 +79,8 @@ import io.borough.verticles.statemachine.ShardStores;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.VerticleBase;
+import java.io.IOException;
+import java.nio.file.FileStore;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -122,6 +126,7 @@ public final class RaftVerticle extends VerticleBase implements MetricSource {
   private final OutboxDriver outboxes;
   private final TaskDriver tasks;
   private final RaftMetrics metrics = new RaftMetrics();
+  private final ShardMetrics shards;
 
   private volatile RatisServer server; // null until it has started
   private volatile Running running; // null until the server has started
@@ -150,7 +155,8 @@ public final class RaftVerticle extends VerticleBase implements MetricSource {
     this.workers = new RatisThreads(setup.peerId());
     this.transferring = new RatisThreads(setup.peerId() + "-transfer");
     this.checkpointing = new RatisThreads(setup.peerId() + "-checkpoint");
-    this.space = new DiskSpaceGuard(setup.minFreeBytes(), () -> Files.getFileStore(setup.folder()).getUsableSpace());
+    this.space = new DiskSpaceGuard(setup.minFreeBytes(), this::measureDisk);
+    this.shards = new ShardMetrics(options.getElectionTimeoutMs());
     this.rate = new SnapshotRateLimiter(setup.snapshotBytesPerSecond(), setup.ticker());
     this.resumer = new SnapshotResumer(messenger, peers::busIdOf, eventLoop, this::verify);
     this.leadership = new LeadershipTracker(setup.nodeId(), messenger, routes, eventLoop);
@@ -195,6 +201,13 @@ public final class RaftVerticle extends VerticleBase implements MetricSource {
     }
   }
 
+  /** Returns the disk's free bytes, and notes its size. Runs on a worker. */
+  private long measureDisk() throws IOException {
+    FileStore disk = Files.getFileStore(setup.folder());
+    metrics.setDiskBytes(disk.getTotalSpace());
+    return disk.getUsableSpace();
+  }
+
   private long watchMs() {
     return Math.max(50, options.getElectionTimeoutMs() / 4);
   }
@@ -229,8 +242,33 @@ public final class RaftVerticle extends VerticleBase implements MetricSource {
 
   @Override
   public void registerMetrics(MetricRegistrar registrar) {
-    List.of(metrics, space, rate, resumer, audit, timers.stats(), outboxes, tasks, server.streams())
+    List.of(metrics, shards, space, rate, resumer, audit, timers.stats(), outboxes, tasks, server.streams())
         .forEach(owner -> owner.registerMetrics(registrar));
+  }
+
+  /** Returns the size and the lags of each shard that this node leads. Any thread that may wait. */
+  public List<ShardFigures> ledShards() {
+    return shards.figures();
+  }
+
+  /** Returns the stuck timers of the shards that this node leads. Any thread. */
+  public Affected stuckTimers() {
+    return timers.stats().stuck();
+  }
+
+  /** Returns the stuck tasks of the shards that this node leads. Any thread. */
+  public Affected stuckTasks() {
+    return tasks.stuck();
+  }
+
+  /** Returns the stuck queues of the shards that this node leads. Any thread. */
+  public Affected stuckQueues() {
+    return outboxes.stuckQueues();
+  }
+
+  /** Returns the dead letters of the shards that this node leads. Any thread. */
+  public Affected deadLetters() {
+    return outboxes.deadLetters();
   }
 
   /**
@@ -353,6 +391,7 @@ public final class RaftVerticle extends VerticleBase implements MetricSource {
       return List.of(
           open -> groups.poll(),
           metrics::poll,
+          shards::poll,
           clocks::poll,
           GroupMonitor.ofEachGroup(List.of(
               this::changed, // Ratis reports most changes but not all

@@ -145,6 +145,9 @@ public interface ShardStore {
   /** Returns the sizes of the store's tables, by the names that they have in a checkpoint. Any thread. */
   Map<String, Long> tableBytes();
 
+  /** Returns an estimate of the bytes in the store's tables and write buffers. Any thread that may wait. */
+  long approximateBytes();
+
   /** Closes the store. A second close does nothing. */
   void close();
 }

@@ -12,13 +12,16 @@ import io.borough.impl.message.OutboxListMessages.QueueAges;
 import io.borough.impl.message.OutboxListMessages.QueueAgesRequest;
 import io.borough.impl.message.OutboxMessages.DeliveryFailure;
 import io.borough.impl.message.OutboxMessages.QueueName;
+import io.borough.impl.message.StatusMessages.Affected;
 import io.borough.impl.topology.Arc;
 import io.borough.verticles.storage.format.KeyLayout;
 import io.borough.verticles.storage.format.OutboxLayout;
 import io.borough.verticles.storage.format.OutboxLayout.Queue;
 import io.borough.verticles.storage.rocks.RangeIterator;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.function.BooleanSupplier;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
@@ -34,6 +37,7 @@ final class OutboxSummaries {
   /** The ages of the first messages of some queues. */
   private static final class Ages {
     private final long nowMs;
+    private final Set<String> withStuck = new LinkedHashSet<>(); // the first few senders
     private int stuck;
     private long oldestMs;
 
@@ -53,6 +57,9 @@ final class OutboxSummaries {
           if (ageMs >= OutboxMessage.STUCK_AGE.toMillis()
               || failure != null && failure.failures() >= OutboxMessage.STUCK_FAILURES) {
             stuck++;
+            if (withStuck.size() < Affected.MAX_NAMED) {
+              withStuck.add(OutboxLayout.queueName(key).sender());
+            }
           }
         }
       }
@@ -66,18 +73,35 @@ final class OutboxSummaries {
         : KeyLayout.after(OutboxLayout.queue(KeyLayout.prefix(after.sender()), after.receiver()));
     return store.onCurrent(current -> current.use("read the ages of messages", db -> {
       Ages ages = new Ages(request.nowMs());
+      List<String> withLetters = after == null ? withDeadLetters(db) : List.of();
       try (RangeIterator range = RangeIterator.toEndOfSpace(db, first)) {
         RocksIterator queues = range.first();
         for (int read = 1; queues.isValid(); read++, queues.next()) {
           ages.add(db, queues.key(), Queue.of(queues.value()));
           if (read >= request.limit()) {
-            return new QueueAges(ages.stuck, ages.oldestMs, OutboxLayout.queueName(queues.key()));
+            return new QueueAges(ages.stuck, ages.oldestMs, OutboxLayout.queueName(queues.key()),
+                List.copyOf(ages.withStuck), withLetters);
           }
         }
         queues.status();
       }
-      return new QueueAges(ages.stuck, ages.oldestMs, null);
+      return new QueueAges(ages.stuck, ages.oldestMs, null, List.copyOf(ages.withStuck), withLetters);
     }));
+  }
+
+  /** Returns the first few partitions that have dead letters, with one seek for each. */
+  private static List<String> withDeadLetters(RocksDB db) throws RocksDBException {
+    List<String> names = new ArrayList<>();
+    try (RangeIterator range = RangeIterator.toEndOfSpace(db, new byte[] {DEAD_LETTER})) {
+      RocksIterator letters = range.first();
+      while (letters.isValid() && names.size() < Affected.MAX_NAMED) {
+        String partition = KeyLayout.partition(letters.key());
+        names.add(partition);
+        letters.seek(KeyLayout.afterAll(OutboxLayout.inSpace(DEAD_LETTER, KeyLayout.prefix(partition))));
+      }
+      letters.status();
+    }
+    return names;
   }
 
   /** Returns the next outboxes; perhaps none, although there are more. */

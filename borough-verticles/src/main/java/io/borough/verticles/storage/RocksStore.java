@@ -381,6 +381,11 @@ final class RocksStore implements ShardStore {
   }
 
   @Override
+  public long approximateBytes() {
+    return onCurrent(current -> current.approximateBytes("measure shard " + shard, new byte[1], new byte[] {-1}));
+  }
+
+  @Override
   public synchronized void install(Path checkpoint) {
     if (closed) {
       throw ErrorCode.STORAGE_FAILED.failure("the store of shard " + shard + " is closed");

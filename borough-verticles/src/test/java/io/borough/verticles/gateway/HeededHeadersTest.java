@@ -73,6 +73,7 @@ class HeededHeadersTest {
       read("GET", "/partitions/{p}/export"), write("POST", "/partitions/{p}/import", EXPORT, 200),
       write("POST", "/partitions/{p}/requests", "{\"n\":1}", 200),
       read("GET", "/ring"), read("HEAD", "/ring"), read("GET", "/nodes"), read("HEAD", "/nodes"),
+      read("GET", "/status"), read("HEAD", "/status"), read("GET", "/events"),
       read("GET", "/shards"), read("HEAD", "/shards"), read("GET", "/nodes/{node}"), read("HEAD", "/nodes/{node}"),
       write("POST", "/nodes/{node}/leave", null, 404), // of a node that does not exist
       read("GET", "/backups/status"), read("HEAD", "/backups/status"), write("POST", "/resume", null, 200),
@@ -198,7 +199,7 @@ class HeededHeadersTest {
 
     /** Returns only the head of a feed, whose body has no end. */
     RawHttp.Answer answer(RawHttp http) {
-      if (!pattern.endsWith("/changes")) {
+      if (!pattern.endsWith("/changes") && !pattern.equals("/events")) {
         return http.read();
       }
       try {

@@ -97,6 +97,8 @@ class RolesHttpTest {
       "GET, /nodes, reader writer caller monitor operator",
       "GET, /nodes/node-1, reader writer caller monitor operator",
       "GET, /shards, reader writer caller monitor operator",
+      "GET, /status, reader writer caller monitor operator",
+      "GET, /events, reader writer caller monitor operator",
       "GET, /metrics, reader writer caller monitor operator",
       "POST, /nodes/node-1/leave, operator"
   })

@@ -132,6 +132,11 @@ public record FaultyStore(ShardStore store, BooleanSupplier failing, UnaryOperat
   }
 
   @Override
+  public long approximateBytes() {
+    return store.approximateBytes();
+  }
+
+  @Override
   public Map<String, Long> tableBytes() {
     return store.tableBytes();
   }

@@ -1,6 +1,8 @@
 package io.borough.impl.http;
 
 import io.vertx.core.buffer.Buffer;
+import io.vertx.core.http.HttpHeaders;
+import io.vertx.core.http.HttpServerResponse;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -68,6 +70,17 @@ enum FeedFraming {
 
   String contentType() {
     return contentType;
+  }
+
+  /** Sets the head of a response, and appends what comes before the first event. */
+  void putHead(HttpServerResponse response, Buffer out) {
+    response.putHeader(HttpHeaders.CONTENT_TYPE, contentType)
+        .putHeader(HttpHeaders.CACHE_CONTROL, "no-cache")
+        .putHeader("X-Accel-Buffering", "no") // nginx would collect the events
+        .setChunked(true);
+    if (this == EVENTS) {
+      out.appendString("retry: 1000\n"); // browsers wait for three to five seconds by default
+    }
   }
 
   /** Appends an event up to its first field. */

@@ -152,7 +152,7 @@ public final class FeedResponse {
       clientLeft();
       return;
     }
-    putHead();
+    framing.putHead(response, chunk);
     if (request.method() == HttpMethod.HEAD) {
       end(null);
       return;
@@ -162,16 +162,6 @@ public final class FeedResponse {
       text.appendProgress(chunk, feed.cursor());
     }
     proceed();
-  }
-
-  private void putHead() {
-    response.putHeader(HttpHeaders.CONTENT_TYPE, framing.contentType())
-        .putHeader(HttpHeaders.CACHE_CONTROL, "no-cache")
-        .putHeader("X-Accel-Buffering", "no") // nginx would collect the events
-        .setChunked(true);
-    if (framing == FeedFraming.EVENTS) {
-      chunk.appendString("retry: 1000\n"); // browsers wait for three to five seconds by default
-    }
   }
 
   private void write(Change change) {
@@ -292,7 +282,7 @@ public final class FeedResponse {
       text.appendFailure(chunk, failure, feed.cursor());
       end(failure);
     } else if (framing == FeedFraming.EVENTS && mayPass(failure)) {
-      putHead(); // an EventSource gives up for good at any other status than 200
+      framing.putHead(response, chunk); // an EventSource gives up for good at any other status than 200
       text.appendFailure(chunk, failure, null);
       end(failure);
     } else {
@@ -304,7 +294,7 @@ public final class FeedResponse {
   }
 
   /** Returns whether the same request may succeed later. */
-  private static boolean mayPass(BoroughException failure) {
+  static boolean mayPass(BoroughException failure) {
     return failure instanceof UnavailableException || failure.code() == ErrorCode.NOT_STARTED;
   }
 
@@ -318,15 +308,20 @@ public final class FeedResponse {
 
   private void end(BoroughException failure) {
     if (finish()) {
-      HttpConnection connection = request.connection();
-      boolean closes = request.version() == HttpVersion.HTTP_1_0; // without chunks, the close marks the end
-      response.end(chunk).onComplete(sent -> {
-        if (closes) {
-          connection.close();
-        }
-      });
+      end(request, chunk);
     }
     outcome.complete(null, failure);
+  }
+
+  /** Ends a streamed response with its last chunk. */
+  static void end(HttpServerRequest request, Buffer last) {
+    HttpConnection connection = request.connection();
+    boolean closes = request.version() == HttpVersion.HTTP_1_0; // without chunks, the close marks the end
+    request.response().end(last).onComplete(sent -> {
+      if (closes) {
+        connection.close();
+      }
+    });
   }
 
   private void reset(BoroughException failure) {

@@ -95,6 +95,8 @@ import io.borough.impl.message.RingMessages.ReplicaDeleted;
 import io.borough.impl.message.RingMessages.ReplicaLost;
 import io.borough.impl.message.RingMessages.RingChanged;
 import io.borough.impl.message.RingMessages.RingReply;
+import io.borough.impl.message.StatusMessages.StatusReply;
+import io.borough.impl.message.StatusMessages.StatusRequest;
 import io.borough.impl.message.StorageMessages.CompactRequest;
 import io.borough.impl.message.StorageMessages.DueTimers;
 import io.borough.impl.message.StorageMessages.DueTimersRequest;
@@ -275,7 +277,10 @@ public enum MessageType {
   FEED_PAGE(181, FeedPage.class, null, Sender.NODE),
   FEED_HEAD_REQUEST(182, FeedHeadRequest.class, Service.RAFT, Sender.CLUSTER),
   FEED_HEAD(183, FeedHead.class, null, Sender.NODE),
-  FEED_SNAPSHOT_OPEN(184, FeedSnapshotOpen.class, Service.RAFT, Sender.CLUSTER);
+  FEED_SNAPSHOT_OPEN(184, FeedSnapshotOpen.class, Service.RAFT, Sender.CLUSTER),
+
+  STATUS_REQUEST(185, StatusRequest.class, Service.STATUS, Sender.NODE),
+  STATUS_REPLY(186, StatusReply.class, null, Sender.NODE);
 
   /**
    * The senders that a node accepts a message from, be it a request or a reply. Whether a sender is a client is known

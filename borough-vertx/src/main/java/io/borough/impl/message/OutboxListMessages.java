@@ -2,6 +2,7 @@ package io.borough.impl.message;
 
 import io.borough.impl.message.OutboxMessages.DeliveryFailure;
 import io.borough.impl.message.OutboxMessages.QueueName;
+import io.borough.impl.message.StatusMessages.Affected;
 import io.borough.impl.topology.PartitionHash;
 import io.borough.impl.topology.ShardId;
 import io.borough.impl.wire.RecordCodec.Nullable;
@@ -10,6 +11,7 @@ import io.vertx.core.buffer.Buffer;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /** What callers and leaders exchange to list outboxes. Times are those of timers. */
 public sealed interface OutboxListMessages extends RecordMessage {
@@ -106,6 +108,19 @@ public sealed interface OutboxListMessages extends RecordMessage {
    * What the first messages of some queues have in sum.
    *
    * @param last the queue behind which there may be more, or null
+   * @param withStuck a few of the partitions that have the stuck queues
+   * @param withDeadLetters a few of the shard's partitions that have dead letters; only in the first page
    */
-  record QueueAges(long stuck, long oldestAgeMs, @Nullable QueueName last) implements OutboxListMessages {}
+  record QueueAges(long stuck, long oldestAgeMs, @Nullable QueueName last, List<String> withStuck,
+      List<String> withDeadLetters) implements OutboxListMessages {
+    /** The ages of no queues. */
+    public static final QueueAges NONE = new QueueAges(0, 0, null, List.of(), List.of());
+
+    /** Returns the sum of these queues and those of the next page. */
+    public QueueAges plus(QueueAges next) {
+      return new QueueAges(stuck + next.stuck, Math.max(oldestAgeMs, next.oldestAgeMs), next.last,
+          Affected.named(Stream.concat(withStuck.stream(), next.withStuck.stream())),
+          Affected.named(Stream.concat(withDeadLetters.stream(), next.withDeadLetters.stream())));
+    }
+  }
 }

@@ -19,5 +19,7 @@ public enum Service {
   /** The streams of requests and replies. */
   STREAM,
   /** The backups. */
-  BACKUP
+  BACKUP,
+  /** The figures of a data node, which gateways gather. */
+  STATUS
 }

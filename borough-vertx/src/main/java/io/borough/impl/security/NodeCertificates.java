@@ -182,6 +182,16 @@ public final class NodeCertificates implements AutoCloseable {
     return expiry().getEpochSecond();
   }
 
+  /**
+   * Returns for how long the node's certificate was issued, or {@link Long#MAX_VALUE} when another one expires before
+   * it: one that has signed it, or a former one that stays in use.
+   */
+  public long lifetimeMs() {
+    X509Certificate own = state.now().own();
+    return expiry().isBefore(own.getNotAfter().toInstant()) ? Long.MAX_VALUE
+        : own.getNotAfter().getTime() - own.getNotBefore().getTime();
+  }
+
   private Instant expiry() {
     Instant loaded = state.now().expiry();
     return keptExpiry.isBefore(loaded) ? keptExpiry : loaded;

@@ -120,6 +120,11 @@ public final class HttpExchange {
     return client.allows(further, partition);
   }
 
+  /** Returns whether the client has a permission for any named partition. */
+  public boolean allows(Permission needed, String about) {
+    return client.allows(needed, about);
+  }
+
   /** Returns the name of the partition that the request is about, or null. */
   public String partition() {
     return partition;
@@ -147,7 +152,7 @@ public final class HttpExchange {
     digests = newDigests;
   }
 
-  /** Notes that the response is a handler's stream, which may never end. */
+  /** Notes that the response is a feed or a handler's stream, which may never end. */
   public void setEndless() {
     endless = true;
   }

@@ -2,8 +2,10 @@ package io.borough.verticles.gateway.exchange;
 
 import io.borough.impl.async.Ticker;
 import io.borough.verticles.access.AuditLog;
+import io.borough.verticles.metrics.HttpLoad;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpServerRequest;
+import io.vertx.core.http.HttpServerResponse;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -18,15 +20,17 @@ public final class OpenExchanges {
   private final GatewayMetrics metrics;
   private final ConnectionTracker connections;
   private final AuditLog audit;
+  private final HttpLoad load;
   private final Ticker ticker;
   private final Set<HttpExchange> open = new LinkedHashSet<>(); // GatewayHandler bounds the requests for partitions
 
   public OpenExchanges(Vertx vertx, GatewayMetrics metrics, ConnectionTracker connections, AuditLog audit,
-      Ticker ticker) {
+      HttpLoad load, Ticker ticker) {
     this.vertx = vertx;
     this.metrics = metrics;
     this.connections = connections;
     this.audit = audit;
+    this.load = load;
     this.ticker = ticker;
   }
 
@@ -46,7 +50,10 @@ public final class OpenExchanges {
     open.remove(exchange);
     HttpServerRequest request = exchange.request();
     connections.requestEnded(request.connection());
-    metrics.record(exchange.route(), request.method(), request.response(), exchange.elapsedNanos());
+    HttpServerResponse response = request.response();
+    long nanos = exchange.elapsedNanos();
+    metrics.record(exchange.route(), request.method(), response, nanos);
+    load.record(response.headWritten() ? response.getStatusCode() : 0, exchange.isEndless(), nanos);
     if (exchange.isOperatorCall()) {
       audit.record(AuditLog.Event.OPERATOR_CALL,
           exchange.auditDetails().put("path", request.path()).put("status", request.response().getStatusCode()));

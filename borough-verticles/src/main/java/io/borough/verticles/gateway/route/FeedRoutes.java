@@ -80,6 +80,7 @@ public final class FeedRoutes {
       feed.response.fail(ErrorCode.OVERLOADED.failure(maxFeeds + " feeds of this gateway are open"));
     } else if (!exchange.isEnded()) {
       open.add(feed);
+      exchange.setEndless();
       feed.response.outcome().onComplete(ended -> open.remove(feed));
       exchange.onEnd(feed.response::clientLeft);
       exchange.onStall(feed.response::fail); // the deadline is for the head

@@ -15,7 +15,9 @@ import io.borough.impl.topology.FeatureLevel;
 import io.borough.impl.view.Views;
 import io.borough.info.RingInfo;
 import io.borough.options.RequestOptions;
+import io.borough.verticles.metrics.HttpLoad;
 import io.borough.verticles.metrics.MetricSource;
+import io.borough.verticles.status.ClusterSurvey;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
@@ -167,6 +169,20 @@ public interface GatewayNode {
    */
   default MeterRegistry applicationRegistry() {
     return null;
+  }
+
+  /**
+   * Returns what gathers the status of the cluster, which only the gateway uses.
+   *
+   * @throws io.borough.error.RejectedException {@code UNSUPPORTED} by default
+   */
+  default ClusterSurvey survey() {
+    throw ErrorCode.UNSUPPORTED.failure("this node does not gather the status of its cluster");
+  }
+
+  /** Returns where the gateway counts its requests for the status of the cluster. Called once. */
+  default HttpLoad httpLoad() {
+    return new HttpLoad();
   }
 
   /**

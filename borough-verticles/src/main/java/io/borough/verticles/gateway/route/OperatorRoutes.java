@@ -43,12 +43,17 @@ public final class OperatorRoutes {
   private final BodyReader bodies;
   private final Map<List<String>, Route<RawPath>> routes = new HashMap<>(); // by the segments of the pattern
 
-  public OperatorRoutes(Vertx vertx, GatewayNode node, GatewayMetrics metrics, HealthProbes probes, BodyReader bodies) {
+  public OperatorRoutes(Vertx vertx, GatewayNode node, GatewayMetrics metrics, HealthProbes probes, BodyReader bodies,
+      StatusRoutes status) {
     this.bodies = bodies;
     this.vertx = vertx;
     this.node = node;
     this.metrics = metrics;
     get("/ring", Permission.VIEW, json(RingInfo::toJson));
+    get("/status", Permission.VIEW,
+        (exchange, path) -> respond(exchange, 200, status.status(exchange).map(json -> json)));
+    add(new Route<RawPath>("/events")
+        .on(HttpMethod.GET, Permission.VIEW, Heeds.reading(), (exchange, path) -> status.events(exchange)));
     get("/nodes", Permission.VIEW, json(ring -> ring.toJson().getJsonArray("nodes")));
     get("/shards", Permission.VIEW, json(ring -> ring.toJson().getJsonArray("shards")));
     get("/nodes/{node}", Permission.VIEW, this::node);

@@ -363,7 +363,7 @@ final class ActivePartition implements RequestSlots.Queue, BlockedRequests {
       } else if (request.trigger() == null && !shared.replies().expectsCapacity(calls == 0)) {
         shared.requests().fail(request, ReplyForecast.exhausted());
       } else {
-        return new ActorCall(shared, request);
+        return new ActorCall(shared, request, queue);
       }
     } catch (RuntimeException e) {
       shared.requests().fail(request, Failures.of(e));

@@ -18,6 +18,7 @@ import io.borough.impl.stream.InboundStream;
 import io.borough.impl.stream.StreamHasher;
 import io.borough.impl.wire.WireMessage;
 import io.borough.verticles.handler.deadlock.DeadlockDetector;
+import io.borough.verticles.handler.turn.queue.RequestQueue;
 import io.borough.verticles.handler.turn.queue.TakenRequests;
 import io.borough.verticles.handler.turn.queue.TurnRequest;
 import io.borough.verticles.handler.turn.reply.Refusals;
@@ -56,6 +57,7 @@ final class ActorCall {
   private final TurnContext shared;
   private final Context context;
   private final TurnRequest request;
+  private final RequestQueue queue; // of the partition
   private final PayloadStreams streams;
   private final TurnObserver observer;
   private final List<StreamHasher> hashers = new ArrayList<>(0); // at most one for each stream of the request
@@ -64,7 +66,8 @@ final class ActorCall {
   private boolean inTurn;
   private boolean besideTurn; // a second actor answers the request
 
-  ActorCall(TurnContext shared, TurnRequest request) {
+  ActorCall(TurnContext shared, TurnRequest request, RequestQueue queue) {
+    this.queue = queue;
     this.shared = shared;
     this.context = shared.context();
     this.request = request;
@@ -212,7 +215,7 @@ final class ActorCall {
   /** Calls the actor for a turn through the interceptors, as {@link #run} does, and counts it. */
   <T> Future<T> runTurn(Activation actor, TurnView view, Supplier<Future<T>> call) {
     TurnMetrics metrics = shared.metrics();
-    TurnMetrics.Open turn = metrics.begun();
+    TurnMetrics.Open turn = metrics.begun(request.message().partition(), queue);
     inTurn = true;
     turnBegunNanos = shared.ticker().nanos();
     return run(observed(actor, view, call), true).onComplete(done -> {

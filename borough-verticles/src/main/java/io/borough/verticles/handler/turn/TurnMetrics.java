@@ -6,12 +6,18 @@ import io.borough.error.HandlerException;
 import io.borough.impl.async.Ticker;
 import io.borough.impl.intercept.CallTarget;
 import io.borough.impl.memory.MemoryPlan;
+import io.borough.impl.message.StatusMessages.Latencies;
+import io.borough.impl.message.StatusMessages.OpenTurn;
 import io.borough.verticles.handler.deadlock.DeadlockMetrics;
+import io.borough.verticles.handler.turn.queue.RequestQueue;
 import io.borough.verticles.handler.turn.view.ValueCaches;
+import io.borough.verticles.metrics.LatencyHistogram;
 import io.borough.verticles.metrics.MetricRegistrar;
 import io.borough.verticles.metrics.MetricSource;
 import io.borough.verticles.metrics.TimerFamily;
+import java.util.Comparator;
 import java.util.EnumMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -32,6 +38,7 @@ public final class TurnMetrics implements MetricSource {
   private final ValueCaches caches = new ValueCaches(MemoryPlan.ofJvm().actorCacheBytes());
   private final TimerFamily<Labels> latencies = new TimerFamily<>("borough.turns.duration",
       "Turns and reads, from the call of the actor until the outcome is known");
+  private final LatencyHistogram allLatencies = new LatencyHistogram();
   private final AtomicLong actors = new AtomicLong();
   private final Map<ActorEnd, LongAdder> ends = new EnumMap<>(ActorEnd.class);
   private final Set<Open> open = ConcurrentHashMap.newKeySet(); // at most one for each active partition
@@ -46,9 +53,13 @@ public final class TurnMetrics implements MetricSource {
   /** A turn whose future has not completed. Equal to itself alone. */
   static final class Open {
     private final long sinceNanos;
+    private final String partition;
+    private final RequestQueue queue; // other threads read only its size, which may be stale
 
-    private Open(long sinceNanos) {
+    private Open(long sinceNanos, String partition, RequestQueue queue) {
       this.sinceNanos = sinceNanos;
+      this.partition = partition;
+      this.queue = queue;
     }
   }
 
@@ -60,8 +71,8 @@ public final class TurnMetrics implements MetricSource {
   }
 
   /** Notes that an actor is called for a turn; to be passed to {@link #ended(Open)} when its future has completed. */
-  Open begun() {
-    Open turn = new Open(ticker.nanos());
+  Open begun(String partition, RequestQueue queue) {
+    Open turn = new Open(ticker.nanos(), partition, queue);
     turns.increment();
     open.add(turn);
     return turn;
@@ -80,6 +91,22 @@ public final class TurnMetrics implements MetricSource {
     String method = target.known() ? target.method() : target.method() == null ? "(none)" : "(other)";
     String outcome = failure == null ? "ok" : failure instanceof HandlerException ? "refused" : "failed";
     latencies.record(new Labels(target.pattern(), method, target.kind(), outcome), nanos);
+    allLatencies.record(nanos);
+  }
+
+  /** Returns the latencies of all turns and reads, which are measured only while a registry shows them. */
+  public Latencies latencies() {
+    return allLatencies.latencies();
+  }
+
+  /** Returns the oldest of the turns that have been open for a time, the oldest first. */
+  public List<OpenTurn> oldest(long minAgeMs, int limit) {
+    long nowNanos = ticker.nanos();
+    return open.stream().filter(turn -> nowNanos - turn.sinceNanos >= TimeUnit.MILLISECONDS.toNanos(minAgeMs))
+        .sorted(Comparator.comparingLong(turn -> turn.sinceNanos - nowNanos)).limit(limit)
+        .map(turn -> new OpenTurn(turn.partition, TimeUnit.NANOSECONDS.toMillis(nowNanos - turn.sinceNanos),
+            Math.max(0, turn.queue.size())))
+        .toList();
   }
 
   DeadlockMetrics deadlocks() {

@@ -230,6 +230,21 @@ public class HostedGroup implements RaftReplica, LedShard {
         info -> info.getCommitIndex() >= needed && info.getServer().getId().equals(voter.toByteString()));
   }
 
+  /**
+   * Returns by how many entries the commit index that a voter has last reported is behind this leader's, or -1 when the
+   * voter is not live. Any thread; does not wait.
+   */
+  public long lagOf(RaftPeerId voter, long electionTimeoutMs) {
+    if (voter.equals(self())) {
+      return 0;
+    } else if (!isLive(voter, electionTimeoutMs)) {
+      return -1;
+    }
+    long committed = commitIndex();
+    return division.getCommitInfos().stream().filter(info -> info.getServer().getId().equals(voter.toByteString()))
+        .mapToLong(info -> Math.max(0, committed - info.getCommitIndex())).findFirst().orElse(-1);
+  }
+
   public boolean isRetiring() {
     return retiring;
   }

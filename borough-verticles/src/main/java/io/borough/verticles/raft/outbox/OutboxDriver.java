@@ -2,6 +2,7 @@ package io.borough.verticles.raft.outbox;
 
 import io.borough.impl.async.Scheduler;
 import io.borough.impl.client.routing.RoutingTable;
+import io.borough.impl.message.StatusMessages.Affected;
 import io.borough.impl.transport.Messenger;
 import io.borough.verticles.metrics.MetricRegistrar;
 import io.borough.verticles.metrics.MetricSource;
@@ -72,6 +73,16 @@ public final class OutboxDriver implements MetricSource {
     metrics.set(shards.keySet().stream().map(group -> group.stateMachine().store().outboxTotals())
         .reduce(OutboxTotals.NONE, OutboxTotals::plus));
     metrics.setAges(shards.values().stream().map(ShardOutbox::ages).toList());
+  }
+
+  /** Returns the queues whose first message is stuck. Any thread. */
+  public Affected stuckQueues() {
+    return metrics.stuckQueues();
+  }
+
+  /** Returns the dead letters. Any thread. */
+  public Affected deadLetters() {
+    return metrics.deadLetters();
   }
 
   @Override

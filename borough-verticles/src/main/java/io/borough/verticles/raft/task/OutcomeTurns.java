@@ -160,6 +160,7 @@ final class OutcomeTurns {
         storeFailure(outcome, ended.result().failure()).onComplete(written -> close(backlog, outcome));
       } else {
         metrics.turnEnded(ended.result().tookEffect());
+        metrics.note(outcome.task, 0);
         close(backlog, outcome);
       }
     });
@@ -182,6 +183,7 @@ final class OutcomeTurns {
     TaskChange failure =
         new TaskChange.NoteFailure(task.key(), task.started(), true, before + 1, text, StoredTimer.pauseMs(before));
     metrics.turnFailed();
+    metrics.note(task, before + 1);
     unstored.remove(outcome);
     return led.write(task.partition(),
         outcome.encoded == null ? List.of(failure) : List.of(storing(outcome), failure));

@@ -109,6 +109,7 @@ final class TaskAttempts implements TaskSlots.Taker {
   private Future<Void> failed(DueTask due, Throwable cause) {
     StoredTask task = due.task();
     int failures = task.failures() + 1;
+    metrics.note(task, failures);
     String text = StoredTimer.shortened(Failures.messageOf(cause));
     LOG.atLevel(metrics.attemptFailed() ? Level.WARN : Level.DEBUG).setCause(cause)
         .log("attempt {} of task {} ({}) of partition {} failed", failures, task.key(), task.name(), task.partition());

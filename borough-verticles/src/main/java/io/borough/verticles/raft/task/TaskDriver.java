@@ -5,6 +5,7 @@ import io.borough.error.Failures;
 import io.borough.impl.async.Scheduler;
 import io.borough.impl.client.request.TaskRules;
 import io.borough.impl.memory.ByteBudget;
+import io.borough.impl.message.StatusMessages.Affected;
 import io.borough.impl.message.StorageMessages.ReadRequest;
 import io.borough.impl.message.TaskMessages.ListedTask;
 import io.borough.impl.message.TaskMessages.StoredTasks;
@@ -116,6 +117,11 @@ public final class TaskDriver implements MetricSource {
   public void measure() {
     metrics.set(shards.values().stream().map(ShardTasks::measure)
         .reduce(TaskMetrics.Gauges.NONE, TaskMetrics.Gauges::plus));
+  }
+
+  /** Returns the stuck tasks. Any thread. */
+  public Affected stuck() {
+    return metrics.stuck();
   }
 
   @Override

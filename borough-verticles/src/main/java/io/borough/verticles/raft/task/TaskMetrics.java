@@ -1,18 +1,26 @@
 package io.borough.verticles.raft.task;
 
+import io.borough.Timer;
+import io.borough.impl.message.StatusMessages.Affected;
+import io.borough.impl.message.TaskMessages.StoredTask;
 import io.borough.impl.text.LogLimiter;
 import io.borough.verticles.metrics.MetricRegistrar;
 import io.borough.verticles.metrics.MetricSource;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 
 /** What is known of the tasks of the shards that a node leads. Thread: the event loop writes; any may read. */
 final class TaskMetrics implements MetricSource {
   private final LogLimiter warnings = new LogLimiter(1, Duration.ofSeconds(1), 10);
   private volatile Gauges gauges = Gauges.NONE;
+  private volatile List<Id> lastStuck = List.of(); // the few that have failed last, the latest first
   private volatile long running;
   private volatile long ended;
   private volatile long failures;
+
+  private record Id(String partition, String key) {}
 
   /** What the stores and the cursors say at one moment. */
   record Gauges(long waiting, long stuck, long withoutFunction, long lateMs) {
@@ -41,7 +49,25 @@ final class TaskMetrics implements MetricSource {
   }
 
   void set(Gauges next) {
+    if (gauges.stuck() > 0 && next.stuck() == 0) {
+      lastStuck = List.of();
+    }
     gauges = next;
+  }
+
+  /** Returns the stuck tasks, with the partitions of those that have failed last on this node. */
+  Affected stuck() {
+    return Affected.of(gauges.stuck(), lastStuck.stream().map(Id::partition));
+  }
+
+  /** Notes how many times in a row a task has failed; 0 when it has ended. */
+  void note(StoredTask task, int failures) {
+    boolean isStuck = failures >= Timer.STUCK_FAILURES;
+    if (isStuck || !lastStuck.isEmpty()) {
+      Id id = new Id(task.partition(), task.key());
+      lastStuck = Stream.concat(isStuck ? Stream.of(id) : Stream.empty(),
+          lastStuck.stream().filter(other -> !other.equals(id))).limit(Affected.MAX_NAMED).toList();
+    }
   }
 
   void attemptBegun() {

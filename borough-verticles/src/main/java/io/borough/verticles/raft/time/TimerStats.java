@@ -1,6 +1,7 @@
 package io.borough.verticles.raft.time;
 
 import io.borough.impl.async.Ticker;
+import io.borough.impl.message.StatusMessages.Affected;
 import io.borough.impl.message.StorageMessages.DueTimer;
 import io.borough.impl.topology.ShardId;
 import io.borough.verticles.metrics.MetricRegistrar;
@@ -25,7 +26,7 @@ public final class TimerStats implements MetricSource {
   private final Map<Id, Long> failing = new HashMap<>(); // when the last failure of a stuck timer was seen
   private volatile long due; // those in memory; a long backlog has more in the store
   private volatile long lateMs;
-  private volatile long stuck;
+  private volatile Affected stuck = Affected.NONE;
   private volatile long ended;
 
   private record Id(ShardId shard, String partition, Buffer id) {}
@@ -40,7 +41,7 @@ public final class TimerStats implements MetricSource {
     metrics.register("borough.timers.late.seconds", "For how long the oldest timer has been due",
         () -> TimeUnit.MILLISECONDS.toSeconds(lateMs));
     metrics.register("borough.timers.stuck", "Timers whose turns have failed ten times in a row, or more often",
-        () -> stuck);
+        () -> stuck.count());
     metrics.register("borough.timers.ended.total", "Turns of timers that have ended, also by failures", () -> ended);
   }
 
@@ -48,7 +49,12 @@ public final class TimerStats implements MetricSource {
     due = nowDue;
     lateMs = nowLateMs;
     failing.values().removeIf(seen -> ticker.nanos() - seen > SEEN_NANOS);
-    stuck = failing.size();
+    stuck = Affected.of(failing.size(), failing.keySet().stream().map(Id::partition));
+  }
+
+  /** Returns the stuck timers. Any thread. */
+  public Affected stuck() {
+    return stuck;
   }
 
   /** Notes the end of a timer's turn. */

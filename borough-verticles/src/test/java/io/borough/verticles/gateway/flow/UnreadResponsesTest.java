@@ -13,6 +13,7 @@ import io.borough.verticles.gateway.exchange.ConnectionTracker;
 import io.borough.verticles.gateway.exchange.GatewayMetrics;
 import io.borough.verticles.gateway.exchange.HttpExchange;
 import io.borough.verticles.gateway.exchange.OpenExchanges;
+import io.borough.verticles.metrics.HttpLoad;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
@@ -51,7 +52,7 @@ class UnreadResponsesTest {
   private HttpExchange ask(Consumer<HttpExchange> answer) {
     OpenExchanges exchanges =
         new OpenExchanges(vertx, new GatewayMetrics(null, "node-1"), connections, new AuditLog(Ticker.SYSTEM),
-        Ticker.SYSTEM);
+        new HttpLoad(), Ticker.SYSTEM);
     int port = await(Future.<HttpServer>future(bound -> context.runOnContext(now -> vertx.createHttpServer()
         .connectionHandler(connections::opened)
         .requestHandler(request -> {

@@ -1,0 +1,110 @@
+package io.borough.verticles.gateway.syntax;
+
+import io.borough.impl.message.StatusMessages.DiskFigures;
+import io.borough.impl.message.StatusMessages.Latencies;
+import io.borough.impl.message.StatusMessages.LoadFigures;
+import io.borough.impl.message.StatusMessages.MemoryFigures;
+import io.borough.impl.message.StatusMessages.ShardFigures;
+import io.borough.impl.message.StatusMessages.StatusReply;
+import io.borough.verticles.access.Permission;
+import io.borough.verticles.status.Attention;
+import io.borough.verticles.status.ClusterStatus;
+import io.borough.verticles.status.ClusterStatus.BackupAge;
+import io.borough.verticles.status.ClusterStatus.NodeReport;
+import io.borough.verticles.status.Concern;
+import io.vertx.core.json.JsonArray;
+import io.vertx.core.json.JsonObject;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.function.BiPredicate;
+import java.util.stream.Stream;
+
+/** Writes the status of a cluster for one client, without the names of partitions that the client may not list. */
+public final class StatusJson {
+  private StatusJson() {}
+
+  /**
+   * Returns the fields of {@code GET /status}.
+   *
+   * @param allows tells whether the client has a permission for a partition
+   */
+  public static JsonObject of(ClusterStatus status, BiPredicate<Permission, String> allows) {
+    BackupAge backup = status.backup();
+    return new JsonObject().put("node", status.nodeId()).put("time", time(status.timeMs()))
+        .put("attention", array(Attention.of(status).stream().map(concern -> of(concern, allows))))
+        .put("nodes", array(status.nodes().stream().map(StatusJson::of)))
+        .put("shards", array(status.shards().stream().map(StatusJson::of)))
+        .put("openTurns", array(status.answered().stream().flatMap(node -> openTurns(node, allows))
+            .sorted(Comparator.comparingLong(turn -> -turn.getLong("ageMs")))))
+        .put("backup", new JsonObject().put("configured", backup.configured())
+            .put("ageSeconds", backup.ageMs() < 0 ? null : backup.ageMs() / 1_000).put("failed", backup.failed()));
+  }
+
+  private static JsonObject of(Concern concern, BiPredicate<Permission, String> allows) {
+    JsonObject json = new JsonObject().put("kind", concern.kind().name())
+        .put("severity", concern.critical() ? "critical" : "warning").put("message", concern.message());
+    if (concern.nodeId() != null) {
+      json.put("node", concern.nodeId());
+    }
+    if (concern.shards().size() == 1) {
+      json.put("shard", concern.shards().get(0));
+    } else if (!concern.shards().isEmpty()) {
+      json.put("shards", new JsonArray(concern.shards()));
+    }
+    Permission needed = switch (concern.kind()) {
+      case DEAD_LETTER, STUCK_MESSAGE -> Permission.INSPECT;
+      default -> Permission.READ;
+    };
+    concern.partitions().stream().filter(partition -> allows.test(needed, partition)).findFirst()
+        .ifPresent(partition -> json.put("partition", partition));
+    return json;
+  }
+
+  private static JsonObject of(NodeReport node) {
+    JsonObject json = new JsonObject().put("nodeId", node.nodeId());
+    StatusReply figures = node.figures();
+    if (figures == null) {
+      return json.put("error", node.error());
+    }
+    DiskFigures disk = figures.disk();
+    MemoryFigures memory = figures.memory();
+    LoadFigures load = figures.load();
+    json.put("time", time(figures.timeMs())).put("uptimeMs", figures.uptimeMs())
+        .put("diskFreeBytes", disk.freeBytes()).put("diskTotalBytes", disk.totalBytes())
+        .put("diskMinFreeBytes", disk.minFreeBytes())
+        .put("heapUsedBytes", memory.heapUsedBytes()).put("heapMaxBytes", memory.heapMaxBytes())
+        .put("heldBytes", memory.heldBytes()).put("heldMaxBytes", memory.heldMaxBytes())
+        .put("storageMemoryBytes", memory.storageBytes());
+    if (figures.certificate() != null) {
+      json.put("certificateExpires", time(figures.certificate().expiresMs()));
+    }
+    return json.put("turns", load.turns()).put("failedTurns", load.failedTurns()).put("writes", load.writes())
+        .put("reads", load.reads()).put("httpRequests", load.httpRequests()).put("httpErrors", load.httpErrors())
+        .put("turnLatency", of(load.turnLatency())).put("httpLatency", of(load.httpLatency()));
+  }
+
+  private static JsonObject of(Latencies latencies) {
+    return new JsonObject().put("boundsMs", new JsonArray(latencies.boundsMs()))
+        .put("counts", new JsonArray(latencies.counts()));
+  }
+
+  private static JsonObject of(ShardFigures shard) {
+    JsonObject lags = new JsonObject();
+    shard.lags().forEach(lag -> lags.put(lag.nodeId().text(), lag.entries()));
+    return new JsonObject().put("shard", shard.shard().number()).put("bytes", shard.bytes()).put("lag", lags);
+  }
+
+  private static Stream<JsonObject> openTurns(NodeReport node, BiPredicate<Permission, String> allows) {
+    return node.figures().openTurns().stream().filter(turn -> allows.test(Permission.READ, turn.partition()))
+        .map(turn -> new JsonObject().put("partition", turn.partition()).put("node", node.nodeId())
+            .put("ageMs", turn.ageMs()).put("waiting", turn.waiting()));
+  }
+
+  private static JsonArray array(Stream<JsonObject> items) {
+    return new JsonArray(items.toList());
+  }
+
+  private static String time(long ms) {
+    return Instant.ofEpochMilli(ms).toString();
+  }
+}

@@ -1,0 +1,28 @@
+package io.borough.verticles.metrics;
+
+import io.borough.impl.message.StatusMessages.Latencies;
+import java.util.Arrays;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.stream.Stream;
+
+/** Counts durations in fixed buckets, without labels, so that reading it costs next to nothing. Thread: any. */
+public final class LatencyHistogram {
+  private static final long[] BOUNDS_MS = {1, 2, 5, 10, 20, 50, 100, 200, 500, 1_000, 2_000, 5_000, 10_000};
+
+  private final LongAdder[] counts = Stream.generate(LongAdder::new).limit(BOUNDS_MS.length + 1)
+      .toArray(LongAdder[]::new);
+
+  /** Counts a duration in the first bucket whose bound it does not exceed. */
+  public void record(long nanos) {
+    int bucket = 0;
+    while (bucket < BOUNDS_MS.length && nanos > BOUNDS_MS[bucket] * 1_000_000) {
+      bucket++;
+    }
+    counts[bucket].increment();
+  }
+
+  /** Returns the counts since the histogram was created. */
+  public Latencies latencies() {
+    return new Latencies(Arrays.stream(BOUNDS_MS).boxed().toList(), Stream.of(counts).map(LongAdder::sum).toList());
+  }
+}

@@ -1,0 +1,74 @@
+package io.borough.verticles.node;
+
+import io.borough.impl.async.NodeClock;
+import io.borough.impl.async.Ticker;
+import io.borough.impl.message.StatusMessages.Affected;
+import io.borough.impl.message.StatusMessages.CertificateFigures;
+import io.borough.impl.message.StatusMessages.DiskFigures;
+import io.borough.impl.message.StatusMessages.LoadFigures;
+import io.borough.impl.message.StatusMessages.MemoryFigures;
+import io.borough.impl.message.StatusMessages.StatusReply;
+import io.borough.impl.message.StatusMessages.Troubles;
+import io.borough.impl.security.NodeCertificates;
+import io.borough.verticles.handler.turn.TurnMetrics;
+import io.borough.verticles.metrics.HttpLoad;
+import io.borough.verticles.raft.RaftVerticle;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+
+/**
+ * Measures a node for the status of its cluster, from what its metrics hold anyway.
+ *
+ * <p>Thread: a worker, because the stores' figures need their locks.
+ */
+final class NodeFigures implements Supplier<StatusReply> {
+  private static final long OPEN_TURN_MS = 1_000;
+
+  private final Map<String, LongSupplier> metrics = new HashMap<>();
+  private final NodeCertificates certificates;
+  private final RaftVerticle raft;
+  private final TurnMetrics turns;
+  private final HttpLoad http;
+  private final long minFreeBytes;
+  private final Ticker ticker;
+  private final NodeClock clock;
+  private final long startNanos;
+
+  NodeFigures(NodeGauges gauges, RaftVerticle raft, TurnMetrics turns, HttpLoad http, long minFreeBytes, Ticker ticker,
+      NodeClock clock) {
+    gauges.registerMetrics((name, description, value) -> metrics.put(name, value));
+    this.certificates = gauges.certificates();
+    this.raft = raft;
+    this.turns = turns;
+    this.http = http;
+    this.minFreeBytes = minFreeBytes;
+    this.ticker = ticker;
+    this.clock = clock;
+    this.startNanos = ticker.nanos();
+  }
+
+  @Override
+  public StatusReply get() {
+    Runtime jvm = Runtime.getRuntime();
+    return new StatusReply(clock.wallMs(), TimeUnit.NANOSECONDS.toMillis(ticker.nanos() - startNanos),
+        new DiskFigures(metric("disk.free.bytes"), metric("disk.total.bytes"), minFreeBytes),
+        new MemoryFigures(jvm.totalMemory() - jvm.freeMemory(), jvm.maxMemory(), metric("held.bytes"),
+            metric("held.bytes.max"), metric("storage.memory.bytes")),
+        certificates == null ? null
+            : new CertificateFigures(1_000 * certificates.expirySeconds(), certificates.lifetimeMs()),
+        new LoadFigures(metric("turns.total"), metric("turns.failed.total"), metric("raft.writes.total"),
+            metric("raft.reads.total"), http.requests(), http.errors(), turns.latencies(), http.latencies()),
+        raft.ledShards(),
+        turns.oldest(OPEN_TURN_MS, Affected.MAX_NAMED),
+        new Troubles(raft.stuckTimers(), raft.stuckTasks(), raft.stuckQueues(), raft.deadLetters(),
+            metric("tasks.unregistered"), metric("views.stuck"), metric("replicas.differing"),
+            metric("storage.damaged.total")));
+  }
+
+  private long metric(String name) {
+    return metrics.get("borough." + name).getAsLong();
+  }
+}

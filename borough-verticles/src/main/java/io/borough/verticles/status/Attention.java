@@ -1,0 +1,230 @@
+package io.borough.verticles.status;
+
+import io.borough.impl.message.StatusMessages.Affected;
+import io.borough.impl.message.StatusMessages.CertificateFigures;
+import io.borough.impl.message.StatusMessages.DiskFigures;
+import io.borough.impl.message.StatusMessages.OpenTurn;
+import io.borough.impl.message.StatusMessages.ReplicaLag;
+import io.borough.impl.message.StatusMessages.ShardFigures;
+import io.borough.impl.message.StatusMessages.Troubles;
+import io.borough.info.NodeInfo;
+import io.borough.info.NodeState;
+import io.borough.info.ShardInfo;
+import io.borough.verticles.status.ClusterStatus.BackupAge;
+import io.borough.verticles.status.ClusterStatus.NodeReport;
+import io.borough.verticles.status.Concern.Kind;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+
+/** Judges what in a status needs an operator. Pure. */
+public final class Attention {
+  static final int MAX_CONCERNS = 100;
+  /** 10 s: a third of the default deadline of a turn. */
+  private static final long LONG_TURN_MS = 10_000;
+  /** More entries than a healthy replica lacks under load. */
+  private static final long FAR_BEHIND_ENTRIES = 10_000;
+  private static final long CERTIFICATE_WARNING_MS = TimeUnit.DAYS.toMillis(30);
+  private static final int MAX_LISTED = 8; // shards or nodes in a sentence
+
+  private final ClusterStatus status;
+  private final List<Concern> concerns = new ArrayList<>();
+
+  private Attention(ClusterStatus status) {
+    this.status = status;
+  }
+
+  /** Returns the most urgent concerns, the critical ones first. */
+  public static List<Concern> of(ClusterStatus status) {
+    Attention attention = new Attention(status);
+    attention.judgeShards();
+    attention.judgeReplicas();
+    status.ring().nodes().forEach(attention::judgeReach);
+    for (NodeReport node : status.answered()) {
+      attention.judgeDisk(node.nodeId(), node.figures().disk());
+      attention.judgeCertificate(node.nodeId(), node.figures().certificate(), node.figures().timeMs());
+      attention.judgeTroubles(node.nodeId(), node.figures().troubles());
+      attention.judgeTurns(node.nodeId(), node.figures().openTurns());
+    }
+    attention.judgeBackups(status.backup());
+    return attention.concerns.stream()
+        .sorted(Comparator.comparing((Concern each) -> !each.critical()).thenComparing(Concern::kind))
+        .limit(MAX_CONCERNS).toList();
+  }
+
+  private void judgeShards() {
+    Map<List<String>, List<Integer>> byMissing = new LinkedHashMap<>();
+    List<Integer> leaderless = new ArrayList<>();
+    for (ShardInfo shard : status.ring().shards()) {
+      List<String> missing = shard.replicas().stream().filter(status.unreachable()::contains).sorted().toList();
+      if (2 * missing.size() >= shard.replicas().size()) {
+        byMissing.computeIfAbsent(missing, any -> new ArrayList<>()).add(shard.shard());
+      } else if (shard.leader() == null || status.unreachable().contains(shard.leader())) {
+        leaderless.add(shard.shard());
+      }
+    }
+    byMissing.forEach((missing, shards) -> ofShards(Kind.NO_MAJORITY, true, null, shards,
+        have(shards) + " no majority, and cannot be read or written: " + listed(missing) + " cannot be reached. Start "
+            + (missing.size() == 1 ? "that node, or repair its network." : "these nodes, or repair their network.")));
+    if (!leaderless.isEmpty()) {
+      ofShards(Kind.NO_LEADER, true, null, leaderless, have(leaderless) + " no leader. An election takes a few "
+          + "seconds; if this lasts, read the logs of the replicas' nodes.");
+    }
+  }
+
+  private void judgeReplicas() {
+    Map<String, List<Integer>> silent = new TreeMap<>();
+    Map<String, List<Integer>> behind = new TreeMap<>();
+    for (ShardFigures shard : status.shards()) {
+      for (ReplicaLag lag : shard.lags()) {
+        String nodeId = lag.nodeId().text();
+        if ((lag.entries() < 0 || lag.entries() >= FAR_BEHIND_ENTRIES) && !status.unreachable().contains(nodeId)) {
+          (lag.entries() < 0 ? silent : behind).computeIfAbsent(nodeId, any -> new ArrayList<>())
+              .add(shard.shard().number());
+        }
+      }
+    }
+    silent.forEach((nodeId, shards) -> ofShards(Kind.REPLICA, false, nodeId, shards, have(shards) + " a replica on "
+        + nodeId + " that does not answer its leader. If this lasts, check that node's log, disk and Raft port."));
+    behind.forEach((nodeId, shards) -> ofShards(Kind.REPLICA, false, nodeId, shards, have(shards) + " a replica on "
+        + nodeId + " that is far behind. If it does not catch up, check that node's disk and network."));
+  }
+
+  private void judgeReach(NodeInfo node) {
+    if (status.unreachable().contains(node.nodeId())) {
+      ofNode(Kind.NODE_DOWN, false, node.nodeId(), "Node " + node.nodeId() + " at " + node.host()
+          + " cannot be reached. Start it, or take it out of the cluster if it will not return.");
+    } else if (node.state() == NodeState.DOWN) {
+      ofNode(Kind.NODE_DOWN, false, node.nodeId(), "Node " + node.nodeId() + " answers, but the ring has it as DOWN. "
+          + "If this lasts, check its log and its network.");
+    }
+  }
+
+  /** Warns a tenth of the disk before writes are refused, and at the latest at twice the bound. */
+  private void judgeDisk(String nodeId, DiskFigures disk) {
+    String free = "The disk of " + nodeId + " has " + size(disk.freeBytes()) + " of " + size(disk.totalBytes())
+        + " free";
+    if (disk.freeBytes() < disk.minFreeBytes()) {
+      ofNode(Kind.DISK, true, nodeId, free + ", less than storage.minFreeBytes, so the node takes only removals. "
+          + "Free some space, or enlarge the disk.");
+    } else if (disk.freeBytes() - disk.minFreeBytes() < Math.max(disk.minFreeBytes(), disk.totalBytes() / 10)) {
+      ofNode(Kind.DISK, false, nodeId, free + ". Free some space, enlarge the disk or add a node before it is full.");
+    }
+  }
+
+  /** Warns in the last quarter of a short life, because tools renew a certificate when a third is left. */
+  private void judgeCertificate(String nodeId, CertificateFigures certificate, long nowMs) {
+    if (certificate == null) {
+      return;
+    }
+    long leftMs = certificate.expiresMs() - nowMs;
+    long warningMs = Math.min(CERTIFICATE_WARNING_MS, certificate.lifetimeMs() / 4);
+    if (leftMs < warningMs) {
+      ofNode(Kind.CERTIFICATE, leftMs < warningMs / 10, nodeId, "The certificate of " + nodeId + ", or one that has "
+          + "signed it, " + (leftMs <= 0 ? "has expired" : "expires in " + duration(leftMs)) + ". Renew it, or other "
+          + "nodes and clients will refuse the node; on the event bus the node needs a restart too.");
+    }
+  }
+
+  private void judgeTroubles(String nodeId, Troubles troubles) {
+    ofPartitions(Kind.DEAD_LETTER, nodeId, troubles.deadLetters(), "dead letter waits", "dead letters wait",
+        ". Retry or drop each; \"borough outbox\" lists them.");
+    ofPartitions(Kind.STUCK_MESSAGE, nodeId, troubles.stuckQueues(), "queue of messages is stuck",
+        "queues of messages are stuck", ". Repair the receiver; \"borough outbox\" says why it fails.");
+    ofPartitions(Kind.STUCK_TIMER, nodeId, troubles.stuckTimers(), "timer keeps failing", "timers keep failing",
+        ". Repair the actor; the log and \"borough timers\" say why it fails.");
+    ofPartitions(Kind.STUCK_TASK, nodeId, troubles.stuckTasks(), "task keeps failing", "tasks keep failing",
+        ". Repair the cause or cancel the task; \"borough tasks\" says why it fails.");
+    ofCount(Kind.STUCK_TASK, false, nodeId, troubles.unregisteredTasks(), "task has no function",
+        "tasks have no function", ". Register every task's function on every node.");
+    ofCount(Kind.STUCK_VIEW, false, nodeId, troubles.stuckViews(), "view is stuck", "views are stuck",
+        ". Repair the view's function; GET /views says why it fails.");
+    ofCount(Kind.REPLICA, true, nodeId, troubles.differingReplicas(), "replica differs from its leader",
+        "replicas differ from their leader", ". That node's log names the replica; check its memory and disk.");
+    ofCount(Kind.DISK, false, nodeId, troubles.damagedStores(), "store had a damaged file",
+        "stores had damaged files", " since the node started. Check its disk; the log names the files.");
+  }
+
+  private void judgeTurns(String nodeId, List<OpenTurn> turns) {
+    List<OpenTurn> old = turns.stream().filter(turn -> turn.ageMs() >= LONG_TURN_MS).toList();
+    if (!old.isEmpty()) {
+      concerns.add(new Concern(Kind.LONG_TURN, false, "The oldest turn on " + nodeId + " has been open for "
+          + duration(old.get(0).ageMs()) + ", and blocks its partition. Move slow work into a task.", nodeId,
+          List.of(), old.stream().map(OpenTurn::partition).toList()));
+    }
+  }
+
+  private void judgeBackups(BackupAge backup) {
+    if (status.ring().resting()) {
+      ofNode(Kind.RESTING, false, null, "The cluster was restored, and its timers, messages and tasks wait. "
+          + "Run \"borough resume\" when they may go on.");
+    }
+    if (backup.failed()) {
+      ofNode(Kind.BACKUP, false, null, "The last backup has failed. \"borough backups\" says why; repair the cause "
+          + "and start another.");
+    } else if (backup.configured() && backup.ageMs() < 0 && !backup.running()) {
+      ofNode(Kind.BACKUP, false, null, "The cluster has a target for backups, but no backup. Start one.");
+    } else if (backup.everyMs() > 0 && backup.ageMs() / 2 > backup.everyMs()) {
+      ofNode(Kind.BACKUP, false, null, "The last backup began " + duration(backup.ageMs()) + " ago, more than twice "
+          + "backup.everyMs. \"borough backups\" shows how far the next one is.");
+    }
+  }
+
+  private void ofNode(Kind kind, boolean critical, String nodeId, String message) {
+    ofShards(kind, critical, nodeId, List.of(), message);
+  }
+
+  private void ofShards(Kind kind, boolean critical, String nodeId, List<Integer> shards, String message) {
+    concerns.add(new Concern(kind, critical, message, nodeId, shards, List.of()));
+  }
+
+  private void ofCount(Kind kind, boolean critical, String nodeId, long count, String one, String many, String rest) {
+    if (count > 0) {
+      ofNode(kind, critical, nodeId, counted(count, one, many) + " on " + nodeId + rest);
+    }
+  }
+
+  private void ofPartitions(Kind kind, String nodeId, Affected affected, String one, String many, String rest) {
+    if (affected.count() > 0) {
+      concerns.add(new Concern(kind, false, counted(affected.count(), one, many) + " on " + nodeId + rest, nodeId,
+          List.of(), affected.partitions()));
+    }
+  }
+
+  private static String counted(long count, String one, String many) {
+    return count + " " + (count == 1 ? one : many);
+  }
+
+  private static String have(List<Integer> shards) {
+    return shards.size() == 1 ? "Shard " + shards.get(0) + " has" : "Shards " + listed(shards) + " have";
+  }
+
+  private static String listed(List<?> items) {
+    if (items.size() == 1) {
+      return items.get(0).toString();
+    }
+    int first = Math.min(MAX_LISTED, items.size() - 1);
+    return items.stream().limit(first).map(String::valueOf).collect(Collectors.joining(", ")) + " and "
+        + (items.size() == first + 1 ? items.get(first) : items.size() - first + " more");
+  }
+
+  private static String size(long bytes) {
+    return bytes < 10L << 30 ? (bytes >> 20) + " MiB" : (bytes >> 30) + " GiB";
+  }
+
+  private static String duration(long ms) {
+    Duration time = Duration.ofMillis(ms);
+    if (time.toDays() >= 2) {
+      return time.toDays() + " days";
+    } else if (time.toHours() >= 2) {
+      return time.toHours() + " hours";
+    }
+    return time.toMinutes() >= 2 ? time.toMinutes() + " minutes" : counted(time.toSeconds(), "second", "seconds");
+  }
+}

@@ -1,0 +1,62 @@
+package io.borough.verticles.status;
+
+import io.borough.impl.message.StatusMessages.ShardFigures;
+import io.borough.impl.message.StatusMessages.StatusReply;
+import io.borough.impl.topology.RingBackups;
+import io.borough.info.RingInfo;
+import io.borough.options.BackupOptions;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/**
+ * What one node has gathered of its cluster at one moment.
+ *
+ * @param nodeId the node that has asked
+ * @param timeMs by its clock, since 1970
+ * @param unreachable the ids of the nodes that it cannot reach
+ * @param nodes all nodes that have not left, by id
+ */
+public record ClusterStatus(String nodeId, long timeMs, RingInfo ring, List<String> unreachable,
+    List<NodeReport> nodes, BackupAge backup) {
+
+  /** The figures of a node, or the reason why there are none. The other one is null. */
+  public record NodeReport(String nodeId, StatusReply figures, String error) {}
+
+  /**
+   * The state of the cluster's backups.
+   *
+   * @param configured whether there is a target
+   * @param everyMs 0 without a schedule
+   * @param ageMs of the last complete backup; -1 when there is none
+   * @param failed whether the last backup has failed
+   * @param running whether one is being made
+   */
+  public record BackupAge(boolean configured, long everyMs, long ageMs, boolean failed, boolean running) {
+    static BackupAge of(BackupOptions options, RingBackups backups, long nowMs) {
+      return new BackupAge(!options.getTo().isEmpty(), options.getEveryMs(),
+          backups.complete().number() == 0 ? -1 : Math.max(0, nowMs - backups.complete().timeMs()),
+          backups.ended().hasFailed(), backups.isWanted());
+    }
+  }
+
+  /** Returns the nodes that have figures. */
+  public List<NodeReport> answered() {
+    return nodes.stream().filter(node -> node.figures() != null).toList();
+  }
+
+  /** Returns the shards by number. Where two nodes claim to lead one, the leader that the ring names counts. */
+  public List<ShardFigures> shards() {
+    Map<Integer, String> leaders = new HashMap<>();
+    ring.shards().forEach(shard -> leaders.put(shard.shard(), shard.leader()));
+    Map<Integer, ShardFigures> shards = new TreeMap<>();
+    for (NodeReport node : answered()) {
+      for (ShardFigures shard : node.figures().shards()) {
+        int number = shard.shard().number();
+        shards.merge(number, shard, (first, other) -> node.nodeId().equals(leaders.get(number)) ? other : first);
+      }
+    }
+    return List.copyOf(shards.values());
+  }
+}

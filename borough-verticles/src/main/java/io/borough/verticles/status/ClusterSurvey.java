@@ -1,0 +1,168 @@
+package io.borough.verticles.status;
+
+import io.borough.error.ErrorCode;
+import io.borough.error.Failures;
+import io.borough.impl.async.NodeClock;
+import io.borough.impl.client.routing.RoutingTable;
+import io.borough.impl.membership.Membership;
+import io.borough.impl.message.MembershipMessages.NodeAnnouncement;
+import io.borough.impl.message.RingMessages.GetNewerRing;
+import io.borough.impl.message.StatusMessages.StatusReply;
+import io.borough.impl.message.StatusMessages.StatusRequest;
+import io.borough.impl.topology.BusId;
+import io.borough.impl.topology.FeatureLevel;
+import io.borough.impl.topology.NodeId;
+import io.borough.impl.topology.Ring;
+import io.borough.impl.topology.RingNode;
+import io.borough.impl.transport.Messenger;
+import io.borough.impl.wire.WireMessage;
+import io.borough.info.NodeState;
+import io.borough.info.RingInfo;
+import io.borough.options.BackupOptions;
+import io.borough.verticles.status.ClusterStatus.BackupAge;
+import io.borough.verticles.status.ClusterStatus.NodeReport;
+import io.vertx.core.AsyncResult;
+import io.vertx.core.Future;
+import java.util.EnumSet;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/**
+ * Asks all nodes for their figures, and knows which of them cannot be reached.
+ *
+ * <p>A node is unreachable when the membership lacks it, which is soon so when its process has ended, or when it has
+ * left a question unanswered for {@link #SILENT_MS}. An older node gets a question that it knows, only for that.
+ *
+ * <p>Thread: the gateway's event loop. Bounds: one gathering, and one open question to each node.
+ */
+public final class ClusterSurvey {
+  /** 1,000 ms: how long a gathering waits for a node. */
+  private static final long WAIT_MS = 1_000;
+  /** 3,000 ms: longer than a pause of the garbage collector. */
+  private static final long SILENT_MS = 3_000;
+  /** 10 s: after that a silence says nothing about the present. */
+  private static final long FORGET_NANOS = TimeUnit.SECONDS.toNanos(10);
+  /** 500 ms: all callers within this time get one result. */
+  private static final long FRESH_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+  private static final Set<ErrorCode> NO_ANSWER =
+      EnumSet.of(ErrorCode.TIMEOUT, ErrorCode.CONNECTION_LOST, ErrorCode.NODE_UNREACHABLE);
+
+  private final NodeId self;
+  private final Messenger messenger;
+  private final Membership membership;
+  private final RoutingTable routes;
+  private final BackupOptions backups;
+  private final NodeClock clock;
+  private final Map<BusId, Future<NodeReport>> questions = new HashMap<>(); // those that are open
+  private final Map<BusId, Long> silent = new HashMap<>(); // when a question has last failed
+  private Future<ClusterStatus> last; // null before the first gathering
+  private long gatheredNanos;
+
+  /** Creates a survey that has asked nobody. */
+  public ClusterSurvey(NodeId self, Messenger messenger, Membership membership, RoutingTable routes,
+      BackupOptions backups, NodeClock clock) {
+    this.self = self;
+    this.messenger = messenger;
+    this.membership = membership;
+    this.routes = routes;
+    this.backups = backups;
+    this.clock = clock;
+  }
+
+  /** Returns the ring with its leaders, or null while this node does not know it. */
+  public RingInfo ring() {
+    Ring ring = routes.ring();
+    return ring == null ? null : routes.info(ring, membership);
+  }
+
+  /** Returns the ids of the ring's nodes that this node cannot reach, without those that have left. */
+  public List<String> unreachable() {
+    long nowNanos = messenger.ticker().nanos();
+    silent.values().removeIf(failedNanos -> nowNanos - failedNanos > FORGET_NANOS);
+    return members().filter(nodeId -> !nodeId.equals(self) && !isReachable(nodeId)).map(NodeId::text).toList();
+  }
+
+  private boolean isReachable(NodeId nodeId) {
+    NodeAnnouncement live = membership.byNodeId(nodeId);
+    return live != null && !silent.containsKey(live.busId());
+  }
+
+  private Stream<NodeId> members() {
+    Ring ring = routes.ring();
+    return ring == null ? Stream.empty()
+        : ring.nodes().stream().filter(node -> node.state() != NodeState.LEFT).map(RingNode::nodeId);
+  }
+
+  /**
+   * Returns the status, which needs no majority and waits at most a second for a node.
+   *
+   * @return fails with {@code NO_RING} while this node does not know the ring
+   */
+  public Future<ClusterStatus> gather() {
+    if (routes.ring() == null) {
+      return Future.failedFuture(ErrorCode.NO_RING.failure("this node does not know the ring yet"));
+    }
+    if (last == null || last.isComplete() && !isFresh()) {
+      List<NodeId> members = members().toList();
+      List<Future<NodeReport>> asked = members.stream().map(this::ask).toList();
+      last = Future.join(asked).timeout(WAIT_MS, TimeUnit.MILLISECONDS).otherwiseEmpty()
+          .map(waited -> statusOf(members, asked));
+    }
+    return last;
+  }
+
+  private boolean isFresh() {
+    return last.succeeded() && messenger.ticker().nanos() - gatheredNanos < FRESH_NANOS
+        && last.result().unreachable().equals(unreachable());
+  }
+
+  private ClusterStatus statusOf(List<NodeId> members, List<Future<NodeReport>> asked) {
+    gatheredNanos = messenger.ticker().nanos();
+    List<NodeReport> reports = IntStream.range(0, members.size()).mapToObj(i -> asked.get(i).succeeded()
+        ? asked.get(i).result() : without(members.get(i), "The node has not answered within a second.")).toList();
+    long nowMs = clock.wallMs();
+    return new ClusterStatus(self.text(), nowMs, ring(), unreachable(), reports,
+        BackupAge.of(backups, routes.ring().backups(), nowMs));
+  }
+
+  private Future<NodeReport> ask(NodeId nodeId) {
+    NodeAnnouncement live = membership.byNodeId(nodeId);
+    if (live == null) {
+      return Future.succeededFuture(without(nodeId, "The node cannot be reached."));
+    }
+    BusId busId = live.busId();
+    Future<NodeReport> open = questions.get(busId);
+    if (open != null) {
+      return open;
+    }
+    boolean hasFigures = live.node().featureLevel() >= FeatureLevel.MESSAGES;
+    WireMessage question = hasFigures ? new StatusRequest() : new GetNewerRing(routes.ring().epoch());
+    Future<NodeReport> report = messenger.<WireMessage>request(busId, question, SILENT_MS)
+        .transform(reply -> Future.succeededFuture(reportOf(nodeId, busId, reply)));
+    questions.put(busId, report);
+    return report.onComplete(ended -> questions.remove(busId));
+  }
+
+  private NodeReport reportOf(NodeId nodeId, BusId busId, AsyncResult<WireMessage> reply) {
+    ErrorCode code = reply.failed() ? Failures.of(reply.cause()).code() : null;
+    if (NO_ANSWER.contains(code)) {
+      silent.put(busId, messenger.ticker().nanos());
+      return without(nodeId, "The node does not answer.");
+    }
+    silent.remove(busId);
+    if (code != null) {
+      return without(nodeId, "The node starts, stops or is overloaded (" + code + ").");
+    }
+    return reply.result() instanceof StatusReply figures ? new NodeReport(nodeId.text(), figures, null)
+        : without(nodeId, "The node runs an older version, which reports no figures.");
+  }
+
+  private static NodeReport without(NodeId nodeId, String reason) {
+    return new NodeReport(nodeId.text(), null, reason);
+  }
+}

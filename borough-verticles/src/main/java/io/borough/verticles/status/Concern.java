@@ -1,0 +1,21 @@
+package io.borough.verticles.status;
+
+import java.util.List;
+
+/**
+ * Something that needs an operator.
+ *
+ * @param message says what is wrong and what to do, and names no partition
+ * @param nodeId the node that it is about, or null
+ * @param shards the shards that it is about; may be empty
+ * @param partitions a few of the partitions that it is about, which not every client may see; may be empty
+ */
+public record Concern(Kind kind, boolean critical, String message, String nodeId, List<Integer> shards,
+    List<String> partitions) {
+
+  /** The kinds, in the order of their urgency. Clients get their names. */
+  public enum Kind {
+    NO_MAJORITY, NO_LEADER, NODE_DOWN, DISK, CERTIFICATE, REPLICA, RESTING, BACKUP, DEAD_LETTER, STUCK_MESSAGE,
+    STUCK_TIMER, STUCK_TASK, STUCK_VIEW, LONG_TURN
+  }
+}

@@ -1,0 +1,78 @@
+package io.borough.impl.message;
+
+import io.borough.impl.topology.NodeId;
+import io.borough.impl.topology.ShardId;
+import io.borough.impl.wire.RecordCodec.Nullable;
+import io.borough.impl.wire.RecordMessage;
+import java.util.List;
+import java.util.stream.Stream;
+
+/** What a gateway and the data nodes exchange for the status of the cluster. */
+public sealed interface StatusMessages extends RecordMessage {
+  /** Asks a node whose version reads feature level 10 for its figures; answered with {@link StatusReply}. */
+  record StatusRequest() implements StatusMessages {}
+
+  /**
+   * The figures of one node.
+   *
+   * @param timeMs by the node's clock, since 1970
+   * @param certificate null for a node without one
+   * @param shards those that the node leads
+   * @param openTurns the oldest few, the oldest first
+   */
+  record StatusReply(long timeMs, long uptimeMs, DiskFigures disk, MemoryFigures memory,
+      @Nullable CertificateFigures certificate, LoadFigures load, List<ShardFigures> shards, List<OpenTurn> openTurns,
+      Troubles troubles) implements StatusMessages {}
+
+  /** The disk of the data folder. Below {@code minFreeBytes} the node takes only removals. */
+  record DiskFigures(long freeBytes, long totalBytes, long minFreeBytes) {}
+
+  /** The heap, the memory budget, and the caches and write buffers of the stores. */
+  record MemoryFigures(long heapUsedBytes, long heapMaxBytes, long heldBytes, long heldMaxBytes, long storageBytes) {}
+
+  /**
+   * The end of a node's certificate, or of one that it depends on.
+   *
+   * @param lifetimeMs for how long the certificate was issued; {@link Long#MAX_VALUE} when renewing it does not help
+   */
+  record CertificateFigures(long expiresMs, long lifetimeMs) {}
+
+  /** What the node has counted since its start. */
+  record LoadFigures(long turns, long failedTurns, long writes, long reads, long httpRequests, long httpErrors,
+      Latencies turnLatency, Latencies httpLatency) {}
+
+  /** A histogram. Its last count is of the durations beyond the last bound. */
+  record Latencies(List<Long> boundsMs, List<Long> counts) {}
+
+  /** A shard as its leader knows it. */
+  record ShardFigures(ShardId shard, long bytes, List<ReplicaLag> lags) {}
+
+  /** By how many log entries a replica is behind its leader; -1 when it does not answer. */
+  record ReplicaLag(NodeId nodeId, long entries) {}
+
+  /** A turn that has not ended, and the number of requests that wait for it. */
+  record OpenTurn(String partition, long ageMs, int waiting) {}
+
+  /** What waits for an operator at one node. */
+  record Troubles(Affected stuckTimers, Affected stuckTasks, Affected stuckQueues, Affected deadLetters,
+      long unregisteredTasks, long stuckViews, long differingReplicas, long damagedStores) {}
+
+  /** A number of timers, tasks, queues or letters, and some of their partitions, as far as these are known. */
+  record Affected(long count, List<String> partitions) {
+    /** The most partitions that are named. */
+    public static final int MAX_NAMED = 8;
+
+    /** Stands for nothing. */
+    public static final Affected NONE = new Affected(0, List.of());
+
+    /** Returns a count with the first few of its partitions. */
+    public static Affected of(long count, Stream<String> partitions) {
+      return count == 0 ? NONE : new Affected(count, named(partitions));
+    }
+
+    /** Returns the first few different names. */
+    public static List<String> named(Stream<String> partitions) {
+      return partitions.distinct().limit(MAX_NAMED).toList();
+    }
+  }
+}
