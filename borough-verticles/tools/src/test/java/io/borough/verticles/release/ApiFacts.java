@@ -36,8 +36,14 @@ final class ApiFacts {
   /** Begins the fact of a method that a subclass of an application must implement. */
   static final String REQUIRES = "requires ";
 
+  /** The file that describes {@link #COMPANIONS}. */
+  static final String COMPANION_FILE = "companion-api.txt";
+
   private static final List<String> PACKAGES =
       List.of("io.borough", "io.borough.codec", "io.borough.error", "io.borough.info", "io.borough.options");
+
+  /** A class of each package of the API that needs libraries which the distribution lacks. */
+  private static final List<String> COMPANIONS = List.of("io.borough.web.BoroughWeb", "io.borough.junit5.BoroughTest");
 
   private ApiFacts() {}
 
@@ -48,8 +54,27 @@ final class ApiFacts {
    *     found after Borough has stopped overriding it
    */
   static Facts signatures(boolean withForeignMembers) throws IOException, ReflectiveOperationException {
+    return signatures(types(), withForeignMembers);
+  }
+
+  /** Returns whether the Borough on the class path is of a release that has the companions' packages. */
+  static boolean hasCompanions() {
+    return Borough.class.getResource("web/BoroughWeb.class") != null;
+  }
+
+  /** Describes the types for vertx-web and for JUnit, which must be on the class path with {@code borough-junit5}. */
+  static Facts companionSignatures(boolean withForeignMembers) throws IOException, ReflectiveOperationException {
+    List<Class<?>> types = new ArrayList<>();
+    for (String name : COMPANIONS) {
+      Class<?> member = Class.forName(name, false, Borough.class.getClassLoader());
+      types.addAll(types(member, List.of(member.getPackageName())));
+    }
+    return signatures(types, withForeignMembers);
+  }
+
+  private static Facts signatures(List<Class<?>> types, boolean withForeignMembers) {
     Facts facts = new Facts();
-    for (Class<?> type : types()) {
+    for (Class<?> type : types) {
       List<String> lines = new ArrayList<>(header(type));
       Arrays.stream(type.getDeclaredConstructors()).filter(ApiFacts::isVisible)
           .forEach(constructor -> lines.addAll(signatures(type, constructor)));
@@ -77,23 +102,30 @@ final class ApiFacts {
 
   /** Returns the types of the API that applications can name. */
   static List<Class<?>> types() throws IOException, ReflectiveOperationException {
+    return types(Borough.class, PACKAGES);
+  }
+
+  /** Returns the visible types of some packages in the jar or folder that has a class. */
+  private static List<Class<?>> types(Class<?> member, List<String> packages)
+      throws IOException, ReflectiveOperationException {
     Path location;
     try {
-      location = Path.of(Borough.class.getProtectionDomain().getCodeSource().getLocation().toURI());
+      location = Path.of(member.getProtectionDomain().getCodeSource().getLocation().toURI());
     } catch (URISyntaxException e) {
       throw new IOException(e);
     }
     if (Files.isDirectory(location)) {
-      return types(location);
+      return types(location, packages);
     }
     try (FileSystem jar = FileSystems.newFileSystem(location)) {
-      return types(jar.getPath("/"));
+      return types(jar.getPath("/"), packages);
     }
   }
 
-  private static List<Class<?>> types(Path root) throws IOException, ReflectiveOperationException {
+  private static List<Class<?>> types(Path root, List<String> packages)
+      throws IOException, ReflectiveOperationException {
     List<Class<?>> types = new ArrayList<>();
-    for (String name : PACKAGES) {
+    for (String name : packages) {
       try (Stream<Path> files = Files.list(root.resolve(name.replace('.', '/')))) {
         for (String file : files.map(path -> path.getFileName().toString()).sorted().toList()) {
           if (file.endsWith(".class")) {

@@ -53,6 +53,13 @@ final class Facts {
     return bySubject.getOrDefault(subject, Set.of());
   }
 
+  /** Returns the facts with a prefix that the others have for these subjects, and these facts lack. */
+  List<String> addedIn(Facts others, String prefix) {
+    return subjects().stream().flatMap(subject -> others.of(subject).stream()
+        .filter(fact -> fact.startsWith(prefix) && !of(subject).contains(fact))
+        .map(fact -> subject + ": " + fact)).toList();
+  }
+
   /** Returns each of these facts that the others lack, with its subject. */
   List<String> missingFrom(Facts others) {
     List<String> missing = new ArrayList<>();

@@ -19,11 +19,17 @@ import java.util.stream.Stream;
  * that the tests compare. A reply is stored for minutes only, so a second data folder is written under the command
  * {@code faketime}, with a clock that is centuries ahead. The clock of a log never goes back, so that folder's reply is
  * as young as at the halt whenever a test opens it.
+ *
+ * <p>The backups and exports that the program leaves beside its data folder become {@code files.zip}.
  */
 public final class RecordRelease {
   /** Without the variable, the JVM's timed waits return at once. */
   private static final List<String> CLOCK_AHEAD =
       List.of("env", "FAKETIME_FORCE_MONOTONIC_FIX=0", "faketime", "-m", "--exclude-monotonic", "2200-01-01 00:00:00");
+
+  /** {@code -Dborough.recordInProcess=true} saves a JVM for each command, if these tests are of the release's build. */
+  private static final CommandRunner COMMANDS =
+      Boolean.getBoolean("borough.recordInProcess") ? CommandRunner.IN_PROCESS : CommandRunner.FORKED;
 
   private static final long WRITE_MINUTES = 5;
 
@@ -45,20 +51,32 @@ public final class RecordRelease {
 
   private static void record(Release release, Path work) throws Exception {
     ApiFacts.signatures(false).write(release.file("api.txt"));
+    if (ApiFacts.hasCompanions()) {
+      ApiFacts.companionSignatures(false).write(release.file(ApiFacts.COMPANION_FILE));
+    }
     ApiFacts.errorCodes().write(release.file("errors.txt"));
     OptionFacts.accepted().write(release.file("options.txt"));
-    FlagFacts.offered(CommandRunner.FORKED).write(release.file("flags.txt"));
+    FlagFacts.offered(COMMANDS).write(release.file("flags.txt"));
     Zips.pack(ReleasedProgram.compile(release, work.resolve("classes")), release.file("program.jar"));
     try (ReleasedProgram program = new ReleasedProgram(release.file("program.jar"))) {
       program.values().write(release.file("values.txt"));
-      writeFolder(release, work.resolve("writing-data"), "data.zip", List.of(), "writeFirst", "writeLast");
-      program.start(Zips.unpack(release.file("data.zip"), work.resolve("data")));
+      Path writing = work.resolve("writing-data");
+      writeFolder(release, writing, "data.zip", List.of(), "writeFirst", "writeLast");
+      if (Files.exists(writing.resolve(Release.FILES))) {
+        Zips.pack(writing.resolve(Release.FILES), release.file("files.zip"));
+      }
+      program.start(release.unpack(work.resolve("opened")));
       program.read("read").write(release.file("data.txt"));
       GatewayFacts gateway = program.gateway();
       gateway.responses(release.script("requests.txt")).write(release.file("responses.txt"));
-      gateway.outputs(CommandRunner.FORKED, release.script("commands.txt")).write(release.file("outputs.txt"));
+      gateway.outputs(COMMANDS, release.script("commands.txt")).write(release.file("outputs.txt"));
       gateway.metrics().write(release.file("metrics.txt"));
       program.stop();
+      if (release.hasFiles()) {
+        program.start(release.restore(COMMANDS, work.resolve("restored")));
+        program.read("readRestored").write(release.file("restored.txt"));
+        program.stop();
+      }
       if (program.storesReplies()) {
         writeFolder(release, work.resolve("writing-reply"), "reply.zip", CLOCK_AHEAD, "writeReply");
         program.start(Zips.unpack(release.file("reply.zip"), work.resolve("reply")));
@@ -82,7 +100,7 @@ public final class RecordRelease {
     Path data = work.resolve(Writer.DATA);
     if (release.facts("flags.txt").subjects().contains("borough adopt")) { // a node refuses a copy of its folder
       List<String> adopt = List.of("adopt", "--always", "--data", data.toString());
-      if (CommandRunner.FORKED.run(Map.of(), adopt).exitCode() != 0) {
+      if (COMMANDS.run(Map.of(), adopt).exitCode() != 0) {
         throw new IllegalStateException("the folder for " + archive + " was not adopted");
       }
     }

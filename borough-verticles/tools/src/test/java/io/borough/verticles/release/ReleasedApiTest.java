@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.borough.testing.UnitTest;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.List;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -28,7 +27,7 @@ class ReleasedApiTest {
 
   @Test
   void noReleaseHasLostItsRecord() throws IOException {
-    assertThat(Release.all()).map(Release::toString).contains("level-0", "level-8");
+    assertThat(Release.all()).map(Release::toString).contains("level-0", "level-8", "level-10");
   }
 
   @ParameterizedTest
@@ -42,7 +41,7 @@ class ReleasedApiTest {
   @ParameterizedTest
   @MethodSource(RELEASES)
   void noTypeRequiresAnotherMethodOfItsImplementations(Release release) throws IOException {
-    assertThat(newRequirements(release.facts("api.txt"), signatures, ApiFacts.REQUIRES)).isEmpty();
+    assertThat(release.facts("api.txt").addedIn(signatures, ApiFacts.REQUIRES)).isEmpty();
   }
 
   @ParameterizedTest
@@ -62,7 +61,7 @@ class ReleasedApiTest {
   void everyCommandHasItsFlagsAndRequiresNoOthers(Release release) throws IOException {
     Facts recorded = release.facts("flags.txt");
     assertThat(recorded.missingFrom(flags)).filteredOn(fact -> !fact.contains(": " + FlagFacts.REQUIRES)).isEmpty();
-    assertThat(newRequirements(recorded, flags, FlagFacts.REQUIRES)).isEmpty();
+    assertThat(recorded.addedIn(flags, FlagFacts.REQUIRES)).isEmpty();
   }
 
   @ParameterizedTest
@@ -81,12 +80,5 @@ class ReleasedApiTest {
     try (ReleasedProgram program = new ReleasedProgram(classes)) {
       assertThat(release.facts("values.txt").missingFrom(program.values())).isEmpty();
     }
-  }
-
-  /** Returns what this build requires for the subjects of a release, and the release did not. */
-  private static List<String> newRequirements(Facts recorded, Facts current, String prefix) {
-    return recorded.subjects().stream().flatMap(subject -> current.of(subject).stream()
-        .filter(fact -> fact.startsWith(prefix) && !recorded.of(subject).contains(fact))
-        .map(fact -> subject + ": " + fact)).toList();
   }
 }

@@ -27,11 +27,15 @@ class ReleasedNodeTest {
     return Release.all().stream().filter(release -> Files.exists(release.file("reply.zip"))).toList();
   }
 
+  static List<Release> releasesWithBackups() throws IOException {
+    return Release.all().stream().filter(Release::hasFiles).toList();
+  }
+
   @ParameterizedTest
   @MethodSource("io.borough.verticles.release.Release#all")
   void theFolderOpensIntactAndRoutesCommandsAndMetricsAnswerAsInTheRelease(Release release) throws Exception {
     try (ReleasedProgram program = new ReleasedProgram(release.file("program.jar"))) {
-      program.start(Zips.unpack(release.file("data.zip"), folder.resolve("data")));
+      program.start(release.unpack(folder));
       Map<String, Facts> seen = new LinkedHashMap<>();
       seen.put("data.txt", program.read("read"));
       GatewayFacts gateway = program.gateway();
@@ -55,6 +59,17 @@ class ReleasedNodeTest {
       program.start(Zips.unpack(release.file("reply.zip"), folder.resolve("data")));
       Facts recorded = release.facts("reply.txt");
       Facts seen = program.read("readReply");
+      assertThat(recorded.missingFrom(seen)).as(() -> "this build has " + differences(recorded, seen)).isEmpty();
+    }
+  }
+
+  @ParameterizedTest
+  @MethodSource("releasesWithBackups")
+  void aBackupIsRestoredAndItsMessagesTasksAndTimersResume(Release release) throws Exception {
+    try (ReleasedProgram program = new ReleasedProgram(release.file("program.jar"))) {
+      program.start(release.restore(CommandRunner.IN_PROCESS, folder));
+      Facts recorded = release.facts("restored.txt");
+      Facts seen = program.read("readRestored");
       assertThat(recorded.missingFrom(seen)).as(() -> "this build has " + differences(recorded, seen)).isEmpty();
     }
   }

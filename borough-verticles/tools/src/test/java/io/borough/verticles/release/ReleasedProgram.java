@@ -12,6 +12,8 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BiConsumer;
@@ -27,6 +29,10 @@ import javax.tools.ToolProvider;
  *   <li>{@code writeFirst(Borough)} writes what a stop will flush, {@code writeLast(Borough)} what only the log will
  *       have, and {@code read(Borough, report)} reports both.
  *   <li>{@code writeReply(Borough)} and {@code readReply(Borough, report)}, if the release stores replies.
+ *   <li>{@code readRestored(Borough, report)}, if {@code writeFirst} leaves a backup in {@code files/backups} beside
+ *       the data folder. It reports what a node has that was restored from the backup.
+ *   <li>{@code placeholders(Borough, report)}, if the scripts need texts that differ between recordings. It reports
+ *       each name with its text, after {@code read}.
  *   <li>{@code values(report)} uses the part of the API that needs no node.
  * </ul>
  *
@@ -58,7 +64,7 @@ final class ReleasedProgram implements AutoCloseable {
   }
 
   boolean storesReplies() {
-    return Arrays.stream(program.getMethods()).anyMatch(method -> method.getName().equals("writeReply"));
+    return has("writeReply");
   }
 
   void start(Path data) throws ReflectiveOperationException {
@@ -88,9 +94,17 @@ final class ReleasedProgram implements AutoCloseable {
     return facts;
   }
 
-  GatewayFacts gateway() throws TimeoutException {
+  GatewayFacts gateway() throws ReflectiveOperationException, TimeoutException {
     NodeInfo row = node.ring().await(WAIT_SECONDS, TimeUnit.SECONDS).nodes().get(0);
-    return new GatewayFacts(row.httpPort(), row.nodeId());
+    Map<String, String> placeholders = new HashMap<>(Map.of("node", row.nodeId()));
+    if (has("placeholders")) {
+      call("placeholders", node, (BiConsumer<String, String>) placeholders::put);
+    }
+    return new GatewayFacts(row.httpPort(), placeholders);
+  }
+
+  private boolean has(String name) {
+    return Arrays.stream(program.getMethods()).anyMatch(method -> method.getName().equals(name));
   }
 
   private Object call(String name, Object... arguments) throws ReflectiveOperationException {

@@ -1,0 +1,50 @@
+package io.borough.verticles.release;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * A line of {@code requests.txt} or {@code commands.txt}: a call, and after {@code " ~ "} marks that say how to read
+ * its answer. A name in braces within the call is a placeholder ({@link ReleasedProgram}).
+ *
+ * <ul>
+ *   <li>{@code head}: the body is not described.
+ *   <li>{@code events}: the lines are events, whose number and positions may differ between runs.
+ *   <li>{@code until=TEXT}: as {@code events}, for a response without an end. It is read up to a line with the text.
+ *   <li>Any other mark names a field of JSON whose value differs between runs. Only its presence is described.
+ * </ul>
+ */
+record ScriptLine(String call, List<String> marks) {
+  private static final String UNTIL = "until=";
+
+  static ScriptLine parse(String line) {
+    String[] callAndMarks = line.split(" ~ ", 2);
+    return new ScriptLine(callAndMarks[0], callAndMarks.length == 1 ? List.of() : List.of(callAndMarks[1].split(" ")));
+  }
+
+  /** Returns a part of a call with the texts of its placeholders. */
+  static String fill(String part, Map<String, String> placeholders) {
+    String filled = part;
+    for (Map.Entry<String, String> placeholder : placeholders.entrySet()) {
+      filled = filled.replace("{" + placeholder.getKey() + "}", placeholder.getValue());
+    }
+    return filled;
+  }
+
+  boolean describesBody() {
+    return !marks.contains("head") && !call.equals("GET /metrics");
+  }
+
+  boolean hasEvents() {
+    return marks.contains("events") || until().isPresent();
+  }
+
+  Optional<String> until() {
+    return marks.stream().filter(mark -> mark.startsWith(UNTIL)).map(mark -> mark.substring(UNTIL.length())).findAny();
+  }
+
+  boolean varies(String field) {
+    return marks.contains(field);
+  }
+}
