@@ -1,0 +1,266 @@
+package io.borough.verticles.gateway;
+
+import static io.borough.testing.Futures.await;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.borough.Borough;
+import io.borough.Payload;
+import io.borough.error.HandlerException;
+import io.borough.impl.async.NodeClock;
+import io.borough.impl.async.Ticker;
+import io.borough.options.BoroughOptions;
+import io.borough.options.RequestOptions;
+import io.borough.options.SecurityOptions;
+import io.borough.options.TaskOptions;
+import io.borough.options.Transport;
+import io.borough.testing.NodeTest;
+import io.borough.verticles.NodeProvider;
+import io.borough.verticles.access.AccessRole;
+import io.borough.verticles.access.Grant;
+import io.borough.verticles.access.Tokens;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import io.vertx.core.Vertx;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.json.JsonArray;
+import io.vertx.core.json.JsonObject;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.Callable;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The status and the events of one real node, whose clock the test advances. */
+@NodeTest
+class StatusHttpTest {
+  private static final String ALL = "Authorization: Bearer a-token-that-opens-everything";
+  private static final AtomicLong SKIPPED_MS = new AtomicLong();
+  private static final Payload BODY = Payload.of("body");
+
+  @TempDir
+  private static Path folder;
+  private static Vertx vertx;
+  private static Borough node;
+  private static int port;
+  private static String monitor;
+  private static String operator;
+  private static String readerOfOthers;
+  private static String withdrawn;
+
+  @BeforeAll
+  static void start() throws IOException {
+    monitor = token(AccessRole.MONITOR);
+    operator = token(AccessRole.OPERATOR);
+    readerOfOthers = token(AccessRole.READER, "other/");
+    withdrawn = token(AccessRole.READER); // the file's last line
+    vertx = Vertx.vertx();
+    BoroughOptions options = new BoroughOptions().setHost("127.0.0.1").setTransport(Transport.SOCKETS).setShards(1)
+        .setPort(0).setHttpPort(0).setDataDir(folder.resolve("node").toString())
+        .setSecurity(new SecurityOptions().setHttpToken(ALL.substring(ALL.lastIndexOf(' ') + 1))
+            .setTokensPath(folder.resolve("tokens").toString()));
+    options.getRaft().setFsync(false).setElectionTimeoutMs(200); // timers are polled at a quarter of it
+    node = NodeProvider.dataNode(vertx, options, Ticker.SYSTEM, new NodeClock() {
+      @Override
+      public long wallMs() {
+        return System.currentTimeMillis() + SKIPPED_MS.get();
+      }
+
+      @Override
+      public long nanos() {
+        return System.nanoTime() + SKIPPED_MS.get() * 1_000_000;
+      }
+    });
+    await(node.start());
+    port = await(node.ring()).nodes().get(0).httpPort();
+  }
+
+  @AfterAll
+  static void stop() {
+    try {
+      await(node.stop());
+    } finally {
+      await(vertx.close());
+    }
+  }
+
+  private static String token(AccessRole role, String... prefixes) throws IOException {
+    String token = Tokens.create();
+    Tokens.append(folder.resolve("tokens"), Tokens.line(token, new Grant("a client", Set.of(role), List.of(prefixes))));
+    return "Authorization: Bearer " + token;
+  }
+
+  private static JsonObject status(String token) {
+    return new JsonObject(RawHttp.ask(port, "GET", "/status", token).text());
+  }
+
+  static List<JsonObject> items(JsonObject status, String list) {
+    return status.getJsonArray(list).stream().map(JsonObject.class::cast).toList();
+  }
+
+  /** Returns the first item of a kind, or an empty object. */
+  static JsonObject concern(JsonObject status, String kind) {
+    return items(status, "attention").stream().filter(item -> item.getString("kind").equals(kind)).findFirst()
+        .orElse(new JsonObject());
+  }
+
+  static <T> T eventually(Callable<T> value, Predicate<T> condition) {
+    return Awaitility.await().atMost(Duration.ofSeconds(60)).pollInterval(Duration.ofMillis(50))
+        .until(value, condition);
+  }
+
+  private static long sum(JsonObject figures, String latency) {
+    return figures.getJsonObject(latency).getJsonArray("counts").stream()
+        .mapToLong(count -> ((Number) count).longValue()).sum();
+  }
+
+  @Test
+  void theFiguresCountWhatTheNodeHasDoneAndTheMetricsHaveItsShards() {
+    node.turns("counted", turn -> Future.succeededFuture(BODY));
+    JsonObject before = items(status(monitor), "nodes").get(0);
+    await(node.request("counted", BODY));
+    for (int i = 0; i < 100; i++) {
+      await(node.partition("bytes").put(Buffer.buffer("key" + i), Buffer.buffer(new byte[1_000])));
+    }
+
+    JsonObject status = eventually(() -> status(monitor), now -> items(now, "shards").size() == 2
+        && items(now, "nodes").get(0).getLong("writes") >= before.getLong("writes") + 100);
+
+    JsonObject after = items(status, "nodes").get(0);
+    assertThat(after.getString("nodeId")).isEqualTo(node.nodeId()).isEqualTo(status.getString("node"));
+    assertThat(List.of("uptimeMs", "turns", "httpRequests")).allMatch(n -> after.getLong(n) > before.getLong(n));
+    assertThat(List.of("turnLatency", "httpLatency")).allMatch(name -> sum(after, name) > sum(before, name));
+    assertThat(after.getLong("diskFreeBytes")).isBetween(1L, after.getLong("diskTotalBytes"));
+    assertThat(after.getLong("heapUsedBytes")).isBetween(1L, after.getLong("heapMaxBytes"));
+    assertThat(items(status, "shards").get(1).getLong("bytes")).isBetween(10_000L, 10_000_000L);
+    assertThat(items(status, "shards").get(1).getJsonObject("lag")).isEqualTo(JsonObject.of(node.nodeId(), 0));
+    assertThat(status.getJsonObject("backup").encode())
+        .isEqualTo("{\"configured\":false,\"ageSeconds\":null,\"failed\":false}");
+    assertThat(RawHttp.ask(port, "GET", "/metrics", monitor).text()).contains("borough_disk_total_bytes ",
+        "borough_shard_bytes{shard=\"1\"} ",
+        "borough_shard_lag_entries{replica=\"" + node.nodeId() + "\",shard=\"1\"} 0");
+  }
+
+  @Test
+  void aDeadLetterNamesItsPartitionOnlyToThoseWhoMayListItAndGoesWhenItIsDropped() {
+    node.turns("refuser", turn -> Future.failedFuture(new HandlerException(409, "CLOSED", "it is closed")));
+    node.turns("sender", turn -> {
+      turn.send("refuser", BODY);
+      return Future.succeededFuture();
+    });
+    await(node.request("sender", BODY));
+
+    JsonObject item = eventually(() -> concern(status(operator), "DEAD_LETTER"), now -> now.containsKey("partition"));
+
+    assertThat(item.getMap()).containsEntry("partition", "sender").containsEntry("node", node.nodeId())
+        .containsEntry("severity", "warning");
+    for (String token : List.of(monitor, readerOfOthers)) {
+      JsonObject status = status(token);
+      assertThat(concern(status, "DEAD_LETTER").getString("message")).startsWith("1 dead letter waits");
+      assertThat(status.encode()).doesNotContain("sender");
+    }
+    String number = new JsonArray(RawHttp.ask(port, "GET", "/partitions/sender/dead-letters", ALL).text())
+        .getJsonObject(0).getString("number");
+    assertThat(RawHttp.ask(port, "DELETE", "/partitions/sender/dead-letters/" + number, operator).status())
+        .isEqualTo(204);
+    eventually(() -> concern(status(operator), "DEAD_LETTER"), JsonObject::isEmpty);
+  }
+
+  @Test
+  void stuckTimersTasksAndMessagesNameTheirPartitions() {
+    node.task("failing", new TaskOptions().setMaxAttempts(1_000), task -> Future.failedFuture("the task fails"));
+    node.turns("broken", turn -> Future.failedFuture("the message fails"));
+    node.turns("stuck", turn -> {
+      if (turn.timer() != null) {
+        return Future.failedFuture("the timer fails");
+      }
+      turn.setTimer("timer", Duration.ZERO, BODY).startTask("task", "failing", BODY).send("broken", BODY);
+      return Future.succeededFuture();
+    });
+    await(node.request("stuck", BODY));
+
+    List<String> kinds = List.of("STUCK_TIMER", "STUCK_TASK", "STUCK_MESSAGE");
+    eventually(() -> {
+      SKIPPED_MS.addAndGet(60_000);
+      return status(ALL);
+    }, status -> kinds.stream().allMatch(kind -> "stuck".equals(concern(status, kind).getString("partition"))));
+
+    JsonObject status = status(operator); // who may list outboxes, but no timers or tasks
+    assertThat(kinds).map(kind -> concern(status, kind).getString("partition")).containsExactly(null, null, "stuck");
+    assertThat(concern(status, "STUCK_TIMER").getString("message")).startsWith("1 timer keeps failing");
+  }
+
+  @Test
+  void anOpenTurnIsShownWithItsQueueToThoseWhoMayListItsPartition() {
+    Promise<Payload> reply = Promise.promise();
+    node.turns("slow", turn -> reply.future());
+    RequestOptions patient = new RequestOptions().setTimeoutMs(60_000);
+    List<Future<Payload>> calls = Stream.generate(() -> node.request("slow", BODY, patient)).limit(3).toList();
+    try {
+      JsonObject turn = eventually(() -> items(status(ALL), "openTurns"), turns -> !turns.isEmpty()).get(0);
+
+      assertThat(turn.getMap()).containsEntry("partition", "slow").containsEntry("waiting", 2);
+      assertThat(turn.getLong("ageMs")).isGreaterThanOrEqualTo(1_000);
+      assertThat(items(status(readerOfOthers), "openTurns")).isEmpty();
+    } finally {
+      reply.complete(BODY);
+    }
+    await(Future.all(calls));
+  }
+
+  @Test
+  void aStreamBeginsWithTheRingAndTheStatusAndEndsWithItsToken() throws IOException {
+    try (FeedClient lines = new FeedClient(port, "/events", withdrawn);
+        FeedClient events = new FeedClient(port, "/events", monitor, FeedClient.EVENTS)) {
+      assertThat(lines.next()).isEqualTo(new JsonObject(JsonObject.of("type", "ring", "node", node.nodeId(),
+          "ring", await(node.ring()).toJson(), "unreachable", new JsonArray()).encode()));
+      assertThat(lines.next().fieldNames())
+          .containsExactly("type", "node", "time", "attention", "nodes", "shards", "openTurns", "backup");
+      assertThat(events.event().type()).isEqualTo("ring");
+      FeedClient.Event first = events.event();
+      assertThat(first.type()).isEqualTo("status");
+
+      List<String> tokens = Files.readAllLines(folder.resolve("tokens"));
+      Path next = Files.write(folder.resolve("next"), tokens.subList(0, tokens.size() - 1));
+      Files.move(next, folder.resolve("tokens"), StandardCopyOption.ATOMIC_MOVE);
+
+      JsonObject last = eventually(lines::next, line -> !line.getString("type").equals("status"));
+      assertThat(last.getMap()).containsEntry("type", "failure").containsEntry("code", "UNAUTHORIZED");
+      assertThat(lines.line()).isNull();
+      eventually(events::event, event -> event.type().equals("status") && !event.data().equals(first.data()));
+    }
+  }
+
+  @Test
+  void streamsAreBoundedAndAClosedOneMakesRoom() throws IOException {
+    List<RawHttp> streams = new ArrayList<>();
+    try {
+      int status = 200;
+      while (status == 200 && streams.size() <= 64) {
+        streams.add(new RawHttp(port));
+        status = streams.get(streams.size() - 1).request("GET", "/events", null, monitor).readHead().status();
+      }
+      assertThat(status).isEqualTo(429);
+      assertThat(streams).hasSizeGreaterThan(60);
+      eventually(() -> items(status(monitor), "nodes").get(0).getLong("httpErrors"), errors -> errors > 0);
+    } finally {
+      streams.forEach(RawHttp::close);
+    }
+    eventually(() -> {
+      try (RawHttp http = new RawHttp(port)) {
+        return http.request("GET", "/events", null, monitor).readHead().status();
+      }
+    }, status -> status == 200);
+  }
+}

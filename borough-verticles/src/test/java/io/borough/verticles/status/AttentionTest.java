@@ -1,0 +1,157 @@
+package io.borough.verticles.status;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.borough.impl.message.StatusMessages.Affected;
+import io.borough.impl.message.StatusMessages.CertificateFigures;
+import io.borough.impl.message.StatusMessages.DiskFigures;
+import io.borough.impl.message.StatusMessages.OpenTurn;
+import io.borough.impl.message.StatusMessages.ReplicaLag;
+import io.borough.impl.message.StatusMessages.ShardFigures;
+import io.borough.impl.message.StatusMessages.StatusReply;
+import io.borough.impl.message.StatusMessages.Troubles;
+import io.borough.impl.topology.NodeId;
+import io.borough.impl.topology.ShardId;
+import io.borough.info.NodeInfo;
+import io.borough.info.NodeState;
+import io.borough.info.RingInfo;
+import io.borough.info.ShardInfo;
+import io.borough.testing.UnitTest;
+import io.borough.verticles.status.ClusterStatus.BackupAge;
+import io.borough.verticles.status.ClusterStatus.NodeReport;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+@UnitTest
+class AttentionTest {
+  private static final long GIB = 1L << 30;
+  private static final long HOUR_MS = 3_600_000;
+  private static final long DAY_MS = 24 * HOUR_MS;
+  private static final List<String> NODES = List.of("a", "b", "c");
+
+  private List<ShardInfo> shards = List.of(shard(0, "a"), shard(1, "a"), shard(2, "b"));
+  private List<String> unreachable = List.of();
+  private boolean resting;
+  private BackupAge backup = new BackupAge(false, 0, -1, false, false);
+  private DiskFigures disk = new DiskFigures(50 * GIB, 100 * GIB, GIB); // this and the next are of node a
+  private CertificateFigures certificate;
+  private List<ShardFigures> led = List.of();
+  private List<OpenTurn> turns = List.of();
+  private Troubles troubles = new Troubles(Affected.NONE, Affected.NONE, Affected.NONE, Affected.NONE, 0, 0, 0, 0);
+
+  private static ShardInfo shard(int number, String leader) {
+    return new ShardInfo(number, 1, leader, NODES, null);
+  }
+
+  private static ShardFigures lags(int shard, long ofB, long ofC) {
+    return new ShardFigures(ShardId.of(shard), 0,
+        List.of(new ReplicaLag(new NodeId("b"), ofB), new ReplicaLag(new NodeId("c"), ofC)));
+  }
+
+  private List<Concern> concerns() {
+    List<NodeInfo> nodes = NODES.stream().map(id -> new NodeInfo(id, "host", 1, 2, 3, 4, NodeState.UP, "", 1, 10))
+        .toList();
+    StatusReply figures = new StatusReply(0, 1, disk, null, certificate, null, led, turns, troubles);
+    return Attention.of(new ClusterStatus("a", 0, new RingInfo("name", "id", 1, 2, 10, nodes, shards, resting),
+        unreachable, List.of(new NodeReport("a", figures, null), new NodeReport("b", null, "older")), backup));
+  }
+
+  /** Returns the kinds, with an exclamation mark behind the critical ones. */
+  private String kinds() {
+    return concerns().stream().map(each -> each.kind() + (each.critical() ? "!" : "")).collect(Collectors.joining(" "));
+  }
+
+  @Test
+  void aHealthyClusterNeedsNothing() {
+    led = List.of(lags(1, 0, 500));
+    turns = List.of(new OpenTurn("p", 2_000, 0));
+    assertThat(concerns()).isEmpty();
+  }
+
+  @Test
+  void aLostNodeIsAWarningAndItsShardsAreCriticalUntilTheyHaveLeaders() {
+    unreachable = List.of("b");
+    led = List.of(lags(1, -1, 0));
+    assertThat(kinds()).isEqualTo("NO_LEADER! NODE_DOWN");
+    assertThat(concerns().get(0).shards()).containsExactly(2);
+
+    shards = List.of(shard(0, "a"), shard(2, "c"));
+    assertThat(kinds()).isEqualTo("NODE_DOWN");
+  }
+
+  @Test
+  void shardsThatLackTheSameNodesShareAnItemAndHalfIsNoMajority() {
+    unreachable = List.of("b", "c");
+    shards = List.of(shard(0, "a"), shard(1, null), new ShardInfo(2, 1, "a", List.of("a", "c"), null),
+        new ShardInfo(3, 1, "a", List.of("a"), null));
+
+    assertThat(kinds()).isEqualTo("NO_MAJORITY! NO_MAJORITY! NODE_DOWN NODE_DOWN");
+    assertThat(concerns().get(0).message()).startsWith("Shards 0 and 1 have no majority").contains("b and c cannot");
+    assertThat(concerns().get(1).message()).startsWith("Shard 2 has no majority").contains(": c cannot");
+  }
+
+  @Test
+  void aSentenceListsOnlyAFewShards() {
+    shards = IntStream.range(0, 500).mapToObj(number -> shard(number, null)).toList();
+    assertThat(concerns().get(0).message()).startsWith("Shards 0, 1, 2, 3, 4, 5, 6, 7 and 492 more have no leader");
+    assertThat(concerns().get(0).shards()).hasSize(500);
+  }
+
+  @Test
+  void aSilentOrFarReplicaOfAReachableNodeIsNamed() {
+    led = List.of(lags(0, -1, 0), lags(1, -1, 10_000));
+    assertThat(concerns()).map(each -> each.kind() + " " + each.nodeId() + each.shards())
+        .containsExactly("REPLICA b[0, 1]", "REPLICA c[1]");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"12, 100, 1, ''", "10, 100, 1, DISK", "1, 100, 1, DISK", "0, 100, 1, DISK!", "9, 20, 5, DISK",
+      "10, 20, 5, ''", "0, 100, 0, DISK"})
+  void aDiskWarnsWellBeforeItRefusesWrites(long free, long total, long min, String expected) {
+    disk = new DiskFigures(free * GIB, total * GIB, min * GIB);
+    assertThat(kinds()).isEqualTo(expected);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"744, 8760, ''", "696, 8760, CERTIFICATE", "48, 8760, CERTIFICATE!", "-1, 8760, CERTIFICATE!",
+      "8, 24, ''", "5, 24, CERTIFICATE", "720, 2160, ''"})
+  void aCertificateWarnsAMonthAheadOrInTheLastQuarterOfAShortLife(long leftHours, long lifeHours, String expected) {
+    certificate = new CertificateFigures(leftHours * HOUR_MS, lifeHours * HOUR_MS);
+    assertThat(kinds()).isEqualTo(expected);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"1, 2, false, false, ''", "1, 3, false, true, BACKUP", "0, 99, false, false, ''",
+      "0, -1, false, false, BACKUP", "1, -1, false, true, ''", "1, 0, true, false, BACKUP"})
+  void aBackupIsMissedWhenItHasFailedOrIsOverdue(long everyDays, long ageDays, boolean failed, boolean running,
+      String expected) {
+    backup = new BackupAge(true, everyDays * DAY_MS, ageDays < 0 ? -1 : ageDays * DAY_MS, failed, running);
+    assertThat(kinds()).isEqualTo(expected);
+  }
+
+  @Test
+  void criticalItemsComeFirstAndNoMessageNamesAPartition() {
+    Affected some = new Affected(2, List.of("secret"));
+    troubles = new Troubles(some, some, some, some, 1, 1, 1, 1);
+    turns = List.of(new OpenTurn("secret", 12_000, 3));
+    resting = true;
+
+    assertThat(kinds()).isEqualTo(
+        "REPLICA! DISK RESTING DEAD_LETTER STUCK_MESSAGE STUCK_TIMER STUCK_TASK STUCK_TASK STUCK_VIEW LONG_TURN");
+    assertThat(concerns()).noneMatch(each -> each.message().contains("secret"))
+        .filteredOn(each -> each.partitions().equals(List.of("secret"))).hasSize(5);
+  }
+
+  @Test
+  void theListIsBounded() {
+    unreachable = IntStream.range(0, 300).mapToObj(number -> "lost-" + number).toList();
+    shards = IntStream.range(0, 300).mapToObj(number -> new ShardInfo(number, 1, null, List.of("lost-" + number), null))
+        .toList();
+    resting = true;
+    assertThat(concerns()).hasSize(Attention.MAX_CONCERNS).allMatch(Concern::critical);
+  }
+}
