@@ -27,7 +27,8 @@ import io.vertx.core.streams.ReadStream;
  *
  * <ul>
  *   <li>{@code COMPACTED}: no replica has the changes after the cursor any more, and the options do not ask to {@link
- *       ChangeOptions#setStartOver start over}. A replica that does not answer is awaited for five seconds;
+ *       ChangeOptions#setStartOver start over}. A replica that does not answer is awaited for five seconds,
+ *       and one that is overloaded until it serves;
  *   <li>{@code INVALID_CURSOR}: the cursor is of another partition, prefix or cluster, or lies beyond the last write.
  *       In a cluster that was restored or recovered, the cursor of another cluster is {@code COMPACTED} instead;
  *   <li>{@code INVALID_ARGUMENT}, {@code NAME_INVALID} or {@code KEY_TOO_LARGE}: the options, the prefix or a bound of

@@ -3,6 +3,8 @@ package io.borough.impl.client;
 import static io.borough.testing.Futures.await;
 import static io.borough.testing.Ids.nodeId;
 
+import io.borough.impl.async.NodeClock;
+import io.borough.impl.async.Ticker;
 import io.borough.impl.command.CommandView;
 import io.borough.impl.command.WriteId;
 import io.borough.impl.message.MembershipMessages.LeaderHint;
@@ -36,18 +38,23 @@ public final class AloneNode implements AutoCloseable {
   private final boolean ownsVertx;
 
   public AloneNode(BoroughOptions options) {
-    this(options, Vertx.vertx(), NODE_ID, true);
+    this(options, Ticker.SYSTEM);
+  }
+
+  /** A node whose time the test decides. */
+  public AloneNode(BoroughOptions options, Ticker ticker) {
+    this(options, ticker, Vertx.vertx(), NODE_ID, true);
   }
 
   /** Another node on the Vert.x of one, which closes it. */
   public AloneNode(BoroughOptions options, Vertx vertx, NodeId nodeId) {
-    this(options, vertx, nodeId, false);
+    this(options, Ticker.SYSTEM, vertx, nodeId, false);
   }
 
-  private AloneNode(BoroughOptions options, Vertx vertx, NodeId nodeId, boolean ownsVertx) {
+  private AloneNode(BoroughOptions options, Ticker ticker, Vertx vertx, NodeId nodeId, boolean ownsVertx) {
     this.vertx = vertx;
     this.ownsVertx = ownsVertx;
-    client = new ClientRuntime(options);
+    client = new ClientRuntime(options, ticker, NodeClock.SYSTEM);
     await(client.open(vertx, "c1"));
     RingNode self = new RingNode(nodeId, "i1", "127.0.0.1", 1, 2, 3, -1, "", 1, NodeState.UP);
     client.membership().setSelf(new NodeAnnouncement(client.messenger().busId(), true, self, "c1", List.of(), false));

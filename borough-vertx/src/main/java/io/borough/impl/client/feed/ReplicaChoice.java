@@ -23,7 +23,7 @@ final class ReplicaChoice {
   private final Map<BusId, Long> failures = new HashMap<>(); // the time of each replica's last failure
   private final Set<BusId> lacking = new HashSet<>(); // the changes after the feed's position
   private final Set<BusId> withoutHistory = new HashSet<>(); // by their options, until they restart
-  private Long lackingSince; // null unless a replica has lacked the changes after the feed's position
+  private Long lackingSince; // the begin of the grace period; null unless a replica has lacked those changes
 
   /**
    * Returns the first replica that may have the history and has not failed lately, or else the one whose failure is
@@ -57,6 +57,12 @@ final class ReplicaChoice {
     failures.put(replica, now);
   }
 
+  /** Notes that a replica has refused a poll as overload. It may have the history, so the grace period begins again. */
+  void overloaded(BusId replica, long now) {
+    failed(replica, now);
+    lackingSince = lackingSince == null ? null : Long.valueOf(now);
+  }
+
   /** Forgets a replica's failure. */
   void trust(BusId replica) {
     failures.remove(replica);
@@ -86,7 +92,7 @@ final class ReplicaChoice {
 
   /**
    * Returns whether the feed gives up: no replica can serve it, or one lacks the history and the others have had their
-   * time, in which each live one has failed.
+   * time, in which each live one has failed, and none was overloaded.
    *
    * @param replicas how many the shard has
    */
@@ -97,6 +103,6 @@ final class ReplicaChoice {
       return true;
     }
     return lackingSince != null && now - lackingSince >= GRACE_NANOS && live.stream().filter(this::mayServe)
-        .allMatch(replica -> failures.containsKey(replica) && failures.get(replica) - lackingSince >= 0);
+        .allMatch(replica -> failures.containsKey(replica) && failures.get(replica) - lackingSince > 0);
   }
 }

@@ -1,6 +1,7 @@
 package io.borough.impl.client.feed;
 
 import io.borough.ChangeOptions;
+import io.borough.Page;
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.error.Failures;
@@ -238,6 +239,10 @@ final class ShardPoller extends ShardSource {
       case UNSUPPORTED -> {
         replicas.keepsNone(replica);
         poll();
+      }
+      case OVERLOADED -> {
+        replicas.overloaded(replica, now());
+        failed(failure);
       }
       default -> {
         replicas.failed(replica, now());

@@ -18,6 +18,7 @@ import io.borough.impl.message.StorageMessages.ScanClose;
 import io.borough.impl.message.StorageMessages.ScanEntry;
 import io.borough.impl.message.StorageMessages.ScanNext;
 import io.borough.impl.message.StorageMessages.ScanPage;
+import io.borough.impl.topology.NodeId;
 import io.borough.impl.topology.Ring;
 import io.borough.impl.topology.RingNode;
 import io.borough.impl.topology.ShardId;
@@ -40,6 +41,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -50,7 +52,9 @@ class FeedCallsTest {
   private static final Buffer KEY = Buffer.buffer("k");
   private static final int MOST_SHARDS = 1_024;
 
-  private final AloneNode node = new AloneNode(new BoroughOptions().setRequestTimeoutMs(60_000));
+  private final AtomicLong skippedNanos = new AtomicLong();
+  private final AloneNode node =
+      new AloneNode(new BoroughOptions().setRequestTimeoutMs(60_000), () -> System.nanoTime() + skippedNanos.get());
   private final Queue<Inbound<?>> unanswered = new ConcurrentLinkedQueue<>();
 
   @AfterEach
@@ -147,6 +151,33 @@ class FeedCallsTest {
     await(changes(new ChangeOptions()).started());
     until(() -> refusals.get() > 1);
     Awaitility.await().during(Duration.ofMillis(500)).until(() -> refusals.get() < 40);
+  }
+
+  @Test
+  void aFeedWaitsForAnOverloadedReplicaWhenTheOtherOneLacksTheHistory() {
+    NodeId busyId = new NodeId("n2");
+    try (AloneNode busy = new AloneNode(new BoroughOptions(), node.vertx, busyId)) {
+      until(() -> node.client.membership().byNodeId(busyId) != null);
+      setRing(1, 10);
+      Ring ring = node.client.routes().ring();
+      node.client.routes().setRing(ring.withShard(ring.shardOf("p").withReplicas(List.of(AloneNode.NODE_ID, busyId))));
+      node.serve(Service.STORAGE, poll -> poll.fail(ErrorCode.COMPACTED.failure("lacking on purpose")));
+      AtomicInteger polls = new AtomicInteger();
+      busy.serve(Service.STORAGE, poll -> {
+        int number = polls.incrementAndGet();
+        if (number <= 3) {
+          skippedNanos.addAndGet(ReplicaChoice.GRACE_NANOS);
+          poll.fail(ErrorCode.OVERLOADED.failure("refused on purpose"));
+        } else if (number == 4) {
+          poll.reply(new FeedPage(Buffer.buffer(), 9, 9));
+        }
+      });
+
+      ChangeStream feed = node.client.partition("p").changes(new ChangeOptions().setAfter(Cursors.of("c1", "p", 5)));
+
+      await(feed.started());
+      assertThat(feed.cursor().includes("p", 9)).isTrue();
+    }
   }
 
   /** A reader that saved the cursor of an earlier mark would resume at the beginning of the slow shard. */

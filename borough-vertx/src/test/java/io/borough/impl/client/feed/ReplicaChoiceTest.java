@@ -48,6 +48,23 @@ class ReplicaChoiceTest {
   }
 
   @Test
+  void anOverloadedReplicaIsAwaitedUntilItLacksTheHistoryOrStopsAnswering() {
+    long grace = ReplicaChoice.GRACE_NANOS;
+    choice.overloaded(SECOND, 0);
+    assertThat(choice.isSearching()).isFalse();
+    choice.lacks(FIRST, 1);
+    choice.overloaded(SECOND, 2 * grace);
+
+    assertThat(choice.isHopeless(LIVE, 2, 10 * grace)).isFalse();
+    choice.failed(SECOND, 2 * grace + 1);
+    assertThat(choice.isHopeless(LIVE, 2, 2 * grace + 1)).isFalse();
+    assertThat(choice.isHopeless(LIVE, 2, 3 * grace)).isTrue();
+    choice.overloaded(SECOND, 3 * grace);
+    choice.lacks(SECOND, 3 * grace + 1);
+    assertThat(choice.isHopeless(LIVE, 2, 3 * grace + 1)).isTrue();
+  }
+
+  @Test
   void aReplicaWithoutAnyHistoryIsSkippedAndBeginsNoSearch() {
     choice.keepsNone(FIRST);
     choice.failed(SECOND, 1);
