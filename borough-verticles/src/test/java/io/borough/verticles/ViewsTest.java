@@ -11,6 +11,7 @@ import io.borough.Change;
 import io.borough.ChangeOptions;
 import io.borough.ChangeStream;
 import io.borough.Entry;
+import io.borough.Partition;
 import io.borough.PartitionActor;
 import io.borough.Payload;
 import io.borough.ScanOptions;
@@ -24,6 +25,10 @@ import io.borough.ViewRow;
 import io.borough.WriteBatch;
 import io.borough.error.ErrorCode;
 import io.borough.error.RejectedException;
+import io.borough.impl.async.NodeClock;
+import io.borough.impl.async.Ticker;
+import io.borough.impl.view.ViewHost;
+import io.borough.impl.view.Views;
 import io.borough.info.ViewInfo;
 import io.borough.options.BoroughOptions;
 import io.borough.options.Role;
@@ -34,19 +39,33 @@ import io.borough.verticles.kit.LocalCluster;
 import io.borough.verticles.kit.ViewWorkload;
 import io.vertx.core.DeploymentOptions;
 import io.vertx.core.Future;
+import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
+import java.io.ByteArrayOutputStream;
+import java.io.PrintStream;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Proxy;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BiFunction;
+import java.util.function.Function;
+import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.assertj.core.api.ThrowableAssert;
@@ -78,6 +97,7 @@ class ViewsTest {
   private static HttpApi http;
 
   private final List<Borough> clients = new ArrayList<>();
+  private final Deque<Runnable> closers = new ArrayDeque<>();
 
   enum Status { OPEN, PAID }
 
@@ -116,6 +136,7 @@ class ViewsTest {
 
   @AfterEach
   void clean() {
+    closers.forEach(Runnable::run);
     clients.forEach(client -> await(client.stop()));
     await(node.views()).forEach(view -> await(node.view(view.name()).remove()));
   }
@@ -126,10 +147,33 @@ class ViewsTest {
   }
 
   private Borough client() {
-    Borough client = Borough.create(small(cluster.options(1)).setRole(Role.CLIENT));
+    return client(small(cluster.options(1)));
+  }
+
+  private Borough client(BoroughOptions options) {
+    Borough client = Borough.create(options.setRole(Role.CLIENT));
     clients.add(client);
     await(client.start());
     return client;
+  }
+
+  /** Keeps views as a node does, with calls and a time that the test can watch or change. */
+  private Views keeper(Function<String, Partition> partitions, BiFunction<String, ChangeOptions, ChangeStream> changes,
+      Ticker ticker) {
+    Vertx vertx = Vertx.vertx();
+    Views views = new Views(new ViewHost(partitions, changes, small(new BoroughOptions()), ticker, NodeClock.SYSTEM));
+    views.open(vertx);
+    closers.push(() -> await(vertx.close()));
+    closers.push(views::close);
+    return views;
+  }
+
+  private ByteArrayOutputStream captureLog() {
+    ByteArrayOutputStream log = new ByteArrayOutputStream();
+    PrintStream stderr = System.err;
+    System.setErr(new PrintStream(log, true, StandardCharsets.UTF_8));
+    closers.push(() -> System.setErr(stderr));
+    return log;
   }
 
   private static long put(String partition, String key, String value) {
@@ -449,19 +493,31 @@ class ViewsTest {
   }
 
   @Test
-  void idleViewsWriteNothingButStoreTheirCursorsInABusyCluster() throws InterruptedException {
+  void idleViewsWriteNothingButStoreTheirCursorsInABusyCluster() {
+    Set<String> probed = ConcurrentHashMap.newKeySet(); // the prefixes of the feeds that were opened
+    AtomicLong skippedNanos = new AtomicLong();
+    Views views = keeper(node::partition, (prefix, options) -> {
+      probed.add(prefix);
+      return node.changes(prefix, options);
+    }, () -> System.nanoTime() + skippedNanos.get());
     List<String> seen = new CopyOnWriteArrayList<>();
-    View everything = node.view("everything", 1, "*", (partition, entry) -> {
+    views.declare("everything", 1, "*", (partition, entry) -> {
       seen.add(partition);
       return List.of();
-    });
-    View quiet = node.view("quiet", 1, "quiet", BY_VALUE);
+    }, () -> "keeper");
+    views.declare("quiet", 1, "quiet", BY_VALUE, () -> "keeper");
+    eventually(() -> assertThat(await(node.views())).hasSize(2));
+    View everything = node.view("everything");
+    View quiet = node.view("quiet");
     put("quiet", "k", "a");
     put("quieter", "k", "b");
     assertThat(currentKeys(quiet)).containsExactly("a");
     await(everything.awaitCurrent(LIMIT));
     List<Entry> heads = List.of(headOf("everything"), headOf("quiet"));
-    Thread.sleep(1_600); // longer than the pause between checkpoints and the tick that makes them
+    skippedNanos.set(TimeUnit.SECONDS.toNanos(2)); // longer than the pause between checkpoints
+    probed.clear();
+    // A view checks its stored cursor against the history only after it has decided against a checkpoint.
+    eventually(() -> assertThat(probed).contains("", "quiet"));
     assertThat(List.of(headOf("everything"), headOf("quiet"))).isEqualTo(heads);
     assertThat(seen).contains("quiet").noneMatch(partition -> partition.startsWith(".view/"));
 
@@ -476,6 +532,58 @@ class ViewsTest {
     }
     await(quiet.awaitCurrent(LIMIT.dividedBy(2)));
     assertThat(headOf("quiet").revision()).isGreaterThan(head.revision());
+  }
+
+  @Test
+  void aViewWhoseFeedIsRefusedAsOverloadLogsThatAndIsBuiltLater() {
+    BoroughOptions options = small(cluster.options(1));
+    options.getStream().setMaxPendingCalls(32);
+    Borough client = client(options);
+    List<ChangeStream> feeds = Stream.generate(() -> client.changes("none/", new ChangeOptions())).limit(8).toList();
+    feeds.forEach(feed -> await(feed.started())); // of two shards each, which is all that the client may follow
+    put("unfed/1", "k", "a");
+    ByteArrayOutputStream log = captureLog();
+
+    client.view("unfed", 1, "unfed/*", BY_VALUE);
+
+    eventually(() -> assertThat(log.toString(StandardCharsets.UTF_8))
+        .contains("the view unfed is not kept for now: the feeds of this node may follow 16 shards"));
+    feeds.forEach(feed -> await(feed.close()));
+    eventually(() -> assertThat(currentKeys(node.view("unfed"))).containsExactly("a"));
+  }
+
+  @Test
+  void aViewWhoseWritesAreRefusedAsOverloadLogsOneLineAndGoesOnLater() {
+    AtomicBoolean overloaded = new AtomicBoolean();
+    AtomicInteger refusals = new AtomicInteger();
+    UnaryOperator<WriteBatch> refusing = batch -> proxy(WriteBatch.class, (self, method, arguments) -> {
+      if (method.getName().equals("write") && overloaded.get()) {
+        refusals.incrementAndGet();
+        return Future.failedFuture(ErrorCode.OVERLOADED.failure("refused on purpose"));
+      }
+      Object result = method.invoke(batch, arguments);
+      return result == batch ? self : result;
+    });
+    keeper(name -> proxy(Partition.class, (self, method, arguments) -> method.getName().equals("batch")
+        ? refusing.apply(node.partition(name).batch()) : method.invoke(node.partition(name), arguments)),
+        node::changes, Ticker.SYSTEM).declare("refused", 1, "refused/*", BY_VALUE, () -> "keeper");
+    View view = node.view("refused");
+    eventually(() -> assertThat(currentKeys(view)).isEmpty());
+    ByteArrayOutputStream log = captureLog();
+
+    overloaded.set(true);
+    put("refused/1", "k", "a");
+    eventually(() -> assertThat(refusals).hasValueGreaterThanOrEqualTo(3));
+    eventually(() -> assertThat(log.toString(StandardCharsets.UTF_8)).contains("refused on purpose"));
+    overloaded.set(false);
+
+    assertThat(currentKeys(view)).containsExactly("a");
+    assertThat(log.toString(StandardCharsets.UTF_8))
+        .containsOnlyOnce("the view refused is not kept for now: refused on purpose");
+  }
+
+  private static <T> T proxy(Class<T> type, InvocationHandler handler) {
+    return type.cast(Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, handler));
   }
 
   @Test

@@ -24,6 +24,7 @@ import io.vertx.core.buffer.Buffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Consumer;
 
 /**
  * Follows the feed of one view, and stores its rows, until a write finds another head. One step at a time takes changes
@@ -54,6 +55,7 @@ final class ViewFollower {
   private final ViewStore store;
   private final ChangeStream feed;
   private final ChangeQueue queue;
+  private final Consumer<Throwable> overloaded;
   private final long stepBytes; // leaves room for the former and the new rows of one more entry, and for the head
   private final Promise<Void> ended = Promise.promise();
   private ViewHead head;
@@ -76,9 +78,14 @@ final class ViewFollower {
    */
   private record Results(List<EntryRows> rows, Throwable failure) {}
 
-  /** Begins to follow. The head names this node. */
+  /**
+   * Begins to follow. The head names this node.
+   *
+   * @param overloaded takes the failure of each step that is refused with {@code OVERLOADED}
+   */
   ViewFollower(Context context, ViewHost host, ViewDeclaration declared, ViewStore store, ViewHead head,
-      boolean fromSnapshot) {
+      boolean fromSnapshot, Consumer<Throwable> overloaded) {
+    this.overloaded = overloaded;
     this.context = context;
     this.host = host;
     this.declared = declared;
@@ -312,6 +319,9 @@ final class ViewFollower {
       stepChanges = Math.max(1, stepChanges / 8);
       step();
     } else if (cause instanceof UnavailableException || cause instanceof UnknownOutcomeException) {
+      if (ViewStore.has(cause, ErrorCode.OVERLOADED)) {
+        overloaded.accept(cause);
+      }
       failures++;
       pause();
     } else if (cause != null && first != null && !first.isMark()) {

@@ -194,7 +194,7 @@ final class ViewKeeper {
     if (closed) {
       return;
     }
-    ViewFollower next = new ViewFollower(context, host, declared, store, claimed, foreignCursor);
+    ViewFollower next = new ViewFollower(context, host, declared, store, claimed, foreignCursor, this::warn);
     follower = next;
     next.ended().onComplete(end -> {
       follower = null;
@@ -214,9 +214,13 @@ final class ViewKeeper {
     }
   }
 
-  /** The node itself reports shards that are unavailable, and such failures are usual while it starts or stops. */
+  /**
+   * The node itself reports shards that are unavailable, and such failures are usual while it starts or stops. Only the
+   * caller learns of an overload.
+   */
   private void warn(Throwable cause) {
-    if (!closed && !(cause instanceof UnavailableException) && warnings.allows()) {
+    boolean reported = cause instanceof UnavailableException && !ViewStore.has(cause, ErrorCode.OVERLOADED);
+    if (!closed && !reported && warnings.allows()) {
       LOG.warn("the view " + declared.name() + " is not kept for now: " + Failures.messageOf(cause));
     }
   }
