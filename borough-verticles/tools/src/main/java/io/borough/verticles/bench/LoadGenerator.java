@@ -10,7 +10,7 @@ import java.util.function.LongConsumer;
 
 /**
  * A closed-loop load generator: it keeps a fixed number of operations in flight and starts the next when one ends. Only
- * operations that end within the measured period count.
+ * operations that end, and units that are completed, within the measured period count.
  *
  * <p>Thread: the context that it runs on.
  */
@@ -25,7 +25,8 @@ final class LoadGenerator {
   private long begins; // of the measured period, by System.nanoTime
   private long ends;
   private int open;
-  private boolean measuring;
+  private boolean measuring; // the measured period has begun
+  private boolean measured; // and has ended
   private Runnable onBegin = () -> { };
   private Runnable onEnd = () -> { };
 
@@ -72,9 +73,7 @@ final class LoadGenerator {
         end();
         return;
       }
-      if (!measuring && now - begins >= 0) {
-        begin(now);
-      }
+      beginIfDue(now);
       Future<?> done = step.run(this::count);
       if (!done.succeeded()) {
         done.onSuccess(value -> {
@@ -94,11 +93,13 @@ final class LoadGenerator {
     context.owner().setTimer(PAUSE_MS, paused -> next());
   }
 
-  private void begin(long now) {
-    measuring = true;
-    measurement = new Measurement();
-    begins = now;
-    onBegin.run();
+  private void beginIfDue(long now) {
+    if (!measuring && now - begins >= 0) {
+      measuring = true;
+      measurement = new Measurement();
+      begins = now;
+      onBegin.run();
+    }
   }
 
   private void record(long begun) {
@@ -108,17 +109,27 @@ final class LoadGenerator {
     }
   }
 
+  /** Units also begin and end the measured period, because the open operations may all outlast it. */
   private void count(long units) {
-    if (System.nanoTime() - ends < 0) {
+    long now = System.nanoTime();
+    if (now - ends < 0) {
       measurement.count(units);
+      beginIfDue(now);
+    } else {
+      endPeriod();
+    }
+  }
+
+  private void endPeriod() {
+    if (measuring && !measured) {
+      measured = true;
+      measurement.tookSeconds((ends - begins) / 1e9);
+      onEnd.run();
     }
   }
 
   private void end() {
-    if (open == inFlight && measuring) {
-      measurement.tookSeconds((ends - begins) / 1e9);
-      onEnd.run();
-    }
+    endPeriod();
     open--;
     if (open == 0) {
       ended.complete(measuring ? measurement : new Measurement());

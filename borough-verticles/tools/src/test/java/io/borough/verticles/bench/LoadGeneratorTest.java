@@ -9,11 +9,13 @@ import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.junit5.VertxExtension;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Deque;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -34,9 +36,12 @@ class LoadGeneratorTest {
   }
 
   private Measurement run(LoadGenerator.Step load, int inFlight) {
-    LoadGenerator loop = new LoadGenerator(context, load, inFlight);
+    return run(new LoadGenerator(context, load, inFlight), 0);
+  }
+
+  private Measurement run(LoadGenerator loop, double warmUpSeconds) {
     return Future.<Measurement>future(ended -> context.runOnContext(now ->
-        loop.run(0, SECONDS, seen -> { }).onComplete(ended))).await();
+        loop.run(warmUpSeconds, SECONDS, seen -> { }).onComplete(ended))).await();
   }
 
   @Test
@@ -68,6 +73,31 @@ class LoadGeneratorTest {
       return Future.succeededFuture();
     }, 1).operations() > 10);
     assertThat(Collections.max(depths) - Collections.min(depths)).isLessThan(10);
+  }
+
+  /** As with many feeds that catch up at once. The run is repeated if a stall has taken its whole period. */
+  @Test
+  void unitsCountAlsoWhenOneOperationOutlastsTheWarmUpAndTheMeasuredPeriod() {
+    double warmUpSeconds = 0.05;
+    AtomicBoolean open = new AtomicBoolean();
+    AtomicBoolean endedWhileOpen = new AtomicBoolean();
+    LoadGenerator.Step outlasting = units -> {
+      open.set(true);
+      long counting = vertx.setPeriodic(1, tick -> units.accept(1));
+      return vertx.timer((long) (1_000 * (warmUpSeconds + SECONDS)) + 50).andThen(done -> {
+        vertx.cancelTimer(counting);
+        units.accept(1);
+        open.set(false);
+      });
+    };
+
+    Measurement seen = Awaitility.await().pollDelay(Duration.ZERO).until(() -> run(
+        new LoadGenerator(context, outlasting, 1).around(() -> { }, () -> endedWhileOpen.set(open.get())),
+        warmUpSeconds), measured -> measured.unitsPerSecond() > 0);
+
+    assertThat(seen.operations()).isZero();
+    assertThat(seen.seconds()).isLessThanOrEqualTo(SECONDS);
+    assertThat(endedWhileOpen).as("the nodes' usage is read when the period ends").isTrue();
   }
 
   @Test
