@@ -344,6 +344,38 @@ class FeedsHttpTest {
     eventually(() -> metric("borough_http_held_bytes") == 0 && metric("borough_http_feeds") == 0);
   }
 
+  @Test
+  void aGatewayRefusesTheFeedBeyondItsLimitAndServesOtherRequests() throws IOException {
+    int maxFeeds = 2_048;
+    String target = "/partitions/crowd/changes?timeoutMs=60000";
+    List<RawHttp> clients = new ArrayList<>();
+    eventually(() -> metric("borough_http_feeds") == 0);
+    try {
+      for (int i = 0; i < maxFeeds; i++) {
+        clients.add(new RawHttp(port).request("GET", target, null, TOKEN));
+      }
+      for (RawHttp client : clients) {
+        assertThat(client.readHead().status()).isEqualTo(200);
+      }
+
+      try (FeedClient refused = new FeedClient(port, target, TOKEN)) {
+        assertThat(refused.status()).isEqualTo(429);
+      }
+      assertThat(RawHttp.ask(port, "GET", "/changes", TOKEN, EVENTS).text())
+          .contains("event: failure", "OVERLOADED", maxFeeds + " feeds");
+      assertThat(RawHttp.ask(port, "GET", "/partitions/crowd/entries/k", TOKEN).status()).isEqualTo(404);
+
+      clients.get(0).close();
+      eventually(() -> metric("borough_http_feeds") == maxFeeds - 1);
+      try (FeedClient admitted = new FeedClient(port, target, TOKEN)) {
+        assertThat(admitted.status()).isEqualTo(200);
+      }
+    } finally {
+      clients.forEach(RawHttp::close);
+    }
+    eventually(() -> metric("borough_http_feeds") == 0);
+  }
+
   /** One test, because each of these takes a second or two of waiting. */
   @Test
   void aFeedEndsWithItsTokenAndOthersGoOnWithMovingCursors() throws IOException {
