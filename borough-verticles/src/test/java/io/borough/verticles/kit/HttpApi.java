@@ -23,16 +23,26 @@ public final class HttpApi {
   private final HttpClient http =
       HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).connectTimeout(Duration.ofSeconds(5)).build();
   private final String url;
+  private final String token;
 
   /** The gateway at {@code http://host:port}. */
   public HttpApi(String url) {
+    this(url, null);
+  }
+
+  /** The gateway as the holder of a token sees it; null for no token. */
+  public HttpApi(String url, String token) {
     this.url = url;
+    this.token = token;
   }
 
   /** Sends it and answers whatever comes; -1 as a status when nothing does. */
   public Answer send(String method, String path, String body, String... headers) {
     HttpRequest.Builder request = HttpRequest.newBuilder(URI.create(url + path)).timeout(Duration.ofSeconds(15))
         .method(method, body == null ? BodyPublishers.noBody() : BodyPublishers.ofString(body));
+    if (token != null) {
+      request.header("Authorization", "Bearer " + token);
+    }
     for (int i = 0; i < headers.length; i += 2) {
       request.header(headers[i], headers[i + 1]);
     }

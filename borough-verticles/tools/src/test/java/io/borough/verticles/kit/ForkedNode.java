@@ -41,6 +41,7 @@ public final class ForkedNode implements AutoCloseable {
   private JsonObject ready;
   private String nodeId; // of the last start that became ready
   private HttpApi api;
+  private String token;
   private List<String> archiveFlags; // null until told otherwise: those of the class archive
   private String classPath; // null: the tests'
   private Class<?> main; // null: the command's
@@ -67,6 +68,12 @@ public final class ForkedNode implements AutoCloseable {
   /** Has it started with these environment variables besides the test's. */
   public ForkedNode given(Map<String, String> variables) {
     environment = Map.copyOf(variables);
+    return this;
+  }
+
+  /** Has {@link #api()} show its gateway this token. */
+  public ForkedNode askedWith(String bearer) {
+    token = bearer;
     return this;
   }
 
@@ -164,7 +171,7 @@ public final class ForkedNode implements AutoCloseable {
       }
       ready = new JsonObject(text);
       nodeId = ready.getString("nodeId");
-      api = new HttpApi(url());
+      api = new HttpApi(url(), token);
       return this;
     } catch (InterruptedException | ExecutionException | TimeoutException e) {
       process.destroyForcibly();

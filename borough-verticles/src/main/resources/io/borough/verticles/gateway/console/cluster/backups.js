@@ -30,11 +30,12 @@ export function backupsPage(page) {
       live(page, () => cluster.status && [
         facts([['Last backup', lastBackup(cluster.status.backup)]]),
         !cluster.status.backup.configured
-          && hint('To make backups, give every node the option ', h('code', {}, 'backup.target'), ': a folder or S3.'),
+          && hint('To make backups, give every node the option ', h('code', {}, 'backup.to'), ': a folder or S3.'),
         cluster.ring.resting && h('p', { class: 'notice warning' }, 'This cluster was restored, and its timers, ',
           'messages and tasks rest. Check its data, and then run ', h('code', {}, 'borough resume'), '.'),
       ]),
-      h('div', { class: 'actions' }, actionButton('Start a backup', 'operate', start, { id: 'back-up', class: 'solid' })),
+      h('div', { class: 'actions' },
+        actionButton('Start a backup', 'operate', start, { id: 'back-up', class: 'solid' })),
       outcome),
     card('Complete backups', loaded(page, () => backups(page))),
   ];

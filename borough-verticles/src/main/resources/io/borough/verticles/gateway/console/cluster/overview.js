@@ -17,7 +17,8 @@ const PARTITION_TABS = {
 };
 /** The page that shows each kind of problem that names no partition. */
 const PAGES = {
-  NO_MAJORITY: 'shards', NO_LEADER: 'shards', REPLICA: 'shards', NODE_DOWN: 'nodes', DISK: 'nodes', CERTIFICATE: 'nodes',
+  NO_MAJORITY: 'shards', NO_LEADER: 'shards', REPLICA: 'shards',
+  NODE_DOWN: 'nodes', DISK: 'nodes', CERTIFICATE: 'nodes',
   STUCK_MESSAGE: 'outboxes', DEAD_LETTER: 'outboxes', STUCK_VIEW: 'views', BACKUP: 'backups', RESTING: 'backups',
 };
 

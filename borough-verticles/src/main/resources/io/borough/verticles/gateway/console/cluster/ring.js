@@ -32,7 +32,8 @@ export function ringPicture() {
       h('li', {}, svg('svg', { width: 18, height: 12 }, svg('rect', {
         class: `replica ${kind}`, x: 1, y: 1, width: 16, height: 10, rx: 2,
       })), kind))),
-    hint('Each arc is a shard, in the colours of its nodes. ', link(address(['shards']), 'See the shards as a table'), '.'),
+    hint('Each arc is a shard, in the colours of its nodes. ',
+      link(address(['shards']), 'See the shards as a table'), '.'),
   ];
 }
 
@@ -52,7 +53,8 @@ function arc(shard, index, arcs) {
   const gap = Math.min(0.004, 0.08 / arcs);
   const [from, to] = [index / arcs + gap, (index + 1) / arcs - gap];
   const firstFollower = OUTER_RADIUS - LEADER_WIDTH - SPACE;
-  const step = Math.min(FOLLOWER_WIDTH + SPACE, (firstFollower - INNER_RADIUS) / Math.max(1, shard.replicas.length - 1));
+  const followers = Math.max(1, shard.replicas.length - 1);
+  const step = Math.min(FOLLOWER_WIDTH + SPACE, (firstFollower - INNER_RADIUS) / followers);
   const [x, y] = point(OUTER_RADIUS + 15, (from + to) / 2);
   const [first] = shard.replicas;
   return svg('g', { class: shard.problem ? 'shard troubled' : 'shard' },

@@ -22,7 +22,8 @@ async function views(page) {
     .sort((a, b) => Boolean(b.failure) - Boolean(a.failure));
   const first = Math.max(0, Number(page.query.after) || 0);
   return [
-    all.length === 0 ? empty('There are no views. An application declares one with ', h('code', {}, 'Borough.view'), '.')
+    all.length === 0
+      ? empty('There are no views. An application declares one with ', h('code', {}, 'Borough.view'), '.')
       : table('Views', [
         ['View', view => name(view.name)],
         ['State', view => [badge(TONES[view.state] ?? 'warning', view.state.toLowerCase()), failureOf(view)]],

@@ -14,7 +14,8 @@ export function callPart(page) {
 
 function callForm(page, { service, pattern, methods }) {
   const isTyped = methods.length > 0;
-  const method = isTyped ? h('select', { id: 'method' }, methods.map(each => h('option', { value: each.name }, each.name)))
+  const method = isTyped
+    ? h('select', { id: 'method' }, methods.map(each => h('option', { value: each.name }, each.name)))
     : textInput({ id: 'method' });
   const signature = h('p', { class: 'hint' });
   const body = textInput({ id: 'arguments', rows: 6 }, 'textarea');

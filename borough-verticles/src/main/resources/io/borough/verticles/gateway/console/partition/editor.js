@@ -38,7 +38,8 @@ export function editor(page, entry, cancel) {
       save();
     }) : failed(failure, null, 'Nothing was written: this key exists. Choose another key, or edit that entry.')));
   return form({}, save,
-    entry?.value === null && hint(`This value of ${size(entry.size)} is too long to edit here. What you enter replaces it.`),
+    entry?.value === null
+      && hint(`This value of ${size(entry.size)} is too long to edit here. What you enter replaces it.`),
     key && field('Key', key),
     value.elements,
     ttl.element,

@@ -23,7 +23,8 @@ export function entriesPart(page) {
   const prefix = textInput({ id: 'key-prefix', type: 'search', value: page.query.prefix });
   const format = FORMATS.has(page.query.as) ? page.query.as : undefined;
   return card(null,
-    form({ class: 'inline', role: 'search' }, () => go(address(page.path, { prefix: prefix.value || null, as: format })),
+    form({ class: 'inline', role: 'search' },
+      () => go(address(page.path, { prefix: prefix.value || null, as: format })),
       field('Keys that begin with', prefix),
       h('button', {}, 'Filter'),
       actionButton('New entry', 'write', () => go(address(page.path, { new: true })), { id: 'new' })),

@@ -44,8 +44,8 @@ function connect(page, feed, changed) {
     silenceMs: SILENCE_MS,
     signal: AbortSignal.any([page.signal, connection.signal]),
     onLine: line => {
-      const changes = (line.changes ?? []).slice(-PAGE_SIZE)
-        .map(change => ({ ...change, partition: line.partition, time: line.time, revision: line.revision, id: feed.seen++ }));
+      const write = { partition: line.partition, time: line.time, revision: line.revision };
+      const changes = (line.changes ?? []).slice(-PAGE_SIZE).map(change => ({ ...change, ...write, id: feed.seen++ }));
       feed.changes = [...changes.reverse(), ...feed.changes].slice(0, PAGE_SIZE);
       Object.assign(feed, { cursor: line.cursor, failure: null });
       changed();
@@ -66,7 +66,7 @@ function changesOf(feed) {
   return table('Changes', [
     ['Key', keyOf],
     ['Change', change => badge(change.kind === 'put' ? 'good' : 'warning', change.kind)],
-    ['Value', change => (change.kind === 'put' ? preview({ value: fromBase64(change.value), size: change.size }) : '–')],
+    ['Value', change => (change.kind === 'put' ? preview({ ...change, value: fromBase64(change.value) }) : '–')],
     ['Revision', change => h('span', { class: 'figure' }, change.revision)],
     ['Time', change => time(change.time)],
   ], feed.changes, change => change.id);

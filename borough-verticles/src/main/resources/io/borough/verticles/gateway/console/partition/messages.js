@@ -1,6 +1,6 @@
 // The dead letters and the outbox of a partition.
 import { request } from '../gateway/api.js';
-import { fromBase64, fromText } from '../text/bytes.js';
+import { fromBase64 } from '../text/bytes.js';
 import { duration, size } from '../text/format.js';
 import { actionButton, announce, changing, confirmByName } from '../ui/actions.js';
 import { address, reload } from '../ui/address.js';
@@ -15,6 +15,7 @@ export function messagesPart(page) {
       route: 'dead-letters',
       label: 'Dead letters',
       parameter: 'afterLetter',
+      valueBytes: WINDOW_BYTES,
       none: 'There are none. A message that was refused, and could not be undone, would wait here for you.',
       cursorOf: letter => letter.number,
       columns: [
@@ -30,6 +31,7 @@ export function messagesPart(page) {
     card('Outbox', listOf(page, {
       route: 'outbox',
       label: 'Outbox',
+      valueBytes: WINDOW_BYTES,
       none: 'No message waits: each that this partition has sent has arrived.',
       cursorOf: message => message.cursor,
       columns: [
@@ -59,12 +61,11 @@ function contentOf({ message }) {
     return h('small', {}, 'needs the role reader');
   }
   const method = Object.entries(message.headers).find(([header]) => header.toLowerCase() === 'borough-method')?.[1];
-  const body = message.base64 ? fromBase64(message.base64) : fromText(message.text ?? '');
-  const shown = body.subarray(0, WINDOW_BYTES);
-  const title = [method && [name(method), ', '], size(body.length)];
+  const body = fromBase64(message.base64 ?? '');
+  const isWhole = body.length === message.size;
+  const title = [method && [name(method), ', '], size(message.size)];
   return body.length === 0 ? title : h('details', {}, h('summary', {}, title),
-    valueBlock(shown, formatOf(shown, shown.length === body.length), 0, 'Body'),
-    shown.length < body.length && hint('These are its first 4 KiB.'));
+    valueBlock(body, formatOf(body, isWhole), 0, 'Body'), !isWhole && hint('These are its first 4 KiB.'));
 }
 
 function letterActions(page, number, outcome) {

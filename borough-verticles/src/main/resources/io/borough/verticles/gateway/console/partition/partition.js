@@ -32,7 +32,8 @@ export function partitionPage(visited) {
       actionButton('Drop partition', 'write', () => drop(page), { id: 'drop', class: 'danger' })),
     tabs('Parts of the partition', [...PARTS].map(([part, [label]]) =>
       [label, address(['partitions', partition, part]), part === shown])),
-    h('div', {}, content ? refusal(permission) || content(page) : empty('A partition has no such part. Choose one above.')),
+    h('div', {},
+      content ? refusal(permission) || content(page) : empty('A partition has no such part. Choose one above.')),
   ];
 }
 

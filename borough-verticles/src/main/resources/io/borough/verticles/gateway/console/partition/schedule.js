@@ -15,7 +15,7 @@ export function timersPart(page) {
   return card(null, listOf(page, {
     route: 'timers',
     label: 'Timers',
-    none: ['This partition has no timers. A turn sets one with ', h('code', {}, 'schedule'), '.'],
+    none: ['This partition has no timers. A turn sets one with ', h('code', {}, 'setTimer'), '.'],
     cursorOf: timer => timer.id,
     columns: [
       ['Timer', timer => name(timer.id)],
@@ -44,11 +44,11 @@ export function tasksPart(page) {
 }
 
 /** Returns one page of a list below the partition. `parameter` says in the address where that page begins. */
-export function listOf(page, { route, label, none, cursorOf, columns, parameter = 'after' }) {
+export function listOf(page, { route, label, none, cursorOf, columns, valueBytes, parameter = 'after' }) {
   return loaded(page, async () => {
     const after = page.query[parameter];
     const { items, more } = await list(['partitions', page.partition, route],
-      { query: { after, limit: PAGE_SIZE }, signal: page.signal });
+      { query: { after, limit: PAGE_SIZE, valueBytes }, signal: page.signal });
     return [
       items.length === 0 ? empty(after === undefined ? none : 'There are no further ones.')
         : table(label, columns, items.toSorted((a, b) => Boolean(b.stuck) - Boolean(a.stuck))),

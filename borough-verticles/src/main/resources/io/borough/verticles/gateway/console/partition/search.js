@@ -97,9 +97,12 @@ function progress(page, search, run, show) {
 
 function found(page, prefix, search) {
   if (search.ended && search.names.length === 0) {
-    return [empty(page.query.cursor ? 'There are no further names.'
-      : prefix ? ['No name begins with ', name(prefix), '. Try a shorter prefix.']
-        : 'There are no partitions yet. One exists as soon as something is written to it.'), pager(page, null, { parameter: 'cursor' })];
+    return [
+      empty(page.query.cursor ? 'There are no further names.'
+        : prefix ? ['No name begins with ', name(prefix), '. Try a shorter prefix.']
+          : 'There are no partitions yet. One exists as soon as something is written to it.'),
+      pager(page, null, { parameter: 'cursor' }),
+    ];
   }
   return [
     h('ul', { class: 'names', 'aria-label': 'Partitions' },

@@ -70,7 +70,8 @@ export function confirmByName(page, { title, effect, target, verb, change, descr
       h('p', { id: 'effect' }, effect),
       field(['Type ', name(target), ' to confirm'], input),
       outcome,
-      h('div', { class: 'actions' }, submit, h('button', { type: 'button', onclick: () => dialog.close() }, 'Cancel'))));
+      h('div', { class: 'actions' },
+        submit, h('button', { type: 'button', onclick: () => dialog.close() }, 'Cancel'))));
   dialog.onclose = () => dialog.remove();
   page.signal.addEventListener('abort', () => dialog.close());
   document.body.append(dialog);

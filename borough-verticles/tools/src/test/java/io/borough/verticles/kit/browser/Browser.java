@@ -15,6 +15,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
@@ -49,6 +50,8 @@ public final class Browser implements AutoCloseable {
   private static final Map<String, CommandInfo> COMMANDS = Map.of(
       DEV_TOOLS, new CommandInfo("/session/:sessionId/goog/cdp/execute", HttpMethod.POST),
       LOG, new CommandInfo("/session/:sessionId/se/log", HttpMethod.POST));
+  private static final Set<String> NAMED_ROLES = Set.of("button", "link", "textbox", "searchbox", "spinbutton",
+      "combobox", "checkbox", "meter", "progressbar", "image", "table", "dialog", "navigation", "heading");
   private static final List<String> FLAGS = List.of(
       "--headless", "--disable-gpu", "--disable-dev-shm-usage", "--window-size=1280,900", "--lang=en-US",
       "--remote-debugging-pipe", // no port for DevTools, and the browser ends when its driver does
@@ -180,13 +183,26 @@ public final class Browser implements AutoCloseable {
     return IntStream.range(0, entries.size()).mapToObj(i -> entries.getJsonObject(i).getString("message")).toList();
   }
 
+  /** Returns the role of each control, picture or table for which Chromium gives a screen reader no name. */
+  public List<String> unnamedControls() {
+    JsonArray nodes = JsonObject.mapFrom(devTools("Accessibility.getFullAXTree", JsonObject.of()).getValue())
+        .getJsonArray("nodes");
+    return IntStream.range(0, nodes.size()).mapToObj(nodes::getJsonObject)
+        .filter(node -> !node.getBoolean("ignored") && textOf(node, "name").isBlank())
+        .map(node -> textOf(node, "role")).filter(NAMED_ROLES::contains).toList();
+  }
+
+  private static String textOf(JsonObject node, String property) {
+    return node.getJsonObject(property, JsonObject.of()).getString("value", "");
+  }
+
   /** Returns Selenium's driver, for what this class does not offer. */
   public WebDriver driver() {
     return driver;
   }
 
-  private void devTools(String method, JsonObject parameters) {
-    execute(DEV_TOOLS, Map.of("cmd", method, "params", parameters.getMap()));
+  private Response devTools(String method, JsonObject parameters) {
+    return execute(DEV_TOOLS, Map.of("cmd", method, "params", parameters.getMap()));
   }
 
   private Response execute(String command, Map<String, ?> parameters) {

@@ -1,0 +1,472 @@
+package io.borough.verticles.console;
+
+import static io.borough.verticles.console.ConsoleUser.entry;
+import static io.borough.verticles.console.ConsoleUser.part;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.borough.info.NodeState;
+import io.borough.testing.ProcessTest;
+import io.borough.verticles.kit.ForkedNode;
+import io.borough.verticles.kit.browser.Browser;
+import io.borough.verticles.kit.browser.NeedsBrowser;
+import io.vertx.core.json.JsonArray;
+import io.vertx.core.json.JsonObject;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
+import org.openqa.selenium.Keys;
+
+/**
+ * The console in Chromium, against three node processes. The tests that kill nodes come last. With
+ * {@code -Dborough.screenshots=true} each page is written to {@code target/screenshots}, in both widths and themes.
+ */
+@ProcessTest
+@NeedsBrowser
+@Isolated("a killed node must show within two seconds")
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+class ConsoleTest {
+  private static final String MARKUP = "<img src=x onerror=alert(1)><b>&amp;\"'%2F?#é";
+  private static final int LAST = Order.DEFAULT + 1;
+
+  @AutoClose
+  private static Browser browser;
+  @AutoClose
+  private static DeskCluster cluster;
+  private static ConsoleUser user;
+
+  @BeforeAll
+  static void start(@TempDir Path folder) throws IOException {
+    cluster = new DeskCluster(folder);
+    cluster.start();
+    browser = Browser.start();
+    user = new ConsoleUser(browser);
+  }
+
+  @BeforeEach
+  void signIn() {
+    user.signIn(cluster.gateway(), cluster.everything());
+  }
+
+  @AfterEach
+  void noScriptHasFailed() {
+    assertThat(user.takeScriptErrors()).isEmpty();
+  }
+
+  @Test
+  void anEditMeetsAConflictAndWritesOnlyWhenTheUserInsists() {
+    cluster.put("fruit", "apple", "red");
+    user.visit(entry("fruit", "apple"));
+    browser.click("#edit");
+    browser.type("#value", "mine");
+    cluster.put("fruit", "apple", "theirs");
+    browser.click("#save");
+
+    browser.awaitTexts("#conflict .value", List.of("theirs"));
+    assertThat(cluster.get("fruit", "apple").body()).isEqualTo("theirs");
+    assertThat(user.valueOf("#value")).isEqualTo("mine");
+    assertThat(PageAudit.flaws(browser, user, "conflict")).isEmpty();
+
+    cluster.put("fruit", "apple", "theirs again");
+    browser.click("#overwrite");
+    browser.awaitTexts("#conflict .value", List.of("theirs again"));
+    browser.click("#overwrite");
+    browser.awaitTexts(".value", List.of("mine"));
+    assertThat(cluster.get("fruit", "apple").body()).isEqualTo("mine");
+  }
+
+  @Test
+  void anEditKeepsTheBytesAndTheExpiryThatTheUserHasNotChanged() {
+    String value = "{\"id\":12345678901234567890,\r\n\"tags\":[]}";
+    cluster.send("PUT", DeskCluster.entry("exact", "a") + "?ttlMs=3600000", value);
+    user.visit(entry("exact", "a"));
+    browser.awaitTexts(".value", List.of("{\n  \"id\": 12345678901234567890,\n  \"tags\": []\n}"));
+
+    browser.click("#edit");
+    browser.click("#format [value=text]");
+    browser.awaitText("[role=alert]", "only as hex");
+    browser.click("#save");
+
+    browser.awaitText(".announcements", "Saved");
+    assertThat(cluster.get("exact", "a").body()).isEqualTo(value);
+    assertThat(cluster.send("GET", "/partitions/exact/entries", null)).contains("expires");
+  }
+
+  @Test
+  void anEntryIsCreatedOnceAndDeletedOnlyAsItWasSeen() {
+    user.visit(part("fresh", "entries"));
+    browser.awaitText(".empty", "no entries");
+    for (String outcome : List.of("Saved as revision", "this key exists")) {
+      user.visit(part("fresh", "entries?new=true"));
+      browser.type("#key", "k/1");
+      browser.click("#format [value=hex]");
+      browser.type("#value", "41 4");
+      browser.click("#save");
+      browser.awaitText("#outcome", "pairs of the digits");
+      browser.type("#value", "41 42");
+      browser.click("#save");
+      browser.awaitText("body", outcome);
+    }
+    assertThat(cluster.get("fresh", "k/1").body()).isEqualTo("AB");
+
+    user.visit(entry("fresh", "k/1"));
+    cluster.put("fresh", "k/1", "newer");
+    browser.click("#delete");
+    browser.type("#confirmation", "k/1", Keys.ENTER);
+    browser.awaitText("dialog", "Nothing was deleted");
+    user.visit(entry("fresh", "k/1"));
+    browser.click("#delete");
+    user.confirm("k/1");
+    assertThat(cluster.get("fresh", "k/1").status()).isEqualTo(404);
+  }
+
+  @Test
+  void listsAndValuesAreLoadedInSmallParts() {
+    List<String> keys = IntStream.range(100, 160).mapToObj(i -> "key" + i).toList();
+    cluster.send("POST", "/partitions/large/batch?encoding=utf8", new JsonArray(keys.stream()
+        .map(key -> JsonObject.of("type", "put", "key", key, "value", "v")).toList()).encode());
+    cluster.put("large", "key100", "a".repeat(4_096) + "b".repeat(1_024 * 1_024 - 4_096));
+    browser.script("performance.clearResourceTimings()", Void.class);
+
+    user.visit(part("large", "entries"));
+    browser.awaitTexts("tbody th", keys.subList(0, 50));
+    browser.click("[rel=next]");
+    browser.awaitTexts("tbody th", keys.subList(50, 60));
+    browser.type("#key-prefix", "key10", Keys.ENTER);
+    browser.awaitTexts("tbody th", keys.subList(0, 10));
+    browser.click("tbody a");
+    browser.awaitTexts(".value", List.of("a".repeat(4_096)));
+    browser.click("[rel=next]");
+    browser.awaitTexts(".value", List.of("b".repeat(4_096)));
+    browser.click(".choices :last-child");
+    browser.awaitText(".value", "00001000  62 62");
+    browser.click("#edit");
+    browser.click("#save");
+    browser.awaitText("#outcome", "enter the new value");
+
+    assertThat(browser.script("return Math.max(...performance.getEntriesByType('resource')"
+        + ".map(each => each.decodedBodySize))", Long.class)).isBetween(4_096L, 8_192L);
+  }
+
+  @Test
+  void aSearchShowsEachNameOnceInPagesOfFifty() {
+    List<String> names = IntStream.range(0, 60).mapToObj(i -> "found/" + i).toList();
+    names.parallelStream().forEach(name -> cluster.put(name, "k", "v"));
+    user.visit("partitions");
+    browser.type("#prefix", "found/", Keys.ENTER);
+    user.awaitTrue("location.hash.includes('found') && document.querySelector('[rel=next]')");
+    List<String> seen = new ArrayList<>(browser.texts(".names li"));
+    assertThat(seen).hasSize(50);
+
+    browser.click("[rel=next]");
+    browser.awaitText("#results", "10 names");
+    seen.addAll(browser.texts(".names li"));
+    assertThat(seen).containsExactlyInAnyOrderElementsOf(names);
+
+    browser.type("#prefix", "lost/", Keys.ENTER);
+    browser.awaitText(".empty", "No name begins with lost/");
+  }
+
+  @Test
+  void namesValuesAndMessagesThatAreMarkupStayText() {
+    String partition = "desk/" + MARKUP;
+    cluster.clutter(partition, MARKUP);
+    cluster.put(partition, MARKUP, MARKUP);
+    Map<String, String> places = new LinkedHashMap<>();
+    places.put("", "#attention");
+    places.put("partitions?prefix=desk/", ".names");
+    places.put("outboxes", "tbody th");
+    places.put(part(partition, "entries"), "[data-label=Value]");
+    places.put(entry(partition, MARKUP), ".value");
+    places.put(part(partition, "timers"), "tbody th");
+    places.put(part(partition, "tasks"), "[data-label=State]");
+    places.put(part(partition, "messages"), "[data-label=Refusal]");
+    places.forEach((page, selector) -> {
+      user.visit(page);
+      assertIsText(selector);
+    });
+    user.visit(part(partition, "call"));
+    browser.click("#method [value=refuse]");
+    browser.type("#arguments", JsonArray.of(MARKUP).encode());
+    browser.click("#send");
+    assertIsText("#outcome");
+    user.visit(part(partition, "feed"));
+    cluster.put(partition, "right\u202Eleft\n", MARKUP);
+    assertIsText("#changes");
+    browser.awaitTexts("tbody th", List.of("right\\u202eleft\\n"));
+    browser.click("#drop");
+    assertIsText("dialog");
+    assertThat(browser.texts(".user")).containsExactly("<i>operator</i>");
+    user.visit(part(partition, "messages"));
+    browser.click("[aria-label^='Drop dead letter']");
+    user.confirm(browser.texts("dialog .name").get(0));
+  }
+
+  private static void assertIsText(String selector) {
+    browser.awaitText(selector, MARKUP);
+    assertThat(user.strings("return [...document.querySelectorAll('b, i, img:not(.brand img)')].map(e => e.outerHTML)"))
+        .isEmpty();
+  }
+
+  @Test
+  void thePolicyLetsNoScriptMakeMarkupOfText() {
+    assertThat(browser.script("try { document.createElement('p').innerHTML = '<b>' } catch (e) { return e.name }",
+        String.class)).isEqualTo("TypeError");
+    assertThat(user.takeScriptErrors()).singleElement().asString().contains("TrustedHTML");
+  }
+
+  @Test
+  void aNameThatABrowserWouldResolveTouchesNoOtherPartition() {
+    cluster.put("entries", "k", "v"); // what /partitions/./entries becomes
+    user.visit(part(".", "entries"));
+    browser.awaitText("[role=alert]", "one or two dots");
+    browser.click("#drop");
+    browser.type("#confirmation", ".", Keys.ENTER);
+    browser.awaitText("dialog [role=alert]", "one or two dots");
+    assertThat(cluster.get("entries", "k").body()).isEqualTo("v");
+  }
+
+  @Test
+  void aFormCallsAServiceAndTheFeedMissesNothingOverAPause() {
+    user.visit(part("desk/sums", "call"));
+    browser.click("#method [value=add]");
+    browser.type("#arguments", "[20]");
+    browser.click("#send");
+    browser.awaitTexts("#outcome .value", List.of("20"));
+    browser.click("#send");
+    browser.awaitTexts("#outcome .value", List.of("40"));
+    assertThat(PageAudit.flaws(browser, user, "reply")).isEmpty();
+    browser.click("#method [value=total]");
+    browser.click("#send");
+    user.awaitTrue("document.querySelector('#outcome .value') && !outcome.innerText.includes('Revision')");
+    browser.awaitTexts("#outcome .value", List.of("40"));
+
+    user.visit(part("watched", "feed"));
+    cluster.put("watched", "first", "1");
+    browser.awaitTexts("tbody th", List.of("first"));
+    browser.click("#pause");
+    cluster.put("watched", "second", "2");
+    cluster.send("DELETE", "/partitions/watched/entries", null);
+    cluster.send("DELETE", "/partitions/watched", null);
+    browser.click("#pause");
+    browser.awaitTexts("[data-label=Change]", List.of("dropped", "clear", "put", "put"));
+    assertThat(PageAudit.flaws(browser, user, "changes")).isEmpty();
+  }
+
+  @Test
+  void aDeadLetterLeadsFromTheFirstPageToItsRetryAndEachRemovalAsksForItsName() {
+    cluster.clutter("desk/busy", "chore");
+    String first = cluster.list("desk/busy", "dead-letters").getJsonObject(0).getString("number");
+    user.visit("");
+    browser.click("#attention [href*='desk%2Fbusy/messages']");
+
+    browser.click("[aria-label='Retry dead letter " + first + "']");
+    browser.awaitText(".announcements", "was sent again");
+    user.awaitReloaded(part("desk/busy", "messages"), "[aria-label='Dead letters']");
+    String second = cluster.list("desk/busy", "dead-letters").getJsonObject(0).getString("number");
+    assertThat(second).isNotEqualTo(first);
+    browser.click("[aria-label='Drop dead letter " + second + "']");
+    user.confirm(second);
+    assertThat(cluster.list("desk/busy", "dead-letters")).isEmpty();
+
+    user.visit(part("desk/busy", "tasks"));
+    browser.click("[aria-label='Cancel task chore']");
+    user.confirm("chore");
+    assertThat(cluster.list("desk/busy", "tasks")).isEmpty();
+
+    assertThat(cluster.list("desk/busy", "timers")).hasSize(1);
+    browser.click("#drop");
+    user.confirm("desk/busy");
+    assertThat(cluster.list("desk/busy", "timers")).isEmpty();
+  }
+
+  @Test
+  void aBackupIsStartedAndItsAgeShows() {
+    user.visit("backups");
+    browser.click("#back-up");
+    user.awaitTrue("document.querySelector('[aria-label=Backups] tbody tr')");
+    user.visit("");
+    browser.awaitText(".overview .facts", " ago");
+  }
+
+  @Test
+  void theChartsCountTheWritesOfEveryNode() {
+    user.visit("");
+    user.awaitTrue("document.querySelectorAll('.chart canvas').length === 4");
+    String counted = "return import('./gateway/cluster.js').then(({ cluster: { rates: { samples } } }) => samples"
+        + ".reduce((sum, each, i) => sum + (each.time > arguments[0] ? each.writes * (each.time - samples[i - 1].time)"
+        + " : 0), 0.5))";
+    browser.awaitText(".chart .legend", "writes 0");
+    String since = Double.toString(System.currentTimeMillis() / 1_000.0);
+
+    IntStream.range(0, 90).forEach(i -> cluster.put("counted/" + i, "k", "v")); // each node leads about a third
+
+    user.await(() -> browser.script(counted, Double.class, since) > 70);
+  }
+
+  @Test
+  void theKeyboardAloneFindsAnEntryAndLeavesADialog() {
+    cluster.put("keys/only", "k", "v");
+    user.visit("partitions?prefix=keys/");
+    user.tabTo("keys/only", Keys.ENTER);
+    browser.awaitText("tbody th", "k");
+    assertThat(browser.texts(":focus")).containsExactly("keys/only");
+    user.tabTo("Drop partition", Keys.ENTER);
+    user.awaitTrue("document.activeElement.id === 'confirmation'");
+    browser.driver().switchTo().activeElement().sendKeys(Keys.ESCAPE);
+    browser.awaitTexts(":focus", List.of("Drop partition"));
+    user.tabTo("k", Keys.ENTER);
+    browser.awaitTexts(".value", List.of("v"));
+  }
+
+  @Test
+  void everyPageHasNamedControlsAndFitsBothWidthsAndThemes() {
+    String partition = "desk/" + "a-long-name".repeat(6);
+    cluster.clutter(partition, "call the bank");
+    cluster.put(partition, "order", "{\"product\":\"tea\",\"count\":2,\"note\":\"" + "long".repeat(40) + "\"}");
+    cluster.put(partition, "raw", "\0\1\2 bytes that are no text");
+    Map<String, String> pages = new LinkedHashMap<>(Map.of("cluster", "", "entry", entry(partition, "order"),
+        "hex", entry(partition, "raw"), "new", part(partition, "entries?new=true"), "unknown", "nowhere"));
+    List.of("nodes", "shards", "partitions", "outboxes", "views", "backups").forEach(page -> pages.put(page, page));
+    List.of("entries", "timers", "messages", "tasks", "feed", "call")
+        .forEach(page -> pages.put(page, part(partition, page)));
+    List<String> flaws = new ArrayList<>();
+    pages.forEach((name, page) -> {
+      user.visit(page);
+      flaws.addAll(PageAudit.flaws(browser, user, name));
+    });
+    browser.click("#drop");
+    flaws.addAll(PageAudit.flaws(browser, user, "dialog"));
+    assertThat(flaws).isEmpty();
+  }
+
+  @Test
+  @Order(LAST)
+  void aReadersTokenCanChangeNothing() {
+    cluster.clutter("desk/guarded", "chore");
+    cluster.put("desk/guarded", "k", "v");
+    user.signIn(cluster.gateway(), cluster.reader());
+    for (String page : List.of("nodes", "backups", part("desk/guarded", "entries"), entry("desk/guarded", "k"),
+        part("desk/guarded", "messages"), part("desk/guarded", "tasks"))) {
+      user.visit(page);
+      assertThat(browser.texts("main button:not([aria-disabled])")).isSubsetOf("Refresh", "Filter");
+      browser.click("main button[aria-disabled]");
+      browser.awaitText(".announcements", "This needs the role");
+      assertThat(browser.texts("dialog")).isEmpty();
+    }
+    user.visit(part("desk/guarded", "call"));
+    browser.awaitText(".refused", "role caller");
+
+    // It is the gateway that refuses, also when the page is made to offer the actions.
+    browser.script("return import('./gateway/access.js')"
+        + ".then(({ access }) => { access.roles = ['writer', 'operator', 'caller'] })", Void.class);
+    user.visit(entry("desk/guarded", "k"));
+    browser.click("#edit");
+    browser.type("#value", "changed");
+    assertForbidden("#save");
+    user.visit("backups");
+    assertForbidden("#back-up");
+    user.visit(part("desk/guarded", "messages"));
+    assertForbidden("[aria-label^=Retry]");
+    for (List<String> action : List.of(List.of(part("desk/guarded", "messages"), "[aria-label^='Drop dead']"),
+        List.of(part("desk/guarded", "tasks"), "[aria-label^=Cancel]"), List.of(entry("desk/guarded", "k"), "#delete"),
+        List.of(entry("desk/guarded", "k"), "#drop"), List.of("nodes", "[aria-label^='Take out']"))) {
+      user.visit(action.get(0));
+      browser.click(action.get(1));
+      browser.type("#confirmation", browser.texts("dialog .name").get(0));
+      assertForbidden("dialog .solid");
+    }
+    user.visit(part("desk/guarded", "call"));
+    browser.awaitText("[role=alert]", "FORBIDDEN");
+
+    assertThat(cluster.get("desk/guarded", "k").body()).isEqualTo("v");
+    assertThat(cluster.list("desk/guarded", "dead-letters")).hasSize(1);
+    assertThat(cluster.list("desk/guarded", "tasks")).hasSize(1);
+    assertThat(cluster.gateway().api().ring().nodes()).allMatch(node -> node.state() == NodeState.UP);
+  }
+
+  private static void assertForbidden(String button) {
+    browser.click(button);
+    browser.awaitText("[role=alert]", "FORBIDDEN");
+  }
+
+  @Test
+  @Order(LAST)
+  void aTokenOpensItsPrefixOnlyIsStoredNowhereAndEndsWhenItIsRevoked() throws IOException {
+    cluster.put("shelf/top", "k", "v");
+    user.open(cluster.gateway(), "partitions", "borough_wrong");
+    browser.awaitText("[role=alert]", "UNAUTHORIZED");
+    assertThat(PageAudit.flaws(browser, user, "sign-in")).isEmpty();
+    browser.type("#token", cluster.prefixed(), Keys.ENTER);
+    browser.awaitTexts(".names li", List.of("shelf/top"));
+    user.visit(part("fruit", "entries"));
+    browser.awaitText("[role=alert]", "FORBIDDEN");
+    assertThat(PageAudit.flaws(browser, user, "refused")).isEmpty();
+
+    assertThat(browser.driver().manage().getCookies()).isEmpty();
+    assertThat(browser.script("return localStorage.length + sessionStorage.length", Long.class)).isZero();
+    assertThat(user.strings("return [location.href, ...performance.getEntries().map(each => each.name)]"))
+        .noneMatch(url -> url.contains(cluster.prefixed()));
+
+    cluster.revoke("shelves");
+    browser.awaitText("[role=alert]", "stopped accepting your credentials");
+    assertThat(browser.texts("h1")).containsExactly("Sign in to Borough");
+  }
+
+  @Test
+  @Order(LAST + 1)
+  void aKilledNodeShowsAsDownWithinTwoSecondsAndALostMajorityInWords() {
+    ForkedNode second = cluster.forked().node(1);
+    ForkedNode third = cluster.forked().node(2);
+    user.visit("");
+    browser.awaitTexts("[data-label=State]", List.of("up", "up", "up"));
+    browser.script("const row = `[data-key=${arguments[0]}] [data-label=State]`; window.down = new Promise(seen => "
+        + "new MutationObserver(() => document.querySelector(row)?.textContent === 'down' && seen(Date.now()))"
+        + ".observe(document.body, { subtree: true, childList: true, characterData: true }))", Void.class,
+        second.nodeId());
+
+    long killed = System.currentTimeMillis();
+    second.kill();
+
+    long shownMs = browser.script("return window.down", Long.class) - killed;
+    System.out.println("the killed node showed as down after " + shownMs + " ms");
+    assertThat(shownMs).isLessThan(2_000);
+    browser.awaitText("#attention", second.nodeId());
+    assertThat(browser.texts(".ring .replica.down")).hasSize(4);
+
+    user.visit("nodes");
+    browser.click("[aria-label='Take out node " + second.nodeId() + "']");
+    user.await(() -> cluster.gateway().api().put("fruit", "elected", "yes").status() == 204);
+    user.confirm(second.nodeId());
+    assertThat(cluster.gateway().api().ring().nodes()).filteredOn(node -> node.nodeId().equals(second.nodeId()))
+        .singleElement().matches(node -> node.state() == NodeState.DRAINING || node.state() == NodeState.LEFT);
+
+    third.kill();
+    user.visit("");
+    browser.awaitText("#attention li:first-child", "majority");
+    assertThat(PageAudit.flaws(browser, user, "majority")).isEmpty();
+  }
+
+  @Test
+  @Order(LAST + 2)
+  void aConsoleSaysThatItsNodeIsLost() {
+    cluster.gateway().kill();
+    browser.awaitText("#connection", "Disconnected");
+    user.visit(part("fruit", "entries"));
+    browser.awaitText("main [role=alert]", "open the console of another node");
+    assertThat(PageAudit.flaws(browser, user, "disconnected")).isEmpty();
+  }
+}

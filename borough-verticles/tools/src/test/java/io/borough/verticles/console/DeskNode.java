@@ -1,0 +1,68 @@
+package io.borough.verticles.console;
+
+import io.borough.Payload;
+import io.borough.ServiceActor;
+import io.borough.Shared;
+import io.borough.Value;
+import io.borough.error.HandlerException;
+import io.borough.options.TaskOptions;
+import io.borough.verticles.cli.PreparedNode;
+import io.vertx.core.DeploymentOptions;
+import io.vertx.core.Future;
+import java.time.Duration;
+
+/** A node with a service that leaves something to see in each part of a partition's page. */
+public final class DeskNode {
+  private DeskNode() {}
+
+  /** The service of {@code desk/*}. */
+  public interface Desk {
+    Future<Long> add(long amount);
+
+    @Shared
+    Future<Long> total();
+
+    /** Leaves a timer, a failing task, a delayed message and a dead letter, each with this text. */
+    Future<Void> clutter(String text);
+
+    Future<Void> refuse(String text);
+  }
+
+  /** Serves a desk. */
+  public static final class DeskActor extends ServiceActor implements Desk {
+    private final Value<Long> total = declareValue("total", Long.class, 0L);
+
+    @Override
+    public Future<Long> add(long amount) {
+      total.set(total.get() + amount);
+      return total();
+    }
+
+    @Override
+    public Future<Long> total() {
+      return Future.succeededFuture(total.get());
+    }
+
+    @Override
+    public Future<Void> clutter(String text) {
+      turn().setTimer(text, Duration.ofDays(1), Desk.class, me -> me.add(1));
+      turn().startTask(text, "fail", Payload.of(text));
+      turn().sendAfter(Duration.ofDays(1), Desk.class, "desk/" + text, other -> other.refuse(text));
+      turn().send(Desk.class, "desk/" + text + "!", other -> other.refuse(text))
+          .onRefusal(Desk.class, me -> me.refuse(text));
+      return Future.succeededFuture();
+    }
+
+    @Override
+    public Future<Void> refuse(String text) {
+      throw new HandlerException(409, "REFUSED", text);
+    }
+  }
+
+  public static void main(String[] arguments) {
+    PreparedNode.run(node -> {
+      node.task("fail", new TaskOptions(), task -> Future.failedFuture(task.payload().<String>body()));
+      node.deployService("desk/*", Desk.class, DeskActor::new, new DeploymentOptions());
+    }, arguments);
+  }
+}

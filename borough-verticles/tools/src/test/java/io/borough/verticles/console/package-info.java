@@ -1,0 +1,2 @@
+/** The console in Chromium, against node processes. Thread: the test's. */
+package io.borough.verticles.console;
