@@ -309,7 +309,7 @@ class ConsoleTest {
     String counted = "return import('./gateway/cluster.js').then(({ cluster: { rates: { samples } } }) => samples"
         + ".reduce((sum, each, i) => sum + (each.time > arguments[0] ? each.writes * (each.time - samples[i - 1].time)"
         + " : 0), 0.5))";
-    browser.awaitText(".chart .legend", "writes 0");
+    browser.awaitText(".chart .legend", "writes\n0");
     String since = Double.toString(System.currentTimeMillis() / 1_000.0);
 
     IntStream.range(0, 90).forEach(i -> cluster.put("counted/" + i, "k", "v")); // each node leads about a third

@@ -34,6 +34,7 @@ final class DeskCluster implements AutoCloseable {
     reader = add(new Grant("reader", EnumSet.of(AccessRole.READER), List.of()));
     prefixed = add(new Grant("shelves", EnumSet.of(AccessRole.WRITER), List.of("shelf/")));
     forked = new ForkedCluster(folder.resolve("nodes"), "--tokens", tokens.toString(),
+        "--actor", "desk/*=" + DeskNode.DeskActor.class.getName(),
         "--backup-to", Files.createDirectories(folder.resolve("backups")).toString()).onSockets();
   }
 

@@ -7,7 +7,6 @@ import io.borough.Value;
 import io.borough.error.HandlerException;
 import io.borough.options.TaskOptions;
 import io.borough.verticles.cli.PreparedNode;
-import io.vertx.core.DeploymentOptions;
 import io.vertx.core.Future;
 import java.time.Duration;
 
@@ -60,9 +59,7 @@ public final class DeskNode {
   }
 
   public static void main(String[] arguments) {
-    PreparedNode.run(node -> {
-      node.task("fail", new TaskOptions(), task -> Future.failedFuture(task.payload().<String>body()));
-      node.deployService("desk/*", Desk.class, DeskActor::new, new DeploymentOptions());
-    }, arguments);
+    PreparedNode.run(node ->
+        node.task("fail", new TaskOptions(), task -> Future.failedFuture(task.payload().<String>body())), arguments);
   }
 }

@@ -1,6 +1,6 @@
 // The form that calls a method of the partition's service, or sends its handler a request.
 import { beginning, invalid, json, request } from '../gateway/api.js';
-import { jsonProblem, toHex, visible } from '../text/bytes.js';
+import { jsonProblem, toHex, toText, visible } from '../text/bytes.js';
 import { duration } from '../text/format.js';
 import { changing } from '../ui/actions.js';
 import { card, facts, field, fill, form, h, hint, name, textInput } from '../ui/dom.js';
@@ -25,7 +25,7 @@ function callForm(page, { service, pattern, methods }) {
     method.onchange = () => {
       const chosen = methods[method.selectedIndex];
       fill(signature, name(signatureOf(chosen)));
-      body.value = chosen.example === undefined ? '' : JSON.stringify(chosen.example, null, 2);
+      body.value = chosen.example === undefined ? '[]' : JSON.stringify(chosen.example, null, 2);
       read.checked = chosen.read;
     };
     method.onchange();
@@ -35,7 +35,7 @@ function callForm(page, { service, pattern, methods }) {
     const call = JSON.stringify([method.value, body.value, read.checked]);
     const key = isTyped && !read.checked && (unsettled?.call === call ? unsettled.key : newKey());
     unsettled = key ? { call, key } : null;
-    const reply = await sent(page, method.value, body.value, read.checked, key);
+    const reply = await sent(page, { method: method.value, body: body.value, isRead: read.checked, key, isTyped });
     unsettled = null;
     return reply;
   }, failure => {
@@ -67,7 +67,7 @@ function newKey() {
 }
 
 /** Sends a call, and returns its reply to show. */
-async function sent({ partition, signal }, method, body, isRead, key) {
+async function sent({ partition, signal }, { method, body, isRead, key, isTyped }) {
   const hasBody = body.trim() !== '';
   if (hasBody && jsonProblem(body)) {
     throw invalid(`the arguments are not JSON: ${jsonProblem(body)}`);
@@ -83,7 +83,9 @@ async function sent({ partition, signal }, method, body, isRead, key) {
   const start = performance.now();
   const response = await request('POST', ['partitions', partition, 'requests'],
     { headers, body: hasBody ? body : null, signal });
-  const { bytes, cut } = await beginning(response, WINDOW_BYTES);
+  const { bytes: sentBack, cut } = await beginning(response, WINDOW_BYTES);
+  const isWrapped = isTyped && !cut && /^\[.*\]$/s.test(toText(sentBack)); // as each result that is no object
+  const bytes = isWrapped ? sentBack.subarray(1, -1) : sentBack;
   const revision = response.headers.get('Borough-Revision');
   return h('div', { role: 'status' }, h('h2', {}, 'Reply'),
     facts([

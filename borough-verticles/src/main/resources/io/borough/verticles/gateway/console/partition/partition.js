@@ -2,6 +2,7 @@
 import { shardName } from '../cluster/replicas.js';
 import { json, request } from '../gateway/api.js';
 import { visible } from '../text/bytes.js';
+import { sentence } from '../text/format.js';
 import { actionButton, announce, confirmByName } from '../ui/actions.js';
 import { address, go } from '../ui/address.js';
 import { fill, h, heading, link, name, tabs } from '../ui/dom.js';
@@ -42,7 +43,7 @@ function placement({ partition, signal }) {
   json(['partitions', partition], { signal }).then(
     info => fill(line, link(address(['shards']), shardName(info.shard)),
       info.leader ? [', led by ', name(info.leader)] : ', without a leader'),
-    failure => fill(line, `Its shard is not known: ${visible(failure.code)}.`));
+    failure => fill(line, `Its shard is not known: ${sentence(visible(failure.message))}`));
   return line;
 }
 
