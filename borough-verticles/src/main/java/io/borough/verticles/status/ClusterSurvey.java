@@ -2,6 +2,7 @@ package io.borough.verticles.status;
 
 import io.borough.error.ErrorCode;
 import io.borough.error.Failures;
+import io.borough.impl.async.Contexts;
 import io.borough.impl.async.NodeClock;
 import io.borough.impl.client.routing.RoutingTable;
 import io.borough.impl.membership.Membership;
@@ -22,7 +23,10 @@ import io.borough.options.BackupOptions;
 import io.borough.verticles.status.ClusterStatus.BackupAge;
 import io.borough.verticles.status.ClusterStatus.NodeReport;
 import io.vertx.core.AsyncResult;
+import io.vertx.core.CompositeFuture;
 import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import io.vertx.core.Vertx;
 import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.List;
@@ -110,7 +114,10 @@ public final class ClusterSurvey {
     if (last == null || last.isComplete() && !isFresh()) {
       List<NodeId> members = members().toList();
       List<Future<NodeReport>> asked = members.stream().map(this::ask).toList();
-      last = Future.join(asked).timeout(WAIT_MS, TimeUnit.MILLISECONDS).otherwiseEmpty()
+      // A composite future has no context, so its own timeout would fire on a thread of Netty.
+      Promise<CompositeFuture> answered = Contexts.promise(Vertx.currentContext());
+      Future.join(asked).onComplete(answered);
+      last = answered.future().timeout(WAIT_MS, TimeUnit.MILLISECONDS).otherwiseEmpty()
           .map(waited -> statusOf(members, asked));
     }
     return last;

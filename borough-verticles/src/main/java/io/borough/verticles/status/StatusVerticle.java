@@ -1,5 +1,6 @@
 package io.borough.verticles.status;
 
+import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.error.Failures;
 import io.borough.impl.message.Service;
@@ -21,11 +22,14 @@ import java.util.function.Supplier;
  * <p>Thread: one event loop; the figures are measured on a worker. Bounds: one measurement, and {@link #MAX_WAITING}.
  */
 public final class StatusVerticle extends VerticleBase {
-  private static final int MAX_WAITING = 1_024; // reached only when a measurement hangs
+  private static final int MAX_WAITING = 1_024;
+  /** 1,500 ms: a gateway takes a node for unreachable after twice this time, and the workers may merely be busy. */
+  private static final long LATE_MS = 1_500;
 
   private final Messenger messenger;
   private final Supplier<StatusReply> figures;
   private final List<Inbound<StatusRequest>> waiting = new ArrayList<>();
+  private boolean late; // the present measurement has taken too long, and requests are refused until it ends
 
   /**
    * Creates the verticle.
@@ -43,14 +47,26 @@ public final class StatusVerticle extends VerticleBase {
   }
 
   private void measure(Inbound<StatusRequest> request) {
-    if (waiting.size() >= MAX_WAITING) {
-      request.fail(ErrorCode.OVERLOADED.failure("the measurement of this node does not end"));
+    if (late || waiting.size() >= MAX_WAITING) {
+      request.fail(overloaded());
       return;
     }
     waiting.add(request);
     if (waiting.size() == 1) {
-      vertx.executeBlocking(figures::get, false).onComplete(this::answer);
+      long timer = vertx.setTimer(LATE_MS, now -> {
+        late = true;
+        answer(Future.failedFuture(overloaded()));
+      });
+      vertx.executeBlocking(figures::get, false).onComplete(measured -> {
+        vertx.cancelTimer(timer);
+        late = false;
+        answer(measured);
+      });
     }
+  }
+
+  private static BoroughException overloaded() {
+    return ErrorCode.OVERLOADED.failure("the measurement of this node does not end");
   }
 
   private void answer(AsyncResult<StatusReply> measured) {
