@@ -83,6 +83,8 @@ class StatusHttpTest {
       }
     });
     await(node.start());
+    eventually(() -> await(node.ring()).shards(), // the ring of a stream then stays as it is
+        shards -> shards.size() == 2 && shards.stream().allMatch(shard -> shard.leader() != null));
     port = await(node.ring()).nodes().get(0).httpPort();
   }
 
@@ -235,8 +237,8 @@ class StatusHttpTest {
       Path next = Files.write(folder.resolve("next"), tokens.subList(0, tokens.size() - 1));
       Files.move(next, folder.resolve("tokens"), StandardCopyOption.ATOMIC_MOVE);
 
-      JsonObject last = eventually(lines::next, line -> !line.getString("type").equals("status"));
-      assertThat(last.getMap()).containsEntry("type", "failure").containsEntry("code", "UNAUTHORIZED");
+      JsonObject last = eventually(lines::next, line -> line.getString("type").equals("failure"));
+      assertThat(last.getString("code")).isEqualTo("UNAUTHORIZED");
       assertThat(lines.line()).isNull();
       eventually(events::event, event -> event.type().equals("status") && !event.data().equals(first.data()));
     }
