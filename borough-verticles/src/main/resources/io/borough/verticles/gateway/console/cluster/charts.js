@@ -14,7 +14,7 @@ const CHARTS = [
     ['turnLatency50', 'turn p50', '--color-1'], ['turnLatency99', 'turn p99', '--color-0'],
     ['httpLatency99', 'HTTP p99', '--color-2'],
   ]],
-  ['Errors', 'a second', [['failedTurns', 'failed turns', '--critical'], ['httpErrors', 'HTTP', '--color-3']]],
+  ['Errors', 'a second', [['failedTurns', 'failed turns', '--critical'], ['httpErrors', 'HTTP errors', '--color-3']]],
 ];
 
 export function charts(page) {
@@ -77,6 +77,6 @@ function optionsOf(series, width, onCursor) {
       { ...axis, size: 44, grid: { stroke: themed('--line'), width: 1 }, values: (plot, ticks) => ticks.map(number) },
     ],
     series: [{}, ...series.map(([, label, color]) =>
-      ({ label, stroke: themed(color), width: 2, points: { show: false } }))],
+      ({ label, stroke: themed(color), width: 2, points: { show: true, size: 2.5, width: 0, fill: themed(color) } }))],
   };
 }

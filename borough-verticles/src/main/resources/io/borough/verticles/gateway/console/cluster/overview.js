@@ -61,7 +61,8 @@ function summary() {
     ['Name', name(ring.clusterName)],
     ['Nodes up', `${members.filter(node => !isDown(node.nodeId)).length} of ${members.length}`],
     ['Shards led', link(address(['shards']), `${led.length} of ${ring.shards.length}`)],
-    ['Data', status && size(status.shards.reduce((sum, shard) => sum + Math.max(0, shard.bytes), 0))],
+    ['Data', status && (status.shards.length < ring.shards.length ? 'not known'
+      : size(status.shards.reduce((sum, shard) => sum + Math.max(0, shard.bytes), 0)))],
     ['Last backup', status && link(address(['backups']), lastBackup(status.backup))],
   ]);
 }
