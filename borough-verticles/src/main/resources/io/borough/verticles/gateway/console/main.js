@@ -10,6 +10,7 @@ import { setToken, whenUnauthorized } from './gateway/api.js';
 import { startWatching, stopWatching } from './gateway/cluster.js';
 import { partitionPage } from './partition/partition.js';
 import { searchPage } from './partition/search.js';
+import { ignoreRepeats } from './ui/actions.js';
 import { address, currentAddress } from './ui/address.js';
 import { h, heading, link } from './ui/dom.js';
 import { frame } from './ui/frame.js';
@@ -64,8 +65,18 @@ function show(main, movesFocus) {
   const title = main.querySelector('h1');
   document.title = `${title.textContent} · Borough`;
   if (movesFocus) {
-    ((focused && document.getElementById(focused)) || title).focus();
+    title.focus();
+    returnFocus(main, title, focused, page.signal);
   }
+}
+
+/** Moves the focus from the title to the control that the user has just used, as soon as the new page has it too. */
+function returnFocus(main, title, id, signal) {
+  const look = () => id && document.activeElement === title && document.getElementById(id)?.focus();
+  const changes = new MutationObserver(look);
+  changes.observe(main, { childList: true, subtree: true });
+  signal.addEventListener('abort', () => changes.disconnect());
+  look();
 }
 
 function unknownPage() {
@@ -89,4 +100,5 @@ whenUnauthorized(() => {
     signOut('The gateway has stopped accepting your credentials. Enter a valid token to go on.');
   }
 });
+ignoreRepeats();
 start();

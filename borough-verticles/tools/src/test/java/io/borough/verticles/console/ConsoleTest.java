@@ -3,6 +3,7 @@ package io.borough.verticles.console;
 import static io.borough.verticles.console.ConsoleUser.entry;
 import static io.borough.verticles.console.ConsoleUser.part;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.within;
 
 import io.borough.info.NodeState;
 import io.borough.testing.ProcessTest;
@@ -13,6 +14,8 @@ import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -92,6 +95,7 @@ class ConsoleTest {
   void anEditKeepsTheBytesAndTheExpiryThatTheUserHasNotChanged() {
     String value = "{\"id\":12345678901234567890,\r\n\"tags\":[]}";
     cluster.send("PUT", DeskCluster.entry("exact", "a") + "?ttlMs=3600000", value);
+    Instant expires = expiryOf("exact");
     user.visit(entry("exact", "a"));
     browser.awaitTexts(".value", List.of("{\n  \"id\": 12345678901234567890,\n  \"tags\": []\n}"));
 
@@ -102,7 +106,52 @@ class ConsoleTest {
 
     browser.awaitText(".announcements", "Saved");
     assertThat(cluster.get("exact", "a").body()).isEqualTo(value);
-    assertThat(cluster.send("GET", "/partitions/exact/entries", null)).contains("expires");
+    assertThat(expiryOf("exact")).isCloseTo(expires, within(1, ChronoUnit.MINUTES));
+
+    browser.click("#edit");
+    cluster.send("PUT", DeskCluster.entry("exact", "a") + "?ttlMs=7200000", "renewed");
+    Instant renewed = expiryOf("exact");
+    browser.click("#save");
+    browser.click("#overwrite");
+    user.await(() -> cluster.get("exact", "a").body().equals(value));
+    assertThat(expiryOf("exact")).isCloseTo(renewed, within(1, ChronoUnit.MINUTES));
+  }
+
+  private static Instant expiryOf(String partition) {
+    return new JsonObject(cluster.send("GET", "/partitions/" + partition + "/entries", null)).getInstant("expires");
+  }
+
+  @Test
+  void keysThatDifferLookDifferentAndALongTextIsNotTakenForJson() {
+    String log = "[2025-11-03 10:15:30] ada logged in " + "x".repeat(5_000);
+    cluster.send("PUT", "/partitions/alike/entries/%ff", "");
+    List.of("\\xff", "\\xff\u2060").forEach(key -> cluster.put("alike", key, log));
+    user.visit(part("alike", "entries"));
+    browser.awaitTexts("tbody th", List.of("\\\\xff", "\\\\xff\\u2060", "\\xff"));
+    browser.click("tbody a");
+    browser.awaitTexts(".value", List.of(log.substring(0, 4_096)));
+  }
+
+  @Test
+  void aCallTakesEffectOnceAfterADoubleClickAndAfterALostReply() {
+    user.visit(part("desk/once", "call"));
+    browser.type("#arguments", "[5]");
+    browser.click("#send");
+    browser.awaitTexts("#outcome .value", List.of("5"));
+    browser.script("send.dispatchEvent(new MouseEvent('click', { detail: 2, bubbles: true, cancelable: true }))",
+        Void.class);
+
+    browser.script("const real = fetch; window.fetch = (url, init) => init.method !== 'POST' ? real(url, init) "
+        + ": real(url, init).then(() => { window.fetch = real; throw new TypeError('lost') })", Void.class);
+    browser.click("#send");
+    browser.awaitText("#outcome", "may have taken effect");
+    user.visit(part("desk/once", "entries"));
+    user.visit(part("desk/once", "call"));
+    browser.type("#arguments", "[5]");
+    browser.click("#send");
+
+    browser.awaitText("#outcome", "this is the stored reply");
+    assertThat(browser.texts("#outcome .value")).containsExactly("10");
   }
 
   @Test
@@ -145,6 +194,8 @@ class ConsoleTest {
     browser.awaitTexts("tbody th", keys.subList(0, 50));
     browser.click("[rel=next]");
     browser.awaitTexts("tbody th", keys.subList(50, 60));
+    browser.click("#refresh-after");
+    browser.awaitTexts(":focus", List.of("Refresh"));
     browser.type("#key-prefix", "key10", Keys.ENTER);
     browser.awaitTexts("tbody th", keys.subList(0, 10));
     browser.click("tbody a");
@@ -254,6 +305,7 @@ class ConsoleTest {
     user.awaitTrue("document.querySelector('#outcome .value') && !outcome.innerText.includes('Revision')");
     browser.awaitTexts("#outcome .value", List.of("40"));
 
+    browser.script("performance.clearResourceTimings()", Void.class); // a request is listed when it has ended
     user.visit(part("watched", "feed"));
     cluster.put("watched", "first", "1");
     browser.awaitTexts("tbody th", List.of("first"));
@@ -261,6 +313,8 @@ class ConsoleTest {
     cluster.put("watched", "second", "2");
     cluster.send("DELETE", "/partitions/watched/entries", null);
     cluster.send("DELETE", "/partitions/watched", null);
+    user.awaitTrue("performance.getEntriesByType('resource').some(each => each.name.includes('watched/changes'))");
+    assertThat(browser.texts("tbody th")).containsExactly("first");
     browser.click("#pause");
     browser.awaitTexts("[data-label=Change]", List.of("dropped", "clear", "put", "put"));
     assertThat(PageAudit.flaws(browser, user, "changes")).isEmpty();
@@ -303,18 +357,31 @@ class ConsoleTest {
   }
 
   @Test
-  void theChartsCountTheWritesOfEveryNode() {
+  void theChartsShowTheWritesThatHappen() {
     user.visit("");
     user.awaitTrue("document.querySelectorAll('.chart canvas').length === 4");
-    String counted = "return import('./gateway/cluster.js').then(({ cluster: { rates: { samples } } }) => samples"
-        + ".reduce((sum, each, i) => sum + (each.time > arguments[0] ? each.writes * (each.time - samples[i - 1].time)"
-        + " : 0), 0.5))";
-    browser.awaitText(".chart .legend", "writes\n0");
-    String since = Double.toString(System.currentTimeMillis() / 1_000.0);
+    user.await(() -> {
+      cluster.put("counted", "k", "v");
+      return browser.texts(".chart .legend li").stream().anyMatch(each -> each.matches("(?s)writes.*[1-9].*"));
+    });
+  }
 
-    IntStream.range(0, 90).forEach(i -> cluster.put("counted/" + i, "k", "v")); // each node leads about a third
-
-    user.await(() -> browser.script(counted, Double.class, since) > 70);
+  @Test
+  void theRatesAddUpTheNodesAcrossASilenceAndARestart() {
+    String samples = browser.script("""
+        const node = (nodeId, seconds, writes, slow) => ({ nodeId, uptimeMs: seconds * 1000, writes,
+          turnLatency: { boundsMs: [10, 20], counts: [writes, slow, 0] }, httpLatency: { boundsMs: [], counts: [0] } })
+        return import('./gateway/rates.js').then(({ Rates }) => {
+          const rates = new Rates()
+          const add = (seconds, ...nodes) => rates.add({ time: new Date(seconds * 1000).toISOString(), nodes })
+          add(100, node('a', 10, 0, 0), node('b', 50, 1000, 0))
+          add(102, node('a', 12, 200, 0), node('b', 52, 1050, 250))
+          add(104, node('a', 14, 400, 0), { nodeId: 'b', error: 'silent' })
+          add(106, node('a', 16, 600, 0), node('b', 56, 1150, 250))
+          add(108, node('a', 18, 800, 0), node('b', 1, 7, 0))
+          return rates.samples.slice(1).map(each => each.writes + '/' + each.turnLatency99.toFixed(1)).join(' ')
+        })""", String.class);
+    assertThat(samples).isEqualTo("125/19.8 100/9.9 125/9.9 100/9.9");
   }
 
   @Test

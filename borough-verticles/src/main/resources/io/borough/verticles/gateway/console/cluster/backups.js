@@ -4,7 +4,7 @@ import { cluster } from '../gateway/cluster.js';
 import { visible } from '../text/bytes.js';
 import { duration, sentence, size } from '../text/format.js';
 import { actionButton, announce, changing } from '../ui/actions.js';
-import { reload } from '../ui/address.js';
+import { leave } from '../ui/address.js';
 import { card, facts, h, heading, hint, name, time, update } from '../ui/dom.js';
 import { empty, failed, live, loaded } from '../ui/states.js';
 import { PAGE_SIZE, pager, table } from '../ui/table.js';
@@ -22,7 +22,7 @@ export function backupsPage(page) {
   const outcome = h('div');
   const start = changing(outcome, async () => {
     announce(`Backup ${(await (await request('POST', ['backups'])).json()).wanted} was asked for.`);
-    reload();
+    leave(page);
   });
   return [
     heading('Backups'),
@@ -36,21 +36,29 @@ export function backupsPage(page) {
       ]),
       h('div', { class: 'actions' },
         actionButton('Start a backup', 'operate', start, { id: 'back-up', class: 'solid' })),
-      outcome),
+      outcome,
+      loaded(page, () => lastAttempt(page))),
     card('Complete backups', loaded(page, () => backups(page))),
   ];
 }
 
-async function backups(page) {
-  const status = await json(['backups'], { signal: page.signal }).catch(failure =>
-    (cluster.status?.backup.configured === false ? { backups: [] } : Promise.reject(failure)));
-  const newest = status.backups.toSorted((a, b) => Date.parse(b.time) - Date.parse(a.time));
-  const first = Math.max(0, Number(page.query.after) || 0);
+/** Returns the progress or the failure of the last backup, which the cluster knows also without its target. */
+async function lastAttempt(page) {
+  const status = await json(['backups', 'status'], { signal: page.signal });
   const { failure, complete } = status;
   return [
     isUnderWay(status) && progress(page, status),
     failure && failure.number > (complete?.number ?? 0) && h('p', { class: 'notice critical' },
       `Backup ${failure.number} failed at `, time(failure.time), `: ${sentence(visible(failure.message))}`),
+  ];
+}
+
+async function backups(page) {
+  const { backup } = cluster.status ?? await json(['status'], { signal: page.signal });
+  const all = backup.configured ? (await json(['backups'], { signal: page.signal })).backups : [];
+  const newest = all.toSorted((a, b) => Date.parse(b.time) - Date.parse(a.time));
+  const first = Math.max(0, Number(page.query.after) || 0);
+  return [
     newest.length === 0 ? empty('There is no backup yet.') : table('Backups', [
       ['Backup', backup => name(backup.id)],
       ['Time', backup => time(backup.time)],
@@ -75,7 +83,7 @@ function progress(page, first) {
     setTimeout(ask, PROGRESS_MS);
   };
   const ask = () => json(['backups', 'status'], { signal: page.signal })
-    .then(status => (isUnderWay(status) ? show(status) : reload()), failure => update(box, failed(failure, ask)));
+    .then(status => (isUnderWay(status) ? show(status) : leave(page)), failure => update(box, failed(failure, ask)));
   show(first);
   return box;
 }

@@ -103,20 +103,29 @@ export async function list(path, options) {
   return { items, more: response.headers.get('Borough-More') === 'true', headers: response.headers };
 }
 
-/** Reads at most so many bytes of a response, and discards the rest. */
-export async function beginning(response, limit) {
+/** Reads a response until it has so many bytes or has taken so long, and discards the rest. */
+export async function beginning(response, limit, limitMs) {
   const bytes = new Uint8Array(limit);
   const reader = response.body?.getReader();
   let length = 0;
-  for (let next; reader && !(next = await connected(reader.read())).done;) {
-    bytes.set(next.value.subarray(0, limit - length), length);
-    length += next.value.length;
-    if (length > limit) {
-      reader.cancel();
-      return { bytes, cut: true };
+  let cut = false;
+  const stop = () => {
+    cut = true;
+    reader.cancel();
+  };
+  const timer = setTimeout(stop, limitMs);
+  try {
+    for (let next; reader && !cut && !(next = await connected(reader.read())).done;) {
+      bytes.set(next.value.subarray(0, limit - length), length);
+      length += next.value.length;
+      if (length > limit) {
+        stop();
+      }
     }
+  } finally {
+    clearTimeout(timer);
   }
-  return { bytes: bytes.subarray(0, length), cut: false };
+  return { bytes: bytes.subarray(0, length), cut };
 }
 
 /** Yields the lines of JSON of a response as they come. A revision becomes a text, because it may exceed 2^53. */

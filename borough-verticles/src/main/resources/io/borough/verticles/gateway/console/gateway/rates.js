@@ -25,7 +25,7 @@ export class Rates {
       .filter(([earlier, later]) => earlier && later.uptimeMs > earlier.uptimeMs); // a restart resets the counters
     this.samples = this.samples.filter(sample => sample.time > time - KEPT_SECONDS && sample.time < time);
     this.samples.push(elapsed > LONGEST_SECONDS || pairs.length === 0 ? { time } : sampleOf(time, pairs));
-    this.#previous = new Map(nodes.map(node => [node.nodeId, node]));
+    nodes.forEach(node => this.#previous.set(node.nodeId, node)); // one that has not answered keeps its last figures
     this.#time = time;
   }
 }

@@ -7,6 +7,15 @@ import { card, facts, field, fill, form, h, hint, name, textInput } from '../ui/
 import { empty, failed, failedChange, loaded } from '../ui/states.js';
 import { WINDOW_BYTES, formatOf, valueBlock } from './value.js';
 
+const UNCERTAIN = 'The call may have taken effect. Send it again unchanged, from this tab and while the cluster keeps '
+  + 'its reply (ten minutes by default), and it takes effect only once.';
+const MOST_UNSETTLED = 100;
+/** How long the form reads a reply that is a stream. */
+const READ_MS = 3_000;
+
+/** The idempotency key of each call whose outcome is not known, oldest first. */
+const unsettled = new Map();
+
 export function callPart(page) {
   return card(null, loaded(page, async () =>
     callForm(page, await json(['partitions', page.partition, 'service'], { signal: page.signal }))));
@@ -30,22 +39,10 @@ function callForm(page, { service, pattern, methods }) {
     };
     method.onchange();
   }
-  let unsettled = null; // a call whose outcome is not known, with the key under which it takes effect once
-  const send = changing(outcome, async () => {
-    const call = JSON.stringify([method.value, body.value, read.checked]);
-    const key = isTyped && !read.checked && (unsettled?.call === call ? unsettled.key : newKey());
-    unsettled = key ? { call, key } : null;
-    const reply = await sent(page, { method: method.value, body: body.value, isRead: read.checked, key, isTyped });
-    unsettled = null;
-    return reply;
-  }, failure => {
-    if (!failure.mayPass) {
-      unsettled = null;
-    }
-    return unsettled && failure.isUncertain
-      ? failed(failure, null, 'The call may have taken effect. Send it again unchanged: it takes effect only once.')
-      : failedChange(failure);
-  });
+  const send = changing(outcome,
+    () => sentOnce(page, { method: method.value, body: body.value, isRead: read.checked, isTyped }),
+    failure => (failure.isUncertain && isTyped && !read.checked ? failed(failure, null, UNCERTAIN)
+      : read.checked ? failed(failure) : failedChange(failure)));
   return form({}, send,
     isTyped ? hint('The service ', name(service), ' answers for ', name(pattern), '.')
       : hint('This node knows no typed service for the partition. The request goes to its handler as you enter it.'),
@@ -66,8 +63,26 @@ function newKey() {
   return toHex(crypto.getRandomValues(new Uint8Array(16))).replaceAll(' ', '');
 }
 
+/** Sends a call with a new key, or with the key of the same call if that has had no final answer. */
+async function sentOnce(page, call) {
+  const id = JSON.stringify([page.partition, call]);
+  const key = call.isRead ? null : unsettled.get(id) ?? newKey();
+  unsettled.set(id, key);
+  [...unsettled.keys()].slice(0, -MOST_UNSETTLED).forEach(old => unsettled.delete(old));
+  try {
+    const reply = await sent(page, { ...call, key });
+    unsettled.delete(id);
+    return reply;
+  } catch (failure) {
+    if (!failure.mayPass) {
+      unsettled.delete(id);
+    }
+    throw failure;
+  }
+}
+
 /** Sends a call, and returns its reply to show. */
-async function sent({ partition, signal }, { method, body, isRead, key, isTyped }) {
+async function sent({ partition }, { method, body, isRead, key, isTyped }) {
   const hasBody = body.trim() !== '';
   if (hasBody && jsonProblem(body)) {
     throw invalid(`the arguments are not JSON: ${jsonProblem(body)}`);
@@ -82,18 +97,19 @@ async function sent({ partition, signal }, { method, body, isRead, key, isTyped 
   };
   const start = performance.now();
   const response = await request('POST', ['partitions', partition, 'requests'],
-    { headers, body: hasBody ? body : null, signal });
-  const { bytes: sentBack, cut } = await beginning(response, WINDOW_BYTES);
+    { headers, body: hasBody ? body : null });
+  const tookMs = performance.now() - start;
+  const { bytes: sentBack, cut } = await beginning(response, WINDOW_BYTES, READ_MS);
   const isWrapped = isTyped && !cut && /^\[.*\]$/s.test(toText(sentBack)); // as each result that is no object
   const bytes = isWrapped ? sentBack.subarray(1, -1) : sentBack;
   const revision = response.headers.get('Borough-Revision');
   return h('div', { role: 'status' }, h('h2', {}, 'Reply'),
     facts([
-      ['Took', duration(performance.now() - start)],
+      ['Took', duration(tookMs)],
       ['Revision', revision && visible(revision)],
       ['Replayed', response.headers.get('Borough-Replayed') === 'true' && 'yes, this is the stored reply'],
     ]),
-    bytes.length === 0 ? empty('The call has succeeded, and its reply has no body.')
+    bytes.length === 0 && !cut ? empty('The call has succeeded, and its reply has no body.')
       : valueBlock(bytes, formatOf(bytes, !cut), 0, 'Reply'),
-    cut && hint('These are its first 4 KiB.'));
+    cut && hint('The reply goes on. The console reads its first 4 KiB, and for three seconds at most.'));
 }

@@ -4,8 +4,8 @@ import { now } from '../gateway/cluster.js';
 import { fromHex, fromText, isPlainText, jsonProblem, toBase64, toHex, toText } from '../text/bytes.js';
 import { size } from '../text/format.js';
 import { announce, changing } from '../ui/actions.js';
-import { address, go } from '../ui/address.js';
-import { field, fill, form, h, hint, textInput } from '../ui/dom.js';
+import { address, leave } from '../ui/address.js';
+import { field, fill, form, h, hint, textInput, time } from '../ui/dom.js';
 import { failed, failedChange, loaded } from '../ui/states.js';
 import { put, read } from './store.js';
 import { FORMATS, WINDOW_BYTES, formatOf, valueBlock } from './value.js';
@@ -29,12 +29,11 @@ export function editor(page, entry, cancel) {
     const written = keyOf();
     const response = await put(page, written, value.bytes(), { revision, ttlMs: ttl.ms() });
     announce(`Saved as revision ${response.headers.get('Borough-Revision')}.`);
-    if (!page.signal.aborted) {
-      go(address(page.path, { key: written }));
-    }
+    leave(page, address(page.path, { key: written }));
   }, failure => (failure.status !== 412 ? failedChange(failure)
     : entry ? conflict(page, entry.key, present => {
-      revision = present;
+      revision = present?.revision;
+      ttl.follow(present?.expires);
       save();
     }) : failed(failure, null, 'Nothing was written: this key exists. Choose another key, or edit that entry.')));
   return form({}, save,
@@ -90,14 +89,30 @@ function valueFields(initial, isRequired) {
   };
 }
 
-/** Returns the field of the time to live. Left as it is, it keeps the entry's time of expiry. */
-function ttlField(expires) {
-  const leftMs = () => Math.max(1, Math.round(Date.parse(expires) - now()));
-  const initial = expires ? String(Math.ceil(leftMs() / 1000)) : '';
-  const seconds = h('input', { id: 'ttl', type: 'number', min: 1, step: 1, value: initial });
+/** Returns the field of the time to live. Left as it is, it keeps the time of expiry that it was last given. */
+function ttlField(first) {
+  const seconds = h('input', { id: 'ttl', type: 'number', min: 1, step: 1, oninput: () => { isChanged = true; } });
+  let isChanged = false;
+  let expires;
+  const leftMs = () => Math.round(Date.parse(expires) - now());
+  const follow = present => {
+    expires = present;
+    if (!isChanged) {
+      seconds.value = expires ? Math.max(1, Math.ceil(leftMs() / 1000)) : '';
+    }
+  };
+  follow(first);
   return {
     element: field('Seconds to live', seconds, 'Empty for an entry that does not expire.'),
-    ms: () => (seconds.value === '' ? null : seconds.value === initial ? leftMs() : Number(seconds.value) * 1000),
+    follow,
+    ms: () => {
+      if (isChanged || !expires) {
+        return seconds.value === '' ? null : Number(seconds.value) * 1000;
+      } else if (leftMs() < 1) {
+        throw invalid('the entry\'s time of expiry has passed; enter its seconds to live, or empty that field');
+      }
+      return leftMs();
+    },
   };
 }
 
@@ -113,7 +128,8 @@ function conflict(page, key, overwrite) {
         h('p', {}, !present ? 'It has been deleted.'
           : `It now has revision ${present.revision}, and ${isWhole ? 'this value' : 'a value that begins so'}:`),
         present && valueBlock(present.value, formatOf(present.value, isWhole), 0, 'Present value'),
-        h('button', { id: 'overwrite', type: 'button', class: 'danger', onclick: () => overwrite(present?.revision) },
+        present && h('p', {}, present.expires ? ['It expires at ', time(present.expires), '.'] : 'It does not expire.'),
+        h('button', { id: 'overwrite', type: 'button', class: 'danger', onclick: () => overwrite(present) },
           present ? 'Write mine over it' : 'Create it again'),
       ];
     }));

@@ -1,5 +1,5 @@
 // The entries of a partition, in pages, with the beginning of each value.
-import { fromBase64, fromText, keyText, toBase64 } from '../text/bytes.js';
+import { fromText, toBase64 } from '../text/bytes.js';
 import { size } from '../text/format.js';
 import { actionButton } from '../ui/actions.js';
 import { address, go } from '../ui/address.js';
@@ -9,7 +9,7 @@ import { PAGE_SIZE, pager, table } from '../ui/table.js';
 import { editor } from './editor.js';
 import { entryCard } from './entry.js';
 import { scan } from './store.js';
-import { FORMATS, formatChoices, preview } from './value.js';
+import { FORMATS, formatChoices, keyName, preview } from './value.js';
 
 /** The bytes of each value that a list shows. */
 export const PREVIEW_BYTES = 80;
@@ -34,7 +34,7 @@ export function entriesPart(page) {
 
 /** Returns a link to the entry of a key in base64. */
 export function entryLink(partition, key) {
-  return link(address(['partitions', partition, 'entries'], { key }), name(keyText(fromBase64(key))));
+  return link(address(['partitions', partition, 'entries'], { key }), keyName(key));
 }
 
 async function entries(page, format) {

@@ -3,12 +3,12 @@ import { invalid } from '../gateway/api.js';
 import { fromBase64, keyText } from '../text/bytes.js';
 import { count, number } from '../text/format.js';
 import { actionButton, announce, changing, confirmByName } from '../ui/actions.js';
-import { address, go, reload } from '../ui/address.js';
-import { card, facts, fill, h, hint, link, name, time } from '../ui/dom.js';
+import { address, leave, reload } from '../ui/address.js';
+import { card, facts, fill, h, hint, link, time } from '../ui/dom.js';
 import { empty, failed, failedChange, loaded } from '../ui/states.js';
 import { EDITED_BYTES, editor } from './editor.js';
 import { read, remove } from './store.js';
-import { FORMATS, WINDOW_BYTES, formatChoices, formatOf, valueBlock } from './value.js';
+import { FORMATS, WINDOW_BYTES, formatChoices, formatOf, keyName, valueBlock } from './value.js';
 
 export function entryCard(page) {
   return card(null, hint(link(address(page.path), 'All entries')), loaded(page, () => shownEntry(page)));
@@ -20,7 +20,7 @@ async function shownEntry(page) {
   }
   const offset = Math.max(0, Math.floor(Number(page.query.offset) || 0));
   const entry = await read(page, page.query.key, offset, WINDOW_BYTES);
-  const title = h('h2', {}, name(keyText(fromBase64(page.query.key))));
+  const title = h('h2', {}, keyName(page.query.key));
   if (!entry) {
     return [title, empty('The partition has no such key. It may have been deleted, or may have expired.')];
   }
@@ -37,7 +37,7 @@ async function shownEntry(page) {
     h('div', { class: 'actions' },
       actionButton(entry.size > EDITED_BYTES ? 'Replace' : 'Edit', 'write', edit, { id: 'edit' }),
       actionButton('Delete', 'write', () => confirmRemoval(page, entry), { id: 'delete', class: 'danger' }),
-      h('button', { type: 'button', onclick: reload }, 'Refresh')),
+      h('button', { id: 'refresh', type: 'button', onclick: reload }, 'Refresh')),
     outcome);
   return [title, body];
 }
@@ -55,7 +55,7 @@ function valueWindow(page, entry, offset) {
   const chosen = FORMATS.has(page.query.as) ? page.query.as : suited;
   const format = chosen === 'json' && (suited !== 'json' || offset > 0) ? 'text' : chosen;
   const to = (start, label, rel) =>
-    h('a', { class: 'button', rel, href: address(page.path, { ...page.query, offset: start }) }, label);
+    h('a', { id: rel, class: 'button', rel, href: address(page.path, { ...page.query, offset: start }) }, label);
   return [
     formatChoices(page, chosen, false),
     format !== chosen && hint('These bytes are no object or array of JSON, and are shown as text.'),
@@ -69,18 +69,15 @@ function valueWindow(page, entry, offset) {
 }
 
 function confirmRemoval(page, entry) {
-  const key = keyText(fromBase64(entry.key));
   confirmByName(page, {
     title: 'Delete this entry?',
     effect: `It is removed for good, if it still has revision ${entry.revision}.`,
-    target: key,
+    target: keyText(fromBase64(entry.key)),
     verb: 'Delete',
     change: async () => {
       await remove(page, entry.key, entry.revision);
-      announce('Entry ', name(key), ' was deleted.');
-      if (!page.signal.aborted) {
-        go(address(page.path));
-      }
+      announce('Entry ', keyName(entry.key), ' was deleted.');
+      leave(page, address(page.path));
     },
     describe: failure => (failure.status === 412
       ? failed(failure, null, 'Nothing was deleted: the entry has changed. Cancel, and refresh to see it.')

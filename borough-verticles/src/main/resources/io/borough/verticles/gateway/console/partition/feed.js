@@ -1,12 +1,12 @@
 // The changes of a partition as they happen, newest first.
 import { follow } from '../gateway/follow.js';
-import { fromBase64, keyText } from '../text/bytes.js';
+import { fromBase64 } from '../text/bytes.js';
 import { reload } from '../ui/address.js';
-import { badge, card, h, hint, name, time, update } from '../ui/dom.js';
+import { badge, card, h, hint, time, update } from '../ui/dom.js';
 import { empty, failed, loading } from '../ui/states.js';
 import { PAGE_SIZE, table } from '../ui/table.js';
 import { PREVIEW_BYTES, entryLink } from './entries.js';
-import { preview } from './value.js';
+import { keyName, preview } from './value.js';
 
 /** A feed without changes sends its cursor every 15 seconds. */
 const SILENCE_MS = 35_000;
@@ -14,27 +14,32 @@ const SILENCE_MS = 35_000;
 const SHOWN_EVERY_MS = 200;
 
 export function feedPart(page) {
-  const feed = { changes: [], seen: 0, cursor: null, failure: null, retries: false, connection: null };
+  const feed = { changes: [], seen: 0, cursor: null, failure: null, retries: false, connection: null, isPaused: false };
   const state = h('div');
   const rows = h('div', { id: 'changes' });
   const toggle = h('button', { id: 'pause', type: 'button' });
   let timer = null;
   const show = () => {
     timer = null;
-    update(toggle, feed.connection ? 'Pause' : 'Go on');
+    update(toggle, feed.isPaused ? 'Go on' : 'Pause');
     update(state, feed.failure && failed(feed.failure, !feed.retries && reload,
       feed.retries ? 'The feed goes on where it stopped as soon as it can.' : 'Trying again begins a new feed.'));
     update(rows, changesOf(feed));
   };
   const changed = () => { timer ??= setTimeout(show, SHOWN_EVERY_MS); };
-  toggle.onclick = () => {
+  const reconnect = () => { // a hidden tab gives its connection back, of which a browser has few
     feed.connection?.abort();
-    feed.connection = feed.connection ? null : connect(page, feed, changed);
+    feed.connection = feed.isPaused || document.hidden ? null : connect(page, feed, changed);
     show();
   };
-  toggle.onclick();
+  toggle.onclick = () => {
+    feed.isPaused = !feed.isPaused;
+    reconnect();
+  };
+  document.addEventListener('visibilitychange', reconnect, { signal: page.signal });
+  reconnect();
   return card(null, h('div', { class: 'actions' }, toggle,
-    hint(`The last ${PAGE_SIZE} changes since you opened this page. A pause misses none.`)), state, rows);
+    hint(`The last ${PAGE_SIZE} changes since you opened this page. It goes on where you pause it.`)), state, rows);
 }
 
 function connect(page, feed, changed) {
@@ -73,9 +78,8 @@ function changesOf(feed) {
 }
 
 function keyOf({ partition, kind, key, gte, lt }) {
-  const bound = base64 => name(keyText(fromBase64(base64)));
   if (kind === 'clear') {
-    return ['from ', gte ? bound(gte) : 'the first key', lt === undefined ? ' to the end' : [' to before ', bound(lt)]];
+    return ['from ', gte ? keyName(gte) : 'the start', lt === undefined ? ' to the end' : [' to before ', keyName(lt)]];
   }
   return kind === 'dropped' ? 'all keys' : entryLink(partition, key);
 }

@@ -3,7 +3,7 @@ import { request } from '../gateway/api.js';
 import { fromBase64 } from '../text/bytes.js';
 import { duration, size } from '../text/format.js';
 import { actionButton, announce, changing, confirmByName } from '../ui/actions.js';
-import { address, reload } from '../ui/address.js';
+import { address, leave } from '../ui/address.js';
 import { card, h, hint, link, name, time } from '../ui/dom.js';
 import { failureText, listOf, stateOf } from './schedule.js';
 import { WINDOW_BYTES, formatOf, valueBlock } from './value.js';
@@ -73,7 +73,7 @@ function letterActions(page, number, outcome) {
   const retry = changing(outcome, async () => {
     await request('POST', [...letter, 'retry']);
     announce(`Dead letter ${number} was sent again.`);
-    reload();
+    leave(page);
   });
   const drop = () => confirmByName(page, {
     title: 'Drop this dead letter?',
@@ -83,7 +83,7 @@ function letterActions(page, number, outcome) {
     change: async () => {
       await request('DELETE', letter);
       announce(`Dead letter ${number} was dropped.`);
-      reload();
+      leave(page);
     },
   });
   return h('div', { class: 'actions' },

@@ -1,10 +1,10 @@
 // The page of one partition: where it lives, its parts, and the action that drops it.
 import { shardName } from '../cluster/replicas.js';
 import { json, request } from '../gateway/api.js';
-import { visible } from '../text/bytes.js';
+import { nameText, visible } from '../text/bytes.js';
 import { sentence } from '../text/format.js';
 import { actionButton, announce, confirmByName } from '../ui/actions.js';
-import { address, go } from '../ui/address.js';
+import { address, leave } from '../ui/address.js';
 import { fill, h, heading, link, name, tabs } from '../ui/dom.js';
 import { empty, refusal } from '../ui/states.js';
 import { callPart } from './call.js';
@@ -51,14 +51,12 @@ function drop(page) {
   confirmByName(page, {
     title: 'Drop this partition?',
     effect: 'All its entries, timers and tasks are removed for good. Messages that it has sent are still delivered.',
-    target: visible(page.partition),
+    target: nameText(page.partition),
     verb: 'Drop partition',
     change: async () => {
       await request('DELETE', ['partitions', page.partition]);
       announce('Partition ', name(page.partition), ' was dropped.');
-      if (!page.signal.aborted) {
-        go(address(['partitions']));
-      }
+      leave(page, address(['partitions']));
     },
   });
 }

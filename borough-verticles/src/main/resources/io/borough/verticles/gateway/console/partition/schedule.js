@@ -1,9 +1,9 @@
 // The timers and the tasks of a partition. On each page the stuck ones come first.
 import { list, request } from '../gateway/api.js';
-import { visible } from '../text/bytes.js';
+import { nameText, visible } from '../text/bytes.js';
 import { count, duration } from '../text/format.js';
 import { actionButton, announce, confirmByName } from '../ui/actions.js';
-import { reload } from '../ui/address.js';
+import { leave } from '../ui/address.js';
 import { badge, card, h, name, time } from '../ui/dom.js';
 import { empty, loaded } from '../ui/states.js';
 import { PAGE_SIZE, pager, table } from '../ui/table.js';
@@ -38,7 +38,7 @@ export function tasksPart(page) {
       ['State', task => stateOf(task, task.state.toLowerCase())],
       ['Started', task => time(task.started)],
       ['Action', task => actionButton('Cancel', 'write', () => cancel(page, task.key),
-        { class: 'danger', 'aria-label': `Cancel task ${visible(task.key)}` })],
+        { class: 'danger', 'aria-label': `Cancel task ${nameText(task.key)}` })],
     ],
   }));
 }
@@ -67,19 +67,20 @@ export function stateOf({ stuck, failures, lastFailure, next }, otherwise) {
 }
 
 export function failureText(text) {
-  return name(text.length > FAILURE_CHARACTERS ? `${text.slice(0, FAILURE_CHARACTERS)}…` : text);
+  return h('bdi', { class: 'name' }, visible(text.slice(0, FAILURE_CHARACTERS)),
+    text.length > FAILURE_CHARACTERS && '…');
 }
 
 function cancel(page, key) {
   confirmByName(page, {
     title: 'Cancel this task?',
     effect: 'It is not tried again, and its result reaches no turn. What an attempt has done outside is not undone.',
-    target: visible(key),
+    target: nameText(key),
     verb: 'Cancel the task',
     change: async () => {
       await request('DELETE', ['partitions', page.partition, 'tasks', key]);
       announce('Task ', name(key), ' was cancelled.');
-      reload();
+      leave(page);
     },
   });
 }

@@ -1,5 +1,7 @@
 // Shows bytes as text, JSON or hex.
-import { hexDump, indented, isPlainText, jsonProblem, readable, toHex, visible, visibleLines } from '../text/bytes.js';
+import {
+  fromBase64, hexDump, indented, isPlainText, jsonProblem, keyText, readable, toHex, visible, visibleLines,
+} from '../text/bytes.js';
 import { address } from '../ui/address.js';
 import { h, tabs } from '../ui/dom.js';
 
@@ -10,12 +12,23 @@ export const FORMATS = new Map([['text', 'Text'], ['json', 'JSON'], ['hex', 'Hex
 /** Returns the format that suits bytes. Those that were cut may end, or begin, within a character or a token. */
 export function formatOf(bytes, isWhole) {
   const text = readable(bytes);
-  if (isWhole ? /^\s*[{[]/.test(text) && !jsonProblem(text) : /^\s*(\{\s*"|\[\s*["{[\d])/.test(text)) {
+  if (/^\s*[{[]/.test(text) && (isWhole ? !jsonProblem(text) : beginsAsJson(text))) {
     return 'json';
   }
   const isText = isWhole ? isPlainText(bytes.filter(byte => byte !== 13))
     : bytes.every(byte => byte >= 32 || [9, 10, 13].includes(byte)) && text.split('\\x').length <= 7;
   return isText ? 'text' : 'hex';
+}
+
+/** Returns whether a text that was cut has one value at most between its marks of JSON, so that indenting is safe. */
+function beginsAsJson(text) {
+  const parts = text.replace(/"(?:[^"\\]|\\.)*(?:"|\\?$)/gs, '0').split(/[{}[\],:]/).map(part => part.trim());
+  return /^\S*$/.test(parts.pop()) && parts.every(part => part === '' || !jsonProblem(part));
+}
+
+/** Returns a key in base64 as its text. */
+export function keyName(key) {
+  return h('bdi', { class: 'name' }, keyText(fromBase64(key)));
 }
 
 /** Returns the links that choose a format for the page. */

@@ -3,7 +3,9 @@ import { invalid } from '../gateway/api.js';
 
 /** Characters that are invisible, or change how their neighbours are laid out. */
 const INVISIBLE = /[\p{Cc}\p{Zl}\p{Zp}\p{Bidi_Control}\u200b\ufeff]/gu;
-const ESCAPES = { '\n': '\\n', '\r': '\\r', '\t': '\\t' };
+/** Those, and all others by which two names could look the same. */
+const AMBIGUOUS = /[\\\p{Cc}\p{Cf}\p{Default_Ignorable_Code_Point}]|(?! )\p{Z}/gu;
+const ESCAPES = { '\\': '\\\\', '\n': '\\n', '\r': '\\r', '\t': '\\t' };
 const HEX_ROW = 16;
 /** Deeper levels are not indented further, so that the text stays small. */
 const DEEPEST_INDENT = 20;
@@ -30,12 +32,18 @@ export function toText(bytes) {
 }
 
 function escaped(character) {
-  return ESCAPES[character] ?? `\\u${character.charCodeAt(0).toString(16).padStart(4, '0')}`;
+  const digits = character.codePointAt(0).toString(16);
+  return ESCAPES[character] ?? (digits.length > 4 ? `\\u{${digits}}` : `\\u${digits.padStart(4, '0')}`);
 }
 
 /** Returns a user's text on one line, with its invisible characters written as escapes. */
 export function visible(text) {
   return String(text).replace(INVISIBLE, escaped);
+}
+
+/** Returns a name so that it can be typed, and so that no other name has the same escapes. */
+export function nameText(text) {
+  return String(text).replace(AMBIGUOUS, escaped);
 }
 
 /** Returns a user's text like `visible`, but keeps line feeds and tabs. */
@@ -44,16 +52,16 @@ export function visibleLines(text) {
 }
 
 /** Returns bytes as text. A byte that is no part of a character of UTF-8 is written as `\xff`. */
-export function readable(bytes) {
+export function readable(bytes, show = text => text) {
   const whole = toText(bytes);
   if (whole !== null) {
-    return whole;
+    return show(whole);
   }
   let text = '';
   for (let at = 0; at < bytes.length;) {
     const length = bytes[at] >= 0xf0 ? 4 : bytes[at] >= 0xe0 ? 3 : bytes[at] >= 0xc0 ? 2 : 1;
     const character = toText(bytes.subarray(at, at + length));
-    text += character ?? `\\x${toHex([bytes[at]])}`;
+    text += character === null ? `\\x${toHex([bytes[at]])}` : show(character);
     at += character === null ? 1 : length;
   }
   return text;
@@ -66,7 +74,7 @@ export function isPlainText(bytes) {
 }
 
 export function keyText(bytes) {
-  return bytes.length === 0 ? '(empty key)' : visible(readable(bytes));
+  return bytes.length === 0 ? '(empty key)' : readable(bytes, nameText);
 }
 
 export function toHex(bytes) {

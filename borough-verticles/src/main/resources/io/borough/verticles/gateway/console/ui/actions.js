@@ -1,12 +1,24 @@
 // Buttons that change something, and the question that a destructive one asks first.
 import { lack } from '../gateway/access.js';
-import { field, fill, form, h, name, textInput } from './dom.js';
+import { field, fill, form, h, keepFocus, textInput } from './dom.js';
 import { failedChange } from './states.js';
 
-const ANNOUNCED_MS = 6_000;
+const ANNOUNCED_MS = 8_000;
 
 /** Where the result of an action is shown for a moment, and read by a screen reader. */
 export const announcements = h('div', { class: 'announcements', role: 'status' });
+
+/** Ignores the second click of a double click, and a held Enter: either would act twice, or on the next target. */
+export function ignoreRepeats() {
+  const ignore = (type, isRepeat) => document.addEventListener(type, event => {
+    if (isRepeat(event)) {
+      event.preventDefault();
+      event.stopPropagation();
+    }
+  }, { capture: true });
+  ignore('click', event => event.detail > 1 && event.target.closest('button'));
+  ignore('keydown', event => event.repeat && event.key === 'Enter' && !event.target.closest('textarea'));
+}
 
 export function announce(...children) {
   const message = h('p', {}, children);
@@ -38,12 +50,16 @@ export function changing(box, change, describe = failedChange) {
       return;
     }
     running = true;
-    fill(box, h('p', { class: 'hint', role: 'status' }, 'Sending…'));
+    keepFocus(box);
+    fill(box, h('p', { class: 'hint', role: 'status' }, 'Sending… It cannot be called back.'));
     try {
       fill(box, await change());
     } catch (failure) {
       fill(box, describe(failure));
       box.scrollIntoView({ block: 'nearest' });
+      if (!box.isConnected) { // the user has closed the dialog or left the page
+        announce('An earlier action has failed. ', [...box.querySelectorAll('p')].map(each => `${each.textContent} `));
+      }
     } finally {
       running = false;
     }
@@ -68,7 +84,7 @@ export function confirmByName(page, { title, effect, target, verb, change, descr
     form({}, () => input.value === target && run(),
       h('h2', { id: 'question' }, title),
       h('p', { id: 'effect' }, effect),
-      field(['Type ', name(target), ' to confirm'], input),
+      field(['Type ', h('bdi', { class: 'name' }, target), ' to confirm'], input),
       outcome,
       h('div', { class: 'actions' },
         submit, h('button', { type: 'button', onclick: () => dialog.close() }, 'Cancel'))));

@@ -28,3 +28,10 @@ export function go(to) {
 export function reload() {
   window.dispatchEvent(new Event('hashchange'));
 }
+
+/** Shows the result of a change, by default on its own page, unless the user has left that page meanwhile. */
+export function leave(page, to = location.hash) {
+  if (!page.signal.aborted) {
+    go(to);
+  }
+}

@@ -1,5 +1,5 @@
 // Builds elements. Every text becomes a text node, so nothing that a user has stored can be markup.
-import { visible } from '../text/bytes.js';
+import { nameText } from '../text/bytes.js';
 import { localTime } from '../text/format.js';
 
 const HANDLERS = ['onclick', 'onsubmit', 'oninput', 'onchange', 'onclose'];
@@ -33,6 +33,14 @@ function filled(element, attributes, children) {
 
 export function fill(element, ...children) {
   element.replaceChildren(...children.flat(Infinity).filter(isGiven));
+}
+
+/** Moves the focus to an element if it is inside, so that it is not lost when the content is replaced. */
+export function keepFocus(element) {
+  if (element.contains(document.activeElement)) {
+    element.tabIndex = -1;
+    element.focus();
+  }
 }
 
 /** Gives an element new content like `fill`, but keeps the nodes that it can, and so the focus and the selection. */
@@ -80,7 +88,7 @@ export function link(href, ...children) {
 
 /** Returns a user's text, such as a name, set apart from the words around it. */
 export function name(text) {
-  return h('bdi', { class: 'name' }, visible(text));
+  return h('bdi', { class: 'name' }, nameText(text));
 }
 
 /** Returns a short word in a colour: `good`, `warning`, `critical` or `plain`. */
@@ -129,5 +137,6 @@ export function facts(pairs) {
 /** Returns links of which one leads to what is shown. Each is `[label, href, isCurrent]`. */
 export function tabs(label, links, kind = 'tabs') {
   return h('nav', { class: kind, 'aria-label': label },
-    links.map(([text, href, isCurrent]) => h('a', { href, 'aria-current': isCurrent && 'page' }, text)));
+    links.map(([text, href, isCurrent], i) =>
+      h('a', { href, id: kind === 'choices' && `choice-${i}`, 'aria-current': isCurrent && 'page' }, text)));
 }

@@ -4,7 +4,7 @@ import { Failure } from '../gateway/api.js';
 import { cluster, watch } from '../gateway/cluster.js';
 import { visible } from '../text/bytes.js';
 import { sentence } from '../text/format.js';
-import { fill, h, update } from './dom.js';
+import { fill, h, keepFocus, update } from './dom.js';
 
 const ADVICE = {
   DISCONNECTED: 'Check that the node runs and can be reached, or open the console of another node.',
@@ -49,6 +49,7 @@ export function refusal(permission) {
 export function loaded(page, read) {
   const box = h('div');
   const attempt = async () => {
+    keepFocus(box);
     fill(box, loading());
     try {
       fill(box, await read());

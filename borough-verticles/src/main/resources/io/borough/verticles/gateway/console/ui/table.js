@@ -12,7 +12,7 @@ export const PAGE_SIZE = 50;
  * @param keyOf names an item, so that an update never moves the focus to the controls of another item
  */
 export function table(label, columns, items, keyOf = () => null) {
-  return h('table', { 'aria-label': label, class: columns.length === 1 ? 'single' : null },
+  return h('table', { 'aria-label': label },
     h('thead', {}, h('tr', {}, columns.map(([title]) => h('th', { scope: 'col' }, title)))),
     h('tbody', {}, items.map(item => h('tr', { 'data-key': keyOf(item) }, columns.map(([title, content], i) =>
       h(i === 0 ? 'th' : 'td', { scope: i === 0 && 'row', 'data-label': title }, content(item)))))));
@@ -25,10 +25,11 @@ export function table(label, columns, items, keyOf = () => null) {
  * @param parameter the parameter of the address that says where a page begins
  */
 export function pager(page, next, { parameter = 'after', refreshes = true } = {}) {
-  const to = (start, label, rel) =>
-    h('a', { class: 'button', rel, href: address(page.path, { ...page.query, [parameter]: start }) }, label);
+  const to = (start, label, rel) => h('a', {
+    id: `${rel}-${parameter}`, class: 'button', rel, href: address(page.path, { ...page.query, [parameter]: start }),
+  }, label);
   return h('div', { class: 'actions pager' },
     page.query[parameter] !== undefined && to(null, 'First page', 'first'),
     next !== null && to(next, 'Next page', 'next'),
-    refreshes && h('button', { type: 'button', onclick: reload }, 'Refresh'));
+    refreshes && h('button', { id: `refresh-${parameter}`, type: 'button', onclick: reload }, 'Refresh'));
 }
