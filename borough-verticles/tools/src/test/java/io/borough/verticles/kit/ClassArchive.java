@@ -116,9 +116,8 @@ final class ClassArchive {
   }
 
   private static long sumOfModificationTimes(Path classes) {
-    try (Stream<Path> files = Files.walk(classes)) {
-      return files.filter(file -> file.toString().endsWith(".class"))
-          .mapToLong(file -> file.toFile().lastModified()).sum();
+    try (Stream<Path> files = Files.walk(classes.resolve("io"))) { // with the console's files
+      return files.filter(Files::isRegularFile).mapToLong(file -> file.toFile().lastModified()).sum();
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
