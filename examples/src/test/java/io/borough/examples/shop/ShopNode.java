@@ -4,7 +4,7 @@ import io.borough.verticles.cli.PreparedNode;
 import io.vertx.core.Vertx;
 import java.net.URI;
 
-/** A node that runs the shop and serves its page. It logs the page's port after {@link #PORT_LINE}. */
+/** A node with the shop's tasks and its page; flags add the actors. It logs the page's port after {@link #PORT_LINE}. */
 public final class ShopNode {
   static final String PROVIDER = "PAYMENT_PROVIDER";
   static final String PORT_LINE = "the shop's port is ";
@@ -13,7 +13,7 @@ public final class ShopNode {
 
   public static void main(String[] arguments) {
     PreparedNode.run(node -> {
-      ShopExample.deploy(node, URI.create(System.getenv(PROVIDER)));
+      Payments.register(node, URI.create(System.getenv(PROVIDER)));
       System.err.println(PORT_LINE + ShopServer.listen(Vertx.vertx(), node, 0).await().actualPort());
     }, arguments);
   }

@@ -82,7 +82,9 @@ class ShopPageTest {
         : Future.succeededFuture(card.equals("good"))).listen(vertx));
     cluster = new LocalCluster(folder.resolve("local")).withShards(3);
     survivor = addNode(provider);
-    doomed = new ForkedCluster(folder.resolve("forked"), "--shards", "3").onSockets().make().withMain(ShopNode.class)
+    doomed = new ForkedCluster(folder.resolve("forked"), "--shards", "3").onSockets()
+        .make("--actor", "order/*=" + OrderActor.class.getName(), "--actor", "stock/*=" + StockActor.class.getName())
+        .withMain(ShopNode.class)
         .given(Map.of(ShopNode.PROVIDER, provider.toString())).launch("--base", cluster.options(1).getBase().get(0));
     addNode(provider);
     survivorsPage = await(ShopServer.listen(vertx, survivor, 0)).actualPort();

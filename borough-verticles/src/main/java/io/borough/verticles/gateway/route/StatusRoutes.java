@@ -40,7 +40,7 @@ public final class StatusRoutes {
   private final StreamMemory rooms;
   private final Function<HttpServerRequest, LastingGrant> grants;
   private final Set<OpenStream> open = new LinkedHashSet<>();
-  private long timer; // while a stream is open
+  private long timer = -1; // while a stream is open
   private Reach reach; // the last that was sent; null before the first stream
   private int pollsToStatus;
   private boolean gathering;
