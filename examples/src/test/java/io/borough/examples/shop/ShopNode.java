@@ -4,7 +4,7 @@ import io.borough.verticles.cli.PreparedNode;
 import io.vertx.core.Vertx;
 import java.net.URI;
 
-/** A node with the shop's tasks and its page; flags add the actors. It logs the page's port after {@link #PORT_LINE}. */
+/** A node with the shop's tasks and page; flags add the actors. It logs the page's port after {@link #PORT_LINE}. */
 public final class ShopNode {
   static final String PROVIDER = "PAYMENT_PROVIDER";
   static final String PORT_LINE = "the shop's port is ";
