@@ -31,7 +31,7 @@ async function outboxes(page, prefix, all) {
         ['Dead letters', item => counted(item.deadLetters, 'critical')],
         ['Stuck queues', item => counted(item.stuckQueues, 'warning')],
         ['Size', item => number(item.size)],
-        ['Oldest message', item => (item.oldestMs > 0 ? duration(item.oldestMs) : '–')],
+        ['Oldest', item => (item.oldestMs > 0 ? duration(item.oldestMs) : '–')],
       ], items),
     pager(page, more ? items.at(-1).partition : null),
   ];
