@@ -261,9 +261,7 @@ class ConsoleTest {
     browser.click("#drop");
     assertIsText("dialog");
     assertThat(browser.texts(".user")).containsExactly("<i>operator</i>");
-    user.visit(part(partition, "messages"));
-    browser.click("[aria-label^='Drop dead letter']");
-    user.confirm(browser.texts("dialog .name").get(0));
+    cluster.dropLetter(partition);
   }
 
   private static void assertIsText(String selector) {
@@ -417,6 +415,7 @@ class ConsoleTest {
     });
     browser.click("#drop");
     flaws.addAll(PageAudit.flaws(browser, user, "dialog"));
+    cluster.dropLetter(partition);
     assertThat(flaws).isEmpty();
   }
 

@@ -104,6 +104,12 @@ final class DeskCluster implements AutoCloseable {
         !list(partition, "dead-letters").isEmpty() && list(partition, "tasks").encode().contains("lastFailure"));
   }
 
+  /** Drops the dead letter of a partition, because the first page names only one such partition for each node. */
+  void dropLetter(String partition) {
+    String number = list(partition, "dead-letters").getJsonObject(0).getString("number");
+    send("DELETE", "/partitions/" + encoded(partition) + "/dead-letters/" + number, null);
+  }
+
   static String entry(String partition, String key) {
     return "/partitions/" + encoded(partition) + "/entries/" + encoded(key);
   }
