@@ -34,6 +34,7 @@ import io.borough.options.BoroughOptions;
 import io.borough.options.Role;
 import io.borough.testing.Futures;
 import io.borough.testing.NodeTest;
+import io.borough.testing.Seeds;
 import io.borough.verticles.kit.HttpApi;
 import io.borough.verticles.kit.LocalCluster;
 import io.borough.verticles.kit.ViewWorkload;
@@ -681,7 +682,7 @@ class ViewsTest {
   /** A node that stops writes nothing more for its views, so for them it is as if it were killed. */
   @Test
   void aViewEqualsItsFunctionOverAScanAfterRandomWritesAndTheLossOfItsNode() {
-    ViewWorkload load = new ViewWorkload(node, "random", Long.getLong("borough.seed", System.nanoTime()));
+    ViewWorkload load = new ViewWorkload(node, "random", Seeds.forTest());
     load.write(40);
     Borough first = client();
     View view = load.declare(first);

@@ -28,6 +28,7 @@ import io.borough.options.TaskOptions;
 import io.borough.testing.BufferSink;
 import io.borough.testing.ListStream;
 import io.borough.testing.NodeTest;
+import io.borough.testing.Seeds;
 import io.borough.verticles.gateway.RawHttp;
 import io.borough.verticles.kit.LocalCluster;
 import io.vertx.core.Future;
@@ -253,7 +254,7 @@ class ExportTest {
 
   @Test
   void anExportOfAnImportOfAnExportIsTheSame() {
-    long seed = Long.getLong("seed", System.nanoTime());
+    long seed = Seeds.forTest();
     System.out.println("seed " + seed);
     Random random = new Random(seed);
     for (int writes : new int[] {0, 1, 3, 10, 30, 120}) {

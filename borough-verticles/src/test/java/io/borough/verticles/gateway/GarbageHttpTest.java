@@ -2,6 +2,7 @@ package io.borough.verticles.gateway;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.borough.testing.Seeds;
 import io.borough.testing.UnitTest;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -75,7 +76,7 @@ class GarbageHttpTest {
 
   @Test
   void randomBytesHarmNobody() {
-    long seed = System.nanoTime();
+    long seed = Seeds.forTest();
     Random random = new Random(seed);
     for (int i = 0; i < 200; i++) {
       byte[] bytes = new byte[1 + random.nextInt(2_000)];

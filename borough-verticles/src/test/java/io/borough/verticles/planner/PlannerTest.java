@@ -14,6 +14,7 @@ import io.borough.impl.topology.ShardMove;
 import io.borough.impl.topology.Tombstone;
 import io.borough.info.NodeState;
 import io.borough.testing.LongTest;
+import io.borough.testing.Seeds;
 import io.borough.testing.Trials;
 import io.borough.testing.UnitTest;
 import java.util.ArrayList;
@@ -346,7 +347,7 @@ class PlannerTest {
   @Test
   @LongTest
   void aLargeClusterComesToRestInBalance() {
-    long seed = System.nanoTime();
+    long seed = Seeds.forTest();
     System.out.println(new PlannerSimulation(new Planner(2, 4, 200), 10_000, 5, 1_000, seed).run(12));
   }
 

@@ -4,6 +4,7 @@ import static io.borough.verticles.ring.DataFolderTest.assertRefused;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.borough.error.ErrorCode;
+import io.borough.testing.Seeds;
 import io.borough.testing.UnitTest;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -116,7 +117,7 @@ class CopiedFolderTest {
   /** Starts, moves and copies in any order: the original opens wherever it is, and no copy while it is there. */
   @Test
   void onlyTheOriginalOpensWhateverIsMovedAndCopied() throws IOException {
-    long seed = System.nanoTime();
+    long seed = Seeds.forTest();
     Random random = new Random(seed);
     List<Path> copies = new ArrayList<>();
     for (int step = 0; step < 300; step++) {

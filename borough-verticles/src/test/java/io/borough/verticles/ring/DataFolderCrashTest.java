@@ -3,6 +3,7 @@ package io.borough.verticles.ring;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.borough.impl.topology.Ring;
+import io.borough.testing.Seeds;
 import io.borough.testing.UnitTest;
 import io.borough.verticles.io.DurableFiles;
 import io.borough.verticles.kit.disk.CrashedDisk;
@@ -27,7 +28,7 @@ class DataFolderCrashTest {
   /** What a node knew of itself when so many changes had reached the disk's queue. */
   private record Saved(int count, NodeRecord node, Ring ring) {}
 
-  private final long seed = Long.getLong("borough.seed", System.nanoTime());
+  private final long seed = Seeds.forTest();
   private final Random random = new Random(seed);
   private final List<Saved> saved = new ArrayList<>();
   private Path temporary;

@@ -11,6 +11,7 @@ import io.borough.impl.topology.Life;
 import io.borough.impl.topology.Ring;
 import io.borough.impl.topology.RingNode;
 import io.borough.info.NodeState;
+import io.borough.testing.Seeds;
 import io.borough.testing.UnitTest;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -54,7 +55,7 @@ class LifeTest {
 
   @Test
   void exactlyTheFoldersThatHaveHadTheLastRecordedLifeMayJoin() throws IOException {
-    long seed = Long.getLong("borough.seed", System.nanoTime());
+    long seed = Seeds.forTest();
     System.out.println("-Dborough.seed=" + seed);
     Random random = new Random(seed);
     Life last = found();

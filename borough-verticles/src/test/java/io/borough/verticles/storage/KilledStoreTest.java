@@ -9,6 +9,7 @@ import io.borough.impl.message.StorageMessages.ScanEntry;
 import io.borough.impl.topology.ShardId;
 import io.borough.options.StorageOptions;
 import io.borough.testing.ProcessTest;
+import io.borough.testing.Seeds;
 import io.vertx.core.buffer.Buffer;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -35,7 +36,7 @@ class KilledStoreTest {
 
   @Test
   void afterAKillTheStoreIsWhatItsAppliedIndexSays() throws Exception {
-    long seed = Long.getLong("borough.seed", System.nanoTime());
+    long seed = Seeds.forTest();
     long killedAt = writeUntilKilled(seed);
     try (RocksStores stores = new RocksStores(new StorageOptions())) {
       stores.open(SHARD, root, null);

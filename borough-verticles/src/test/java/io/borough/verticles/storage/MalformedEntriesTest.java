@@ -22,6 +22,7 @@ import io.borough.impl.topology.Arc;
 import io.borough.impl.topology.FeatureLevel;
 import io.borough.impl.topology.ShardId;
 import io.borough.testing.LongTest;
+import io.borough.testing.Seeds;
 import io.borough.testing.UnitTest;
 import io.borough.verticles.storage.apply.EntryApplier;
 import io.vertx.core.buffer.Buffer;
@@ -120,7 +121,7 @@ class MalformedEntriesTest extends OpenStore {
   }
 
   private void applyNonsense(int entries) {
-    long seed = Long.getLong("borough.seed", System.nanoTime());
+    long seed = Seeds.forTest();
     Random random = new Random(seed);
     Set<Status> seen = EnumSet.noneOf(Status.class);
     for (int done = 0; done < entries; done += ENTRIES_OF_A_STORE) {

@@ -19,6 +19,7 @@ import io.borough.impl.message.OutboxListMessages.OutboxRequest;
 import io.borough.impl.message.OutboxMessages.DeliveryFailure;
 import io.borough.impl.message.OutboxMessages.MarksRequest;
 import io.borough.impl.message.OutboxMessages.QueueName;
+import io.borough.testing.Seeds;
 import io.borough.testing.UnitTest;
 import io.borough.verticles.statemachine.OutboxTotals;
 import io.borough.verticles.statemachine.ShardStore;
@@ -30,13 +31,13 @@ import java.util.Map;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 
-/** Random entries change a store's outboxes as they change a plain model. {@code -Dseed} repeats a run. */
+/** Random entries change a store's outboxes as they change a plain model. {@code -Dborough.seed} repeats a run. */
 @UnitTest
 class OutboxModelTest extends OpenStore {
   private static final List<String> NAMES = List.of("a", "b", "ab");
   private static final int CAPACITY = 12;
 
-  private final long seed = Long.getLong("seed", System.nanoTime());
+  private final long seed = Seeds.forTest();
   private final Random random = new Random(seed);
   private final List<Held> held = new ArrayList<>(); // in the order of their numbers, apart from dead letters
   private final Map<QueueName, Long> marks = new HashMap<>();

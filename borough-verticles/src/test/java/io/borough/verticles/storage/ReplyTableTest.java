@@ -16,6 +16,7 @@ import io.borough.impl.command.LogEntry;
 import io.borough.impl.message.StorageMessages.ReadResult;
 import io.borough.impl.topology.FeatureLevel;
 import io.borough.impl.topology.ShardId;
+import io.borough.testing.Seeds;
 import io.borough.testing.UnitTest;
 import io.borough.verticles.statemachine.ShardStore;
 import io.borough.verticles.storage.apply.ExpiryIndex;
@@ -227,7 +228,7 @@ class ReplyTableTest extends OpenStore {
   /** What the table knows in memory decides results, so all of it must follow from the store. */
   @Test
   void aReplicaThatRestartsStaysEqualToOneThatDoesNot() throws RocksDBException {
-    long seed = System.nanoTime();
+    long seed = Seeds.forTest();
     Random random = new Random(seed);
     ShardStore steady = stores.open(ShardId.of(2), root.resolve("steady"), null);
     long timeMs = 0;

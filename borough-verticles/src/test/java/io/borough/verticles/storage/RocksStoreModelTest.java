@@ -13,6 +13,7 @@ import io.borough.impl.message.StorageMessages.ScanPage;
 import io.borough.impl.topology.FeatureLevel;
 import io.borough.impl.topology.ShardId;
 import io.borough.options.StorageOptions;
+import io.borough.testing.Seeds;
 import io.borough.testing.UnitTest;
 import io.borough.verticles.storage.format.KeyLayout;
 import io.vertx.core.buffer.Buffer;
@@ -36,7 +37,7 @@ class RocksStoreModelTest {
 
   @Test
   void aStoreIsWhatItsEntriesMakeOfIt() throws Exception {
-    long seed = Long.getLong("borough.seed", System.nanoTime());
+    long seed = Seeds.forTest();
     Random random = new Random(seed);
     StoreModel model = new StoreModel();
     StorageOptions options = StoreFixture.options().setScanPageBytes(2_000);
@@ -138,7 +139,7 @@ class RocksStoreModelTest {
   /** The same log gives the same bytes everywhere, or a checkpoint of one replica would not fit another's log. */
   @Test
   void theSameEntriesGiveTheSameBytes() throws Exception {
-    long seed = Long.getLong("borough.seed", System.nanoTime());
+    long seed = Seeds.forTest();
     try (RocksStores stores = new RocksStores(StoreFixture.options())) {
       for (int shard = 1; shard <= 2; shard++) {
         stores.open(ShardId.of(shard), root.resolve("s" + shard), null);

@@ -13,6 +13,7 @@ import io.borough.impl.command.CommandResult;
 import io.borough.impl.command.CommandResult.Status;
 import io.borough.impl.command.WriteId;
 import io.borough.impl.topology.ShardId;
+import io.borough.testing.Seeds;
 import io.borough.testing.UnitTest;
 import io.borough.verticles.storage.apply.SessionTable;
 import io.borough.verticles.storage.apply.WriteSession;
@@ -193,7 +194,7 @@ class SessionTableTest extends OpenStore {
   /** The bounds hold whatever clients do, and every replica forgets the same: a restart in between must not show. */
   @Test
   void memoryIsBoundedAndAReplicaThatWasRestartedForgetsTheSame() throws RocksDBException {
-    long seed = System.nanoTime();
+    long seed = Seeds.forTest();
     Random random = new Random(seed);
     SessionTable.Bounds bounds = new SessionTable.Bounds(8, 5, 20);
     try (RocksStores own = new RocksStores(StoreFixture.options(), Ticker.SYSTEM, bounds);
@@ -233,7 +234,7 @@ class SessionTableTest extends OpenStore {
   /** Against a model that remembers everything: each write has one effect, whenever and however often it comes. */
   @Test
   void everyWriteHappensOnceHoweverOftenItComes() {
-    long seed = System.nanoTime();
+    long seed = Seeds.forTest();
     Random random = new Random(seed);
     Map<String, CommandResult> known = new HashMap<>();
     Map<UUID, Long> next = new HashMap<>();

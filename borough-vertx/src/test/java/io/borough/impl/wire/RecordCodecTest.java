@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.borough.impl.wire.RecordCodec.Added;
 import io.borough.impl.wire.RecordCodec.Nullable;
+import io.borough.testing.Seeds;
 import io.borough.testing.UnitTest;
 import io.vertx.core.buffer.Buffer;
 import java.time.Duration;
@@ -131,7 +132,7 @@ class RecordCodecTest {
   /** What comes from the network is read or refused, whatever a constructor or a stored value's reader throws. */
   @Test
   void garbageIsReadOrRefused() {
-    long seed = System.nanoTime();
+    long seed = Seeds.forTest();
     Random random = new Random(seed);
     byte[] bytes = WireWriter.bytesOf(SAMPLE);
     for (int i = 0; i < 20_000; i++) {

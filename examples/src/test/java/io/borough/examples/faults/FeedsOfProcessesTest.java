@@ -6,6 +6,7 @@ import io.borough.Borough;
 import io.borough.options.BoroughOptions;
 import io.borough.testing.LongTest;
 import io.borough.testing.ProcessTest;
+import io.borough.testing.Seeds;
 import io.borough.verticles.kit.ForkedCluster;
 import io.borough.verticles.kit.ForkedNode;
 import io.borough.verticles.kit.HttpApi;
@@ -39,7 +40,7 @@ class FeedsOfProcessesTest {
   @TempDir
   private Path folder;
 
-  private final long seed = Long.getLong("borough.test.seed", System.nanoTime());
+  private final long seed = Seeds.forTest();
   private final Random random = new Random(seed);
   private final List<PowerCutDisk> disks = new ArrayList<>();
   private ForkedCluster cluster;
@@ -47,7 +48,7 @@ class FeedsOfProcessesTest {
 
   @BeforeEach
   void start() {
-    System.out.println("feeds of processes: -Dborough.test.seed=" + seed);
+    System.out.println("feeds of processes: -Dborough.seed=" + seed);
     cluster = new ForkedCluster(folder).onSockets();
     IntStream.range(0, 3).mapToObj(index -> PowerCutDisk.of(folder.resolve("disk-" + index), DISK_BYTES))
         .flatMap(Optional::stream).forEach(disks::add);

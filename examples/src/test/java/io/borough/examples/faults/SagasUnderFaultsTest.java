@@ -16,6 +16,7 @@ import io.borough.options.BoroughOptions;
 import io.borough.options.RequestOptions;
 import io.borough.testing.LongTest;
 import io.borough.testing.ProcessTest;
+import io.borough.testing.Seeds;
 import io.borough.verticles.kit.ForkedCluster;
 import io.borough.verticles.kit.ForkedNode;
 import io.borough.verticles.kit.Pace;
@@ -89,7 +90,7 @@ class SagasUnderFaultsTest {
 
   @BeforeEach
   void seed() {
-    long seed = Long.getLong("borough.seed", System.nanoTime());
+    long seed = Seeds.forTest();
     System.out.println("-Dborough.seed=" + seed);
     random = new Random(seed);
     cluster.restore();

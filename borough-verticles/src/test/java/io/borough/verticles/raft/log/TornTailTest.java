@@ -2,6 +2,7 @@ package io.borough.verticles.raft.log;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.borough.testing.Seeds;
 import io.borough.testing.UnitTest;
 import io.borough.verticles.io.DurableFiles;
 import io.borough.verticles.io.FileProblem;
@@ -35,7 +36,7 @@ class TornTailTest {
   @TempDir
   private Path group;
 
-  private final long seed = System.nanoTime();
+  private final long seed = Seeds.forTest();
   private final Random random = new Random(seed);
   private Path file;
   private byte[] log;

@@ -3,6 +3,7 @@ package io.borough.verticles.raft.time;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 
+import io.borough.testing.Seeds;
 import io.borough.testing.UnitTest;
 import io.borough.verticles.raft.time.SimulatedLog.Machine;
 import java.util.List;
@@ -127,7 +128,7 @@ class TermClockTest {
    */
   @Test
   void theClockNeverRunsAheadOfTheTimeThatHasPassed() {
-    long seed = Long.getLong("borough.seed", System.nanoTime());
+    long seed = Seeds.forTest();
     Random random = new Random(seed);
     for (int run = 0; run < 200; run++) {
       new Run(random, seed + ", run " + run).go();

@@ -24,6 +24,7 @@ import io.borough.impl.wire.WireMessage;
 import io.borough.options.RaftOptions;
 import io.borough.options.StorageOptions;
 import io.borough.testing.LongTest;
+import io.borough.testing.Seeds;
 import io.borough.testing.UnitTest;
 import io.borough.verticles.TestInbound;
 import io.borough.verticles.raft.TestNode;
@@ -189,7 +190,7 @@ class CommandCheckTest {
   }
 
   private void apply(int entries) {
-    long seed = Long.getLong("borough.seed", System.nanoTime());
+    long seed = Seeds.forTest();
     Random random = new Random(seed);
     int letThrough = 0;
     int refused = 0;

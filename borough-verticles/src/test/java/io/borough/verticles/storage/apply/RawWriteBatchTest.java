@@ -2,6 +2,7 @@ package io.borough.verticles.storage.apply;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.borough.testing.Seeds;
 import io.borough.testing.UnitTest;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
@@ -17,7 +18,7 @@ class RawWriteBatchTest {
   @Test
   void theBytesAreThoseOfRocksDbsOwnBatch() throws RocksDBException {
     RocksDB.loadLibrary();
-    long seed = System.nanoTime();
+    long seed = Seeds.forTest();
     Random random = new Random(seed);
     RawWriteBatch ours = new RawWriteBatch(10);
     try (WriteBatch theirs = new WriteBatch()) {

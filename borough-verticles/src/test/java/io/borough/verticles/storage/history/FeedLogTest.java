@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.borough.impl.topology.ShardId;
 import io.borough.testing.ManualTicker;
+import io.borough.testing.Seeds;
 import io.borough.testing.UnitTest;
 import io.borough.verticles.io.DurableFiles;
 import io.borough.verticles.kit.disk.CrashedDisk;
@@ -128,8 +129,8 @@ class FeedLogTest {
 
   @Test
   void aPowerCutAtAnyMomentLeavesARunThatEndsWithTheStore() throws IOException {
-    long seed = Long.getLong("borough.test.seed", System.nanoTime());
-    System.out.println("power cuts of a history: -Dborough.test.seed=" + seed);
+    long seed = Seeds.forTest();
+    System.out.println("power cuts of a history: -Dborough.seed=" + seed);
     Random random = new Random(seed);
     RecordedFolder recorded = new RecordedFolder(Files.createDirectory(root.resolve("recorded")));
     try (FeedLog log = new FeedLogs(16 << 10, 0, ticker).open(SHARD, recorded.path(), 0)) {

@@ -26,6 +26,7 @@ import io.borough.options.SecurityOptions;
 import io.borough.options.TaskOptions;
 import io.borough.options.Transport;
 import io.borough.testing.NodeTest;
+import io.borough.testing.Seeds;
 import io.borough.verticles.access.AccessRole;
 import io.borough.verticles.access.Grant;
 import io.borough.verticles.access.Tokens;
@@ -258,7 +259,7 @@ class BackupCommandTest {
 
   @Test
   void aChangedByteInAnyFileIsNamedByVerifyAndByRestoreAndNothingServes() throws IOException {
-    long seed = System.nanoTime();
+    long seed = Seeds.forTest();
     Random random = new Random(seed);
     Path copy = folder.resolve("copy");
     DataFiles.copy(first, copy);

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.borough.testing.LongTest;
 import io.borough.testing.ProcessTest;
+import io.borough.testing.Seeds;
 import io.borough.verticles.kit.AcknowledgedWrites;
 import io.borough.verticles.kit.ForkedCluster;
 import io.borough.verticles.kit.ForkedNode;
@@ -36,7 +37,7 @@ class EnduranceTest {
   @TempDir
   private Path folder;
 
-  private final long seed = System.nanoTime();
+  private final long seed = Seeds.forTest();
   private final Random random = new Random(seed);
   private ForkedCluster cluster;
   private AcknowledgedWrites writes;

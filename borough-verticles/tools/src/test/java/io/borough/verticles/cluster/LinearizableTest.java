@@ -8,6 +8,7 @@ import io.borough.options.BoroughOptions;
 import io.borough.options.RaftOptions;
 import io.borough.testing.LongTest;
 import io.borough.testing.ProcessTest;
+import io.borough.testing.Seeds;
 import io.borough.verticles.kit.ForkedCluster;
 import io.borough.verticles.kit.ForkedNode;
 import io.borough.verticles.kit.Network;
@@ -66,7 +67,7 @@ class LinearizableTest {
   private static ForkedCluster cluster;
   private static boolean hasDefaults; // the cluster is one for the long tests
 
-  private final long seed = System.nanoTime();
+  private final long seed = Seeds.forTest();
   private final Random random = new Random(seed);
   private final List<Borough> clients = new ArrayList<>();
   private Borough client;

@@ -12,6 +12,7 @@ import io.borough.Subscription;
 import io.borough.options.RequestOptions;
 import io.borough.testing.LongTest;
 import io.borough.testing.ProcessTest;
+import io.borough.testing.Seeds;
 import io.borough.verticles.kit.ForkedCluster;
 import io.borough.verticles.kit.ForkedNode;
 import io.borough.verticles.kit.LossyClient;
@@ -61,7 +62,7 @@ class TurnsUnderKillsTest {
   }
 
   private void run(String pattern, Class<? extends PartitionActor> actor, Faults test) {
-    long seed = Long.getLong("borough.seed", System.nanoTime());
+    long seed = Seeds.forTest();
     System.out.println("seed " + seed);
     try (ForkedCluster cluster = new ForkedCluster(folder, "--actor", pattern + "=" + actor.getName()).start(3);
         LossyClient client = new LossyClient(cluster)) {

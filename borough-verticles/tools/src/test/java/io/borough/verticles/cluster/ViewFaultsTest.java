@@ -7,6 +7,7 @@ import io.borough.View;
 import io.borough.options.BoroughOptions;
 import io.borough.testing.LongTest;
 import io.borough.testing.ProcessTest;
+import io.borough.testing.Seeds;
 import io.borough.verticles.kit.ForkedCluster;
 import io.borough.verticles.kit.ForkedNode;
 import io.borough.verticles.kit.PowerCutDisk;
@@ -29,7 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 @LongTest
 class ViewFaultsTest {
   private static final long DISK_BYTES = 1L << 30;
-  private static final long SEED = Long.getLong("borough.seed", System.nanoTime());
+  private static final long SEED = Seeds.forTest();
 
   private final Random random = new Random(SEED);
   private final List<PowerCutDisk> disks = new ArrayList<>();

@@ -31,6 +31,7 @@ import io.borough.impl.topology.ShardId;
 import io.borough.impl.transport.Inbound;
 import io.borough.options.BoroughOptions;
 import io.borough.options.RequestOptions;
+import io.borough.testing.Seeds;
 import io.borough.testing.UnitTest;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
@@ -365,7 +366,7 @@ class CallOutcomesTest {
   }
 
   private List<Script> run(List<Attempt> kinds) {
-    long seed = System.nanoTime();
+    long seed = Seeds.forTest();
     System.out.println("seed " + seed);
     Random random = new Random(seed);
     Map<String, Script> scripts = new ConcurrentHashMap<>();

@@ -30,6 +30,7 @@ import io.borough.impl.wire.WireMessage;
 import io.borough.impl.wire.WireWriter;
 import io.borough.info.NodeState;
 import io.borough.options.StreamOptions;
+import io.borough.testing.Seeds;
 import io.borough.testing.UnitTest;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
@@ -281,7 +282,7 @@ class ClustersOfOneNameTest {
   /** Whoever reaches the bus may send anything: the node reads what is right, and neither fails nor ends. */
   @Test
   void damagedFramesAndOtherThingsHarmNobody() {
-    long seed = System.nanoTime();
+    long seed = Seeds.forTest();
     Random random = new Random(seed);
     Node ours = node(OURS);
     Node other = node(OURS);

@@ -3,6 +3,7 @@ package io.borough.verticles.cluster.lives;
 import io.borough.options.Transport;
 import io.borough.testing.LongTest;
 import io.borough.testing.ProcessTest;
+import io.borough.testing.Seeds;
 import java.nio.file.Path;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
@@ -14,7 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * The same fault of data files again and again, in a cluster of three: {@code borough.rounds} times, by
- * {@code borough.livesSeed}.
+ * {@code borough.seed}.
  */
 @ProcessTest
 @LongTest
@@ -25,14 +26,14 @@ class DataFilesFaultTest {
   @TempDir
   private Path folder;
 
-  private final long seed = Long.getLong("borough.livesSeed", System.currentTimeMillis());
+  private final long seed = Seeds.forTest();
   private final Random random = new Random(seed);
   private Disks disks;
   private LivingCluster cluster;
 
   @BeforeEach
   void start() {
-    System.out.println("-Dborough.livesSeed=" + seed);
+    System.out.println("-Dborough.seed=" + seed);
     disks = new Disks(folder);
     cluster = disks.newCluster(Transport.BUS);
     run("join:0,join:1,join:2,settle,fill,write");

@@ -3,6 +3,7 @@ package io.borough.verticles.cluster.lives;
 import io.borough.options.Transport;
 import io.borough.testing.LongTest;
 import io.borough.testing.ProcessTest;
+import io.borough.testing.Seeds;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -19,7 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
  * of whole copies runs.
  *
  * <p>A sequence that fails is shortened and printed; {@code -Dborough.lives=join:0:0,kill:0:5} runs it again. Other
- * system properties: {@code borough.livesSeed}, for the first sequence of the long test; {@code borough.livesMinutes},
+ * system properties: {@code borough.seed}, for the first sequence of the long test; {@code borough.livesMinutes},
  * for its length; {@code borough.livesTries}, how many shorter sequences are tried. The short test runs the same steps
  * in every build, on sockets; the long one searches, on the event bus.
  */
@@ -133,11 +134,11 @@ class LivesTest {
       return;
     }
     long begun = System.nanoTime();
-    long seed = Long.getLong("borough.livesSeed", System.currentTimeMillis());
+    long seed = Seeds.forTest();
     long seconds = TimeUnit.MINUTES.toSeconds(LONG_MINUTES);
     long left = seconds;
     while (left > 0) {
-      System.out.println("-Dborough.livesSeed=" + seed);
+      System.out.println("-Dborough.seed=" + seed);
       runOrShrink(sequenceOf(seed), Transport.BUS, left);
       seed++;
       left = seconds - TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - begun);

@@ -1,0 +1,25 @@
+package io.borough.testing;
+
+/**
+ * The seeds of random tests. They are fixed, so that a build makes the same choices each time.
+ *
+ * <p>{@code -Dborough.test.seed} gives the whole build another seed, also the clusters of the test kit. CI derives it
+ * from the commit. {@code -Dborough.seed} repeats one test with the seed that its failure has named.
+ */
+public final class Seeds {
+  static final String OF_TEST = "borough.seed";
+  private static final String OF_BUILD = "borough.test.seed";
+  private static final long BUILD = Long.getLong(OF_BUILD, 1);
+
+  static {
+    System.out.println("The seed of the random tests: -D" + OF_BUILD + "=" + BUILD);
+  }
+
+  private Seeds() {
+  }
+
+  /** Returns the seed for a test's random choices. */
+  public static long forTest() {
+    return Long.getLong(OF_TEST, BUILD);
+  }
+}
