@@ -99,6 +99,8 @@ import org.slf4j.Logger;
  */
 public final class RaftVerticle extends VerticleBase implements MetricSource {
   private static final Logger LOG = EscapingLogger.of(RaftVerticle.class);
+  private static final long MIN_WATCH_MS = 50;
+  private static final long MAX_WATCH_MS = 250; // timers, expiry, messages and tasks are found by these polls
   private static final long SPACE_MS = 1_000;
   private static final long SNAPSHOT_TIMEOUT_MS = 60_000;
   private static final long STOP_TIMEOUT_MS = 30_000; // committed entries are applied before the server closes
@@ -208,8 +210,9 @@ public final class RaftVerticle extends VerticleBase implements MetricSource {
     return disk.getUsableSpace();
   }
 
+  /** Returns the time between two polls of the groups: four polls in each election timeout, within the two bounds. */
   private long watchMs() {
-    return Math.max(50, options.getElectionTimeoutMs() / 4);
+    return Math.min(MAX_WATCH_MS, Math.max(MIN_WATCH_MS, options.getElectionTimeoutMs() / 4));
   }
 
   private void streamEnded(String peerId) {
