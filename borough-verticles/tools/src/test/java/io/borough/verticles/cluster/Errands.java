@@ -3,6 +3,7 @@ package io.borough.verticles.cluster;
 import io.borough.Payload;
 import io.borough.ServiceActor;
 import io.borough.TaskResult;
+import io.borough.ViewRow;
 import io.borough.options.TaskOptions;
 import io.borough.verticles.cli.PreparedNode;
 import io.vertx.core.Future;
@@ -10,7 +11,7 @@ import io.vertx.core.buffer.Buffer;
 import java.time.Duration;
 import java.util.List;
 
-/** Uses what needs the feature level of messages. The previous release can deploy it, but cannot run {@link #begin}. */
+/** Uses what needs the feature level of messages. A release of level 8 deploys it, but cannot run {@link #begin}. */
 public interface Errands {
   List<String> KINDS = List.of("message", "task", "timer");
 
@@ -45,13 +46,16 @@ public interface Errands {
     }
   }
 
-  /** A node that has the task's function. */
+  /** A node that has the task's function, and a view of the keys that errands have written. */
   final class Node {
     private Node() {}
 
     public static void main(String[] arguments) {
-      PreparedNode.run(node -> node.task("errand", new TaskOptions(), task -> Future.succeededFuture(task.payload())),
-          arguments);
+      PreparedNode.run(node -> {
+        node.task("errand", new TaskOptions(), task -> Future.succeededFuture(task.payload()));
+        node.view("errands", 1, "errands/*",
+            (partition, entry) -> List.of(new ViewRow(Buffer.buffer(partition), entry.key())));
+      }, arguments);
     }
   }
 }

@@ -37,56 +37,68 @@ import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
+import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** Nodes of the previous build are replaced by nodes of this one, one after the other, while the cluster serves. */
 @ProcessTest
 @LongTest
 class RollingUpgradeTest {
   private static final int SERVED = 300; // operations between two steps
+  private static final UnaryOperator<ForkedNode> THIS_BUILD = node -> node.running(null).withMain(Errands.Node.class);
 
   @TempDir
   private Path folder;
+
+  @TempDir
+  private Path backups;
 
   /**
    * As long as one node reads no newer formats, every node can go back to the previous release. After that none can,
    * unless this build has no further feature level.
    */
-  @Test
+  @ParameterizedTest
+  @EnumSource(names = {"RELEASE", "LEVEL_8"})
   @Timeout(value = 20, unit = TimeUnit.MINUTES)
-  void nodesOfTwoBuildsServeSideBySideUntilTheLevelRises() throws URISyntaxException {
+  void nodesOfTwoBuildsServeSideBySideUntilTheLevelRises(PreviousBuild build) throws URISyntaxException {
     Path actors = Path.of(CountingActor.class.getProtectionDomain().getCodeSource().getLocation().toURI());
-    String previous = PreviousBuild.RELEASE.classPath() + File.pathSeparator + actors;
-    try (ForkedCluster cluster = new ForkedCluster(folder, "--actor", "counter/*=" + CountingActor.class.getName(),
-        "--actor", "errands/*=" + Errands.Actor.class.getName())) {
+    String classPath = build.classPath() + File.pathSeparator + actors;
+    boolean hasMessages = build != PreviousBuild.LEVEL_8;
+    UnaryOperator<ForkedNode> previous =
+        node -> node.running(classPath).withMain(hasMessages ? Errands.Node.class : null);
+    String[] target = hasMessages ? new String[] {"--backup-to", backups.toString()} : new String[0];
+    try (ForkedCluster cluster = new ForkedCluster(folder, FeatureCalls.flags(target))) {
       List<ForkedNode> nodes = start(cluster, previous);
-      nodes.forEach(node -> node.withMain(Errands.Node.class));
       int level = nodes.get(0).api().ring().featureLevel();
       Borough client = cluster.client(new BoroughOptions());
-      MixedClusterCalls calls = new MixedClusterCalls(cluster, client);
+      FeatureCalls calls = new FeatureCalls(cluster, client);
       try (SteadyLoad load = SteadyLoad.ofEntries(client).add("turn", calls::nextTurn)) {
-        BiConsumer<Integer, String> step = (index, classPath) -> {
-          restart(cluster, index, classPath, load);
+        BiConsumer<Integer, UnaryOperator<ForkedNode>> step = (index, version) -> {
+          restart(cluster, index, version, load);
           calls.useEveryFeature();
+          if (hasMessages) {
+            calls.backUp();
+          }
         };
         load.awaitServed(SERVED);
         calls.useEveryFeature();
-        List.of(0, 1).forEach(upgraded -> step.accept(upgraded, null));
+        List.of(0, 1).forEach(upgraded -> step.accept(upgraded, THIS_BUILD));
         List.of(0, 1).forEach(restored -> step.accept(restored, previous));
-        List.of(2, 1).forEach(upgraded -> step.accept(upgraded, null));
+        List.of(2, 1).forEach(upgraded -> step.accept(upgraded, THIS_BUILD));
         assertThat(nodes.get(2).api().ring().featureLevel()).as("beside a node of the previous build").isEqualTo(level);
-        if (level < FeatureLevel.MESSAGES) {
+        if (!hasMessages) {
           assertErrandsAreUnsupported(cluster, client, nodes.get(0));
           assertFeedsAreUnsupported(client);
         }
-        step.accept(0, null);
+        step.accept(0, THIS_BUILD);
         awaitNewestLevel(nodes);
-        assertErrandsEnd(client);
         assertAFeedFollows(client);
         if (level < FeatureLevel.NEWEST) {
           refuseToReturn(nodes.get(1), previous);
@@ -103,18 +115,18 @@ class RollingUpgradeTest {
   @Test
   @Timeout(value = 20, unit = TimeUnit.MINUTES)
   void aClusterRisesThroughEveryLevelWhenItsLastNodeIsUpgraded() {
-    String previous = PreviousBuild.WITHOUT_LEVELS.classPath();
+    UnaryOperator<ForkedNode> previous = node -> node.running(PreviousBuild.WITHOUT_LEVELS.classPath()).withMain(null);
     try (ForkedCluster cluster = new ForkedCluster(folder)) {
       List<ForkedNode> nodes = start(cluster, previous);
       Borough client = cluster.client(new BoroughOptions());
       try (SteadyLoad load = SteadyLoad.ofEntries(client)) {
         load.awaitServed(SERVED);
-        List.of(2, 1).forEach(upgraded -> restart(cluster, upgraded, null, load));
+        List.of(2, 1).forEach(upgraded -> restart(cluster, upgraded, THIS_BUILD, load));
         Partition partition = client.partition("expiring");
         assertThatThrownBy(() -> putExpiring(partition))
             .hasMessageContaining("the cluster has level " + FeatureLevel.BASE).isInstanceOfSatisfying(
                 RejectedException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.UNSUPPORTED));
-        restart(cluster, 0, null, load);
+        restart(cluster, 0, THIS_BUILD, load);
         awaitNewestLevel(nodes);
         putExpiring(partition);
         load.awaitServed(SERVED);
@@ -126,11 +138,12 @@ class RollingUpgradeTest {
   }
 
   /** The folder stays in place, unlike the recorded folders of {@code ReleasedNodeTest}. */
-  @Test
+  @ParameterizedTest
+  @EnumSource(names = {"RELEASE", "LEVEL_8"})
   @Timeout(value = 20, unit = TimeUnit.MINUTES)
-  void theFolderOfAnEarlierBuildOpensAndTakesTheNewFormats() {
+  void theFolderOfAnEarlierBuildOpensAndTakesTheNewFormats(PreviousBuild build) {
     try (ForkedCluster cluster = new ForkedCluster(folder)) {
-      ForkedNode node = cluster.launch(cluster.make().running(PreviousBuild.RELEASE.classPath())).awaitReady();
+      ForkedNode node = cluster.launch(cluster.make().running(build.classPath())).awaitReady();
       assertThat(node.api().put("p", "stored", "1").status()).isEqualTo(204);
       node.stop();
       assertThat(node.launch().awaitReady().api().put("p", "logged", "2").status()).isEqualTo(204);
@@ -145,9 +158,9 @@ class RollingUpgradeTest {
   @Test
   @Timeout(value = 20, unit = TimeUnit.MINUTES)
   void anEarlierBuildOpensAndVerifiesAFolderWithAHistory() throws IOException, InterruptedException {
-    String previous = PreviousBuild.RELEASE.classPath();
+    String previous = PreviousBuild.LEVEL_8.classPath();
     try (ForkedCluster cluster = new ForkedCluster(folder).onSockets()) {
-      List<ForkedNode> nodes = start(cluster, previous);
+      List<ForkedNode> nodes = start(cluster, node -> node.running(previous));
       ForkedNode node = nodes.get(2);
       Map<String, String> history = Map.of("BOROUGH_FEED_HISTORY_BYTES", "16MiB");
       assertThat(node.stop()).isZero();
@@ -180,8 +193,8 @@ class RollingUpgradeTest {
             .map(replica -> ((JsonObject) replica).getInteger("lag")).containsExactly(0, 0, 0));
   }
 
-  private static List<ForkedNode> start(ForkedCluster cluster, String classPath) {
-    List<ForkedNode> nodes = Stream.generate(() -> cluster.make().running(classPath)).limit(3).toList();
+  private static List<ForkedNode> start(ForkedCluster cluster, UnaryOperator<ForkedNode> version) {
+    List<ForkedNode> nodes = Stream.generate(() -> version.apply(cluster.make())).limit(3).toList();
     cluster.start(nodes);
     return nodes;
   }
@@ -198,15 +211,6 @@ class RollingUpgradeTest {
         .map(Futures::failureCode).containsOnly(ErrorCode.UNSUPPORTED);
     assertThat(await(partition.list(new ScanOptions()))).isEmpty();
     assertThat(await(partition.timers(null, 1))).isEmpty();
-  }
-
-  private static void assertErrandsEnd(Borough client) {
-    Partition partition = client.partition("errands/upgraded");
-    for (String kind : Errands.KINDS) {
-      await(errands(client, partition).begin(kind));
-      Awaitility.await(kind).atMost(60, TimeUnit.SECONDS)
-          .until(() -> await(partition.get(Buffer.buffer("ended " + kind))) != null);
-    }
   }
 
   private static void assertFeedsAreUnsupported(Borough client) {
@@ -248,19 +252,19 @@ class RollingUpgradeTest {
     await(partition.put(key, key, Duration.ofHours(1)));
   }
 
-  private static void refuseToReturn(ForkedNode node, String previous) {
+  private static void refuseToReturn(ForkedNode node, UnaryOperator<ForkedNode> previous) {
     assertThat(node.stop()).isZero();
-    assertThat(node.running(previous).launch().await()).as("a return to the previous build").isEqualTo(1);
+    assertThat(previous.apply(node).launch().await()).as("a return to the previous build").isEqualTo(1);
     assertThat(node.errors()).containsAnyOf("written by a newer version",
         "the cluster has feature level " + FeatureLevel.NEWEST);
-    node.running(null).launch().awaitReady();
+    THIS_BUILD.apply(node).launch().awaitReady();
   }
 
-  private static void restart(ForkedCluster cluster, int index, String classPath, SteadyLoad load) {
+  private static void restart(ForkedCluster cluster, int index, UnaryOperator<ForkedNode> version, SteadyLoad load) {
     ForkedNode node = cluster.node(index);
     assertThat(node.stop()).isZero();
     load.awaitServed(SERVED);
-    node.running(classPath).launch().awaitReady();
+    version.apply(node).launch().awaitReady();
     cluster.awaitSettled();
     load.awaitServed(SERVED);
   }

@@ -77,7 +77,7 @@ public final class ForkedNode implements AutoCloseable {
     return this;
   }
 
-  /** Has it begin with this class in place of the command's, while it runs the tests' class path. */
+  /** Has it begin with this class in place of the command's from its next start on; null for the command's. */
   public ForkedNode withMain(Class<?> type) {
     main = type;
     return this;
@@ -134,7 +134,7 @@ public final class ForkedNode implements AutoCloseable {
       command.addAll(jvmFlags);
       command.addAll(List.of("-Djava.io.tmpdir=" + temporary));
       command.addAll(List.of("-cp", classPath == null ? ClassArchive.classPath() : classPath,
-          classPath == null && main != null ? main.getName() : "io.borough.verticles.cli.BoroughCommand"));
+          main != null ? main.getName() : "io.borough.verticles.cli.BoroughCommand"));
       command.addAll(List.of("node", "--data", data.toString()));
       command.addAll(flags);
       command.addAll(List.of(more));

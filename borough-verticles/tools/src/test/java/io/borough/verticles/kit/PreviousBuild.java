@@ -17,7 +17,10 @@ import java.util.stream.Stream;
  */
 public enum PreviousBuild {
   /** The newest release. */
-  RELEASE("f4286c65", "borough.previousBuild"),
+  RELEASE("911ddea8", "borough.previousBuild"),
+
+  /** The release of feature level 8, which has no messages, tasks, feeds or backups. */
+  LEVEL_8("f4286c65", "borough.buildOfLevel8"),
 
   /** The last commit whose nodes know no feature level, from which a cluster rises through every level. */
   WITHOUT_LEVELS("9eb0ca9", "borough.buildWithoutLevels");
