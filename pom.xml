@@ -37,8 +37,8 @@
     <!-- The distribution, which borough-tools assembles and the examples start. -->
     <borough.home>${borough.home.parent}/borough</borough.home>
     <borough.home.parent>${maven.multiModuleProjectDirectory}/borough-verticles/target</borough.home.parent>
-    <!-- The .tar.gz is packed for its tests, and with -DskipTests only in the profiles archive and release. -->
-    <archive.skip>false</archive.skip>
+    <!-- The .tar.gz is packed for its tests, which need -Pcluster, and in the profiles archive and release. -->
+    <archive.skip>true</archive.skip>
 
     <!-- What runs. Vert.x is published unevenly: this is the newest release that has every module used here. It
          chooses Netty and Jackson, since an application gets their other halves through vertx-core. It also chooses
@@ -86,11 +86,13 @@
     <flags.native>--enable-native-access=ALL-UNNAMED</flags.native>
     <flags.unsafe>--sun-misc-unsafe-memory-access=allow</flags.unsafe>
     <borough.jvmFlags.thisJava/>
-    <!-- All but the tests that take minutes each: -Pfaults runs those, too, and -Pquick only those with the tag unit. -->
-    <tests.tags/>
+    <!-- The first of three tiers: -Pcluster adds the other tests of nodes and processes, and -Pfaults the long ones. -->
+    <tests.tags>unit | smoke</tests.tags>
     <tests.excludedTags>long</tests.excludedTags>
-    <!-- JVMs that run tests at the same time, class by class: tests of nodes mostly wait. -->
-    <tests.forks>3</tests.forks>
+    <!-- JVMs that run tests at the same time, class by class. On two cores more of them starve each other's nodes. -->
+    <tests.forks>2</tests.forks>
+    <!-- Of all random tests, and of the test kit's clusters. -->
+    <borough.test.seed>1</borough.test.seed>
     <!-- Unit test classes that run at the same time in one JVM: twice the cores, since they mostly wait. -->
     <tests.parallelism>4</tests.parallelism>
     <!-- A test's JVM lives for minutes: the second compiler, and a collector that works beside the tests, would cost more
@@ -106,7 +108,7 @@
     <opentelemetry.version>1.66.0</opentelemetry.version>
     <s3proxy.version>3.3.0</s3proxy.version>
     <!-- Its jar has 100 MB, which a build that runs no test against it does not download. -->
-    <s3proxy.skip>false</s3proxy.skip>
+    <s3proxy.skip>true</s3proxy.skip>
     <selenium.version>4.55.0</selenium.version>
     <snakeyaml.version>2.7</snakeyaml.version>
     <!-- The last that runs on Java 17. -->
@@ -551,6 +553,7 @@
             <excludedGroups>${tests.excludedTags}</excludedGroups>
             <systemPropertyVariables>
               <borough.jvmFlags>${borough.jvmFlags} ${borough.jvmFlags.thisJava}</borough.jvmFlags>
+              <borough.test.seed>${borough.test.seed}</borough.test.seed>
             </systemPropertyVariables>
             <properties>
               <!-- A test that hangs fails by its name. -->
@@ -614,9 +617,34 @@
       </properties>
     </profile>
     <profile>
+      <!-- A class that -Dtest names runs, whether it is of the first tier or of the second. -->
+      <id>named-tests</id>
+      <activation>
+        <property>
+          <name>test</name>
+        </property>
+      </activation>
+      <properties>
+        <tests.tags/>
+      </properties>
+    </profile>
+    <profile>
+      <id>cluster</id>
+      <properties>
+        <tests.tags/>
+        <archive.skip>false</archive.skip>
+        <s3proxy.skip>false</s3proxy.skip>
+      </properties>
+    </profile>
+    <profile>
       <id>faults</id>
       <properties>
+        <tests.tags/>
         <tests.excludedTags/>
+        <!-- Many long tests load all cores, and some bound a real time. -->
+        <tests.forks>1</tests.forks>
+        <archive.skip>false</archive.skip>
+        <s3proxy.skip>false</s3proxy.skip>
       </properties>
     </profile>
     <profile>
@@ -630,8 +658,6 @@
         <exec.skip>true</exec.skip>
         <jmh.skipCompile>true</jmh.skipCompile>
         <maven.source.skip>true</maven.source.skip>
-        <archive.skip>true</archive.skip>
-        <s3proxy.skip>true</s3proxy.skip>
       </properties>
     </profile>
     <profile>
@@ -644,20 +670,6 @@
       </properties>
     </profile>
     <profile>
-      <id>without-tests</id>
-      <activation>
-        <property>
-          <name>skipTests</name>
-          <value>true</value>
-        </property>
-      </activation>
-      <properties>
-        <archive.skip>true</archive.skip>
-        <s3proxy.skip>true</s3proxy.skip>
-      </properties>
-    </profile>
-    <profile>
-      <!-- This profile and the next stand after without-tests, since the later value of a property wins. -->
       <id>archive</id>
       <properties>
         <archive.skip>false</archive.skip>

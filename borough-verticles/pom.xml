@@ -17,8 +17,6 @@
     <module.name>io.borough.verticles</module.name>
     <javadoc.lint>none</javadoc.lint> <!-- this module has no API -->
     <jmh.folder>${project.build.directory}/jmh</jmh.folder>
-    <!-- One more than elsewhere: these tests start next to no processes, and their nodes mostly wait. -->
-    <tests.forks>4</tests.forks>
   </properties>
 
   <dependencies>
@@ -255,13 +253,6 @@
   </build>
 
   <profiles>
-    <profile>
-      <!-- As in the parent, whose value this module's property would replace. -->
-      <id>quick</id>
-      <properties>
-        <tests.forks>1</tests.forks>
-      </properties>
-    </profile>
     <profile>
       <!-- Runs the benchmarks of src/jmh, once everything is packaged. -->
       <id>jmh</id>

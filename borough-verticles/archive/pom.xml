@@ -88,7 +88,6 @@
               <goal>test</goal>
             </goals>
             <configuration>
-              <skip>${archive.skip}</skip>
               <forkCount>1</forkCount>
               <systemPropertyVariables>
                 <borough.version>${project.version}</borough.version>

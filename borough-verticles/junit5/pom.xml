@@ -45,6 +45,7 @@
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
           <argLine>${tests.jvmFlags} -Xmx1g</argLine>
+          <forkCount>1</forkCount> <!-- Maven's other thread tests another module meanwhile -->
         </configuration>
       </plugin>
     </plugins>

@@ -2,6 +2,7 @@ package io.borough.verticles.cluster;
 
 import io.borough.impl.client.BlobClientTest;
 import io.borough.testing.NodeTest;
+import io.borough.testing.SmokeTest;
 import io.borough.verticles.cluster.values.BlobLifetimesTest;
 import io.borough.verticles.cluster.values.CachedValuesTest;
 import io.borough.verticles.cluster.values.CutListsTest;
@@ -21,6 +22,7 @@ import org.junit.jupiter.api.Nested;
  * <p>Surefire would give them to different JVMs, so the module's {@code pom.xml} excludes each of them.
  */
 @NodeTest
+@SmokeTest
 class SharedNodeTest {
   @Nested
   class BlobClient extends BlobClientTest {}
