@@ -21,6 +21,7 @@ import java.util.function.Supplier;
 public final class Bench implements AutoCloseable {
   private static final double IDLE_SETTLE_SECONDS = 3; // until connections and flushes are idle
   private static final double MAX_IDLE_SECONDS = 10;
+  private static final double POLL_SECONDS = 0.01;
   private static final long PROGRESS_MS = 1_000;
   private static final double USAGE_OPERATIONS = 100_000;
 
@@ -121,7 +122,7 @@ public final class Bench implements AutoCloseable {
   }
 
   private Measurement measureHere(Operation operation, LoadGenerator.Step step, int inFlight, ProcessUsage[] usage) {
-    LoadGenerator loop = new LoadGenerator(target.context(), step, inFlight)
+    LoadGenerator loop = new LoadGenerator(target.context(), step, inFlight).atLeast(settings.minOperations())
         .around(() -> usage[0] = target.usage(), () -> usage[1] = target.usage());
     String what = operation.name().toLowerCase(Locale.ROOT) + ", " + inFlight + " in flight";
     return onDriver(() -> loop.run(settings.warmUpSeconds(), settings.seconds(), seen -> progress.accept(
@@ -149,6 +150,9 @@ public final class Bench implements AutoCloseable {
     usage[0] = target.usage();
     target.context().runOnContext(now -> watchers.begin());
     pause(settings.seconds());
+    while (onDriver(() -> Future.succeededFuture(watchers.ended())) < settings.minOperations()) {
+      pause(POLL_SECONDS);
+    }
     FeedWatchers.Result result = onDriver(watchers::end);
     usage[1] = target.usage();
     details.put("heapBytesAtEnd", new JsonArray(target.survivingHeapBytes())).put("puts", result.puts().toJson());
@@ -157,9 +161,9 @@ public final class Bench implements AutoCloseable {
 
   private Measurement measureLocal(int inFlight, ProcessUsage[] usage) {
     progress.accept("localget, " + inFlight + " in flight");
-    target.localGets(inFlight, settings.warmUpSeconds()).await();
+    target.localGets(inFlight, settings.warmUpSeconds(), 0).await();
     usage[0] = target.usage();
-    Measurement seen = target.localGets(inFlight, settings.seconds()).await();
+    Measurement seen = target.localGets(inFlight, settings.seconds(), settings.minOperations()).await();
     usage[1] = target.usage();
     return seen;
   }
@@ -193,10 +197,11 @@ public final class Bench implements AutoCloseable {
    * @param workload the entries to write and read
    * @param warmUpSeconds the warm-up before each measurement
    * @param seconds the length of each measurement
+   * @param minOperations a measurement goes on until so many operations have ended in it
    * @param putsPerSecond the rate of the puts of {@link Operation#WATCH}
    */
   public record Settings(List<Operation> operations, List<Integer> inFlight, Workload workload,
-      double warmUpSeconds, double seconds, int putsPerSecond) {
+      double warmUpSeconds, double seconds, int minOperations, int putsPerSecond) {
     /** Copies the lists. */
     public Settings {
       operations = List.copyOf(operations);

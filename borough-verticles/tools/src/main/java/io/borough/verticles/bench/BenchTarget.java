@@ -20,7 +20,7 @@ interface BenchTarget extends AutoCloseable {
   Future<?> write(int entry, int count);
 
   /** Runs a closed loop of gets on the node that leads a partition; any thread. */
-  Future<Measurement> localGets(int inFlight, double seconds);
+  Future<Measurement> localGets(int inFlight, double seconds, int minOperations);
 
   /** Measures while a view follows the counters, and adds its lag to the result; blocks. */
   default JsonObject withView(Supplier<JsonObject> measure) {

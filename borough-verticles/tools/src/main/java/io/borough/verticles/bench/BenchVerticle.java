@@ -19,9 +19,10 @@ public final class BenchVerticle extends RequestVerticle {
   public BenchVerticle() {}
 
   /** Returns the request body for a closed loop of gets. */
-  static JsonObject gets(Workload workload, int partition, int inFlight, double seconds) {
+  static JsonObject gets(Workload workload, int partition, int inFlight, double seconds, int minOperations) {
     return new JsonObject().put("partitions", workload.partitions()).put("partition", partition)
-        .put("entries", workload.entriesFrom(partition)).put("inFlight", inFlight).put("seconds", seconds);
+        .put("entries", workload.entriesFrom(partition)).put("inFlight", inFlight).put("seconds", seconds)
+        .put("minOperations", minOperations);
   }
 
   /** Returns the request body for reading the stream "bytes". */
@@ -55,7 +56,7 @@ public final class BenchVerticle extends RequestVerticle {
     LoadGenerator.Step get = units -> request.partition()
         .get(Workload.key(first + partitions * random.nextInt(entries)))
         .onSuccess(found -> units.accept(1));
-    return new LoadGenerator(context, get, loop.getInteger("inFlight"))
+    return new LoadGenerator(context, get, loop.getInteger("inFlight")).atLeast(loop.getInteger("minOperations"))
         .run(0, loop.getDouble("seconds"), seen -> { })
         .map(measurement -> Payload.of(measurement.encode()));
   }

@@ -88,9 +88,11 @@ final class EmbeddedTarget implements BenchTarget {
   }
 
   @Override
-  public Future<Measurement> localGets(int inFlight, double seconds) {
-    return borough.request(workload.partition(0), Payload.of(BenchVerticle.gets(workload, 0, inFlight, seconds)),
-            new RequestOptions().setTimeoutMs((long) (seconds * 1_000) + SPARE_MS))
+  public Future<Measurement> localGets(int inFlight, double seconds, int minOperations) {
+    long timeoutMs = minOperations > 0 ? RequestOptions.MAX_TIMEOUT_MS : (long) (seconds * 1_000) + SPARE_MS;
+    return borough.request(workload.partition(0),
+            Payload.of(BenchVerticle.gets(workload, 0, inFlight, seconds, minOperations)),
+            new RequestOptions().setTimeoutMs(timeoutMs))
         .map(reply -> Measurement.decode(reply.body()));
   }
 

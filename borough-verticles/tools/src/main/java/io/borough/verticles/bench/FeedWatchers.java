@@ -80,6 +80,11 @@ final class FeedWatchers {
     begunNanos = System.nanoTime();
   }
 
+  /** Returns the number of deliveries since {@link #begin}, and of all errors. */
+  long ended() {
+    return changes.ended();
+  }
+
   /** Ends the puts and the feeds, and returns what was measured since {@link #begin}. */
   Future<Result> end() {
     vertx.cancelTimer(timer);

@@ -136,7 +136,7 @@ final class HttpTarget implements BenchTarget {
   }
 
   @Override
-  public Future<Measurement> localGets(int inFlight, double seconds) {
+  public Future<Measurement> localGets(int inFlight, double seconds, int minOperations) {
     return Future.failedFuture(ErrorCode.UNSUPPORTED.failure("gets in the handler are measured with --embedded only"));
   }
 

@@ -1,6 +1,7 @@
 package io.borough.verticles.bench;
 
 import io.borough.error.Failures;
+import io.borough.impl.async.Ticker;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -10,7 +11,8 @@ import java.util.function.LongConsumer;
 
 /**
  * A closed-loop load generator: it keeps a fixed number of operations in flight and starts the next when one ends. Only
- * operations that end, and units that are completed, within the measured period count.
+ * operations that end, and units that are completed, within the measured period count. {@link #atLeast} extends that
+ * period.
  *
  * <p>Thread: the context that it runs on.
  */
@@ -20,20 +22,33 @@ final class LoadGenerator {
   private final Context context;
   private final Step step;
   private final int inFlight;
+  private final Ticker ticker;
   private final Promise<Measurement> ended = Promise.promise();
   private Measurement measurement = new Measurement(); // of the warm-up until the measured period begins
-  private long begins; // of the measured period, by System.nanoTime
+  private long begins; // of the measured period, by the ticker
   private long ends;
   private int open;
+  private int minOperations;
   private boolean measuring; // the measured period has begun
   private boolean measured; // and has ended
   private Runnable onBegin = () -> { };
   private Runnable onEnd = () -> { };
 
   LoadGenerator(Context context, Step step, int inFlight) {
+    this(context, step, inFlight, Ticker.SYSTEM);
+  }
+
+  LoadGenerator(Context context, Step step, int inFlight, Ticker ticker) {
+    this.ticker = ticker;
     this.context = context;
     this.step = step;
     this.inFlight = inFlight;
+  }
+
+  /** Extends the measured period until so many operations have ended in it, with or without success. */
+  LoadGenerator atLeast(int operations) {
+    minOperations = operations;
+    return this;
   }
 
   /** Sets callbacks for the begin and the end of the measured period. */
@@ -50,7 +65,7 @@ final class LoadGenerator {
    * @return completes when the last operation has ended
    */
   Future<Measurement> run(double warmUpSeconds, double seconds, Consumer<Measurement> progress) {
-    begins = System.nanoTime() + nanos(warmUpSeconds);
+    begins = ticker.nanos() + nanos(warmUpSeconds);
     ends = begins + nanos(seconds);
     long ticking = context.owner().setPeriodic(1_000, tick -> progress.accept(measurement));
     ended.future().onComplete(done -> context.owner().cancelTimer(ticking));
@@ -68,8 +83,8 @@ final class LoadGenerator {
   /** Starts the next operation; operations that end immediately do not recurse. */
   private void next() {
     while (true) {
-      long now = System.nanoTime();
-      if (now - ends >= 0) {
+      long now = ticker.nanos();
+      if (isOver(now)) {
         end();
         return;
       }
@@ -87,10 +102,18 @@ final class LoadGenerator {
   }
 
   private void failed(Throwable cause) {
-    if (measuring && System.nanoTime() - ends < 0) {
+    if (measuring && !isOver(ticker.nanos())) {
       measurement.failed(Failures.of(cause).code().name());
     }
     context.owner().setTimer(PAUSE_MS, paused -> next());
+  }
+
+  /** Returns whether the measured period is over. Moves its end while too few operations have ended. */
+  private boolean isOver(long now) {
+    if (now - ends >= 0 && (measuring ? measurement.ended() : 0) < minOperations) {
+      ends = now + 1;
+    }
+    return now - ends >= 0;
   }
 
   private void beginIfDue(long now) {
@@ -103,16 +126,16 @@ final class LoadGenerator {
   }
 
   private void record(long begun) {
-    long now = System.nanoTime();
-    if (now - ends < 0) {
+    long now = ticker.nanos();
+    if (!isOver(now)) {
       measurement.done(now - begun);
     }
   }
 
   /** Units also begin and end the measured period, because the open operations may all outlast it. */
   private void count(long units) {
-    long now = System.nanoTime();
-    if (now - ends < 0) {
+    long now = ticker.nanos();
+    if (!isOver(now)) {
       measurement.count(units);
       beginIfDue(now);
     } else {

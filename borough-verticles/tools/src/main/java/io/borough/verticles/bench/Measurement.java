@@ -44,6 +44,11 @@ final class Measurement {
     return nanos.getTotalCount();
   }
 
+  /** Returns the number of operations that were completed or have failed. */
+  long ended() {
+    return operations() + errors();
+  }
+
   long units() {
     return units;
   }

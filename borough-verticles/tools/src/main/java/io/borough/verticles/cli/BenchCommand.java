@@ -88,6 +88,10 @@ final class BenchCommand implements Callable<Integer> {
       description = "The length of a measurement; 10 by default.")
   private double seconds = 10;
 
+  @Option(names = "--min-operations", paramLabel = "COUNT",
+      description = "Extends a measurement until so many operations have ended in it; 0 by default.")
+  private int minOperations;
+
   @Option(names = "--warmup", paramLabel = "SECONDS", converter = FlagValues.Seconds.class,
       description = "The warm-up before a measurement; 5 by default.")
   private double warmUp = 5;
@@ -127,7 +131,8 @@ final class BenchCommand implements Callable<Integer> {
   public Integer call() throws IOException, CommandException {
     check();
     Bench.Settings settings = new Bench.Settings(operations, inFlight,
-        new Workload(partitions, keys, (int) valueBytes, batch, (int) streamBytes), warmUp, seconds, rate);
+        new Workload(partitions, keys, (int) valueBytes, batch, (int) streamBytes), warmUp, seconds, minOperations,
+        rate);
     JsonObject report;
     try (Bench bench = open(settings, this::progress)) {
       report = bench.run();
@@ -151,6 +156,7 @@ final class BenchCommand implements Callable<Integer> {
     within("--stream-bytes", streamBytes, 1, Integer.MAX_VALUE);
     within("--rate", rate, 1, MAX_RATE);
     within("--seconds", seconds, 0.1, MAX_SECONDS);
+    within("--min-operations", minOperations, 0, Integer.MAX_VALUE);
     within("--warmup", warmUp, 0, MAX_SECONDS);
     if (where.nodes != null) {
       within("--embedded", where.nodes, 1, MAX_NODES);

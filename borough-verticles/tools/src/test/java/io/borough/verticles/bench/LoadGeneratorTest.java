@@ -1,22 +1,19 @@
 package io.borough.verticles.bench;
 
+import static io.borough.testing.Futures.await;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.within;
 
 import io.borough.error.ErrorCode;
+import io.borough.testing.ManualTicker;
 import io.borough.testing.UnitTest;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
-import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.junit5.VertxExtension;
-import java.time.Duration;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Collections;
-import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
-import org.awaitility.Awaitility;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -26,94 +23,112 @@ import org.junit.jupiter.api.extension.ExtendWith;
 class LoadGeneratorTest {
   private static final double SECONDS = 0.2;
 
-  private Vertx vertx;
+  private final ManualTicker ticker = new ManualTicker();
   private Context context;
 
   @BeforeEach
   void take(Vertx vertx) {
-    this.vertx = vertx;
     context = vertx.getOrCreateContext();
   }
 
-  private Measurement run(LoadGenerator.Step load, int inFlight) {
-    return run(new LoadGenerator(context, load, inFlight), 0);
+  private LoadGenerator loop(LoadGenerator.Step load, int inFlight) {
+    return new LoadGenerator(context, load, inFlight, ticker);
   }
 
   private Measurement run(LoadGenerator loop, double warmUpSeconds) {
-    return Future.<Measurement>future(ended -> context.runOnContext(now ->
-        loop.run(warmUpSeconds, SECONDS, seen -> { }).onComplete(ended))).await();
+    return await(Future.<Measurement>future(ended -> context.runOnContext(now ->
+        loop.run(warmUpSeconds, SECONDS, seen -> { }).onComplete(ended))));
+  }
+
+  /** Completes in a later task of the event loop, after the ticker has advanced. */
+  private Future<Void> after(long ms) {
+    return Future.future(done -> context.runOnContext(later -> {
+      ticker.advanceMs(ms);
+      done.complete();
+    }));
   }
 
   @Test
   void asManyOperationsAreOpenAsAskedFor() {
-    Deque<Promise<Void>> open = new ArrayDeque<>();
+    int[] open = new int[1];
     int[] most = new int[1];
-    Measurement seen = Awaitility.await().until(() -> run(units -> {
-      Promise<Void> promise = Promise.promise();
-      open.add(promise);
-      most[0] = Math.max(most[0], open.size());
-      vertx.runOnContext(later -> {
+    Measurement seen = run(loop(units -> {
+      most[0] = Math.max(most[0], ++open[0]);
+      return after(1).andThen(done -> {
         units.accept(3);
-        open.poll().complete();
+        open[0]--;
       });
-      return promise.future();
-    }, 7), measured -> measured.operations() > 0);
+    }, 7), 0);
 
     assertThat(most[0]).isEqualTo(7);
-    assertThat(seen.units()).isBetween(3 * seen.operations() - 21, 3 * seen.operations() + 21);
-    assertThat(seen.seconds()).isPositive().isLessThanOrEqualTo(SECONDS);
+    assertThat(seen.operations()).as("one in each millisecond before the end").isEqualTo(199);
+    assertThat(seen.units()).isEqualTo(3 * 199);
+    assertThat(seen.seconds()).isEqualTo(SECONDS);
   }
 
   /** A loop that calls itself from what is done already would end in a StackOverflowError. */
   @Test
   void operationsThatEndAtOnceDoNotFillTheStack() {
     List<Integer> depths = new ArrayList<>();
-    Awaitility.await().until(() -> run(units -> {
+    run(loop(units -> {
       depths.add(new Throwable().getStackTrace().length);
+      ticker.advanceMs(1);
       return Future.succeededFuture();
-    }, 1).operations() > 10);
-    assertThat(Collections.max(depths) - Collections.min(depths)).isLessThan(10);
+    }, 1), 0);
+
+    assertThat(depths).hasSize(200).containsOnly(depths.get(0));
   }
 
-  /** As with many feeds that catch up at once. The run is repeated if a stall has taken its whole period. */
+  /** As with many feeds that catch up at once. */
   @Test
   void unitsCountAlsoWhenOneOperationOutlastsTheWarmUpAndTheMeasuredPeriod() {
-    double warmUpSeconds = 0.05;
     AtomicBoolean open = new AtomicBoolean();
     AtomicBoolean endedWhileOpen = new AtomicBoolean();
     LoadGenerator.Step outlasting = units -> {
       open.set(true);
-      long counting = vertx.setPeriodic(1, tick -> units.accept(1));
-      return vertx.timer((long) (1_000 * (warmUpSeconds + SECONDS)) + 50).andThen(done -> {
-        vertx.cancelTimer(counting);
+      for (int i = 0; i < 30; i++) {
+        ticker.advanceMs(10);
         units.accept(1);
-        open.set(false);
-      });
+      }
+      open.set(false);
+      return Future.succeededFuture();
     };
 
-    Measurement seen = Awaitility.await().pollDelay(Duration.ZERO).until(() -> run(
-        new LoadGenerator(context, outlasting, 1).around(() -> { }, () -> endedWhileOpen.set(open.get())),
-        warmUpSeconds), measured -> measured.unitsPerSecond() > 0);
+    Measurement seen = run(loop(outlasting, 1).around(() -> { }, () -> endedWhileOpen.set(open.get())), 0.05);
 
     assertThat(seen.operations()).isZero();
-    assertThat(seen.seconds()).isLessThanOrEqualTo(SECONDS);
+    assertThat(seen.units()).isEqualTo(19);
+    assertThat(seen.seconds()).isEqualTo(SECONDS);
     assertThat(endedWhileOpen).as("the nodes' usage is read when the period ends").isTrue();
   }
 
+  /** The first operation outlasts the warm-up and the whole period. */
   @Test
-  void failuresAreCountedByTheirCodeAndAreNoOperations() {
-    Measurement seen = run(units -> Future.failedFuture(ErrorCode.OVERLOADED.failure("for a test")), 2);
+  void thePeriodIsExtendedUntilEnoughOperationsHaveEndedInIt() {
+    Measurement seen = run(loop(units -> after(1_000).andThen(done -> units.accept(1)), 1).atLeast(3), 0.05);
+
+    assertThat(seen.operations()).isGreaterThanOrEqualTo(3);
+    assertThat(seen.unitsPerSecond()).isCloseTo(1, within(0.001));
+  }
+
+  @Test
+  void failuresAreCountedByTheirCodeAndAreNoOperationsButEndAnExtendedPeriod() {
+    LoadGenerator.Step failing = units -> after(150).compose(late ->
+        Future.failedFuture(ErrorCode.OVERLOADED.failure("for a test")));
+
+    Measurement seen = run(loop(failing, 1).atLeast(5), 0);
 
     assertThat(seen.operations()).isZero();
-    assertThat(seen.toJson().getJsonObject("errors").getLong("OVERLOADED")).isPositive();
+    assertThat(seen.toJson().getJsonObject("errors").getLong("OVERLOADED")).isGreaterThanOrEqualTo(5);
   }
 
   @Test
   void aMeasurementIsTheSameAfterItsJson() {
-    Measurement seen = run(units -> {
+    int[] count = new int[1];
+    Measurement seen = run(loop(units -> {
       units.accept(1);
-      return vertx.timer(1);
-    }, 3);
+      return after(++count[0]);
+    }, 3), 0);
 
     Measurement read = Measurement.decode(seen.encode());
     assertThat(read.toJson().copy().putNull("maxMs")).isEqualTo(seen.toJson().copy().putNull("maxMs"));

@@ -25,16 +25,14 @@ class BenchCommandTest {
         "--op", "put,putttl,get,mixed,batch,request,turn,readturn,cas,timer,send,fanin,task,stream,scan,localget,"
             + "catchup,watch,viewturn", "--rate", "200",
         "--inflight", "4", "--keys", "1001",
-        "--partitions", "3", "--batch", "20", "--stream-bytes", "200000", "--seconds", "0.5", "--warmup", "0.2");
+        "--partitions", "3", "--batch", "20", "--stream-bytes", "200000", "--seconds", "0.5", "--warmup", "0.2",
+        "--min-operations", "1");
 
     assertThat(run.exitCode()).as(run.err()).isZero();
     JsonObject report = new JsonObject(run.out());
     List<JsonObject> results = TextTable.objects(report.getJsonArray("results"));
     assertThat(results).hasSize(Operation.values().length).allSatisfy(result -> {
-      // One of these may take the whole half second; the run waits for it.
-      if (!List.of("timer", "send", "task", "catchup").contains(result.getString("operation"))) {
-        assertThat(result.getInteger("operations")).as(result.encode()).isPositive();
-      }
+      assertThat(result.getInteger("operations")).as(result.encode()).isPositive();
       assertThat(result.getJsonObject("errors")).as(result.encode()).isEmpty();
       assertThat(result.getDouble("serverCpuSeconds")).isNotNegative();
       assertThat(result.getLong("rssBytesPerNode")).isGreaterThan(1_000_000);
@@ -54,7 +52,8 @@ class BenchCommandTest {
       int port = await(node.ring()).nodes().get(0).httpPort();
 
       Run run = Run.of("bench", "--url", "http://127.0.0.1:" + port, "-o", "json", "--op",
-          "put,get,mixed,batch,request", "--inflight", "3", "--keys", "50", "--seconds", "0.3", "--warmup", "0.1");
+          "put,get,mixed,batch,request", "--inflight", "3", "--keys", "50", "--seconds", "0.3", "--warmup", "0.1",
+          "--min-operations", "1");
 
       assertThat(run.exitCode()).as(run.err()).isZero();
       assertThat(TextTable.objects(new JsonObject(run.out()).getJsonArray("results"))).hasSize(5).allSatisfy(result -> {
@@ -75,6 +74,7 @@ class BenchCommandTest {
     assertRefused("--partitions: 20 is not within 1 to 10", "--embedded", "1", "--keys", "10", "--partitions", "20");
     assertRefused("--op: scan is measured with --embedded only", "--url", "http://127.0.0.1:1", "--op", "scan");
     assertRefused("--seconds: 0.01 is not within 0.1 to 3600", "--embedded", "1", "--seconds", "0.01");
+    assertRefused("--min-operations: -1 is not within 0 to", "--embedded", "1", "--min-operations=-1");
     assertRefused("--rate: 0 is not within 1 to 1000000", "--embedded", "1", "--rate", "0");
     assertRefused("--url", "--op", "put");
     assertRefused("mutually exclusive", "--embedded", "1", "--url", "http://127.0.0.1:1");
