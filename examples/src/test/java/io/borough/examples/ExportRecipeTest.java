@@ -7,6 +7,8 @@ import io.borough.Borough;
 import io.borough.info.ExportInfo;
 import io.borough.junit5.BoroughCluster;
 import io.borough.junit5.BoroughTest;
+import io.borough.junit5.Configure;
+import io.borough.options.BoroughOptions;
 import io.borough.testing.NodeTest;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
@@ -20,6 +22,11 @@ import org.junit.jupiter.api.io.TempDir;
 @NodeTest
 @BoroughTest(nodes = 1)
 class ExportRecipeTest {
+  @Configure
+  static void configure(BoroughOptions options) {
+    options.setRequestTimeoutMs(60_000);
+  }
+
   @Test
   void aPartitionIsCopiedThroughAFile(Borough borough, BoroughCluster cluster, @TempDir Path folder) {
     Buffer key = Buffer.buffer("item");

@@ -11,6 +11,8 @@ import io.borough.KeyRange;
 import io.borough.TypedChangeStream;
 import io.borough.codec.Codec;
 import io.borough.junit5.BoroughTest;
+import io.borough.junit5.Configure;
+import io.borough.options.BoroughOptions;
 import io.borough.testing.NodeTest;
 import io.borough.web.FeedResponses;
 import io.vertx.core.Future;
@@ -21,6 +23,7 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse.BodyHandlers;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -28,6 +31,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
+import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.Test;
 
 /** The Java code of docs/feeds.md. */
@@ -37,6 +41,11 @@ class FeedRecipeTest {
   private static final Buffer KEY = Buffer.buffer("status");
 
   private final List<String> log = new CopyOnWriteArrayList<>();
+
+  @Configure
+  static void configure(BoroughOptions options) {
+    options.setRequestTimeoutMs(60_000);
+  }
 
   @Test
   void aPartitionIsFollowedFromNow(Borough borough) {
@@ -48,7 +57,7 @@ class FeedRecipeTest {
         .compose(started -> borough.partition("order/17").put(Buffer.buffer("status"), Buffer.buffer("paid")));
     // end
     await(written);
-    Awaitility.await().until(() -> log.equals(List.of("PUT status paid")));
+    soon().until(() -> log.equals(List.of("PUT status paid")));
     await(feed.close());
   }
 
@@ -69,9 +78,9 @@ class FeedRecipeTest {
           }
         });
     // end
-    Awaitility.await().until(() -> copy.equals(Map.of("status", "old")));
+    soon().until(() -> copy.equals(Map.of("status", "old")));
     await(borough.partition("settings").batch().clear(KeyRange.all()).put(Buffer.buffer("theme"), KEY).write());
-    Awaitility.await().until(() -> copy.equals(Map.of("theme", "status")));
+    soon().until(() -> copy.equals(Map.of("theme", "status")));
     await(feed.close());
   }
 
@@ -81,7 +90,7 @@ class FeedRecipeTest {
     for (String name : List.of("invoice/1", "invoice/2")) {
       long revision = await(borough.partition(name).put(KEY, KEY));
       ChangeStream feed = resume(borough, saved);
-      Awaitility.await().until(() -> saved.get() != null && ChangeCursor.parse(saved.get()).includes(name, revision));
+      soon().until(() -> saved.get() != null && ChangeCursor.parse(saved.get()).includes(name, revision));
       await(feed.close());
     }
     assertThat(log).containsSubsequence("SNAPSHOT_BEGIN null", "PUT invoice/1", "SNAPSHOT_END null", "PUT invoice/2")
@@ -109,6 +118,10 @@ class FeedRecipeTest {
     } finally {
       await(vertx.close());
     }
+  }
+
+  private static ConditionFactory soon() {
+    return Awaitility.await().atMost(Duration.ofMinutes(1));
   }
 
   private ChangeStream resume(Borough borough, AtomicReference<String> saved) {

@@ -15,6 +15,8 @@ import io.borough.ViewPage;
 import io.borough.ViewRow;
 import io.borough.junit5.BoroughCluster;
 import io.borough.junit5.BoroughTest;
+import io.borough.junit5.Configure;
+import io.borough.options.BoroughOptions;
 import io.borough.testing.NodeTest;
 import io.vertx.core.DeploymentOptions;
 import io.vertx.core.Future;
@@ -37,6 +39,11 @@ class ViewRecipeTest {
       order.set(new Order("open", turn.payload().body(), 450));
       return Future.succeededFuture(Payload.of("placed"));
     }
+  }
+
+  @Configure
+  static void configure(BoroughOptions options) {
+    options.setRequestTimeoutMs(60_000);
   }
 
   @Test

@@ -1,8 +1,10 @@
 package io.borough.junit5;
 
 import io.borough.Borough;
+import io.borough.Payload;
 import io.borough.error.ErrorCode;
 import io.borough.impl.async.CallerContext;
+import io.borough.options.RequestOptions;
 import io.vertx.core.Future;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Method;
@@ -25,6 +27,7 @@ final class ClusterFacade implements InvocationHandler {
 
   private final Borough client;
   private final List<TestNode> nodes;
+  private final RequestOptions requests; // of a call that names none
   private final List<Deployment> deployments = new CopyOnWriteArrayList<>();
 
   /** A call that has deployed something. */
@@ -34,7 +37,13 @@ final class ClusterFacade implements InvocationHandler {
     }
   }
 
-  ClusterFacade(Borough client, List<TestNode> nodes) {
+  /**
+   * Creates the facade.
+   *
+   * @param requestTimeoutMs the client's; if it is above the default, it is the deadline of requests without options
+   */
+  ClusterFacade(Borough client, List<TestNode> nodes, long requestTimeoutMs) {
+    this.requests = new RequestOptions().setTimeoutMs(Math.max(requestTimeoutMs, RequestOptions.DEFAULT_TIMEOUT_MS));
     this.client = client;
     this.nodes = nodes;
   }
@@ -55,6 +64,10 @@ final class ClusterFacade implements InvocationHandler {
     } else if (LIFECYCLE.contains(method.getName())) {
       return Future.failedFuture(ErrorCode.UNSUPPORTED.failure(
           method.getName() + ": the test kit starts and stops its nodes; use the methods of TestNode"));
+    } else if (method.getName().equals("request") && arguments.length == 2) {
+      return client.request((String) arguments[0], (Payload) arguments[1], requests);
+    } else if (method.getName().equals("service") && arguments.length == 2) {
+      return client.service((Class<?>) arguments[0], (String) arguments[1], requests);
     } else if (method.getName().equals("view") && arguments.length > 1) {
       Object view = call(client, method, arguments); // so that the test's own calls wait for this version
       deploy(new Deployment(method, arguments));

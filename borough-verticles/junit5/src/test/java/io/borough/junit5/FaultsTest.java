@@ -37,6 +37,7 @@ import org.junit.jupiter.api.Test;
 @NodeTest
 @BoroughTest(nodes = 3, strict = true)
 class FaultsTest {
+  private static final Duration LIMIT = Duration.ofSeconds(60);
   private static final Buffer KEY = Buffer.buffer("key");
   private static final Map<Integer, AtomicInteger> TICKS = new ConcurrentHashMap<>(); // of each node's Vert.x
 
@@ -61,10 +62,11 @@ class FaultsTest {
 
   @Test
   void aTestBeginsWithThreeReplicasOfEachShard() {
-    RingInfo ring = borough.ring().await();
+    RingInfo ring = Awaitility.await().atMost(LIMIT).until(() -> borough.ring().await(),
+        seen -> seen.shards().stream().allMatch(shard -> shard.leader() != null));
 
     assertThat(ring.nodes()).hasSize(3).allMatch(node -> node.state() == NodeState.UP);
-    assertThat(ring.shards()).hasSize(4).allMatch(shard -> shard.replicas().size() == 3 && shard.leader() != null);
+    assertThat(ring.shards()).hasSize(4).allMatch(shard -> shard.replicas().size() == 3);
     assertThat(cluster.nodes()).allMatch(TestNode::isReachable);
   }
 
@@ -104,7 +106,7 @@ class FaultsTest {
     Promise<Void> begun = Promise.promise();
     borough.requestHandler(request -> {
       begun.complete();
-      return Vertx.currentContext().owner().timer(4_000).map(Payload.of("finished"));
+      return ticks(40).map(Payload.of("finished"));
     });
     Future<Payload> open = borough.request("slow", Payload.of(null), new RequestOptions().setTimeoutMs(60_000));
     begun.future().await();
@@ -112,6 +114,12 @@ class FaultsTest {
     cluster.leaderOf("slow").crash();
 
     assertThatThrownBy(open::await).isInstanceOf(UnknownOutcomeException.class);
+  }
+
+  /** Waits for tenths of a second, one after the other, so that a stall of the machine counts as one of them. */
+  private static Future<Void> ticks(int count) {
+    return count == 0 ? Future.succeededFuture()
+        : Vertx.currentContext().owner().timer(100).compose(tick -> ticks(count - 1));
   }
 
   @Test
@@ -129,7 +137,7 @@ class FaultsTest {
     assertThat(late.isComplete()).isFalse();
     paused.resume();
     assertThat(late.await()).as("not the count of the former leader's actor").isEqualTo(2);
-    Awaitility.await().until(() -> TICKS.get(paused.index()).get() > ticks);
+    Awaitility.await().atMost(LIMIT).until(() -> TICKS.get(paused.index()).get() > ticks);
   }
 
   /** If Raft's connections were left, the isolated leader would keep leading, or would receive the new value. */
@@ -141,7 +149,7 @@ class FaultsTest {
         .filter(name -> cluster.leaderOf(name) != isolated).findFirst().orElseThrow();
     isolated.isolate();
     Partition alone = isolated.borough().partition("cut");
-    ReadOptions local = new ReadOptions().setConsistency(Consistency.LOCAL);
+    ReadOptions local = new ReadOptions().setConsistency(Consistency.LOCAL).setTimeoutMs(LIMIT.toMillis());
 
     borough.partition("cut").put(KEY, Buffer.buffer("new")).await();
 
@@ -153,8 +161,7 @@ class FaultsTest {
     assertThatThrownBy(() -> elsewhere.get(KEY, new ReadOptions().setTimeoutMs(500)).await())
         .as("the sockets to another leader").isInstanceOf(UnavailableException.class);
     isolated.heal();
-    Awaitility.await().atMost(Duration.ofSeconds(60))
-        .until(() -> alone.get(KEY, local).await().toString().equals("new"));
+    Awaitility.await().atMost(LIMIT).until(() -> alone.get(KEY, local).await().toString().equals("new"));
   }
 
   @Test

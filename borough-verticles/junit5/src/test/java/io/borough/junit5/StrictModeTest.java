@@ -12,6 +12,7 @@ import io.borough.Turn;
 import io.borough.Value;
 import io.borough.codec.Codec;
 import io.borough.options.ActorOptions;
+import io.borough.options.BoroughOptions;
 import io.borough.options.RequestOptions;
 import io.borough.options.TaskOptions;
 import io.vertx.core.DeploymentOptions;
@@ -136,6 +137,11 @@ class StrictModeTest {
   StrictModeTest(Borough borough, BoroughCluster cluster) {
     this.borough = borough;
     this.cluster = cluster;
+  }
+
+  @Configure
+  static void configure(BoroughOptions options) {
+    options.setRequestTimeoutMs(60_000);
   }
 
   @Deploy

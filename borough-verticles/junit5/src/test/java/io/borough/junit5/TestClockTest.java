@@ -18,6 +18,8 @@ import io.vertx.junit5.VertxExtension;
 import io.vertx.junit5.VertxTestContext;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -172,6 +174,22 @@ class TestClockTest {
           assertThatThrownBy(() -> clock.advance(HOUR)).hasMessageContaining("on the test's thread");
           test.completeNow();
         }))));
+  }
+
+  /** A test of a fail-over on a busy machine needs more than five seconds, and its calls look as they do elsewhere. */
+  @Test
+  void aRequestAndAServiceWithoutOptionsHaveTheConfiguredDeadline(Borough borough) {
+    List<Instant> deadlines = new CopyOnWriteArrayList<>();
+    borough.turns("deadline", turn -> {
+      deadlines.add(turn.deadline());
+      return Future.succeededFuture();
+    });
+    Instant before = Instant.now();
+
+    borough.request("deadline", Payload.of(null)).await();
+    borough.service(Counter.class, "deadline").addEvery(HOUR).await();
+
+    assertThat(deadlines).hasSize(2).allMatch(deadline -> deadline.isAfter(before.plusSeconds(50)));
   }
 
   @Test

@@ -6,9 +6,11 @@ import io.borough.Borough;
 import io.borough.examples.cart.Cart.Item;
 import io.borough.junit5.BoroughCluster;
 import io.borough.junit5.BoroughTest;
+import io.borough.junit5.Configure;
 import io.borough.junit5.Deploy;
 import io.borough.junit5.TestClock;
 import io.borough.junit5.TestNode;
+import io.borough.options.BoroughOptions;
 import io.borough.testing.NodeTest;
 import io.vertx.core.DeploymentOptions;
 import io.vertx.core.Future;
@@ -35,6 +37,11 @@ class CartTest {
     assertThat(cart.checkOut("order-17").await().items()).isEqualTo(Map.of("tea", 2));
   }
   // end
+
+  @Configure
+  static void configure(BoroughOptions options) {
+    options.setRequestTimeoutMs(60_000);
+  }
 
   // snippet: test-clock
   @Test

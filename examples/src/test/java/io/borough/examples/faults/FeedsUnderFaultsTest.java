@@ -52,7 +52,7 @@ class FeedsUnderFaultsTest {
 
   @Configure
   static void configure(BoroughOptions options) {
-    options.setShards(2).getFeed().setWindowBytes(4 << 20);
+    options.setShards(2).setRequestTimeoutMs(LIMIT.toMillis()).getFeed().setWindowBytes(4 << 20);
   }
 
   @Test

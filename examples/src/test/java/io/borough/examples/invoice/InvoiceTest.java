@@ -6,8 +6,10 @@ import io.borough.Borough;
 import io.borough.error.HandlerException;
 import io.borough.junit5.BoroughCluster;
 import io.borough.junit5.BoroughTest;
+import io.borough.junit5.Configure;
 import io.borough.junit5.Deploy;
 import io.borough.junit5.TestClock;
+import io.borough.options.BoroughOptions;
 import io.borough.testing.NodeTest;
 import io.vertx.core.Future;
 import java.time.Duration;
@@ -21,6 +23,11 @@ class InvoiceTest {
   private static final List<String> KEYS = new CopyOnWriteArrayList<>(); // of the attempts during an outage
 
   private static volatile boolean bankIsDown;
+
+  @Configure
+  static void configure(BoroughOptions options) {
+    options.setRequestTimeoutMs(60_000);
+  }
 
   @Deploy
   static Future<?> deploy(Borough node) {

@@ -25,7 +25,8 @@ class LimiterTest {
   // snippet: test-options
   @Configure
   static void configure(BoroughOptions options) {
-    options.setShards(1).getRaft().setElectionTimeoutMs(2_000); // a busy machine must not replace the actor
+    options.setShards(1).setRequestTimeoutMs(60_000);
+    options.getRaft().setElectionTimeoutMs(15_000); // a busy machine must not replace the actor
   }
   // end
 

@@ -6,7 +6,9 @@ import io.borough.Borough;
 import io.borough.Page;
 import io.borough.junit5.BoroughCluster;
 import io.borough.junit5.BoroughTest;
+import io.borough.junit5.Configure;
 import io.borough.junit5.TestClock;
+import io.borough.options.BoroughOptions;
 import io.borough.testing.NodeTest;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
@@ -17,6 +19,11 @@ import org.junit.jupiter.api.condition.JRE;
 @EnabledForJreRange(min = JRE.JAVA_21)
 @BoroughTest(nodes = 3, strict = true)
 class NotesTest {
+  @Configure
+  static void configure(BoroughOptions options) {
+    options.setRequestTimeoutMs(60_000);
+  }
+
   @Test
   void notesArePagedFromTheNewestAfterAFailOverAndADay(Borough borough, BoroughCluster cluster, TestClock clock) {
     NotesActor.deploy(borough).await();

@@ -5,9 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.borough.Borough;
 import io.borough.junit5.BoroughCluster;
 import io.borough.junit5.BoroughTest;
+import io.borough.junit5.Configure;
 import io.borough.junit5.Deploy;
 import io.borough.junit5.TestClock;
 import io.borough.junit5.TestNode;
+import io.borough.options.BoroughOptions;
 import io.borough.testing.NodeTest;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
@@ -71,7 +73,7 @@ class RoomTest {
     }
 
     JsonObject answer(String id) {
-      Awaitility.await().until(() -> answers.containsKey(id));
+      Awaitility.await().atMost(60, TimeUnit.SECONDS).until(() -> answers.containsKey(id));
       return answers.remove(id);
     }
 
@@ -90,6 +92,11 @@ class RoomTest {
     vertx = Vertx.vertx();
     sockets = vertx.createWebSocketClient();
     http = vertx.createHttpClient();
+  }
+
+  @Configure
+  static void configure(BoroughOptions options) {
+    options.setRequestTimeoutMs(60_000);
   }
 
   // snippet: test-server

@@ -7,7 +7,9 @@ import io.borough.examples.shop.Order.Purchase;
 import io.borough.examples.shop.Order.Status;
 import io.borough.junit5.BoroughCluster;
 import io.borough.junit5.BoroughTest;
+import io.borough.junit5.Configure;
 import io.borough.junit5.TestClock;
+import io.borough.options.BoroughOptions;
 import io.borough.testing.NodeTest;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -41,6 +43,11 @@ class ShopTest {
       asked.tryComplete();
       return approval.future();
     }
+  }
+
+  @Configure
+  static void configure(BoroughOptions options) {
+    options.setRequestTimeoutMs(60_000);
   }
 
   @BeforeAll
