@@ -25,7 +25,7 @@ import java.util.Random;
  */
 final class EchoStreams {
   private static final int SEED = 7;
-  private static final long TIMEOUT_MS = 20_000;
+  private static final long TIMEOUT_MS = 60_000;
 
   private final Vertx vertx;
   private final Borough borough;

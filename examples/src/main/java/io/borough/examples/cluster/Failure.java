@@ -13,9 +13,9 @@ import java.util.concurrent.TimeUnit;
  * <p>Thread: the main thread.
  */
 final class Failure {
-  private static final long FAILOVER_SECONDS = 30;
+  private static final long FAILOVER_SECONDS = 60;
   private static final long CATCH_UP_SECONDS = 60;
-  private static final long CALL_SECONDS = 15;
+  private static final long CALL_SECONDS = 60;
   private static final long BEFORE_MS = 1_000;
   private static final long DOWN_MS = 2_000;
 
@@ -72,10 +72,10 @@ final class Failure {
   /** Returns the partitions whose shards this node leads now. */
   private Set<String> ledBy(String nodeId) {
     Set<String> led = new HashSet<>();
-    driver.run("the leaders", CALL_SECONDS, () -> Future.all(entries.stream()
+    driver.until("the leaders", CALL_SECONDS, () -> Future.all(entries.stream()
         .map(each -> driver.here(driver.borough().partition(each.partition()).info())
             .map(info -> addIfLed(led, info, nodeId)))
-        .toList()));
+        .toList()).map(true));
     return led;
   }
 

@@ -17,6 +17,8 @@ import io.vertx.core.json.JsonObject;
  * @param token shown with each request; null for none
  */
 record GatewayDoor(HttpClient http, int port, String token) implements Door {
+  private static final long READ_MS = 14_000; // a read that fails ends the demo; the client waits for 15 s
+
   @Override
   public Future<Void> put(String partition, Buffer key, Buffer value) {
     return send(HttpMethod.PUT, path(partition, key), value).map(answer -> {
@@ -29,7 +31,8 @@ record GatewayDoor(HttpClient http, int port, String token) implements Door {
 
   @Override
   public Future<Buffer> get(String partition, Buffer key) {
-    return send(HttpMethod.GET, path(partition, key) + "?consistency=local", Buffer.buffer()).map(answer -> {
+    String local = path(partition, key) + "?consistency=local&timeoutMs=" + READ_MS;
+    return send(HttpMethod.GET, local, Buffer.buffer()).map(answer -> {
       if (answer.status() == 404) {
         return null;
       }

@@ -7,6 +7,7 @@ import io.borough.examples.shop.OrderActor;
 import io.borough.examples.shop.OrderSearch;
 import io.borough.examples.shop.Stock;
 import io.borough.examples.shop.StockActor;
+import io.borough.options.RequestOptions;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import java.time.Duration;
@@ -29,6 +30,7 @@ final class ShopLoad {
       "--actor", "warehouse=" + WarehouseActor.class.getName());
 
   private static final long EVERY_MS = 200;
+  private static final long OPENING_MS = 30_000; // the first calls load the actors' classes on every node
   private static final int ORDERS = 500; // a name comes again after 100 s, when its order has long been decided
   private static final int FIRST_PIECES = 200;
   private static final long CENTS = 450;
@@ -53,9 +55,11 @@ final class ShopLoad {
 
   /** Fills the stocks and opens the warehouse; orders are then placed until the driver is closed. */
   Future<Void> begin() {
+    RequestOptions patient = new RequestOptions().setTimeoutMs(OPENING_MS);
     List<Future<Void>> stocks = WarehouseActor.PRODUCTS.stream()
-        .map(product -> borough.service(Stock.class, "stock/" + product).add(FIRST_PIECES)).toList();
-    return driver.here(Future.all(stocks).compose(stocked -> borough.service(Warehouse.class, "warehouse").open()))
+        .map(product -> borough.service(Stock.class, "stock/" + product, patient).add(FIRST_PIECES)).toList();
+    return driver.here(Future.all(stocks)
+            .compose(stocked -> borough.service(Warehouse.class, "warehouse", patient).open()))
         .onSuccess(opened -> driver.vertx().setPeriodic(EVERY_MS, timer -> order(begun++)));
   }
 

@@ -29,7 +29,7 @@ final class Writer {
   private final Pauses readPauses = new Pauses();
   private final Promise<Void> done = Promise.promise();
   private long pauseMs;
-  private int end;
+  private int left; // the writes that are still to be acknowledged
 
   Writer(Vertx vertx, Door door, Entries entries, Meter writes, Meter reads) {
     this.vertx = vertx;
@@ -39,9 +39,9 @@ final class Writer {
     this.reads = reads;
   }
 
-  /** Writes so many, one right after the other; fails when one of them cannot be written at all. */
+  /** Writes without a pause until so many are acknowledged; fails when an entry cannot be written at all. */
   Future<Void> write(int count) {
-    end = entries.next() + count;
+    left = count;
     step();
     return done.future();
   }
@@ -49,14 +49,14 @@ final class Writer {
   /** Writes until {@link #stop()}, with a pause after each. */
   Future<Void> writeOn(long pause) {
     pauseMs = pause;
-    end = Integer.MAX_VALUE;
+    left = Integer.MAX_VALUE;
     step();
     return done.future();
   }
 
   /** Ends the writer after its open entry. */
   void stop() {
-    end = 0;
+    left = 0;
   }
 
   String partition() {
@@ -73,7 +73,7 @@ final class Writer {
 
   private void step() {
     int number = entries.next();
-    if (number >= end) {
+    if (left <= 0) {
       done.tryComplete();
       return;
     }
@@ -84,6 +84,7 @@ final class Writer {
   }
 
   private void acknowledged(int number, long begun) {
+    left--;
     writes.succeeded(begun);
     writePauses.succeeded();
     entries.acknowledged();
