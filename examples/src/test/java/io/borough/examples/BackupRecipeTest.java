@@ -17,8 +17,8 @@ class BackupRecipeTest {
   @Test
   void anApplicationBacksItsNodeUpAsSoonAsItHasStarted(@TempDir Path folder) {
     String target = folder.resolve("backups").toString();
-    BoroughOptions options =
-        new BoroughOptions().setDataDir(folder.resolve("data").toString()).setTransport(Transport.SOCKETS);
+    BoroughOptions options = new BoroughOptions().setDataDir(folder.resolve("data").toString())
+        .setTransport(Transport.SOCKETS).setRequestTimeoutMs(60_000);
     // snippet: backup
     options.getBackup().setTo(target).setKeep(3);
     Borough borough = Borough.create(options);

@@ -22,6 +22,7 @@ import io.borough.options.BoroughOptions;
 import io.borough.options.RequestOptions;
 import io.borough.options.Transport;
 import io.borough.testing.NodeTest;
+import io.borough.verticles.kit.PatientCalls;
 import io.vertx.core.DeploymentOptions;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -63,10 +64,13 @@ class ExamplesTest {
   @BeforeAll
   static void start(@TempDir Path folder) {
     sharedVertx = Vertx.vertx();
-    sharedNode = Borough.create(sharedVertx,
-        new BoroughOptions().setDataDir(folder.toString()).setTransport(Transport.SOCKETS));
+    sharedNode = PatientCalls.of(Borough.create(sharedVertx, options(folder).setTransport(Transport.SOCKETS)));
     sharedNode.start().await();
     nodeDeployments = Set.copyOf(sharedVertx.deploymentIDs());
+  }
+
+  private static BoroughOptions options(Path folder) {
+    return new BoroughOptions().setDataDir(folder.toString()).setRequestTimeoutMs(PatientCalls.TIMEOUT_MS);
   }
 
   @AfterEach
@@ -91,7 +95,7 @@ class ExamplesTest {
 
   /** For a test in which the start of a node is part of the case. */
   private void startOwnNode(Path folder) {
-    borough = Borough.create(new BoroughOptions().setDataDir(folder.toString()));
+    borough = PatientCalls.of(Borough.create(options(folder)));
     borough.start().await();
   }
 

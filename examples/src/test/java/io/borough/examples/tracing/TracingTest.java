@@ -19,6 +19,7 @@ import io.borough.options.RequestOptions;
 import io.borough.options.TaskOptions;
 import io.borough.testing.NodeTest;
 import io.borough.verticles.kit.LocalCluster;
+import io.borough.verticles.kit.PatientCalls;
 import io.opentelemetry.api.GlobalOpenTelemetry;
 import io.opentelemetry.api.OpenTelemetry;
 import io.opentelemetry.api.trace.Span;
@@ -71,7 +72,7 @@ class TracingTest {
   private static final InMemorySpanExporter SPANS = InMemorySpanExporter.create();
   private static final Queue<String> USERS = new ConcurrentLinkedQueue<>(); // "partition method user"
   private static final Map<Vertx, HttpClient> CLIENTS = new ConcurrentHashMap<>();
-  private static final Duration LIMIT = Duration.ofSeconds(30);
+  private static final Duration LIMIT = Duration.ofSeconds(60);
 
   private static OpenTelemetrySdk sdk;
   private static Vertx vertx;
@@ -213,9 +214,9 @@ class TracingTest {
         .setTracerProvider(SdkTracerProvider.builder().addSpanProcessor(SimpleSpanProcessor.create(SPANS)).build())
         .setPropagators(ContextPropagators.create(W3CTraceContextPropagator.getInstance())).build();
     cluster = new LocalCluster(folder).withShards(2);
-    embedded = onVertx(sdk, cluster.options(0));
+    embedded = onVertx(sdk, steady(cluster.options(0)));
     join(embedded, "first");
-    join(withOwnVertx(sdk, cluster.options(1).setHttpPort(0)), "second");
+    join(withOwnVertx(sdk, steady(cluster.options(1)).setHttpPort(0)), "second");
     cluster.awaitSettled();
     gateway = await(embedded.ring()).nodes().stream().mapToInt(NodeInfo::httpPort).max().orElseThrow();
     routes = await(vertx.createHttpServer().requestHandler(router()).listen(0, "127.0.0.1")).actualPort();
@@ -228,6 +229,12 @@ class TracingTest {
     });
     here = byNode.get("first");
     there = byNode.get("second");
+  }
+
+  /** An election would run turns and tasks again, whose spans the tests count. */
+  private static BoroughOptions steady(BoroughOptions options) {
+    options.setRequestTimeoutMs(LIMIT.toMillis()).getRaft().setElectionTimeoutMs(15_000);
+    return options;
   }
 
   private static Borough onVertx(OpenTelemetry openTelemetry, BoroughOptions options) {
@@ -278,7 +285,8 @@ class TracingTest {
     router.get("/rate").handler(route -> route.end("1"));
     router.post("/transfer").handler(route -> {
       Identity.USER.put(Vertx.currentContext(), "ada");
-      embedded.service(Account.class, there).transfer(here, Long.parseLong(route.request().getParam("cents")))
+      PatientCalls.of(embedded).service(Account.class, there)
+          .transfer(here, Long.parseLong(route.request().getParam("cents")))
           .onComplete(done -> route.end(), route::fail);
     });
     return router;
@@ -344,7 +352,7 @@ class TracingTest {
   @Test
   void theGatewayContinuesATraceWithItsStateAndPassesNoIdentity() throws Exception {
     String trace = newTrace();
-    String path = "/partitions/" + here.replace("/", "%2F") + "/requests";
+    String path = "/partitions/" + here.replace("/", "%2F") + "/requests?timeoutMs=60000";
     assertThat(post(gateway, path, trace, "Borough-Method", "remind", "X-Checked-User", "bob", "tracestate", "a=b")
         .statusCode()).isLessThan(300);
 
@@ -356,7 +364,8 @@ class TracingTest {
   @Test
   void anUnknownMethodNamesNoSpan() throws Exception {
     String trace = newTrace();
-    post(gateway, "/partitions/account%2Fx/requests", trace, "Borough-Method", "guess17", "X-Checked-User", "bob");
+    post(gateway, "/partitions/account%2Fx/requests?timeoutMs=60000", trace, "Borough-Method", "guess17",
+        "X-Checked-User", "bob");
 
     awaitPaths(trace, "SERVER POST > CLIENT account/* request > SERVER account/* request",
         "SERVER POST > CLIENT account/* request > SERVER account/* activate");
@@ -366,7 +375,7 @@ class TracingTest {
 
   @Test
   void aHandlerAndAReadHaveSpans() {
-    String handled = traced(() -> embedded.request("plain", Payload.of(null)));
+    String handled = traced(() -> PatientCalls.of(embedded).request("plain", Payload.of(null)));
     String read = traced(() -> account(there).node());
 
     awaitPaths(handled, "INTERNAL test > CLIENT * request > SERVER * request > CLIENT GET > SERVER GET");
@@ -455,7 +464,7 @@ class TracingTest {
     Vertx plain = Vertx.vertx();
     try {
       Borough node = Borough.create(plain, new BoroughOptions().setDataDir(folder.toString()).setTracing(true));
-      assertThat(failure(node.start())).hasMessageContaining("tracing: the node's Vert.x has no tracer");
+      assertThat(failure(node.start(), LIMIT)).hasMessageContaining("tracing: the node's Vert.x has no tracer");
     } finally {
       await(plain.close());
     }

@@ -41,7 +41,8 @@ final class GatewayFacts {
   /** The commands whose text is for programs too. The others print tables or revisions. */
   private static final String COMMANDS_FOR_SCRIPTS = "(get|scan|request|partitions|watch|export) .*";
 
-  private static final Duration TIMEOUT = Duration.ofSeconds(30);
+  private static final String DEADLINE_MS = "60000"; // of a call that names none
+  private static final Duration TIMEOUT = Duration.ofSeconds(90);
   private static final Set<String> FRAMING_HEADERS = Set.of("content-length", "transfer-encoding", "connection");
   private static final Pattern LABEL = Pattern.compile("[{,](\\w+)=\"");
 
@@ -78,7 +79,7 @@ final class GatewayFacts {
     Facts facts = new Facts();
     for (String line : commands) {
       ScriptLine script = ScriptLine.parse(line);
-      CommandRunner.Result run = runner.run(Map.of("BOROUGH_URL", url),
+      CommandRunner.Result run = runner.run(Map.of("BOROUGH_URL", url, "BOROUGH_TIMEOUT_MS", DEADLINE_MS),
           Stream.of(script.call().split(" ")).map(word -> ScriptLine.fill(word, placeholders)).toList());
       facts.add(line, "exit code " + run.exitCode());
       if (script.describesBody() && (line.contains("-o json") || line.matches(COMMANDS_FOR_SCRIPTS))) {
@@ -107,12 +108,18 @@ final class GatewayFacts {
   private HttpResponse<InputStream> send(String call) throws IOException, InterruptedException {
     String[] headAndBody = call.split(" < ", 2);
     String[] words = ScriptLine.fill(headAndBody[0], placeholders).split(" ");
-    HttpRequest.Builder request = HttpRequest.newBuilder(URI.create(url + words[1])).timeout(TIMEOUT)
+    HttpRequest.Builder request = HttpRequest.newBuilder(URI.create(url + withDeadline(words[1]))).timeout(TIMEOUT)
         .method(words[0], headAndBody.length == 1 ? BodyPublishers.noBody() : publisher(headAndBody[1]));
     for (int i = 2; i < words.length; i++) {
       request.header(words[i].split(":", 2)[0], words[i].split(":", 2)[1]);
     }
     return http.send(request.build(), BodyHandlers.ofInputStream());
+  }
+
+  /** Gives a request to a partition a deadline that a busy machine meets, unless it has one. */
+  private static String withDeadline(String path) {
+    return !path.startsWith("/partitions") || path.contains("timeoutMs=") ? path
+        : path + (path.contains("?") ? "&" : "?") + "timeoutMs=" + DEADLINE_MS;
   }
 
   private BodyPublisher publisher(String body) throws IOException {

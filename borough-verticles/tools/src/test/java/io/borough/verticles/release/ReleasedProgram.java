@@ -2,6 +2,7 @@ package io.borough.verticles.release;
 
 import io.borough.Borough;
 import io.borough.info.NodeInfo;
+import io.borough.verticles.kit.PatientCalls;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.lang.reflect.InvocationTargetException;
@@ -68,7 +69,7 @@ final class ReleasedProgram implements AutoCloseable {
   }
 
   void start(Path data) throws ReflectiveOperationException {
-    node = (Borough) call("start", data.toString());
+    node = PatientCalls.of((Borough) call("start", data.toString()));
   }
 
   void stop() throws TimeoutException {
