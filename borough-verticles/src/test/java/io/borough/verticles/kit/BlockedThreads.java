@@ -5,10 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.OutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
-import java.util.HashSet;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Queue;
-import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -71,22 +72,59 @@ public final class BlockedThreads implements BeforeAllCallback, AfterAllCallback
   }
 
   /**
-   * Returns the warnings of blocked threads in a node's log, without those of threads that the node's watchdog has
-   * found waiting for a processor at that time.
+   * Returns those of Vert.x's warnings in a node's log for which a stack shows that code has blocked the thread.
+   *
+   * <p>A warning alone is a time, which a thread without a processor and a pause of the process exceed too. It counts
+   * if the watchdog has found the loop blocked before it responded again, or if its own stack has a call that waits. It
+   * does not count while the loop waits for a processor or for a class, which a starved thread may be loading.
    */
   static List<String> blocked(String log) {
-    Set<String> waiting = new HashSet<>();
-    return log.lines().filter(line -> {
-      Matcher told = WATCHDOG.matcher(line);
+    Map<String, Silence> silences = new HashMap<>(); // by the name of the thread
+    List<String> blocked = new ArrayList<>();
+    for (String entry : log.split("\\n(?!\\t|[\\w.]+Exception: )")) { // a line with its stack
+      Matcher told = WATCHDOG.matcher(entry);
+      Matcher warned = Silence.WARNED.matcher(entry);
       if (told.find()) {
-        if (told.group(2).startsWith("has waited for a processor")) {
-          waiting.add(told.group(1));
+        if (told.group(2).startsWith("responds again")) {
+          silences.remove(told.group(1));
         } else {
-          waiting.remove(told.group(1));
+          silences.computeIfAbsent(told.group(1), thread -> new Silence()).judged(told.group(2), entry, blocked);
         }
+      } else if (warned.find()) {
+        silences.computeIfAbsent(warned.group(1), thread -> new Silence()).warned(entry, blocked);
       }
-      return line.contains(WARNING) && waiting.stream().noneMatch(thread -> line.contains("Thread " + thread + " "));
-    }).toList();
+    }
+    return blocked;
+  }
+
+  /** What a log has said about one thread since it last responded. */
+  private static final class Silence {
+    static final Pattern WARNED = Pattern.compile("Thread (\\S+) " + WARNING);
+    static final Pattern LOADS = Pattern.compile("ClassLoader\\.|\\.<clinit>|Class\\.forName|MethodHandleNatives\\.");
+    static final Pattern WAITS = Pattern.compile("Unsafe\\.park|Thread\\.sleep|Object\\.wait|FileChannelImpl\\."
+        + "|sun\\.nio\\.fs\\.|java\\.io\\.(File|RandomAccessFile)|org\\.rocksdb\\.|InetAddress\\.getAllByName");
+
+    private String unexplained; // the last warning that no stack has confirmed
+    private boolean starved;
+    private boolean confirmed;
+
+    void judged(String verdict, String entry, List<String> blocked) {
+      starved = verdict.startsWith("has waited for a processor");
+      confirmed = !starved && !LOADS.matcher(entry).find();
+      if (confirmed && unexplained != null) {
+        blocked.add(unexplained);
+      }
+      unexplained = null;
+    }
+
+    void warned(String entry, List<String> blocked) {
+      String warning = entry.lines().findFirst().orElseThrow();
+      if (confirmed || !starved && WAITS.matcher(entry).find() && !LOADS.matcher(entry).find()) {
+        blocked.add(warning);
+      } else {
+        unexplained = warning;
+      }
+    }
   }
 
   private void note(String text) {

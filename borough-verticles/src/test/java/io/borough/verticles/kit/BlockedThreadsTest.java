@@ -54,9 +54,29 @@ class BlockedThreadsTest {
         + "last 1000 ms: this machine has too much to do\n";
     String responds = "WARN EventLoopWatchdog - Event loop loop-0 of this node responds again\n";
     String blocked = "WARN BlockedThreadChecker - Thread loop-0 has been blocked for 2072 ms, time limit is 2000 ms";
-    assertThat(BlockedThreads.blocked(waited + blocked)).isEmpty();
-    assertThat(BlockedThreads.blocked(blocked + "\n" + waited)).containsExactly(blocked);
-    assertThat(BlockedThreads.blocked(waited + responds + blocked)).containsExactly(blocked);
-    assertThat(BlockedThreads.blocked(waited.replace("loop-0", "loop-1") + blocked)).containsExactly(blocked);
+    String sleeps = "\nio.vertx.core.VertxException: Thread blocked\n\tat java.lang.Thread.sleep(Native Method)\n";
+
+    assertThat(BlockedThreads.blocked(waited + blocked + sleeps)).isEmpty();
+    assertThat(BlockedThreads.blocked(blocked + sleeps + waited)).containsExactly(blocked);
+    assertThat(BlockedThreads.blocked(waited + responds + blocked + sleeps)).containsExactly(blocked);
+    assertThat(BlockedThreads.blocked(waited.replace("loop-0", "loop-1") + blocked + sleeps)).containsExactly(blocked);
+  }
+
+  @Test
+  void aWarningCountsWhenAStackShowsWhatBlocksTheThread() {
+    String warning = "WARN BlockedThreadChecker - Thread loop-0 has been blocked for 2085 ms, time limit is 2000 ms";
+    String verdict = "ERROR EventLoopWatchdog - Event loop loop-0 of this node is blocked, and the node can serve no "
+        + "shard\njava.lang.IllegalStateException: the thread is here\n";
+    String own = "\nio.vertx.core.VertxException: Thread blocked\n";
+    String runs = "\tat app//io.borough.Some.method(Some.java:1)\n";
+    String reads = "\tat java.base/java.io.RandomAccessFile.readBytes(Native Method)\n";
+    String loads = reads + "\tat java.base/java.lang.ClassLoader.loadClass(ClassLoader.java:525)\n";
+
+    assertThat(BlockedThreads.blocked(verdict + runs + warning)).containsExactly(warning);
+    assertThat(BlockedThreads.blocked(warning + "\n" + verdict + runs)).containsExactly(warning);
+    assertThat(BlockedThreads.blocked(warning + own + reads + runs)).containsExactly(warning);
+    assertThat(BlockedThreads.blocked(warning)).as("the watchdog has stood still too").isEmpty();
+    assertThat(BlockedThreads.blocked(warning + own + runs)).as("a pause of the process").isEmpty();
+    assertThat(BlockedThreads.blocked(verdict + loads + runs + warning + own + loads + runs)).isEmpty();
   }
 }

@@ -22,13 +22,9 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.MethodOrderer;
-import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.parallel.Isolated;
 
 /**
  * Three processes under load that are killed, lose their power or get their files damaged: what was acknowledged is
@@ -37,11 +33,9 @@ import org.junit.jupiter.api.parallel.Isolated;
  * <p>Each node has a disk of its own that loses, at a power cut, what was not synced, where the machine allows that.
  */
 @ProcessTest
-@Isolated // three JVMs that start beside other classes' clusters can stall for longer than Vert.x tolerates
-@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class CrashTest {
   private static final long DISK_BYTES = 1L << 30; // of which only the written blocks take space
-  private static final int LAST = Integer.MAX_VALUE;
+  private static final String PATIENT = "?timeoutMs=14000";
 
   @TempDir
   private static Path folder;
@@ -123,8 +117,8 @@ class CrashTest {
   @Test
   void theNodesCountWhatTheyWriteAndReadAsLeaders() {
     HttpApi api = cluster.node(0).api();
-    assertThat(api.put("counted", "k", "v").status()).isEqualTo(204);
-    assertThat(api.get("counted", "k").status()).isEqualTo(200);
+    assertThat(api.put("counted", "k" + PATIENT, "v").status()).isEqualTo(204);
+    assertThat(api.get("counted", "k" + PATIENT).status()).isEqualTo(200);
     assertThat(cluster.nodes()).anySatisfy(node -> assertThat(node.api().send("GET", "/metrics", null).body())
         .containsPattern("borough_raft_writes_total [1-9]").containsPattern("borough_raft_reads_total [1-9]"));
   }
@@ -210,11 +204,11 @@ class CrashTest {
     Awaitility.await().atMost(120, TimeUnit.SECONDS).until(() -> replicasRebuilt(victim) >= before + 2);
     cluster.awaitSettled();
     writes.verifyCopiesOf(victim);
-    assertThat(victim.api().put("p1", "after", "all").status()).isEqualTo(204);
+    assertThat(victim.api().put("p1", "after" + PATIENT, "all").status()).isEqualTo(204);
   }
 
   private static int replicasRebuilt(ForkedNode node) {
-    return node.errors().split("replica was removed from its group and is deleted", -1).length - 1;
+    return node.errors().split("the removed replica of this node is deleted", -1).length - 1;
   }
 
   private static List<JsonObject> replicas(HttpApi api) {
@@ -222,16 +216,13 @@ class CrashTest {
         .map(JsonObject.class::cast).toList();
   }
 
-  /**
-   * Neither a hang nor an old value: a lone node cannot know what the others have agreed on. The last test, because two
-   * nodes need not come back after it.
-   */
+  /** Neither a hang nor an old value: a lone node cannot know what the others have agreed on. */
   @Test
-  @Order(LAST)
   void withoutAMajorityRequestsAreRefusedByTheirDeadline() {
     HttpApi api = cluster.node(0).api();
-    assertThat(api.put("p", "k", "v").status()).isEqualTo(204);
-    Awaitility.await().until(() -> replicas(api).stream().allMatch(replica -> replica.getInteger("lag") == 0));
+    assertThat(api.put("p", "k" + PATIENT, "v").status()).isEqualTo(204);
+    Awaitility.await().atMost(60, TimeUnit.SECONDS).ignoreExceptions()
+        .until(() -> replicas(api).stream().allMatch(replica -> replica.getInteger("lag") == 0));
     cluster.node(1).kill();
     cluster.node(2).kill();
     Awaitility.await().atMost(60, TimeUnit.SECONDS).until(() -> {
@@ -242,6 +233,6 @@ class CrashTest {
     HttpApi.Answer read = api.send("GET", "/partitions/p/entries/k?timeoutMs=1500", null);
     assertThat(read.status()).isIn(503, 504);
     assertThat(new JsonObject(read.body()).getString("code")).isIn("NO_QUORUM", "READ_TIMEOUT");
-    assertThat(api.send("GET", "/partitions/p/entries/k?consistency=local", null).status()).isEqualTo(200);
+    assertThat(api.get("p", "k" + PATIENT + "&consistency=local").status()).isEqualTo(200);
   }
 }

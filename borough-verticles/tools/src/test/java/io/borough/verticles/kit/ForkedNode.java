@@ -190,8 +190,8 @@ public final class ForkedNode implements AutoCloseable {
   }
 
   /**
-   * Fails if the node has logged that one of its threads was blocked. A thread that has waited for a processor was not
-   * blocked, as {@code EventLoopWatchdog} tells.
+   * Fails if the node has logged that one of its threads was blocked. A stack must show it: a thread that has waited
+   * for a processor, or has stood still with its process, was not blocked.
    */
   public void assertNoThreadWasBlocked() {
     String log = errors();
