@@ -7,7 +7,6 @@ import static org.assertj.core.api.Assertions.within;
 
 import io.borough.info.NodeState;
 import io.borough.testing.ProcessTest;
-import io.borough.verticles.kit.ForkedNode;
 import io.borough.verticles.kit.browser.Browser;
 import io.borough.verticles.kit.browser.NeedsBrowser;
 import io.vertx.core.json.JsonArray;
@@ -25,25 +24,18 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.MethodOrderer;
-import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.parallel.Isolated;
 import org.openqa.selenium.Keys;
 
 /**
- * The console in Chromium, against three node processes. The tests that kill nodes come last. With
+ * The console in Chromium, against three node processes. {@link ConsoleFaultsTest} kills nodes. With
  * {@code -Dborough.screenshots=true} each page is written to {@code target/screenshots}, in both widths and themes.
  */
 @ProcessTest
 @NeedsBrowser
-@Isolated("a killed node must show within two seconds")
-@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class ConsoleTest {
   private static final String MARKUP = "<img src=x onerror=alert(1)><b>&amp;\"'%2F?#é";
-  private static final int LAST = Order.DEFAULT + 1;
 
   @AutoClose
   private static Browser browser;
@@ -420,7 +412,6 @@ class ConsoleTest {
   }
 
   @Test
-  @Order(LAST)
   void aReadersTokenCanChangeNothing() {
     cluster.clutter("desk/guarded", "chore");
     cluster.put("desk/guarded", "k", "v");
@@ -462,6 +453,7 @@ class ConsoleTest {
     assertThat(cluster.list("desk/guarded", "dead-letters")).hasSize(1);
     assertThat(cluster.list("desk/guarded", "tasks")).hasSize(1);
     assertThat(cluster.gateway().api().ring().nodes()).allMatch(node -> node.state() == NodeState.UP);
+    cluster.dropLetter("desk/guarded");
   }
 
   private static void assertForbidden(String button) {
@@ -470,7 +462,6 @@ class ConsoleTest {
   }
 
   @Test
-  @Order(LAST)
   void aTokenOpensItsPrefixOnlyIsStoredNowhereAndEndsWhenItIsRevoked() throws IOException {
     cluster.put("shelf/top", "k", "v");
     user.open(cluster.gateway(), "partitions", "borough_wrong");
@@ -490,49 +481,5 @@ class ConsoleTest {
     cluster.revoke("shelves");
     browser.awaitText("[role=alert]", "stopped accepting your credentials");
     assertThat(browser.texts("h1")).containsExactly("Sign in to Borough");
-  }
-
-  @Test
-  @Order(LAST + 1)
-  void aKilledNodeShowsAsDownWithinTwoSecondsAndALostMajorityInWords() {
-    ForkedNode second = cluster.forked().node(1);
-    ForkedNode third = cluster.forked().node(2);
-    user.visit("");
-    browser.awaitTexts("[data-label=State]", List.of("up", "up", "up"));
-    browser.script("const row = `[data-key=${arguments[0]}] [data-label=State]`; window.down = new Promise(seen => "
-        + "new MutationObserver(() => document.querySelector(row)?.textContent === 'down' && seen(Date.now()))"
-        + ".observe(document.body, { subtree: true, childList: true, characterData: true }))", Void.class,
-        second.nodeId());
-
-    long killed = System.currentTimeMillis();
-    second.kill();
-
-    long shownMs = browser.script("return window.down", Long.class) - killed;
-    System.out.println("the killed node showed as down after " + shownMs + " ms");
-    assertThat(shownMs).isLessThan(2_000);
-    browser.awaitText("#attention", second.nodeId());
-    assertThat(browser.texts(".ring .replica.down")).hasSize(4);
-
-    user.visit("nodes");
-    browser.click("[aria-label='Take out node " + second.nodeId() + "']");
-    user.await(() -> cluster.gateway().api().put("fruit", "elected", "yes").status() == 204);
-    user.confirm(second.nodeId());
-    assertThat(cluster.gateway().api().ring().nodes()).filteredOn(node -> node.nodeId().equals(second.nodeId()))
-        .singleElement().matches(node -> node.state() == NodeState.DRAINING || node.state() == NodeState.LEFT);
-
-    third.kill();
-    user.visit("");
-    browser.awaitText("#attention li:first-child", "majority");
-    assertThat(PageAudit.flaws(browser, user, "majority")).isEmpty();
-  }
-
-  @Test
-  @Order(LAST + 2)
-  void aConsoleSaysThatItsNodeIsLost() {
-    cluster.gateway().kill();
-    browser.awaitText("#connection", "Disconnected");
-    user.visit(part("fruit", "entries"));
-    browser.awaitText("main [role=alert]", "open the console of another node");
-    assertThat(PageAudit.flaws(browser, user, "disconnected")).isEmpty();
   }
 }

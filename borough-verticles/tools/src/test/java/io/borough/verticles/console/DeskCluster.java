@@ -22,6 +22,8 @@ import org.awaitility.Awaitility;
 
 /** Three processes of {@link DeskNode}, with tokens and a folder for backups. */
 final class DeskCluster implements AutoCloseable {
+  private static final String PATIENT = "timeoutMs=14000";
+
   private final Path tokens;
   private final String everything;
   private final String reader;
@@ -76,19 +78,20 @@ final class DeskCluster implements AutoCloseable {
     return forked.node(0);
   }
 
-  /** Sends a request that must succeed, with every role, and returns the body of its response. */
+  /** Sends a request to a partition that must succeed, with every role, and returns the body of its response. */
   String send(String method, String path, String body, String... headers) {
-    HttpApi.Answer answer = gateway().api().send(method, path, body, headers);
+    HttpApi.Answer answer = gateway().api().send(method, path + (path.contains("?") ? "&" : "?") + PATIENT, body,
+        headers);
     assertThat(answer.status()).as(answer.body()).isBetween(200, 299);
     return answer.body();
   }
 
   void put(String partition, String key, String value) {
-    send("PUT", entry(partition, key) + "?timeoutMs=14000", value);
+    send("PUT", entry(partition, key), value);
   }
 
   HttpApi.Answer get(String partition, String key) {
-    return gateway().api().send("GET", entry(partition, key), null);
+    return gateway().api().send("GET", entry(partition, key) + "?" + PATIENT, null);
   }
 
   /** Returns a list below a partition, such as its {@code tasks}. */
@@ -98,7 +101,7 @@ final class DeskCluster implements AutoCloseable {
 
   /** Calls {@code clutter}, and waits until the dead letter is there and the task has failed. */
   void clutter(String partition, String text) {
-    send("POST", "/partitions/" + encoded(partition) + "/requests?timeoutMs=14000", JsonArray.of(text).encode(),
+    send("POST", "/partitions/" + encoded(partition) + "/requests", JsonArray.of(text).encode(),
         "Borough-Method", "clutter", "Content-Type", "application/json");
     Awaitility.await().pollDelay(Duration.ZERO).atMost(Duration.ofMinutes(1)).until(() ->
         !list(partition, "dead-letters").isEmpty() && list(partition, "tasks").encode().contains("lastFailure"));

@@ -69,6 +69,12 @@ public final class ForkedCluster implements AutoCloseable {
     return this;
   }
 
+  /** Sets after how long the ring marks an unreachable node as DOWN, and its replicas are replaced. */
+  public ForkedCluster withDownAfterMs(long afterMs) {
+    common.getJsonObject("placement").put("downAfterMs", afterMs).put("replaceAfterMs", afterMs);
+    return this;
+  }
+
   /** Starts so many nodes, the first before the others, and waits until the cluster is settled. */
   public ForkedCluster start(int count) {
     return start(Stream.generate(this::make).limit(count).toList());
