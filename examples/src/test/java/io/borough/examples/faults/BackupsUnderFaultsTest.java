@@ -44,34 +44,34 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
 import org.awaitility.Awaitility;
-import org.junit.jupiter.api.MethodOrderer;
-import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A bank is backed up under load, while its nodes crash and its target fails. The tests share the cluster. */
+/** A bank is backed up under load, while its nodes crash and its target fails. */
 @NodeTest
-@BoroughTest(nodes = 3)
-@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@BoroughTest(nodes = 3, perTest = true)
 class BackupsUnderFaultsTest {
   private static final int LEDGERS = 20;
   /** The calls of the target that a backup makes, in their order. */
   private static final List<String> STEPS = List.of("list backups/", "get backups/", "put files/", "has put files/",
       "put backups/", "has put backups/", "delete backups/", "delete files/");
 
-  @TempDir
-  private static Path target;
-
-  private static int runs;
+  private static Path target; // of the present test
 
   @TempDir
   private Path folder;
 
+  @BeforeEach
+  void chooseTarget(@TempDir Path empty) {
+    target = empty;
+  }
+
   @Configure
   static void configure(BoroughOptions options, TestNode node) {
     options.getBackup().setTo("stepped://" + node.index() + target).setKeep(2);
+    options.setRequestTimeoutMs(60_000).getRaft().setElectionTimeoutMs(10_000); // only a crash changes a leader
   }
 
   @Deploy
@@ -90,10 +90,9 @@ class BackupsUnderFaultsTest {
 
   /** Two shards exchange payments between the checkpoint of one and that of the other, unless messages are held. */
   @Test
-  @Order(1) // while each node leads one shard, and gives the checkpoint of another
   void soHasOneWhoseCheckpointsAreASecondApart(BoroughCluster cluster) {
-    Borough client = cluster.borough();
-    Bank bank = new Bank(client, "ledger/" + ++runs + "-", LEDGERS);
+    Borough client = cluster.borough(); // of a new cluster: each node gives the checkpoint of another's shard
+    Bank bank = new Bank(client, "ledger/", LEDGERS);
     String coordinator = await(client.ring()).shards().get(0).leader();
     Map<Boolean, List<TestNode>> nodes = cluster.nodes().stream()
         .collect(Collectors.partitioningBy(node -> coordinator.equals(node.borough().nodeId())));
@@ -137,7 +136,7 @@ class BackupsUnderFaultsTest {
   /** Crashes the node that has come to each step. Restores each backup, into clusters of these sizes in turn. */
   private void backUpThroughCrashes(BoroughCluster cluster, List<String> steps, List<Integer> sizes) {
     Borough client = cluster.borough();
-    Bank bank = new Bank(client, "ledger/" + ++runs + "-", LEDGERS);
+    Bank bank = new Bank(client, "ledger/", LEDGERS);
     List<Set<Payment>> required = new ArrayList<>();
     try (Callers callers = new Callers(cluster.random().nextLong())) {
       callers.add(4, 40, bank::pay);
@@ -203,7 +202,8 @@ class BackupsUnderFaultsTest {
     await(client.partition("more").put(Buffer.buffer("k"), Buffer.buffer("v")));
     SteppedStores.failAt("put files/", new IOException("No space left on device"));
 
-    assertThat(Futures.failure(client.admin().backup())).hasMessageContaining("No space left on device")
+    assertThat(Futures.failure(client.admin().backup(), SagasUnderFaultsTest.LIMIT))
+        .hasMessageContaining("No space left on device")
         .isInstanceOfSatisfying(BoroughException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.BACKUP_FAILED));
     assertThat(await(client.admin().backupStatus()).failure().message()).contains("No space left on device");
     assertThat(await(client.admin().backups())).endsWith(before);

@@ -13,6 +13,7 @@ import io.borough.testing.ProcessTest;
 import io.borough.verticles.kit.ForkedCluster;
 import io.borough.verticles.kit.ForkedNode;
 import io.borough.verticles.kit.LocalCluster;
+import io.borough.verticles.kit.PatientCalls;
 import io.borough.verticles.kit.browser.Browser;
 import io.borough.verticles.kit.browser.NeedsBrowser;
 import io.vertx.core.Future;
@@ -33,19 +34,16 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 import org.openqa.selenium.WindowType;
 
 /**
- * The shop's page in Chromium. Two nodes run in this JVM, and the third is a process, which the last test kills. Each
- * test's orders end in a status of their own, so that its searches find no others.
+ * The shop's page in Chromium. Two nodes run in this JVM, and the third is a process, which one test kills and no other
+ * needs. Each test's orders end in a status of their own, so that its searches find no others.
  */
 @ProcessTest
 @NeedsBrowser
-@TestMethodOrder(MethodOrderer.MethodName.class)
 class ShopPageTest {
   private static final RequestOptions PATIENT = new RequestOptions().setTimeoutMs(60_000);
   private static final Promise<Boolean> SLOW_APPROVAL = Promise.promise();
@@ -87,7 +85,7 @@ class ShopPageTest {
         .withMain(ShopNode.class)
         .given(Map.of(ShopNode.PROVIDER, provider.toString())).launch("--base", cluster.options(1).getBase().get(0));
     addNode(provider);
-    survivorsPage = await(ShopServer.listen(vertx, survivor, 0)).actualPort();
+    survivorsPage = await(ShopServer.listen(vertx, PatientCalls.of(survivor), 0)).actualPort();
     browser = Browser.start();
     doomed.awaitReady();
     Awaitility.await().atMost(2, TimeUnit.MINUTES)
@@ -96,7 +94,7 @@ class ShopPageTest {
   }
 
   private static Borough addNode(URI provider) {
-    BoroughOptions options = cluster.options(cluster.nodes().size()).setHttpPort(0);
+    BoroughOptions options = cluster.options(cluster.nodes().size()).setHttpPort(0).setRequestTimeoutMs(60_000);
     Borough node = Borough.create(options);
     cluster.nodes().add(node);
     await(node.start(() -> ShopExample.deploy(node, provider)));
@@ -205,6 +203,8 @@ class ShopPageTest {
     inEach(tabs, () -> assertShownOnceAndInOrder(orders));
     browser.awaitTexts("#orders tr", rows(orders, "paid"));
     assertThat(scriptErrors()).isEmpty();
+    browser.driver().switchTo().window(gatewayTab).close();
+    browser.driver().switchTo().window(shopTab);
   }
 
   private static void openShop(String url) {

@@ -38,6 +38,7 @@ import io.borough.verticles.cluster.lives.DataFiles;
 import io.borough.verticles.kit.FeedRecorder;
 import io.borough.verticles.kit.HttpApi;
 import io.borough.verticles.kit.LocalCluster;
+import io.borough.verticles.kit.PatientCalls;
 import io.borough.verticles.offline.Restore;
 import io.borough.verticles.ring.DataFolder;
 import io.vertx.core.Future;
@@ -130,7 +131,7 @@ class BackupCommandTest {
       }
     }, new ActorOptions()));
     node.task("mail", new TaskOptions(), task -> Future.failedFuture("later"));
-    await(node.request("work", Payload.of(null)));
+    await(PatientCalls.of(node).request("work", Payload.of(null)));
     await(node.partition("p1").put(Buffer.buffer("lasting"), KEY, Duration.ofDays(1)));
     await(node.partition("p1").put(Buffer.buffer("brief"), KEY, Duration.ofSeconds(2)));
     Run made = ask(OPERATOR, "backup", "-o", "json");
@@ -147,7 +148,7 @@ class BackupCommandTest {
   }
 
   private static Run ask(String token, String... arguments) {
-    return Run.with().variable("BOROUGH_URL", url).variable("BOROUGH_TOKEN", token).run(arguments);
+    return Run.patient().variable("BOROUGH_URL", url).variable("BOROUGH_TOKEN", token).run(arguments);
   }
 
   private static Run restore(Path from, Path data) {
@@ -189,10 +190,10 @@ class BackupCommandTest {
       assertThat(Run.of("status", "--url", own).out()).contains("resting", "borough resume");
       assertThat(Run.of("status", "-o", "json", "--url", own).out()).containsPattern("\"resting\" *: *true");
       Partition work = restarted.partition("work");
-      await(restarted.request("work", Payload.of(null))); // all three are due at once, and without a pause
+      await(PatientCalls.of(restarted).request("work", Payload.of(null))); // all three are due at once
       Awaitility.await().during(Duration.ofSeconds(1)).until(() -> await(work.list(new ScanOptions())).isEmpty());
 
-      assertThat(Run.of("resume", "--url", own).exitCode()).isZero();
+      assertThat(Run.patient().run("resume", "--url", own).exitCode()).isZero();
       Awaitility.await().atMost(Duration.ofSeconds(60)).untilAsserted(() ->
           assertThat(await(work.list(new ScanOptions()))).map(entry -> entry.key().toString())
               .containsExactly("message", "task", "timer"));

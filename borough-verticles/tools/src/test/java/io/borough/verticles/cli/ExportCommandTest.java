@@ -60,7 +60,7 @@ class ExportCommandTest {
   }
 
   private static Run.Builder command() {
-    return Run.with().variable("BOROUGH_URL", node.url()).variable("BOROUGH_TIMEOUT_MS", "60000");
+    return Run.patient().variable("BOROUGH_URL", node.url());
   }
 
   private static long heldBytes() {

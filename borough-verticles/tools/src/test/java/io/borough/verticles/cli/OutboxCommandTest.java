@@ -88,7 +88,7 @@ class OutboxCommandTest {
   }
 
   private static Run outbox(String token, String... arguments) {
-    return Run.with().variable("BOROUGH_URL", url).variable("BOROUGH_TOKEN", token)
+    return Run.patient().variable("BOROUGH_URL", url).variable("BOROUGH_TOKEN", token)
         .run(Stream.concat(Stream.of("outbox"), Stream.of(arguments)).toArray(String[]::new));
   }
 

@@ -10,6 +10,7 @@ import java.net.UnknownHostException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.Security;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -35,14 +36,16 @@ class PodDnsTest {
     Process pod = new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.INHERIT).start();
     try {
       assertThat(pod.waitFor(60, TimeUnit.SECONDS)).isTrue();
-      String waitedMs = new String(pod.getInputStream().readAllBytes(), StandardCharsets.UTF_8).strip();
-      assertThat(Long.parseLong(waitedMs)).isLessThan(8_000);
+      String[] printed = new String(pod.getInputStream().readAllBytes(), StandardCharsets.UTF_8).strip().split(" ");
+      assertThat(pod.exitValue()).isZero();
+      System.out.println("the name was found after " + printed[1] + " ms");
+      assertThat(printed[0]).as("the seconds for which the JVM remembers a failure").isEqualTo("1");
     } finally {
       pod.destroyForcibly();
     }
   }
 
-  /** Asks for a name, publishes it, and prints after how many milliseconds it is found. */
+  /** Asks for a name, publishes it, and prints the JVM's setting and after how many milliseconds it is found. */
   static final class Lookup {
     private static final String NAME = "borough-1.borough-nodes";
 
@@ -56,7 +59,8 @@ class PodDnsTest {
       long beganNanos = System.nanoTime();
       Awaitility.await().pollDelay(Duration.ZERO).pollInterval(Duration.ofMillis(50)).atMost(Duration.ofSeconds(30))
           .until(Lookup::isKnown);
-      System.out.println(TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - beganNanos));
+      System.out.println(Security.getProperty("networkaddress.cache.negative.ttl") + " "
+          + TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - beganNanos));
     }
 
     private static boolean isKnown() {

@@ -20,6 +20,11 @@ record Run(int exitCode, byte[] bytes, String err) {
     return new Builder();
   }
 
+  /** Begins a command to a real node, with a deadline that a busy machine meets. */
+  static Builder patient() {
+    return with().variable("BOROUGH_TIMEOUT_MS", "60000");
+  }
+
   String out() {
     return new String(bytes, UTF_8);
   }

@@ -9,6 +9,7 @@ import io.borough.options.TaskOptions;
 import io.borough.testing.NodeTest;
 import io.borough.verticles.kit.HttpApi;
 import io.borough.verticles.kit.LocalCluster;
+import io.borough.verticles.kit.PatientCalls;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.nio.file.Path;
@@ -27,7 +28,8 @@ class TasksCommandTest {
   private String url;
 
   private Run tasks(String... arguments) {
-    return Run.of(Stream.concat(Stream.of("tasks", "p", "--url", url), Stream.of(arguments)).toArray(String[]::new));
+    return Run.patient()
+        .run(Stream.concat(Stream.of("tasks", "p", "--url", url), Stream.of(arguments)).toArray(String[]::new));
   }
 
   private void awaitMetric(String name, double expected) {
@@ -43,14 +45,15 @@ class TasksCommandTest {
       Borough node = cluster.add(cluster.options(0).setShards(1).setHttpPort(0));
       cluster.awaitSettled();
       url = "http://127.0.0.1:" + await(node.ring()).nodes().get(0).httpPort();
-      node.task("slow", new TaskOptions().setMaxRunning(1), task -> Promise.<Payload>promise().future());
-      node.task("down", new TaskOptions().setFirstPauseMs(1),
+      node.task("slow", new TaskOptions().setMaxRunning(1).setTimeoutMs(600_000),
+          task -> Promise.<Payload>promise().future());
+      node.task("down", new TaskOptions().setFirstPauseMs(1).setTimeoutMs(600_000),
           task -> task.attempt() <= 10 ? Future.failedFuture("no route") : Promise.<Payload>promise().future());
       node.task("quick", new TaskOptions(), task -> Future.succeededFuture());
       node.turns("p", turn -> Future.succeededFuture(turn.taskResult() != null ? turn : turn
           .startTask("a", "slow", null).startTask("b/1", "slow", null).startTask("c", "down", null)
           .startTask("d", "quick", null)).mapEmpty());
-      await(node.request("p", Payload.of(null)));
+      await(PatientCalls.of(node).request("p", Payload.of(null)));
       Map.of("stuck", 1, "running", 2, "waiting", 1, "ended_total", 1, "failures_total", 10).forEach(this::awaitMetric);
 
       assertThat(tasks().out()).hasLineCount(4).containsPattern("a +slow +RUNNING")

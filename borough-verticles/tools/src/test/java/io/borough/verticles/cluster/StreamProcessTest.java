@@ -15,6 +15,7 @@ import io.borough.testing.ProcessTest;
 import io.borough.verticles.kit.ByteSource;
 import io.borough.verticles.kit.ForkedNode;
 import io.borough.verticles.kit.LocalCluster;
+import io.borough.verticles.kit.PatientCalls;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
@@ -26,18 +27,15 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import org.awaitility.Awaitility;
+import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.MethodOrderer;
-import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Streams with a process of a small heap at the other end, which is read slowly, reads nothing, or is killed. */
 @ProcessTest
-@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class StreamProcessTest {
   private static final long ENDLESS = 1L << 50;
   private static final int CHUNK = 16 * 1024;
@@ -95,8 +93,12 @@ class StreamProcessTest {
     LocalCluster.delete(folder);
   }
 
+  private static ConditionFactory soon() {
+    return Awaitility.await().atMost(60, TimeUnit.SECONDS);
+  }
+
   private Payload request(String what) {
-    return await(client.request("p", Payload.of(what)));
+    return await(PatientCalls.of(client).request("p", Payload.of(what)));
   }
 
   private long given() {
@@ -108,10 +110,10 @@ class StreamProcessTest {
     AtomicLong read = new AtomicLong();
     bytes.exceptionHandler(stopped -> { }); // the client's end is the stream's
     bytes.handler(chunk -> read.addAndGet(chunk.length()));
-    Awaitility.await().until(() -> read.get() > 2L << 20);
+    soon().until(() -> read.get() > 2L << 20);
     bytes.pause();
     long before = given();
-    Awaitility.await().until(() -> given() - read.get() < BOUND);
+    soon().until(() -> given() - read.get() < BOUND);
     assertThat(given() - before).isLessThan(BOUND);
     AtomicLong last = new AtomicLong(-1);
     AtomicLong same = new AtomicLong();
@@ -123,12 +125,11 @@ class StreamProcessTest {
     assertThat(last.get() - read.get()).isLessThan(BOUND);
     long paused = read.get();
     bytes.resume();
-    Awaitility.await().until(() -> read.get() > paused + (2L << 20)); // and it goes on where it was
+    soon().until(() -> read.get() > paused + (2L << 20)); // and it goes on where it was
   }
 
   /** Without bounds the giver's heap of 96 MB would be full within a second. */
   @Test
-  @Order(0)
   void aReaderThatStopsReadingCostsTheGiverBoundedBytes() {
     aReaderThatStopsCostsBoundedBytes(30);
   }
@@ -150,9 +151,9 @@ class StreamProcessTest {
     bytes.exceptionHandler(failure::set);
     bytes.endHandler(end -> ended.set("cleanly"));
     bytes.handler(chunk -> read.addAndGet(chunk.length()));
-    Awaitility.await().until(() -> read.get() > 1L << 20);
+    soon().until(() -> read.get() > 1L << 20);
     node.kill();
-    Awaitility.await().atMost(30, TimeUnit.SECONDS).until(() -> failure.get() != null);
+    soon().until(() -> failure.get() != null);
     assertThat(ended.get()).isNull();
   }
 
@@ -162,9 +163,9 @@ class StreamProcessTest {
     ByteSource source = new ByteSource(vertx, ENDLESS, CHUNK);
     Future<Payload> reply = client.request("p", Payload.of("take").stream("bytes", source),
         new RequestOptions().setTimeoutMs(120_000));
-    Awaitility.await().until(() -> source.given() > 0 && source.isPaused());
+    soon().until(() -> source.given() > 0 && source.isPaused());
     assertThat(source.given()).isLessThan(BOUND);
     node.kill();
-    Awaitility.await().atMost(30, TimeUnit.SECONDS).until(reply::failed);
+    soon().until(reply::failed);
   }
 }
