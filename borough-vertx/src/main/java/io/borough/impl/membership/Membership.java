@@ -28,14 +28,15 @@ import java.util.stream.Stream;
  *
  * <p>Each node publishes its announcement when its facts change, when a new process can be reached, and
  * periodically. It publishes more often while an instance has not sent one. It sends its announcement to a node
- * that asks. A node is removed when its process leaves, when it is silent for too long, or when it restarts.
+ * that asks. A node is removed when it stops, when its process leaves, when it is silent for too long, or when it
+ * restarts.
  *
  * <p>Thread: any may read; changes are made on the messenger's event loop.
  */
 public final class Membership implements LiveNodes {
   private static final int NAMED_PATTERNS = 20; // in a message
   private static final Backoff BACKOFF = new Backoff(250, 30_000);
-  private static final long CHECK_MS = 2_000; // of the nodes of other clusters
+  private static final long CHECK_MS = 2_000; // of the nodes that may have stopped unnoticed
 
   private final Vertx vertx;
   private final FrameMessenger messenger;
@@ -89,7 +90,10 @@ public final class Membership implements LiveNodes {
     messenger.onNodeJoined(node -> publishOften());
     messenger.onPeerConnected(this::askUnknown);
     messenger.memberCheck(this::isOurs);
-    checkTimer = vertx.setPeriodic(CHECK_MS, tick -> foreign.check().onSuccess(this::changed));
+    checkTimer = vertx.setPeriodic(CHECK_MS, tick -> {
+      foreign.check().onSuccess(this::changed);
+      pingUnmet();
+    });
     return messenger.handle(new MessageDispatcher(Service.MEMBERSHIP)
         .on(NodeAnnouncement.class, this::received))
         .compose(served -> announcements.open(new PublishedAnnouncements(messenger, this::accept)::read))
@@ -259,6 +263,18 @@ public final class Membership implements LiveNodes {
     }
     if (announcement.answer() && own != null) {
       messenger.send(announcement.busId(), own);
+    }
+  }
+
+  /**
+   * Pings the nodes that are known by their announcements alone. A node that stops sends its BYE only to those that it
+   * has a connection to, and an announcement that arrives after the BYE makes the node known again. On the event bus
+   * the node's process may stay listed, so that nothing else would remove the node.
+   */
+  private void pingUnmet() {
+    if (messenger.carrier().sharesConnections()) { // otherwise a node's connections end with the node
+      known.all().stream().map(NodeAnnouncement::busId).filter(busId -> !busId.equals(messenger.busId()))
+          .forEach(messenger::pingUnlessMet);
     }
   }
 

@@ -174,12 +174,41 @@ class MembershipTest {
     await().until(() -> knows(a, "n2", again));
     assertThat(a.directory.byBusId(b.messenger.busId())).isNull();
     await().until(() -> gone.contains(b.messenger.busId()));
-    await().until(() -> knows(again, "n1", a)); // a node says goodbye to those that it has a connection with
-    again.directory.setPatterns(List.of("last"), List.of()); // and no announcement may still be on its way
-    await().until(() -> a.directory.hasTurns(again.messenger.busId(), "last"));
     close(again);
     nodes.remove(again);
     await().until(() -> a.directory.byNodeId(nodeId("n2")) == null);
+  }
+
+  /** A node says goodbye only to those that it has a connection with. */
+  @Test
+  void aNodeThatStopsBeforeItHasMetAnotherIsForgotten() {
+    Node a = node(vertxA); // without an announcement of its own it answers none
+    Node b = node(vertxB);
+    b.directory.setSelf(b.hello("n2"));
+    await().until(() -> knows(a, "n2", b));
+    close(b);
+    nodes.remove(b);
+    await().until(() -> a.directory.byNodeId(nodeId("n2")) == null);
+  }
+
+  /** A published announcement takes another way than the goodbye, and may arrive after it. */
+  @Test
+  void aNodeWhoseAnnouncementComesAfterItsGoodbyeIsForgotten() {
+    Node a = node(vertxA);
+    a.directory.setSelf(a.hello("n1"));
+    Node b = node(vertxB);
+    b.directory.setSelf(b.hello("n2"));
+    await().until(() -> knows(a, "n2", b) && knows(b, "n1", a));
+    close(b);
+    nodes.remove(b);
+    await().until(() -> a.directory.byNodeId(nodeId("n2")) == null);
+    Node witness = node(vertxA);
+    NodeAnnouncement behind = witness.hello("n3").withAnswer(false);
+    witness.messenger.context().runOnContext(now -> List.of(b.directory.self(), behind)
+        .forEach(hello -> witness.messenger.carrier().announcements().publish(hello.toPublishedBytes())));
+    await().until(() -> knows(a, "n3", witness));
+    await().until(() -> a.directory.byNodeId(nodeId("n2")) == null);
+    assertThat(knows(a, "n3", witness)).as("a live node that has sent no frame").isTrue();
   }
 
   /** A clone that got the Raft messages of its original would confirm entries that the original never has. */

@@ -315,6 +315,14 @@ public final class FrameMessenger implements Messenger {
     connections.watch(peer, -1);
   }
 
+  /**
+   * Pings a node unless a frame has come from it since it was last dropped. A node that answers has a connection to
+   * this one, on which it will send its BYE. {@link #onPeerLost} reports a node that does not listen any more.
+   */
+  public void pingUnlessMet(BusId peer) {
+    connections.pingUnlessMet(peer);
+  }
+
   /** Returns the ids of all processes that can be reached, at most half a second old. */
   public Set<String> nodes() {
     return connections.nodes();

@@ -35,6 +35,7 @@ final class PeerConnection {
   private long answerBytes;
   private int calls;
   private boolean seenInCluster;
+  private boolean hasReceived;
 
   PeerConnection(BusId busId, BusId ownBusId, ClusterIdentity clusterIdentity, List<Carrier.Output> outputs,
       LongSupplier linkIds, ByteBudget.Account account, long nowNanos) {
@@ -129,6 +130,12 @@ final class PeerConnection {
 
   void received(long nowNanos) {
     receivedNanos = nowNanos;
+    hasReceived = true;
+  }
+
+  /** Returns whether a frame has come on this connection, so that the peer has a connection to this node too. */
+  boolean hasReceived() {
+    return hasReceived;
   }
 
   void callSent() {

@@ -189,6 +189,15 @@ final class PeerConnections {
     tasks.add(() -> table.watch(peer, change));
   }
 
+  void pingUnlessMet(BusId peer) {
+    tasks.add(() -> {
+      PeerConnection link = table.reach(peer);
+      if (link != null && !link.hasReceived()) {
+        sender.write(link.lanes().get(0), FrameWriter::ping);
+      }
+    });
+  }
+
   void disconnect(BusId peer, String reason) {
     tasks.add(() -> {
       PeerConnection link = table.find(peer);
