@@ -41,7 +41,7 @@ public final class FakeBus {
   private final List<Filter> lost = new CopyOnWriteArrayList<>();
   private final List<Filter> refused = new CopyOnWriteArrayList<>();
   private final AtomicLong skippedNanos = new AtomicLong();
-  private final Ticker ticker = () -> System.nanoTime() + skippedNanos.get();
+  private final Ticker ticker;
 
   /** Chooses messages, by the bus ids of their sender and their target. */
   public interface Filter {
@@ -49,7 +49,13 @@ public final class FakeBus {
   }
 
   public FakeBus(Vertx vertx) {
+    this(vertx, Ticker.SYSTEM);
+  }
+
+  /** Creates a bus whose nodes' ticker follows a given time. */
+  public FakeBus(Vertx vertx, Ticker time) {
     this.vertx = vertx;
+    this.ticker = () -> time.nanos() + skippedNanos.get();
   }
 
   /** A node's messenger; a node that was there before with this id is forgotten. */

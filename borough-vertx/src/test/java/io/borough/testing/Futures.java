@@ -10,8 +10,13 @@ import org.awaitility.Awaitility;
 
 /** Waits for futures on the test's thread. */
 public final class Futures {
+  /**
+   * How long a test waits for a failure or a condition: longer than a stall of a busy machine, and shorter than the
+   * half minute after which a turn or a patient call would fail by itself.
+   */
+  public static final Duration PATIENCE = Duration.ofSeconds(25);
+
   private static final long SECONDS = 90;
-  private static final Duration FAILURE_LIMIT = Duration.ofSeconds(10);
 
   private Futures() {
   }
@@ -29,9 +34,9 @@ public final class Futures {
     }
   }
 
-  /** Returns what a future fails with; throws when it succeeds, or is not complete after 10 s. */
+  /** Returns what a future fails with; throws when it succeeds, or is not complete within {@link #PATIENCE}. */
   public static BoroughException failure(Future<?> future) {
-    return failure(future, FAILURE_LIMIT);
+    return failure(future, PATIENCE);
   }
 
   /** Returns what a future fails with; throws when it succeeds, or is not complete within the limit. */

@@ -14,6 +14,7 @@ import io.borough.error.ErrorCode;
 import io.borough.error.Failures;
 import io.borough.options.ActorOptions;
 import io.borough.options.RequestOptions;
+import io.borough.testing.LongTest;
 import io.borough.testing.NodeTest;
 import io.borough.verticles.kit.HttpApi;
 import io.borough.verticles.kit.LocalCluster;
@@ -223,6 +224,7 @@ class DeadlocksTest {
 
   /** The fastest of several circles shows the detector's time, and not the machine's load. */
   @Test
+  @LongTest
   void aCircleIsBrokenWithinASecond() {
     Awaitility.await().atMost(Duration.ofSeconds(30)).until(() -> {
       long begun = System.nanoTime();
@@ -256,10 +258,22 @@ class DeadlocksTest {
     return (System.nanoTime() - begun) / 1_000_000;
   }
 
-  /** Forty victims, one in each 150 ms, would need 6 s. */
   @ParameterizedTest
   @CsvSource({"1, 40", "3, 10"})
-  void crossingTransfersAllEndSoonAndKeepTheSum(int nodes, int eachWay) {
+  void crossingTransfersAllEndAndKeepTheSum(int nodes, int eachWay) {
+    crossTransfers(nodes, eachWay);
+  }
+
+  /** Forty victims, one in each 150 ms, would need 6 s. */
+  @ParameterizedTest
+  @LongTest
+  @CsvSource({"1, 40", "3, 10"})
+  void crossingTransfersAllEndSoon(int nodes, int eachWay) {
+    assertThat(crossTransfers(nodes, eachWay)).isLessThan(4_000 + 5 * oneWayMs(nodes, eachWay));
+  }
+
+  /** Checks the outcomes and the sum of transfers that cross, and returns how many milliseconds they took. */
+  private static long crossTransfers(int nodes, int eachWay) {
     List<String> names = List.of(name("account"), name("account"));
     Meeting meeting = new Meeting(2);
     String meet = script(turn -> meeting.join());
@@ -270,13 +284,13 @@ class DeadlocksTest {
     long ms = (System.nanoTime() - begun) / 1_000_000;
     System.out.println(eachWay + " transfers each way on " + nodes + " nodes took " + ms + " ms, and "
         + transfers.stream().filter(Future::failed).count() + " failed");
-    assertThat(ms).isLessThan(4_000 + 5 * oneWayMs(nodes, eachWay));
     assertThat(transfers).anyMatch(Future::succeeded).filteredOn(Future::failed).isNotEmpty()
         .allMatch(failed -> Failures.of(failed.cause()).code() == ErrorCode.WOULD_DEADLOCK);
     long received = IntStream.range(0, 2 * eachWay).filter(i -> transfers.get(i).succeeded())
         .map(i -> i % 2 == 0 ? -1 : 1).sum();
     assertThat(names).map(name -> await(node(nodes).service(Account.class, name).add(0)))
         .containsExactly(received, -received);
+    return ms;
   }
 
   @Test

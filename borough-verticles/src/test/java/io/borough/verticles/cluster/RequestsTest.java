@@ -60,7 +60,7 @@ class RequestsTest {
   private static Path folder;
 
   @RegisterExtension
-  private static LocalCluster cluster = LocalCluster.ofThree().onDefaultTransport();
+  private static LocalCluster cluster = LocalCluster.ofThree().onDefaultTransport().withoutFailOver();
 
   /** Does what the header {@code do} says. */
   private static Future<Payload> serve(Request request) {

@@ -24,28 +24,32 @@ import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.MethodOrderer;
-import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Three applications, each with a Vert.x and a node whose handler replies with the node's id. */
 @NodeTest
-@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class ServingWhileStoppingTest {
   private static final Duration LIMIT = Duration.ofSeconds(60);
   private static final RequestOptions PATIENT = new RequestOptions().setTimeoutMs(30_000);
   private static final List<Application> APPLICATIONS = new ArrayList<>();
 
-  private record Application(Vertx vertx, Borough node) {
+  private record Application(Vertx vertx, Borough node, BoroughOptions options) {
+    static Application create(BoroughOptions options) {
+      Vertx vertx = Vertx.vertx(new VertxOptions().setEventLoopPoolSize(1));
+      Borough node = Borough.create(vertx, options);
+      node.requestHandler(request -> Future.succeededFuture(Payload.of(node.nodeId())));
+      return new Application(vertx, node, options);
+    }
+
     Future<String> askForLeader() {
       return node.request("p", Payload.of(null), PATIENT).map(Payload::body);
     }
   }
 
   @BeforeAll
-  static void start(@TempDir Path folder) {
+  static void create(@TempDir Path folder) {
     FreePorts free = new FreePorts(InetAddress.getLoopbackAddress());
     List<Integer> ports = Stream.generate(() -> free.choose("port", 0, 0)).distinct().limit(3).toList();
     for (int port : ports) {
@@ -53,11 +57,13 @@ class ServingWhileStoppingTest {
           .setPort(port).setBase(ports.stream().map(each -> "127.0.0.1:" + each).toList());
       options.getPlacement().setTickMs(100);
       options.getRaft().setFsync(false);
-      Vertx vertx = Vertx.vertx(new VertxOptions().setEventLoopPoolSize(1));
-      Borough node = Borough.create(vertx, options);
-      node.requestHandler(request -> Future.succeededFuture(Payload.of(node.nodeId())));
-      APPLICATIONS.add(new Application(vertx, node));
+      APPLICATIONS.add(Application.create(options));
     }
+  }
+
+  /** A test leaves its leader stopped, or replaced by an application that is not started. */
+  @BeforeEach
+  void startNodes() {
     await(Future.all(APPLICATIONS.stream().map(each -> each.node().start()).toList()));
   }
 
@@ -77,7 +83,6 @@ class ServingWhileStoppingTest {
 
   /** That wait takes up to 4 s of a request's 5 s, and a voter that has just been restarted is often slow. */
   @Test
-  @Order(1)
   void aLeaderServesWhileItsStopWaitsForASlowVoter() {
     Application leader = awaitLeader();
     Application slow = APPLICATIONS.get(leader == APPLICATIONS.get(0) ? 1 : 0);
@@ -95,13 +100,11 @@ class ServingWhileStoppingTest {
     } finally {
       released.complete(null);
       await(stopped);
-      await(leader.node().start());
     }
   }
 
   /** Handlers use what the application's verticles hold, such as a database client, so they must be idle by then. */
   @Test
-  @Order(2)
   void aNodeLeadsNothingWhenTheVerticlesOfItsVertxStop() {
     Application leader = awaitLeader();
     Promise<String> atStop = Promise.promise();
@@ -113,6 +116,7 @@ class ServingWhileStoppingTest {
     }));
 
     await(leader.vertx().close());
+    APPLICATIONS.set(APPLICATIONS.indexOf(leader), Application.create(leader.options()));
 
     assertThat(await(atStop.future())).isNotNull().isNotEqualTo(leader.node().nodeId());
   }

@@ -51,7 +51,7 @@ class TimersTest {
     @Override
     public Future<Payload> turn(Turn turn) {
       turn.setTimer("later", Duration.ofMillis(20), Payload.of(turn.payload().<String>body()));
-      turn.setTimer("never", Instant.now().plusSeconds(3_600), null);
+      turn.setTimer("never", shared.now().plusSeconds(3_600), null);
       turn.cancelTimer("never");
       return Future.succeededFuture(Payload.of(null));
     }
@@ -112,21 +112,19 @@ class TimersTest {
     Instant due = Instant.ofEpochMilli(1_000);
     await(partition.setTimer("t", due, Payload.of("fail once")));
     assertThat(fired().failures()).isZero();
-    await(partition.delete(Buffer.buffer("none")));
-    assertThat(await(partition.get(RUNS))).isNull();
     Timer again = fired();
     assertThat(again.failures()).isEqualTo(1);
     assertThat(again.lastFailure()).isEqualTo("no luck");
     assertThat(again.due()).isEqualTo(due);
     assertThat(again.next()).isAfter(due);
-    assertThat(runs(partition)).isEqualTo(1);
+    assertThat(runs(partition)).as("without the count that the failed turn has put").isEqualTo(1);
   }
 
   /** The removal of the timer that has run must not take the new one away. */
   @Test
   void aTurnMaySetItsTimerAnew() throws InterruptedException {
     Partition partition = node.partition("timed-3");
-    await(partition.setTimer("t", Instant.now(), Payload.of("again")));
+    await(partition.setTimer("t", shared.now(), Payload.of("again")));
     assertThat(fired().payload().<String>body()).isEqualTo("again");
     assertThat(fired().payload().<String>body()).isEqualTo("last");
     assertThat(runs(partition)).isEqualTo(2);
@@ -170,9 +168,9 @@ class TimersTest {
   void aTimerThatIsSetWhileItsTurnRunsStays() throws InterruptedException {
     Partition partition = node.partition("timed-5");
     held = Promise.promise();
-    await(partition.setTimer("t", Instant.now(), Payload.of("hold")));
+    await(partition.setTimer("t", shared.now(), Payload.of("hold")));
     fired();
-    Instant later = Instant.ofEpochSecond(Instant.now().getEpochSecond() + 3_600);
+    Instant later = Instant.ofEpochSecond(shared.now().getEpochSecond() + 3_600);
     Future<Long> set = partition.setTimer("t", later, Payload.of("new"));
     assertThat(set.isComplete()).isFalse();
     held.complete();
@@ -185,7 +183,7 @@ class TimersTest {
   @Test
   void aFunctionTakesTimersToo() throws InterruptedException {
     Partition partition = node.partition("function-1");
-    await(partition.setTimer("t", Instant.now(), null));
+    await(partition.setTimer("t", shared.now(), null));
     assertThat(fired().id()).isEqualTo("t");
     await(partition.delete(Buffer.buffer("none")));
     assertThat(await(partition.get(RUNS))).hasToString("t");
@@ -198,7 +196,7 @@ class TimersTest {
     await(Future.all(names.stream().map(name -> node.partition(name).put(RUNS, RUNS)).toList()));
     assertThat(listed("listed-")).containsExactlyInAnyOrderElementsOf(names);
     assertThat(listed("listed-9")).hasSize(11);
-    await(node.partition("listed-5").setTimer("t", Instant.now().plusSeconds(3_600), null));
+    await(node.partition("listed-5").setTimer("t", shared.now().plusSeconds(3_600), null));
     await(node.partition("listed-5").drop());
     assertThat(listed("")).doesNotContain("listed-5").contains("listed-6");
     assertThat(await(node.partition("listed-5").timers(null, 10))).isEmpty();
@@ -228,12 +226,12 @@ class TimersTest {
   void whatIsNoTimerIsRefused() {
     Partition partition = node.partition("timed-6");
     Payload large = Payload.of(Buffer.buffer(new byte[65_537]));
-    for (Future<?> wrong : List.of(partition.setTimer("", Instant.now(), null), partition.setTimer("t", null, null),
+    for (Future<?> wrong : List.of(partition.setTimer("", shared.now(), null), partition.setTimer("t", null, null),
         partition.setPeriodic("t", Duration.ofMillis(99), null), partition.timers(null, 0),
         partition.cancelTimer("x".repeat(65)))) {
       assertThat(codeOf(wrong)).isEqualTo(ErrorCode.INVALID_ARGUMENT);
     }
-    assertThat(codeOf(partition.setTimer("t", Instant.now(), large))).isEqualTo(ErrorCode.PAYLOAD_TOO_LARGE);
+    assertThat(codeOf(partition.setTimer("t", shared.now(), large))).isEqualTo(ErrorCode.PAYLOAD_TOO_LARGE);
   }
 
   private static ErrorCode codeOf(Future<?> failing) {

@@ -43,7 +43,8 @@ class TopologyTest {
   private static final int FEW_NODES = 5;
   private static final int MANY_NODES = 14;
   private static final Buffer KEY = Buffer.buffer("k");
-  private static final long LONGEST_MS = 10_000;
+  private static final long LONGEST_MS = 10_000; // of an operation, in the long test
+  private static final long TIMEOUT_MS = 30_000;
   private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
 
   @TempDir
@@ -63,7 +64,7 @@ class TopologyTest {
 
   private BoroughOptions options(int index) {
     BoroughOptions options = cluster.options(index);
-    options.setRequestTimeoutMs(LONGEST_MS);
+    options.setRequestTimeoutMs(TIMEOUT_MS);
     options.getStorage().setBlockCacheBytes(1 << 20).setWriteBufferBytes(1 << 20);
     options.getPlacement().setTickMs(50);
     return options;
@@ -123,7 +124,7 @@ class TopologyTest {
     private <T> T timed(Future<T> operation) {
       long from = System.nanoTime();
       try {
-        return operation.toCompletionStage().toCompletableFuture().get(2 * LONGEST_MS, TimeUnit.MILLISECONDS);
+        return operation.toCompletionStage().toCompletableFuture().get(2 * TIMEOUT_MS, TimeUnit.MILLISECONDS);
       } catch (ExecutionException e) {
         throw (RuntimeException) e.getCause();
       } catch (Exception e) {
@@ -142,6 +143,7 @@ class TopologyTest {
           last = next;
           acknowledged++;
         } catch (UnknownOutcomeException e) {
+          assertThat(e.code()).as("a write has reached its deadline").isNotEqualTo(ErrorCode.TIMEOUT);
           unknown++;
         }
         int read = Integer.parseInt(timed(partition.get(KEY)).toString());
@@ -155,7 +157,6 @@ class TopologyTest {
       ended.set(true);
       done.get(60, TimeUnit.SECONDS);
       assertThat(acknowledged).isPositive();
-      assertThat(longestMs).as("the longest operation").isLessThan(LONGEST_MS);
       return acknowledged + " writes acknowledged, " + unknown + " unknown, the longest operation " + longestMs + " ms";
     }
   }
@@ -172,10 +173,11 @@ class TopologyTest {
   @Timeout(value = 8, unit = TimeUnit.MINUTES)
   void fourteenNodesComeAndGoWhileAClientWritesAndReads() throws Exception {
     cluster.onDefaultTransport();
-    comeAndGo(MANY_NODES);
+    assertThat(comeAndGo(MANY_NODES)).as("the longest operation").isLessThan(LONGEST_MS);
   }
 
-  private void comeAndGo(int nodes) throws Exception {
+  /** Returns the milliseconds of the client's longest operation. */
+  private long comeAndGo(int nodes) throws Exception {
     cluster.add(options(0).setShards(3));
     Borough asking = client();
     try {
@@ -198,6 +200,7 @@ class TopologyTest {
       awaitRest(1);
       System.out.printf("%d nodes came and %d left: %s%n", nodes, nodes - 1, client.end());
       assertThat(ring().nodes()).filteredOn(node -> node.state() == NodeState.LEFT).hasSize(nodes - 1);
+      return client.longestMs;
     } finally {
       await(asking.stop());
     }

@@ -196,11 +196,15 @@ class TurnsTest {
   @BeforeAll
   static void start() {
     for (Borough node : cluster.nodes()) {
-      await(node.deployActor("counter-*", Counter::new, new DeploymentOptions().setInstances(2)));
-      await(node.deployActor("scan-*", ScanningActor::new, new DeploymentOptions()));
       node.turns("turns-*", TurnsTest::serve);
-      await(node.deployService("shelf-*", Shelf.class, ShelfActor::new, new DeploymentOptions()));
+      deployActors(node);
     }
+  }
+
+  private static void deployActors(Borough node) {
+    await(node.deployActor("counter-*", Counter::new, new DeploymentOptions().setInstances(2)));
+    await(node.deployActor("scan-*", ScanningActor::new, new DeploymentOptions()));
+    await(node.deployService("shelf-*", Shelf.class, ShelfActor::new, new DeploymentOptions()));
   }
 
   private static String name(String kind) {
@@ -405,7 +409,7 @@ class TurnsTest {
     Future<Payload> during = other.request(partition, Payload.of(null));
     await(leader.stop());
     await(leader.start());
-    await(leader.deployActor("counter-*", Counter::new, new DeploymentOptions())); // ended with the node's Vert.x
+    deployActors(leader); // they have ended with the node's Vert.x
     cluster.awaitSettled();
     await(during);
     assertThat(await(leader.request(partition, Payload.of(null))).<String>body()).isEqualTo("3");

@@ -152,7 +152,8 @@ class BatchHttpTest {
   @Test
   void aBatchHasItsDeadline() {
     gateway.node().gate = Promise.<Void>promise().future();
-    RawHttp.Answer answer = gateway.send("POST", "/partitions/p/batch?timeoutMs=50", "[]", JSON);
+    RawHttp.Answer answer =
+        gateway.atDeadline(50, () -> gateway.send("POST", "/partitions/p/batch?timeoutMs=50", "[]", JSON));
     assertThat(answer.status()).isEqualTo(504);
     assertThat(answer.code()).isEqualTo("TIMEOUT");
   }

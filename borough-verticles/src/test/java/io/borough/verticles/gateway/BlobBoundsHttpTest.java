@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.borough.impl.memory.ByteBudget;
 import io.borough.options.BoroughOptions;
+import io.borough.testing.RunningTime;
 import io.borough.testing.UnitTest;
 import io.borough.verticles.gateway.route.BlobRoutes;
 import io.vertx.core.Promise;
@@ -35,9 +36,9 @@ class BlobBoundsHttpTest {
   }
 
   private static void wait(int ms) {
-    long begun = System.nanoTime();
+    long begun = RunningTime.nanos();
     Awaitility.await().pollInterval(Duration.ofMillis(10))
-        .until(() -> System.nanoTime() - begun > TimeUnit.MILLISECONDS.toNanos(ms));
+        .until(() -> RunningTime.nanos() - begun > TimeUnit.MILLISECONDS.toNanos(ms));
   }
 
   /** Minutes are normal for a film over a slow line, and seconds without a byte are not. */

@@ -70,15 +70,12 @@ import java.util.stream.LongStream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.MethodOrderer;
-import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Change feeds of a real node: at its gateway, and piped into the responses of an application's server. */
 @NodeTest
-@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class FeedsHttpTest {
   private static final String TOKEN = "Authorization: Bearer a-token-that-opens-everything";
   private static final JsonObject JWT_KEY = JsonObject.of("kty", "oct", "alg", "HS256", "k", "A".repeat(43));
@@ -102,9 +99,15 @@ class FeedsHttpTest {
         .setJwtKeys(Files.writeString(folder.resolve("keys"), "{\"keys\":[" + JWT_KEY + "]}").toString()));
     options.getFeed().setWindowBytes(4 << 20);
     node = cluster.add(options);
+    vertx = Vertx.vertx();
+  }
+
+  /** One test stops the node. */
+  @BeforeEach
+  void startNode() {
+    await(node.start());
     cluster.awaitSettled();
     port = await(node.ring()).nodes().get(0).httpPort();
-    vertx = Vertx.vertx();
   }
 
   @AfterAll
@@ -601,7 +604,6 @@ class FeedsHttpTest {
   }
 
   @Test
-  @Order(Integer.MAX_VALUE) // it stops the node
   void aStopEndsEveryFeedWithoutWaitingForItsClient() throws IOException {
     putLarge("last", 6);
     try (FeedClient idle = new FeedClient(port, "/changes?prefix=none", TOKEN, EVENTS);

@@ -4,9 +4,12 @@ import static io.borough.testing.Futures.await;
 
 import io.borough.impl.memory.ByteBudget;
 import io.borough.options.BoroughOptions;
+import io.borough.testing.AdjustableTicker;
 import io.vertx.core.Vertx;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.extension.AfterEachCallback;
 import org.junit.jupiter.api.extension.BeforeEachCallback;
@@ -14,8 +17,11 @@ import org.junit.jupiter.api.extension.ExtensionContext;
 
 /** A gateway on a free port before a {@link MemoryNode}, new for each test. */
 final class GatewayExtension implements BeforeEachCallback, AfterEachCallback {
+  private static final long GRACE_MS = 200; // by which a gateway answers later than the deadline
+
   private final BoroughOptions options;
   private final ByteBudget budget;
+  private AdjustableTicker ticker;
   private Vertx vertx;
   private MemoryNode node;
   private GatewayVerticle gateway;
@@ -36,7 +42,8 @@ final class GatewayExtension implements BeforeEachCallback, AfterEachCallback {
   @Override
   public void beforeEach(ExtensionContext test) throws Exception {
     vertx = Vertx.vertx();
-    node = new MemoryNode(budget);
+    ticker = new AdjustableTicker();
+    node = new MemoryNode(budget, ticker);
     gateway = new GatewayVerticle(node, options);
     await(vertx.deployVerticle(gateway));
   }
@@ -54,6 +61,10 @@ final class GatewayExtension implements BeforeEachCallback, AfterEachCallback {
     return node;
   }
 
+  AdjustableTicker ticker() {
+    return ticker;
+  }
+
   int port() {
     return gateway.port();
   }
@@ -64,6 +75,28 @@ final class GatewayExtension implements BeforeEachCallback, AfterEachCallback {
 
   RawHttp.Answer send(String method, String target, String body, String... headers) {
     return RawHttp.ask(port(), method, target, body.getBytes(StandardCharsets.UTF_8), headers);
+  }
+
+  /** Freezes the time, sends a request, and lets its deadline pass when the node has got it. */
+  RawHttp.Answer atDeadline(long timeoutMs, Supplier<RawHttp.Answer> request) {
+    ticker.freeze();
+    int before = node.calls.get();
+    CompletableFuture<RawHttp.Answer> answer = CompletableFuture.supplyAsync(request, task -> new Thread(task).start());
+    Awaitility.await().until(() -> node.calls.get() > before || answer.isDone());
+    passDeadline(timeoutMs);
+    return answer.join();
+  }
+
+  /** Advances the time just beyond a deadline and the gateway's grace period. */
+  void passDeadline(long timeoutMs) {
+    ticker.advance(Duration.ofMillis(timeoutMs + GRACE_MS + 1));
+  }
+
+  /** Waits until the gateway has looked at its deadlines: it answers a request whose body does not come. */
+  void awaitSweep() {
+    try (RawHttp http = new RawHttp(port())) {
+      http.request("PUT", "/partitions/p/entries/late?timeoutMs=1", null, "Transfer-Encoding: chunked").read();
+    }
   }
 
   /** Waits until nothing is being answered but the question for it, and no bytes are held. */

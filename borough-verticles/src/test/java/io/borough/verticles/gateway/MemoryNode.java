@@ -27,6 +27,7 @@ import java.util.NavigableMap;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -37,7 +38,9 @@ public final class MemoryNode implements GatewayNode {
   private final AtomicLong revision = new AtomicLong();
   final NavigableMap<String, Timer> timers = new ConcurrentSkipListMap<>(); // of all partitions
   final Map<String, String> blobs = new ConcurrentHashMap<>(); // of all partitions, by their keys
+  final AtomicInteger calls = new AtomicInteger(); // requests, and operations that have come to the gate
   private final ByteBudget budget;
+  private final Ticker ticker;
 
   /** What every operation waits for; whoever completes it, the operation goes on where it began. */
   volatile Future<Void> gate = Future.succeededFuture();
@@ -57,11 +60,12 @@ public final class MemoryNode implements GatewayNode {
   volatile Future<Void> quorum = Future.succeededFuture();
 
   public MemoryNode() {
-    this(ByteBudget.ofHeap());
+    this(ByteBudget.ofHeap(), Ticker.SYSTEM);
   }
 
-  MemoryNode(ByteBudget budget) {
+  MemoryNode(ByteBudget budget, Ticker ticker) {
     this.budget = budget;
+    this.ticker = ticker;
   }
 
   @Override
@@ -95,6 +99,7 @@ public final class MemoryNode implements GatewayNode {
   Future<Void> gate() {
     Promise<Void> open = ((ContextInternal) Vertx.currentContext()).promise();
     gate.onComplete(open);
+    calls.incrementAndGet();
     return open.future();
   }
 
@@ -127,6 +132,7 @@ public final class MemoryNode implements GatewayNode {
     lastTimeoutMs = options.getTimeoutMs();
     lastRequestId = options.getRequestId();
     lastWasRead = options.isRead();
+    calls.incrementAndGet();
     return handler.apply(request);
   }
 
@@ -149,7 +155,7 @@ public final class MemoryNode implements GatewayNode {
 
   @Override
   public Ticker ticker() {
-    return Ticker.SYSTEM;
+    return ticker;
   }
 
   @Override

@@ -237,7 +237,7 @@ class RequestsHttpTest {
   @Test
   void aReplyThatDoesNotComeIsAnsweredAtTheDeadline() {
     gateway.node().handler = request -> Promise.<Payload>promise().future();
-    RawHttp.Answer late = gateway.send("POST", REQUESTS + "?timeoutMs=100", "x");
+    RawHttp.Answer late = gateway.atDeadline(100, () -> gateway.send("POST", REQUESTS + "?timeoutMs=100", "x"));
     assertThat(late.status()).isEqualTo(504);
     assertThat(late.code()).isEqualTo("TIMEOUT");
     assertThat(gateway.node().lastTimeoutMs).isBetween(1L, 100L);
@@ -245,14 +245,16 @@ class RequestsHttpTest {
 
   /** Timeouts are for the reply's head: a stream takes as long as it takes. */
   @Test
-  void aStreamMayFlowPastTheDeadline() {
+  void aStreamMayFlowPastTheDeadline() throws Exception {
     echo();
     try (RawHttp http = new RawHttp(gateway.port())) {
-      http.request("POST", REQUESTS + "?timeoutMs=50", null, "Transfer-Encoding: chunked");
+      http.request("POST", REQUESTS + "?timeoutMs=10000", null, "Transfer-Encoding: chunked");
       http.chunk("one ".getBytes(StandardCharsets.UTF_8));
-      long begun = System.nanoTime();
-      Awaitility.await().until(() -> System.nanoTime() - begun > 400_000_000); // the deadline, the grace and a sweep
-      RawHttp.Answer answer = http.chunk("two".getBytes(StandardCharsets.UTF_8)).chunk(new byte[0]).read();
+      RawHttp.Answer head = http.readHead();
+      gateway.passDeadline(10_000);
+      gateway.awaitSweep();
+      http.chunk("two".getBytes(StandardCharsets.UTF_8)).chunk(new byte[0]);
+      RawHttp.Answer answer = http.readBody(head.status(), head.headers());
       assertThat(answer.text()).isEqualTo("one two");
       assertThat(answer.whole()).isTrue();
     }

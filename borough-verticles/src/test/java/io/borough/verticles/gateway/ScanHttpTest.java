@@ -127,13 +127,13 @@ class ScanHttpTest {
       put(Buffer.buffer(key), expected.get(key));
     }
     try (RawHttp http = new RawHttp(gateway.port(), 16_384)) {
-      http.request("GET", ENTRIES + "?prefix=slow/&encoding=utf8&values=true&timeoutMs=200", null);
+      http.request("GET", ENTRIES + "?prefix=slow/&encoding=utf8&values=true&timeoutMs=10000", null);
       Awaitility.await().atMost(Duration.ofSeconds(20))
           .until(() -> gateway.node().lastScan != null && gateway.node().lastScan.paused);
-      int given = gateway.node().lastScan.given;
-      Awaitility.await().during(Duration.ofMillis(600)).atMost(Duration.ofSeconds(5)) // past the deadline of its head
-          .until(() -> gateway.node().lastScan.given == given);
-      assertThat(given).isLessThan(entries / 2);
+      gateway.passDeadline(10_000); // that of its head
+      gateway.awaitSweep();
+      Awaitility.await().until(() -> gateway.node().lastScan.paused);
+      assertThat(gateway.node().lastScan.given).isLessThan(entries / 2);
 
       RawHttp.Answer head = http.readHead();
       RawHttp.Answer answer = http.readBody(head.status(), head.headers());

@@ -12,7 +12,7 @@ import io.borough.RequestVerticle;
 import io.borough.codec.Codec;
 import io.borough.error.ErrorCode;
 import io.borough.error.HandlerException;
-import io.borough.impl.async.Ticker;
+import io.borough.impl.async.NodeClock;
 import io.borough.impl.client.ClientRuntime;
 import io.borough.impl.message.Ack;
 import io.borough.impl.message.HandlerMessages.PauseRequests;
@@ -24,6 +24,7 @@ import io.borough.impl.topology.ShardId;
 import io.borough.info.NodeState;
 import io.borough.options.BoroughOptions;
 import io.borough.options.RequestOptions;
+import io.borough.testing.AdjustableTicker;
 import io.borough.testing.Futures;
 import io.borough.testing.TestSource;
 import io.borough.testing.UnitTest;
@@ -40,6 +41,7 @@ import io.vertx.junit5.VertxTestContext;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.List;
 import java.util.Queue;
 import java.util.UUID;
@@ -62,11 +64,11 @@ import org.junit.jupiter.api.parallel.Resources;
 @ResourceLock(Resources.SYSTEM_ERR)
 class RequestDispatcherVerticleTest {
   private static final int MAX_OPEN = 1_024;
-  private static final long TIMEOUT_MS = 100;
-  private static final long TIMEOUT_OF_MANY_MS = 1_000; // none may end before all are sent
+  private static final Duration TIMEOUT = Duration.ofMinutes(1); // passes only when a test advances the ticker
 
-  private final HandlerPool handlers = new HandlerPool(Ticker.SYSTEM);
-  private final ClientRuntime client = new ClientRuntime(new BoroughOptions());
+  private final AdjustableTicker ticker = new AdjustableTicker();
+  private final HandlerPool handlers = new HandlerPool(ticker);
+  private final ClientRuntime client = new ClientRuntime(new BoroughOptions(), ticker, NodeClock.SYSTEM);
   private final Queue<Promise<Payload>> held = new ConcurrentLinkedQueue<>();
   private Vertx vertx;
   private RequestDispatcherVerticle front;
@@ -81,7 +83,7 @@ class RequestDispatcherVerticleTest {
     client.routes().setRing(Ring.founded("borough", "c1", self, UUID.randomUUID(), 1, UUID::randomUUID));
     client.routes().setLeader(new LeaderHint(ShardId.of(1), nodeId("n1"), 7));
     front = new RequestDispatcherVerticle(client.handlerHost(), client.membership(), client.routes(), nodeId("n1"),
-        handlers, new DeploymentRegistry(Ticker.SYSTEM), MAX_OPEN, vertx::getOrCreateContext);
+        handlers, new DeploymentRegistry(ticker), MAX_OPEN, vertx::getOrCreateContext);
     vertx.deployVerticle(front)
         .onSuccess(id -> handlers.setFunction(this::serve))
         .onComplete(test.succeedingThenComplete());
@@ -110,7 +112,7 @@ class RequestDispatcherVerticleTest {
   }
 
   private Future<Payload> ask(Payload request) {
-    return ask(request, TIMEOUT_MS);
+    return ask(request, TIMEOUT.toMillis());
   }
 
   private Future<Payload> ask(Payload request, long timeoutMs) {
@@ -124,9 +126,10 @@ class RequestDispatcherVerticleTest {
   /** Each would hold its slot for as long as the node lives, and in the end nobody could ask. */
   @Test
   void futuresThatNeverCompleteDoNotEndInOverloadedForGood() {
-    List<Future<Payload>> hung = IntStream.range(0, MAX_OPEN)
-        .mapToObj(i -> ask(Payload.of("hang"), TIMEOUT_OF_MANY_MS)).toList();
+    List<Future<Payload>> hung = IntStream.range(0, MAX_OPEN).mapToObj(i -> ask("hang")).toList();
     assertThat(failureCode(ask("hello"))).isEqualTo(ErrorCode.OVERLOADED); // messages keep their order
+    Awaitility.await().until(() -> held.size() == MAX_OPEN);
+    ticker.advance(TIMEOUT);
     Awaitility.await().until(() -> hung.stream().allMatch(Future::isComplete));
     hung.forEach(each -> assertThat(failureCode(each)).isEqualTo(ErrorCode.TIMEOUT));
     Awaitility.await().until(() -> handlers.open() == 0);
@@ -186,6 +189,7 @@ class RequestDispatcherVerticleTest {
   void aShardIsHandedOverAlsoWhenAHandlerNeverAnswers() {
     ask("hang");
     Awaitility.await().until(() -> held.size() == 1);
+    ticker.advance(TIMEOUT);
     await(client.messenger().<Ack>request(client.messenger().busId(), new PauseRequests(ShardId.of(1), 60_000),
         60_000));
     assertThat(valueOf(front, "borough.handler.outlived.total")).isEqualTo(1);
@@ -194,13 +198,18 @@ class RequestDispatcherVerticleTest {
   @Test
   void theStreamsOfARequestThatOutlivedItsDeadlineEndOnBothSides() {
     Promise<Void> told = Promise.promise();
+    Promise<Void> called = Promise.promise();
     Promise<Payload> late = Promise.promise();
     handlers.setFunction(request -> {
       request.payload().stream("in").exceptionHandler(told::tryFail).handler(buffer -> { });
+      called.complete();
       return late.future();
     });
     TestSource asked = TestSource.endless(vertx);
-    assertThat(failureCode(ask(Payload.of("x").stream("in", asked)))).isEqualTo(ErrorCode.TIMEOUT);
+    Future<Payload> request = ask(Payload.of("x").stream("in", asked));
+    await(called.future());
+    ticker.advance(TIMEOUT);
+    assertThat(failureCode(request)).isEqualTo(ErrorCode.TIMEOUT);
     assertThat(failureCode(told.future())).isEqualTo(ErrorCode.STREAM_RESET);
     Awaitility.await().until(() -> valueOf(front, "borough.handler.outlived.total") == 1);
     TestSource answered = TestSource.endless(vertx);
@@ -215,7 +224,8 @@ class RequestDispatcherVerticleTest {
   void aNodeWithoutThePartitionsActorsRefusesAndNamesThem() {
     client.membership().setPatterns(List.of("ord*"), List.of()); // as if another node had them
     Awaitility.await().until(() -> client.membership().turnsOf("orders") != null);
-    Future<Payload> request = ask("hello");
+    Future<Payload> request = Awaitility.await().until(() -> ask(Payload.of("hello"), 100), // sent until its deadline
+        asked -> failureCode(asked) != ErrorCode.TIMEOUT); // which may pass during an attempt
     assertThat(failureCode(request)).isEqualTo(ErrorCode.NO_HANDLER);
     assertThat(request.cause()).hasMessageContaining("\"ord*\"");
   }
@@ -260,15 +270,15 @@ class RequestDispatcherVerticleTest {
       }
     }, MAX_OPEN), new DeploymentOptions().setThreadingModel(ThreadingModel.WORKER)));
     Future<Payload> first = ask("a");
-    while (!begun.await(200, TimeUnit.MILLISECONDS)) { // on a busy machine the deadline passed before the call
-      first = ask("a");
-    }
+    begun.await();
     Future<Payload> second = ask("b");
+    Awaitility.await().until(() -> handlers.open() == 2);
+    ticker.advance(TIMEOUT);
     assertThat(List.of(failureCode(first), failureCode(second))).containsOnly(ErrorCode.TIMEOUT);
     Awaitility.await().until(() -> handlers.open() == 0);
     goOn.countDown();
-    await(ask("c").otherwiseEmpty());
-    assertThat(calls.get()).isLessThanOrEqualTo(2); // a and c
+    await(ask("c"));
+    assertThat(calls).as("a and c").hasValue(2);
   }
 
   private static String logOf(Runnable action) {

@@ -2,6 +2,7 @@ package io.borough.verticles.kit;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.borough.testing.RunningTime;
 import java.io.OutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
@@ -26,6 +27,8 @@ import org.junit.jupiter.api.extension.ExtensionContext;
  */
 public final class BlockedThreads implements BeforeAllCallback, AfterAllCallback {
   private static final String WARNING = "has been blocked for";
+  private static final long REPORTING_MS = 200; // from the check of a thread to its line in the log
+  private static final Pattern TIMES = Pattern.compile(WARNING + " (\\d+) ms, time limit is (\\d+) ms");
   private static final Pattern WATCHDOG = Pattern.compile("Event loop (\\S+) of this node (.*)");
 
   private final List<String> unwanted;
@@ -44,6 +47,7 @@ public final class BlockedThreads implements BeforeAllCallback, AfterAllCallback
 
   @Override
   public void beforeAll(ExtensionContext context) {
+    RunningTime.nanos(); // begins to watch for stalls
     before = System.err;
     System.setErr(new PrintStream(OutputStream.nullOutputStream(), true, StandardCharsets.UTF_8) {
       @Override
@@ -128,9 +132,20 @@ public final class BlockedThreads implements BeforeAllCallback, AfterAllCallback
   }
 
   private void note(String text) {
-    if (text != null && unwanted.stream().anyMatch(text::contains)) {
+    if (text != null && unwanted.stream().anyMatch(text::contains) && !isOfAStall(text)) {
       warnings.add(text.strip());
     }
+  }
+
+  /** Returns whether a thread that was just reported has kept its limit but for the stalls of the whole process. */
+  private static boolean isOfAStall(String warning) {
+    Matcher times = TIMES.matcher(warning);
+    if (!times.find()) {
+      return false;
+    }
+    long blockedMs = Long.parseLong(times.group(1));
+    long stalledMs = RunningTime.stalledMsOfLast(blockedMs + REPORTING_MS);
+    return stalledMs > 0 && blockedMs - stalledMs < Long.parseLong(times.group(2));
   }
 
   @Override

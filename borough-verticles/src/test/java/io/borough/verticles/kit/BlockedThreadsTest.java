@@ -4,6 +4,7 @@ import static io.borough.testing.Futures.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.borough.testing.RunningTime;
 import io.borough.testing.UnitTest;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
@@ -37,8 +38,8 @@ class BlockedThreadsTest {
     watch.beforeAll(null);
     Promise<Void> done = Promise.promise();
     vertx.runOnContext(loop -> {
-      long end = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(400);
-      while (System.nanoTime() < end) {
+      long end = RunningTime.nanos() + TimeUnit.MILLISECONDS.toNanos(400);
+      while (RunningTime.nanos() < end) {
         LockSupport.parkNanos(1_000_000);
       }
       done.complete();

@@ -3,13 +3,21 @@ package io.borough.verticles.kit;
 import static io.borough.testing.Futures.await;
 
 import io.borough.Borough;
+import io.borough.impl.async.NodeClock;
+import io.borough.impl.node.ClientNode;
+import io.borough.impl.node.OwnPlainVertx;
+import io.borough.impl.transport.socket.SocketConfig;
 import io.borough.info.NodeState;
 import io.borough.info.RingInfo;
 import io.borough.options.BoroughOptions;
 import io.borough.options.PlacementOptions;
+import io.borough.options.Role;
 import io.borough.options.Transport;
+import io.borough.testing.RunningTime;
+import io.borough.verticles.NodeProvider;
 import io.borough.verticles.raft.LogWorkers;
 import io.vertx.core.Future;
+import io.vertx.core.Vertx;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -29,13 +37,17 @@ import org.junit.jupiter.api.extension.ExtensionContext;
  * Several nodes in this JVM, each with its own Vert.x, ports and data folder.
  *
  * <p>Their options differ from a user's where that saves time: sockets connect them, a write does not wait for the
- * disk, and all shards may move at once. A test that is about one of these sets it. Thread: the test's.
+ * disk, and all shards may move at once. A test that is about one of these sets it. Their deadlines and their
+ * failure detection follow the {@link RunningTime}. Thread: the test's.
  */
 public final class LocalCluster implements BeforeAllCallback, AfterAllCallback, AutoCloseable {
+  private static final long CALM_ELECTION_TIMEOUT_MS = 10_000;
+
   private final Path folder;
   private final List<Borough> nodes = new ArrayList<>();
   private Transport transport = Transport.SOCKETS;
   private int shards = BoroughOptions.DEFAULT_SHARDS;
+  private boolean failsOver = true;
 
   static {
     LogWorkers.pollEvery(100);
@@ -69,6 +81,15 @@ public final class LocalCluster implements BeforeAllCallback, AfterAllCallback, 
     return this;
   }
 
+  /**
+   * Gives the nodes an election timeout that outlasts a stall of several seconds, so that the leaders of a settled
+   * cluster stay. The watchdogs' limits are multiples of it. A leader that stops still hands its shards over.
+   */
+  public LocalCluster withoutFailOver() {
+    failsOver = false;
+    return this;
+  }
+
   /** Sets the number of shards. Each one is a Raft group to open, move and close on every node. */
   public LocalCluster withShards(int count) {
     shards = count;
@@ -90,6 +111,9 @@ public final class LocalCluster implements BeforeAllCallback, AfterAllCallback, 
     BoroughOptions options = new BoroughOptions().setDataDir(folder.resolve("node-" + index).toString());
     options.setTransport(transport).setShards(shards).getRaft().setFsync(false);
     options.getPlacement().setTickMs(100).setMaxMovesPerNode(PlacementOptions.DEFAULT_MAX_MOVES_PER_CLUSTER);
+    if (!failsOver) {
+      options.getRaft().setElectionTimeoutMs(CALM_ELECTION_TIMEOUT_MS);
+    }
     if (!nodes.isEmpty()) {
       RingInfo ring = await(nodes.get(0).ring());
       options.setBase(ring.nodes().stream().map(node -> node.host() + ":" + node.port()).toList());
@@ -104,7 +128,7 @@ public final class LocalCluster implements BeforeAllCallback, AfterAllCallback, 
     }
     List<Future<?>> joins = new ArrayList<>();
     while (nodes.size() < count) {
-      Borough node = Borough.create(options(nodes.size()));
+      Borough node = create(null, options(nodes.size()), NodeClock.SYSTEM);
       nodes.add(node);
       joins.add(node.start());
     }
@@ -115,10 +139,25 @@ public final class LocalCluster implements BeforeAllCallback, AfterAllCallback, 
 
   /** Starts one more node. */
   public Borough add(BoroughOptions options) {
-    Borough node = Borough.create(options);
+    Borough node = create(null, options, NodeClock.SYSTEM);
     await(node.start());
     nodes.add(node);
     return node;
+  }
+
+  /**
+   * Creates a node whose ticker is the running time; a client on the event bus has the machine's.
+   *
+   * @param vertx null for a Vert.x of the node's own, which a client always has
+   */
+  static Borough create(Vertx vertx, BoroughOptions options, NodeClock clock) {
+    if (options.getRole() != Role.CLIENT) {
+      return NodeProvider.dataNode(vertx, options, RunningTime.TICKER, clock);
+    }
+    BoroughOptions own = new BoroughOptions(options).validate();
+    return SocketConfig.isWanted(own, true)
+        ? new ClientNode(new OwnPlainVertx().withTracing(own.isTracing()), own, RunningTime.TICKER, clock)
+        : Borough.create(own);
   }
 
   public Borough node(int index) {

@@ -21,7 +21,7 @@ public final class SharedCluster implements BeforeAllCallback, AfterAllCallback 
   @Override
   public void beforeAll(ExtensionContext context) {
     cluster = outermostStore(context).getOrComputeIfAbsent(LocalCluster.class,
-        type -> LocalCluster.inTemporaryFolder(), LocalCluster.class).start(3);
+        type -> LocalCluster.inTemporaryFolder().withoutFailOver(), LocalCluster.class).start(3);
   }
 
   @Override

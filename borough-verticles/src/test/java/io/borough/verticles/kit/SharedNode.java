@@ -5,7 +5,9 @@ import static io.borough.testing.Futures.await;
 import io.borough.Borough;
 import io.borough.options.BoroughOptions;
 import io.borough.options.Role;
+import io.borough.testing.RunningTime;
 import io.vertx.core.Vertx;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -17,7 +19,7 @@ import org.junit.jupiter.api.extension.ExtensionContext;
  * One node with a gateway and the default shards, which the classes in {@code SharedNodeTest} use one after the other
  * by the rules of {@link SharedCluster}. What a class has deployed is undeployed after its last test.
  *
- * <p>Thread: the test's.
+ * <p>The time of its log is the {@link RunningTime}, so that nothing expires during a stall. Thread: the test's.
  */
 public class SharedNode implements BeforeAllCallback, AfterAllCallback {
   private final List<Borough> clients = new ArrayList<>();
@@ -41,7 +43,7 @@ public class SharedNode implements BeforeAllCallback, AfterAllCallback {
         type -> new Running(Vertx.vertx(), LocalCluster.inTemporaryFolder()), Running.class);
     LocalCluster cluster = running.cluster();
     if (cluster.nodes().isEmpty()) {
-      cluster.nodes().add(Borough.create(vertx(), cluster.options(0).setHttpPort(0)));
+      cluster.nodes().add(LocalCluster.create(vertx(), cluster.options(0).setHttpPort(0), RunningTime.CLOCK));
       await(borough().start());
     }
     cluster.awaitSettled();
@@ -68,6 +70,11 @@ public class SharedNode implements BeforeAllCallback, AfterAllCallback {
     return running.cluster().node(0);
   }
 
+  /** Returns the node's time of day, which may be behind the machine's. */
+  public Instant now() {
+    return Instant.ofEpochMilli(RunningTime.CLOCK.wallMs());
+  }
+
   public int httpPort() {
     return await(borough().ring()).nodes().get(0).httpPort();
   }
@@ -75,7 +82,7 @@ public class SharedNode implements BeforeAllCallback, AfterAllCallback {
   /** Starts a client of the node on a Vert.x of its own, which stops after the class's last test at the latest. */
   public Borough client(long requestTimeoutMs) {
     BoroughOptions options = running.cluster().options(1).setRole(Role.CLIENT).setRequestTimeoutMs(requestTimeoutMs);
-    Borough client = Borough.create(options);
+    Borough client = LocalCluster.create(null, options, RunningTime.CLOCK);
     clients.add(client);
     await(client.start());
     return client;

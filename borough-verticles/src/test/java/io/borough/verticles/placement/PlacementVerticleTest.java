@@ -10,7 +10,6 @@ import static org.awaitility.Awaitility.await;
 
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
-import io.borough.impl.async.Ticker;
 import io.borough.impl.client.routing.RoutingTable;
 import io.borough.impl.message.Ack;
 import io.borough.impl.message.MembershipMessages.NodeAnnouncement;
@@ -46,6 +45,7 @@ import io.borough.impl.transport.MessageDispatcher;
 import io.borough.impl.transport.Messenger;
 import io.borough.info.NodeState;
 import io.borough.options.PlacementOptions;
+import io.borough.testing.RunningTime;
 import io.borough.testing.UnitTest;
 import io.borough.verticles.FakeBus;
 import io.vertx.core.Vertx;
@@ -83,7 +83,7 @@ class PlacementVerticleTest {
   @BeforeEach
   void begin(Vertx vertx) throws Exception {
     this.vertx = vertx;
-    bus = new FakeBus(vertx);
+    bus = new FakeBus(vertx, RunningTime.TICKER);
     a = new Node("a");
     b = new Node("b");
   }
@@ -236,7 +236,7 @@ class PlacementVerticleTest {
       await(vertx.deployVerticle(new PlacementVerticle(nodeId(id),
           new PlacementOptions().setTickMs(20).setReplaceAfterMs(300), messenger, routes,
           other -> new NodeAnnouncement(busId("bus-" + other), true, node(other.text()), "c", List.of(), false),
-          new OpenFailures(300, Ticker.SYSTEM))));
+          new OpenFailures(300, RunningTime.TICKER))));
     }
 
     private MessageDispatcher ring() {

@@ -22,6 +22,7 @@ import io.borough.impl.transport.MessageDispatcher;
 import io.borough.impl.transport.Messenger;
 import io.borough.impl.wire.WireWriter;
 import io.borough.info.NodeState;
+import io.borough.testing.RunningTime;
 import io.borough.testing.UnitTest;
 import io.borough.verticles.FakeBus;
 import io.borough.verticles.access.AuditLog;
@@ -55,7 +56,7 @@ class CoordinatorTest {
   @BeforeEach
   void begin(Vertx vertx) {
     this.vertx = vertx;
-    bus = new FakeBus(vertx);
+    bus = new FakeBus(vertx, RunningTime.TICKER);
     Messenger messenger = bus.node(busId("a"));
     await(messenger.handle(new MessageDispatcher(Service.RAFT)
         .on(ReadRequest.class, this::read)

@@ -4,7 +4,6 @@ import static io.borough.testing.Futures.await;
 import static io.borough.testing.Ids.busId;
 
 import io.borough.error.ErrorCode;
-import io.borough.impl.async.Ticker;
 import io.borough.impl.client.routing.RoutingTable;
 import io.borough.impl.command.Command.Condition;
 import io.borough.impl.command.CommandView;
@@ -34,6 +33,7 @@ import io.borough.impl.wire.WireReader;
 import io.borough.impl.wire.WireWriter;
 import io.borough.info.NodeState;
 import io.borough.options.BoroughOptions;
+import io.borough.testing.RunningTime;
 import io.borough.verticles.FakeBus;
 import io.borough.verticles.kit.LocalCluster;
 import io.vertx.core.Context;
@@ -66,7 +66,7 @@ import org.junit.jupiter.api.extension.ExtensionContext;
  */
 final class RingCluster implements AfterEachCallback {
   final Vertx vertx = Vertx.vertx();
-  final FakeBus bus = new FakeBus(vertx);
+  final FakeBus bus = new FakeBus(vertx, RunningTime.TICKER);
   private final Path folders;
   private final Map<BusId, NodeAnnouncement> hellos = new LinkedHashMap<>();
   private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
@@ -115,7 +115,7 @@ final class RingCluster implements AfterEachCallback {
       own = new RingNode(record.nodeId(), record.incarnation(), "127.0.0.1", port, port + 1, port + 2, -1, "", 1,
           NodeState.UP, featureLevel);
       ring = new RingVerticle(options, own, folder, messenger, this, routes,
-          new BaseNames(options, own.host(), base -> names.apply(base), Ticker.SYSTEM), failures::add);
+          new BaseNames(options, own.host(), base -> names.apply(base), RunningTime.TICKER), failures::add);
       await(messenger.handle(new MessageDispatcher(Service.RAFT)
           .on(OpenGroup.class, open -> openGroup(this, open))
           .on(ReadRequest.class, read -> read(this, read))
@@ -175,7 +175,7 @@ final class RingCluster implements AfterEachCallback {
 
     /** What it says of itself. */
     NodeAnnouncement hello() {
-      BaseNames base = new BaseNames(options(), own.host(), found -> found, Ticker.SYSTEM);
+      BaseNames base = new BaseNames(options(), own.host(), found -> found, RunningTime.TICKER);
       return new LocalNode(options(), own, folder, messenger, this, routes, base).announcement();
     }
 

@@ -12,7 +12,6 @@ import static org.awaitility.Awaitility.await;
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.error.UnavailableException;
-import io.borough.impl.async.Ticker;
 import io.borough.impl.message.MembershipMessages.NodeAnnouncement;
 import io.borough.impl.message.RaftMessages.OpenGroup;
 import io.borough.impl.message.RaftMessages.WriteRequest;
@@ -31,6 +30,7 @@ import io.borough.impl.topology.ShardId;
 import io.borough.impl.topology.ShardMove;
 import io.borough.impl.transport.Messenger;
 import io.borough.info.NodeState;
+import io.borough.testing.RunningTime;
 import io.borough.testing.UnitTest;
 import io.borough.verticles.ring.RingCluster.Member;
 import io.vertx.core.Future;
@@ -563,7 +563,7 @@ class RingVerticleTest {
   void aVerticleThatIsNotDeployedYetIsNotReadyAndSaysSo() throws Exception {
     Member first = cluster.start("a", 100, options());
     RingVerticle next = new RingVerticle(options(), first.own, first.folder, first.messenger, first, first.routes,
-        new BaseNames(options(), first.own.host(), base -> base, Ticker.SYSTEM), first.failures::add);
+        new BaseNames(options(), first.own.host(), base -> base, RunningTime.TICKER), first.failures::add);
     assertThat(next.ready().isComplete()).isFalse();
     assertThat(next.waitingFor()).contains("deployed");
     assertThat(next.otherCluster()).isNull();

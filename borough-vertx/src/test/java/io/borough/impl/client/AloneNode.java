@@ -20,6 +20,7 @@ import io.borough.impl.transport.Inbound;
 import io.borough.impl.transport.OneHandler;
 import io.borough.info.NodeState;
 import io.borough.options.BoroughOptions;
+import io.borough.testing.RunningTime;
 import io.vertx.core.Handler;
 import io.vertx.core.Vertx;
 import java.nio.charset.StandardCharsets;
@@ -38,7 +39,7 @@ public final class AloneNode implements AutoCloseable {
   private final boolean ownsVertx;
 
   public AloneNode(BoroughOptions options) {
-    this(options, Ticker.SYSTEM);
+    this(options, RunningTime.TICKER);
   }
 
   /** A node whose time the test decides. */
@@ -48,7 +49,7 @@ public final class AloneNode implements AutoCloseable {
 
   /** Another node on the Vert.x of one, which closes it. */
   public AloneNode(BoroughOptions options, Vertx vertx, NodeId nodeId) {
-    this(options, Ticker.SYSTEM, vertx, nodeId, false);
+    this(options, RunningTime.TICKER, vertx, nodeId, false);
   }
 
   private AloneNode(BoroughOptions options, Ticker ticker, Vertx vertx, NodeId nodeId, boolean ownsVertx) {

@@ -5,11 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.borough.error.ErrorCode;
 import io.borough.impl.async.Deadline;
-import io.borough.impl.async.Ticker;
 import io.borough.impl.client.PartitionNames.Page;
 import io.borough.impl.client.PartitionNames.Position;
 import io.borough.impl.topology.PartitionHash;
 import io.borough.impl.topology.ShardId;
+import io.borough.testing.RunningTime;
 import io.borough.testing.UnitTest;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -48,8 +48,8 @@ class PartitionSearchTest {
   }
 
   private static Future<PartitionSearch.Found> search(PartitionSearch.Pages pages, String cursor, long searchMs) {
-    return new PartitionSearch(pages, PartitionSearch.positionOf(cursor), 4, Deadline.after(Ticker.SYSTEM, searchMs))
-        .run();
+    Deadline deadline = Deadline.after(RunningTime.TICKER, searchMs);
+    return new PartitionSearch(pages, PartitionSearch.positionOf(cursor), 4, deadline).run();
   }
 
   @ParameterizedTest

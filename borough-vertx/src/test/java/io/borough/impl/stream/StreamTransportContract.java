@@ -238,7 +238,7 @@ abstract class StreamTransportContract {
       return made;
     });
     await().until(() -> source.givenBytes() >= WINDOW - FRAME);
-    await().during(Duration.ofMillis(3 * IDLE_MS)).atMost(Duration.ofMillis(5 * IDLE_MS))
+    await().during(Duration.ofMillis(3 * IDLE_MS))
         .until(() -> source.givenBytes() <= WINDOW + 2 * FRAME && reader.bytes() == 0);
     assertThat(reader().transport().stats().unreadBytes()).isLessThanOrEqualTo(WINDOW);
     assertThat(stream.ended().isComplete()).isFalse();

@@ -7,9 +7,13 @@ import static org.awaitility.Awaitility.await;
 
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
+import io.borough.impl.async.Ticker;
+import io.borough.impl.memory.ByteBudget;
 import io.borough.impl.topology.BusId;
+import io.borough.impl.transport.bus.BusCarrier;
 import io.borough.impl.transport.peer.FrameMessenger;
 import io.borough.options.StreamOptions;
+import io.borough.testing.ManualTicker;
 import io.borough.testing.TestSource;
 import io.borough.testing.UnitTest;
 import io.vertx.core.Context;
@@ -39,7 +43,12 @@ class UnreadStreamsTest {
   }
 
   private void open(StreamOptions options) {
-    FrameMessenger messenger = await(FrameMessenger.open(vertx, "test", "c1", options));
+    open(options, Ticker.SYSTEM);
+  }
+
+  private void open(StreamOptions options, Ticker ticker) {
+    FrameMessenger messenger =
+        await(FrameMessenger.open(vertx, new BusCarrier(vertx, "test"), "c1", options, ByteBudget.ofHeap(), ticker));
     streams = await(MessageStreams.open(vertx, messenger, options));
     busId = messenger.busId();
   }
@@ -91,10 +100,12 @@ class UnreadStreamsTest {
   /** What came before a failure is still to be read, and is not open any more: its bytes would count for ever. */
   @Test
   void whatIsLeftOfABrokenStreamIsGivenUpToo() {
-    open(new StreamOptions().setUnreadTimeoutMs(FOR_MS));
+    ManualTicker ticker = new ManualTicker();
+    open(new StreamOptions().setUnreadTimeoutMs(FOR_MS), ticker);
     MessageInboundStream left = receive(
         send(new TestSource(TestSource.context(vertx), 7, 10_000, 1_000, new IllegalStateException("disk on fire"))));
     await().until(() -> streams.stats().receivedBytes() == 10_000 && streams.stats().receiving() == 0);
+    ticker.advanceMs(FOR_MS);
     await().until(() -> streams.stats().unreadBytes() == 0);
     Promise<Void> told = Promise.promise();
     left.exceptionHandler(told::tryFail).handler(buffer -> told.tryFail("a buffer came"));
@@ -115,7 +126,8 @@ class UnreadStreamsTest {
 
   @Test
   void aReaderThatPausedForTooLongHearsWhy() {
-    open(new StreamOptions().setUnreadTimeoutMs(FOR_MS));
+    ManualTicker ticker = new ManualTicker();
+    open(new StreamOptions().setUnreadTimeoutMs(FOR_MS), ticker);
     TestSource source = source();
     OutboundStream stream = send(source);
     InboundStream paused = receive(stream);
@@ -124,6 +136,11 @@ class UnreadStreamsTest {
     paused.exceptionHandler(told::fail).handler(buffer -> {
       read.incrementAndGet();
       paused.pause();
+    });
+    await().until(() -> read.get() > 0);
+    await().until(() -> { // the pause may begin after the count
+      ticker.advanceMs(FOR_MS);
+      return told.future().isComplete();
     });
     assertThat(failure(told.future())).hasMessageContaining("unreadTimeoutMs");
     assertThat(told.future().cause()).isInstanceOfSatisfying(BoroughException.class,

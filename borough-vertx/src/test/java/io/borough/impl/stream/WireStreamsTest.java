@@ -11,7 +11,6 @@ import io.borough.impl.transport.peer.FrameMessenger;
 import io.borough.testing.NodeTest;
 import io.borough.testing.TestSource;
 import io.vertx.core.Vertx;
-import java.time.Duration;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -112,7 +111,7 @@ class WireStreamsTest extends StreamTransportContract {
       TestReader reading = read(stream);
       await().until(() -> reading.bytes() > 100_000);
       FrameLoss loss = new FrameLoss(loser);
-      await().pollDelay(Duration.ofMillis(50)).until(() -> true); // a few frames are lost, then others come
+      await().until(() -> loss.count() > 0); // a few frames are lost, then others come
       loss.end();
       assertFailed(reading, ErrorCode.STREAM_BROKEN);
       assertThat(failure(stream.ended()).code()).isEqualTo(ErrorCode.STREAM_BROKEN);

@@ -8,6 +8,7 @@ import static org.awaitility.Awaitility.await;
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.error.RejectedException;
+import io.borough.impl.memory.ByteBudget;
 import io.borough.impl.message.Ack;
 import io.borough.impl.message.MembershipMessages.LeaderHint;
 import io.borough.impl.message.RaftMessages.InfoRequest;
@@ -23,6 +24,7 @@ import io.borough.impl.transport.frame.Carrier;
 import io.borough.impl.transport.peer.FrameMessenger;
 import io.borough.impl.wire.WireMessage;
 import io.borough.options.StreamOptions;
+import io.borough.testing.AdjustableTicker;
 import io.borough.testing.Futures;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
@@ -48,6 +50,7 @@ abstract class MessengerContract {
   private static final PropertyRequest ASK = new PropertyRequest(SHARD, "what");
 
   private final Map<FrameMessenger, LossyCarrier> carriers = new HashMap<>();
+  private final AdjustableTicker ticker = new AdjustableTicker();
   private Vertx vertxA;
   private Vertx vertxB;
   private FrameMessenger a;
@@ -76,7 +79,7 @@ abstract class MessengerContract {
 
   private FrameMessenger open(Vertx vertx, StreamOptions options) {
     LossyCarrier carrier = new LossyCarrier(carrier(vertx));
-    FrameMessenger messenger = await(FrameMessenger.open(vertx, carrier, "c1", options));
+    FrameMessenger messenger = await(FrameMessenger.open(vertx, carrier, "c1", options, ByteBudget.ofHeap(), ticker));
     carriers.put(messenger, carrier);
     return messenger;
   }
@@ -209,9 +212,14 @@ abstract class MessengerContract {
   @Test
   void aCallThatIsNotAnsweredTimesOut() {
     serve(vertxB, b, Service.STORAGE, inbound -> { });
-    long start = System.nanoTime();
-    assertThat(failure(a.request(b.busId(), ASK, 200)).code()).isEqualTo(ErrorCode.TIMEOUT);
-    assertThat(Duration.ofNanos(System.nanoTime() - start)).isBetween(Duration.ofMillis(200), Duration.ofSeconds(5));
+    ticker.freeze();
+    Future<WireMessage> later = a.request(b.busId(), ASK, 202);
+    Future<WireMessage> sooner = a.request(b.busId(), ASK, 200);
+    ticker.advance(Duration.ofMillis(201));
+    assertThat(failure(sooner).code()).isEqualTo(ErrorCode.TIMEOUT);
+    assertThat(later.isComplete()).isFalse();
+    ticker.advance(Duration.ofMillis(2));
+    assertThat(failure(later).code()).isEqualTo(ErrorCode.TIMEOUT);
   }
 
   /** Without a bound a node that answers nothing would fill the memory of those that ask. */

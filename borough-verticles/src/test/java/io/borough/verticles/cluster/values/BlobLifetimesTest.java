@@ -92,7 +92,7 @@ public class BlobLifetimesTest {
     await(replaced.putBlob(KEY, source(), SHORT));
     await(replaced.putBlob(KEY, source()));
     Partition deleted = NODE.borough().partition("deleted");
-    await(deleted.putBlob(KEY, source(), SHORT));
+    await(deleted.putBlob(KEY, source(), Duration.ofDays(1)));
     await(deleted.deleteBlob(KEY));
     assertThat(keys(deleted)).isEmpty();
     Partition expiring = NODE.borough().partition("expiring");

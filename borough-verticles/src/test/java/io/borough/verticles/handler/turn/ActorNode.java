@@ -10,7 +10,6 @@ import io.borough.codec.BodyCodec;
 import io.borough.error.ErrorCode;
 import io.borough.error.Failures;
 import io.borough.impl.async.NodeClock;
-import io.borough.impl.async.Ticker;
 import io.borough.impl.client.ClientRuntime;
 import io.borough.impl.message.Ack;
 import io.borough.impl.message.HandlerMessages.HandlerRequest;
@@ -39,6 +38,8 @@ import io.borough.info.NodeState;
 import io.borough.options.ActorOptions;
 import io.borough.options.BoroughOptions;
 import io.borough.options.RequestOptions;
+import io.borough.testing.AdjustableTicker;
+import io.borough.testing.RunningTime;
 import io.borough.verticles.handler.ActorVerticle;
 import io.borough.verticles.handler.Deployment;
 import io.borough.verticles.handler.DeploymentRegistry;
@@ -62,7 +63,8 @@ final class ActorNode implements AutoCloseable {
   static final String PATTERN = "actor-*";
   static final long NOW_MS = 1_000_000;
 
-  final ClientRuntime client = new ClientRuntime(new BoroughOptions(), this::nanos, NodeClock.SYSTEM);
+  final AdjustableTicker ticker = new AdjustableTicker();
+  final ClientRuntime client = new ClientRuntime(new BoroughOptions(), ticker, NodeClock.SYSTEM);
   final Queue<Inbound<WriteRequest>> writes = new ConcurrentLinkedQueue<>();
   final Queue<Inbound<ConfirmReads>> questions = new ConcurrentLinkedQueue<>();
   final Queue<Inbound<ScanOpen>> scans = new ConcurrentLinkedQueue<>();
@@ -70,13 +72,12 @@ final class ActorNode implements AutoCloseable {
   final AtomicInteger storeReads = new AtomicInteger();
   volatile long directWrite; // the number of the last one
   volatile String stored; // the value of every key
-  final DeploymentRegistry turns = new DeploymentRegistry(Ticker.SYSTEM);
-  final HandlerPool handlers = new HandlerPool(Ticker.SYSTEM);
+  final DeploymentRegistry turns = new DeploymentRegistry(RunningTime.TICKER);
+  final HandlerPool handlers = new HandlerPool(RunningTime.TICKER);
   final TurnMetrics metrics;
   final Deployment.Actors kind;
   private final Vertx vertx;
   private final String deployment;
-  private volatile Long frozenNanos; // null while the time runs
 
   ActorNode(Vertx vertx, Supplier<? extends PartitionActor> actors) {
     this(vertx, actors, new DeploymentOptions());
@@ -123,14 +124,9 @@ final class ActorNode implements AutoCloseable {
         keys.stream().map(key -> new ReadResult(stored == null ? null : Buffer.buffer(stored), 1)).toList()));
   }
 
-  private long nanos() {
-    Long frozen = frozenNanos;
-    return frozen != null ? frozen : Ticker.SYSTEM.nanos();
-  }
-
   /** Stops the node's ticker, so that a stall of the test ends no chain of turns. */
   void freezeTime() {
-    frozenNanos = nanos();
+    ticker.freeze();
   }
 
   void lead(long term) {

@@ -25,6 +25,7 @@ import io.borough.impl.transport.Inbound;
 import io.borough.impl.transport.MessageDispatcher;
 import io.borough.impl.transport.Messenger;
 import io.borough.options.ActorOptions;
+import io.borough.testing.RunningTime;
 import io.borough.testing.UnitTest;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -205,11 +206,11 @@ class ActorReadsTest {
     Promise<Void> turning = take(held);
     Future<Payload> later = node.read("");
     Awaitility.await().until(() -> node.metric("turns.waiting") == 1);
-    assertThat(node.metrics.oldestSeconds(System.nanoTime() + TimeUnit.MINUTES.toNanos(1))).isBetween(60L, 120L);
+    assertThat(node.metrics.oldestSeconds(RunningTime.nanos() + TimeUnit.MINUTES.toNanos(1))).isBetween(60L, 120L);
     turning.complete();
     answered(turn);
     answered(later);
-    assertThat(node.metrics.oldestSeconds(System.nanoTime() + TimeUnit.MINUTES.toNanos(1))).isZero();
+    assertThat(node.metrics.oldestSeconds(RunningTime.nanos() + TimeUnit.MINUTES.toNanos(1))).isZero();
     assertThat(List.of(node.metric("turns.waiting"), node.metric("turns.total"), node.metric("actors.reads.total"),
         node.metrics.actors())).containsExactly(0L, 2L, 1L, 1L);
   }

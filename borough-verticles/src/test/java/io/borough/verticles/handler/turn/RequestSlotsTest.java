@@ -10,6 +10,7 @@ import io.borough.Turn;
 import io.borough.error.ErrorCode;
 import io.borough.options.ActorOptions;
 import io.borough.options.BoroughOptions;
+import io.borough.testing.RunningTime;
 import io.borough.testing.UnitTest;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -113,8 +114,8 @@ class RequestSlotsTest {
     while (node.metric("turns.waiting") < 2) { // on a busy machine a request may expire before it is queued
       ActorNode.failureOf(node.sendOnce("actor-slow", false, 100));
     }
-    long expiredNanos = System.nanoTime() + 100_000_000; // the runner's deadline may be later than the caller's
-    Awaitility.await().until(() -> System.nanoTime() - expiredNanos > 0);
+    long expiredNanos = RunningTime.nanos() + 100_000_000; // the runner's deadline may be later than the caller's
+    Awaitility.await().until(() -> RunningTime.nanos() - expiredNanos > 0);
     Future<?> patient = send(1, "actor-slow").get(0);
     await(send(1, "actor-a").get(0)); // behind the patient request on the runner's context
     slow.complete();

@@ -20,6 +20,7 @@ import io.borough.impl.topology.ShardId;
 import io.borough.impl.transport.MessageDispatcher;
 import io.borough.impl.transport.Messenger;
 import io.borough.options.ActorOptions;
+import io.borough.testing.RunningTime;
 import io.borough.testing.UnitTest;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -93,7 +94,7 @@ class UndeployedActorsTest {
       node.undeploy();
       assertThat(told).containsExactly(Deactivation.UNDEPLOYED);
       assertThat(ActorNode.failureOf(request)).isEqualTo(ErrorCode.UNAVAILABLE);
-      assertThat(node.metrics.oldestSeconds(System.nanoTime() + TimeUnit.HOURS.toNanos(1))).isZero();
+      assertThat(node.metrics.oldestSeconds(RunningTime.nanos() + TimeUnit.HOURS.toNanos(1))).isZero();
       Awaitility.await().until(() -> node.closedGates.get() == 0);
     }
   }

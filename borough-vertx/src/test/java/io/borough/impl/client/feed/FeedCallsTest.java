@@ -25,6 +25,7 @@ import io.borough.impl.topology.ShardId;
 import io.borough.impl.transport.Inbound;
 import io.borough.options.BoroughOptions;
 import io.borough.testing.Futures;
+import io.borough.testing.RunningTime;
 import io.borough.testing.UnitTest;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -54,7 +55,7 @@ class FeedCallsTest {
 
   private final AtomicLong skippedNanos = new AtomicLong();
   private final AloneNode node =
-      new AloneNode(new BoroughOptions().setRequestTimeoutMs(60_000), () -> System.nanoTime() + skippedNanos.get());
+      new AloneNode(new BoroughOptions().setRequestTimeoutMs(60_000), () -> RunningTime.nanos() + skippedNanos.get());
   private final Queue<Inbound<?>> unanswered = new ConcurrentLinkedQueue<>();
 
   @AfterEach

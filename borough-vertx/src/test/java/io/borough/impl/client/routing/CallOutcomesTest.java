@@ -31,6 +31,7 @@ import io.borough.impl.topology.ShardId;
 import io.borough.impl.transport.Inbound;
 import io.borough.options.BoroughOptions;
 import io.borough.options.RequestOptions;
+import io.borough.testing.RunningTime;
 import io.borough.testing.Seeds;
 import io.borough.testing.UnitTest;
 import io.vertx.core.Future;
@@ -317,7 +318,7 @@ class CallOutcomesTest {
   private static final class Script {
     private final List<Attempt> attempts;
     private final AtomicInteger asked = new AtomicInteger();
-    private final long begunNanos = System.nanoTime();
+    private final long begunNanos = RunningTime.nanos();
     private volatile long tookMs = -1;
     private Future<Long> end;
 
@@ -326,7 +327,7 @@ class CallOutcomesTest {
     }
 
     void begin(Partition partition) {
-      end = partition.put(KEY, KEY).onComplete(done -> tookMs = (System.nanoTime() - begunNanos) / 1_000_000);
+      end = partition.put(KEY, KEY).onComplete(done -> tookMs = (RunningTime.nanos() - begunNanos) / 1_000_000);
     }
 
     Attempt next() {

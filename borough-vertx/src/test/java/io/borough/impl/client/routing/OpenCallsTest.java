@@ -41,6 +41,7 @@ import io.borough.info.ReplicaRole;
 import io.borough.options.BoroughOptions;
 import io.borough.options.ReadOptions;
 import io.borough.options.RequestOptions;
+import io.borough.testing.AdjustableTicker;
 import io.borough.testing.SilentSource;
 import io.borough.testing.UnitTest;
 import io.borough.testing.WorkerThreads;
@@ -69,12 +70,13 @@ import org.junit.jupiter.api.Test;
 class OpenCallsTest {
   private static final Buffer KEY = Buffer.buffer("key");
 
+  private final AdjustableTicker ticker = new AdjustableTicker();
   private AloneNode node;
   private Partition partition;
 
   @BeforeEach
   void start() {
-    node = new AloneNode(new BoroughOptions());
+    node = new AloneNode(new BoroughOptions(), ticker);
     partition = node.client.partition("orders");
   }
 
@@ -129,9 +131,10 @@ class OpenCallsTest {
   void aCallOfAVerticleThatIsUndeployedWaitsNoLongerThanItsDeadline() {
     node.serve(Service.RAFT, inbound -> inbound.fail(ErrorCode.NO_QUORUM.failure("not now")));
     for (ThreadingModel model : List.of(ThreadingModel.EVENT_LOOP, ThreadingModel.WORKER)) {
-      String id = undeployable(model, () -> partition.get(KEY, new ReadOptions().setTimeoutMs(1_000)));
+      String id = undeployable(model, () -> partition.get(KEY, new ReadOptions().setTimeoutMs(60_000)));
       Awaitility.await().until(() -> node.client.router().waiting() == 1);
       await(node.vertx.undeploy(id));
+      ticker.advance(Duration.ofMinutes(1));
       Awaitility.await().pollDelay(Duration.ofMillis(300)).until(() -> node.client.router().waiting() == 0);
     }
   }
@@ -276,8 +279,10 @@ class OpenCallsTest {
   void theStreamsOfAReplyThatComesTooLateAreGivenUp() {
     Queue<Inbound<?>> asked = new ConcurrentLinkedQueue<>();
     node.serve(Service.HANDLER, asked::add);
-    assertThat(failureCode(node.client.request("orders", Payload.of("x"), new RequestOptions().setTimeoutMs(100))))
-        .isEqualTo(ErrorCode.TIMEOUT);
+    Future<Payload> late = node.client.request("orders", Payload.of("x"), new RequestOptions().setTimeoutMs(60_000));
+    Awaitility.await().until(() -> !asked.isEmpty());
+    ticker.advance(Duration.ofMinutes(1));
+    assertThat(failureCode(late)).isEqualTo(ErrorCode.TIMEOUT);
     Inbound<?> request = asked.poll();
     assertThat(request.message()).isInstanceOf(HandlerRequest.class);
     PayloadStreams streams = node.client.callers().payloadStreams(request.from());

@@ -10,6 +10,7 @@ import io.borough.impl.message.HandlerMessages.PayloadParts;
 import io.borough.impl.message.MembershipMessages.LeaderHint;
 import io.borough.impl.message.StorageMessages.DueTimer;
 import io.borough.impl.topology.ShardId;
+import io.borough.testing.ManualTicker;
 import io.borough.testing.UnitTest;
 import io.borough.verticles.TestInbound;
 import io.vertx.core.Promise;
@@ -22,8 +23,9 @@ import org.junit.jupiter.api.Test;
 class TurnRequestTest {
   private static TurnRequest timer(long remainingMs) {
     FireTimer due = new FireTimer(ShardId.of(1), "p", List.of(new DueTimer("p", Buffer.buffer("t"), 1)), 1);
-    long deadlineNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(remainingMs);
-    return TurnRequest.ofTimers(new TestInbound<>(due, busId("a"), deadlineNanos, Promise.promise()),
+    ManualTicker ticker = new ManualTicker();
+    long deadlineNanos = ticker.nanos() + TimeUnit.MILLISECONDS.toNanos(remainingMs);
+    return TurnRequest.ofTimers(new TestInbound<>(due, busId("a"), deadlineNanos, Promise.promise(), ticker),
         new LeaderHint(ShardId.of(1), nodeId("n1"), 7));
   }
 
@@ -57,7 +59,7 @@ class TurnRequestTest {
   @Test
   void aTimersTurnLeavesTimeToStoreItsOutcome() {
     assertThat(timer(60_000).callMs()).isEqualTo(30_000);
-    assertThat(timer(25_000).callMs()).isBetween(10_000L, 15_000L);
+    assertThat(timer(25_000).callMs()).isEqualTo(15_000);
     assertThat(timer(0).callMs()).isPositive();
   }
 }
