@@ -8,6 +8,7 @@ import static org.awaitility.Awaitility.await;
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.error.RejectedException;
+import io.borough.error.UnavailableException;
 import io.borough.error.UnknownOutcomeException;
 import io.borough.impl.command.CommandBatch;
 import io.borough.impl.command.LogEntry;
@@ -44,7 +45,9 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.util.CodeInjectionForTesting;
+import org.apache.ratis.util.LifeCycle;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -161,12 +164,20 @@ class RaftFaultTest {
     TestNode c = failingNode("c").start();
     a.grow(GROUP, b, c);
     await(a.put("k", "v"));
+    for (TestNode each : List.of(b, c)) { // or its disk would fail at this entry, and never confirm the next
+      await().atMost(PATIENCE).untilAsserted(() -> assertThat(each.getLocal("k")).isEqualTo("v"));
+    }
+    List<RaftServer.Division> failing = List.of(b.division(), c.division());
     diskFails.set(true);
     await(a.put("k", "w"));
     for (TestNode each : List.of(b, c)) {
       await().atMost(PATIENCE).untilAsserted(() -> assertCode(each.read("k", true, 1_000), ErrorCode.UNAVAILABLE));
     }
-    assertThatThrownBy(() -> await(a.put("k", "x"))).isInstanceOf(UnknownOutcomeException.class);
+    // A replica refuses reads as soon as its store has failed, and logs and confirms entries until Ratis has closed it.
+    await().atMost(PATIENCE)
+        .until(() -> failing.stream().allMatch(each -> each.getInfo().getLifeCycleState() == LifeCycle.State.CLOSED));
+    assertThatThrownBy(() -> await(a.put("k", "x"))) // refused, if the leader has stepped down already
+        .isInstanceOfAny(UnknownOutcomeException.class, UnavailableException.class);
     diskFails.set(false);
     for (TestNode each : List.of(b, c)) {
       await().atMost(PATIENCE).until(() -> reopens(each));
