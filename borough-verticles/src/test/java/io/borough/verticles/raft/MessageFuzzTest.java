@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 import io.borough.impl.message.MessageSamples;
 import io.borough.impl.message.MessageType;
 import io.borough.impl.message.MessageType.Sender;
+import io.borough.impl.message.RaftMessages.ReplicaDiverged;
 import io.borough.impl.message.Service;
 import io.borough.impl.topology.ShardId;
 import io.borough.impl.wire.WireFormatException;
@@ -59,7 +60,8 @@ class MessageFuzzTest {
   @BeforeEach
   void start() {
     vertx.exceptionHandler(escaped::add);
-    node = new TestNode(vertx, new FakeBus(vertx), "a", folder, TestNode.options()).start();
+    node = new TestNode(vertx, new FakeBus(vertx), "a", folder,
+        TestNode.options().setElectionTimeoutMs(10_000)).start(); // no stall makes the only voter step down
     node.open(GROUP, node);
     await().atMost(Duration.ofSeconds(40)).until(node::leads);
     await(node.put("k", "v"));
@@ -88,7 +90,7 @@ class MessageFuzzTest {
     List<Future<?>> answers = new ArrayList<>();
     while (answers.size() < BATCH) {
       WireMessage message = message(TYPES, values);
-      if (message != null) {
+      if (message != null && !mayRightlyStop(message)) {
         answers.add(node.answer(message));
       }
     }
@@ -96,6 +98,12 @@ class MessageFuzzTest {
     assertThat(escaped).isEmpty();
     assertThat(node.leads()).isTrue();
     assertThat(node.get("k")).isEqualTo("v");
+  }
+
+  /** A replica must stop when it is told that most replicas have another digest at an index where it has one. */
+  private boolean mayRightlyStop(WireMessage message) {
+    return message instanceof ReplicaDiverged diverged && diverged.majority().index() > 0
+        && diverged.majority().index() <= node.state().appliedIndex() + BATCH;
   }
 
   /** Returns a message that another node could send; null when this one could not be read. */

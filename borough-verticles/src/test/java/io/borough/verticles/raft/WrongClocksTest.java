@@ -137,8 +137,9 @@ class WrongClocksTest {
       await().atMost(Duration.ofSeconds(6)).until(() -> next.get("second") == null);
       String name = next.nodeId().text();
       long dueMs = System.currentTimeMillis() + 1_000;
+      // Each timer has its own partition: a refused timer holds back the later ones of its partition.
       Map.of("far", dueMs + HOUR_MS / 2, "past" + name, 1L, "at" + name, dueMs, "after" + name, -1_000L)
-          .forEach((id, atMs) -> await(next.write(Command.of(TestNode.PARTITION, TestNode.timer(id, atMs)), 5_000)));
+          .forEach((id, atMs) -> await(next.write(Command.of(id, TestNode.timer(id, atMs)), 5_000)));
       await().atMost(PATIENCE)
           .until(() -> fired.keySet().containsAll(List.of("past" + name, "at" + name, "after" + name)));
       assertThat(fired.get("past" + name).shardMs()).as("led by %s", name).isGreaterThan(beforeMs - 5_000);

@@ -17,6 +17,7 @@ import io.vertx.core.buffer.Buffer;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -56,7 +57,8 @@ class ManyActorsTest {
         await(Future.all(IntStream.range(done - atOnce, done)
             .mapToObj(i -> client.request("p" + i, Payload.of(Integer.toString(valueBytes)), patient)).toList()));
         if (done % (partitions / 5) == 0) {
-          long mib = FloodTest.heapOf(cluster.node(0));
+          // A reading includes what the node has allocated since the collection, so the least is the truest.
+          long mib = LongStream.generate(() -> FloodTest.heapOf(cluster.node(0))).limit(3).min().orElseThrow();
           System.out.printf("%,d partitions: %d MiB of heap%n", done, mib);
           assertThat(mib).isLessThan(128);
         }

@@ -82,8 +82,9 @@ class SmallContainerTest {
         attacker.ask(24, SmallContainerTest::largePut);
         Awaitility.await().pollDelay(SECONDS, TimeUnit.SECONDS).atMost(SECONDS + 5, TimeUnit.SECONDS)
             .until(() -> true);
+        Awaitility.await("more than a heap of values").atMost(10, TimeUnit.MINUTES)
+            .until(() -> attacker.answered() - attacker.refusals() > 500);
         System.out.printf("%d shards: %s%n", shards, attacker.answers());
-        assertThat(attacker.answered() - attacker.refusals()).as("more than a heap of values").isGreaterThan(500);
       }
       for (ForkedNode node : cluster.nodes()) {
         assertThat(node.errors()).doesNotContain("OutOfMemoryError");

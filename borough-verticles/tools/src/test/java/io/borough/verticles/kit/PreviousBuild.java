@@ -26,6 +26,7 @@ public enum PreviousBuild {
   WITHOUT_LEVELS("9eb0ca9", "borough.buildWithoutLevels");
 
   private static final Path DISTRIBUTION = Path.of("borough-verticles", "target", "borough");
+  private static final String ARCHIVE = "borough-verticles/archive";
   private static final long BUILD_MINUTES = 10;
 
   private final String commit;
@@ -58,8 +59,10 @@ public enum PreviousBuild {
       Path repository = Path.of("").toAbsolutePath().getParent().getParent(); // of borough-verticles/tools
       run(repository, "git", "archive", "--output=" + archive, commit); // a shallow clone does not have it
       run(source, "tar", "xf", archive.toString());
+      // The archive needs the examples. Older commits have no archive.
+      String without = Files.exists(source.resolve(ARCHIVE)) ? "!examples,!" + ARCHIVE : "!examples";
       run(source, "mvn", "-B", "-ntp", "package", "-DskipTests", "-Dexec.skip", "-Dspotless.check.skip",
-          "-Dcheckstyle.skip", "-pl", "!examples");
+          "-Dcheckstyle.skip", "-pl", without);
       Files.move(source.resolve(DISTRIBUTION), kept);
       LocalCluster.delete(source);
     }
