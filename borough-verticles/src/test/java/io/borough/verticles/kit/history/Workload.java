@@ -33,10 +33,12 @@ public final class Workload {
   private static final int KEYS = 210;
   private static final int HOT_KEYS = 10;
   private static final int PARTITIONS = 7;
+  private static final AtomicInteger WORKLOADS = new AtomicInteger();
 
   private final Borough borough;
   private final long seed;
   private final long pauseMs;
+  private final int number = WORKLOADS.incrementAndGet();
   private final History history = new History();
   private final AtomicInteger values = new AtomicInteger();
   private final AtomicInteger running = new AtomicInteger();
@@ -47,7 +49,7 @@ public final class Workload {
   /**
    * Clients that all ask through one node.
    *
-   * @param seed decides what they do; the partitions of each seed are others, with nothing in them
+   * @param seed decides what they do; each workload has its own empty partitions, whatever its seed
    * @param pauseMs how long a client waits before its next operation; 0 when not at all
    */
   public Workload(Borough borough, long seed, long pauseMs) {
@@ -117,7 +119,7 @@ public final class Workload {
   }
 
   private Partition partition(String key) {
-    return borough.partition("p" + Math.floorMod(key.hashCode(), PARTITIONS) + "-" + seed);
+    return borough.partition("p" + Math.floorMod(key.hashCode(), PARTITIONS) + "-" + seed + "-" + number);
   }
 
   private String fresh() {
