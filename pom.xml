@@ -86,7 +86,7 @@
     <flags.native>--enable-native-access=ALL-UNNAMED</flags.native>
     <flags.unsafe>--sun-misc-unsafe-memory-access=allow</flags.unsafe>
     <borough.jvmFlags.thisJava/>
-    <!-- The first of three tiers: -Pcluster adds the other tests of nodes and processes, and -Pfaults the long ones. -->
+    <!-- The first of three tiers: -Pcluster adds the other tests of nodes and processes, -Pfaults the long ones. -->
     <tests.tags>unit | smoke</tests.tags>
     <tests.excludedTags>long</tests.excludedTags>
     <!-- JVMs that run tests at the same time, class by class. On two cores more of them starve each other's nodes. -->

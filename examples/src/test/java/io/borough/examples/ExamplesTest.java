@@ -22,6 +22,7 @@ import io.borough.options.BoroughOptions;
 import io.borough.options.RequestOptions;
 import io.borough.options.Transport;
 import io.borough.testing.NodeTest;
+import io.borough.testing.SmokeTest;
 import io.borough.verticles.kit.PatientCalls;
 import io.vertx.core.DeploymentOptions;
 import io.vertx.core.Future;
@@ -54,6 +55,7 @@ import org.junit.jupiter.api.io.TempDir;
  * <p>The tests share one node. After each test its handlers are undeployed and its partitions are dropped.
  */
 @NodeTest
+@SmokeTest
 class ExamplesTest {
   private static Vertx sharedVertx;
   private static Borough sharedNode;

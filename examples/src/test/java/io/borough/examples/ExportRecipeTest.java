@@ -10,6 +10,7 @@ import io.borough.junit5.BoroughTest;
 import io.borough.junit5.Configure;
 import io.borough.options.BoroughOptions;
 import io.borough.testing.NodeTest;
+import io.borough.testing.SmokeTest;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.file.FileSystem;
@@ -21,6 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** The code of docs/export.md. */
 @NodeTest
 @BoroughTest(nodes = 1)
+@SmokeTest
 class ExportRecipeTest {
   @Configure
   static void configure(BoroughOptions options) {

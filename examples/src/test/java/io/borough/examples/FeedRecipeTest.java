@@ -14,6 +14,7 @@ import io.borough.junit5.BoroughTest;
 import io.borough.junit5.Configure;
 import io.borough.options.BoroughOptions;
 import io.borough.testing.NodeTest;
+import io.borough.testing.SmokeTest;
 import io.borough.web.FeedResponses;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
@@ -37,6 +38,7 @@ import org.junit.jupiter.api.Test;
 /** The Java code of docs/feeds.md. */
 @NodeTest
 @BoroughTest(nodes = 1)
+@SmokeTest
 class FeedRecipeTest {
   private static final Buffer KEY = Buffer.buffer("status");
 

@@ -18,6 +18,7 @@ import io.borough.junit5.BoroughTest;
 import io.borough.junit5.Configure;
 import io.borough.options.BoroughOptions;
 import io.borough.testing.NodeTest;
+import io.borough.testing.SmokeTest;
 import io.vertx.core.DeploymentOptions;
 import io.vertx.core.Future;
 import java.time.Duration;
@@ -27,6 +28,7 @@ import org.junit.jupiter.api.Test;
 /** The Java code of the views in docs/feeds.md. */
 @NodeTest
 @BoroughTest(nodes = 1)
+@SmokeTest
 class ViewRecipeTest {
   record Order(String status, String customer, long cents) {}
 

@@ -51,7 +51,7 @@ class DeadLeadersTest extends ThreeNodes {
 
   /**
    * Ratis appends to its log under a lock, for which the event loop must not wait: it serves the other shards too. In
-   * every build LastLogEntryTest and ArchitectureTest show the same without a node.
+   * the first tier LastLogEntryTest and ArchitectureTest show the same without a node.
    */
   @Test
   @LongTest

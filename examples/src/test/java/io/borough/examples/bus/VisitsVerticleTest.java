@@ -7,6 +7,7 @@ import io.borough.Payload;
 import io.borough.examples.counter.CounterVerticle;
 import io.borough.options.BoroughOptions;
 import io.borough.testing.NodeTest;
+import io.borough.testing.SmokeTest;
 import io.borough.verticles.bus.OwnVertx;
 import io.borough.verticles.kit.PatientCalls;
 import io.vertx.core.DeploymentOptions;
@@ -19,6 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The plain event bus, from a Vert.x that runs no part of Borough. */
 @NodeTest
+@SmokeTest
 class VisitsVerticleTest {
   /** The address and its header are a contract for those who compile against nothing. */
   @Test

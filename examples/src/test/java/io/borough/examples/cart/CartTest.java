@@ -12,6 +12,7 @@ import io.borough.junit5.TestClock;
 import io.borough.junit5.TestNode;
 import io.borough.options.BoroughOptions;
 import io.borough.testing.NodeTest;
+import io.borough.testing.SmokeTest;
 import io.vertx.core.DeploymentOptions;
 import io.vertx.core.Future;
 import java.time.Duration;
@@ -19,6 +20,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 @NodeTest
+@SmokeTest
 // snippet: test-cart
 @BoroughTest(nodes = 3, strict = true)
 class CartTest {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.platform.engine.discovery.DiscoverySelectors.selectClass;
 
 import io.borough.testing.NodeTest;
+import io.borough.testing.SmokeTest;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -26,6 +27,7 @@ import org.junit.platform.launcher.listeners.SummaryGeneratingListener;
 
 /** Keeps examples/starter, which is no module of this build, in step with it. {@link StarterRestartTest} builds it. */
 @NodeTest
+@SmokeTest
 class StarterTest {
   private static final Path STARTER = Path.of("starter");
   private static final Path POM = STARTER.resolve("pom.xml");

@@ -11,6 +11,7 @@ import io.borough.junit5.Deploy;
 import io.borough.junit5.TestClock;
 import io.borough.options.BoroughOptions;
 import io.borough.testing.NodeTest;
+import io.borough.testing.SmokeTest;
 import io.vertx.core.Future;
 import java.time.Duration;
 import java.util.List;
@@ -19,6 +20,7 @@ import org.junit.jupiter.api.Test;
 
 @NodeTest
 @BoroughTest(strict = true)
+@SmokeTest
 class InvoiceTest {
   private static final List<String> KEYS = new CopyOnWriteArrayList<>(); // of the attempts during an outage
 

@@ -10,6 +10,7 @@ import io.borough.junit5.Configure;
 import io.borough.junit5.TestClock;
 import io.borough.options.BoroughOptions;
 import io.borough.testing.NodeTest;
+import io.borough.testing.SmokeTest;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledForJreRange;
@@ -18,6 +19,7 @@ import org.junit.jupiter.api.condition.JRE;
 @NodeTest
 @EnabledForJreRange(min = JRE.JAVA_21)
 @BoroughTest(nodes = 3, strict = true)
+@SmokeTest
 class NotesTest {
   @Configure
   static void configure(BoroughOptions options) {

@@ -11,6 +11,7 @@ import io.borough.junit5.TestClock;
 import io.borough.junit5.TestNode;
 import io.borough.options.BoroughOptions;
 import io.borough.testing.NodeTest;
+import io.borough.testing.SmokeTest;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
@@ -38,6 +39,7 @@ import org.junit.jupiter.api.Test;
 /** Users of a room, each with a WebSocket to another node. */
 @NodeTest
 @BoroughTest(nodes = 3, strict = true)
+@SmokeTest
 class RoomTest {
   private static final Map<Integer, Integer> PORTS = new ConcurrentHashMap<>(); // by node
 

@@ -11,6 +11,7 @@ import io.borough.junit5.Configure;
 import io.borough.junit5.TestClock;
 import io.borough.options.BoroughOptions;
 import io.borough.testing.NodeTest;
+import io.borough.testing.SmokeTest;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
@@ -25,6 +26,7 @@ import org.junit.jupiter.api.Test;
 /** The example's program deploys the shop, and each test sells a product of its own. */
 @NodeTest
 @BoroughTest(nodes = 3, strict = true)
+@SmokeTest
 class ShopTest {
   private static final Duration PATIENCE = Duration.ofMinutes(15);
   private static final Map<String, SlowCard> SLOW = Map.of("late", new SlowCard(), "crash", new SlowCard());

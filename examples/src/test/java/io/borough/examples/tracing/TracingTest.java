@@ -18,6 +18,7 @@ import io.borough.options.BoroughOptions;
 import io.borough.options.RequestOptions;
 import io.borough.options.TaskOptions;
 import io.borough.testing.NodeTest;
+import io.borough.testing.SmokeTest;
 import io.borough.verticles.kit.LocalCluster;
 import io.borough.verticles.kit.PatientCalls;
 import io.opentelemetry.api.GlobalOpenTelemetry;
@@ -68,6 +69,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Two nodes with vertx-opentelemetry: one on the application's Vert.x, and one with its own and a gateway. */
 @NodeTest
+@SmokeTest
 class TracingTest {
   private static final InMemorySpanExporter SPANS = InMemorySpanExporter.create();
   private static final Queue<String> USERS = new ConcurrentLinkedQueue<>(); // "partition method user"

@@ -10,6 +10,7 @@ import io.borough.junit5.Deploy;
 import io.borough.junit5.TestClock;
 import io.borough.options.BoroughOptions;
 import io.borough.testing.NodeTest;
+import io.borough.testing.SmokeTest;
 import io.vertx.core.DeploymentOptions;
 import io.vertx.core.Future;
 import java.time.Duration;
@@ -19,6 +20,7 @@ import org.junit.jupiter.api.Test;
 
 @NodeTest
 @BoroughTest(nodes = 3, strict = true)
+@SmokeTest
 class TransferTest {
   @Configure
   static void configure(BoroughOptions options) {

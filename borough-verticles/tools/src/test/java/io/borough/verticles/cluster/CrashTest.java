@@ -77,7 +77,7 @@ class CrashTest {
     Assumptions.assumeTrue(DISKS.size() == 3, "file systems cannot be made and mounted here");
   }
 
-  /** A killed leader that returns is such a follower, and LinearizableTest has one in every build. */
+  /** A killed leader that returns is such a follower, and LinearizableTest has one in the second tier. */
   @Test
   @LongTest
   void aKilledFollowerCatchesUp() {
@@ -85,7 +85,7 @@ class CrashTest {
     killAndRestart(cluster.nodes().stream().filter(node -> node != leader).findFirst().orElseThrow());
   }
 
-  /** The demo's test kills a leader in every build, and looks for every acknowledged write as well. */
+  /** The demo's test kills a leader in the second tier, and looks for every acknowledged write as well. */
   @Test
   @LongTest
   void aKilledLeaderIsReplacedAndComesBack() {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.SoftAssertions.assertSoftly;
 
 import io.borough.testing.NodeTest;
+import io.borough.testing.SmokeTest;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -19,6 +20,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * killed. A failure is corrected in the product, never in a record.
  */
 @NodeTest
+@SmokeTest
 class ReleasedNodeTest {
   @TempDir
   private Path folder;

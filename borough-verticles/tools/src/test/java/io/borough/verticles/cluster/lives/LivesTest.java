@@ -22,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
  * <p>A sequence that fails is shortened and printed; {@code -Dborough.lives=join:0:0,kill:0:5} runs it again. Other
  * system properties: {@code borough.seed}, for the first sequence of the long test; {@code borough.livesMinutes},
  * for its length; {@code borough.livesTries}, how many shorter sequences are tried. The short test runs the same steps
- * in every build, on sockets; the long one searches, on the event bus.
+ * in the second tier, on sockets; the long one searches, on the event bus.
  */
 @ProcessTest
 class LivesTest {
