@@ -135,7 +135,8 @@ public interface ShardStore {
 
   /**
    * Takes one step towards freeing the disk of removed and overwritten values. Changes nothing that can be read. Runs
-   * beside all other methods, one call at a time, and ends early when the store is closed or replaced.
+   * beside all other methods, one call at a time, and ends early when the store is closed or replaced. A store that was
+   * opened on a disk without room for its routine compactions resumes them here, once there is room.
    *
    * @param roomBytes how much the step may write before it frees anything
    * @param urgent whether a disk is full, so that smaller gains are worth the work

@@ -296,6 +296,11 @@ final class RocksStore implements ShardStore {
 
   @Override
   public synchronized void checkpoint(Path target) {
+    writeCheckpoint(target);
+    database.resumeCompactionsIfRoom(settings); // under load, snapshots may be far more frequent than reclaiming
+  }
+
+  private void writeCheckpoint(Path target) {
     checkUsable();
     database.use("make a checkpoint of shard " + shard, db -> {
       entries.writePassedOver(db);
@@ -339,7 +344,11 @@ final class RocksStore implements ShardStore {
     if (urgent) {
       history.yieldSpace();
     }
-    return failure != null ? Reclaimed.NOTHING : compactor.step(roomBytes, urgent, this::rewrite);
+    if (failure != null) {
+      return Reclaimed.NOTHING;
+    }
+    database.resumeCompactionsIfRoom(settings);
+    return compactor.step(roomBytes, urgent, this::rewrite);
   }
 
   /**
@@ -354,12 +363,7 @@ final class RocksStore implements ShardStore {
         throw e;
       }
       LOG.info("shard {}: the store has met a full disk, and is opened again to be compacted", shard);
-      GuardedRocksDb reopened = reopenPaused(); // or the compaction that did not fit would come first
-      try {
-        reopened.rewrite(table.first(), table.last());
-      } finally {
-        reopened.resumeCompactions();
-      }
+      reopenPaused().rewrite(table.first(), table.last()); // paused, or the compaction that did not fit comes first
     }
   }
 
@@ -368,7 +372,7 @@ final class RocksStore implements ShardStore {
     checkUsable();
     folder.clean(); // what an earlier attempt has left
     Path copy = folder.next();
-    checkpoint(copy);
+    writeCheckpoint(copy);
     GuardedRocksDb next = GuardedRocksDb.openPaused(settings, copy);
     replaceBy(next);
     return next;

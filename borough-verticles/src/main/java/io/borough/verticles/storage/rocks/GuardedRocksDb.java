@@ -48,6 +48,7 @@ public final class GuardedRocksDb {
   private final ReentrantReadWriteLock lock = new ReentrantReadWriteLock();
   private final Set<Snapshot> snapshots = ConcurrentHashMap.newKeySet(); // bounded by the scans
   private final Set<CompactRangeOptions> compactions = new HashSet<>(); // guarded by itself
+  private volatile boolean paused; // whether RocksDB begins no compaction by itself
   private volatile boolean closed;
 
   private GuardedRocksDb(Path folder, RocksDB db) {
@@ -56,18 +57,24 @@ public final class GuardedRocksDb {
   }
 
   /**
-   * Opens a database that exists.
+   * Opens a database that exists. It is opened as by {@link #openPaused} when the disk has no room for a compaction.
    *
    * @throws io.borough.error.StorageException {@code CORRUPT_DATA} when its files are damaged
    * @throws io.borough.error.RejectedException {@code FORMAT_TOO_NEW}
    */
   static GuardedRocksDb open(RocksSettings settings, Path folder) {
-    return open(settings, settings.existing(), folder);
+    if (settings.room().existsFor(folder)) {
+      return open(settings, settings.existing(), folder);
+    }
+    LOG.info("{} is compacted only where that frees space, until the disk has more room", folder);
+    return openPaused(settings, folder);
   }
 
-  /** Opens a database that begins no compaction by itself until {@link #resumeCompactions}. */
+  /** Opens a database that begins no compaction by itself until {@link #resumeCompactionsIfRoom}. */
   public static GuardedRocksDb openPaused(RocksSettings settings, Path folder) {
-    return open(settings, settings.paused(), folder);
+    GuardedRocksDb opened = open(settings, settings.paused(), folder);
+    opened.paused = true;
+    return opened;
   }
 
   private static GuardedRocksDb open(RocksSettings settings, Options options, Path folder) {
@@ -333,11 +340,20 @@ public final class GuardedRocksDb {
     }
   }
 
-  public void resumeCompactions() {
-    use("resume compactions", rocks -> {
-      rocks.enableAutoCompaction(List.of(rocks.getDefaultColumnFamily()));
-      return null;
-    });
+  /** Lets a paused database compact by itself if the disk has room. After a failure the next call tries again. */
+  public void resumeCompactionsIfRoom(RocksSettings settings) {
+    if (!paused || !settings.room().existsFor(folder)) {
+      return;
+    }
+    try {
+      use("resume the compactions of " + folder, rocks -> {
+        rocks.enableAutoCompaction(List.of(rocks.getDefaultColumnFamily()));
+        return null;
+      });
+      paused = false;
+    } catch (StorageException e) {
+      LOG.warn("Compactions stay paused: {}", e.getMessage());
+    }
   }
 
   public void cancelCompactions() {

@@ -43,7 +43,7 @@ public final class RocksSettings implements AutoCloseable {
   private static final double REMOVALS_SHARE = 0.5;
   /** Nodes of different versions send each other tables: a later format needs a feature level. */
   private static final int TABLE_FORMAT_VERSION = 7;
-  /** What memory and disk are taken in. RocksDB's own sizes are megabytes, for each idle shard. */
+  /** What memory is taken in. RocksDB's own size is megabytes, for each idle shard. */
   private static final long ALLOCATION_BYTES = 64 * 1024;
   private static final int KEY_SPACE_BYTES = 1; // the byte by which KeyLayout tells kinds of records apart
 
@@ -58,6 +58,7 @@ public final class RocksSettings implements AutoCloseable {
   private final WriteOptions writes;
   private final ReadOptions uncached;
   private final TableVerifier tables;
+  private final CompactionRoom room;
   private final Ticker ticker;
   private final long emptyBufferBytes;
 
@@ -81,7 +82,8 @@ public final class RocksSettings implements AutoCloseable {
         .setWriteBufferManager(writeBuffers)
         .setWriteBufferSize(bufferBytes)
         .setArenaBlockSize(ALLOCATION_BYTES)
-        .setManifestPreallocationSize(ALLOCATION_BYTES)
+        // Otherwise a compaction takes up to 70 MiB at once, or the rest of the disk, however little it writes.
+        .setAllowFAllocate(false)
         .setMemtablePrefixBloomSizeRatio(MEMTABLE_BLOOM_SHARE)
         .setMemtableWholeKeyFiltering(true) // a get does not search a buffer without its key
         .setMemtableMaxRangeDeletions(MAX_RANGE_DELETIONS_IN_MEMORY)
@@ -113,6 +115,7 @@ public final class RocksSettings implements AutoCloseable {
     writes = new WriteOptions().setDisableWAL(true);
     uncached = new ReadOptions().setFillCache(false);
     tables = new TableVerifier(ticker);
+    room = new CompactionRoom(options.getMinFreeBytes());
     this.ticker = ticker;
   }
 
@@ -154,6 +157,10 @@ public final class RocksSettings implements AutoCloseable {
   /** Returns the verifier of every database's tables. */
   public TableVerifier tables() {
     return tables;
+  }
+
+  CompactionRoom room() {
+    return room;
   }
 
   public Ticker ticker() {
