@@ -22,6 +22,7 @@ import io.borough.error.HandlerException;
 import io.borough.options.ActorOptions;
 import io.borough.options.RequestOptions;
 import io.borough.options.TaskOptions;
+import io.borough.testing.LongTest;
 import io.borough.testing.NodeTest;
 import io.borough.verticles.kit.LocalCluster;
 import io.vertx.core.Future;
@@ -235,15 +236,21 @@ class TasksTest {
 
   /** With a poll of 250 ms between them, the steps would take 25 seconds. */
   @Test
+  @LongTest
   void theTurnOfAResultStartsTheNextStepWithTheSameKeyAtOnce() {
+    long begunNanos = System.nanoTime();
+    theTurnOfAResultStartsTheNextStepWithTheSameKey();
+    assertThat(Duration.ofNanos(System.nanoTime() - begunNanos)).isLessThan(Duration.ofSeconds(15));
+  }
+
+  @Test
+  void theTurnOfAResultStartsTheNextStepWithTheSameKey() {
     String job = name("job");
     Work work = Work.echo();
     ENDINGS.put(job, turn -> Future.succeededFuture(work.calls.size() == 100 ? turn
         : turn.startTask("a", work.name, Payload.of("step"))).mapEmpty());
-    long begunNanos = System.nanoTime();
     work.start(job, "a", "step");
     awaitEnded(job, Collections.nCopies(100, "a=step").toArray(String[]::new));
-    assertThat(Duration.ofNanos(System.nanoTime() - begunNanos)).isLessThan(Duration.ofSeconds(15));
     assertThat(work.calls).extracting(Task::id).doesNotHaveDuplicates();
   }
 
