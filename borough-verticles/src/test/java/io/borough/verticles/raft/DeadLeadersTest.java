@@ -22,17 +22,17 @@ import org.apache.ratis.util.CodeInjectionForTesting;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Replicas with an election timeout that is longer than the test waits for anything. */
+/** Replicas that never stand for election after a timeout. */
 @NodeTest
 class DeadLeadersTest extends ThreeNodes {
   private static final UUID GROUP = UUID.fromString("6a1f1c1e-93f5-4c0e-8b1d-0c8f6b7a0007");
-  private static final Duration PATIENCE = Duration.ofSeconds(8);
+  private static final Duration PATIENCE = Duration.ofSeconds(40);
   private static final int ELECTION_MS = 12_000; // a thread of Ratis outlives its server by as much
 
   @BeforeEach
   void start() {
     start(GROUP, TestNode.options().setElectionTimeoutMs(ELECTION_MS));
-    a.grow(GROUP, b, c);
+    a.grow(GROUP, b.withoutElectionTimer(), c.withoutElectionTimer());
   }
 
   @Test

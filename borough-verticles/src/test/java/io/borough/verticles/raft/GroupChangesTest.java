@@ -10,6 +10,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
+import io.borough.error.UnavailableException;
 import io.borough.impl.message.MembershipMessages.LeaderHint;
 import io.borough.impl.message.RaftMessages.ChangeGroup;
 import io.borough.impl.message.RaftMessages.TransferLeader;
@@ -128,7 +129,10 @@ class GroupChangesTest {
   void leadershipIsHandedOver() {
     grow();
     await(a.put("k", "1"));
-    a.call(new TransferLeader(a.shard(), nodeId("b")));
+    await().atMost(PATIENCE).ignoreExceptionsInstanceOf(UnavailableException.class).until(() -> {
+      a.takeOverFrom(b, c); // after a hand-over that has run out of time
+      return a.call(new TransferLeader(a.shard(), nodeId("b"))) != null;
+    });
     assertThat(awaitLeader(b)).isSameAs(b);
     assertThat(b.get("k")).isEqualTo("1");
     await().atMost(PATIENCE).untilAsserted(() -> assertThat(a.knownLeader()).isEqualTo(nodeId("b")));

@@ -60,8 +60,7 @@ class MessageFuzzTest {
   @BeforeEach
   void start() {
     vertx.exceptionHandler(escaped::add);
-    node = new TestNode(vertx, new FakeBus(vertx), "a", folder,
-        TestNode.options().setElectionTimeoutMs(10_000)).start(); // no stall makes the only voter step down
+    node = new TestNode(vertx, new FakeBus(vertx), "a", folder, TestNode.options()).start();
     node.open(GROUP, node);
     await().atMost(Duration.ofSeconds(40)).until(node::leads);
     await(node.put("k", "v"));
@@ -91,7 +90,7 @@ class MessageFuzzTest {
     while (answers.size() < BATCH) {
       WireMessage message = message(TYPES, values);
       if (message != null && !mayRightlyStop(message)) {
-        answers.add(node.answer(message));
+        answers.add(node.answer(message, 10_000));
       }
     }
     await(Future.join(answers).transform(all -> Future.succeededFuture()));

@@ -15,7 +15,6 @@ import io.borough.impl.message.RaftMessages.ChangeGroup;
 import io.borough.impl.message.RaftMessages.InfoReply;
 import io.borough.impl.message.RaftMessages.InfoRequest;
 import io.borough.impl.message.RaftMessages.ReplicaStatus;
-import io.borough.impl.message.RaftMessages.TransferLeader;
 import io.borough.impl.wire.WireMessage;
 import io.borough.options.RaftOptions;
 import io.borough.testing.NodeTest;
@@ -83,8 +82,7 @@ class RaftClusterTest extends ThreeNodes {
     try (HangingLogDisk disk = new HangingLogDisk()) {
       startGroupOfThree();
       await(a.put("k", "1"));
-      a.call(new TransferLeader(TestNode.SHARD, nodeId("b")));
-      awaitLeader(b);
+      b.takeOverFrom(a, c);
       disk.hang(b.row().peerId());
       b.put("k", "2"); // perhaps it is there later, perhaps not
       TestNode leader = awaitLeader(a, c);
@@ -200,7 +198,8 @@ class RaftClusterTest extends ThreeNodes {
     await(a.put("k", "1"));
     awaitLocal(b, "k", "1");
     c.stop();
-    InfoReply info = (InfoReply) a.call(new InfoRequest(TestNode.SHARD));
+    InfoReply info = await().atMost(PATIENCE).until(() -> (InfoReply) a.call(new InfoRequest(TestNode.SHARD)),
+        reply -> reply.replicas().get(1).lag() >= 0); // the leader waits for b only for a second
     assertThat(info.leader()).isEqualTo(nodeId("a"));
     assertThat(info.replicas()).extracting(ReplicaStatus::nodeId)
         .containsExactly(nodeId("a"), nodeId("b"), nodeId("c"));
@@ -212,6 +211,7 @@ class RaftClusterTest extends ThreeNodes {
   @Test
   void aLeaderWithoutAMajorityRefusesWrites() {
     startGroupOfThree();
+    a.deposable(true);
     TestNode.stopAll(List.of(b, c));
     await().atMost(PATIENCE).untilAsserted(() -> assertThatThrownBy(() -> await(a.put("k", "v")))
         .isInstanceOfSatisfying(BoroughException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.NO_QUORUM)));

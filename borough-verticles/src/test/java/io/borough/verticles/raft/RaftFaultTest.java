@@ -16,6 +16,7 @@ import io.borough.impl.message.RaftMessages.ChangeGroup;
 import io.borough.impl.message.RaftMessages.CloseGroup;
 import io.borough.impl.message.RaftMessages.DigestsRequest;
 import io.borough.impl.message.RaftMessages.OpenGroup;
+import io.borough.impl.message.RaftMessages.WriteReply;
 import io.borough.impl.message.StorageMessages.ReadReply;
 import io.borough.impl.topology.ShardId;
 import io.borough.impl.wire.WireMessage;
@@ -132,7 +133,11 @@ class RaftFaultTest {
     CodeInjectionForTesting.put(APPEND, (local, remote, args) -> {
       throw new IllegalStateException("cut off by the test");
     });
-    assertThatThrownBy(() -> await(a.put("k", "v"))).isInstanceOf(UnknownOutcomeException.class);
+    long next = a.division().getRaftLog().getNextIndex();
+    Future<WriteReply> write = a.put("k", "v");
+    await().atMost(PATIENCE).until(() -> a.division().getRaftLog().getNextIndex() > next);
+    a.deposable(true);
+    assertThatThrownBy(() -> await(write)).isInstanceOf(UnknownOutcomeException.class);
     await().atMost(PATIENCE).until(() -> !a.nodeId().equals(a.knownLeader()));
     assertCode(a.put("k", "v"), ErrorCode.NO_QUORUM); // and this one surely was not written
   }
@@ -176,8 +181,11 @@ class RaftFaultTest {
     // A replica refuses reads as soon as its store has failed, and logs and confirms entries until Ratis has closed it.
     await().atMost(PATIENCE)
         .until(() -> failing.stream().allMatch(each -> each.getInfo().getLifeCycleState() == LifeCycle.State.CLOSED));
+    a.deposable(true);
     assertThatThrownBy(() -> await(a.put("k", "x"))) // refused, if the leader has stepped down already
         .isInstanceOfAny(UnknownOutcomeException.class, UnavailableException.class);
+    await().atMost(PATIENCE).until(() -> !a.leads());
+    a.deposable(false);
     diskFails.set(false);
     for (TestNode each : List.of(b, c)) {
       await().atMost(PATIENCE).until(() -> reopens(each));
@@ -230,7 +238,7 @@ class RaftFaultTest {
     lead(a);
     List<ErrorCode> failures = new ArrayList<>();
     for (int i = 0; i < 30; i++) {
-      Future<ReadReply> read = a.read("k" + i, false, 5_000);
+      Future<ReadReply> read = a.read("k" + i, false, TestNode.CALL_MS);
       await(read.otherwiseEmpty());
       if (read.failed()) {
         failures.add(((BoroughException) read.cause()).code());
@@ -319,7 +327,8 @@ class RaftFaultTest {
 
   /** Reads what {@link #fill} has written, checks the values that come, and returns the failures. */
   private static List<Throwable> readFilled(TestNode node, int keys) {
-    List<Future<ReadReply>> reads = IntStream.range(0, keys).mapToObj(i -> node.read("k" + i, false, 5_000)).toList();
+    List<Future<ReadReply>> reads =
+        IntStream.range(0, keys).mapToObj(i -> node.read("k" + i, false, TestNode.CALL_MS)).toList();
     await(Future.join(reads).otherwiseEmpty());
     for (int i = 0; i < keys; i++) {
       if (reads.get(i).succeeded()) {
@@ -644,7 +653,7 @@ class RaftFaultTest {
     b.call(new CloseGroup(GROUP));
     b.call(new CloseGroup(GROUP));
     assertThat(folder.resolve("b").resolve(GROUP.toString())).doesNotExist();
-    assertCode(b.read("k", true, 1_000), ErrorCode.STALE_EPOCH);
+    assertCode(b.read("k", true, TestNode.CALL_MS), ErrorCode.STALE_EPOCH);
     b.open(GROUP);
     a.change(List.of(a), List.of(a, b));
     await().atMost(PATIENCE).untilAsserted(() -> assertThat(b.getLocal("k")).isEqualTo("v"));

@@ -73,6 +73,7 @@ class RaftTlsTest {
   private final Vertx vertx = new WatchedVertx().get();
   private final FakeBus bus = new FakeBus(vertx);
   private final List<NodeCertificates> certificates = new ArrayList<>();
+  private final RaftOptions options = TestNode.options();
   private TestNode a;
   private TestNode b;
 
@@ -90,7 +91,6 @@ class RaftTlsTest {
   }
 
   private void start(SecurityOptions first, SecurityOptions second) {
-    RaftOptions options = TestNode.options().setCatchUpTimeoutMs(2_000);
     a = new TestNode(vertx, bus, "a", folder.resolve("a"), options).securedBy(open(first)).start();
     b = new TestNode(vertx, bus, "b", folder.resolve("b"), options).securedBy(open(second)).start();
     a.open(GROUP, a);
@@ -113,6 +113,7 @@ class RaftTlsTest {
   /** A peer with a certificate that is not trusted must get nothing of the data. */
   @Test
   void aStrangerIsNotReplicatedTo() throws Exception {
+    options.setCatchUpTimeoutMs(2_000);
     start(Certificates.selfSigned(folder, "node"), Certificates.selfSigned(folder, "stranger"));
     assertThatThrownBy(() -> a.call(new ChangeGroup(TestNode.SHARD, nodeIds("a"), List.of(a.row(), b.row()))))
         .isInstanceOf(BoroughException.class);

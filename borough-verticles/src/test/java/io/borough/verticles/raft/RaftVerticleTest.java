@@ -19,7 +19,6 @@ import io.borough.impl.topology.PartitionHash;
 import io.borough.impl.topology.Ring;
 import io.borough.impl.topology.RingShard;
 import io.borough.impl.topology.ShardId;
-import io.borough.options.RaftOptions;
 import io.borough.testing.NodeTest;
 import io.borough.testing.WatchedVertx;
 import io.borough.verticles.FakeBus;
@@ -175,17 +174,15 @@ class RaftVerticleTest {
   /** A founder that waits for a silence among nobody keeps all others waiting; and so after each of its restarts. */
   @Test
   void theOnlyVoterLeadsWithoutAnElectionTimeout() {
-    RaftOptions patient = TestNode.options().setElectionTimeoutMs(60_000); // the first waits for a quarter of it
-    Duration sooner = Duration.ofSeconds(10);
     node.stop();
-    node = new TestNode(vertx, bus, "a", folder, patient).start();
+    node = new TestNode(vertx, bus, "a", folder, TestNode.options()).withoutElectionTimer().start();
     node.open(GROUP, node);
-    await().atMost(sooner).until(node::leads);
+    await().atMost(PATIENCE).until(node::leads);
     await(node.put("k", "v"));
     node.stop();
-    node = new TestNode(vertx, bus, "a", folder, patient).start();
+    node = new TestNode(vertx, bus, "a", folder, TestNode.options()).withoutElectionTimer().start();
     node.open(GROUP);
-    await().atMost(sooner).until(node::leads);
+    await().atMost(PATIENCE).until(node::leads);
     assertThat(node.get("k")).isEqualTo("v");
   }
 
@@ -236,8 +233,9 @@ class RaftVerticleTest {
         .isInstanceOfSatisfying(UnavailableException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.DISK_FULL)));
     assertThat(node.get("k")).isNotNull();
     long term = node.state().term();
-    assertCode(node.answer(new BeginTurn(TestNode.SHARD, TestNode.PARTITION, term, false, 5_000)), ErrorCode.DISK_FULL);
-    TurnBegun reading = (TurnBegun) node.call(new BeginTurn(TestNode.SHARD, TestNode.PARTITION, term, true, 5_000));
+    assertCode(node.answer(new BeginTurn(TestNode.SHARD, TestNode.PARTITION, term, false, 60_000)),
+        ErrorCode.DISK_FULL);
+    TurnBegun reading = (TurnBegun) node.call(new BeginTurn(TestNode.SHARD, TestNode.PARTITION, term, true, 60_000));
     node.call(new EndTurn(TestNode.SHARD, TestNode.PARTITION, reading.turn()));
   }
 

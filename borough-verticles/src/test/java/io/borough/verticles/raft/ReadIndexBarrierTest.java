@@ -7,7 +7,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.borough.impl.message.RaftMessages.ConfirmTerms;
-import io.borough.impl.message.RaftMessages.TransferLeader;
 import io.borough.impl.message.StorageMessages.ReadReply;
 import io.borough.testing.NodeTest;
 import io.borough.testing.WatchedVertx;
@@ -67,7 +66,8 @@ class ReadIndexBarrierTest {
     CodeInjectionForTesting.remove(APPEND);
     CodeInjectionForTesting.remove(VOTE);
     bus.heal();
-    awaitThatALeads();
+    a.deposable(false);
+    a.takeOverFrom(b, c);
   }
 
   @AfterAll
@@ -82,16 +82,6 @@ class ReadIndexBarrierTest {
 
   private static TestNode leader(TestNode... nodes) {
     return Stream.of(nodes).filter(TestNode::leads).findFirst().orElse(null);
-  }
-
-  private static void awaitThatALeads() {
-    await().atMost(PATIENCE).ignoreExceptions().until(() -> {
-      TestNode other = leader(b, c);
-      if (!a.leads() && other != null) {
-        other.call(new TransferLeader(TestNode.SHARD, nodeId("a")));
-      }
-      return a.leads();
-    });
   }
 
   private void cutOff(TestNode node) {
@@ -117,6 +107,7 @@ class ReadIndexBarrierTest {
     synchronized (a.division()) { // Ratis steps down under this lock, so a leads however long the election takes
       assertThat(a.get("k")).as("the lock holds up no read").isEqualTo("old");
       cutOff(a);
+      a.deposable(true);
       TestNode leader = await().atMost(PATIENCE).until(() -> leader(b, c), found -> found != null);
       await(leader.put("k", "new"));
       assertThatAnswersNoRead(leader);
@@ -143,7 +134,7 @@ class ReadIndexBarrierTest {
     await(a.put("k", "v"));
     bus.lose((from, to, message) -> message instanceof ConfirmTerms && to.equals(busId("b"))); // the first to be asked
     for (int i = 0; i < 20; i++) {
-      assertThat(TestNode.text(await(a.read("k", false, 1_000)))).isEqualTo("v");
+      assertThat(TestNode.text(await(a.read("k", false, TestNode.CALL_MS)))).isEqualTo("v");
     }
   }
 
@@ -160,7 +151,7 @@ class ReadIndexBarrierTest {
     });
     List<Future<ReadReply>> reads = new ArrayList<>();
     for (int i = 0; i < 1_000; i++) {
-      reads.add(a.read("k", false, 5_000));
+      reads.add(a.read("k", false, TestNode.CALL_MS));
     }
     reads.forEach(read -> assertThat(TestNode.text(await(read))).isEqualTo("v"));
     assertThat(questions).hasValueLessThan(200);

@@ -4,8 +4,6 @@ import static io.borough.testing.Futures.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.borough.error.BoroughException;
-import io.borough.impl.message.RaftMessages.TransferLeader;
 import io.borough.testing.NodeTest;
 import io.borough.testing.WatchedVertx;
 import io.borough.verticles.FakeBus;
@@ -98,7 +96,8 @@ class SilentPeersTest {
   /** A cut between all nodes leaves no leader that could notice the silence. */
   @Test
   void candidatesWhoseConnectionsHangElectALeaderOnNewOnes() {
-    List.of(follower, other, leader).forEach(this::makeLeader); // so that each has connected to the others
+    // Each leads once, so that it has connected to the others.
+    List.of(follower, other, leader).forEach(next -> next.takeOverFrom(leader, follower, other));
     relayed.forEach(NetSocket::pause);
     relayedToOther.forEach(NetSocket::pause);
     CompletableFuture<Void> stopped = CompletableFuture.runAsync(leader::stop, task -> new Thread(task).start());
@@ -108,13 +107,5 @@ class SilentPeersTest {
       Stream.concat(relayed.stream(), relayedToOther.stream()).forEach(NetSocket::close);
       stopped.join();
     }
-  }
-
-  private void makeLeader(TestNode next) {
-    await().atMost(PATIENCE).ignoreExceptionsInstanceOf(BoroughException.class).until(() -> {
-      Stream.of(leader, follower, other).filter(node -> node != next && node.leads())
-          .forEach(node -> node.call(new TransferLeader(TestNode.SHARD, next.nodeId())));
-      return next.leads();
-    });
   }
 }

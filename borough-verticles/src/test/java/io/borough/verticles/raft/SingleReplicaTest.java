@@ -92,10 +92,10 @@ class SingleReplicaTest {
     lead();
     Command large = Command.of(TestNode.PARTITION, new Mutation.Put(
         Buffer.buffer("k"), Buffer.buffer(new byte[TestNode.options().getMaxEntryBytes()])));
-    assertCode(node.write(large, 5_000), ErrorCode.BATCH_TOO_LARGE);
+    assertCode(node.write(large, TestNode.CALL_MS), ErrorCode.BATCH_TOO_LARGE);
     Command largest = Command.of(TestNode.PARTITION, new Mutation.Put(
         Buffer.buffer("k"), Buffer.buffer(new byte[TestNode.options().getMaxEntryBytes() - 256])));
-    assertThat(await(node.write(largest, 5_000)).revision()).isPositive();
+    assertThat(await(node.write(largest, TestNode.CALL_MS)).revision()).isPositive();
     assertThat(node.claims()).hasSize(1); // it never stopped leading
     assertThat(node.knownLeader()).isEqualTo(nodeId("a"));
   }
@@ -119,7 +119,7 @@ class SingleReplicaTest {
   @Test
   void aShardThatIsNotHereIsRefused() {
     assertCode(node.put("k", "v"), ErrorCode.STALE_EPOCH);
-    assertCode(node.read("k", false, 5_000), ErrorCode.STALE_EPOCH);
+    assertCode(node.read("k", false, TestNode.CALL_MS), ErrorCode.STALE_EPOCH);
   }
 
   /** A group without a configuration of its own waits to be added: it must neither elect itself nor serve. */

@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.borough.impl.message.RaftMessages.ChangeGroup;
 import io.borough.options.RaftOptions;
+import io.borough.testing.Futures;
 import io.borough.testing.NodeTest;
 import io.borough.testing.WatchedVertx;
 import io.borough.verticles.FakeBus;
@@ -176,7 +177,7 @@ class SnapshotResumptionTest {
 
   private static boolean awaitAll(CountDownLatch heartbeats) {
     try {
-      return heartbeats.await(10, TimeUnit.SECONDS);
+      return heartbeats.await(Futures.PATIENCE.toSeconds(), TimeUnit.SECONDS);
     } catch (InterruptedException e) {
       throw new IllegalStateException(e);
     }

@@ -31,6 +31,7 @@ import org.apache.ratis.util.CodeInjectionForTesting;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -44,9 +45,11 @@ class StuckShardsTest extends ThreeNodes {
   private static final String VOTE = "RaftServerImpl.requestVote";
   private static final String APPENDED = "RaftServerImpl.appendEntries.logComplete";
 
+  /** Long cases wait until a new replica is given up. */
   @BeforeEach
-  void start() {
-    start(GROUP, TestNode.options().setCatchUpTimeoutMs(4_000));
+  void start(TestInfo test) {
+    boolean isLong = test.getTestMethod().orElseThrow().isAnnotationPresent(LongTest.class);
+    start(GROUP, isLong ? TestNode.options().setCatchUpTimeoutMs(4_000) : TestNode.options());
   }
 
   @AfterEach
@@ -129,10 +132,7 @@ class StuckShardsTest extends ThreeNodes {
   @Test
   void aVoterTakesAnIdleShardOverAfterAnErrorInSendingToIt() {
     failAHeartbeatInAnIdleShard();
-    await().atMost(PATIENCE).until(() -> {
-      await(a.answer(new TransferLeader(TestNode.SHARD, b.nodeId())).otherwiseEmpty());
-      return b.leads();
-    });
+    b.takeOverFrom(a, c);
   }
 
   @Test

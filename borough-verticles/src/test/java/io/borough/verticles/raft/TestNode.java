@@ -23,6 +23,7 @@ import io.borough.impl.message.RaftMessages.ChangeGroup;
 import io.borough.impl.message.RaftMessages.GroupState;
 import io.borough.impl.message.RaftMessages.OpenGroup;
 import io.borough.impl.message.RaftMessages.ReplicaRequest;
+import io.borough.impl.message.RaftMessages.TransferLeader;
 import io.borough.impl.message.RaftMessages.WriteReply;
 import io.borough.impl.message.RaftMessages.WriteRequest;
 import io.borough.impl.message.Service;
@@ -59,6 +60,7 @@ import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.UUID;
@@ -71,12 +73,17 @@ import java.util.stream.Stream;
 import org.apache.ratis.grpc.GrpcConfigKeys;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.util.TimeDuration;
+import org.awaitility.Awaitility;
 
-/** A node's Raft and storage parts, and the calls that tests make. */
+/**
+ * A node's Raft and storage parts, and the calls that tests make. No timeout deposes it while it runs, unless it is
+ * {@link #deposable}: see {@link ElectionTimers}.
+ */
 public final class TestNode implements PeerDirectory {
   static final ShardId SHARD = ShardId.of(1);
   static final String PARTITION = "orders";
-  private static final long CALL_MS = 5_000;
+  static final long CALL_MS = 60_000; // only ends a test that hangs
+  private static final long RESEND_MS = 20;
 
   private final Vertx vertx;
   private final FakeBus bus;
@@ -85,6 +92,7 @@ public final class TestNode implements PeerDirectory {
   private final Path folder;
   private final Set<String> outdated = ConcurrentHashMap.newKeySet();
   private final RaftOptions options;
+  private final ElectionTimers timers;
   private final List<LeaderHint> claims = new CopyOnWriteArrayList<>();
   private volatile ShardId shard = SHARD;
   private Messenger messenger;
@@ -118,6 +126,7 @@ public final class TestNode implements PeerDirectory {
     busId = busId(name);
     this.folder = folder;
     this.options = options;
+    timers = new ElectionTimers(bus);
   }
 
   /** Returns the lines of its audit log about refused connections. */
@@ -156,6 +165,17 @@ public final class TestNode implements PeerDirectory {
   /** Has it notice within a second that a snapshot has broken off: Ratis waits until a chunk times out. */
   TestNode impatient() {
     this.impatient = true;
+    return this;
+  }
+
+  /** Sets whether it loses its leaderships when it is cut off from the other voters, or the machine stalls. */
+  void deposable(boolean deposable) {
+    timers.setDeposable(deposable);
+  }
+
+  /** Has it never stand for election after a timeout, so that it leads only by an election that Borough starts. */
+  TestNode withoutElectionTimer() {
+    timers.stop();
     return this;
   }
 
@@ -207,6 +227,7 @@ public final class TestNode implements PeerDirectory {
       storageId = await(vertx.deployVerticle(new StorageVerticle(messenger, stores, new StorageOptions(),
           new ReadBounds(1 << 22, 24))));
       raftId = await(vertx.deployVerticle(raft));
+      timers.begin(raft.server().elections().server());
       if (impatient) { // Ratis reads this when it begins to send to a follower
         GrpcConfigKeys.Server.setInstallSnapshotRequestTimeout(
             raft.server().elections().server().getProperties(), TimeDuration.valueOf(400, TimeUnit.MILLISECONDS));
@@ -245,6 +266,7 @@ public final class TestNode implements PeerDirectory {
 
   /** Stops nodes at the same time: each waits for threads of Ratis. */
   static void stopAll(List<TestNode> nodes) {
+    nodes.forEach(node -> node.timers.end());
     await(Future.join(nodes.stream().filter(node -> node.raftId != null)
         .map(node -> node.vertx.undeploy(node.raftId)).toList()));
     await(Future.join(nodes.stream().filter(node -> node.storageId != null)
@@ -340,7 +362,7 @@ public final class TestNode implements PeerDirectory {
 
   void change(List<TestNode> expected, List<TestNode> next) {
     await(messenger.request(busId, new ChangeGroup(shard, expected.stream().map(TestNode::nodeId).toList(),
-        next.stream().map(TestNode::row).toList()), 30_000));
+        next.stream().map(TestNode::row).toList()), CALL_MS));
   }
 
   /** Makes the others voters, one after the other, of a group that this node alone holds and leads. */
@@ -352,6 +374,16 @@ public final class TestNode implements PeerDirectory {
       change(voters, next);
       voters = next;
     }
+  }
+
+  /** Has whichever of the others leads hand the shard over, until this node leads: a hand-over has a time limit. */
+  void takeOverFrom(TestNode... others) {
+    Awaitility.await().atMost(Duration.ofMillis(CALL_MS)).ignoreExceptionsInstanceOf(BoroughException.class)
+        .until(() -> {
+          Stream.of(others).filter(other -> other != this && other.leads())
+              .forEach(leader -> leader.call(new TransferLeader(shard, nodeId)));
+          return leads();
+        });
   }
 
   public GroupState state() {
@@ -377,7 +409,15 @@ public final class TestNode implements PeerDirectory {
   }
 
   Future<WriteReply> write(Command command, long timeoutMs) {
-    return messenger.request(busId, new WriteRequest(shard, null, command.toBytes()), timeoutMs);
+    return write(new WriteRequest(shard, null, command.toBytes()), timeoutMs);
+  }
+
+  /** After a stall a leader refuses writes until it has heard its followers. Such a write is sent again. */
+  private Future<WriteReply> write(WriteRequest request, long timeoutMs) {
+    return messenger.<WriteReply>request(busId, request, timeoutMs).recover(failure ->
+        !timers.isDeposable() && timeoutMs > RESEND_MS && failure.toString().contains("cannot reach a majority")
+            ? vertx.timer(RESEND_MS).compose(later -> write(request, timeoutMs - RESEND_MS))
+            : Future.failedFuture(failure));
   }
 
   Future<ReadReply> read(String key, boolean local, long timeoutMs) {
@@ -409,7 +449,7 @@ public final class TestNode implements PeerDirectory {
   }
 
   Future<WireMessage> answer(WireMessage message) {
-    return answer(message, 10_000);
+    return answer(message, CALL_MS);
   }
 
   Future<WireMessage> answer(WireMessage message, long timeoutMs) {
@@ -418,7 +458,7 @@ public final class TestNode implements PeerDirectory {
 
   /** Sends a message to another node, and waits for its reply. */
   void tell(TestNode other, WireMessage message) {
-    await(messenger.request(other.busId, message, 10_000));
+    await(messenger.request(other.busId, message, CALL_MS));
   }
 
   /** Returns the setting of a timer without a payload. */

@@ -8,7 +8,6 @@ import io.borough.error.ErrorCode;
 import io.borough.impl.async.NodeClock;
 import io.borough.impl.command.Command;
 import io.borough.impl.command.Command.Mutation;
-import io.borough.impl.message.RaftMessages.TransferLeader;
 import io.borough.impl.message.StorageMessages.ReadResult;
 import io.borough.testing.LongTest;
 import io.borough.testing.NodeTest;
@@ -81,17 +80,14 @@ class WrongClocksTest {
   }
 
   private void lead(TestNode next) {
-    if (!next.leads()) {
-      leader().call(new TransferLeader(TestNode.SHARD, next.nodeId()));
-      await().atMost(PATIENCE).until(next::leads);
-    }
+    next.takeOverFrom(nodes.toArray(TestNode[]::new));
   }
 
   private void put(TestNode node, String key, long ttlMs) {
     Command put = Command.of(
         TestNode.PARTITION, new Mutation.PutExpiring(Buffer.buffer(key), Buffer.buffer("v"), ttlMs));
     await().atMost(PATIENCE).ignoreExceptions() // a new leader first hears the others' clocks
-        .until(() -> await(node.write(put, 5_000)).revision() > 0);
+        .until(() -> await(node.write(put, TestNode.CALL_MS)).revision() > 0);
   }
 
   @Test
@@ -100,7 +96,7 @@ class WrongClocksTest {
     for (TestNode next : nodes) {
       lead(next);
       put(next, "hour", HOUR_MS);
-      ReadResult found = await(next.read("hour", false, 5_000)).found().get(0);
+      ReadResult found = await(next.read("hour", false, TestNode.CALL_MS)).found().get(0);
       assertThat(found.expiresMs() - System.currentTimeMillis()).as("led by %s", next.nodeId())
           .isBetween(HOUR_MS - 60_000, HOUR_MS + 60_000);
 
