@@ -132,8 +132,13 @@ class FeedsUnderFaultsTest {
   void aQuietReaderLeavesALeaderThatIsCutOffAndALostSnapshotBeginsAgain(Borough borough, BoroughCluster cluster) {
     Partition partition = borough.partition("cut/1");
     FeedRecorder waits = FeedRecorder.started(partition.changes(new ChangeOptions().setRange(KeyRange.prefix(END))));
+    List<Long> written = new ArrayList<>();
     for (int i = 0; i < 16; i++) {
-      await(partition.put(Buffer.buffer("k" + i % 4), Buffer.buffer(new byte[300_000]))); // a page each
+      written.add(await(partition.put(Buffer.buffer("k" + i % 4), Buffer.buffer(new byte[300_000])))); // a page each
+      if (i >= 8) { // a reader that stalls for a whole window is rightly COMPACTED
+        long earlier = written.get(i - 8);
+        waits.until(read -> read.feed().cursor().includes(partition.name(), earlier));
+      }
     }
     try (waits;
         FeedRecorder scans = new FeedRecorder(partition.changes(new ChangeOptions().setSnapshot(true)).pause())) {

@@ -35,6 +35,7 @@ public final class FeedWindow {
   private long bytes;
   private long floor;
   private long head;
+  private long oldestWaiting; // a poll whose reader has an earlier cursor is answered, also without a change
   private boolean closed;
 
   FeedWindow(FeedWindows all, ShardId shard, long revision, Supplier<Arc> arc, FeedLog files) {
@@ -109,6 +110,7 @@ public final class FeedWindow {
       released = takeIf(poll -> true);
       floor = revision;
       head = revision;
+      oldestWaiting = 0;
       closed = closes;
     }
     all.wake(released);
@@ -167,9 +169,15 @@ public final class FeedWindow {
     return new FeedSlice(read, end, Math.max(end, head())); // the files have a record a moment before the window
   }
 
-  /** Keeps a poll until it is woken. Returns false, and does not keep it, when it has not reached the head. */
+  /**
+   * Keeps a poll until it is woken. Returns false, and does not keep it, when it has not reached the head or its
+   * reader's cursor is outdated.
+   */
   synchronized boolean await(OpenPoll poll) {
-    if (closed || poll.position() < head) {
+    if (poll.request().after() < oldestWaiting) {
+      poll.endWait();
+      return false;
+    } else if (closed || poll.position() < head) {
       return false;
     }
     waiting.add(poll);
@@ -181,8 +189,11 @@ public final class FeedWindow {
     all.wake(takeIf(poll -> !poll.mayWait() || poll.request().progress() && poll.request().after() < head));
   }
 
-  /** Has the polls answered whose readers have an earlier cursor than the head. */
+  /** Has the polls answered whose readers have an earlier cursor than the head, also those that a worker has now. */
   void releaseOutdated() {
+    synchronized (this) {
+      oldestWaiting = head;
+    }
     all.wake(takeIf(poll -> poll.request().after() < head));
   }
 

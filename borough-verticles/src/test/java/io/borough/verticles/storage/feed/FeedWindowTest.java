@@ -85,6 +85,19 @@ class FeedWindowTest {
     assertThat(quiet.position()).isEqualTo(window.head());
   }
 
+  /** Each write wakes the poll of a range, which is with a worker just when the waiting polls are answered. */
+  @Test
+  void aPollThatSkipsEveryWriteOfItsPartitionIsAnsweredAsEarly() {
+    OpenPoll skipping = waiting("busy", false);
+    do {
+      put(window, "busy", 1_000);
+      skipping.pass(window.head());
+    } while (window.await(skipping) && windows.bytes() < CAPACITY / 2);
+    assertThat(windows.bytes()).isBetween(CAPACITY / 5L, CAPACITY / 3L);
+    assertThat(skipping.mayWait()).isFalse();
+    assertThat(waiting("busy", false).mayWait()).as("the reader's next poll").isTrue();
+  }
+
   @Test
   void allWindowsShareTheCapacityAndTheNewestRecordStaysHoweverLarge() {
     FeedWindow other = windows.open(ShardId.of(2), root, 0, () -> null);
