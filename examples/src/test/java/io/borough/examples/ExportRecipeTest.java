@@ -7,8 +7,6 @@ import io.borough.Borough;
 import io.borough.info.ExportInfo;
 import io.borough.junit5.BoroughCluster;
 import io.borough.junit5.BoroughTest;
-import io.borough.junit5.Configure;
-import io.borough.options.BoroughOptions;
 import io.borough.testing.NodeTest;
 import io.borough.testing.SmokeTest;
 import io.vertx.core.Future;
@@ -21,14 +19,9 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The code of docs/export.md. */
 @NodeTest
-@BoroughTest(nodes = 1)
+@BoroughTest(nodes = 1, callSeconds = 60)
 @SmokeTest
 class ExportRecipeTest {
-  @Configure
-  static void configure(BoroughOptions options) {
-    options.setRequestTimeoutMs(60_000);
-  }
-
   @Test
   void aPartitionIsCopiedThroughAFile(Borough borough, BoroughCluster cluster, @TempDir Path folder) {
     Buffer key = Buffer.buffer("item");

@@ -11,8 +11,6 @@ import io.borough.KeyRange;
 import io.borough.TypedChangeStream;
 import io.borough.codec.Codec;
 import io.borough.junit5.BoroughTest;
-import io.borough.junit5.Configure;
-import io.borough.options.BoroughOptions;
 import io.borough.testing.NodeTest;
 import io.borough.testing.SmokeTest;
 import io.borough.web.FeedResponses;
@@ -37,17 +35,12 @@ import org.junit.jupiter.api.Test;
 
 /** The Java code of docs/feeds.md. */
 @NodeTest
-@BoroughTest(nodes = 1)
+@BoroughTest(nodes = 1, callSeconds = 60)
 @SmokeTest
 class FeedRecipeTest {
   private static final Buffer KEY = Buffer.buffer("status");
 
   private final List<String> log = new CopyOnWriteArrayList<>();
-
-  @Configure
-  static void configure(BoroughOptions options) {
-    options.setRequestTimeoutMs(60_000);
-  }
 
   @Test
   void aPartitionIsFollowedFromNow(Borough borough) {

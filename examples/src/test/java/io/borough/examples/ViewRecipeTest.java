@@ -15,8 +15,6 @@ import io.borough.ViewPage;
 import io.borough.ViewRow;
 import io.borough.junit5.BoroughCluster;
 import io.borough.junit5.BoroughTest;
-import io.borough.junit5.Configure;
-import io.borough.options.BoroughOptions;
 import io.borough.testing.NodeTest;
 import io.borough.testing.SmokeTest;
 import io.vertx.core.DeploymentOptions;
@@ -27,7 +25,7 @@ import org.junit.jupiter.api.Test;
 
 /** The Java code of the views in docs/feeds.md. */
 @NodeTest
-@BoroughTest(nodes = 1)
+@BoroughTest(nodes = 1, callSeconds = 60)
 @SmokeTest
 class ViewRecipeTest {
   record Order(String status, String customer, long cents) {}
@@ -41,11 +39,6 @@ class ViewRecipeTest {
       order.set(new Order("open", turn.payload().body(), 450));
       return Future.succeededFuture(Payload.of("placed"));
     }
-  }
-
-  @Configure
-  static void configure(BoroughOptions options) {
-    options.setRequestTimeoutMs(60_000);
   }
 
   @Test

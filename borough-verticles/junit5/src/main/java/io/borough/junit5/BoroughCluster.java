@@ -111,8 +111,7 @@ public final class BoroughCluster {
   /**
    * Returns the cluster as an application uses it. Calls go through a client node, which no fault ends. A deployment,
    * such as {@code deployService} or {@code turns}, is made on every data node, again after each restart, and lasts as
-   * long as the cluster. A {@code requestTimeoutMs} above the default, set by {@link Configure}, is also the deadline
-   * of this object's requests and calls of services that have no options.
+   * long as the cluster. Calls without options have the deadline of {@link BoroughTest#callSeconds}.
    *
    * @return the object that a parameter of the type {@link Borough} gets; it cannot be started or stopped
    */
@@ -260,9 +259,9 @@ public final class BoroughCluster {
     List<BoroughOptions> options = nodes.stream().map(this::optionsOf).toList();
     seed = ClusterSeed.create(options, random.nextInt(nodes.size()));
     nodes.forEach(node -> node.identify(seed.nodes().get(node.index())));
-    BoroughOptions ofClient = plan.configure(commonOptions().setRole(Role.CLIENT), null).setHttpPort(-1);
-    client = new ClientNode(ClientNode.VertxSource.given(clientVertx), ofClient, Ticker.SYSTEM, clock.ofNodes());
-    facade = new ClusterFacade(client, nodes, ofClient.getRequestTimeoutMs());
+    client = new ClientNode(ClientNode.VertxSource.given(clientVertx), plan.configure(
+        commonOptions().setRole(Role.CLIENT), null).setHttpPort(-1), Ticker.SYSTEM, clock.ofNodes());
+    facade = new ClusterFacade(client, nodes, plan.callTimeoutMs());
     borough = facade.asBorough();
     Promise<Void> hasGroups = Promise.promise();
     awaitAll(nodes.stream().map(node -> start(node, options.get(node.index()), hasGroups.future())).toList());

@@ -64,4 +64,13 @@ public @interface BoroughTest {
 
   /** {@return how long the kit waits for the cluster, for example to start or to drain, before it fails the test} */
   int timeoutSeconds() default 60;
+
+  /**
+   * Returns the deadline of the requests and calls of services that the test's {@link Borough} makes without options.
+   * It is also the kit's default of {@code requestTimeoutMs}. A fail-over on a busy machine may need more than five
+   * seconds.
+   *
+   * @return seconds, 1 to 3,600
+   */
+  int callSeconds() default 5;
 }

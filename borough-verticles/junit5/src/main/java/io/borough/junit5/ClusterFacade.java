@@ -40,10 +40,10 @@ final class ClusterFacade implements InvocationHandler {
   /**
    * Creates the facade.
    *
-   * @param requestTimeoutMs the client's; if it is above the default, it is the deadline of requests without options
+   * @param callTimeoutMs the deadline of requests without options
    */
-  ClusterFacade(Borough client, List<TestNode> nodes, long requestTimeoutMs) {
-    this.requests = new RequestOptions().setTimeoutMs(Math.max(requestTimeoutMs, RequestOptions.DEFAULT_TIMEOUT_MS));
+  ClusterFacade(Borough client, List<TestNode> nodes, long callTimeoutMs) {
+    this.requests = new RequestOptions().setTimeoutMs(callTimeoutMs);
     this.client = client;
     this.nodes = nodes;
   }

@@ -3,6 +3,7 @@ package io.borough.junit5;
 import io.borough.Borough;
 import io.borough.impl.topology.NamePattern;
 import io.borough.options.BoroughOptions;
+import io.borough.options.RequestOptions;
 import io.borough.options.Transport;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
@@ -28,6 +29,7 @@ import org.junit.platform.commons.support.ReflectionSupport;
  */
 record ClusterPlan(BoroughTest settings, List<Method> configurers, List<Method> deployers, long seed) {
   private static final int MAX_NODES = 9;
+  private static final long MAX_CALL_SECONDS = RequestOptions.MAX_TIMEOUT_MS / 1_000;
   private static final List<String> FIXED = List.of("clusterName", "role", "dataDir", "transport", "base", "host",
       "port", "raftPort", "busPort", "advertisedHost", "advertisedPort", "advertisedRaftPort", "advertisedBusPort");
 
@@ -42,6 +44,8 @@ record ClusterPlan(BoroughTest settings, List<Method> configurers, List<Method> 
       throw refused("@BoroughTest: nodes is " + settings.nodes() + ", and not 1 to " + MAX_NODES);
     } else if (settings.timeoutSeconds() < 1) {
       throw refused("@BoroughTest: timeoutSeconds is " + settings.timeoutSeconds() + ", and not 1 or more");
+    } else if (settings.callSeconds() < 1 || settings.callSeconds() > MAX_CALL_SECONDS) {
+      throw refused("@BoroughTest: callSeconds is " + settings.callSeconds() + ", and not 1 to " + MAX_CALL_SECONDS);
     } else if (settings.lenient().length > 0 && !settings.strict()) {
       throw refused("@BoroughTest: lenient needs strict = true");
     }
@@ -83,13 +87,18 @@ record ClusterPlan(BoroughTest settings, List<Method> configurers, List<Method> 
     return Duration.ofSeconds(settings.timeoutSeconds());
   }
 
+  long callTimeoutMs() {
+    return settings.callSeconds() * 1_000L;
+  }
+
   /**
    * Completes the options of a node with the kit's defaults and the test's changes.
    *
    * @param node null for the client
    */
   BoroughOptions configure(BoroughOptions options, TestNode node) {
-    options.setTransport(Transport.SOCKETS).setShards(settings.nodes()).setStartTimeoutMs(timeout().toMillis());
+    options.setTransport(Transport.SOCKETS).setShards(settings.nodes()).setStartTimeoutMs(timeout().toMillis())
+        .setRequestTimeoutMs(callTimeoutMs());
     options.getRaft().setFsync(false); // a shorter election timeout would replace leaders on a busy machine
     options.getStorage().setMinFreeBytes(0);
     JsonObject before = options.toJson();

@@ -89,6 +89,10 @@ class BoroughExtensionTest {
     @BoroughTest(nodes = 0)
     void withoutNodes(Borough borough) {}
 
+    @Test
+    @BoroughTest(callSeconds = 0)
+    void withoutTime(Borough borough) {}
+
     @Nested
     @BoroughTest
     class NotStatic {
@@ -158,7 +162,7 @@ class BoroughExtensionTest {
 
   @Test
   void aMistakeInTheSetUpIsNamed() {
-    assertThat(String.join("\n", run(4, Malformed.class, FixedOption.class, FailingDeployment.class))).contains(
-        "nodes is 0", "deploy must be static", "sets the option transport itself", "no such service");
+    assertThat(String.join("\n", run(5, Malformed.class, FixedOption.class, FailingDeployment.class))).contains(
+        "nodes is 0", "callSeconds is 0", "deploy must be static", "sets the option transport itself", "no such service");
   }
 }

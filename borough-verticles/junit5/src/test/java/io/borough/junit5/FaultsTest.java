@@ -14,7 +14,6 @@ import io.borough.error.UnavailableException;
 import io.borough.error.UnknownOutcomeException;
 import io.borough.info.NodeState;
 import io.borough.info.RingInfo;
-import io.borough.options.BoroughOptions;
 import io.borough.options.Consistency;
 import io.borough.options.ReadOptions;
 import io.borough.options.RequestOptions;
@@ -35,7 +34,7 @@ import org.junit.jupiter.api.Test;
 
 /** Each fault on one cluster of three nodes. The strict mode must not mistake a fault for a mistake of the actor. */
 @NodeTest
-@BoroughTest(nodes = 3, strict = true)
+@BoroughTest(nodes = 3, strict = true, callSeconds = 60)
 class FaultsTest {
   private static final Duration LIMIT = Duration.ofSeconds(60);
   private static final Buffer KEY = Buffer.buffer("key");
@@ -47,11 +46,6 @@ class FaultsTest {
   FaultsTest(BoroughCluster cluster, Borough borough) {
     this.cluster = cluster;
     this.borough = borough;
-  }
-
-  @Configure
-  static void configure(BoroughOptions options) {
-    options.setRequestTimeoutMs(60_000);
   }
 
   @Deploy

@@ -12,7 +12,6 @@ import io.borough.Turn;
 import io.borough.Value;
 import io.borough.codec.Codec;
 import io.borough.options.ActorOptions;
-import io.borough.options.BoroughOptions;
 import io.borough.options.RequestOptions;
 import io.borough.options.TaskOptions;
 import io.vertx.core.DeploymentOptions;
@@ -30,7 +29,7 @@ import org.junit.jupiter.api.Test;
 
 /** Planted mistakes, and honest code that looks like them. */
 @NodeTest
-@BoroughTest(strict = true, lenient = "shop/lenient*")
+@BoroughTest(strict = true, lenient = "shop/lenient*", callSeconds = 60)
 class StrictModeTest {
   private static final AtomicLong OUTSIDE = new AtomicLong();
   private static final AtomicLong COMMITS = new AtomicLong();
@@ -137,11 +136,6 @@ class StrictModeTest {
   StrictModeTest(Borough borough, BoroughCluster cluster) {
     this.borough = borough;
     this.cluster = cluster;
-  }
-
-  @Configure
-  static void configure(BoroughOptions options) {
-    options.setRequestTimeoutMs(60_000);
   }
 
   @Deploy

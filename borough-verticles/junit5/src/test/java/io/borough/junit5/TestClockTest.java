@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.borough.Borough;
 import io.borough.Partition;
 import io.borough.Payload;
-import io.borough.options.BoroughOptions;
 import io.borough.options.RequestOptions;
 import io.borough.options.TaskOptions;
 import io.vertx.core.Context;
@@ -26,16 +25,11 @@ import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Time on one node, beside the extension of Vert.x. */
 @NodeTest
-@BoroughTest
+@BoroughTest(callSeconds = 60)
 @ExtendWith(VertxExtension.class)
 class TestClockTest {
   private static final Buffer KEY = Buffer.buffer("key");
   private static final Duration HOUR = Duration.ofHours(1);
-
-  @Configure
-  static void configure(BoroughOptions options) {
-    options.setRequestTimeoutMs(60_000);
-  }
 
   @Deploy
   static Future<?> deploy(Borough node) {
@@ -178,7 +172,7 @@ class TestClockTest {
 
   /** A test of a fail-over on a busy machine needs more than five seconds, and its calls look as they do elsewhere. */
   @Test
-  void aRequestAndAServiceWithoutOptionsHaveTheConfiguredDeadline(Borough borough) {
+  void aRequestAndAServiceWithoutOptionsHaveTheDeadlineOfTheAnnotation(Borough borough) {
     List<Instant> deadlines = new CopyOnWriteArrayList<>();
     borough.turns("deadline", turn -> {
       deadlines.add(turn.deadline());

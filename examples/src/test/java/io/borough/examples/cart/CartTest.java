@@ -6,11 +6,9 @@ import io.borough.Borough;
 import io.borough.examples.cart.Cart.Item;
 import io.borough.junit5.BoroughCluster;
 import io.borough.junit5.BoroughTest;
-import io.borough.junit5.Configure;
 import io.borough.junit5.Deploy;
 import io.borough.junit5.TestClock;
 import io.borough.junit5.TestNode;
-import io.borough.options.BoroughOptions;
 import io.borough.testing.NodeTest;
 import io.borough.testing.SmokeTest;
 import io.vertx.core.DeploymentOptions;
@@ -22,7 +20,7 @@ import org.junit.jupiter.api.Test;
 @NodeTest
 @SmokeTest
 // snippet: test-cart
-@BoroughTest(nodes = 3, strict = true)
+@BoroughTest(nodes = 3, strict = true, callSeconds = 60)
 class CartTest {
   @Deploy
   static Future<?> deploy(Borough node) {
@@ -39,11 +37,6 @@ class CartTest {
     assertThat(cart.checkOut("order-17").await().items()).isEqualTo(Map.of("tea", 2));
   }
   // end
-
-  @Configure
-  static void configure(BoroughOptions options) {
-    options.setRequestTimeoutMs(60_000);
-  }
 
   // snippet: test-clock
   @Test

@@ -51,7 +51,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A bank is backed up under load, while its nodes crash and its target fails. */
 @NodeTest
-@BoroughTest(nodes = 3, perTest = true)
+@BoroughTest(nodes = 3, perTest = true, callSeconds = 60)
 class BackupsUnderFaultsTest {
   private static final int LEDGERS = 20;
   /** The calls of the target that a backup makes, in their order. */
@@ -71,7 +71,7 @@ class BackupsUnderFaultsTest {
   @Configure
   static void configure(BoroughOptions options, TestNode node) {
     options.getBackup().setTo("stepped://" + node.index() + target).setKeep(2);
-    options.setRequestTimeoutMs(60_000).getRaft().setElectionTimeoutMs(10_000); // only a crash changes a leader
+    options.getRaft().setElectionTimeoutMs(10_000); // only a crash changes a leader
   }
 
   @Deploy

@@ -44,7 +44,7 @@ import org.junit.jupiter.api.Test;
 
 /** Feeds of a client, while the nodes that serve them fail. The test kit prints the seed of a failure. */
 @NodeTest
-@BoroughTest(nodes = 3)
+@BoroughTest(nodes = 3, callSeconds = 60)
 class FeedsUnderFaultsTest {
   private static final int PARTITIONS = 6;
   private static final Duration LIMIT = Duration.ofSeconds(60);
@@ -52,7 +52,7 @@ class FeedsUnderFaultsTest {
 
   @Configure
   static void configure(BoroughOptions options) {
-    options.setShards(2).setRequestTimeoutMs(LIMIT.toMillis()).getFeed().setWindowBytes(4 << 20);
+    options.setShards(2).getFeed().setWindowBytes(4 << 20);
   }
 
   @Test

@@ -6,10 +6,8 @@ import io.borough.Borough;
 import io.borough.error.HandlerException;
 import io.borough.junit5.BoroughCluster;
 import io.borough.junit5.BoroughTest;
-import io.borough.junit5.Configure;
 import io.borough.junit5.Deploy;
 import io.borough.junit5.TestClock;
-import io.borough.options.BoroughOptions;
 import io.borough.testing.NodeTest;
 import io.borough.testing.SmokeTest;
 import io.vertx.core.Future;
@@ -19,17 +17,12 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.Test;
 
 @NodeTest
-@BoroughTest(strict = true)
+@BoroughTest(strict = true, callSeconds = 60)
 @SmokeTest
 class InvoiceTest {
   private static final List<String> KEYS = new CopyOnWriteArrayList<>(); // of the attempts during an outage
 
   private static volatile boolean bankIsDown;
-
-  @Configure
-  static void configure(BoroughOptions options) {
-    options.setRequestTimeoutMs(60_000);
-  }
 
   @Deploy
   static Future<?> deploy(Borough node) {

@@ -21,14 +21,13 @@ import org.junit.jupiter.api.Test;
 
 /** Not in the strict mode: the bucket is an unstored field on purpose. */
 @NodeTest
-@BoroughTest(nodes = 3)
+@BoroughTest(nodes = 3, callSeconds = 60)
 @SmokeTest
 class LimiterTest {
   // snippet: test-options
   @Configure
   static void configure(BoroughOptions options) {
-    options.setShards(1).setRequestTimeoutMs(60_000);
-    options.getRaft().setElectionTimeoutMs(15_000); // a busy machine must not replace the actor
+    options.setShards(1).getRaft().setElectionTimeoutMs(15_000); // a busy machine must not replace the actor
   }
   // end
 

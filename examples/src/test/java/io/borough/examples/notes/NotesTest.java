@@ -6,9 +6,7 @@ import io.borough.Borough;
 import io.borough.Page;
 import io.borough.junit5.BoroughCluster;
 import io.borough.junit5.BoroughTest;
-import io.borough.junit5.Configure;
 import io.borough.junit5.TestClock;
-import io.borough.options.BoroughOptions;
 import io.borough.testing.NodeTest;
 import io.borough.testing.SmokeTest;
 import java.time.Duration;
@@ -18,14 +16,9 @@ import org.junit.jupiter.api.condition.JRE;
 
 @NodeTest
 @EnabledForJreRange(min = JRE.JAVA_21)
-@BoroughTest(nodes = 3, strict = true)
+@BoroughTest(nodes = 3, strict = true, callSeconds = 60)
 @SmokeTest
 class NotesTest {
-  @Configure
-  static void configure(BoroughOptions options) {
-    options.setRequestTimeoutMs(60_000);
-  }
-
   @Test
   void notesArePagedFromTheNewestAfterAFailOverAndADay(Borough borough, BoroughCluster cluster, TestClock clock) {
     NotesActor.deploy(borough).await();

@@ -5,11 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.borough.Borough;
 import io.borough.junit5.BoroughCluster;
 import io.borough.junit5.BoroughTest;
-import io.borough.junit5.Configure;
 import io.borough.junit5.Deploy;
 import io.borough.junit5.TestClock;
 import io.borough.junit5.TestNode;
-import io.borough.options.BoroughOptions;
 import io.borough.testing.NodeTest;
 import io.borough.testing.SmokeTest;
 import io.vertx.core.Future;
@@ -38,7 +36,7 @@ import org.junit.jupiter.api.Test;
 
 /** Users of a room, each with a WebSocket to another node. */
 @NodeTest
-@BoroughTest(nodes = 3, strict = true)
+@BoroughTest(nodes = 3, strict = true, callSeconds = 60)
 @SmokeTest
 class RoomTest {
   private static final Map<Integer, Integer> PORTS = new ConcurrentHashMap<>(); // by node
@@ -94,11 +92,6 @@ class RoomTest {
     vertx = Vertx.vertx();
     sockets = vertx.createWebSocketClient();
     http = vertx.createHttpClient();
-  }
-
-  @Configure
-  static void configure(BoroughOptions options) {
-    options.setRequestTimeoutMs(60_000);
   }
 
   // snippet: test-server

@@ -7,9 +7,7 @@ import io.borough.examples.shop.Order.Purchase;
 import io.borough.examples.shop.Order.Status;
 import io.borough.junit5.BoroughCluster;
 import io.borough.junit5.BoroughTest;
-import io.borough.junit5.Configure;
 import io.borough.junit5.TestClock;
-import io.borough.options.BoroughOptions;
 import io.borough.testing.NodeTest;
 import io.borough.testing.SmokeTest;
 import io.vertx.core.Future;
@@ -25,7 +23,7 @@ import org.junit.jupiter.api.Test;
 
 /** The example's program deploys the shop, and each test sells a product of its own. */
 @NodeTest
-@BoroughTest(nodes = 3, strict = true)
+@BoroughTest(nodes = 3, strict = true, callSeconds = 60)
 @SmokeTest
 class ShopTest {
   private static final Duration PATIENCE = Duration.ofMinutes(15);
@@ -45,11 +43,6 @@ class ShopTest {
       asked.tryComplete();
       return approval.future();
     }
-  }
-
-  @Configure
-  static void configure(BoroughOptions options) {
-    options.setRequestTimeoutMs(60_000);
   }
 
   @BeforeAll

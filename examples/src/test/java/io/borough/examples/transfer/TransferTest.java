@@ -5,10 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.borough.Borough;
 import io.borough.junit5.BoroughCluster;
 import io.borough.junit5.BoroughTest;
-import io.borough.junit5.Configure;
 import io.borough.junit5.Deploy;
 import io.borough.junit5.TestClock;
-import io.borough.options.BoroughOptions;
 import io.borough.testing.NodeTest;
 import io.borough.testing.SmokeTest;
 import io.vertx.core.DeploymentOptions;
@@ -19,14 +17,9 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 @NodeTest
-@BoroughTest(nodes = 3, strict = true)
+@BoroughTest(nodes = 3, strict = true, callSeconds = 60)
 @SmokeTest
 class TransferTest {
-  @Configure
-  static void configure(BoroughOptions options) {
-    options.setRequestTimeoutMs(60_000);
-  }
-
   @Deploy
   static Future<?> deploy(Borough node) {
     return node.deployService("account/*", Account.class, AccountActor::new, new DeploymentOptions());

@@ -6,10 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.borough.Borough;
 import io.borough.junit5.BoroughCluster;
 import io.borough.junit5.BoroughTest;
-import io.borough.junit5.Configure;
 import io.borough.junit5.Deploy;
 import io.borough.junit5.TestNode;
-import io.borough.options.BoroughOptions;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import java.net.URI;
@@ -21,15 +19,10 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.junit.jupiter.api.Test;
 
 /** Three nodes in this JVM, each with the counters and an HTTP server. */
-@BoroughTest(nodes = 3, strict = true)
+@BoroughTest(nodes = 3, strict = true, callSeconds = 60)
 class CounterTest {
   private static final Map<Integer, Integer> PORTS = new ConcurrentHashMap<>();
   private static final HttpClient HTTP = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
-
-  @Configure
-  static void configure(BoroughOptions options) {
-    options.setRequestTimeoutMs(60_000); // a fail-over on a busy machine may take longer than five seconds
-  }
 
   @Deploy
   static Future<?> deploy(Borough borough, Vertx vertx, TestNode node) {
