@@ -150,7 +150,7 @@ public final class Bench implements AutoCloseable {
     usage[0] = target.usage();
     target.context().runOnContext(now -> watchers.begin());
     pause(settings.seconds());
-    while (onDriver(() -> Future.succeededFuture(watchers.ended())) < settings.minOperations()) {
+    while (onDriver(() -> Future.succeededFuture(watchers.awaits(settings.minOperations())))) {
       pause(POLL_SECONDS);
     }
     FeedWatchers.Result result = onDriver(watchers::end);

@@ -31,6 +31,7 @@ final class FeedWatchers {
   private long timer = -1;
   private long due; // the puts whose time has come
   private int open;
+  private int failedFeeds;
 
   /** The deliveries of changes, and the puts beside them. */
   record Result(Measurement changes, Measurement puts) {}
@@ -46,13 +47,18 @@ final class FeedWatchers {
   Future<?> start(int readers, int putsPerSecond) {
     for (int reader = 0; reader < readers; reader++) {
       feeds.add(borough.partition(workload.partition(reader)).changes(new ChangeOptions())
-          .exceptionHandler(cause -> changes.failed(Failures.of(cause).code().name()))
+          .exceptionHandler(this::feedFailed)
           .handler(change -> record(changes, change.value().getLong(0))));
     }
     return Future.all(feeds.stream().map(ChangeStream::started).toList()).onSuccess(started -> {
       long first = System.nanoTime();
       timer = vertx.setPeriodic(1, tick -> putUpTo((long) ((System.nanoTime() - first) / 1e9 * putsPerSecond)));
     });
+  }
+
+  private void feedFailed(Throwable cause) {
+    failedFeeds++;
+    changes.failed(Failures.of(cause).code().name());
   }
 
   private void putUpTo(long count) {
@@ -80,9 +86,9 @@ final class FeedWatchers {
     begunNanos = System.nanoTime();
   }
 
-  /** Returns the number of deliveries since {@link #begin}, and of all errors. */
-  long ended() {
-    return changes.ended();
+  /** Returns whether there are fewer deliveries since {@link #begin}, and errors, and a feed can still deliver. */
+  boolean awaits(int operations) {
+    return changes.ended() < operations && failedFeeds < feeds.size();
   }
 
   /** Ends the puts and the feeds, and returns what was measured since {@link #begin}. */
