@@ -3,8 +3,8 @@ package io.borough.examples;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.borough.examples.counter.Visitors;
-import io.borough.testing.LongTest;
 import io.borough.testing.NodeTest;
+import io.borough.testing.SmokeTest;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.nio.file.Path;
@@ -13,7 +13,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The README's first program. */
 @NodeTest
-@LongTest
+@SmokeTest
 class VisitorsTest {
   @Test
   void theCountGoesOnAtTheNextStart(@TempDir Path folder) {

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.borough.testing.ProcessTest;
+import io.borough.testing.SmokeTest;
 import io.borough.verticles.kit.HttpApi;
 import io.borough.verticles.net.FreePorts;
 import io.vertx.core.json.JsonObject;
@@ -25,6 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The application of docs/embedding.md under Vert.x's launcher, without Hazelcast and without its JVM flags. */
 @ProcessTest
+@SmokeTest
 class MainVerticleTest {
   private static final InetAddress LOOPBACK = InetAddress.getLoopbackAddress();
 
