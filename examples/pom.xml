@@ -109,6 +109,12 @@
       <artifactId>opentelemetry-sdk-testing</artifactId>
       <scope>test</scope>
     </dependency>
+    <!-- For "borough ca", when ClusterExampleTest starts the command from its class path. -->
+    <dependency>
+      <groupId>org.bouncycastle</groupId>
+      <artifactId>bcpkix-jdk18on</artifactId>
+      <scope>test</scope>
+    </dependency>
     <!-- For the browser of borough-tools' test fixtures. -->
     <dependency>
       <groupId>org.seleniumhq.selenium</groupId>

@@ -120,7 +120,7 @@ class StarterRestartTest {
 
     List<Future<Long>> counts = IntStream.range(0, CLIENTS).mapToObj(i -> clients.submit(() -> count(i))).toList();
     awaitServed();
-    for (int round = 0; round < Integer.getInteger("borough.rounds", 1); round++) {
+    for (int round = 0; round < Integer.getInteger("borough.restarts", 1); round++) {
       for (Application each : applications) {
         step = "while " + each.port + " stops";
         each.stop();

@@ -24,6 +24,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
@@ -37,7 +38,7 @@ class CrashTest {
   private static final long DISK_BYTES = 1L << 30; // of which only the written blocks take space
   private static final String PATIENT = "?timeoutMs=14000";
 
-  @TempDir
+  @TempDir(cleanup = CleanupMode.ON_SUCCESS) // the logs of the nodes explain a failure
   private static Path folder;
 
   private static final List<PowerCutDisk> DISKS = new ArrayList<>();
