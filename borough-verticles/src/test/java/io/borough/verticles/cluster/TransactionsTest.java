@@ -28,8 +28,9 @@ class TransactionsTest {
   private static final int ACCOUNTS = 8;
   private static final int BALANCE = 100;
 
+  /** All runs of a transaction share one deadline, and an audit may lose to the transfers until they end. */
   @RegisterExtension
-  private static LocalCluster cluster = LocalCluster.ofThree();
+  private static LocalCluster cluster = LocalCluster.ofThree().withRequestTimeoutMs(60_000);
 
   private static Buffer account(int number) {
     return Buffer.buffer("account/" + number);

@@ -47,6 +47,7 @@ public final class LocalCluster implements BeforeAllCallback, AfterAllCallback, 
   private final List<Borough> nodes = new ArrayList<>();
   private Transport transport = Transport.SOCKETS;
   private int shards = BoroughOptions.DEFAULT_SHARDS;
+  private long requestTimeoutMs = BoroughOptions.DEFAULT_REQUEST_TIMEOUT_MS;
   private boolean failsOver = true;
 
   static {
@@ -96,6 +97,12 @@ public final class LocalCluster implements BeforeAllCallback, AfterAllCallback, 
     return this;
   }
 
+  /** Sets the deadline of the nodes' calls. */
+  public LocalCluster withRequestTimeoutMs(long timeoutMs) {
+    requestTimeoutMs = timeoutMs;
+    return this;
+  }
+
   @Override
   public void beforeAll(ExtensionContext context) {
     start(3);
@@ -109,7 +116,7 @@ public final class LocalCluster implements BeforeAllCallback, AfterAllCallback, 
   /** Options of a node that joins the first, or founds when it is the first. */
   public BoroughOptions options(int index) {
     BoroughOptions options = new BoroughOptions().setDataDir(folder.resolve("node-" + index).toString());
-    options.setTransport(transport).setShards(shards).getRaft().setFsync(false);
+    options.setTransport(transport).setShards(shards).setRequestTimeoutMs(requestTimeoutMs).getRaft().setFsync(false);
     options.getPlacement().setTickMs(100).setMaxMovesPerNode(PlacementOptions.DEFAULT_MAX_MOVES_PER_CLUSTER);
     if (!failsOver) {
       options.getRaft().setElectionTimeoutMs(CALM_ELECTION_TIMEOUT_MS);
