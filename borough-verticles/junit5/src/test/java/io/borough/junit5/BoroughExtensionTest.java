@@ -163,6 +163,7 @@ class BoroughExtensionTest {
   @Test
   void aMistakeInTheSetUpIsNamed() {
     assertThat(String.join("\n", run(5, Malformed.class, FixedOption.class, FailingDeployment.class))).contains(
-        "nodes is 0", "callSeconds is 0", "deploy must be static", "sets the option transport itself", "no such service");
+        "nodes is 0", "callSeconds is 0", "deploy must be static", "sets the option transport itself",
+        "no such service");
   }
 }
