@@ -128,7 +128,7 @@ class ReadIndexBarrierTest {
     assertThat(leader.get("k")).isEqualTo("new");
   }
 
-  /** One slow or dead voter of three must not slow reads down: the other one is enough. */
+  /** One voter of the two is enough. {@code ReadIndexRoundsTest} shows how soon the second one is asked. */
   @Test
   void oneSilentVoterDoesNotMatter() {
     await(a.put("k", "v"));

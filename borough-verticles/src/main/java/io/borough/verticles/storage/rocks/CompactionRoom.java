@@ -18,8 +18,8 @@ import org.slf4j.Logger;
 record CompactionRoom(long minFreeBytes) {
   private static final Logger LOG = EscapingLogger.of(CompactionRoom.class);
 
-  /** A compaction writes at most the size of all tables, and in a large database some hundred MiB. */
-  private static final long MAX_WRITTEN_BYTES = 1L << 30;
+  /** A compaction writes at most the size of all tables, and in a large database about 300 MiB. */
+  private static final long MAX_WRITTEN_BYTES = 512L << 20;
   /** The Raft log and a flush need space beside the compaction. */
   private static final long SPARE_BYTES = 8L << 20;
 

@@ -25,10 +25,11 @@ class CompactionRoomTest {
     assertThat(new CompactionRoom(0).suffices(108 * MIB, 100 * MIB)).isTrue();
   }
 
+  /** With the default options, a store that accepts writes must not open paused: its new tables would pile up. */
   @Test
-  void aLargeStoreNeedsOneGibibyte() {
-    assertThat(new CompactionRoom(0).suffices(1024 * MIB - 1, TIB)).isFalse();
-    assertThat(new CompactionRoom(0).suffices(1024 * MIB, TIB)).isTrue();
+  void aLargeStoreNeedsNoMoreThanTheDefaultMinimum() {
+    assertThat(new CompactionRoom(0).suffices(StorageOptions.DEFAULT_MIN_FREE_BYTES - 1, TIB)).isFalse();
+    assertThat(new CompactionRoom(0).suffices(StorageOptions.DEFAULT_MIN_FREE_BYTES, TIB)).isTrue();
   }
 
   /** The compactions of several small stores would share the rest of the disk. */
