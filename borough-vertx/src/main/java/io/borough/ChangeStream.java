@@ -38,6 +38,9 @@ import io.vertx.core.streams.ReadStream;
  *       stream.maxPendingCalls};
  *   <li>{@code NOT_STARTED} or {@code STOPPED}: this node does not run. After its next start a new feed can resume.
  * </ul>
+ *
+ * <p>A handler that throws fails the feed at once, with what {@link io.borough.error.Failures#of} makes of the
+ * throwable. The {@linkplain #cursor() cursor} is then before the write of that change.
  */
 public interface ChangeStream extends ReadStream<Change> {
   @Override

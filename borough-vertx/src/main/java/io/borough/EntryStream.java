@@ -24,6 +24,8 @@ import java.util.function.Function;
  *       entries given before are a correct part of the snapshot. A new scan from the last key on sees a newer snapshot;
  *   <li>{@link #close()} is called.
  * </ul>
+ *
+ * <p>A handler that throws fails the scan, with what {@link io.borough.error.Failures#of} makes of the throwable.
  */
 public interface EntryStream extends ReadStream<Entry> {
   @Override

@@ -82,6 +82,11 @@ abstract class QueuedStream<E, T> extends PullStream<T, ReadStream<T>> {
   }
 
   @Override
+  protected final void aborted(BoroughException cause) {
+    fail(cause);
+  }
+
+  @Override
   protected final void advance() {
     if (!waiting.isEmpty()) {
       return;

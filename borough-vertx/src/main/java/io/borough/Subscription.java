@@ -20,8 +20,8 @@ import io.vertx.core.streams.ReadStream;
  * </ul>
  *
  * <p>The subscription fails after any other failure: when the handler or the stream has answered with a {@link
- * io.borough.error.HandlerException}, when an item cannot be read, when this node is stopped. It ends when the stream
- * ends without a failure.
+ * io.borough.error.HandlerException}, when an item cannot be read, when the handler of the items throws, when this node
+ * is stopped. It ends when the stream ends without a failure.
  *
  * <p>Thread: handlers run on the context on which it was made; methods may be called from any thread.
  *

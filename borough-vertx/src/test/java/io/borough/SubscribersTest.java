@@ -1,7 +1,6 @@
 package io.borough;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
@@ -113,17 +112,16 @@ class SubscribersTest {
     assertThat(subscribers.count()).isEqualTo(1);
   }
 
-  /** Otherwise one bad item would make its reader deaf. */
   @Test
-  void aHandlerThatThrowsGetsTheNextItem() {
+  void aReaderWhoseHandlerThrowsFailsAloneAndTheOthersMissNothing() {
     reader().handler(item -> {
-      heard.add(item.toString());
       throw new IllegalStateException("on purpose");
     });
-    for (String item : List.of("a", "b")) {
-      assertThatThrownBy(() -> subscribers.publish(Buffer.buffer(item))).hasMessage("on purpose");
-    }
-    assertThat(heard).containsExactly("a", "b");
+    reader();
+    subscribers.publish(Buffer.buffer("a"));
+    subscribers.publish(Buffer.buffer("b"));
+    assertThat(heard).containsExactly("failed", "a", "b");
+    assertThat(subscribers.count()).isEqualTo(1);
   }
 
   /** As Vert.x's pipes and Borough's streams do when their other end has gone. */

@@ -3,6 +3,7 @@ package io.borough.testing;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
+import io.borough.error.HandlerException;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -140,5 +141,28 @@ public abstract class PullStreamContract<T> {
     stream.endHandler(end -> events.add(Vertx.currentContext()))
         .handler(element -> events.add(Vertx.currentContext())).resume();
     assertEvents(context, context, context);
+  }
+
+  @Test
+  void aHandlerThatThrowsFailsTheStreamAndGetsNoFurtherElement() {
+    Error thrown = new AssertionError("on purpose");
+    onContext(() -> recordOutcome(stream(3)).exceptionHandler(failure -> events.add(failure.getCause()))
+        .handler(element -> {
+          record(element);
+          if (events.size() == 2) {
+            throw thrown;
+          }
+        }).resume());
+    assertEvents(0, 1, thrown);
+  }
+
+  @Test
+  void whatAHandlerThrowsAtTheLastElementGoesToTheContextInsteadOfAnEnd() {
+    RuntimeException thrown = new HandlerException(409, "ON_PURPOSE", "on purpose");
+    context.exceptionHandler(events::add);
+    onContext(() -> stream(1).endHandler(end -> events.add(END)).handler(element -> {
+      throw thrown;
+    }).resume());
+    assertEvents(thrown);
   }
 }

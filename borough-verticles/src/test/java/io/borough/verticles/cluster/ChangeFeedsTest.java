@@ -33,6 +33,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.IntConsumer;
+import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -64,6 +65,49 @@ class ChangeFeedsTest {
       Change put = reader.until(read -> read.kinds().contains(Kind.PUT)).changes().get(0);
       assertThat(put.expiresAt()).isNotNull().isEqualTo(await(partition.getEntry(A)).expiresAt());
     }
+  }
+
+  @Test
+  void aFeedWhoseHandlerThrowsFailsAndResumesWithThatWrite() {
+    Partition partition = partition("throwing");
+    ChangeStream feed = partition.changes(new ChangeOptions());
+    await(feed.started());
+    await(partition.put(A, A));
+    await(partition.put(B, B));
+    await(partition.batch().put(C, C).put(D, D).write());
+    assertThat(keysUntilItThrows(feed, change -> B.equals(change.key()))).containsExactly(A);
+    feed = partition.changes(after(feed.cursor()));
+    assertThat(keysUntilItThrows(feed, change -> C.equals(change.key()))).containsExactly(B);
+    for (int i = 0; i < 2; i++) {
+      feed = partition.changes(after(feed.cursor()));
+      assertThat(keysUntilItThrows(feed, change -> D.equals(change.key()))).containsExactly(C);
+    }
+  }
+
+  /** A reader may replace its copy only at that mark. */
+  @Test
+  void aFeedWhoseHandlerThrowsAtTheEndOfASnapshotResumesWithASnapshot() {
+    Partition partition = partition("throwing-at-mark");
+    await(partition.put(A, A));
+    ChangeStream feed = partition.changes(new ChangeOptions().setSnapshot(true));
+    Predicate<Change> atEnd = change -> change.kind() == Kind.SNAPSHOT_END;
+    assertThat(keysUntilItThrows(feed, atEnd)).endsWith(A);
+    assertThat(keysUntilItThrows(partition.changes(after(feed.cursor())), atEnd)).endsWith(A);
+  }
+
+  private static List<Buffer> keysUntilItThrows(ChangeStream feed, Predicate<Change> throwsAt) {
+    List<Buffer> keys = new CopyOnWriteArrayList<>();
+    Promise<Throwable> failure = Promise.promise();
+    feed.exceptionHandler(failure::complete).handler(change -> {
+      if (throwsAt.test(change)) {
+        throw new IllegalStateException("on purpose");
+      } else if (D.equals(change.key())) {
+        failure.fail("the feed went on after " + keys);
+      }
+      keys.add(change.key());
+    });
+    assertThat(await(failure.future())).hasRootCauseMessage("on purpose");
+    return keys;
   }
 
   @Test

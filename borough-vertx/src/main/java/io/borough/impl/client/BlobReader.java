@@ -3,6 +3,7 @@ package io.borough.impl.client;
 import io.borough.BlobStream;
 import io.borough.Entry;
 import io.borough.EntryIterator;
+import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.error.Failures;
 import io.borough.impl.stream.PullStream;
@@ -51,6 +52,11 @@ final class BlobReader extends PullStream<Buffer, ReadStream<Buffer>> implements
     Buffer ready = next;
     next = null;
     return ready;
+  }
+
+  @Override
+  protected void aborted(BoroughException cause) {
+    chunks.close();
   }
 
   @Override

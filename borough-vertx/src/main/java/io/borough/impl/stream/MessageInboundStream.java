@@ -256,6 +256,14 @@ final class MessageInboundStream extends PullStream<Buffer, InboundStream> imple
   }
 
   @Override
+  protected void aborted(BoroughException cause) {
+    if (over()) {
+      reset(ErrorCode.STREAM_RESET.failure("the reader's handler has failed"));
+    }
+    dropUnread();
+  }
+
+  @Override
   protected void advance() {
     if (abandoned) {
       drop();

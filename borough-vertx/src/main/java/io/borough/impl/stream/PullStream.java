@@ -1,7 +1,10 @@
 package io.borough.impl.stream;
 
+import io.borough.error.BoroughException;
+import io.borough.error.Failures;
 import io.borough.impl.async.CallerContext;
 import io.borough.impl.async.Contexts;
+import io.borough.impl.text.EscapingLog;
 import io.vertx.core.Context;
 import io.vertx.core.Handler;
 import io.vertx.core.streams.ReadStream;
@@ -11,6 +14,7 @@ import java.util.concurrent.atomic.AtomicLong;
  * The base of every read stream that keeps its own demand. It holds the handlers and the demand, and delivers elements
  * in order, as far as there is demand, and never from within the handler. The stream flows once it has a handler,
  * unless it was paused. Its end or its failure is reported once, also to a handler that is set later.
+ * A handler that throws fails the stream, so that no element and no end follows one that was not handled.
  *
  * <p>A subclass holds the elements. It implements {@link #poll} and {@link #advance}, and calls {@link #deliver} when
  * its source has answered. It also decides what a removed handler means: see {@link #readerLeft}.
@@ -23,6 +27,8 @@ import java.util.concurrent.atomic.AtomicLong;
  * @param <S> the type that the fluent methods return; the subclass must be of that type
  */
 public abstract class PullStream<T, S extends ReadStream<T>> implements ReadStream<T> {
+  private static final EscapingLog LOG = new EscapingLog(PullStream.class);
+
   private final Context context; // or null
   private final AtomicLong demand = new AtomicLong(Demand.UNBOUNDED);
   private final FinalEvent<Void> end;
@@ -55,7 +61,15 @@ public abstract class PullStream<T, S extends ReadStream<T>> implements ReadStre
    */
   protected abstract void advance();
 
-  /** Called when the handler has returned from an element. */
+  /**
+   * Releases the source, because the handler or {@link #poll} has thrown. The stream is done, and its reader gets the
+   * failure next. Also called when the handler has closed the stream before it threw.
+   */
+  protected void aborted(BoroughException cause) {
+    // some streams hold nothing but memory
+  }
+
+  /** Called after the handler's call for an element, also when it has thrown. */
   protected void delivered(T element) {
     // most streams have nothing to account for
   }
@@ -103,20 +117,51 @@ public abstract class PullStream<T, S extends ReadStream<T>> implements ReadStre
   private void deliverReady() {
     while (!done && demand.get() > 0) {
       Handler<T> reader = reader();
-      T element = reader == null ? null : poll();
-      if (element == null) {
-        return;
+      T element = null;
+      try {
+        element = reader == null ? null : poll();
+        if (element == null) {
+          return;
+        }
+        handOver(element, reader);
+      } catch (Throwable e) { // the application's handler or codec
+        abort(Failures.of(e));
       }
-      if (demand.get() != Demand.UNBOUNDED) {
-        demand.updateAndGet(Demand::minusOne);
+      if (element != null) {
+        delivered(element);
       }
-      if (context == null) {
-        reader.handle(element);
-      } else {
-        // May wait on a virtual thread: other tasks then find it delivering.
-        Contexts.dispatch(context, element, reader);
-      }
-      delivered(element);
+    }
+  }
+
+  private void handOver(T element, Handler<T> reader) {
+    if (demand.get() != Demand.UNBOUNDED) {
+      demand.updateAndGet(Demand::minusOne);
+    }
+    if (context == null) {
+      reader.handle(element);
+    } else {
+      Contexts.call(context, () -> {
+        reader.handle(element); // may wait on a virtual thread: other tasks then find the stream delivering
+        return null;
+      });
+    }
+  }
+
+  private void abort(BoroughException cause) {
+    boolean wasDone = done;
+    done = true;
+    aborted(cause);
+    if (wasDone || !failure.happen(cause)) {
+      report(context, cause);
+    }
+  }
+
+  /** Passes a failure that no handler of a stream takes to the context's handler, or logs it without a context. */
+  public static void report(Context context, Throwable cause) {
+    if (context == null) {
+      LOG.warn("A stream has failed, and has no exception handler", cause);
+    } else {
+      Contexts.reportException(context, cause);
     }
   }
 
@@ -141,7 +186,7 @@ public abstract class PullStream<T, S extends ReadStream<T>> implements ReadStre
     if (!done) {
       done = true;
       if (!failure.happen(cause)) {
-        Contexts.reportException(context, cause);
+        report(context, cause);
       }
     }
   }

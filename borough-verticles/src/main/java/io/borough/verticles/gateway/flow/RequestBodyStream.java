@@ -109,6 +109,11 @@ public sealed class RequestBodyStream extends PullStream<Buffer, RequestBodyStre
   }
 
   @Override
+  protected void aborted(BoroughException cause) {
+    arrived.clear();
+  }
+
+  @Override
   protected void advance() {
     if (start != null || !arrived.isEmpty()) {
       return;

@@ -13,6 +13,9 @@ final class FeedPosition {
   private boolean withinSnapshot;
   private boolean known;
   private FeedCursor cursor; // null when the position has changed since it was made
+  private int rememberedArc;
+  private long rememberedRevision;
+  private boolean rememberedWithinSnapshot;
 
   FeedPosition(FeedCursor.Origin origin, long[] starts, boolean withinSnapshot) {
     this.origin = origin;
@@ -35,6 +38,20 @@ final class FeedPosition {
 
   synchronized void endSnapshot() {
     withinSnapshot = false;
+    cursor = null;
+  }
+
+  /** Notes the position before the next item, which moves at most this arc. */
+  synchronized void remember(int arc) {
+    rememberedArc = arc;
+    rememberedRevision = revisions[arc];
+    rememberedWithinSnapshot = withinSnapshot;
+  }
+
+  /** Returns to the position before the last item, which the reader has failed to handle. */
+  synchronized void rewind() {
+    revisions[rememberedArc] = rememberedRevision;
+    withinSnapshot = rememberedWithinSnapshot;
     cursor = null;
   }
 

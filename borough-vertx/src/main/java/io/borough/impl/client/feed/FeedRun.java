@@ -130,6 +130,7 @@ final class FeedRun implements ShardSource.Sink {
 
   /** Returns the next item, or null when there is none now. {@link #delivered} must follow before the next call. */
   Change next() {
+    position.remember(pages.isEmpty() ? 0 : pages.peek().arc());
     if (!withinWrite) {
       if (stopped) {
         return null;

@@ -169,6 +169,15 @@ public abstract class FeedStream<T, S extends ReadStream<T>> extends PullStream<
   }
 
   @Override
+  protected final void aborted(BoroughException cause) {
+    release();
+    if (position != null) {
+      position.rewind();
+    }
+    started.tryFail(cause);
+  }
+
+  @Override
   protected final void advance() {
     BoroughException failure = run == null ? null : run.failure();
     if (failure != null) {

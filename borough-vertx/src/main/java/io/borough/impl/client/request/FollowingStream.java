@@ -106,6 +106,11 @@ public final class FollowingStream<T, C extends Comparable<? super C>> extends P
   }
 
   @Override
+  protected void aborted(BoroughException cause) {
+    abandon();
+  }
+
+  @Override
   protected void advance() {
     if (held != null) {
       return;

@@ -2,6 +2,7 @@ package io.borough.impl.client.scan;
 
 import io.borough.Entry;
 import io.borough.EntryStream;
+import io.borough.error.BoroughException;
 import io.borough.impl.async.CallerContext;
 import io.borough.impl.message.StorageMessages.ScanEntry;
 import io.borough.impl.message.StorageMessages.ScanPage;
@@ -35,6 +36,11 @@ public final class ScanStream extends PullStream<Entry, EntryStream> implements 
   @Override
   protected Entry poll() {
     return page.isEmpty() ? null : ScanPages.entry(page.poll());
+  }
+
+  @Override
+  protected void aborted(BoroughException cause) {
+    release();
   }
 
   @Override
@@ -79,13 +85,18 @@ public final class ScanStream extends PullStream<Entry, EntryStream> implements 
     boolean begun = run(() -> {
       if (!isDone()) {
         endSilently();
-        page.clear();
-        if (!last) {
-          pages.close();
-        }
+        release();
       }
       promise.complete();
     });
     return begun ? promise.future() : Future.succeededFuture();
+  }
+
+  private void release() {
+    page.clear();
+    if (!last) {
+      last = true;
+      pages.close();
+    }
   }
 }
