@@ -19,8 +19,8 @@ import org.apache.ratis.protocol.RaftPeerId;
  * Notes in this node's {@link RoutingTable} which nodes lead the groups that are open here, and sends a leader hint to
  * nodes that took this node for a leader.
  *
- * <p>A hint always names a leader and a term that belong together: all nodes would believe a wrong pair until the next
- * election. Thread: the event loop.
+ * <p>A follower reads its leader and its term under Ratis's lock, because nodes believe a wrong pair until the leader
+ * repeats its claim. Thread: the event loop.
  */
 public final class LeadershipTracker {
   private final NodeId nodeId;
@@ -51,7 +51,7 @@ public final class LeadershipTracker {
     if (role.ready()) {
       if (ledTerm < role.term()) {
         ledTerms.put(group, role.term());
-        routes.setLeader(new LeaderHint(group.shard(), nodeId, role.term()));
+        routes.setOwnLeadership(new LeaderHint(group.shard(), nodeId, role.term()));
       }
       return lost;
     }

@@ -66,7 +66,7 @@ public final class RoutingTable {
   private MessageDispatcher dispatcher(Membership membership) {
     return new MessageDispatcher(Service.ROUTING).on(LeaderHint.class, hint -> {
       if (!names(hint.message(), membership.self())) {
-        setLeader(hint.message());
+        store(hint.message(), names(hint.message(), membership.byBusId(hint.from())));
       }
     });
   }
@@ -123,9 +123,23 @@ public final class RoutingTable {
 
   /** Stores a leader if its term is higher than the term of the known leader of the shard. */
   public void setLeader(LeaderHint hint) {
+    store(hint, false);
+  }
+
+  /** Stores that this node leads a shard, unless a higher term is known. */
+  public void setOwnLeadership(LeaderHint claim) {
+    store(claim, true);
+  }
+
+  /**
+   * Stores a leader. A leader's own claim also replaces another node of the same term: Ratis raises a candidate's term
+   * outside the replica's lock, so a follower can report the previous leader with the next term.
+   */
+  private void store(LeaderHint hint, boolean fromLeader) {
     boolean[] isNew = new boolean[1];
     leaders.compute(hint.shard(), (shard, known) -> {
-      isNew[0] = known == null || hint.term() > known.term();
+      isNew[0] = known == null || hint.term() > known.term()
+          || fromLeader && hint.term() == known.term() && !hint.equals(known);
       return isNew[0] ? hint : known;
     });
     if (isNew[0]) {
@@ -145,7 +159,7 @@ public final class RoutingTable {
     ringHandlers.add(handler);
   }
 
-  /** Adds a handler that is called with every leader of a higher term. */
+  /** Adds a handler that is called with every leader that is stored. */
   public void onLeader(Handler<LeaderHint> handler) {
     leaderHandlers.add(handler);
   }

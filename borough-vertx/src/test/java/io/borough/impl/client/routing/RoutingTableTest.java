@@ -62,6 +62,23 @@ class RoutingTableTest {
     }
   }
 
+  /** Ratis can show a follower the previous leader with the next term. Calls would go there until another election. */
+  @Test
+  void aLeadersOwnClaimCorrectsAWrongLeaderOfItsTerm() {
+    LeaderHint wrong = new LeaderHint(SHARD, nodeId("n3"), 8);
+    LeaderHint claim = new LeaderHint(SHARD, nodeId("n2"), 8);
+    LeaderHint behindThem = new LeaderHint(ShardId.of(6), nodeId("n2"), 1);
+    try (AloneNode one = new AloneNode(new BoroughOptions());
+        AloneNode other = new AloneNode(new BoroughOptions(), one.vertx, nodeId("n2"))) {
+      await().until(() -> one.client.membership().byNodeId(nodeId("n2")) != null
+          && other.client.membership().byNodeId(AloneNode.NODE_ID) != null);
+      List.of(wrong, claim, wrong, behindThem)
+          .forEach(hint -> other.client.messenger().send(one.client.messenger().busId(), hint));
+      await().until(() -> behindThem.equals(one.client.routes().leaderOf(behindThem.shard())));
+      assertThat(one.client.routes().leaderOf(SHARD)).isEqualTo(claim);
+    }
+  }
+
   /** A follower names the former leader until it learns of the next. The former one would call handlers again. */
   @Test
   void anotherNodeCannotTellANodeThatItLeads() {
