@@ -69,16 +69,18 @@ public final class VoteFiles {
   }
 
   /**
-   * Copies the vote. When this returns, the vote and its copy are on the disk for good.
+   * Copies the vote and returns its term. When this returns, the vote and its copy are on the disk for good.
    *
    * @throws FileSystemException when the vote was not written to its end; the copy stays as it is
    */
-  public synchronized void copyVote() throws IOException {
+  public synchronized long copyVote() throws IOException {
     byte[] bytes = Files.readAllBytes(vote.path());
-    if (Vote.of(bytes) == null) {
+    Vote stored = Vote.of(bytes);
+    if (stored == null) {
       throw unfinished(vote);
     }
     vote.copy(bytes);
+    return stored.term;
   }
 
   /**

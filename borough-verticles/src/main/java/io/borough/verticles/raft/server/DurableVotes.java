@@ -53,7 +53,10 @@ final class DurableVotes implements ServerInterceptor {
     public void sendMessage(A message) {
       if (isVote && message instanceof RequestVoteReplyProto reply && reply.getServerReply().getSuccess()) {
         try {
-          replicas.syncVote(ProtoUtils.toRaftGroupId(reply.getServerReply().getRaftGroupId()));
+          long storedTerm = replicas.syncVote(ProtoUtils.toRaftGroupId(reply.getServerReply().getRaftGroupId()));
+          if (storedTerm < reply.getTerm()) { // a candidate writes its own vote outside the replica's lock
+            throw new IOException("a vote of term " + storedTerm + " has overwritten that of term " + reply.getTerm());
+          }
         } catch (IOException e) { // Ratis passes it on to the candidate
           throw Status.UNAVAILABLE.withDescription("the vote is not on the disk").withCause(e).asRuntimeException();
         }
@@ -64,7 +67,7 @@ final class DurableVotes implements ServerInterceptor {
 
   /** Knows this node's replicas. */
   interface Replicas {
-    /** Returns when a replica's last vote is on the disk for good; otherwise the replica has failed. */
-    void syncVote(RaftGroupId group) throws IOException;
+    /** Returns the term of a replica's stored vote when it is on the disk for good; otherwise the replica fails. */
+    long syncVote(RaftGroupId group) throws IOException;
   }
 }

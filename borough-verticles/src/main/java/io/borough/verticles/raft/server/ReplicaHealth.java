@@ -165,10 +165,12 @@ public final class ReplicaHealth {
   /**
    * Forces the name of the file with this replica's term and vote to the disk, which Ratis does not, and a copy with a
    * checksum. Fails the replica when that fails: a later sync might succeed without having written anything.
+   *
+   * @return the stored term
    */
-  void syncVote() throws IOException {
+  long syncVote() throws IOException {
     try {
-      votes.copyVote();
+      return votes.copyVote();
     } catch (IOException e) {
       logFailed = true;
       fail("its vote could not be stored", e);

@@ -96,11 +96,11 @@ class DurableVotesTest {
     List<String> sent = new ArrayList<>();
     DurableVotes votes = new DurableVotes(group -> {
       assertThat(group).isEqualTo(GROUP);
-      replica.health().syncVote();
+      return replica.health().syncVote();
     });
     ServerCall<RequestVoteRequestProto, RequestVoteReplyProto> call = new Call(() -> sent.add(voteAfterPowerCut()));
     RequestVoteReplyProto reply = RequestVoteReplyProto.newBuilder().setServerReply(RaftRpcReplyProto.newBuilder()
-        .setSuccess(isGranted).setRaftGroupId(ProtoUtils.toRaftGroupIdProtoBuilder(GROUP))).build();
+        .setSuccess(isGranted).setRaftGroupId(ProtoUtils.toRaftGroupIdProtoBuilder(GROUP))).setTerm(1).build();
     ServerCallHandler<RequestVoteRequestProto, RequestVoteReplyProto> ratis =
         (intercepted, headers) -> new ServerCall.Listener<RequestVoteRequestProto>() {
           @Override
@@ -130,6 +130,15 @@ class DurableVotesTest {
     Files.writeString(stored, VOTE.replace("=b", "=c"));
     assertThat(new GuardedFile(stored).restore()).isEqualTo(VOTE.indexOf("b"));
     assertThat(Files.readString(stored)).isEqualTo(VOTE);
+  }
+
+  /** Ratis lets a candidate write its own vote while it grants a vote of a later term, and the slower write stays. */
+  @Test
+  void aVoteThatAnEarlierTermHasOverwrittenIsNotSent() throws IOException {
+    vote(VOTE);
+    vote("term=0\nvotedFor=a\n");
+    assertThatThrownBy(() -> answer(false, true)).isInstanceOf(StatusRuntimeException.class);
+    assertThat(failures).isEmpty();
   }
 
   /** Elections do not wait for the disk without need. */
