@@ -135,6 +135,7 @@
             <exclude>**/DeadlocksTest.java</exclude>
             <exclude>**/PartitionOperationsTest.java</exclude>
             <exclude>**/StreamsTest.java</exclude>
+            <exclude>**/ThrowingCodeTest.java</exclude>
             <exclude>**/TurnsTest.java</exclude>
             <!-- SharedNodeTest runs these. -->
             <exclude>**/BlobClientTest.java</exclude>

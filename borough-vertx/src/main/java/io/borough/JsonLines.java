@@ -41,7 +41,7 @@ final class JsonLines {
   }
 
   /** Returns what the reader of a stream is told whose next item cannot be sent. Asking again would not help. */
-  static HandlerException unsendable(RuntimeException cause) {
+  static HandlerException unsendable(Throwable cause) {
     return new HandlerException(500, "UNSENDABLE_ITEM",
         "an item of the stream cannot be sent: " + Failures.messageOf(cause));
   }
@@ -84,7 +84,7 @@ final class JsonLines {
         Buffer line;
         try {
           line = line(item, type);
-        } catch (RuntimeException e) { // whatever Jackson or the item's methods throw
+        } catch (Throwable e) { // whatever Jackson or the item's methods throw
           fail(e);
           return;
         }
@@ -93,7 +93,7 @@ final class JsonLines {
       return this;
     }
 
-    private void fail(RuntimeException cause) {
+    private void fail(Throwable cause) {
       synchronized (this) {
         unreported = failed ? unreported : unsendable(cause);
         failed = true;

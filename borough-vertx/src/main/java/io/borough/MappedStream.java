@@ -1,7 +1,9 @@
 package io.borough;
 
 import io.borough.error.Failures;
+import io.borough.impl.stream.PullStream;
 import io.vertx.core.Handler;
+import io.vertx.core.Vertx;
 import io.vertx.core.streams.ReadStream;
 import java.util.Objects;
 import java.util.function.Function;
@@ -50,6 +52,8 @@ final class MappedStream<T> implements ReadStream<T> {
       }
       if (failed != null) {
         failed.handle(Failures.of(cause));
+      } else {
+        PullStream.report(Vertx.currentContext(), Failures.of(cause));
       }
     });
   }

@@ -126,7 +126,7 @@ public final class Subscribers<T> {
     Published<T> next;
     try {
       next = new Published<>(item, declared);
-    } catch (RuntimeException e) {
+    } catch (Throwable e) {
       all.forEach(source -> source.fail(JsonLines.unsendable(e)));
       throw e;
     }
@@ -213,7 +213,7 @@ public final class Subscribers<T> {
       }
       try {
         return (T) next.line(lines);
-      } catch (RuntimeException e) {
+      } catch (Throwable e) {
         throw JsonLines.unsendable(e);
       }
     }

@@ -1,9 +1,11 @@
 package io.borough;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
+import io.borough.testing.ListStream;
 import io.borough.testing.UnitTest;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.streams.ReadStream;
@@ -131,5 +133,22 @@ class SubscribersTest {
     subscribers.publish(Buffer.buffer("a"));
     assertThat(heard).isEmpty();
     assertThat(subscribers.count()).isZero();
+  }
+
+  record Unwritable(int number) {
+    @Override
+    public int number() {
+      throw new AssertionError("on purpose");
+    }
+  }
+
+  @Test
+  void anItemWhoseGetterThrowsAnErrorFailsTheStreamsThatWouldMissIt() {
+    Subscribers<Unwritable> items = new Subscribers<>();
+    items.add().exceptionHandler(cause -> heard.add(cause.getMessage()));
+    assertThatThrownBy(() -> items.publish(new Unwritable(1))).hasMessageContaining("on purpose");
+    JsonLines.write(new ListStream<>(List.of(new Unwritable(1)), null), Unwritable.class)
+        .exceptionHandler(cause -> heard.add(cause.getMessage())).handler(line -> { });
+    assertThat(heard).hasSize(2).allMatch(message -> message.contains("cannot be sent"));
   }
 }

@@ -56,7 +56,7 @@ final class ApplicationDeployer {
     try {
       return deployVerticles(() -> new HandlerVerticle(handlers, handler.get(), options.getMaxRequestsInFlight()),
           deploymentOptions);
-    } catch (RuntimeException e) {
+    } catch (Throwable e) { // also an Error of the supplier
       return refused(Failures.of(e));
     }
   }
@@ -98,7 +98,7 @@ final class ApplicationDeployer {
           registry.remove(reserved);
         }
       });
-    } catch (RuntimeException e) { // the node has no Vert.x yet, or Vert.x refuses the options
+    } catch (Throwable e) { // the node has no Vert.x yet, Vert.x refuses the options, or the supplier throws an Error
       registry.remove(reserved);
       return refused(Failures.of(e));
     }

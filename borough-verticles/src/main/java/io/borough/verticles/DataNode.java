@@ -27,6 +27,7 @@ import io.borough.options.BoroughOptions;
 import io.borough.options.TaskOptions;
 import io.borough.verticles.handler.DeploymentRegistry;
 import io.borough.verticles.handler.HandlerPool;
+import io.borough.verticles.logging.EscapingLogger;
 import io.borough.verticles.net.HostResolver;
 import io.borough.verticles.node.NodeBootstrap;
 import io.borough.verticles.node.NodeEvents;
@@ -40,6 +41,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import org.slf4j.Logger;
 
 /**
  * A node with the role DATA: holds replicas, runs request handlers and serves the gateway.
@@ -48,6 +50,7 @@ import java.util.function.Supplier;
  */
 final class DataNode extends AbstractNode {
   private static final long LINGER_MS = 1_000; // time for clients of this node's gateway to read that it has left
+  private static final Logger LOG = EscapingLogger.of(DataNode.class);
 
   private final BoroughOptions options;
   private final Vertx given; // null when the node makes its own
@@ -211,9 +214,7 @@ final class DataNode extends AbstractNode {
     if (ended != null) {
       ended.end(hasLeft);
     }
-    if (listener != null) {
-      listener.handle(null);
-    }
+    tell("leftHandler", listener, null);
   }
 
   @Override
@@ -300,9 +301,17 @@ final class DataNode extends AbstractNode {
 
   /** Passes a failure to the application. The failure is logged already. */
   private void report(Throwable failure) {
-    Handler<Throwable> listener = failureHandler;
-    if (listener != null) {
-      listener.handle(failure);
+    tell("exceptionHandler", failureHandler, failure);
+  }
+
+  /** Calls a handler of the application, unless it is null. What it throws must not keep the node from stopping. */
+  private static <T> void tell(String name, Handler<T> listener, T event) {
+    try {
+      if (listener != null) {
+        listener.handle(event);
+      }
+    } catch (Throwable thrown) {
+      LOG.warn("the application's {} has failed", name, thrown);
     }
   }
 

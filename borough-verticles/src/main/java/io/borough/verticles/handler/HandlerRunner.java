@@ -149,7 +149,7 @@ final class HandlerRunner {
     Payload payload;
     try {
       payload = request.receive();
-    } catch (RuntimeException e) { // the handler was not called
+    } catch (Throwable e) { // the handler was not called
       request.streams().refuse(message.payload());
       end(request, Failures.of(e));
       return;
@@ -214,7 +214,7 @@ final class HandlerRunner {
       request.report(null);
       request.inbound().reply(reply);
       streams.abandonAfterSent(); // resets unread streams of the request after the reply was sent
-    } catch (RuntimeException e) { // the caller must receive a failure
+    } catch (Throwable e) { // the caller must receive a failure
       streams.abandon();
       Throwable unsendable = e instanceof BoroughException known ? Failures.received(known) : e; // no answer
       failureLog.failed(request, unsendable);

@@ -25,5 +25,8 @@ class SharedClusterTest {
   class Streams extends StreamsTest {}
 
   @Nested
+  class ThrowingCode extends ThrowingCodeTest {}
+
+  @Nested
   class Turns extends TurnsTest {}
 }

@@ -490,6 +490,14 @@ class FeedsHttpTest {
     await(client.close());
   }
 
+  @Test
+  void anErrorOfTheFunctionThatOpensAFeedIsAnErrorResponse() {
+    int own = application(request -> FeedResponses.pipe(request, new ChangeOptions(), options -> {
+      throw new AssertionError("planted");
+    })).actualPort();
+    assertThat(RawHttp.ask(own, "GET", "/").code()).isEqualTo("INTERNAL");
+  }
+
   /** An EventSource gives up for good when the status is not 200. */
   @Test
   void aFailureThatMayPassIsAnEventForAnEventSource() throws IOException {

@@ -154,28 +154,44 @@ final class BlobClient {
 
     Future<Long> write(ReadStream<Buffer> stream) {
       Promise<Void> read = Promise.promise();
-      stream.exceptionHandler(read::tryFail);
-      stream.endHandler(ended -> read.tryComplete());
-      stream.handler(buffer -> {
-        waiting.appendBuffer(buffer);
-        bytes += buffer.length();
-        if (waiting.length() >= batchBytes) {
-          stream.pause();
-          writeWaiting(chunkBytes).onSuccess(revision -> stream.resume()).onFailure(read::tryFail);
-        }
+      call(read, () -> {
+        stream.exceptionHandler(read::tryFail);
+        stream.endHandler(ended -> read.tryComplete());
+        stream.handler(buffer -> call(read, () -> take(buffer, stream, read)));
+        stream.resume();
       });
-      stream.resume();
       return read.future()
           .compose(ended -> writeWaiting(1))
           .andThen(ended -> lease.stop()) // it outlasts the transaction, which a renewal would make run again
           .compose(revision -> partition.transact(this::publish))
           .recover(cause -> {
-            stream.pause();
+            call(read, stream::pause);
             waiting = Buffer.buffer();
             return chunks == 0 ? Future.failedFuture(cause) : written
                 .transform(done -> partition.transact(this::abandon)) // after the last chunk
                 .transform(done -> Future.failedFuture(cause));
           });
+    }
+
+    private void take(Buffer buffer, ReadStream<Buffer> stream, Promise<Void> read) {
+      if (read.future().failed()) { // the stream could not be paused
+        return;
+      }
+      waiting.appendBuffer(buffer);
+      bytes += buffer.length();
+      if (waiting.length() >= batchBytes) {
+        stream.pause();
+        writeWaiting(chunkBytes).onSuccess(revision -> call(read, stream::resume)).onFailure(read::tryFail);
+      }
+    }
+
+    /** Calls the application's stream. What it throws fails the upload, unless that has failed before. */
+    private static void call(Promise<Void> read, Runnable use) {
+      try {
+        use.run();
+      } catch (Throwable e) {
+        read.tryFail(e);
+      }
     }
 
     /** Writes the waiting bytes in chunks of this size, and leaves the rest; the last chunk may be smaller. */

@@ -144,7 +144,7 @@ public final class ClusterClient {
     try {
       return SentRequest.isObserved(interceptors) ? requestObserved(partition, payload, requestOptions, chain, origin)
           : state.parts().requests().request(partition, payload, requestOptions, chain, origin);
-    } catch (RuntimeException e) {
+    } catch (Throwable e) {
       return state.failed(Failures.of(e));
     }
   }
@@ -162,7 +162,7 @@ public final class ClusterClient {
     return new SentRequest(parts.vertx(), target, own).send(interceptors, deadline, timeoutMs -> {
       try {
         return state.parts().requests().request(partition, own, options.setTimeoutMs(timeoutMs), chain, origin);
-      } catch (RuntimeException e) {
+      } catch (Throwable e) {
         return state.failed(Failures.of(e));
       }
     });

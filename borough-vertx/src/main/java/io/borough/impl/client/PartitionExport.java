@@ -73,7 +73,7 @@ final class PartitionExport {
           proceed();
           proceeding = false;
         }
-      } catch (RuntimeException e) { // of the application's stream, or a record of a later version
+      } catch (Throwable e) { // of the application's stream, or a record of a later version
         fail(e instanceof BoroughException known ? Failures.received(known) : e);
       }
     });

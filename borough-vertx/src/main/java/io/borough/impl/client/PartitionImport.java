@@ -49,7 +49,7 @@ final class PartitionImport {
         Buffer own = part.copy(); // its lines are read later, and the stream may fill the buffer again
         step(() -> take(own));
       });
-    } catch (RuntimeException e) { // a stream that is closed already
+    } catch (Throwable e) { // a stream that is closed already
       result.fail(e);
       return result.future();
     }
@@ -90,7 +90,7 @@ final class PartitionImport {
       proceeding = true;
       try {
         proceed();
-      } catch (RuntimeException e) { // a line was refused, or the application's stream has thrown
+      } catch (Throwable e) { // a line was refused, or the application's stream has thrown
         fail(e);
       }
       proceeding = false;

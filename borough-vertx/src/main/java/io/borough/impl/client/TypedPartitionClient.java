@@ -16,10 +16,8 @@ import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.error.Failures;
 import io.borough.impl.client.feed.FeedStream;
-import io.borough.impl.stream.FinalEvent;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
-import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -159,8 +157,6 @@ final class TypedPartitionClient<K, V> implements TypedPartition<K, V> {
   private static final class TypedScanStream<K, V> implements TypedEntryStream<K, V> {
     private final EntryStream entries;
     private final Function<Entry, TypedEntry<K, V>> decode;
-    private final FinalEvent<Throwable> undecoded = new FinalEvent<>(Vertx.currentContext());
-    private boolean refused; // belongs to the stream's context
 
     TypedScanStream(EntryStream entries, Function<Entry, TypedEntry<K, V>> decode) {
       this.entries = entries;
@@ -169,31 +165,14 @@ final class TypedPartitionClient<K, V> implements TypedPartition<K, V> {
 
     @Override
     public TypedEntryStream<K, V> exceptionHandler(Handler<Throwable> handler) {
-      undecoded.setHandler(handler);
       entries.exceptionHandler(handler);
       return this;
     }
 
     @Override
     public TypedEntryStream<K, V> handler(Handler<TypedEntry<K, V>> handler) {
-      entries.handler(handler == null ? null : entry -> decoded(entry, handler));
+      entries.handler(handler == null ? null : entry -> handler.handle(decode.apply(entry)));
       return this;
-    }
-
-    private void decoded(Entry entry, Handler<TypedEntry<K, V>> handler) {
-      if (refused) {
-        return;
-      }
-      TypedEntry<K, V> typed;
-      try {
-        typed = decode.apply(entry);
-      } catch (RuntimeException e) { // a codec is the user's: it may throw anything
-        refused = true;
-        entries.close();
-        undecoded.happen(e);
-        return;
-      }
-      handler.handle(typed);
     }
 
     @Override

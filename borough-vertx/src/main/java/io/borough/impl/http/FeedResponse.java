@@ -110,7 +110,7 @@ public final class FeedResponse {
   public void begin(ChangeOptions options, Function<ChangeOptions, ChangeStream> opener) {
     try {
       feed = Objects.requireNonNull(opener.apply(resumed(options)), "the function has returned no feed");
-    } catch (RuntimeException e) {
+    } catch (Throwable e) {
       fail(Failures.of(e));
       return;
     }

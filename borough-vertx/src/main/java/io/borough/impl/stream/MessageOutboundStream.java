@@ -78,7 +78,7 @@ final class MessageOutboundStream implements OutboundStream, Closeable {
       source.pause();
       source.exceptionHandler(failure -> CallerContext.run(context, () -> sourceFailed(failure)));
       source.endHandler(end -> CallerContext.run(context, this::sourceEnded));
-    } catch (RuntimeException e) { // the source has ended or was closed
+    } catch (Throwable e) { // the source has ended or was closed
       CallerContext.run(context, () -> sourceFailed(e));
     }
   }
@@ -90,8 +90,21 @@ final class MessageOutboundStream implements OutboundStream, Closeable {
   private void readSource() {
     try {
       source.handler(this::read);
-    } catch (RuntimeException e) { // the source has ended or was closed
+    } catch (Throwable e) { // the source has ended or was closed
       sourceFailed(e);
+    }
+  }
+
+  /** Pauses or resumes the source. One of another thread may throw because it has ended, which is no failure. */
+  private void callSource(Runnable call) {
+    try {
+      call.run();
+    } catch (Throwable e) {
+      CallerContext.runLater(context, () -> {
+        if (!sourceEnded) {
+          sourceFailed(e);
+        }
+      });
     }
   }
 
@@ -141,7 +154,7 @@ final class MessageOutboundStream implements OutboundStream, Closeable {
     unsent.add(buffer);
     send();
     if (!unsent.isEmpty() && !paused) {
-      source.pause();
+      callSource(source::pause);
       paused = true;
     }
   }
@@ -200,7 +213,7 @@ final class MessageOutboundStream implements OutboundStream, Closeable {
       streams.sendMessage(peer, new StreamEnd(streamId, seq));
     } else if (paused && credit.available() > 0) {
       paused = false;
-      source.resume();
+      callSource(source::resume);
     }
   }
 
@@ -308,7 +321,7 @@ final class MessageOutboundStream implements OutboundStream, Closeable {
   private void detach() {
     try {
       source.handler(null);
-    } catch (RuntimeException e) {
+    } catch (Throwable e) {
       Contexts.reportException(context, Failures.of(e)); // as below
     }
     letGo();
@@ -322,7 +335,7 @@ final class MessageOutboundStream implements OutboundStream, Closeable {
       source.pause();
       source.endHandler(null);
       source.exceptionHandler(null);
-    } catch (RuntimeException e) {
+    } catch (Throwable e) {
       Contexts.reportException(context, Failures.of(e)); // a source that fails here has a bug, which its owner must see
     }
   }

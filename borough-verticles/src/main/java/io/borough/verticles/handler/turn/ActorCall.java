@@ -242,7 +242,7 @@ final class ActorCall {
     ReadView view;
     try {
       view = views.ofRead(reader.leader(), request, receive());
-    } catch (RuntimeException e) { // the payload cannot be decoded
+    } catch (Throwable e) { // the payload cannot be decoded
       refuse();
       return Future.failedFuture(e);
     }

@@ -71,7 +71,10 @@ class OutdatedFolderTest {
 
       await(cluster.node(0).stop());
       CompletableFuture<Throwable> reported = new CompletableFuture<>();
-      Borough alone = Borough.create(late).exceptionHandler(reported::complete);
+      Borough alone = Borough.create(late).exceptionHandler(failure -> {
+        reported.complete(failure);
+        throw new AssertionError("a handler that throws must not keep the node running");
+      });
       try {
         await(alone.start());
         cluster.nodes().set(0, Borough.create(witness.setBase(List.of("127.0.0.1:" + port))));

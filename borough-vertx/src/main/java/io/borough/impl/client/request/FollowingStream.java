@@ -101,7 +101,7 @@ public final class FollowingStream<T, C extends Comparable<? super C>> extends P
   @Override
   protected void delivered(T item) {
     if (source != null) {
-      source.fetch(1);
+      of(source, () -> source.fetch(1));
     }
   }
 
@@ -141,7 +141,7 @@ public final class FollowingStream<T, C extends Comparable<? super C>> extends P
     Future<ReadStream<T>> asked;
     try {
       asked = Objects.requireNonNullElse(subscribe.apply(last), Future.succeededFuture());
-    } catch (RuntimeException e) { // the application's function
+    } catch (Throwable e) { // the application's function
       asked = Future.failedFuture(e);
     }
     asked.onComplete(answer -> {
@@ -166,31 +166,31 @@ public final class FollowingStream<T, C extends Comparable<? super C>> extends P
       subscribedNanos = ticker.nanos();
       gained = false;
       source = next;
-      next.pause().exceptionHandler(cause -> of(next, () -> broken(cause))).endHandler(done -> of(next, this::ended));
-      next.handler(item -> of(next, () -> take(item))).fetch(1);
+      of(next, () -> read(next));
     }
   }
 
-  /** Runs a task for an event of a source, unless the source was released. */
+  private void read(ReadStream<T> next) {
+    next.pause().exceptionHandler(cause -> of(next, () -> broken(cause))).endHandler(done -> of(next, this::ended));
+    next.handler(item -> of(next, () -> take(item))).fetch(1);
+  }
+
+  /** Runs a task that concerns a source, unless the source was released. What it throws ends the subscription. */
   private void of(ReadStream<T> one, Runnable task) {
     run(() -> {
-      if (source == one) {
-        task.run();
+      try {
+        if (source == one) {
+          task.run();
+        }
+      } catch (Throwable e) { // the application's source or function, or its cursor is null
+        stop(Failures.of(e));
       }
     });
   }
 
   private void take(T item) {
-    C cursor;
-    boolean again;
-    try {
-      cursor = cursorOf.apply(item);
-      again = last != null && cursor.compareTo(last) <= 0;
-    } catch (RuntimeException e) { // the application's function, or its cursor is null
-      stop(Failures.of(e));
-      return;
-    }
-    if (again) {
+    C cursor = cursorOf.apply(item);
+    if (last != null && cursor.compareTo(last) <= 0) {
       source.fetch(1);
       return;
     }
@@ -270,7 +270,7 @@ public final class FollowingStream<T, C extends Comparable<? super C>> extends P
   private void leaveSource() {
     ReadStream<T> gone = source;
     source = null; // first: it may give something while it is released
-    letGo(gone);
+    run(() -> letGo(gone)); // the context reports what the source throws
   }
 
   /** Abandons a stream, perhaps one that has had no handler yet. Ignores null. */

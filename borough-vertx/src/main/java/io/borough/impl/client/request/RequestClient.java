@@ -227,7 +227,7 @@ public final class RequestClient {
       }
       try {
         return streams.receive(parts);
-      } catch (RuntimeException e) {
+      } catch (Throwable e) {
         streams.refuse(parts);
         // The code of a rejection would say that the request had no effect.
         throw ErrorCode.INTERNAL.failure("the request has run, but its reply cannot be read: " + Failures.messageOf(e),

@@ -110,7 +110,7 @@ final class RoutedCall<R extends WireMessage> implements WaitingCalls.Waiter {
     } catch (ClientSessions.PendingException e) {
       retry(shard.shard(), e.why());
       return;
-    } catch (RuntimeException e) { // the message cannot be sent, or not a second time
+    } catch (Throwable e) { // the message cannot be sent, or not a second time
       end(Failures.of(e));
       return;
     }
