@@ -47,6 +47,26 @@ public final class ActorCalls {
   }
 
   /**
+   * Ends an actor's declarations, and describes them.
+   *
+   * @param actor a new actor
+   * @return texts such as "the value balance"
+   */
+  public static List<String> declarations(PartitionActor actor) {
+    return actor.closeDeclarations().descriptions();
+  }
+
+  /**
+   * Describes the value or table that a view's function reads.
+   *
+   * @param function any function
+   * @return a text as in {@link #declarations}; null for a function of raw entries
+   */
+  public static String declarationOf(ViewFunction function) {
+    return function instanceof RangedViewFunction ranged ? ranged.declaration() : null;
+  }
+
+  /**
    * Calls a method of an actor at once. Thread: the actor's context.
    *
    * @param actor whose {@link #valueKeys} are loaded

@@ -22,7 +22,7 @@ final class Declarations {
   private static final Pattern NAME = Pattern.compile("[A-Za-z0-9_.-]{1,64}");
 
   private final PartitionActor actor;
-  private final List<String> names = new ArrayList<>(4);
+  private final List<String> descriptions = new ArrayList<>(4);
   private final List<Buffer> valueKeys = new ArrayList<>(4);
   private boolean closed;
 
@@ -48,11 +48,16 @@ final class Declarations {
     if (closed) {
       throw new IllegalStateException("the " + kind + " " + name + " is declared after its actor's activation has"
           + " begun: declare it in a field's initializer or in the constructor");
-    } else if (names.contains(name)) {
+    } else if (descriptions.contains(describe("value", name)) || descriptions.contains(describe("table", name))) {
       throw Declaration.invalid(actor.getClass().getName() + " declares the name " + name + " twice", null);
     }
-    names.add(name);
-    return new Declaration(actor, "the " + kind + " " + name, keyOf(kind, name, separator), null);
+    String description = describe(kind, name);
+    descriptions.add(description);
+    return new Declaration(actor, description, keyOf(kind, name, separator), null);
+  }
+
+  static String describe(String kind, String name) {
+    return "the " + kind + " " + name;
   }
 
   /** Checks a name, and returns the key of its value or the prefix of its table. */
@@ -96,5 +101,9 @@ final class Declarations {
 
   List<Buffer> valueKeys() {
     return List.copyOf(valueKeys);
+  }
+
+  List<String> descriptions() {
+    return List.copyOf(descriptions);
   }
 }

@@ -62,7 +62,7 @@ public interface ViewFunction {
     Declarations.requireCodec(name, codec);
     Objects.requireNonNull(rows, "rows");
     Buffer key = Declarations.keyOf("value", name, "");
-    return new RangedViewFunction(KeyRange.all().gte(key).lte(key),
+    return new RangedViewFunction(Declarations.describe("value", name), KeyRange.all().gte(key).lte(key),
         (partition, entry) -> rows.apply(partition, codec.decode(entry.value())));
   }
 
@@ -99,7 +99,8 @@ public interface ViewFunction {
     Declarations.requireCodec(name, values);
     Objects.requireNonNull(rows, "rows");
     Buffer prefix = Declarations.keyOf("table", name, "/");
-    return new RangedViewFunction(KeyRange.prefix(prefix), (partition, entry) -> rows.apply(partition, new Page.Row<>(
-        keys.decode(entry.key().getBuffer(prefix.length(), entry.key().length())), values.decode(entry.value()))));
+    return new RangedViewFunction(Declarations.describe("table", name), KeyRange.prefix(prefix),
+        (partition, entry) -> rows.apply(partition, new Page.Row<>(
+            keys.decode(entry.key().getBuffer(prefix.length(), entry.key().length())), values.decode(entry.value()))));
   }
 }

@@ -11,6 +11,8 @@ import io.borough.RequestVerticle;
 import io.borough.ServiceActor;
 import io.borough.Task;
 import io.borough.Turn;
+import io.borough.View;
+import io.borough.ViewFunction;
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.error.Failures;
@@ -221,6 +223,13 @@ final class DataNode extends AbstractNode {
   public synchronized Borough leftHandler(Handler<Void> handler) {
     leftHandler = handler;
     return this;
+  }
+
+  @Override
+  public View view(String name, int version, String partitions, ViewFunction function) {
+    View view = super.view(name, version, partitions, function);
+    registry.viewSources().add(name, partitions, function);
+    return view;
   }
 
   @Override

@@ -16,6 +16,7 @@ import io.borough.PartitionActor;
 import io.borough.Payload;
 import io.borough.ScanOptions;
 import io.borough.Table;
+import io.borough.Transaction;
 import io.borough.Turn;
 import io.borough.Value;
 import io.borough.View;
@@ -25,6 +26,7 @@ import io.borough.ViewRow;
 import io.borough.WriteBatch;
 import io.borough.error.ErrorCode;
 import io.borough.error.RejectedException;
+import io.borough.impl.async.CallerContext;
 import io.borough.impl.async.NodeClock;
 import io.borough.impl.async.Ticker;
 import io.borough.impl.view.ViewHost;
@@ -40,6 +42,7 @@ import io.borough.verticles.kit.LocalCluster;
 import io.borough.verticles.kit.ViewWorkload;
 import io.vertx.core.DeploymentOptions;
 import io.vertx.core.Future;
+import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonArray;
@@ -581,6 +584,57 @@ class ViewsTest {
     assertThat(currentKeys(view)).containsExactly("a");
     assertThat(log.toString(StandardCharsets.UTF_8))
         .containsOnlyOnce("the view refused is not kept for now: refused on purpose");
+  }
+
+  /** Another node creates the view, or the catalog, between two reads of this one, which may fail to check them. */
+  @ParameterizedTest
+  @CsvSource({".view/raced, false", ".view/, false", ".view/raced, true", ".view/, true"})
+  @SuppressWarnings("unchecked")
+  void aViewThatAnotherNodeCreatesMeanwhileIsNoForeignEntry(String raced, boolean stops) {
+    await(node.partition(".view/").drop());
+    Borough slow = client();
+    Promise<Void> listing = Promise.promise();
+    Promise<Void> created = Promise.promise();
+    Promise<Throwable> outcome = Promise.promise();
+    UnaryOperator<Transaction> delaying = real -> proxy(Transaction.class, (self, method, arguments) ->
+        method.getName().equals("list") && listing.tryComplete()
+            ? CallerContext.returning(created.future()).compose(now -> real.list((ScanOptions) arguments[0]))
+                .eventually(() -> stops ? slow.stop() : Future.succeededFuture())
+            : method.invoke(real, arguments));
+    Partition racing = proxy(Partition.class, (self, method, arguments) -> method.getName().equals("transact")
+        ? slow.partition(raced).transact(((Function<Transaction, Future<Object>>) arguments[0]).compose(delaying))
+            .onComplete(done -> outcome.tryComplete(done.cause()))
+        : method.invoke(node.partition(raced), arguments));
+    keeper(name -> name.equals(raced) ? racing : node.partition(name), node::changes, Ticker.SYSTEM)
+        .declare("raced", 1, "raced/*", BY_VALUE, () -> "keeper");
+    await(listing.future());
+    node.view("raced", 1, "raced/*", BY_VALUE);
+    eventually(() -> assertThat(await(node.views())).hasSize(1));
+
+    created.complete();
+
+    assertThat(String.valueOf(await(outcome.future()))).doesNotContain("no view has written");
+  }
+
+  @Test
+  void aViewOfStateThatNoActorDeclaresIsLoggedOnce() {
+    ByteArrayOutputStream log = captureLog();
+    Function<String, ViewFunction> ofValue = name -> ViewFunction.ofValue(name, Order.class, (of, order) -> List.of());
+    Function<String, ViewFunction> ofTable =
+        name -> ViewFunction.ofTable(name, Long.class, String.class, (of, row) -> List.of());
+    List<View> views = new ArrayList<>(List.of(node.view("early", 1, "typo/*", ofValue.apply("odrer"))));
+    await(node.deployActor("typo/*", OrderActor::new, new DeploymentOptions()));
+    await(node.request("typo/1", Payload.of(JsonObject.of("status", "OPEN", "cents", 1))));
+    views.addAll(List.of(node.view("late", 1, "typo/1", ofTable.apply("order")),
+        node.view("late", 1, "typo/1", ofTable.apply("order")), node.view("value", 1, "ty*", ofValue.apply("order")),
+        node.view("table", 1, "typo/*", ofTable.apply("items")),
+        node.view("raw", 1, "typo/*", (of, entry) -> List.of()),
+        node.view("elsewhere", 1, "without-actors/*", ofValue.apply("odrer"))));
+    views.forEach(view -> await(view.awaitCurrent(LIMIT)));
+
+    assertThat(log.toString(StandardCharsets.UTF_8).lines().filter(line -> line.contains("do not declare")))
+        .satisfiesExactly(line -> assertThat(line).contains("view early", "the value odrer", "the value order"),
+            line -> assertThat(line).contains("view late", "the table order", "the table items"));
   }
 
   private static <T> T proxy(Class<T> type, InvocationHandler handler) {

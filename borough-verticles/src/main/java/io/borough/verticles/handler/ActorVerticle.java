@@ -1,10 +1,12 @@
 package io.borough.verticles.handler;
 
+import io.borough.PartitionActor;
 import io.borough.impl.client.HandlerHost;
 import io.borough.options.ActorOptions;
 import io.borough.verticles.handler.turn.TurnRunner;
 import io.vertx.core.Future;
 import io.vertx.core.VerticleBase;
+import java.util.function.Supplier;
 
 /** Gives the actors of one pattern a context, which is that of the user's deployment options. */
 public final class ActorVerticle extends VerticleBase {
@@ -31,7 +33,8 @@ public final class ActorVerticle extends VerticleBase {
 
   @Override
   public Future<?> start() {
-    runner = new TurnRunner(host, context, registry.metrics(), registry.wrapped(actors.actor()), true, options, maxOpen,
+    Supplier<? extends PartitionActor> supplier = registry.wrapped(registry.viewSources().watching(actors));
+    runner = new TurnRunner(host, context, registry.metrics(), supplier, true, options, maxOpen,
         registry.rulesOf(options), actors.pattern(), partition -> registry.serves(actors, partition));
     actors.add(runner);
     return Future.succeededFuture();

@@ -38,6 +38,7 @@ public sealed interface Deployment {
     private final Supplier<? extends PartitionActor> actor;
     private final int instances;
     private final List<TurnRunner> runners = new CopyOnWriteArrayList<>();
+    private volatile List<String> declarations;
 
     Actors(String pattern, Supplier<? extends PartitionActor> actor, int instances) {
       this.pattern = pattern;
@@ -52,6 +53,15 @@ public sealed interface Deployment {
 
     Supplier<? extends PartitionActor> actor() {
       return actor;
+    }
+
+    /** Returns the values and tables of the first actor, or null before there was one. */
+    List<String> declarations() {
+      return declarations;
+    }
+
+    void setDeclarations(List<String> declared) {
+      declarations = declared;
     }
 
     void add(TurnRunner runner) {

@@ -45,6 +45,7 @@ public final class DeploymentRegistry {
   private final TurnMetrics metrics;
   private final TaskRegistry tasks = new TaskRegistry();
   private final Map<String, Deployment> deployments = new ConcurrentSkipListMap<>();
+  private final ViewSourceCheck viewSources = new ViewSourceCheck(deployments);
   private final Functions missing = new Functions("", Missing::new, false);
   private volatile BiConsumer<List<String>, List<String>> listener = (turns, handlers) -> { };
   private final Ticker ticker;
@@ -202,6 +203,11 @@ public final class DeploymentRegistry {
   /** Returns whether a deployment may begin a turn of a partition: another may have got it while requests waited. */
   boolean serves(Deployment deployment, String partition) {
     return deployment == missing || deployment == find(partition);
+  }
+
+  /** Returns the check of this node's views against its actors. */
+  public ViewSourceCheck viewSources() {
+    return viewSources;
   }
 
   /** Returns the functions of durable tasks. */

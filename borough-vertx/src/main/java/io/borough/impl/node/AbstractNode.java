@@ -104,7 +104,7 @@ public abstract class AbstractNode implements Borough {
   }
 
   @Override
-  public final View view(String name, int version, String partitions, ViewFunction function) {
+  public View view(String name, int version, String partitions, ViewFunction function) {
     return client.views().declare(name, version, partitions, function, this::nodeId);
   }
 

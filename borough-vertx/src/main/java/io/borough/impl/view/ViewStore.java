@@ -38,9 +38,8 @@ final class ViewStore {
   /** Reads the head; null when the partition is empty. Fails with {@code VIEW_NAME_TAKEN} when it is not a view's. */
   Future<ViewHead> head() {
     return partition.getEntry(ViewLayout.HEAD).compose(entry -> entry != null ? Future.succeededFuture(decode(entry))
-        : partition.transact(transaction -> transaction.get(ViewLayout.HEAD)
-            .compose(head -> head != null ? Future.succeededFuture(true) : requireEmpty(transaction, partition)))
-            .compose(created -> created ? head() : Future.succeededFuture()));
+        : partition.transact(transaction -> markOf(transaction, partition, ViewLayout.HEAD))
+            .compose(created -> created != null ? head() : Future.succeededFuture()));
   }
 
   ViewHead decode(Entry entry) {
@@ -53,10 +52,8 @@ final class ViewStore {
 
   /** Stores the first head, unless there is a head. Fails with {@code VIEW_NAME_TAKEN} rather than join entries. */
   Future<Void> create(ViewHead head) {
-    return partition.transact(transaction -> transaction.get(ViewLayout.HEAD).compose(stored -> stored != null
-        ? Future.succeededFuture()
-        : requireEmpty(transaction, partition).map(empty -> transaction.put(ViewLayout.HEAD, head.encode()))))
-        .mapEmpty();
+    return partition.transact(transaction -> markOf(transaction, partition, ViewLayout.HEAD)
+        .map(stored -> stored != null ? transaction : transaction.put(ViewLayout.HEAD, head.encode()))).mapEmpty();
   }
 
   /** Writes a batch with the next head. Fails with {@code REVISION_MISMATCH} when the stored head is another one. */
@@ -67,9 +64,9 @@ final class ViewStore {
   /** Adds the view's name to the catalog, if it is missing. */
   Future<Void> register() {
     Buffer key = Buffer.buffer(name);
-    return catalog.transact(transaction -> transaction.get(MARK_KEY)
-        .compose(mark -> MARK.equals(mark) ? Future.succeededFuture()
-            : requireEmpty(transaction, catalog).map(empty -> transaction.put(MARK_KEY, MARK)))
+    return catalog.transact(transaction -> markOf(transaction, catalog, MARK_KEY)
+        .compose(mark -> mark == null ? Future.succeededFuture(transaction.put(MARK_KEY, MARK))
+            : MARK.equals(mark) ? Future.succeededFuture() : Future.failedFuture(taken(catalog)))
         .compose(marked -> transaction.get(key))
         .map(listed -> listed != null ? transaction : transaction.put(key, Buffer.buffer()))).mapEmpty();
   }
@@ -120,9 +117,16 @@ final class ViewStore {
     return cause instanceof BoroughException failure && failure.code() == code;
   }
 
-  private static Future<Boolean> requireEmpty(Transaction transaction, Partition of) {
-    return transaction.list(new ScanOptions().setLimit(1))
-        .compose(entries -> entries.isEmpty() ? Future.succeededFuture(false) : Future.failedFuture(taken(of)));
+  /**
+   * Reads the key that a view writes first into a partition. Returns null when the partition is empty, and fails when
+   * it has only other keys. The key is read again after the list, because another node may have written it in between,
+   * and a transaction that cannot check its reads in time passes its function's failure on.
+   */
+  private static Future<Buffer> markOf(Transaction transaction, Partition of, Buffer key) {
+    return transaction.get(key).compose(mark -> mark != null ? Future.succeededFuture(mark)
+        : transaction.list(new ScanOptions().setLimit(1)).compose(found -> found.isEmpty() ? Future.succeededFuture()
+            : transaction.get(key)
+                .compose(late -> late != null ? Future.succeededFuture(late) : Future.failedFuture(taken(of)))));
   }
 
   private static BoroughException taken(Partition partition) {
