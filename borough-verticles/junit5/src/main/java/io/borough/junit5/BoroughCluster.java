@@ -40,6 +40,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Assertions;
 
 /**
  * The cluster of a {@link BoroughTest}: its nodes, its clock, and the faults that concern more than one node.
@@ -97,7 +98,7 @@ public final class BoroughCluster {
     try {
       cluster.found();
       return cluster;
-    } catch (RuntimeException | Error e) {
+    } catch (Throwable e) { // also a checked exception of a @Configure method
       System.err.println("A cluster has not started. " + cluster.report());
       try {
         cluster.close();
@@ -430,12 +431,11 @@ public final class BoroughCluster {
   void close() {
     boolean interrupted = Thread.interrupted(); // by a test's timeout
     try {
-      waiter.result("the stop of the client", clientVertx.close());
-      waiter.result("the end of the nodes", Future.join(nodes.stream().map(TestNode::halt).toList()));
-      waiter.result("the end of the network", network.close());
-      DurableFiles.delete(folder);
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
+      Assertions.assertAll("the end of the cluster", // takes each step, also after one that has failed
+          () -> waiter.result("the stop of the client", clientVertx.close()),
+          () -> waiter.result("the end of the nodes", Future.join(nodes.stream().map(TestNode::halt).toList())),
+          () -> waiter.result("the end of the network", network.close()),
+          () -> DurableFiles.delete(folder));
     } finally {
       if (interrupted) {
         Thread.currentThread().interrupt();

@@ -7,14 +7,16 @@ import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
 import org.junit.jupiter.api.extension.AfterAllCallback;
 import org.junit.jupiter.api.extension.AfterEachCallback;
+import org.junit.jupiter.api.extension.BeforeAllCallback;
 import org.junit.jupiter.api.extension.ExtensionConfigurationException;
 import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.jupiter.api.extension.ParameterContext;
 import org.junit.jupiter.api.extension.ParameterResolver;
 import org.junit.platform.commons.support.AnnotationSupport;
+import org.opentest4j.TestAbortedException;
 
 /** Starts and closes the clusters of {@link BoroughTest}, and passes them as parameters. */
-final class BoroughExtension implements ParameterResolver, AfterEachCallback, AfterAllCallback {
+final class BoroughExtension implements ParameterResolver, BeforeAllCallback, AfterEachCallback, AfterAllCallback {
   static final String SEED = "borough.test.seed";
   private static final ExtensionContext.Namespace CLUSTERS = ExtensionContext.Namespace.create(BoroughExtension.class);
   private static final Set<Class<?>> TYPES = Set.of(BoroughCluster.class, Borough.class, TestClock.class);
@@ -65,20 +67,38 @@ final class BoroughExtension implements ParameterResolver, AfterEachCallback, Af
     for (ExtensionContext each = context; each != null; each = each.getParent().orElse(null)) {
       BoroughTest settings = AnnotationSupport.findAnnotation(each.getElement(), BoroughTest.class).orElse(null);
       if (settings != null) {
-        return new Scope(settings.perTest() ? context : each, settings);
+        return settings.perTest() ? new Scope(context, settings) : sharedScope(each, settings);
       }
     }
     throw new ExtensionConfigurationException(context.getDisplayName() + " has no @BoroughTest");
   }
 
-  private static ClusterPlan planOf(Scope scope) {
+  /** The invocations of a parameterized class share the cluster that the class's own set-up has started, if any. */
+  private static Scope sharedScope(ExtensionContext annotated, BoroughTest settings) {
+    return annotated.getParent()
+        .filter(parent -> parent.getTestMethod().isEmpty() && parent.getElement().equals(annotated.getElement()))
+        .map(template -> new Scope(template, settings)).filter(scope -> scope.cluster() != null)
+        .orElseGet(() -> new Scope(annotated, settings));
+  }
+
+  /** Returns the class of a context and the classes around it, the outermost first. */
+  private static List<Class<?>> classesOf(ExtensionContext context) {
     List<Class<?>> classes = new ArrayList<>();
-    for (ExtensionContext each = scope.owner(); each != null; each = each.getParent().orElse(null)) {
+    for (ExtensionContext each = context; each != null; each = each.getParent().orElse(null)) {
       each.getTestClass().ifPresent(type -> classes.add(0, type));
     }
+    return classes;
+  }
+
+  private static ClusterPlan planOf(Scope scope) {
     long seed = scope.owner().getConfigurationParameter(SEED, Long::valueOf)
         .orElseGet(() -> ThreadLocalRandom.current().nextLong(1_000_000_000));
-    return ClusterPlan.of(scope.settings(), classes, seed);
+    return ClusterPlan.of(scope.settings(), classesOf(scope.owner()), seed);
+  }
+
+  @Override
+  public void beforeAll(ExtensionContext context) {
+    ClusterPlan.refuseUnusedSetUp(context.getRequiredTestClass(), classesOf(scopeOf(context).owner()));
   }
 
   @Override
@@ -99,17 +119,23 @@ final class BoroughExtension implements ParameterResolver, AfterEachCallback, Af
       return;
     }
     List<String> findings = cluster.takeFindings();
-    if (context.getExecutionException().isPresent() || !findings.isEmpty()) {
+    boolean failed = context.getExecutionException().filter(e -> !(e instanceof TestAbortedException)).isPresent();
+    if (failed || !findings.isEmpty()) {
       System.err.println(context.getDisplayName() + " has failed. " + cluster.report());
     }
     if (scope.owner() == context) {
       close(scope, cluster);
     } else {
+      boolean interrupted = Thread.interrupted(); // by the test, or by its timeout
       try {
         cluster.undoFaults();
-      } catch (RuntimeException | AssertionError e) { // the next test gets a new cluster
+      } catch (Throwable e) { // the next test gets a new cluster
         close(scope, cluster);
         throw e;
+      } finally {
+        if (interrupted) {
+          Thread.currentThread().interrupt();
+        }
       }
     }
     if (!findings.isEmpty()) {

@@ -8,6 +8,7 @@ import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.parallel.ResourceLock;
 
 /**
  * Gives tests a cluster in their JVM: real nodes with Raft and RocksDB, connected by sockets on the loopback interface.
@@ -36,14 +37,16 @@ import org.junit.jupiter.api.extension.ExtendWith;
  * Deploy} prepare its nodes.
  *
  * <p>On a class the annotation gives its tests, and those of its nested classes, one cluster. Data, deployments and
- * the clock pass from test to test, while the faults of a test are undone after it. Such tests must not run in
- * parallel. On a test method the annotation gives that test its own cluster, and replaces the class's annotation.
+ * the clock pass from test to test, while the faults of a test are undone after it. Such tests run on one thread,
+ * also in JUnit's parallel mode. On a test method or a nested class the annotation gives it a cluster of its own, and
+ * replaces the outer annotation. A nested class that shares a cluster cannot prepare its nodes.
  */
 @Documented
 @Inherited
 @Retention(RetentionPolicy.RUNTIME)
 @Target({ElementType.TYPE, ElementType.METHOD})
 @ExtendWith(BoroughExtension.class)
+@ResourceLock(providers = ClusterLocks.class)
 public @interface BoroughTest {
   /** {@return the number of data nodes, 1 to 9; a cluster needs three to survive the loss of one} */
   int nodes() default 1;

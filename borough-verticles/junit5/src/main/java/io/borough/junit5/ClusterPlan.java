@@ -60,11 +60,38 @@ record ClusterPlan(BoroughTest settings, List<Method> configurers, List<Method> 
             List.of(Future.class, void.class)), seed);
   }
 
-  private static List<Method> find(List<Class<?>> classes, Class<? extends Annotation> mark, List<Class<?>> parameters,
-      List<Class<?>> results) {
-    List<Method> methods = classes.stream()
+  /**
+   * Refuses a nested class with a {@link Configure} or {@link Deploy} method that no cluster would call.
+   *
+   * @param preparing the classes whose methods prepare the cluster of that class
+   */
+  static void refuseUnusedSetUp(Class<?> type, List<Class<?>> preparing) {
+    for (Class<? extends Annotation> mark : List.of(Configure.class, Deploy.class)) {
+      for (Method method : marked(List.of(type), mark)) {
+        if (!marked(preparing, mark).contains(method) && !hasOwnCluster(type)) {
+          throw refused("the @" + mark.getSimpleName() + " method " + method.getName() + " of " + type.getSimpleName()
+              + " is never called, because the class shares the cluster of an outer class: move the method there, or"
+              + " add @BoroughTest to " + type.getSimpleName());
+        }
+      }
+    }
+  }
+
+  /** Returns whether a class, or a test or class within it, has the annotation. */
+  private static boolean hasOwnCluster(Class<?> type) {
+    return AnnotationSupport.isAnnotated(type, BoroughTest.class) || !marked(List.of(type), BoroughTest.class).isEmpty()
+        || Stream.of(type.getDeclaredClasses()).anyMatch(ClusterPlan::hasOwnCluster);
+  }
+
+  private static List<Method> marked(List<Class<?>> classes, Class<? extends Annotation> mark) {
+    return classes.stream()
         .flatMap(type -> AnnotationSupport.findAnnotatedMethods(type, mark, HierarchyTraversalMode.TOP_DOWN).stream())
         .distinct().toList();
+  }
+
+  private static List<Method> find(List<Class<?>> classes, Class<? extends Annotation> mark, List<Class<?>> parameters,
+      List<Class<?>> results) {
+    List<Method> methods = marked(classes, mark);
     for (Method method : methods) {
       if (!Modifier.isStatic(method.getModifiers()) || !parameters.containsAll(List.of(method.getParameterTypes()))
           || !results.contains(method.getReturnType())) {
