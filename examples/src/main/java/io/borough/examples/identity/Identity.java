@@ -1,17 +1,22 @@
 package io.borough.examples.identity;
 
 import io.borough.Borough;
-import io.borough.error.HandlerException;
 import io.vertx.core.Context;
-import io.vertx.core.Future;
 import io.vertx.core.Vertx;
+import io.vertx.core.internal.VertxBootstrap;
+import io.vertx.core.spi.VertxServiceProvider;
 import io.vertx.core.spi.context.storage.ContextLocal;
 
 /** Carries the name of a user with every call. */
-public final class Identity {
-  // snippet: intercept-outgoing
-  /** The route sets it by {@code USER.put(context, name)}. Load this class before the Vert.x is made. */
+// snippet: intercept-outgoing
+public final class Identity implements VertxServiceProvider {
+  /** The route sets it by {@code USER.put(context, name)}. */
   public static final ContextLocal<String> USER = ContextLocal.registerLocal(String.class);
+
+  @Override
+  public void init(VertxBootstrap bootstrap) {
+    // Vert.x has loaded this class, and so USER is registered in time
+  }
 
   /** Names the route's user in each request. */
   public static void send(Borough borough) {
@@ -24,20 +29,5 @@ public final class Identity {
       return next.proceed();
     });
   }
-  // end
-
-  private Identity() {}
-
-  /** Refuses calls to accounts that name no user, and passes the user on. */
-  public static void require(Borough borough) {
-    // snippet: intercept-incoming
-    borough.interceptIncoming((call, next) -> {
-      if (call.pattern().equals("account/*") && !call.headers().contains("user")) {
-        return Future.failedFuture(new HandlerException(401, "ANONYMOUS", call.method() + " needs a user"));
-      }
-      call.passOn("user");
-      return next.proceed();
-    });
-    // end
-  }
 }
+// end

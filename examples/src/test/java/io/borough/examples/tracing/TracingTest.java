@@ -13,6 +13,7 @@ import io.borough.TaskResult;
 import io.borough.Timer;
 import io.borough.error.HandlerException;
 import io.borough.examples.identity.Identity;
+import io.borough.examples.identity.IdentityCheck;
 import io.borough.info.NodeInfo;
 import io.borough.options.BoroughOptions;
 import io.borough.options.RequestOptions;
@@ -210,7 +211,6 @@ class TracingTest {
 
   @BeforeAll
   static void start(@TempDir Path folder) {
-    assertThat(Identity.USER).isNotNull();
     GlobalOpenTelemetry.resetForTest();
     sdk = OpenTelemetrySdk.builder()
         .setTracerProvider(SdkTracerProvider.builder().addSpanProcessor(SimpleSpanProcessor.create(SPANS)).build())
@@ -258,7 +258,7 @@ class TracingTest {
 
   private static void join(Borough node, String name) {
     Identity.send(node);
-    Identity.require(node);
+    IdentityCheck.require(node);
     node.interceptOutgoing((call, next) -> { // stands for a proxy that has checked the user
       if (call.headers().contains("x-checked-user")) {
         call.headers().set("user", call.headers().get("x-checked-user"));
