@@ -1,6 +1,7 @@
 package io.borough.verticles.cli;
 
 import io.borough.error.BoroughException;
+import io.borough.impl.client.export.ExportLine;
 import io.borough.impl.client.export.ExportReader;
 import io.borough.info.ExportInfo;
 import io.borough.verticles.io.DurableFiles;
@@ -18,11 +19,14 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** The commands that write a partition to a file, and read it from one. */
 final class ExportCommands {
   private static final int CHUNK_BYTES = 64 * 1_024;
+  private static final int BEGINNING_BYTES = 16 * 1_024; // more than an export of nothing has
+  private static final String HAS_NOTHING = " has no entries and no timers";
 
   private ExportCommands() {}
 
@@ -63,6 +67,22 @@ final class ExportCommands {
     }
   }
 
+  private static boolean isEmpty(ExportInfo export) {
+    return export.entries() == 0 && export.timers() == 0;
+  }
+
+  /** Returns the export that these first bytes hold if it has no entry and no timer; otherwise null. */
+  private static ExportInfo emptyExport(byte[] beginning) {
+    ExportReader reader = new ExportReader(ExportReader.LARGEST);
+    reader.add(Buffer.buffer(beginning));
+    reader.end();
+    try {
+      return reader.next() != null && reader.next() instanceof ExportLine.End ? reader.info() : null;
+    } catch (BoroughException e) { // the second line goes on, or this is no export
+      return null;
+    }
+  }
+
   /**
    * Copies an export, and checks that it is intact and complete.
    *
@@ -90,6 +110,11 @@ final class ExportCommands {
     } catch (BoroughException e) {
       throw new CommandException(ExitCodes.FAILED,
           e.code() + " (" + e.code().number() + "): " + source + ": " + e.getMessage(), e);
+    } catch (OutOfMemoryError e) { // a line within the limit takes several times its size while it is parsed
+      long line = reader.lineNumber();
+      reader = null; // frees the line
+      throw new CommandException(ExitCodes.FAILED, source + ": line " + line + " does not fit into the heap of "
+          + (Runtime.getRuntime().maxMemory() >> 20) + " MiB; JAVA_OPTS=-Xmx1g gives the command more");
     }
   }
 
@@ -99,18 +124,24 @@ final class ExportCommands {
     "Messages and tasks are not included; a warning counts them. FILE is replaced only by a complete export."
   })
   static final class Export extends FileCommand {
+    @Option(names = "--allow-empty", description = "Replaces FILE also when the partition" + HAS_NOTHING + ".")
+    private boolean allowEmpty;
+
     @Override
     int run(GatewayClient gateway) throws IOException, CommandException {
       InputStream lines = send(gateway, GatewayRequest.get(route("export"))).orFail().body();
-      JsonObject info;
+      ExportInfo info;
       try {
-        info = (file() == null ? write(lines, stdout()) : save(lines, file())).toJson();
+        info = file() == null ? write(lines, stdout()) : save(lines, file());
       } catch (FileSystemException e) {
         throw unusable("write", e);
       }
-      warnOmitted("export", info);
+      if (isEmpty(info) && !allowEmpty) {
+        console().warn("borough export", "partition " + info.partition() + HAS_NOTHING);
+      }
+      warnOmitted("export", info.toJson());
       if (file() != null) {
-        printCounts(info);
+        printCounts(info.toJson());
       }
       return ExitCodes.DONE;
     }
@@ -122,7 +153,7 @@ final class ExportCommands {
     }
 
     /** Writes beside the file, which is replaced when the export is complete and on the disk. */
-    private static ExportInfo save(InputStream lines, Path file) throws IOException, CommandException {
+    private ExportInfo save(InputStream lines, Path file) throws IOException, CommandException {
       if (Files.exists(file) && !Files.isRegularFile(file)) { // a pipe or a device must not be replaced
         return write(lines, Files.newOutputStream(file));
       }
@@ -131,11 +162,24 @@ final class ExportCommands {
       part.toFile().deleteOnExit(); // after Ctrl-C
       try {
         ExportInfo info = write(lines, Files.newOutputStream(part));
+        if (isEmpty(info) && !allowEmpty && hasData(target)) {
+          throw new CommandException(ExitCodes.FAILED, "partition " + info.partition() + HAS_NOTHING + ", so " + file
+              + " is not replaced. Check the name, or give --allow-empty");
+        }
         DurableFiles.sync(part);
         DurableFiles.move(part, target);
         return info;
       } finally {
         Files.deleteIfExists(part);
+      }
+    }
+
+    private static boolean hasData(Path file) throws IOException {
+      if (!Files.exists(file) || Files.size(file) == 0) {
+        return false;
+      }
+      try (InputStream in = Files.newInputStream(file)) {
+        return emptyExport(in.readNBytes(BEGINNING_BYTES)) == null;
       }
     }
   }
@@ -173,10 +217,13 @@ final class ExportCommands {
     }
 
     private JsonObject upload(GatewayClient gateway, InputStream source) throws IOException, CommandException {
-      PushbackInputStream in = new PushbackInputStream(source);
-      int first = in.read(); // the deadline begins when the program before this one in a pipe has started
-      if (first >= 0) {
-        in.unread(first);
+      PushbackInputStream in = new PushbackInputStream(source, BEGINNING_BYTES);
+      byte[] beginning = in.readNBytes(BEGINNING_BYTES); // also keeps the start of a pipe's writer out of the deadline
+      in.unread(beginning);
+      ExportInfo empty = emptyExport(beginning);
+      if (empty != null) {
+        console().warn("borough import", "the export of " + empty.partition() + HAS_NOTHING
+            + ", so its import empties the partition");
       }
       GatewayRequest request =
           GatewayRequest.post(route("import")).header(HttpHeaders.CONTENT_TYPE, "application/x-ndjson").body(in);

@@ -20,11 +20,14 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.concurrent.TimeUnit;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** The commands export and import, with a node whose heap is smaller than the largest export. */
 @ProcessTest
@@ -160,5 +163,65 @@ class ExportCommandTest {
 
     assertThat(Files.mismatch(source, copy)).isEqualTo(-1);
     Awaitility.await().until(() -> heldBytes() == 0);
+  }
+
+  @Test
+  void anExportOfNothingWarnsAndReplacesNoDataUnlessThatIsAllowed() throws IOException {
+    String good = HEADER.formatted("cart/ada", 0) + LINES;
+    Path file = Files.writeString(folder.resolve("ada.jsonl"), good);
+
+    Run mistyped = command().run("export", "cart/adda", file.toString());
+
+    assertThat(file).hasContent(good);
+    assertThat(folder.toFile().list()).containsExactly("ada.jsonl");
+    assertThat(mistyped.exitCode()).isEqualTo(2);
+    assertThat(mistyped.err()).contains("partition cart/adda has no entries and no timers", "--allow-empty");
+    assertThat(command().run("export", "cart/adda", file.toString(), "--allow-empty").err()).isEmpty();
+    assertThat(file).content().contains("\"count\":0");
+    for (Object target : List.of("-", file, folder.resolve("new"), Files.createFile(folder.resolve("touched")))) {
+      Run harmless = command().run("export", "cart/adda", target.toString());
+      assertThat(harmless.exitCode()).as(harmless.err()).isZero();
+      assertThat(harmless.err()).contains("warning: partition cart/adda has no entries and no timers");
+    }
+  }
+
+  @Test
+  void anImportOfNothingWarnsBeforeItIsSent() throws IOException {
+    byte[] nothing = command().run("export", "cart/nobody").bytes();
+    Path file = Files.write(folder.resolve("nothing"), nothing);
+    command().run("put", "emptied", "a", "b");
+
+    Run refused = command().stdin(nothing).run("import", "n".repeat(2_000));
+    Run imported = command().run("import", "emptied", file.toString());
+
+    assertThat(List.of(refused, imported)).map(Run::exitCode).containsExactly(2, 0);
+    assertThat(List.of(refused, imported)).allSatisfy(run -> assertThat(run.err())
+        .startsWith("borough import: warning: the export of cart/nobody has no entries and no timers"));
+    assertThat(command().run("scan", "emptied").out()).isEmpty();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"40, line 2: it has more than 35651584 characters", "35, line 2 does not fit into the heap"})
+  void aHugeLineIsNamedByACommandWithASmallHeap(int millions, String failure) throws Exception {
+    Path file = folder.resolve("huge");
+    try (Writer out = Files.newBufferedWriter(file)) {
+      out.write(HEADER.formatted("p", 0) + "{\"type\":\"entry\",\"key\":\"k\",\"value\":\"");
+      for (int i = 0; i < millions; i++) {
+        out.write("x".repeat(1_000_000));
+      }
+      out.write("\"}\n");
+    }
+    Path errors = folder.resolve("errors");
+    Process process = new ProcessBuilder(Path.of(System.getProperty("java.home"), "bin", "java").toString(), "-Xmx128m",
+        "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-cp", System.getProperty("java.class.path"),
+        BoroughCommand.class.getName(), "import", "p", file.toString(), "--url", node.url())
+        .redirectError(errors.toFile()).start();
+    try {
+      assertThat(process.waitFor(3, TimeUnit.MINUTES)).isTrue();
+      assertThat(errors).content().contains(file + ": " + failure).doesNotContain("OutOfMemoryError");
+      assertThat(process.exitValue()).isEqualTo(2);
+    } finally {
+      process.destroyForcibly();
+    }
   }
 }

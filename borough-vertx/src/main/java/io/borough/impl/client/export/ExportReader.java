@@ -57,7 +57,7 @@ public final class ExportReader {
     return lines.isEnded();
   }
 
-  /** Returns the number of the line that {@link #next} has returned last, from 1 and with the empty lines. */
+  /** Returns the number of the line that {@link #next} has reached last, from 1 and with the empty lines. */
   public long lineNumber() {
     return lines.number();
   }

@@ -7,7 +7,9 @@ import java.nio.CharBuffer;
 import java.nio.charset.CharsetDecoder;
 import java.nio.charset.CoderResult;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Queue;
 
 /**
@@ -16,15 +18,17 @@ import java.util.Queue;
  */
 final class TextLines {
   private static final int STEP = 8 * 1_024;
+  private static final int MIN_PIECE_CHARS = 256;
   private static final int MARK_BYTES = 4; // tell the encoding
 
   private final int maxLineChars;
   private final Queue<Buffer> parts = new ArrayDeque<>();
   private final ByteBuffer bytes = ByteBuffer.allocate(STEP);
   private final CharBuffer chars = CharBuffer.allocate(STEP).flip();
+  private final List<String> begun = new ArrayList<>(); // a builder that grows would hold the line three times
   private int partAt; // in the first part
   private CharsetDecoder decoder; // null until the encoding is known
-  private StringBuilder begun = new StringBuilder();
+  private int begunChars;
   private boolean afterReturn;
   private boolean ended;
   private long finished; // lines
@@ -49,7 +53,7 @@ final class TextLines {
     return ended;
   }
 
-  /** Returns the number of the line that {@link #next} has returned or refused last, from 1. */
+  /** Returns the number of the line that {@link #next} has begun, returned or refused last, from 1. */
   long number() {
     return number;
   }
@@ -67,7 +71,11 @@ final class TextLines {
       while (to < chars.limit() && array[to] != '\n' && array[to] != '\r') {
         to++;
       }
-      if (begun.append(array, from, to - from).length() > maxLineChars) {
+      if (to > from) {
+        number = finished + 1;
+        append(new String(array, from, to - from));
+      }
+      if (begunChars > maxLineChars) {
         throw refused("it has more than " + maxLineChars + " characters");
       }
       boolean complete = to < chars.limit();
@@ -77,14 +85,22 @@ final class TextLines {
         return takeLine();
       }
     }
-    return ended && begun.length() > 0 ? takeLine() : null;
+    return ended && begunChars > 0 ? takeLine() : null;
+  }
+
+  /** Joins short pieces, so that a line which arrives byte by byte takes no more memory than another. */
+  private void append(String piece) {
+    int last = begun.size() - 1;
+    begun.add(last >= 0 && begun.get(last).length() < MIN_PIECE_CHARS ? begun.remove(last) + piece : piece);
+    begunChars += piece.length();
   }
 
   private String takeLine() {
-    String line = begun.substring(begun.length() > 0 && begun.charAt(0) == '\ufeff' ? 1 : 0);
-    begun = new StringBuilder();
+    String line = String.join("", begun);
+    begun.clear();
+    begunChars = 0;
     number = ++finished;
-    return line;
+    return line.startsWith("\ufeff") ? line.substring(1) : line;
   }
 
   /** Decodes further characters, and returns whether there are any. */
