@@ -2,9 +2,9 @@ package io.borough.verticles.access;
 
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
+import io.borough.impl.text.TextFiles;
 import io.borough.verticles.logging.EscapingLogger;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.function.Consumer;
@@ -16,7 +16,6 @@ import org.slf4j.Logger;
  */
 final class FollowedFile {
   private static final Logger LOG = EscapingLogger.of(FollowedFile.class);
-  private static final int MAX_BYTES = 4 * 1_024 * 1_024;
 
   private final String option;
   private final String path;
@@ -36,17 +35,12 @@ final class FollowedFile {
     this.path = path;
     this.use = use;
     try {
-      used = Files.readAllBytes(Path.of(path));
+      used = TextFiles.read(Path.of(path));
       seen = used;
-      use(used);
+      use.accept(used);
     } catch (IOException | RuntimeException e) {
       throw refused(e);
     }
-  }
-
-  private void use(byte[] content) {
-    Grant.that(content.length <= MAX_BYTES, "it is longer than " + MAX_BYTES + " bytes");
-    use.accept(content);
   }
 
   private BoroughException refused(Exception why) {
@@ -61,7 +55,7 @@ final class FollowedFile {
   void reload() {
     byte[] before = seen;
     try {
-      seen = Files.readAllBytes(Path.of(path));
+      seen = TextFiles.read(Path.of(path));
     } catch (IOException e) {
       seen = null;
     }
@@ -70,8 +64,8 @@ final class FollowedFile {
     }
     used = seen;
     try {
-      Grant.that(used != null, "it cannot be read");
-      use(used);
+      Grant.that(used != null, "it cannot be read, or is longer than " + TextFiles.MAX_BYTES + " bytes");
+      use.accept(used);
       LOG.info("The changed file {} is in use", path);
     } catch (IllegalArgumentException e) {
       LOG.error("{}. What it had before stays in use", refused(e).getMessage());

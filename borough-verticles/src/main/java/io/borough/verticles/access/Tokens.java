@@ -132,7 +132,7 @@ public final class Tokens {
    * @throws IllegalArgumentException when the file with this line could not be used
    */
   public static void append(Path file, String line) throws IOException {
-    byte[] content = Files.exists(file) ? Files.readAllBytes(file) : new byte[0];
+    byte[] content = Files.exists(file) ? TextFiles.read(file) : new byte[0];
     String before = TextFiles.decode(content);
     String added = (before.isEmpty() || before.endsWith("\n") ? "" : "\n") + line + "\n";
     of("").with(before + added);

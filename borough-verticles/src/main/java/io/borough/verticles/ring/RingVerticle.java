@@ -30,6 +30,7 @@ import java.util.concurrent.Callable;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import org.slf4j.Logger;
+import org.slf4j.event.Level;
 
 /**
  * Brings this node into a ring and keeps this node's copy of the ring. On the node that leads the system shard it is
@@ -63,7 +64,7 @@ public final class RingVerticle extends VerticleBase {
   private volatile ClusterJoin clusterJoin;
   private final Promise<Void> ready = Promise.promise();
   private long term; // in which this node coordinates, 0 when it does not
-  private boolean redundancyCompared; // whether this node's option was compared with the ring's
+  private boolean optionsCompared; // whether this node's options were compared with the ring's
   private PlanInput settled; // the last input whose plan had no step, or null
   private boolean planning;
   private long timer = -1; // no timer: the ids of Vert.x begin at 0
@@ -187,7 +188,7 @@ public final class RingVerticle extends VerticleBase {
     if (record.hasCluster()) {
       if (ready.future().succeeded()) {
         others.check();
-        compareRedundancy();
+        compareFoundingOptions();
       }
       replicator.save();
       replicator.pull();
@@ -277,16 +278,23 @@ public final class RingVerticle extends VerticleBase {
         known.redundancy() == Ring.NO_REDUNDANCY ? known.withRedundancy(own) : known);
   }
 
-  private void compareRedundancy() {
+  private void compareFoundingOptions() {
     Ring ring = node.ring();
-    if (redundancyCompared || ring == null || ring.redundancy() == Ring.NO_REDUNDANCY) {
+    if (optionsCompared || ring == null || ring.redundancy() == Ring.NO_REDUNDANCY) {
       return;
     }
-    redundancyCompared = true;
+    optionsCompared = true;
     int own = node.options().getRedundancy();
     if (ring.redundancy() != own) {
       LOG.warn("redundancy: this node was started with {}, but the cluster was founded with {}, which it keeps", own,
           ring.redundancy());
+    }
+    int shards = node.options().getShards();
+    int founded = ring.shards().size() - 1; // without the system shard
+    if (shards != founded) {
+      LOG.atLevel(shards == BoroughOptions.DEFAULT_SHARDS ? Level.INFO : Level.WARN) // perhaps nobody has set it
+          .log("shards: this node was started with {}, but the cluster was founded with {}, which it keeps", shards,
+              founded);
     }
   }
 

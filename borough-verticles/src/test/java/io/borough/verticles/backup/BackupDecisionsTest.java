@@ -13,6 +13,7 @@ import io.borough.impl.topology.RingShard;
 import io.borough.impl.topology.ShardId;
 import io.borough.impl.topology.ShardMove;
 import io.borough.options.BoroughOptions;
+import io.borough.options.Role;
 import io.borough.testing.UnitTest;
 import io.borough.verticles.backup.store.Manifest;
 import java.io.IOException;
@@ -89,10 +90,11 @@ class BackupDecisionsTest {
 
   @Test
   void aClientSaysThatItMakesNoBackups() {
-    BoroughOptions options = new BoroughOptions();
-    assertThat(UnusedOptions.ofBackups(options)).isNull();
+    BoroughOptions options = new BoroughOptions().setRole(Role.CLIENT);
+    assertThat(UnusedOptions.onAnyTransport(options)).isEmpty();
 
     options.getBackup().setTo("backups").setEveryMs(HOUR);
-    assertThat(UnusedOptions.ofBackups(options)).contains("backup.to, backup.everyMs: not used", "every data node");
+    assertThat(UnusedOptions.onAnyTransport(options)).singleElement().asString()
+        .contains("backup.everyMs, backup.to: not used", "every data node");
   }
 }

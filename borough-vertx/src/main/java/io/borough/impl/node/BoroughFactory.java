@@ -3,6 +3,7 @@ package io.borough.impl.node;
 import io.borough.Borough;
 import io.borough.BoroughProvider;
 import io.borough.error.ErrorCode;
+import io.borough.impl.text.EscapingLog;
 import io.borough.impl.transport.socket.SocketConfig;
 import io.borough.options.BoroughOptions;
 import io.borough.options.Role;
@@ -16,12 +17,14 @@ import java.util.ServiceLoader;
  * the class path. It copies and validates the options; everything in a node shares that copy.
  */
 public final class BoroughFactory {
+  private static final EscapingLog LOG = new EscapingLog(BoroughFactory.class);
+
   private BoroughFactory() {}
 
   public static Borough create(Vertx vertx, BoroughOptions options) {
     Objects.requireNonNull(vertx, "vertx");
     LibraryVersions.check();
-    BoroughOptions own = new BoroughOptions(options).validate();
+    BoroughOptions own = checkedCopy(options);
     if (own.getRole() == Role.CLIENT) {
       return new ClientNode(ClientNode.VertxSource.given(vertx), own);
     }
@@ -32,7 +35,7 @@ public final class BoroughFactory {
 
   public static Borough create(BoroughOptions options) {
     LibraryVersions.check();
-    BoroughOptions own = new BoroughOptions(options).validate();
+    BoroughOptions own = checkedCopy(options);
     if (own.getRole() == Role.CLIENT && SocketConfig.isWanted(own, true)) {
       return new ClientNode(new OwnPlainVertx().withTracing(own.isTracing()), own);
     }
@@ -46,5 +49,11 @@ public final class BoroughFactory {
     }
     return found.orElseThrow(
         () -> ErrorCode.PROVIDER_MISSING.failure(what + " needs the jar borough-verticles on the class path"));
+  }
+
+  private static BoroughOptions checkedCopy(BoroughOptions options) {
+    BoroughOptions own = new BoroughOptions(options).validate();
+    UnusedOptions.onAnyTransport(own).forEach(LOG::warn);
+    return own;
   }
 }

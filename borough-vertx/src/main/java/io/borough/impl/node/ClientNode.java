@@ -37,14 +37,12 @@ import io.vertx.core.Handler;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import java.util.List;
-import java.util.Objects;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 
 /**
  * A node with the role CLIENT: holds no replica and sends its calls to the data nodes.
@@ -176,7 +174,9 @@ public final class ClientNode extends AbstractNode {
     private Future<Carrier> openCarrier(Vertx vertx) {
       TransportChoice transport = TransportChoice.of(source.isOwn() ? null : vertx, options, closers);
       String unused = source.isOwn() ? null : UnusedOptions.ofClient(options, transport.isSockets());
-      Stream.of(unused, UnusedOptions.ofBackups(options)).filter(Objects::nonNull).forEach(LOG::warn);
+      if (unused != null) {
+        LOG.warn(unused);
+      }
       if (!transport.isSockets()) {
         return Future.succeededFuture(new BusCarrier(vertx, options.getClusterName()));
       }

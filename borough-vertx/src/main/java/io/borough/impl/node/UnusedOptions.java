@@ -1,11 +1,19 @@
 package io.borough.impl.node;
 
 import io.borough.options.BoroughOptions;
+import io.borough.options.Role;
+import io.vertx.core.json.JsonObject;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
+import java.util.stream.Stream;
 
-/** Finds the options that are set and that a node cannot use, because of its transport, its Vert.x or its role. */
+/** Finds the options that are set and that a node cannot use with its transport, Vert.x, role or other options. */
 public final class UnusedOptions {
+  private static final String OF_GATEWAY = "(security.)?(http.*|jwt.*|tokensPath)";
+  private static final String OF_DATA_NODE = "dataDir|shards|redundancy|weight|maxRequestsInFlight"
+      + "|advertised(Raft|Http)Port|(raft|storage|placement|feed|backup).*";
+
   private final List<String> names = new ArrayList<>();
 
   private UnusedOptions() {}
@@ -39,18 +47,46 @@ public final class UnusedOptions {
 
   /** Returns the same for a client on the application's Vert.x. */
   static String ofClient(BoroughOptions options, boolean sockets) {
-    return new UnusedOptions().transportPorts(options, 0, 0).port("raftPort", options.getRaftPort(), 0)
-        .option("httpPort", options.getHttpPort() >= 0)
+    return new UnusedOptions().transportPorts(options, 0, 0)
         .option("security.certPath", !sockets && !options.getSecurity().getCertPath().isEmpty())
         .because("a CLIENT on the application's Vert.x binds no port, and its certificate protects only sockets."
             + " Leave that out");
   }
 
-  /** Returns the same for the options of backups on any client, which would otherwise seem to have a schedule. */
-  public static String ofBackups(BoroughOptions options) {
-    return new UnusedOptions().option("backup.to", !options.getBackup().getTo().isEmpty())
-        .option("backup.everyMs", options.getBackup().getEveryMs() != 0)
-        .because("a CLIENT makes no backups. Set the options of backups on every data node");
+  /** Returns the same, as a line for each reason, for the options that need another role or another option. */
+  public static List<String> onAnyTransport(BoroughOptions options) {
+    List<String> set = changed("", options.toJson(), new BoroughOptions().toJson()).sorted().toList();
+    List<String> lines = new ArrayList<>();
+    if (options.getRole() == Role.CLIENT) {
+      lines.add(among(set, OF_DATA_NODE + "|" + OF_GATEWAY)
+          .because("a CLIENT has no replicas, handlers, gateway or backups. Set that on every data node"));
+    } else {
+      if (options.getHttpPort() < 0) {
+        lines.add(among(set, OF_GATEWAY).because("a node without httpPort has no gateway"));
+      } else if (options.getSecurity().getJwtKeys().isEmpty()) {
+        lines.add(among(set, "security.jwt.*").because("security.jwtKeys names no keys"));
+      }
+      if (options.getBackup().getTo().isEmpty()) {
+        lines.add(among(set, "backup.*").because("backup.to names no target"));
+      }
+      if (options.getSecurity().getCertPath().isEmpty()) {
+        lines.add(among(set, "security.nodeNames").because("the node has no certificates"));
+      }
+    }
+    return lines.stream().filter(Objects::nonNull).toList();
+  }
+
+  /** Returns the names of the options that differ from their defaults. */
+  private static Stream<String> changed(String prefix, JsonObject values, JsonObject defaults) {
+    return values.fieldNames().stream().filter(name -> !Objects.equals(values.getValue(name), defaults.getValue(name)))
+        .flatMap(name -> values.getValue(name) instanceof JsonObject nested
+            ? changed(name + ".", nested, defaults.getJsonObject(name)) : Stream.of(prefix + name));
+  }
+
+  private static UnusedOptions among(List<String> set, String pattern) {
+    UnusedOptions unused = new UnusedOptions();
+    set.forEach(name -> unused.option(name, name.matches(pattern)));
+    return unused;
   }
 
   private UnusedOptions transportPorts(BoroughOptions options, int port, int busPort) {

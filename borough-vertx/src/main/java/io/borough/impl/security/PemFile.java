@@ -5,7 +5,6 @@ import io.borough.impl.text.TextFiles;
 import io.vertx.core.net.impl.pkcs1.PrivateKeyParser;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyFactory;
@@ -61,7 +60,7 @@ public final class PemFile {
    */
   public static PemFile read(String option, String path) {
     try {
-      return new PemFile(option, path, Files.readAllBytes(Path.of(path)));
+      return new PemFile(option, path, TextFiles.read(Path.of(path)));
     } catch (IOException | RuntimeException e) {
       throw CertificateFiles.refused(option, path + " cannot be read: " + e, e);
     }

@@ -121,6 +121,7 @@ public final class BoroughCommand {
           String name = named.get(named.size() - 1).getCommandSpec().qualifiedName();
           environment.unknown(command).forEach(
               variable -> console.warn(name, variable + " is ignored: no option and no flag has this variable"));
+          UnusedFlags.of(parsed).forEach(warning -> console.warn(name, warning));
           return new CommandLine.RunLast().execute(parsed);
         })
         .setExpandAtFiles(false) // a key may begin with @ and is not the name of a file

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import io.borough.impl.security.CertificateIdentity;
 import io.borough.impl.security.PemFile;
+import io.borough.impl.text.TextFiles;
 import io.borough.verticles.io.DurableFiles;
 import io.borough.verticles.io.PrivateFiles;
 import io.netty.util.NetUtil;
@@ -151,7 +152,7 @@ final class CertificateAuthority {
         .addExtension(Extension.subjectAlternativeName, false, names(holder));
     byte[] signed = sign(builder, key);
     PrivateFiles.makeFolder(to.toAbsolutePath());
-    DurableFiles.replace(to.resolve(TRUST), Files.readAllBytes(folder.resolve(TRUST)));
+    DurableFiles.replace(to.resolve(TRUST), TextFiles.read(folder.resolve(TRUST)));
     DurableFiles.replace(to.resolve(KEY), pem("PRIVATE KEY", keys.getPrivate().getEncoded()));
     DurableFiles.replace(to.resolve(CERTIFICATE), pem("CERTIFICATE", signed));
     return Instant.now().plus(granted);

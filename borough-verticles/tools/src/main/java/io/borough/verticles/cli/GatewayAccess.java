@@ -9,7 +9,6 @@ import io.vertx.core.http.HttpClientOptions;
 import io.vertx.core.net.KeyCertOptions;
 import io.vertx.core.net.TrustOptions;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import picocli.CommandLine.Option;
@@ -88,7 +87,7 @@ final class GatewayAccess {
 
   private static byte[] read(String flag, String file) throws CommandException {
     try {
-      return Files.readAllBytes(Path.of(OptionValues.path(flag, file)));
+      return TextFiles.read(Path.of(OptionValues.path(flag, file)));
     } catch (IllegalArgumentException e) {
       throw new CommandException(ExitCodes.FAILED, e.getMessage(), e);
     } catch (IOException e) {

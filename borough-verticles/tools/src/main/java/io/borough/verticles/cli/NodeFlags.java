@@ -12,7 +12,6 @@ import io.borough.options.Transport;
 import io.vertx.core.json.DecodeException;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
@@ -255,7 +254,7 @@ final class NodeFlags {
   /** Reads options from a file; a failure names the flag and the field. */
   static BoroughOptions read(Path config) throws CommandException {
     try {
-      String text = TextFiles.decode(Files.readAllBytes(config));
+      String text = TextFiles.decode(TextFiles.read(config));
       JsonObject json = SettingsJson.parse(text);
       if (json.encode().indexOf(TextFiles.UNDECODABLE) >= 0 && text.indexOf(TextFiles.UNDECODABLE) >= 0) {
         long line = text.substring(0, text.lastIndexOf(TextFiles.UNDECODABLE) + 1).lines().count();

@@ -1,0 +1,85 @@
+package io.borough.verticles.cli;
+
+import io.borough.verticles.bench.Operation;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.stream.Stream;
+import picocli.CommandLine.Model.OptionSpec;
+import picocli.CommandLine.ParseResult;
+
+/**
+ * Finds the flags of a command line that have no effect. They get a warning and no refusal, so that a script which has
+ * them keeps working. Variables do not count, since one environment serves all commands.
+ */
+final class UnusedFlags {
+  private final ParseResult typed;
+  private final List<String> warnings = new ArrayList<>();
+
+  private UnusedFlags(ParseResult typed) {
+    this.typed = typed;
+  }
+
+  /** Returns the warnings for a command and its subcommands. */
+  static List<String> of(ParseResult typed) {
+    UnusedFlags unused = new UnusedFlags(typed);
+    if (typed.hasSubcommand()) {
+      unused.add("the flags of " + typed.subcommand().commandSpec().name() + " follow its name",
+          typed.matchedOptions().stream().filter(flag -> !flag.usageHelp() && !flag.versionHelp())
+              .map(OptionSpec::longestName).toArray(String[]::new));
+      unused.warnings.addAll(of(typed.subcommand()));
+    } else {
+      unused.check();
+    }
+    return unused.warnings;
+  }
+
+  private void check() {
+    if (typed.matchedOptionValue("--url", "").startsWith("http://")) {
+      add("--url is not https", "--ca", "--cert", "--key");
+    }
+    if (typed.hasMatchedOption("--retry") || typed.hasMatchedOption("--drop")) {
+      add("--retry and --drop list nothing", "--limit");
+    }
+    if (typed.commandSpec().userObject() instanceof BenchCommand) {
+      checkBench();
+    }
+    typed.matchedOptionsSet().stream().filter(flag -> flag.typeInfo().isMap()).forEach(this::checkRepeatedKeys);
+  }
+
+  private void checkBench() {
+    if (typed.hasMatchedOption("--url")) {
+      add("--url measures a cluster that runs", "--data", "--config", "--shards", "--transport");
+    } else if (typed.hasMatchedOption("--embedded")) {
+      add("--embedded asks no gateway", "--ca", "--cert", "--key", "--token-file");
+    }
+    checkOperation(Operation.BATCH, "--batch");
+    checkOperation(Operation.STREAM, "--stream-bytes");
+    checkOperation(Operation.WATCH, "--rate");
+  }
+
+  private void checkOperation(Operation needed, String flag) {
+    if (!typed.commandSpec().findOption("--op").<List<Operation>>getValue().contains(needed)) {
+      add("--op has no " + needed.name().toLowerCase(Locale.ROOT), flag);
+    }
+  }
+
+  private void checkRepeatedKeys(OptionSpec flag) {
+    Map<String, String> byKey = new HashMap<>();
+    for (String pair : flag.originalStringValues()) {
+      String previous = byKey.put(pair.split("=", 2)[0], pair);
+      if (previous != null && !previous.equals(pair)) {
+        warnings.add(flag.longestName() + " " + previous + ": not used, because " + pair + " replaces it");
+      }
+    }
+  }
+
+  private void add(String reason, String... flags) {
+    List<String> given = Stream.of(flags).filter(typed::hasMatchedOption).toList();
+    if (!given.isEmpty()) {
+      warnings.add(String.join(", ", given) + ": not used, because " + reason);
+    }
+  }
+}

@@ -1,0 +1,53 @@
+package io.borough.verticles.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.borough.testing.UnitTest;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** The command names the flags that have no effect, and the files that are too large to be what a flag asks for. */
+@UnitTest
+class UnusableInputTest {
+  @TempDir
+  private Path folder;
+
+  /** Each line also has a mistake, which ends the command before it connects or starts a node. */
+  @ParameterizedTest
+  @CsvSource(delimiter = '|', value = {
+    "bench --url http://127.0.0.1:1 --shards 4 --transport bus --keys 0 | --shards, --transport: not used",
+    "bench --embedded 1 --token-file t --keys 0 | --token-file: not used",
+    "bench --embedded 1 --op put,batch --batch 5 --rate 9 --keys 0 | --rate: not used",
+    "ring --url http://127.0.0.1:1 --ca ca.pem --token-file /no/such | --ca: not used",
+    "backup --no-wait verify --from /no/such | --no-wait: not used",
+    "node --actor a/*=First --actor a/*=Second | --actor a/*=First: not used",
+    "node --task t=First --task u=Other --task t=Second | --task t=First: not used"
+  })
+  void aFlagWithoutEffectIsNamed(String line, String warning) {
+    assertThat(Run.of(line.split(" ")).err()).contains("warning: " + warning).containsOnlyOnce("not used");
+  }
+
+  @Test
+  void aVariableMayBeMeantForAnotherCommand() {
+    assertThat(Run.with().variable("BOROUGH_RATE", "4").run("bench", "--embedded", "1", "--keys", "0").err())
+        .contains("--keys: 0").doesNotContain("warning");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"node --config", "ring --url http://127.0.0.1:1 --token-file",
+    "ring --url https://127.0.0.1:1 --ca", "token new --name n --role reader --file"})
+  void aHugeFileIsRefusedWithItsNameAndTheLimit(String line) throws IOException {
+    Path file = Files.write(folder.resolve("huge"), new byte[(4 << 20) + 1]);
+
+    Run run = Run.of(Stream.concat(Stream.of(line.split(" ")), Stream.of(file.toString())).toArray(String[]::new));
+
+    assertThat(run.err()).contains(file.toString(), "longer than 4194304 bytes").hasLineCount(1);
+  }
+}
