@@ -30,11 +30,13 @@ import java.util.Objects;
 public abstract sealed class BoroughException extends VertxException
     permits RejectedException, UnavailableException, UnknownOutcomeException, StorageException, HandlerException {
   private static final long serialVersionUID = 1L;
+  private static final int MAX_MESSAGE_CHARS = 16_384;
+  private static final int KEPT_CODE_POINTS = 4_000;
 
   private final ErrorCode code;
 
   BoroughException(ErrorCode code, String message, Throwable cause) {
-    super(message, cause, true); // no stack trace: see the package
+    super(cut(message), cause, true); // no stack trace: see the package
     this.code = Objects.requireNonNull(code, "code");
   }
 
@@ -94,5 +96,14 @@ public abstract sealed class BoroughException extends VertxException
 
   String label() {
     return code + " (" + code.number() + ")";
+  }
+
+  /** A message may quote the application's failure, and goes into responses, replies and caches. */
+  private static String cut(String message) {
+    if (message == null || message.length() <= MAX_MESSAGE_CHARS) {
+      return message;
+    }
+    int kept = message.offsetByCodePoints(0, KEPT_CODE_POINTS);
+    return message.substring(0, kept) + " [" + (message.length() - kept) + " characters omitted]";
   }
 }

@@ -38,7 +38,7 @@ public final class EscapingLogger extends LegacyAbstractLogger {
   @Override
   protected void handleNormalizedLoggingCall(Level level, Marker marker, String pattern, Object[] arguments,
       Throwable cause) {
-    String line = Escapes.line(MessageFormatter.basicArrayFormat(pattern, arguments));
+    String line = Escapes.logged(MessageFormatter.basicArrayFormat(pattern, arguments));
     Throwable shown = EscapedFailure.of(cause);
     if (target instanceof LocationAwareLogger located) { // it can name the caller's class and line
       located.log(marker, getFullyQualifiedCallerName(), level.toInt(), line, null, shown);

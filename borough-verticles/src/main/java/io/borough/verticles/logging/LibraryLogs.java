@@ -40,7 +40,8 @@ public enum LibraryLogs {
   HAZELCAST(
       new Default("com.hazelcast", Level.WARN),
       new Default("com.hazelcast.spi.impl.operationservice", Level.ERROR),
-      new Default("io.vertx.core.eventbus.impl.clustered.ClusteredEventBus", Level.ERROR)),
+      new Default("io.vertx.core.eventbus.impl.clustered.ClusteredEventBus", Level.ERROR),
+      new Default("io.vertx.core.eventbus.impl.clustered.OutboundConnection", Level.ERROR)),
 
   /** The AWS SDK of borough-s3, which at DEBUG logs each request that it signs, with the session token. */
   AWS_SDK(new Default("software.amazon.awssdk", Level.INFO));
@@ -86,7 +87,7 @@ public enum LibraryLogs {
     }
     Optional<LogBackend> backend = LogBackend.of(LoggerFactory.getILoggerFactory());
     try {
-      if (this == RATIS && !(backend.isPresent() && isConfigured(backend.get(), GRPC_SERVER.logger()))) {
+      if (this == RATIS && !(backend.isPresent() && wantsGrpcWarnings(backend.get()))) {
         quietGrpc();
       }
       if (backend.isPresent()) {
@@ -97,6 +98,10 @@ public enum LibraryLogs {
     } catch (ReflectiveOperationException | IOException | RuntimeException | LinkageError e) { // another version
       advise(e.toString());
     }
+  }
+
+  private static boolean wantsGrpcWarnings(LogBackend backend) throws ReflectiveOperationException, IOException {
+    return isConfigured(backend, GRPC_SERVER.logger()) && LoggerFactory.getLogger(GRPC_SERVER.logger()).isWarnEnabled();
   }
 
   private static synchronized void quietGrpc() throws ReflectiveOperationException, IOException {

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.borough.options.BoroughOptions;
 import io.borough.testing.NodeTest;
+import io.borough.verticles.kit.CapturedLog;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.eventbus.DeliveryOptions;
@@ -103,6 +104,20 @@ class BusConnectionsTest {
       return socket.getInputStream().read() == -1;
     } catch (SocketException e) {
       return true; // reset
+    }
+  }
+
+  /** A killed node resets its connections. Each refused connection shows that the server has seen what came before. */
+  @Test
+  void aConnectionThatIsResetIsNoError() throws IOException {
+    try (CapturedLog log = new CapturedLog()) {
+      try (Socket killed = new Socket("127.0.0.1", first.busPort())) {
+        killed.setSoLinger(true, 0);
+        assertThat(isClosedAfter(ByteBuffer.allocate(4))).isTrue();
+      }
+      assertThat(isClosedAfter(ByteBuffer.allocate(4))).isTrue();
+
+      assertThat(log.text()).doesNotContain("Connection reset");
     }
   }
 }

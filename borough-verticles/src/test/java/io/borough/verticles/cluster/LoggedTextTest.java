@@ -44,6 +44,8 @@ class LoggedTextTest {
     node.turns("cart/*", turn -> Future.failedFuture(failure()));
     node.turns("bank/*", turn -> Future.failedFuture(new HandlerException(402, "NO_FUNDS", "nothing left")));
     node.turns("shop/*", turn -> node.request("bank/1", turn.payload()));
+    node.turns("huge", turn -> Future.failedFuture(
+        new IllegalStateException(new IllegalArgumentException("first " + "x".repeat(12_000_000) + " last"))));
     node.requestHandler(request -> Future.failedFuture(failure()));
     await(node.start());
     http = new HttpApi("http://127.0.0.1:" + await(node.ring()).nodes().get(0).httpPort());
@@ -96,5 +98,21 @@ class LoggedTextTest {
 
     assertThat(lines.get(0)).doesNotContain("\n", "\u001b", "\u0085", "\u202e", "\u2028");
     assertThat(new JsonObject(lines.get(0)).getString("partition")).isEqualTo(TEXT);
+  }
+
+  @Test
+  void aHugeFailureIsCutInTheLog() {
+    String log = logOfRequestTo("huge", "Caused by");
+
+    assertThat(log.length()).isLessThan(100_000);
+    assertThat(log).contains("first xxx", " characters omitted]", "xxx last");
+  }
+
+  @Test
+  void aHugeFailureIsCutForACallerOnTheSameNode() {
+    String body = http.send("POST", "/partitions/huge/requests", "x").body();
+
+    assertThat(body.length()).isLessThan(20_000);
+    assertThat(body).contains("TURN_FAILED", "first xxx", " characters omitted]");
   }
 }

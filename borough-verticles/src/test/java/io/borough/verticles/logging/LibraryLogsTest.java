@@ -124,6 +124,13 @@ class LibraryLogsTest {
     assertQuiet(log, HAZELCAST);
   }
 
+  /** The distribution's settings have this level, which java.util.logging does not read. */
+  @Test
+  void aQuietLevelForRatisHoldsForItsGrpcToo() throws Exception {
+    assertThat(probe(Backend.SIMPLE, "-Dorg.slf4j.simpleLogger.log.org.apache.ratis=error").get("probe"))
+        .contains("gRPC has failed").doesNotContain("a stream was closed");
+  }
+
   @Test
   void noLibraryLogsMoreThanTheRootLogger() throws Exception {
     assertThat(probe(Backend.SIMPLE, "-Dorg.slf4j.simpleLogger.defaultLogLevel=error").get("probe"))

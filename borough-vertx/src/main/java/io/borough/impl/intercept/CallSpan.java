@@ -3,6 +3,7 @@ package io.borough.impl.intercept;
 import io.borough.error.BoroughException;
 import io.borough.error.HandlerException;
 import io.borough.impl.async.Contexts;
+import io.borough.impl.text.EscapedFailure;
 import io.borough.impl.text.EscapingLog;
 import io.vertx.core.Context;
 import io.vertx.core.spi.tracing.SpanKind;
@@ -107,7 +108,7 @@ final class CallSpan {
       attributes.add(Map.entry("borough.refusal.reason", refusal.reason()));
     }
     guarded(() -> {
-      ending.accept(attributes, failure);
+      ending.accept(attributes, EscapedFailure.ifTooLong(failure));
       return this;
     });
   }

@@ -5,6 +5,8 @@ import java.util.IdentityHashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 
 /**
  * A copy of a failure for a log: it has the same stack trace, causes and suppressed exceptions, with escaped messages.
@@ -15,30 +17,37 @@ public final class EscapedFailure extends Throwable {
   private static final long serialVersionUID = 1L;
 
   private EscapedFailure(Throwable original) {
-    super(Escapes.line(original.toString()));
+    super(Escapes.logged(original.toString()));
     setStackTrace(original.getStackTrace());
   }
 
-  /** Returns the failure itself, which may be null, when none of its messages needs an escape; otherwise a copy. */
+  /** Returns the failure itself, which may be null, when no message needs an escape or a cut; otherwise a copy. */
   public static Throwable of(Throwable failure) {
-    return isPlain(failure, Collections.newSetFromMap(new IdentityHashMap<>())) ? failure
+    return copyIfChanged(failure, Escapes::logged);
+  }
+
+  /** Returns a copy only when a message needs a cut: for a tracer, which needs no escapes. */
+  public static Throwable ifTooLong(Throwable failure) {
+    return failure == null ? null : copyIfChanged(failure, Escapes::cut);
+  }
+
+  private static Throwable copyIfChanged(Throwable failure, UnaryOperator<String> change) {
+    Predicate<String> plain = text -> Objects.equals(text, change.apply(text));
+    return isPlain(failure, plain, Collections.newSetFromMap(new IdentityHashMap<>())) ? failure
         : copy(failure, new IdentityHashMap<>());
   }
 
-  private static boolean isPlain(Throwable failure, Set<Throwable> seen) {
+  private static boolean isPlain(Throwable failure, Predicate<String> plain, Set<Throwable> seen) {
     if (failure == null || !seen.add(failure)) { // causes may form a cycle
       return true;
     }
     for (Throwable suppressed : failure.getSuppressed()) {
-      if (!isPlain(suppressed, seen)) {
+      if (!isPlain(suppressed, plain, seen)) {
         return false;
       }
     }
-    return isPlain(failure.toString()) && isPlain(failure.getMessage()) && isPlain(failure.getCause(), seen);
-  }
-
-  private static boolean isPlain(String text) {
-    return Objects.equals(text, Escapes.line(text));
+    return plain.test(failure.toString()) && plain.test(failure.getMessage())
+        && isPlain(failure.getCause(), plain, seen);
   }
 
   private static Throwable copy(Throwable failure, Map<Throwable, Throwable> copies) {

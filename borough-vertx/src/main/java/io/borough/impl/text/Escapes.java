@@ -10,7 +10,25 @@ import java.util.HexFormat;
  * escaped twice is the same as one that is escaped once.
  */
 public final class Escapes {
+  private static final int MAX_LOGGED_CHARS = 16_384;
+  private static final int KEPT_CODE_POINTS = 1_000; // at each end; also with escapes they are not cut again
+
   private Escapes() {}
+
+  /** Returns a text for a log: as one {@link #line}, and {@link #cut}. */
+  public static String logged(String text) {
+    return line(cut(text));
+  }
+
+  /** Returns a very long text without its middle, and any other text, or null, as it is. */
+  public static String cut(String text) {
+    if (text == null || text.length() <= MAX_LOGGED_CHARS) {
+      return text;
+    }
+    int from = text.offsetByCodePoints(0, KEPT_CODE_POINTS);
+    int to = text.offsetByCodePoints(text.length(), -KEPT_CODE_POINTS);
+    return text.substring(0, from) + " [" + (to - from) + " characters omitted] " + text.substring(to);
+  }
 
   /** Returns a text as one line; the same object when nothing needs an escape, and null for null. */
   public static String line(String text) {

@@ -17,26 +17,26 @@ public final class EscapingLog {
 
   /** Logs a line and a stack trace at the level DEBUG. */
   public void debug(String message, Throwable cause) {
-    logger.debug(Escapes.line(message), EscapedFailure.of(cause));
+    logger.debug(Escapes.logged(message), EscapedFailure.of(cause));
   }
 
   /** Logs a line at the level INFO. */
   public void info(String message) {
-    logger.info(Escapes.line(message));
+    logger.info(Escapes.logged(message));
   }
 
   /** Logs a line at the level WARN. */
   public void warn(String message) {
-    logger.warn(Escapes.line(message));
+    logger.warn(Escapes.logged(message));
   }
 
   /** Logs a line and a stack trace at the level WARN. */
   public void warn(String message, Throwable cause) {
-    logger.warn(Escapes.line(message), EscapedFailure.of(cause));
+    logger.warn(Escapes.logged(message), EscapedFailure.of(cause));
   }
 
   /** Logs a line at the level ERROR. */
   public void error(String message) {
-    logger.error(Escapes.line(message));
+    logger.error(Escapes.logged(message));
   }
 }

@@ -189,7 +189,7 @@ class TracingTest {
 
     @Override
     public Future<Void> crash() {
-      throw new IllegalStateException("planted");
+      throw new IllegalStateException("planted".repeat(turn().partition().equals("account/huge") ? 200_000 : 1));
     }
 
     @Override
@@ -423,6 +423,15 @@ class TracingTest {
       assertThat(attribute(awaitSpan(trace, span -> is(span, kind, "account/* crash")), "error.type"))
           .isEqualTo("TURN_FAILED");
     }
+  }
+
+  @Test
+  void aHugeFailureIsCutInItsSpan() {
+    String trace = traced(() -> account("account/huge").crash().otherwiseEmpty());
+
+    String events = awaitSpan(trace, span -> is(span, SpanKind.SERVER, "account/* crash")).getEvents().toString();
+    assertThat(events.length()).isLessThan(100_000);
+    assertThat(events).contains("planted");
   }
 
   @Test

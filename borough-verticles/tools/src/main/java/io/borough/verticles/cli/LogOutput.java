@@ -22,6 +22,6 @@ final class LogOutput extends PrintStream {
 
   @Override
   public void println(Object line) {
-    println(String.valueOf(line));
+    println(Escapes.cut(String.valueOf(line))); // a stack trace prints its messages here
   }
 }
