@@ -200,7 +200,7 @@ public abstract class PartitionActor {
    * @return completes when the turn has ended
    */
   public Future<Void> timer(Turn turn, Timer timer) {
-    return Future.failedFuture(getClass().getName() + " does not override timer()");
+    return Future.failedFuture(ErrorCode.NO_HANDLER.failure(getClass().getName() + " does not override timer()"));
   }
 
   /**
@@ -237,7 +237,7 @@ public abstract class PartitionActor {
    * @return completes when the turn has ended
    */
   public Future<Void> taskEnded(Turn turn, TaskResult result) {
-    return Future.failedFuture(getClass().getName() + " does not override taskEnded()");
+    return Future.failedFuture(ErrorCode.NO_HANDLER.failure(getClass().getName() + " does not override taskEnded()"));
   }
 
   /**

@@ -1,5 +1,6 @@
 package io.borough;
 
+import io.borough.error.ErrorCode;
 import io.borough.error.RejectedException;
 import io.vertx.core.Future;
 import io.vertx.core.ThreadingModel;
@@ -120,7 +121,7 @@ public abstract class ServiceActor extends PartitionActor {
    * @return completes when the turn has ended
    */
   protected Future<Void> timer(Timer timer) {
-    return Future.failedFuture(getClass().getName() + " does not override timer()");
+    return Future.failedFuture(ErrorCode.NO_HANDLER.failure(getClass().getName() + " does not override timer()"));
   }
 
   /**
@@ -141,7 +142,7 @@ public abstract class ServiceActor extends PartitionActor {
    * @return completes when the turn has ended
    */
   protected Future<Void> taskEnded(TaskResult result) {
-    return Future.failedFuture(getClass().getName() + " does not override taskEnded()");
+    return Future.failedFuture(ErrorCode.NO_HANDLER.failure(getClass().getName() + " does not override taskEnded()"));
   }
 
   /** Calls {@link #taskEnded(TaskResult)}. */

@@ -1,5 +1,6 @@
 package io.borough.verticles.node;
 
+import io.borough.Invocation.Kind;
 import io.borough.impl.async.NodeClock;
 import io.borough.impl.async.Ticker;
 import io.borough.impl.message.StatusMessages.Affected;
@@ -63,7 +64,9 @@ final class NodeFigures implements Supplier<StatusReply> {
             metric("raft.reads.total"), http.requests(), http.errors(), turns.latencies(), http.latencies()),
         raft.ledShards(),
         turns.oldest(OPEN_TURN_MS, Affected.MAX_NAMED),
-        new Troubles(raft.stuckTimers(), raft.stuckTasks(), raft.stuckQueues(), raft.deadLetters(),
+        new Troubles(turns.triggerFailures().addedTo(raft.stuckTimers(), Kind.TIMER),
+            turns.triggerFailures().addedTo(raft.stuckTasks(), Kind.TASK_RESULT),
+            turns.triggerFailures().addedTo(raft.stuckQueues(), Kind.MESSAGE), raft.deadLetters(),
             metric("tasks.unregistered"), metric("views.stuck"), metric("replicas.differing"),
             metric("storage.damaged.total")));
   }

@@ -87,6 +87,10 @@ final class ActorCall {
     return observer;
   }
 
+  TriggerFailures triggerFailures() {
+    return shared.metrics().triggerFailures();
+  }
+
   /** Returns what the caller has sent, with its streams. */
   Payload receive() {
     HandlerRequest message = request.message();

@@ -142,6 +142,7 @@ final class MessageTurn implements TriggeredTurn, TurnOrigin {
         active.end(ActorEnd.FAILED); // its fields may have changed before it refused
       }
       call.observer().refused(refusal);
+      call.triggerFailures().refused(trigger(), refusal);
       refuse(HandlerRefusal.of(refusal), true);
     } else {
       throw failure;
@@ -185,6 +186,7 @@ final class MessageTurn implements TriggeredTurn, TurnOrigin {
 
   @Override
   public void end(long revision) {
+    call.triggerFailures().ended(this::trigger);
     Runnable stores = () -> call.ended(item.batch().stored(item, Math.max(formerMark, message.number())));
     if (view != null) {
       call.committed(view, revision, stores);
@@ -217,6 +219,7 @@ final class MessageTurn implements TriggeredTurn, TurnOrigin {
       return;
     }
     int failures = message.failure() == null ? 1 : message.failure().failures() + 1;
+    call.triggerFailures().failed(trigger(), failures, failure, calledActor);
     String text = StoredTimer.shortened(Failures.messageOf(failure));
     HandlerRefusal refusal = failure instanceof HandlerException ofActivation ? HandlerRefusal.of(ofActivation)
         : failures < options.getMaxMessageAttempts() ? null
@@ -255,5 +258,9 @@ final class MessageTurn implements TriggeredTurn, TurnOrigin {
   @Override
   public DeadLetter undelivered() {
     return isReturned() ? stored.toDeadLetter(message.sender()) : null;
+  }
+
+  private TriggerFailures.Id trigger() {
+    return new TriggerFailures.Id(Kind.MESSAGE, message.sender(), name);
   }
 }

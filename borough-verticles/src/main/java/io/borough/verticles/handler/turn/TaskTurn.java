@@ -103,6 +103,7 @@ final class TaskTurn implements TriggeredTurn, TurnOrigin {
     if (view == null) {
       reply(new TaskTurnEnded(false, null));
     } else {
+      call.triggerFailures().ended(this::trigger);
       call.committed(view, revision, () -> reply(new TaskTurnEnded(true, null)));
     }
   }
@@ -115,6 +116,7 @@ final class TaskTurn implements TriggeredTurn, TurnOrigin {
   @Override
   public void fail(BoroughException failure, RequestQueue queue) {
     if (TriggeredTurn.isOfTurn(failure) || hasCalledActor() && failure.code() == ErrorCode.OVERLOADED) {
+      call.triggerFailures().failed(trigger(), task.ended() ? task.failures() + 1 : 1, failure, hasCalledActor());
       reply(new TaskTurnEnded(false, StoredTimer.shortened(Failures.messageOf(failure))));
     } else {
       call.fail(failure);
@@ -149,5 +151,9 @@ final class TaskTurn implements TriggeredTurn, TurnOrigin {
   @Override
   public TaskResult taskResult() {
     return result;
+  }
+
+  private TriggerFailures.Id trigger() {
+    return new TriggerFailures.Id(Kind.TASK_RESULT, task.partition(), task.key());
   }
 }

@@ -139,6 +139,7 @@ final class TimerTurn implements TriggeredTurn, TurnOrigin {
   public void end(long revision) {
     Runnable stores = () -> call.ended(batched.batch().stored(batched.index(), count, outcome));
     if (view != null) {
+      call.triggerFailures().ended(this::trigger);
       call.committed(view, revision, stores);
     } else {
       stores.run();
@@ -149,6 +150,7 @@ final class TimerTurn implements TriggeredTurn, TurnOrigin {
   @Override
   public void fail(BoroughException failure, RequestQueue queue) {
     if ((TriggeredTurn.isOfTurn(failure) || isFull(failure)) && batched.failure() == null) {
+      call.triggerFailures().failed(trigger(), stored == null ? 1 : stored.failures() + 1, failure, hasCalledActor());
       queue.addFirst(call.request().with(new TimerBatch.Item(batched.batch(), batched.index(), failure.getMessage())));
     } else {
       call.fail(failure);
@@ -158,5 +160,9 @@ final class TimerTurn implements TriggeredTurn, TurnOrigin {
   /** An outbox may stay full until an operator acts, and the partition's later timers must not wait for that. */
   private boolean isFull(BoroughException failure) {
     return failure.code() == ErrorCode.OVERLOADED && view != null && view.hasMessagesOrTasks();
+  }
+
+  private TriggerFailures.Id trigger() {
+    return new TriggerFailures.Id(Kind.TIMER, due.partition(), due.id().toString());
   }
 }

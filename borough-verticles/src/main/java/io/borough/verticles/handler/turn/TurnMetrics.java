@@ -28,6 +28,7 @@ import java.util.concurrent.atomic.LongAdder;
 /** What a node's actors have done, for its metrics. Any thread. */
 public final class TurnMetrics implements MetricSource {
   private final Ticker ticker;
+  private final TriggerFailures triggerFailures;
   private final LongAdder turns = new LongAdder();
   private final LongAdder failures = new LongAdder();
   private final LongAdder reads = new LongAdder();
@@ -65,9 +66,14 @@ public final class TurnMetrics implements MetricSource {
 
   public TurnMetrics(Ticker ticker) {
     this.ticker = ticker;
+    this.triggerFailures = new TriggerFailures(ticker);
     for (ActorEnd why : ActorEnd.values()) {
       ends.put(why, new LongAdder());
     }
+  }
+
+  public TriggerFailures triggerFailures() {
+    return triggerFailures;
   }
 
   /** Notes that an actor is called for a turn; to be passed to {@link #ended(Open)} when its future has completed. */

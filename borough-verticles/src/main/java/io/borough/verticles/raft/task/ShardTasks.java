@@ -92,6 +92,9 @@ final class ShardTasks {
       TaskAttempts attempts = attemptsOf(queue.getKey());
       long tasks = queue.getValue().tasks();
       long stuck = queue.getValue().stuck();
+      if (attempts == null && tasks > 0 && !queue.getKey().equals(TaskMessages.OUTCOMES)) {
+        metrics.lacksFunction(queue.getKey());
+      }
       sum = sum.plus(attempts != null
           ? new TaskMetrics.Gauges(Math.max(0, tasks - attempts.running()), stuck, 0, attempts.cursor().lateMs())
           : new TaskMetrics.Gauges(tasks, stuck, queue.getKey().equals(TaskMessages.OUTCOMES) ? 0 : tasks, 0));

@@ -4,15 +4,20 @@ import io.borough.Timer;
 import io.borough.impl.message.StatusMessages.Affected;
 import io.borough.impl.message.TaskMessages.StoredTask;
 import io.borough.impl.text.LogLimiter;
+import io.borough.verticles.logging.EscapingLogger;
 import io.borough.verticles.metrics.MetricRegistrar;
 import io.borough.verticles.metrics.MetricSource;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import org.slf4j.Logger;
 
 /** What is known of the tasks of the shards that a node leads. Thread: the event loop writes; any may read. */
 final class TaskMetrics implements MetricSource {
+  private static final Logger LOG = EscapingLogger.of(TaskMetrics.class);
+
+  private final LogLimiter missingFunctions = new LogLimiter(10, Duration.ofMinutes(10));
   private final LogLimiter warnings = new LogLimiter(1, Duration.ofSeconds(1), 10);
   private volatile Gauges gauges = Gauges.NONE;
   private volatile List<Id> lastStuck = List.of(); // the few that have failed last, the latest first
@@ -90,5 +95,12 @@ final class TaskMetrics implements MetricSource {
 
   void turnFailed() {
     failures = failures + 1;
+  }
+
+  /** Logs, once in ten minutes, that tasks wait for the function of this name. */
+  void lacksFunction(String name) {
+    if (missingFunctions.allowsDistinct(name)) {
+      LOG.warn("Tasks wait because this node has no function of the name {}. Register it on every node", name);
+    }
   }
 }
