@@ -58,6 +58,7 @@ final class ClusterExample {
       } catch (RuntimeException e) {
         progress.say("%s%s", e.getMessage(), e.getCause() == null ? "" : ": " + e.getCause());
         nodes.all().forEach(node -> node.lastLines().forEach(line -> progress.line("  " + node.name() + ": " + line)));
+        Patience.OF_MACHINE.advice().ifPresent(progress::line);
       }
     }
     printVerdict(passed);

@@ -11,8 +11,9 @@ import io.vertx.core.VertxOptions;
 import io.vertx.core.http.HttpClient;
 import io.vertx.core.http.HttpClientOptions;
 import io.vertx.core.http.PoolOptions;
+import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 
@@ -92,25 +93,32 @@ final class Driver implements AutoCloseable {
 
   /** Waits on the event loop until a condition holds; a check that fails is made again. */
   void until(String what, long seconds, Supplier<Future<Boolean>> condition) {
-    long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(seconds);
-    run(what, seconds + 1, () -> poll(condition, deadline));
+    Promise<Void> met = Promise.promise();
+    context.runOnContext(now -> poll(condition, met));
+    try {
+      await(what, seconds, met.future());
+    } finally {
+      met.tryComplete(); // ends the polling
+    }
   }
 
-  private Future<Void> poll(Supplier<Future<Boolean>> condition, long deadline) {
-    return condition.get().otherwise(false).compose(met -> {
-      if (met || System.nanoTime() > deadline) {
-        return met ? Future.succeededFuture() : Future.failedFuture(new TimeoutException());
+  private void poll(Supplier<Future<Boolean>> condition, Promise<Void> met) {
+    condition.get().otherwise(false).onSuccess(holds -> {
+      if (holds) {
+        met.tryComplete();
+      } else if (!met.future().isComplete()) {
+        vertx.setTimer(POLL_MS, later -> poll(condition, met));
       }
-      return vertx.timer(POLL_MS, TimeUnit.MILLISECONDS).compose(later -> poll(condition, deadline));
     });
   }
 
   private static <T> T await(String what, long seconds, Future<T> future) {
     try {
-      return future.await(seconds, TimeUnit.SECONDS);
-    } catch (Throwable e) { // also checked ones: await throws what the future failed with
-      String late = e instanceof TimeoutException ? ": not within " + seconds + " s" : "";
-      throw new IllegalStateException(what + late, e);
+      return Patience.OF_MACHINE.await(future.toCompletionStage().toCompletableFuture(), Duration.ofSeconds(seconds));
+    } catch (ExecutionException e) {
+      throw new IllegalStateException(what, e.getCause());
+    } catch (TimeoutException | InterruptedException e) {
+      throw new IllegalStateException(what, e);
     }
   }
 

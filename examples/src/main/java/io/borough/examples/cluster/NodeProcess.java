@@ -7,6 +7,7 @@ import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -102,14 +103,14 @@ final class NodeProcess {
       reader.start();
     });
     try {
-      String text = line.get(READY_SECONDS, TimeUnit.SECONDS);
+      String text = Patience.OF_MACHINE.await(line, Duration.ofSeconds(READY_SECONDS));
       if (text == null) {
         throw new IllegalStateException("node " + name + " ended before it was ready");
       }
       ready = new JsonObject(text);
       serving = true;
     } catch (ExecutionException | TimeoutException e) {
-      throw new IllegalStateException("node " + name + " was not ready within " + READY_SECONDS + " s", e);
+      throw new IllegalStateException("node " + name + " was not ready", e);
     } catch (InterruptedException e) {
       throw new IllegalStateException(e);
     }
