@@ -3,6 +3,7 @@ package io.borough.verticles.raft;
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.error.Failures;
+import io.borough.impl.async.Deadline;
 import io.borough.impl.command.LogEntry;
 import io.borough.impl.command.MessageHold;
 import io.borough.impl.message.BackupMessages.CheckpointRequest;
@@ -41,7 +42,15 @@ final class CheckpointHandler {
     this.workers = workers;
   }
 
+  /**
+   * Logs a step of a hold. The first step waits for the open turns of messages, for up to half of the request's time:
+   * the hold would refuse their writes, which deactivates their actors.
+   */
   void hold(Inbound<HoldMessages> inbound) {
+    hold(inbound, Deadline.after(inbound.ticker(), inbound.remainingMs() / 2));
+  }
+
+  private void hold(Inbound<HoldMessages> inbound, Deadline drain) {
     HostedGroup group = groups.led(inbound, inbound.message().shard());
     if (group == null) {
       return;
@@ -52,7 +61,15 @@ final class CheckpointHandler {
       return;
     }
     MessageHold hold = inbound.message().hold();
+    if (hold.step() == 0) {
+      group.batcher().pauseMessages(inbound.remainingMs());
+      if (group.batcher().hasMessageTurns() && !drain.hasPassed()) {
+        vertx.setTimer(POLL_MS, timer -> hold(inbound, drain));
+        return;
+      }
+    }
     group.propose(timeMs -> LogEntry.hold(level, timeMs, hold), () -> {
+      group.batcher().pauseMessages(0); // a store that is held lets no turn of a message begin
       ShardStore store = group.stateMachine().store();
       MessageHold.State state = store.hold();
       if (state.isOf(hold)) {

@@ -73,8 +73,15 @@ public sealed interface RaftMessages extends RecordMessage {
    * @param term the Raft term in which alone the turn may begin
    * @param reads whether the turn only reads, so that it may begin while the shard takes no writes
    * @param openMs how long the turn may be open from its beginning on
+   * @param takesMessages whether this turn, or one for which the partition is kept, may be the turn of a message
    */
-  record BeginTurn(ShardId shard, String partition, long term, boolean reads, long openMs) implements RaftMessages {}
+  record BeginTurn(ShardId shard, String partition, long term, boolean reads, long openMs, boolean takesMessages)
+      implements RaftMessages {
+    /** Asks for a turn that takes no messages. */
+    public BeginTurn(ShardId shard, String partition, long term, boolean reads, long openMs) {
+      this(shard, partition, term, reads, openMs, false);
+    }
+  }
 
   /**
    * A turn has begun.

@@ -77,7 +77,7 @@ final class MessageTurn implements TriggeredTurn, TurnOrigin {
 
   @Override
   public boolean mayFollow(TurnChain chain) {
-    return true;
+    return chain.takesMessages();
   }
 
   @Override

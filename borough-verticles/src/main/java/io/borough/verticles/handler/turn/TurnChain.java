@@ -34,6 +34,7 @@ import io.borough.impl.message.StorageMessages.StoredTimerRequest;
 import io.borough.impl.message.TaskMessages.FindTask;
 import io.borough.impl.message.TaskMessages.FoundTask;
 import io.borough.impl.wire.WireMessage;
+import io.borough.verticles.handler.turn.queue.MessageBatch;
 import io.borough.verticles.handler.turn.queue.TurnRequest;
 import io.borough.verticles.handler.turn.reply.StoredReply;
 import io.borough.verticles.handler.turn.view.LocalReplicas;
@@ -69,6 +70,7 @@ final class TurnChain {
 
   private final LocalReplicas replicas;
   private final String partition;
+  private final boolean takesMessages;
   private final LeaderHint leader;
   private final long turn; // its number at the Raft group
   private final TurnBegun start;
@@ -86,9 +88,10 @@ final class TurnChain {
 
   private record Written(StoreReply reply, Future<WriteReply> applied) {}
 
-  private TurnChain(LocalReplicas replicas, String partition, LeaderHint leader, TurnBegun begun, Ticker ticker) {
+  private TurnChain(LocalReplicas replicas, BeginTurn begin, LeaderHint leader, TurnBegun begun, Ticker ticker) {
     this.replicas = replicas;
-    this.partition = partition;
+    this.partition = begin.partition();
+    this.takesMessages = begin.takesMessages();
     this.leader = leader;
     this.ticker = ticker;
     this.begunNanos = ticker.nanos();
@@ -100,9 +103,10 @@ final class TurnChain {
   static Future<TurnChain> begin(LocalReplicas replicas, TurnRequest request) {
     LeaderHint leader = request.leader();
     String partition = request.message().partition();
-    BeginTurn begin = new BeginTurn(leader.shard(), partition, leader.term(), request.read(), request.openMs());
+    BeginTurn begin = new BeginTurn(leader.shard(), partition, leader.term(), request.read(), request.openMs(),
+        request.trigger() instanceof MessageBatch.Item);
     return TurnChain.<TurnBegun>ask(replicas, request, begin)
-        .map(begun -> new TurnChain(replicas, partition, leader, begun, request.inbound().ticker()));
+        .map(begun -> new TurnChain(replicas, begin, leader, begun, request.inbound().ticker()));
   }
 
   private static <R extends WireMessage> Future<R> ask(LocalReplicas replicas, TurnRequest request, WireMessage asked) {
@@ -111,6 +115,11 @@ final class TurnChain {
 
   TurnBegun start() {
     return start;
+  }
+
+  /** Returns whether a backup waits for this chain before it holds the shard's messages. */
+  boolean takesMessages() {
+    return takesMessages;
   }
 
   LeaderHint leader() {

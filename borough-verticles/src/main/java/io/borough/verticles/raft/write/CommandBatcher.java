@@ -180,6 +180,16 @@ public final class CommandBatcher {
     gates.end(turn, term).forEach(this::add);
   }
 
+  /** Refuses to begin turns that take messages for some time; 0 ends the pause. */
+  public void pauseMessages(long forMs) {
+    gates.pauseMessages(forMs);
+  }
+
+  /** Returns whether the turn of a message may be open, or its write is not applied. */
+  public boolean hasMessageTurns() {
+    return gates.hasMessageTurns(oldestWrite());
+  }
+
   /** Tells whether a direct write waits for a turn, and fails it when the request withdraws it. */
   public void findHeld(Inbound<HeldWriteRequest> request) {
     gates.find(request);

@@ -1,6 +1,7 @@
 package io.borough.verticles.raft.write;
 
 import io.borough.error.ErrorCode;
+import io.borough.impl.async.Deadline;
 import io.borough.impl.async.Ticker;
 import io.borough.impl.command.CommandView;
 import io.borough.impl.message.Ack;
@@ -48,12 +49,15 @@ final class PartitionGates {
   private long turns;
   private int held;
   private long heldBytes;
+  private long lastMessageWrite; // the number of the last write of a message's turn
+  private Deadline messagePause; // until which no turn begins that takes messages; null for none
 
   /** One partition with a turn that is open or about to begin. */
   private static final class Gate {
     private final String partition;
     private final long turn;
     private final long term;
+    private final boolean takesMessages;
     private long deadlineNanos;
     private final long after; // the last write that must be applied before the turn begins
     private final long directWrite;
@@ -70,6 +74,7 @@ final class PartitionGates {
       this.partition = begin.message().partition();
       this.turn = turn;
       this.term = begin.message().term();
+      this.takesMessages = begin.message().takesMessages();
       this.deadlineNanos = begin.deadlineNanos();
       this.after = after;
       this.begin = begin;
@@ -179,6 +184,9 @@ final class PartitionGates {
     int nameAt = command.nameAt();
     long hash = PartitionHash.of(Arrays.copyOfRange(command.bytes(), nameAt, nameAt + command.nameLength()));
     lastWrites[slot(hash)] = number;
+    if (command.setsMark()) {
+      lastMessageWrite = number;
+    }
     if (direct && command.mutations() > 0) { // others have only compared
       directWrites.add(hash, number);
     }
@@ -203,12 +211,28 @@ final class PartitionGates {
     if (gates.containsKey(partition)) {
       begin.fail(ErrorCode.UNAVAILABLE.failure("another turn of partition " + partition + " has not ended"));
       return;
+    } else if (begin.message().takesMessages() && messagePause != null && !messagePause.hasPassed()) {
+      begin.fail(ErrorCode.UNAVAILABLE.failure("a backup is about to hold the messages of partition " + partition));
+      return;
     }
     long hash = PartitionHash.of(partition);
     Gate gate = new Gate(++turns, begin, lastWrites[slot(hash)], directWrites.of(hash),
         nowMs, revision);
     gates.put(partition, gate);
     gate.beginIfApplied(oldest);
+  }
+
+  void pauseMessages(long forMs) {
+    messagePause = Deadline.after(ticker, forMs);
+  }
+
+  /**
+   * Returns whether the turn of a message may be open, or its write is not applied.
+   *
+   * @param oldest the number of the oldest write that is not applied yet
+   */
+  boolean hasMessageTurns(long oldest) {
+    return lastMessageWrite >= oldest || gates.values().stream().anyMatch(gate -> gate.takesMessages);
   }
 
   /**
