@@ -23,6 +23,7 @@ import io.netty.util.internal.PlatformDependent;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import java.nio.file.Path;
+import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 
 /**
@@ -34,6 +35,7 @@ import org.slf4j.Logger;
 record NodeHome(DataFolder folder, HostAddress host, NodeCertificates certificates, TransportChoice transport,
     BackupTarget backups) {
   private static final Logger LOG = EscapingLogger.of(NodeHome.class);
+  private static final long TARGET_CHECK_SECONDS = 10;
 
   /**
    * Checks the machine and the options, and then opens the data folder, so that a start with a wrong option leaves no
@@ -83,11 +85,19 @@ record NodeHome(DataFolder folder, HostAddress host, NodeCertificates certificat
       target.close();
       return null;
     }));
-    if (BackupStores.isWithin(to, data)) {
+    if (isWithinData(to, data)) {
       throw ErrorCode.INVALID_OPTION.failure("backup.to: " + target + " is within the data folder, and would be lost"
           + " with it");
     }
     return target;
+  }
+
+  /** Returns false for a target whose mount hangs. The folder of the replicas may be a link of its own. */
+  private static boolean isWithinData(String to, Path data) {
+    return DedicatedThread.run("backup-target",
+            () -> BackupStores.isWithin(to, data) || BackupStores.isWithin(to, data.resolve("shards")))
+        .toCompletionStage().toCompletableFuture().completeOnTimeout(false, TARGET_CHECK_SECONDS, TimeUnit.SECONDS)
+        .join();
   }
 
   /** Warns of the options that the transport cannot use. Programs of earlier releases set them, and must start. */

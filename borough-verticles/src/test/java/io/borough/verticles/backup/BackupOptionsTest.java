@@ -2,6 +2,7 @@ package io.borough.verticles.backup;
 
 import static io.borough.testing.Futures.await;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.borough.Borough;
 import io.borough.info.BackupInfo;
@@ -14,6 +15,8 @@ import io.borough.testing.LongTest;
 import io.borough.testing.NodeTest;
 import io.borough.verticles.kit.LocalCluster;
 import io.vertx.core.buffer.Buffer;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -23,6 +26,9 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What the options of backups make a node do. */
 @NodeTest
@@ -93,5 +99,30 @@ class BackupOptionsTest {
 
     assertThat(Futures.failure(Borough.create(options).start())).hasMessageContaining("is within the data folder");
     assertThat(folder).isEmptyDirectory();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"data, disk/data, disk/data/backups", "to, data, to/backups", "to, data/backups, to",
+      "data/shards, disk/data, disk/data/backups"})
+  void aLinkDoesNotHideThatATargetIsWithinTheDataFolder(String link, String linked, String to) throws IOException {
+    Files.createDirectories(folder.resolve("disk/data"));
+    Path parent = Files.createDirectories(folder.resolve(link).getParent());
+    Files.createSymbolicLink(folder.resolve(link), parent.relativize(folder.resolve(linked)));
+
+    assertRefused(folder.resolve(to).toString(), "is within the data folder");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"'s3://bucket/shop'", "\"/mnt/backups\"", "s3//bucket/shop", "=s3://bucket",
+      "arn:aws:s3:::bucket/shop"})
+  void aQuotedOrMistypedTargetIsRefusedAtTheStart(String to) {
+    assertRefused(to, "backup.to: ");
+  }
+
+  private void assertRefused(String to, String reason) {
+    try (LocalCluster cluster = new LocalCluster(folder).withShards(1)) {
+      assertThatThrownBy(() -> cluster.add(cluster.options(0).setDataDir(folder.resolve("data").toString())
+          .setBackup(new BackupOptions().setTo(to)))).hasStackTraceContaining(reason);
+    }
   }
 }

@@ -1,8 +1,10 @@
 package io.borough.verticles.backup.store;
 
 import io.borough.error.ErrorCode;
+import java.io.IOException;
 import java.net.URI;
 import java.net.URISyntaxException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Locale;
 import java.util.ServiceLoader;
@@ -13,11 +15,14 @@ import java.util.regex.Pattern;
 public final class BackupStores {
   private static final Pattern SCHEME = Pattern.compile("([A-Za-z][A-Za-z0-9+.-]+):/.*", Pattern.DOTALL);
   private static final Pattern WITHOUT_SLASHES = Pattern.compile("(?is)(s3|file):(?!/).*");
+  private static final Pattern QUOTED = Pattern.compile("(?s)['\"`\\p{Pi}\\p{Pf}].*");
+  private static final Pattern NEARLY_URI = Pattern.compile("(?is)([^/]*://|s3\\W?//|arn:aws).*");
+  private static final int MAX_LINKS = 40; // as in Linux
 
   private BackupStores() {}
 
   /**
-   * Returns the store of a folder's path or a URI. Does no I/O but for loading classes.
+   * Returns the store of a folder's path or a URI. Connects to nothing.
    *
    * @param option the name of the option or flag, with which a refusal begins
    * @throws io.borough.error.RejectedException {@code INVALID_OPTION}; {@code PROVIDER_MISSING} for S3 without its
@@ -34,14 +39,28 @@ public final class BackupStores {
     }
   }
 
-  /** Returns whether a target that {@link #open} accepts is a folder within another one. */
+  /**
+   * Returns whether a target that {@link #open} accepts is a folder within another one, by its name or through links.
+   * Blocks for as long as a mount hangs.
+   */
   public static boolean isWithin(String target, Path outer) {
     try {
       Path folder = folderOf(target);
-      return folder != null && folder.startsWith(outer.toAbsolutePath().normalize());
-    } catch (URISyntaxException e) {
-      return false;
+      Path absolute = outer.toAbsolutePath().normalize();
+      return folder != null
+          && (folder.startsWith(absolute) || resolved(folder, MAX_LINKS).startsWith(resolved(absolute, MAX_LINKS)));
+    } catch (URISyntaxException | IOException e) {
+      return false; // the first backup names what cannot be reached
     }
+  }
+
+  /** Follows the links of an absolute path, also those to folders that are not created yet. */
+  private static Path resolved(Path path, int links) throws IOException {
+    if (Files.exists(path) || path.getParent() == null || links == 0) {
+      return path.toRealPath();
+    }
+    return Files.isSymbolicLink(path) ? resolved(path.resolveSibling(Files.readSymbolicLink(path)), links - 1)
+        : resolved(path.getParent(), links).resolve(path.getFileName()).normalize();
   }
 
   /** Returns null for a target that is no folder. */
@@ -52,9 +71,20 @@ public final class BackupStores {
     } else if (WITHOUT_SLASHES.matcher(target).matches()) { // it would be a folder on the node's own disk
       throw new IllegalArgumentException("a URI has two slashes after its colon, as s3://bucket/prefix has");
     } else if (!scheme.matches()) {
+      requireMeantAsFolder(target);
       return Path.of(target).toAbsolutePath().normalize();
     }
     return scheme.group(1).equalsIgnoreCase("file") ? Path.of(new URI(target)).normalize() : null;
+  }
+
+  /** Refuses what would become a relative folder by mistake. A folder that exists may have backups. */
+  private static void requireMeantAsFolder(String target) {
+    String mistake = QUOTED.matcher(target).matches()
+        ? "begins with a quotation mark, which only a shell removes: write the target without quotes"
+        : NEARLY_URI.matcher(target).matches() ? "is neither a folder nor a URI such as s3://bucket/prefix" : null;
+    if (mistake != null && !Files.isDirectory(Path.of(target))) {
+      throw new IllegalArgumentException(mistake);
+    }
   }
 
   private static BackupStoreProvider providerOf(String option, URI uri) {
