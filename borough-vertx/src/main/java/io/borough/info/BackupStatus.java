@@ -14,9 +14,26 @@ import java.time.Instant;
  * @param complete the number of the last complete backup; 0 when there is none
  * @param completeTime when that backup began; null when there is none
  * @param failure of the last backup that has ended; null when that one is complete
+ * @param cleanupFailure why old backups, or the files of failed ones, were not deleted; null when they were
  */
 public record BackupStatus(long wanted, long running, long doneBytes, long totalBytes, long complete,
-    Instant completeTime, Failure failure) {
+    Instant completeTime, Failure failure, String cleanupFailure) {
+  /**
+   * Makes a status whose cleanup has not failed.
+   *
+   * @param wanted see {@link #wanted()}
+   * @param running see {@link #running()}
+   * @param doneBytes see {@link #doneBytes()}
+   * @param totalBytes see {@link #totalBytes()}
+   * @param complete see {@link #complete()}
+   * @param completeTime see {@link #completeTime()}
+   * @param failure see {@link #failure()}
+   */
+  public BackupStatus(long wanted, long running, long doneBytes, long totalBytes, long complete, Instant completeTime,
+      Failure failure) {
+    this(wanted, running, doneBytes, totalBytes, complete, completeTime, failure, null);
+  }
+
   /**
    * Why a backup was not completed.
    *
@@ -31,14 +48,16 @@ public record BackupStatus(long wanted, long running, long doneBytes, long total
    * Returns the JSON form that the gateway sends.
    *
    * @return {@code {"wanted","running":{"number","doneBytes","totalBytes"},"complete":{"number","time"},
-   *     "failure":{"number","time","code","message"}}}; each of the three objects may be null
+   *     "failure":{"number","time","code","message"}}}; each of the three objects may be null. The text
+   *     {@code "cleanupFailure"} follows if there is one
    */
   public JsonObject toJson() {
-    return new JsonObject().put("wanted", wanted)
+    JsonObject json = new JsonObject().put("wanted", wanted)
         .put("running", running == 0 ? null
             : JsonObject.of("number", running, "doneBytes", doneBytes, "totalBytes", totalBytes))
         .put("complete", complete == 0 ? null : JsonObject.of("number", complete, "time", completeTime.toString()))
         .put("failure", failure == null ? null : JsonObject.of("number", failure.number(),
             "time", failure.time().toString(), "code", failure.code().name(), "message", failure.message()));
+    return cleanupFailure == null ? json : json.put("cleanupFailure", cleanupFailure);
   }
 }

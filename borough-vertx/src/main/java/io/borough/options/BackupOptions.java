@@ -84,7 +84,8 @@ public final class BackupOptions extends AbstractOptions<BackupOptions> {
   }
 
   /**
-   * Sets how many complete backups of this cluster the target keeps. Older ones are deleted after each new one.
+   * Sets how many complete backups of this cluster the target keeps. Older ones are deleted before and after each
+   * backup.
    *
    * @param keep 1 to 1,000; 7 by default
    * @return this

@@ -94,6 +94,11 @@ final class BackupAttempt {
     return id;
   }
 
+  /** Returns whether a node has begun to upload. */
+  boolean hasUploads() {
+    return !uploads.isEmpty();
+  }
+
   long doneBytes() {
     return uploads.values().stream().mapToLong(UploadState::doneBytes).sum();
   }

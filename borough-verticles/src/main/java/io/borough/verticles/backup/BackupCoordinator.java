@@ -12,6 +12,7 @@ import io.borough.impl.membership.LiveNodes;
 import io.borough.impl.message.BackupMessages.BackupState;
 import io.borough.impl.message.BackupMessages.BeginBackup;
 import io.borough.impl.message.BackupMessages.EndBackup;
+import io.borough.impl.message.BackupMessages.EndCleanup;
 import io.borough.impl.message.BackupMessages.WantBackup;
 import io.borough.impl.message.MembershipMessages.LeaderHint;
 import io.borough.impl.message.RingMessages.RingReply;
@@ -57,6 +58,7 @@ final class BackupCoordinator {
   private final BackupWorker worker;
   private final Map<NodeId, Integer> failures = new HashMap<>(); // of the attempts at the wanted backup
   private BackupAttempt attempt; // null for none
+  private Future<Void> ending = Future.succeededFuture(); // of the last attempt: its outcome and its cleanup
   private boolean busy;
   private Deadline pause; // before the next attempt; null for none
 
@@ -81,6 +83,11 @@ final class BackupCoordinator {
   BackupState state(RingBackups backups) {
     boolean runs = attempt != null && attempt.id().number() == backups.begun() && backups.isWanted();
     return new BackupState(backups, runs ? attempt.doneBytes() : 0, runs ? attempt.totalBytes() : 0);
+  }
+
+  /** Succeeds when the cleanup after the last attempt has ended, and the ring has its outcome. */
+  Future<Void> afterCleanup() {
+    return ending.otherwiseEmpty();
   }
 
   /** Asks for a backup that has not begun yet. */
@@ -120,21 +127,26 @@ final class BackupCoordinator {
   /** The target's numbers count too, because a ring that was recovered from an old copy has forgotten some. */
   private Future<?> begin(Ring known) {
     long begun = known.backups().begun();
-    return ask(() -> target.highestNumber(BackupId.of(known.clusterId(), 1))).transform(highest ->
-        changeRing(new BeginBackup(1 + (highest.failed() ? begun : Math.max(begun, highest.result()))))
-            .compose(ring -> (highest.failed() ? Future.<Manifest>failedFuture(highest.cause()) : run(ring))
-                .compose(this::completed, cause -> failed(ring.backups(), Failures.of(cause)))));
+    return ask(() -> target.survey(BackupId.of(known.clusterId(), 1))).transform(found ->
+        changeRing(new BeginBackup(1 + (found.failed() ? begun : Math.max(begun, found.result().highestNumber()))))
+            .compose(ring -> (found.failed() ? Future.<Manifest>failedFuture(found.cause()) : run(ring, found.result()))
+                .transform(made -> {
+                  ending = made.succeeded() ? completed(made.result())
+                      : failed(ring.backups(), Failures.of(made.cause()));
+                  return ending;
+                })));
   }
 
-  private Future<Manifest> run(Ring ring) {
+  /** Cleans up first, because the attempt may need the space. */
+  private Future<Manifest> run(Ring ring, BackupTarget.Survey found) {
     if (ring.backups().attempts() > BackupSchedule.MAX_ATTEMPTS) {
       return Future.failedFuture(ErrorCode.BACKUP_FAILED.failure("the backup was interrupted "
           + BackupSchedule.MAX_ATTEMPTS + " times, because the leader of the system shard has changed"));
     }
     BackupAttempt begun = new BackupAttempt(vertx, messenger, router, nodes, ring, failures);
     attempt = begun;
-    return ask(() -> target.newestBefore(begun.id()))
-        .compose(former -> begun.run(former, setup.clock().wallMs()))
+    return cleanUp(worker.run(() -> target.cleanBefore(begun.id(), found, setup.options().getKeep())))
+        .compose(cleaned -> begun.run(found.newest(), setup.clock().wallMs()))
         .compose(manifest -> ask(() -> {
           target.complete(manifest);
           return manifest;
@@ -148,33 +160,69 @@ final class BackupCoordinator {
       failures.clear();
       LOG.info("Backup {} is complete in {}: {} bytes, {} of them new", info.id(), target, info.bytes(),
           info.addedBytes());
-      return worker.run(() -> target.prune(manifest.id(), setup.options().getKeep()))
-          .timeout(BackupAttempt.STALL_MS, TimeUnit.MILLISECONDS)
-          .onFailure(cause -> LOG.warn("Old backups are not deleted yet: {}", Failures.messageOf(cause)))
-          .otherwiseEmpty();
+      return cleanUp(worker.run(() -> target.prune(manifest.id(), setup.options().getKeep())));
     });
   }
 
+  /** Logs a lasting failure only once the ring has accepted it: a deposed coordinator fails by its successor's work. */
   private Future<Void> failed(RingBackups backups, BoroughException failure) {
     String why = Failures.messageOf(failure);
     if (!leads() || BackupSchedule.mayRepeat(failure, backups.attempts())) {
-      LOG.info("Backup {} was interrupted, and begins again: {}", backups.begun(), why);
+      logInterruption(backups, leads() ? why : "this node does not lead the system shard any more");
       return Future.failedFuture(failure);
     }
-    LOG.error("Backup {} has failed: {}", backups.begun(), why);
     boolean isNamed = failure instanceof RejectedException || failure instanceof StorageException;
     BoroughException lasting = isNamed ? failure
         : ErrorCode.BACKUP_FAILED.failure(backups.attempts() + " attempts have failed, the last with: " + why);
     return changeRing(new EndBackup(RingBackups.Outcome.failed(backups.begun(), setup.clock().wallMs(), lasting)))
-        .onSuccess(ring -> failures.clear()).mapEmpty();
+        .onFailure(cause -> logInterruption(backups, Failures.messageOf(cause)))
+        .compose(ring -> {
+          failures.clear();
+          LOG.error("Backup {} has failed: {}", backups.begun(), why);
+          return attempt == null || !attempt.hasUploads() ? Future.succeededFuture()
+              : cleanUp(discard(attempt.id(), attempt.totalBytes(), failure, ring.backups().ended()));
+        });
+  }
+
+  private static void logInterruption(RingBackups backups, String why) {
+    LOG.info("Backup {} was interrupted, and begins again: {}", backups.begun(), why);
+  }
+
+  /** Cleans up after a failed backup. Its repeated outcome proves that no attempt has begun before the survey. */
+  private Future<Void> discard(BackupId id, long bytes, BoroughException failure, RingBackups.Outcome outcome) {
+    return worker.call(() -> {
+      target.discardUnlessUseful(id, bytes, failure);
+      return target.survey(id);
+    }).compose(found -> changeRing(new EndBackup(outcome)).transform(ring ->
+        ring.failed() || ring.result().backups().begun() != id.number() ? Future.succeededFuture()
+            : worker.run(() -> target.cleanBefore(id.next(), found, setup.options().getKeep()))));
+  }
+
+  /** Waits for a cleanup and notes its outcome, also one that comes after the wait has ended. Never fails. */
+  private Future<Void> cleanUp(Future<Void> cleanup) {
+    return inTime(cleanup.transform(done -> noteCleanup(done.failed() ? Failures.messageOf(done.cause()) : "")))
+        .recover(late -> noteCleanup(Failures.messageOf(late)));
+  }
+
+  /** Never fails: the next cleanup notes its outcome if the ring cannot be written now. */
+  private Future<Void> noteCleanup(String failure) {
+    if (failure.equals(router.routes().ring().backups().cleanupFailure())) {
+      return Future.succeededFuture();
+    }
+    return changeRing(new EndCleanup(failure)).onSuccess(ring -> {
+      if (!failure.isEmpty()) {
+        LOG.warn("Old backups or their files are not deleted yet: {}", failure);
+      }
+    }).<Void>mapEmpty().otherwiseEmpty();
   }
 
   /** Calls the target on its thread, after the calls before it. */
   <T> Future<T> ask(Callable<T> call) {
-    if (target == null) {
-      return Future.failedFuture(setup.noTarget());
-    }
-    return worker.call(call).timeout(BackupAttempt.STALL_MS, TimeUnit.MILLISECONDS).recover(cause ->
+    return target == null ? Future.failedFuture(setup.noTarget()) : inTime(worker.call(call));
+  }
+
+  private <T> Future<T> inTime(Future<T> answer) {
+    return answer.timeout(BackupAttempt.STALL_MS, TimeUnit.MILLISECONDS).recover(cause ->
         Future.failedFuture(cause instanceof TimeoutException ? ErrorCode.BACKUP_FAILED.failure(
             target + " is too slow: it has not answered within " + BackupAttempt.STALL_MS / 1_000 + " s") : cause));
   }

@@ -100,7 +100,8 @@ public final class BackupVerticle extends VerticleBase implements MetricSource {
   }
 
   private void list(Inbound<BackupListRequest> inbound) {
-    coordinate(inbound, () -> coordinator.ask(() -> new BackupList(lister.list(router.routes().ring().clusterId()))));
+    coordinate(inbound, () -> coordinator.afterCleanup().compose(cleaned ->
+        coordinator.ask(() -> new BackupList(lister.list(router.routes().ring().clusterId())))));
   }
 
   /** Answers a request that only the leader of the system shard may answer. */
@@ -129,6 +130,9 @@ public final class BackupVerticle extends VerticleBase implements MetricSource {
         });
     metrics.register("borough.backup.failed", "1 when the cluster's last backup has failed",
         () -> backups().ended().hasFailed() ? 1 : 0);
+    metrics.register("borough.backup.cleanup.failed",
+        "1 when old files cannot be deleted from the target of backups, or this node's checkpoints from its disk",
+        () -> !backups().cleanupFailure().isEmpty() || uploader.hasUndeletedCheckpoints() ? 1 : 0);
     metrics.register("borough.backup.uploaded.bytes.total", "Bytes that the node has sent to the target of backups",
         uploaded::sum);
     metrics.register("borough.resting", "1 while the timers, messages and tasks of a restored cluster rest",

@@ -7,8 +7,10 @@ import io.borough.impl.message.BackupMessages.UploadState;
 import io.borough.impl.stream.Digests;
 import io.borough.impl.topology.ShardId;
 import io.borough.verticles.backup.store.BackupId;
+import io.borough.verticles.backup.store.BackupStore;
 import io.borough.verticles.backup.store.BackupTarget;
 import io.borough.verticles.io.DurableFiles;
+import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -136,11 +138,24 @@ final class CheckpointUpload {
   private void upload(Path path, BackupFile file) {
     verifier.accept(path);
     AtomicReference<BoroughException> ofDisk = new AtomicReference<>();
+    BackupStore.Content content = () -> new Sending(path, file, ofDisk);
     try {
-      target.upload(file, () -> new Sending(path, file, ofDisk));
+      target.upload(file, content.withPreview(() -> preview(path)));
     } catch (BoroughException e) {
       throw ofDisk.get() != null ? ofDisk.get() : e; // another replica may do better
     }
+  }
+
+  /** Reads a file that was just verified, and so needs no pace. */
+  private InputStream preview(Path path) throws IOException {
+    return new FilterInputStream(Files.newInputStream(path)) {
+      @Override
+      public int read(byte[] buffer, int offset, int length) throws IOException {
+        pace.take(0, () -> cancelled);
+        steps.incrementAndGet();
+        return in.read(buffer, offset, length);
+      }
+    };
   }
 
   /** Reads a file at the pace, and fails before its last bytes unless it has the hash by which it is named. */

@@ -37,6 +37,7 @@ import org.slf4j.Logger;
 final class Uploader {
   private static final Logger LOG = EscapingLogger.of(Uploader.class);
   private static final long SILENCE_MS = 30_000;
+  private static final long DELETE_AGAIN_MS = 5_000;
 
   private final Messenger messenger;
   private final BackupTarget target;
@@ -46,6 +47,8 @@ final class Uploader {
   private final LongAdder uploaded;
   private final Map<String, String> hashes = new HashMap<>(); // of the uploading thread
   private Attempt current; // null for none
+  private volatile Deadline deleteAgain; // null unless the last deletion has failed
+  private boolean closed;
 
   /** This node's part of an attempt. */
   private static final class Attempt {
@@ -141,11 +144,19 @@ final class Uploader {
     }
   }
 
-  /** Abandons an attempt whose coordinator is silent. */
+  /** Abandons an attempt whose coordinator is silent, and repeats a deletion that has failed. */
   void poll() {
     if (current != null && current.silence.hasPassed()) {
       abandon();
+    } else if (deleteAgain != null && deleteAgain.hasPassed()) {
+      deleteAgain = Deadline.after(messenger.ticker(), DELETE_AGAIN_MS);
+      clean();
     }
+  }
+
+  /** Returns whether the last deletion of checkpoints has failed. Any thread. */
+  boolean hasUndeletedCheckpoints() {
+    return deleteAgain != null;
   }
 
   /** Deletes checkpoints, and what a checkpoint that came too late has left beside them. Never fails. */
@@ -158,17 +169,22 @@ final class Uploader {
         }
       }
       return null;
-    }).onFailure(cause -> LOG.debug("The checkpoints in {} are not deleted yet: {}", folder, cause.toString()))
-        .otherwiseEmpty();
+    }).andThen(done -> {
+      if (done.failed() && deleteAgain == null && !closed) {
+        LOG.warn("The checkpoints in {} are not deleted yet: {}", folder, done.cause().toString());
+      }
+      deleteAgain = done.succeeded() ? null : Deadline.after(messenger.ticker(), DELETE_AGAIN_MS);
+    }).otherwiseEmpty();
   }
 
-  /** Deletes the checkpoints of the node's former process. */
+  /** Deletes the checkpoints of all attempts but the current one. */
   Future<Void> clean() {
     return delete(setup.folder());
   }
 
   /** Ends the upload, and deletes its checkpoints. */
   Future<Void> close() {
+    closed = true;
     if (current != null) {
       current.upload.cancel();
       current = null;

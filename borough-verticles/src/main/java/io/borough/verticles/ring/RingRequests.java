@@ -7,6 +7,7 @@ import io.borough.error.RejectedException;
 import io.borough.impl.message.Ack;
 import io.borough.impl.message.BackupMessages.BeginBackup;
 import io.borough.impl.message.BackupMessages.EndBackup;
+import io.borough.impl.message.BackupMessages.EndCleanup;
 import io.borough.impl.message.BackupMessages.ResumeRequest;
 import io.borough.impl.message.BackupMessages.WantBackup;
 import io.borough.impl.message.MembershipMessages.NodeAnnouncement;
@@ -84,6 +85,7 @@ final class RingRequests {
         .on(WantBackup.class, want -> changeBackups(want, RingBackups::want))
         .on(BeginBackup.class, begin -> changeBackups(begin, now -> now.begin(begin.message().number())))
         .on(EndBackup.class, end -> changeBackups(end, now -> now.end(end.message().outcome())))
+        .on(EndCleanup.class, end -> changeBackups(end, now -> now.endCleanup(end.message().failure())))
         .on(ResumeRequest.class, resume -> changeBackups(resume, RingBackups::resume))
         .on(BootstrapRequest.class, clusterJoin::mayBootstrap);
   }

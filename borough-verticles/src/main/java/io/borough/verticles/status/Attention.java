@@ -173,6 +173,9 @@ public final class Attention {
     } else if (backup.everyMs() > 0 && backup.ageMs() / 2 > backup.everyMs()) {
       ofNode(Kind.BACKUP, false, null, "The last backup began " + duration(backup.ageMs()) + " ago, more than twice "
           + "backup.everyMs. \"borough backups\" shows how far the next one is.");
+    } else if (backup.cleanupFailed()) {
+      ofNode(Kind.BACKUP, false, null, "Old backups or their files cannot be deleted, so the target grows. "
+          + "\"borough backups\" says why; repair the cause and start a backup.");
     }
   }
 

@@ -32,12 +32,14 @@ public record ClusterStatus(String nodeId, long timeMs, RingInfo ring, List<Stri
    * @param ageMs of the last complete backup; -1 when there is none
    * @param failed whether the last backup has failed
    * @param running whether one is being made
+   * @param cleanupFailed whether the last cleanup of the target has failed
    */
-  public record BackupAge(boolean configured, long everyMs, long ageMs, boolean failed, boolean running) {
+  public record BackupAge(boolean configured, long everyMs, long ageMs, boolean failed, boolean running,
+      boolean cleanupFailed) {
     static BackupAge of(BackupOptions options, RingBackups backups, long nowMs) {
       return new BackupAge(!options.getTo().isEmpty(), options.getEveryMs(),
           backups.complete().number() == 0 ? -1 : Math.max(0, nowMs - backups.complete().timeMs()),
-          backups.ended().hasFailed(), backups.isWanted());
+          backups.ended().hasFailed(), backups.isWanted(), !backups.cleanupFailure().isEmpty());
     }
   }
 

@@ -87,7 +87,8 @@ final class BackupClient implements Admin {
     return new BackupStatus(backups.wanted(), running, reply.doneBytes(), reply.totalBytes(), complete.number(),
         complete.number() == 0 ? null : Instant.ofEpochMilli(complete.timeMs()),
         !ended.hasFailed() ? null : new BackupStatus.Failure(ended.number(), Instant.ofEpochMilli(ended.timeMs()),
-            ErrorCode.of(ended.code()), ended.failure()));
+            ErrorCode.of(ended.code()), ended.failure()),
+        backups.cleanupFailure().isEmpty() ? null : backups.cleanupFailure());
   }
 
   @Override

@@ -43,6 +43,9 @@ public sealed interface BackupMessages extends RecordMessage {
   /** Has the ring apply {@link RingBackups#end}; answered with {@link RingMessages.RingReply}. */
   record EndBackup(RingBackups.Outcome outcome) implements BackupMessages {}
 
+  /** Has the ring apply {@link RingBackups#endCleanup}; answered with {@link RingMessages.RingReply}. */
+  record EndCleanup(String failure) implements BackupMessages {}
+
   /** Asks a shard's leader to log a step of a hold; may be repeated. Answered with {@link MessagesHeld}. */
   record HoldMessages(ShardId shard, MessageHold hold) implements BackupMessages {}
 

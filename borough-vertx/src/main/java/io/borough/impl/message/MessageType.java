@@ -13,6 +13,7 @@ import io.borough.impl.message.BackupMessages.CheckpointRequest;
 import io.borough.impl.message.BackupMessages.Checkpointed;
 import io.borough.impl.message.BackupMessages.CutShard;
 import io.borough.impl.message.BackupMessages.EndBackup;
+import io.borough.impl.message.BackupMessages.EndCleanup;
 import io.borough.impl.message.BackupMessages.HoldMessages;
 import io.borough.impl.message.BackupMessages.MessagesHeld;
 import io.borough.impl.message.BackupMessages.ResumeRequest;
@@ -271,6 +272,7 @@ public enum MessageType {
   UPLOAD_REQUEST(164, UploadRequest.class, Service.BACKUP, Sender.NODE),
   UPLOAD_STATE(165, UploadState.class, null, Sender.NODE),
   ABANDON_UPLOAD(166, AbandonUpload.class, Service.BACKUP, Sender.NODE),
+  END_CLEANUP(167, EndCleanup.class, Service.RING, Sender.SELF),
   EXPORT_OPEN(170, ExportOpen.class, Service.RAFT, Sender.CLUSTER),
 
   FEED_POLL(180, FeedPoll.class, Service.STORAGE, Sender.CLUSTER),

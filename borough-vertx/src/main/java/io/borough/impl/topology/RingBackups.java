@@ -28,7 +28,8 @@ public record RingBackups(long wanted, long begun, int attempts, Outcome ended, 
    *
    * @param timeMs since 1970: when a complete backup began, or when the attempt failed
    * @param code the number of the failure's {@link ErrorCode}; 0 for a complete backup
-   * @param failure what has gone wrong; empty for a complete backup
+   * @param failure what has gone wrong. A complete backup has the {@link RingBackups#cleanupFailure} here, which
+   *     nodes of level 10 keep and do not read
    */
   public record Outcome(long number, long timeMs, int code, String failure) {
     /** Stands for no attempt. */
@@ -42,10 +43,12 @@ public record RingBackups(long wanted, long begun, int attempts, Outcome ended, 
 
     /** Returns the outcome of an attempt that is not repeated. */
     public static Outcome failed(long number, long timeMs, BoroughException failure) {
-      String text = Failures.messageOf(failure);
+      return new Outcome(number, timeMs, failure.code().number(), "").with(Failures.messageOf(failure));
+    }
+
+    private Outcome with(String text) {
       int length = Math.min(MAX_FAILURE_CHARS, text.codePointCount(0, text.length()));
-      return new Outcome(number, timeMs, failure.code().number(),
-          text.substring(0, text.offsetByCodePoints(0, length)));
+      return new Outcome(number, timeMs, code, text.substring(0, text.offsetByCodePoints(0, length)));
     }
 
     public boolean hasFailed() {
@@ -86,7 +89,18 @@ public record RingBackups(long wanted, long begun, int attempts, Outcome ended, 
     } else if (outcome.number() != begun || ended.number() == begun) {
       throw ErrorCode.STALE_EPOCH.failure("backup " + outcome.number() + " was replaced by backup " + begun);
     }
-    return new RingBackups(wanted, begun, 0, outcome, outcome.hasFailed() ? complete : outcome, resting);
+    return new RingBackups(wanted, begun, 0, outcome, outcome.hasFailed() ? complete : outcome.with(cleanupFailure()),
+        resting);
+  }
+
+  /** Returns why the last cleanup of the target has failed; empty when it has succeeded. */
+  public String cleanupFailure() {
+    return complete.failure();
+  }
+
+  /** Notes how a cleanup has ended; the failure is empty for a success. */
+  public RingBackups endCleanup(String failure) {
+    return new RingBackups(wanted, begun, attempts, ended, complete.with(failure), resting);
   }
 
   /** Ends the rest after a restore. */

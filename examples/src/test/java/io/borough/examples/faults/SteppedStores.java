@@ -11,7 +11,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
 
-/** Folders as targets of backups, whose calls a test can stop or fail. The URI is {@code stepped://NODE/folder}. */
+/**
+ * Folders as targets of backups, whose calls a test can stop or fail. The URI is {@code stepped://NODE/folder}, and
+ * {@code ?BYTES} after it limits the space for files.
+ */
 public final class SteppedStores implements BackupStoreProvider {
   private static final AtomicReference<Trap> TRAP = new AtomicReference<>();
   private static volatile Thread hanging;
@@ -48,10 +51,11 @@ public final class SteppedStores implements BackupStoreProvider {
 
   @Override
   public BackupStore open(URI uri) {
-    return new Stepped(Integer.parseInt(uri.getAuthority()), BackupStores.open("backup.to", uri.getPath()));
+    return new Stepped(Integer.parseInt(uri.getAuthority()), BackupStores.open("backup.to", uri.getPath()),
+        uri.getQuery() == null ? Long.MAX_VALUE : Long.parseLong(uri.getQuery()));
   }
 
-  private record Stepped(int node, BackupStore folder) implements BackupStore {
+  private record Stepped(int node, BackupStore folder, long maxBytes) implements BackupStore {
     private void pass(String call) throws IOException {
       Trap trap = TRAP.get();
       if (trap != null && call.startsWith(trap.call()) && TRAP.compareAndSet(trap, null)) {
@@ -67,6 +71,9 @@ public final class SteppedStores implements BackupStoreProvider {
     @Override
     public void put(String name, long bytes, Content content) throws IOException {
       pass("put " + name);
+      if (bytes > 0 && folder.list("files/").values().stream().reduce(bytes, Long::sum) > maxBytes) {
+        throw new IOException("No space left on device");
+      }
       folder.put(name, bytes, content);
       pass("has put " + name);
     }

@@ -17,7 +17,7 @@ final class S3Failures {
   private static final Set<Integer> TRANSIENT_STATUSES = Set.of(408, 429, 500, 502, 503, 504);
   /** After the last of these, the SDK signs with the server's time. */
   private static final Set<String> TRANSIENT_CODES =
-      Set.of("InternalError", "SlowDown", "RequestTimeout", "RequestTimeTooSkewed");
+      Set.of("BadDigest", "InternalError", "SlowDown", "RequestTimeout", "RequestTimeTooSkewed");
 
   private S3Failures() {}
 

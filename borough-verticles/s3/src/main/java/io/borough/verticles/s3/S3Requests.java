@@ -82,8 +82,7 @@ final class S3Requests implements AutoCloseable {
     try {
       credentials.resolveCredentials(); // the request finds them cached
     } catch (RuntimeException e) { // no cause: its message may have the output of a program that prints credentials
-      throw new IOException("no credentials were found: set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or give the"
-          + " process a profile or a role");
+      throw new IOException(CredentialFailures.explain(e));
     }
     return client;
   }

@@ -4,10 +4,16 @@ import io.borough.verticles.backup.store.BackupStore;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.NoSuchFileException;
+import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Predicate;
+import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.model.ListObjectsV2Request;
 import software.amazon.awssdk.services.s3.model.ListObjectsV2Response;
+import software.amazon.awssdk.services.s3.model.MultipartUpload;
+import software.amazon.awssdk.services.s3.model.NoSuchUploadException;
+import software.amazon.awssdk.services.s3.model.S3Exception;
 import software.amazon.awssdk.services.s3.model.S3Object;
 
 /** Keeps objects under a prefix of a bucket, which must exist. Any thread. */
@@ -24,8 +30,9 @@ final class S3Store implements BackupStore {
 
   @Override
   public void put(String name, long bytes, Content content) throws IOException {
-    try (ContentReader reader = new ContentReader(content, bytes)) {
-      new S3Upload(requests, location.bucket(), location.key(name), reader).run(limits.partBytes());
+    try (ContentReader reader = new ContentReader(content, bytes);
+        ContentReader preview = content.preview() == null ? null : new ContentReader(content.preview(), bytes)) {
+      new S3Upload(requests, location.bucket(), location.key(name), reader, preview).run(limits.partBytes());
     }
   }
 
@@ -63,6 +70,35 @@ final class S3Store implements BackupStore {
       requests.send(s3 -> s3.deleteObject(request -> request.bucket(location.bucket()).key(location.key(name))));
     } catch (NoSuchFileException e) {
       return; // S3 reports success, and some other servers report this
+    }
+  }
+
+  /** Aborts multipart uploads: those of the list's first page, and the next call further ones. */
+  @Override
+  public void deleteUnfinished(String prefix, Predicate<String> hasEnded) throws IOException {
+    String start = location.key(prefix);
+    for (MultipartUpload upload : requests.send(s3 -> unfinished(s3, start))) {
+      if (upload.key().startsWith(start) && hasEnded.test(upload.key().substring(start.length()).split("/", 2)[0])) {
+        requests.send(s3 -> {
+          try {
+            return s3.abortMultipartUpload(request ->
+                request.bucket(location.bucket()).key(upload.key()).uploadId(upload.uploadId()));
+          } catch (NoSuchUploadException e) {
+            return null; // its node has aborted it
+          }
+        });
+      }
+    }
+  }
+
+  private List<MultipartUpload> unfinished(S3Client s3, String start) {
+    try {
+      return s3.listMultipartUploads(request -> request.bucket(location.bucket()).prefix(start)).uploads();
+    } catch (S3Exception e) {
+      if (S3Failures.isTransient(e)) {
+        throw e;
+      }
+      return List.of(); // the permission is optional, since a rule of the bucket can abort uploads instead
     }
   }
 

@@ -1,7 +1,12 @@
 package io.borough.verticles.s3;
 
+import io.borough.impl.stream.Digests;
 import java.io.IOException;
+import java.io.OutputStream;
+import java.security.DigestOutputStream;
+import java.security.MessageDigest;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.List;
 import java.util.function.BiFunction;
 import software.amazon.awssdk.core.sync.RequestBody;
@@ -20,17 +25,21 @@ final class S3Upload {
   private final String bucket;
   private final String key;
   private final ContentReader content;
+  private final ContentReader preview; // null for none
 
-  S3Upload(S3Requests requests, String bucket, String key, ContentReader content) {
+  S3Upload(S3Requests requests, String bucket, String key, ContentReader content, ContentReader preview) {
     this.requests = requests;
     this.bucket = bucket;
     this.key = key;
     this.content = content;
+    this.preview = preview;
   }
 
   void run(long partBytes) throws IOException {
     if (content.bytes() <= partBytes) {
-      send(0, content.bytes(), (s3, body) -> s3.putObject(request -> request.bucket(bucket).key(key), body));
+      String md5 = md5(0, content.bytes());
+      send(0, content.bytes(), (s3, body) ->
+          s3.putObject(request -> request.bucket(bucket).key(key).contentMD5(md5), body));
       return;
     }
     String id = requests.send(s3 -> s3.createMultipartUpload(request -> request.bucket(bucket).key(key))).uploadId();
@@ -46,15 +55,30 @@ final class S3Upload {
     List<CompletedPart> parts = new ArrayList<>();
     for (long from = 0; from < content.bytes(); from += partBytes) {
       int number = parts.size() + 1;
-      String tag = send(from, Math.min(from + partBytes, content.bytes()), (s3, body) ->
-          s3.uploadPart(request -> request.bucket(bucket).key(key).uploadId(id).partNumber(number), body)).eTag();
+      long to = Math.min(from + partBytes, content.bytes());
+      String md5 = md5(from, to);
+      String tag = send(from, to, (s3, body) -> s3.uploadPart(request ->
+          request.bucket(bucket).key(key).uploadId(id).partNumber(number).contentMD5(md5), body)).eTag();
       parts.add(CompletedPart.builder().partNumber(number).eTag(tag).build());
     }
     requests.send(s3 -> s3.completeMultipartUpload(request ->
         request.bucket(bucket).key(key).uploadId(id).multipartUpload(upload -> upload.parts(parts))));
   }
 
-  /** Deletes the parts, unless the server has stalled or the thread is interrupted: then a rule of the bucket must. */
+  /**
+   * Returns the {@code Content-MD5} of a range, or null without a preview. Object Lock requires a checksum, and unlike
+   * the SDK's trailing checksums this header is known to other servers.
+   */
+  private String md5(long from, long to) throws IOException {
+    if (preview == null) {
+      return null;
+    }
+    MessageDigest digest = Digests.of("MD5");
+    preview.range(from, to).transferTo(new DigestOutputStream(OutputStream.nullOutputStream(), digest));
+    return Base64.getEncoder().encodeToString(digest.digest());
+  }
+
+  /** Deletes the parts, unless the server has stalled or the thread is interrupted: then the next cleanup does. */
   private void abort(String id, IOException failure) {
     try {
       if (!S3Failures.isStall(failure)) {

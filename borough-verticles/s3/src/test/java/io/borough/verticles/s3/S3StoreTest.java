@@ -13,8 +13,11 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.borough.impl.async.Backoff;
 import io.borough.testing.ProcessTest;
+import io.borough.verticles.backup.store.BackupId;
 import io.borough.verticles.backup.store.BackupStore;
 import io.borough.verticles.backup.store.BackupStoreContract;
+import io.borough.verticles.backup.store.BackupTarget;
+import io.borough.verticles.kit.LockedBuckets;
 import io.borough.verticles.kit.S3Server;
 import io.borough.verticles.s3.FaultyRelay.Fault;
 import java.io.ByteArrayInputStream;
@@ -237,6 +240,46 @@ class S3StoreTest {
     });
   }
 
+  @ParameterizedTest
+  @ValueSource(ints = {0, PART_BYTES + 1})
+  void eachUploadAndPartHasTheChecksumThatObjectLockRequires(int count) throws IOException {
+    Files.createDirectories(SERVER.bucket("locked"));
+    BackupStore.Content content = () -> new ByteArrayInputStream(bytes(count));
+    try (LockedBuckets locked = new LockedBuckets(SERVER)) {
+      BackupStore store = open(locked.uri("locked"), IN_PARTS);
+      assertThatIOException().isThrownBy(() -> store.put("files/a", count, content)).withMessageContaining("400");
+
+      store.put("files/a", count, content.withPreview(content));
+
+      assertThat(read(store, "files/a")).isEqualTo(bytes(count));
+    }
+  }
+
+  @Test
+  void theServerComparesTheChecksum() {
+    BackupStore.Content content = () -> new ByteArrayInputStream(bytes(9));
+
+    assertThatIOException().isThrownBy(() -> direct().put("files/a", 9,
+        content.withPreview(() -> new ByteArrayInputStream(new byte[9])))).withMessageContaining("BadDigest");
+  }
+
+  @Test
+  void aCleanupAbortsTheMultipartUploadsOfItsClustersEarlierAttempts() throws IOException {
+    List<String> spared = List.of("files/0123abcd-2/a", "files/ffffffff-1/a");
+    try (S3Requests requests = new S3Requests(S3Location.parse(URI.create(SERVER.uri(bucket))), PATIENT)) {
+      for (String key : List.of("files/0123abcd-1/a", spared.get(0), spared.get(1))) {
+        requests.send(s3 -> s3.createMultipartUpload(request -> request.bucket(bucket).key(key)));
+      }
+      BackupTarget target = new BackupTarget(direct());
+      BackupId next = BackupId.parse("0123abcd-2");
+
+      target.cleanBefore(next, target.survey(next), 1);
+
+      assertThat(requests.send(s3 -> s3.listMultipartUploads(request -> request.bucket(bucket))).uploads())
+          .map(upload -> upload.key()).containsExactlyInAnyOrderElementsOf(spared);
+    }
+  }
+
   @Test
   void aDownloadThatBreaksOffGoesOnWhereItWas() throws IOException {
     put(direct(), "files/a", bytes(LARGE_BYTES));
@@ -316,6 +359,7 @@ class S3StoreTest {
       aws.secretAccessKey | test-secret-6f1d0c-wrong | the secret access key is wrong
       aws.accessKeyId     | unknown                  | the server does not know the access key id
       aws.accessKeyId     |                          | no credentials were found
+      aws.secretAccessKey |                          | an access key id is set without its secret
       """)
   void wrongCredentialsAreNamedUntilTheyAreCorrected(String property, String value, String cause) throws IOException {
     String right = System.getProperty(property);
@@ -325,6 +369,24 @@ class S3StoreTest {
     assertEveryCallFails(store, cause);
     SERVER.set(property, right);
     assertThat(store.list("files/")).isEmpty();
+  }
+
+  @ParameterizedTest
+  @CsvSource(delimiter = '|', textBlock = """
+      aws.profile              | program | the profile's credential_process has failed
+      aws.profile              | half    | the profile lacks a property
+      aws.profile              | absent  | the profile that AWS_PROFILE names
+      aws.webIdentityTokenFile | absent  | the web identity
+      """)
+  void aSourceOfCredentialsThatFailsIsNamedAndNotQuoted(String property, String value, String cause,
+      @TempDir Path folder) throws IOException {
+    SERVER.set("aws.accessKeyId", null);
+    SERVER.set("aws.endpointUrlSts", "http://127.0.0.1:" + SERVER.port("http"));
+    SERVER.set(property, value);
+    SERVER.set("aws.sharedCredentialsFile", Files.writeString(folder.resolve("credentials"),
+        "[half]\naws_access_key_id=a\n[program]\ncredential_process=echo " + S3Server.SECRET).toString());
+
+    assertEveryCallFails(direct(), cause);
   }
 
   @Test

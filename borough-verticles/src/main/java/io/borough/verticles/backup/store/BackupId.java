@@ -56,6 +56,19 @@ public record BackupId(String cluster, long number) implements Comparable<Backup
     return MANIFESTS + this + ".json";
   }
 
+  /**
+   * Returns the name of the empty object which says that the files of this attempt, and of the failed ones before it,
+   * must not be shared. Every release prunes it as the remains of a put.
+   */
+  String discardMarker() {
+    return manifest() + ".discarded.part";
+  }
+
+  /** Returns the least id that a later attempt can have. */
+  public BackupId next() {
+    return new BackupId(cluster, number + 1);
+  }
+
   /** Returns the name of a file that this attempt uploads. */
   public String file(String sha256) {
     return FILES + this + "/" + sha256;

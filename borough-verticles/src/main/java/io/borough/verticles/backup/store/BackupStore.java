@@ -3,6 +3,7 @@ package io.borough.verticles.backup.store;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.SortedMap;
+import java.util.function.Predicate;
 
 /**
  * Keeps named objects. A name consists of ASCII letters, digits, dots and hyphens, in segments with a slash between.
@@ -16,6 +17,26 @@ public interface BackupStore extends AutoCloseable {
   interface Content {
     /** Returns a new stream of all bytes, which the caller closes. Reading it may wait, and may fail. */
     InputStream open() throws IOException;
+
+    /** Returns the same bytes for a checksum that must precede them, or null when they cannot be read ahead. */
+    default Content preview() {
+      return null;
+    }
+
+    /** Returns this content with a {@link #preview}. */
+    default Content withPreview(Content preview) {
+      return new Content() {
+        @Override
+        public InputStream open() throws IOException {
+          return Content.this.open();
+        }
+
+        @Override
+        public Content preview() {
+          return preview;
+        }
+      };
+    }
   }
 
   /**
@@ -43,6 +64,14 @@ public interface BackupStore extends AutoCloseable {
 
   /** Deletes an object. Does nothing when there is none. */
   void delete(String name) throws IOException;
+
+  /**
+   * Deletes what interrupted puts have left and {@link #list} does not show.
+   *
+   * @param prefix the beginning of the names; ends with a slash
+   * @param hasEnded tells by the segment after the prefix whether the puts of such names are abandoned
+   */
+  default void deleteUnfinished(String prefix, Predicate<String> hasEnded) throws IOException {}
 
   @Override
   void close();

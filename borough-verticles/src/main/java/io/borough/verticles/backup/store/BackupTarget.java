@@ -5,6 +5,7 @@ import io.borough.error.ErrorCode;
 import io.borough.error.Failures;
 import io.borough.impl.message.BackupMessages.BackupFile;
 import io.borough.impl.stream.Digests;
+import io.borough.verticles.io.SystemErrors;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -24,6 +25,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -31,10 +33,12 @@ import java.util.stream.Stream;
  * The backups in a store. Any thread; every method blocks, and fails with {@code BACKUP_FAILED} when the store does.
  *
  * <p>No lock guards the store. Instead each attempt uploads under its own id, and shares only the files of its
- * cluster's newest complete backup and of later attempts. {@link #prune} deletes neither, however late it runs.
+ * cluster's newest complete backup and of later attempts. {@link #prune} deletes neither, however late it runs. The
+ * files of failed attempts are deleted only after a marker has ended their sharing.
  */
 public final class BackupTarget implements AutoCloseable {
   private static final int BUFFER_BYTES = 256 << 10;
+  private static final Pattern FULL = Pattern.compile("(?i)quota ?exceeded|the server is full");
 
   private final BackupStore store;
 
@@ -42,6 +46,15 @@ public final class BackupTarget implements AutoCloseable {
   private interface Call<T> {
     T run() throws IOException;
   }
+
+  /**
+   * What the store has of one cluster.
+   *
+   * @param highestNumber as {@link BackupTarget#highestNumber} returns it
+   * @param newest the newest complete backup, or null
+   * @param discarded the number up to which failed attempts are discarded; 0 for none
+   */
+  public record Survey(long highestNumber, Manifest newest, long discarded) {}
 
   public BackupTarget(BackupStore store) {
     this.store = store;
@@ -97,14 +110,27 @@ public final class BackupTarget implements AutoCloseable {
         .map(BackupId::ofAny).filter(any::isOfSameCluster).mapToLong(BackupId::number).max().orElse(0);
   }
 
+  /** Returns what the store has of the same cluster. */
+  public Survey survey(BackupId any) {
+    long highest = highestNumber(any);
+    return new Survey(highest, newestBefore(new BackupId(any.cluster(), highest + 1)), discarded(any));
+  }
+
+  private long discarded(BackupId any) {
+    Set<String> names = list(BackupId.MANIFESTS).keySet();
+    return names.stream().map(BackupId::ofAny).filter(any::isOfSameCluster)
+        .filter(id -> names.contains(id.discardMarker())).mapToLong(BackupId::number).max().orElse(0);
+  }
+
   /** Returns the files that an attempt need not upload again, with their sizes, by their names. */
   public Map<String, Long> shareable(BackupId attempt) {
     Manifest former = newestBefore(attempt);
     Set<String> kept = former == null ? Set.of() : objectsOf(former);
+    long after = Math.max(former == null ? 0 : former.number(), discarded(attempt));
     Map<String, Long> files = new TreeMap<>(list(BackupId.FILES));
     files.keySet().removeIf(name -> {
       BackupId owner = BackupId.ofFile(name);
-      boolean isLater = attempt.isOfSameCluster(owner) && owner.number() > (former == null ? 0 : former.number());
+      boolean isLater = attempt.isOfSameCluster(owner) && owner.number() > after;
       return !isLater && !kept.contains(name);
     });
     return files;
@@ -136,7 +162,7 @@ public final class BackupTarget implements AutoCloseable {
     if (bytes.length > Manifest.MAX_BYTES) {
       throw ErrorCode.BACKUP_FAILED.failure("a manifest cannot list " + manifest.files().size() + " files");
     }
-    put(manifest.id().manifest(), bytes.length, () -> new ByteArrayInputStream(bytes));
+    put(manifest.id().manifest(), bytes);
     if (!areIn(list(BackupId.FILES), manifest)) {
       delete(manifest.id().manifest());
       throw ErrorCode.BACKUP_FAILED.failure(store + " does not have the files of backup " + manifest.id()
@@ -183,15 +209,99 @@ public final class BackupTarget implements AutoCloseable {
         }
       }
     }
+    deleteUnfinishedBefore(newest);
+  }
+
+  /**
+   * Ends the sharing of what failed attempts have uploaded, if the store is full or these files are larger than a
+   * backup. Otherwise they stay, so that a backup which is often interrupted still makes progress.
+   *
+   * @param bytes the size of the backup that has failed, as far as it is known
+   */
+  public void discardUnlessUseful(BackupId failed, long bytes, BoroughException failure) {
+    Manifest former = newestBefore(failed);
+    boolean isFull = SystemErrors.isDiskFull(failure) || FULL.matcher(failure.getMessage()).find();
+    long usefulBytes = isFull ? 0 : Math.max(bytes, former == null ? 0 : former.info().bytes());
+    if (leftovers(failed, idsLike(failed)).values().stream().reduce(0L, Long::sum) > usefulBytes) {
+      put(failed.discardMarker(), new byte[0]);
+    }
+  }
+
+  /**
+   * Deletes what neither the kept backups nor the next attempt need.
+   *
+   * @param found must be older than a change of the ring which has shown that only earlier attempts had begun
+   */
+  public void cleanBefore(BackupId next, Survey found, int keep) {
+    if (found.newest() != null) {
+      prune(found.newest().id(), keep);
+    }
+    if (found.discarded() > 0) {
+      deleteDiscarded(new BackupId(next.cluster(), found.discarded()));
+    }
+    deleteUnfinishedBefore(next);
+  }
+
+  private void deleteDiscarded(BackupId last) {
+    List<BackupId> backups = idsLike(last);
+    for (String name : leftovers(last, backups).keySet()) {
+      if (!idsLike(last).equals(backups)) {
+        return; // a deposed coordinator, or a release that ignores the marker, has completed a backup
+      }
+      delete(name);
+    }
+  }
+
+  /**
+   * Returns the objects of the attempts after all backups and up to one, but for that one's marker, with their sizes.
+   *
+   * @param backups the newest first
+   */
+  private Map<String, Long> leftovers(BackupId last, List<BackupId> backups) {
+    long after = backups.isEmpty() ? 0 : backups.get(0).number();
+    Manifest newest = backups.isEmpty() ? null : intactManifest(backups.get(0));
+    Set<String> kept = newest == null ? Set.of() : objectsOf(newest); // a late upload shares files of later attempts
+    Map<String, Long> objects = new TreeMap<>(list(BackupId.FILES));
+    objects.putAll(list(BackupId.MANIFESTS));
+    objects.keySet().removeIf(name -> {
+      BackupId owner = BackupId.ofAny(name);
+      return !last.isOfSameCluster(owner) || owner.number() <= after || owner.number() > last.number()
+          || kept.contains(name) || name.equals(last.discardMarker());
+    });
+    return objects;
+  }
+
+  private void deleteUnfinishedBefore(BackupId attempt) {
+    call("delete unfinished uploads in", () -> {
+      store.deleteUnfinished(BackupId.FILES, segment -> {
+        BackupId owner = BackupId.parse(segment);
+        return attempt.isOfSameCluster(owner) && owner.number() < attempt.number();
+      });
+      return attempt;
+    });
   }
 
   /**
    * Copies a file of a backup into a new file.
    *
-   * @throws BoroughException also {@code CORRUPT_DATA}, which names the object, when it is missing or damaged
+   * @throws BoroughException also {@code CORRUPT_DATA}, which names the object, when it is missing or damaged;
+   *     {@code NOT_FOUND} when the backup was deleted meanwhile
    * @throws IOException when the copy cannot be written
    */
-  public void download(BackupFile file, Path copy) throws IOException {
+  public void download(BackupId backup, BackupFile file, Path copy) throws IOException {
+    try {
+      download(file, copy);
+    } catch (BoroughException e) {
+      if (ids().contains(backup)) { // a manifest is deleted before its files
+        throw e;
+      }
+      throw ErrorCode.NOT_FOUND.failure("backup " + backup + " was deleted from " + store + " while it was read: a"
+          + " cluster keeps only its newest backups. Run the command again with a newer backup, and raise backup.keep"
+          + " if this happens again", e);
+    }
+  }
+
+  void download(BackupFile file, Path copy) throws IOException {
     String named = describe(file.object()) + " (" + file.name() + " of shard " + file.shard() + ")";
     String reading = "read " + file.object() + " in";
     MessageDigest digest = Digests.sha256();
@@ -234,6 +344,11 @@ public final class BackupTarget implements AutoCloseable {
       store.put(name, bytes, content);
       return name;
     });
+  }
+
+  private void put(String name, byte[] bytes) {
+    BackupStore.Content content = () -> new ByteArrayInputStream(bytes);
+    put(name, bytes.length, content.withPreview(content));
   }
 
   private void delete(String name) {

@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
+import java.nio.file.DirectoryNotEmptyException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
@@ -16,6 +17,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.UUID;
+import java.util.function.Predicate;
 
 /**
  * Keeps objects as files, which are private to the user. The folder is created by the first put, but not its parent:
@@ -111,11 +113,32 @@ final class FolderStore implements BackupStore {
   public void delete(String name) throws IOException {
     Path file = root.resolve(name);
     if (Files.deleteIfExists(file)) {
-      if (DurableFiles.list(file.getParent()).isEmpty() && !file.getParent().getParent().equals(root)) {
-        Files.deleteIfExists(file.getParent());
-      } else {
-        DurableFiles.sync(file.getParent()); // a manifest must be gone before its files are
+      try {
+        if (file.getParent().getParent().equals(root) || !deleteIfEmpty(file.getParent())) {
+          DurableFiles.sync(file.getParent()); // a manifest must be gone before its files are
+        }
+      } catch (NoSuchFileException e) {
+        return; // another node has deleted the folder
       }
+    }
+  }
+
+  /** Deletes the folders in which no put has succeeded. */
+  @Override
+  public void deleteUnfinished(String prefix, Predicate<String> hasEnded) throws IOException {
+    for (Path path : DurableFiles.listIfPresent(root.resolve(prefix))) {
+      if (hasEnded.test(path.getFileName().toString())) {
+        deleteIfEmpty(path);
+      }
+    }
+  }
+
+  private static boolean deleteIfEmpty(Path folder) throws IOException {
+    try {
+      return Files.isDirectory(folder, LinkOption.NOFOLLOW_LINKS) && DurableFiles.list(folder).isEmpty()
+          && Files.deleteIfExists(folder);
+    } catch (DirectoryNotEmptyException | NoSuchFileException e) {
+      return false; // another node has changed it meanwhile
     }
   }
 

@@ -3,6 +3,7 @@ package io.borough.verticles.backup.store;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.borough.error.ErrorCode;
 import io.borough.impl.message.BackupMessages.BackupFile;
 import io.borough.impl.message.BackupMessages.Checkpointed;
 import io.borough.impl.stream.Digests;
@@ -215,6 +216,39 @@ class BackupTargetTest {
     assertThat(target.highestNumber(newest)).isEqualTo(4);
     target.prune(newest, 1);
     assertThat(Stream.of(shared, interrupted)).allMatch(this::has);
+  }
+
+  @Test
+  void discardedFilesAreNotSharedAndALateCleanupDeletesOnlyThem() throws IOException {
+    BackupFile kept = upload(CLUSTER, 1, "kept");
+    complete(CLUSTER, 1, kept);
+    Path empty = Files.createDirectory(folder.resolve("files/" + BackupId.of(CLUSTER, 2)));
+    BackupFile discarded = upload(CLUSTER, 3, "discarded");
+    BackupFile foreign = upload(OTHER, 2, "foreign");
+    BackupId failed = BackupId.of(CLUSTER, 3);
+    target.discardUnlessUseful(failed, 100, ErrorCode.BACKUP_FAILED.failure("Disk quota exceeded"));
+    BackupTarget.Survey found = target.survey(failed);
+
+    assertThat(target.shareable(failed.next())).containsOnlyKeys(kept.object());
+    BackupFile later = upload(CLUSTER, 4, "later");
+    target.cleanBefore(failed.next(), found, 1);
+    assertThat(Stream.of(kept, discarded, foreign, later).filter(this::has)).containsExactly(kept, foreign, later);
+    assertThat(empty).doesNotExist();
+    target.prune(complete(CLUSTER, 4, later), 1);
+    assertThat(folder.resolve(failed.discardMarker())).doesNotExist();
+  }
+
+  @Test
+  void aCleanupStopsWhenABackupIsCompletedWithDiscardedFiles() {
+    BackupFile last = upload(CLUSTER, 2, "last");
+    upload(CLUSTER, 1, "first");
+    BackupId failed = BackupId.of(CLUSTER, 2);
+    target.discardUnlessUseful(failed, 1, ErrorCode.BACKUP_FAILED.failure("broken"));
+
+    before("delete", () -> complete(CLUSTER, 3, last)).cleanBefore(failed.next(), target.survey(failed), 1);
+
+    assertThat(target.ids()).containsExactly(failed.next());
+    assertThat(has(last)).isTrue();
   }
 
   @Test

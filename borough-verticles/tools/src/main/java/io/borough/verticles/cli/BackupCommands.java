@@ -20,6 +20,8 @@ import picocli.CommandLine.Spec;
 
 /** The commands that ask a cluster for a backup, list backups, and resume a restored cluster. */
 final class BackupCommands {
+  private static final String CLEANUP_FAILED = "the cleanup has failed: ";
+
   private BackupCommands() {}
 
   /** Returns a line on the last backup, from the gateway's status of backups. */
@@ -27,13 +29,15 @@ final class BackupCommands {
     JsonObject complete = status.getJsonObject("complete");
     JsonObject running = status.getJsonObject("running");
     JsonObject failure = status.getJsonObject("failure");
+    String cleanup = status.getString("cleanupFailure");
     return (complete == null ? "none is complete"
         : complete.getValue("number") + " is complete, of " + TextTable.cell(complete.getValue("time")))
         + (failure == null ? "" : "; " + failure.getValue("number") + " has failed: "
             + TextTable.cell(failure.getValue("message")))
         + (running == null ? "" : "; " + running.getValue("number") + " is running, at "
             + ProgressLines.mebibytes(running.getLong("doneBytes")) + " of "
-            + ProgressLines.mebibytes(running.getLong("totalBytes")));
+            + ProgressLines.mebibytes(running.getLong("totalBytes")))
+        + (cleanup == null ? "" : "; " + CLEANUP_FAILED + TextTable.cell(cleanup));
   }
 
   /** Makes a backup and shows the progress. */
@@ -71,7 +75,11 @@ final class BackupCommands {
         status = ask(gateway, "/backups/status");
       }
       long complete = numberOf(status, "complete"); // the wanted number may be one that a recovered ring has forgotten
-      JsonObject made = TextTable.objects(ask(gateway, "/backups").getJsonArray("backups")).stream()
+      JsonObject all = ask(gateway, "/backups");
+      if (all.getString("cleanupFailure") != null) {
+        console().warn("borough backup", CLEANUP_FAILED + all.getString("cleanupFailure"));
+      }
+      JsonObject made = TextTable.objects(all.getJsonArray("backups")).stream()
           .filter(each -> each.getLong("number") >= complete).findFirst().orElseThrow(() ->
               new CommandException(ExitCodes.FAILED, "the backup was completed, and is missing from the target"));
       print(made, "backup " + TextTable.cell(made.getValue("id")) + " is complete: "
@@ -132,8 +140,9 @@ final class BackupCommands {
       } catch (BoroughException e) {
         if (e.code() == ErrorCode.BACKUP_FAILED) {
           throw e;
+        } else if (e.code() != ErrorCode.NOT_FOUND) { // such a backup was deleted since it was listed
+          console().warn("borough backups", e.getMessage());
         }
-        console().warn("borough backups", e.getMessage());
       }
     }
 

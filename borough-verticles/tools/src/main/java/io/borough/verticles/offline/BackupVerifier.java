@@ -3,6 +3,7 @@ package io.borough.verticles.offline;
 import io.borough.error.ErrorCode;
 import io.borough.error.StorageException;
 import io.borough.impl.message.BackupMessages.BackupFile;
+import io.borough.verticles.backup.store.BackupId;
 import io.borough.verticles.backup.store.BackupTarget;
 import io.borough.verticles.backup.store.Manifest;
 import io.borough.verticles.io.DurableFiles;
@@ -45,7 +46,7 @@ public final class BackupVerifier {
   /**
    * Verifies a backup.
    *
-   * @throws BoroughException when the target cannot be read, or the backup is too new: that is no damage
+   * @throws BoroughException when the target cannot be read, or the backup is too new or deleted: that is no damage
    */
   public List<Found> verify(Manifest backup) throws IOException {
     Restore.requireReadable(backup);
@@ -53,7 +54,7 @@ public final class BackupVerifier {
     for (Manifest.Shard shard : backup.shards()) {
       Path copy = Files.createTempDirectory(scratch, "borough-verify-");
       try {
-        found.add(verify(shard, copy));
+        found.add(verify(backup.id(), shard, copy));
       } finally {
         DurableFiles.delete(copy);
       }
@@ -61,11 +62,11 @@ public final class BackupVerifier {
     return found;
   }
 
-  private Found verify(Manifest.Shard shard, Path copy) throws IOException {
+  private Found verify(BackupId backup, Manifest.Shard shard, Path copy) throws IOException {
     List<String> problems = new ArrayList<>();
     for (BackupFile file : shard.files()) {
       try {
-        target.download(file, copy.resolve(file.name()));
+        target.download(backup, file, copy.resolve(file.name()));
       } catch (StorageException e) {
         if (e.code() != ErrorCode.CORRUPT_DATA) {
           throw e;

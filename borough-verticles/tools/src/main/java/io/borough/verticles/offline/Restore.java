@@ -103,7 +103,7 @@ public final class Restore {
   private void seed(Manifest.Shard shard, GroupSeed group) throws IOException {
     Path checkpoint = Files.createDirectories(group.folder().resolve("download"));
     for (BackupFile file : shard.files()) {
-      target.download(file, checkpoint.resolve(file.name()));
+      target.download(backup.id(), file, checkpoint.resolve(file.name()));
       progress.accept(file.bytes());
     }
     long term;

@@ -39,6 +39,7 @@ import io.borough.verticles.kit.FeedRecorder;
 import io.borough.verticles.kit.HttpApi;
 import io.borough.verticles.kit.LocalCluster;
 import io.borough.verticles.kit.PatientCalls;
+import io.borough.verticles.offline.BackupVerifier;
 import io.borough.verticles.offline.Restore;
 import io.borough.verticles.ring.DataFolder;
 import io.vertx.core.Future;
@@ -303,6 +304,20 @@ class BackupCommandTest {
       assertThat(Run.of("adopt", "--data", each.toString()).err()).contains("is not complete");
       assertThat(restore(first, each).exitCode()).isZero();
       assertThat(Run.of("verify", "--data", each.toString()).out()).contains(" 0 problems");
+    }
+  }
+
+  @Test
+  void aBackupThatIsDeletedWhileItIsReadIsNotCalledDamaged() {
+    Path copy = folder.resolve("copy");
+    DataFiles.copy(first, copy);
+    try (BackupTarget backups = new BackupTarget(BackupStores.open("--from", copy.toString()))) {
+      Manifest read = backups.manifest(BackupId.parse(firstId));
+
+      assertThatThrownBy(() -> new Restore(backups, read, bytes -> LocalCluster.delete(copy))
+          .into(folder.resolve("data"), "borough")).hasMessageContainingAll(firstId + " was deleted", "backup.keep");
+      assertThatThrownBy(() -> new BackupVerifier(backups, folder, bytes -> { }).verify(read))
+          .hasMessageContaining(firstId + " was deleted");
     }
   }
 

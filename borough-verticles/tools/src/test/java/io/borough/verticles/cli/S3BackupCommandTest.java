@@ -6,7 +6,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.borough.Borough;
 import io.borough.options.BackupOptions;
 import io.borough.testing.ProcessTest;
+import io.borough.verticles.kit.HttpApi;
 import io.borough.verticles.kit.LocalCluster;
+import io.borough.verticles.kit.LockedBuckets;
 import io.borough.verticles.kit.S3Server;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonObject;
@@ -16,6 +18,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Random;
 import java.util.stream.Stream;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
@@ -79,6 +82,53 @@ class S3BackupCommandTest {
       assertThat(await(node.partition("p").get(LARGE)).getBytes()).isEqualTo(value);
       assertThat(await(node.partition("p").get(LATER))).isEqualTo(LATER);
     }
+  }
+
+  @Test
+  void aBucketWithObjectLockTakesABackup() throws IOException {
+    Files.createDirectory(SERVER.bucket("locked"));
+    try (LockedBuckets locked = new LockedBuckets(SERVER); LocalCluster cluster = new LocalCluster(folder)) {
+      backUp(start(cluster, locked.uri("locked/shop")));
+
+      assertThat(Run.of("backup", "verify", "--from", locked.uri("locked/shop")).out()).contains(" 0 problems");
+    }
+  }
+
+  @Test
+  void deniedDeletesAreShownByTheCommandsTheStatusAndTheMetricsUntilTheyAreAllowed() throws IOException {
+    Files.createDirectory(SERVER.bucket("denying"));
+    try (LockedBuckets locked = new LockedBuckets(SERVER); LocalCluster cluster = new LocalCluster(folder)) {
+      String url = start(cluster, locked.uri("denying/shop"));
+      HttpApi http = new HttpApi(url);
+      locked.deny("DELETE .*");
+      backUp(url);
+      Run second = Run.patient().run("backup", "--url", url);
+
+      assertThat(second.exitCode()).isZero();
+      assertThat(List.of(Run.patient().run("backups", "--url", url).out(), second.err()))
+          .allSatisfy(text -> assertThat(text).contains("cleanup has failed", "access is denied"));
+      Awaitility.await().untilAsserted(() -> {
+        assertThat(http.send("GET", "/status", null).body()).contains("cannot be deleted");
+        assertThat(http.send("GET", "/metrics", null).body()).contains("\nborough_backup_cleanup_failed 1");
+      });
+
+      locked.deny("GET .*[?&]uploads.*"); // this permission is optional
+      backUp(url);
+      assertThat(await(cluster.node(0).admin().backups())).hasSize(1);
+      assertThat(Run.patient().run("backups", "--url", url).out()).doesNotContain("failed");
+      Awaitility.await().untilAsserted(() -> {
+        assertThat(http.send("GET", "/status", null).body()).doesNotContain("cannot be deleted");
+        assertThat(http.send("GET", "/metrics", null).body()).contains("\nborough_backup_cleanup_failed 0");
+      });
+    }
+  }
+
+  /** Starts a node that keeps one backup, and returns its URL. */
+  private static String start(LocalCluster cluster, String target) {
+    Borough node = cluster.add(cluster.withShards(1).options(0).setHttpPort(0)
+        .setBackup(new BackupOptions().setTo(target).setKeep(1)));
+    cluster.awaitSettled();
+    return "http://127.0.0.1:" + await(node.ring()).nodes().get(0).httpPort();
   }
 
   private static JsonObject backUp(String url) {

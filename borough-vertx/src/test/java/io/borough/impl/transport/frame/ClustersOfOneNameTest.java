@@ -233,7 +233,7 @@ class ClustersOfOneNameTest {
           DUE_MESSAGES_REQUEST, DUE_MESSAGES, QUEUE_AGES_REQUEST, QUEUE_AGES -> true;
       case DUE_TASKS_REQUEST, DUE_TASKS, END_TASK, TASK_TURN_ENDED, FIND_TASK, FOUND_TASK, STORED_TASKS_REQUEST,
           STORED_TASKS -> true;
-      case WANT_BACKUP, BEGIN_BACKUP, END_BACKUP, CHECKPOINT_REQUEST -> true;
+      case WANT_BACKUP, BEGIN_BACKUP, END_BACKUP, END_CLEANUP, CHECKPOINT_REQUEST -> true;
       default -> false;
     });
     if (type.sender() != MessageType.Sender.SELF || type.service() == null) {

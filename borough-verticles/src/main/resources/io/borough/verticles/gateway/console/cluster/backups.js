@@ -45,11 +45,13 @@ export function backupsPage(page) {
 /** Returns the progress or the failure of the last backup, which the cluster knows also without its target. */
 async function lastAttempt(page) {
   const status = await json(['backups', 'status'], { signal: page.signal });
-  const { failure, complete } = status;
+  const { failure, complete, cleanupFailure } = status;
   return [
     isUnderWay(status) && progress(page, status),
     failure && failure.number > (complete?.number ?? 0) && h('p', { class: 'notice critical' },
       `Backup ${failure.number} failed at `, time(failure.time), `: ${sentence(visible(failure.message))}`),
+    cleanupFailure && h('p', { class: 'notice warning' },
+      `The cleanup of the target failed: ${sentence(visible(cleanupFailure))}`),
   ];
 }
 
