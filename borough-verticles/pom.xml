@@ -142,6 +142,7 @@
             <exclude>**/BlobLifetimesTest.java</exclude>
             <exclude>**/BlobUploadsTest.java</exclude>
             <exclude>**/CachedValuesTest.java</exclude>
+            <exclude>**/ChangedValuesTest.java</exclude>
             <exclude>**/CallDeadlinesTest.java</exclude>
             <exclude>**/CutListsTest.java</exclude>
             <exclude>**/DeclaredStateTest.java</exclude>

@@ -1,6 +1,7 @@
 package io.borough;
 
 import io.borough.codec.Codec;
+import io.borough.codec.StateCodecs;
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.error.Failures;
@@ -63,6 +64,17 @@ record Declaration(PartitionActor actor, String description, Buffer key, ReadTur
       return codec.decode(bytes);
     } catch (RuntimeException e) { // also anything that a user's codec throws
       throw invalid(description + " has stored bytes that cannot be decoded: " + Failures.messageOf(e), e);
+    }
+  }
+
+  /** Decodes the key or the value of the row that has a stored key. */
+  <T> T decodeRow(Codec<T> codec, Buffer bytes, Codec<?> keys, Buffer storedKey) {
+    try {
+      return codec.decode(bytes);
+    } catch (RuntimeException e) { // also anything that a user's codec throws
+      String row = StateCodecs.describeKey(keys, storedKey.getBuffer(key.length(), storedKey.length()));
+      throw invalid(description + " has stored bytes that cannot be decoded, at " + row
+          + " (asBytes() reads or deletes the row): " + Failures.messageOf(e), e);
     }
   }
 

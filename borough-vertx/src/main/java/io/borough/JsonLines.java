@@ -227,7 +227,7 @@ final class JsonLines {
     }
 
     private BoroughException unreadable(String why, RuntimeException cause) {
-      return ErrorCode.INTERNAL.failure("an item of the stream of " + name + " cannot be read: " + why, cause);
+      return ErrorCode.UNREADABLE_REPLY.failure("an item of the stream of " + name + " cannot be read: " + why, cause);
     }
 
     @Override

@@ -464,7 +464,7 @@ final class ServiceInterface {
       return body == null ? JsonValues.fromValue(null, operation.result()) // perhaps an empty Optional
           : JsonValues.fromBody(body, operation.result())[0];
     } catch (RuntimeException e) { // the call has taken effect
-      throw ErrorCode.INTERNAL.failure(
+      throw ErrorCode.UNREADABLE_REPLY.failure(
           "the result of " + operation.method().getName() + " cannot be read: " + Failures.messageOf(e), e);
     }
   }

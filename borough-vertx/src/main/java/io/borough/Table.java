@@ -40,7 +40,9 @@ public final class Table<K, V> extends TableRange<K, V> {
    * @return a new object, or null when the key is absent
    */
   public Future<V> get(K key) {
-    return declared.reading().get(stored(key)).map(bytes -> bytes == null ? null : declared.decode(values, bytes));
+    ReadTurn turn = declared.reading();
+    Buffer storedKey = stored(key);
+    return turn.get(storedKey).map(bytes -> bytes == null ? null : declared.decodeRow(values, bytes, keys, storedKey));
   }
 
   /**
@@ -98,6 +100,11 @@ public final class Table<K, V> extends TableRange<K, V> {
    */
   public Table<K, V> in(ReadTurn turn) {
     return new Table<>(declared.in(turn), keys, values);
+  }
+
+  /** {@return this table without its codecs, to read, replace or delete rows that they cannot decode} */
+  public Table<Buffer, Buffer> asBytes() {
+    return new Table<>(declared, Codec.buffer(), Codec.buffer());
   }
 
   private Buffer encoded(V value) {

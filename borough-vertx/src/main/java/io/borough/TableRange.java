@@ -158,7 +158,8 @@ public sealed class TableRange<K, V> permits Table {
   }
 
   private Row<K, V> row(Entry entry) {
-    return new Row<>(declared.decode(keys, withoutPrefix(entry.key())), declared.decode(values, entry.value()));
+    return new Row<>(declared.decodeRow(keys, withoutPrefix(entry.key()), keys, entry.key()),
+        declared.decodeRow(values, entry.value(), keys, entry.key()));
   }
 
   private Buffer withoutPrefix(Buffer key) {

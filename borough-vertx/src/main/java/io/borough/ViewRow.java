@@ -5,6 +5,7 @@ import io.borough.codec.StateCodecs;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
+import java.time.ZoneId;
 import java.util.Objects;
 
 /**
@@ -51,13 +52,14 @@ public record ViewRow(Buffer key, Buffer value) {
 
   @SuppressWarnings("unchecked") // the object is an instance of the class
   private static <T> Class<T> classOf(T object) {
-    return (Class<T>) (object instanceof Buffer ? Buffer.class
+    return (Class<T>) (object instanceof Buffer ? Buffer.class : object instanceof ZoneId ? ZoneId.class
         : object instanceof Enum<?> constant ? constant.getDeclaringClass() : object.getClass());
   }
 
   @SuppressWarnings("unchecked") // each codec is that of the class
   static <T> Codec<T> valueCodec(Class<T> type) {
     return (Codec<T>) (type == Buffer.class ? Codec.buffer() : type == String.class ? Codec.string()
-        : type == JsonObject.class ? Codec.json() : type == JsonArray.class ? Codec.jsonArray() : StateCodecs.of(type));
+        : type == JsonObject.class ? Codec.json() : type == JsonArray.class ? Codec.jsonArray()
+        : StateCodecs.ofErased(type));
   }
 }

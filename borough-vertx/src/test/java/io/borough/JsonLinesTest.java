@@ -102,7 +102,7 @@ class JsonLinesTest {
     read(Note.class).handler(heard::add);
     bytes.add(Buffer.buffer("{\"text\":\"a\",\"new\":true}\n" + line + "{}\n"));
     assertThat(heard).hasSize(2).startsWith(new Note("a", 0));
-    assertThat(failure()).isEqualTo(ErrorCode.INTERNAL);
+    assertThat(failure()).isEqualTo(ErrorCode.UNREADABLE_REPLY);
     assertThat(bytes.letGo).isTrue();
   }
 
@@ -115,7 +115,7 @@ class JsonLinesTest {
     bytes.add(part);
     assertThat(heard).isEmpty();
     bytes.add(part);
-    assertThat(failure()).isEqualTo(ErrorCode.INTERNAL);
+    assertThat(failure()).isEqualTo(ErrorCode.UNREADABLE_REPLY);
     assertThat(bytes.letGo).isTrue();
   }
 

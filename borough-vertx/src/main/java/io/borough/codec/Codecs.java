@@ -26,7 +26,12 @@ final class Codecs {
   static <T> Codec<T> jackson(Class<T> type) {
     Objects.requireNonNull(type, "type");
     JsonValues.requireDatabind(type);
-    return json(JacksonObjects::toStored, bytes -> JacksonObjects.fromStored(bytes, type));
+    ReadBack readBack = ReadBack.of(type);
+    return json(value -> {
+      Buffer text = JacksonObjects.toStored(value);
+      readBack.check(value, () -> JacksonObjects.fromStored(text, type));
+      return text;
+    }, bytes -> JacksonObjects.fromStored(bytes, type));
   }
 
   static <T> Codec<T> of(String contentType, Function<T, Buffer> encode, Function<Buffer, T> decode) {

@@ -67,6 +67,12 @@ final class JacksonObjects {
 
   private JacksonObjects() {}
 
+  /** Returns whether a type leaves it to the reader what to make of the JSON, as a generic record's class does. */
+  static boolean isUntyped(Type type) {
+    return type instanceof Class<?> raw ? raw == Object.class || raw.getTypeParameters().length > 0
+        : type instanceof JavaType resolved && resolved.isJavaLangObject();
+  }
+
   /** Writes an object as it is stored: as its own class, with decimals as numbers. */
   static Buffer toStored(Object value) {
     try {

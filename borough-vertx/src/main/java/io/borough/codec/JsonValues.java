@@ -56,7 +56,11 @@ public final class JsonValues {
       return NULL;
     }
     requireDatabind(type);
-    return JacksonObjects.toSent(value, type, sorted);
+    byte[] json = JacksonObjects.toSent(value, type, sorted);
+    if (!JacksonObjects.isUntyped(type)) {
+      ReadBack.of(type).check(value, () -> JacksonObjects.decode(Buffer.buffer(json), type));
+    }
+    return json;
   }
 
   private static JsonText join(List<byte[]> values) {

@@ -135,11 +135,27 @@ final class OrderedCodecs {
     } catch (NoSuchMethodException | RuntimeException e) { // also a module that does not open its package
       throw new IllegalArgumentException("the record " + type.getName() + " cannot be a key: " + e.getMessage(), e);
     }
-    return exact(type, key -> {
+    return sampled(type, exact(type, key -> {
       Buffer bytes = Buffer.buffer();
       components.forEach(component -> appendEscaped(bytes, component.encode(key)));
       return bytes;
-    }, bytes -> construct(constructor, components, split(bytes)));
+    }, bytes -> construct(constructor, components, split(bytes))));
+  }
+
+  /** Warns of a record whose keys cannot be decoded. Its rows are still found by their keys, but cannot be listed. */
+  private static <T> Codec<T> sampled(Class<T> type, Codec<T> codec) {
+    ValueWarnings.Sample sample = new ValueWarnings.Sample();
+    return Codecs.of(codec.contentType(), key -> {
+      Buffer bytes = codec.encode(key);
+      if (sample.takesNext()) {
+        try {
+          codec.decode(bytes);
+        } catch (IllegalArgumentException e) {
+          ValueWarnings.report("the key " + type.getName() + " is changed by its constructor or an accessor");
+        }
+      }
+      return bytes;
+    }, codec::decode);
   }
 
   private record Component<C>(Method accessor, Codec<C> codec) {

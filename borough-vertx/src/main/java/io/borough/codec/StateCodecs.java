@@ -11,8 +11,8 @@ import java.util.function.Function;
  * declarations; applications use {@link Codec#of(Class)}.
  */
 public final class StateCodecs {
-  /** Whether a class has values that name their class. Every actor declares its state, and the check is slow. */
-  private static final ClassValue<Boolean> NAMES_CLASSES = new ClassValue<>() {
+  /** The classes that have passed the check. Every actor declares its state, and the check is slow. */
+  private static final ClassValue<Boolean> CHECKED = new ClassValue<>() {
     @Override
     protected Boolean computeValue(Class<?> type) {
       if (type.getTypeParameters().length > 0) {
@@ -42,13 +42,58 @@ public final class StateCodecs {
    * @throws IllegalArgumentException when Jackson cannot read the class
    */
   public static <T> Codec<T> of(Class<T> type) {
-    return json(type, JacksonObjects::toStored, NAMES_CLASSES.get(type));
+    CHECKED.get(type);
+    return json(type, JacksonObjects::toStored);
+  }
+
+  /**
+   * Returns a codec for the values of a view's rows, whose types are not declared.
+   *
+   * @param type the class of an object
+   * @param <T> the type
+   * @return a codec with the bytes of {@link Codec#of(Class)}
+   */
+  public static <T> Codec<T> ofErased(Class<T> type) {
+    JsonValues.requireDatabind(type);
+    if (!JacksonObjects.isUntyped(type) && !Iterable.class.isAssignableFrom(type)
+        && !Map.class.isAssignableFrom(type)) {
+      return Codecs.jackson(type);
+    }
+    return Codecs.json(value -> {
+      Buffer text = JacksonObjects.toStored(value);
+      ReadBack.checkElements(value);
+      return text;
+    }, text -> JacksonObjects.fromStored(text, type));
+  }
+
+  /**
+   * Names a stored key in a failure.
+   *
+   * @param keys its codec
+   * @param key its bytes
+   * @return "the key" with the decoded key, or with its percent-encoded bytes when they cannot be decoded
+   */
+  public static String describeKey(Codec<?> keys, Buffer key) {
+    try {
+      Object decoded = keys.decode(key);
+      return "the key " + (decoded instanceof Buffer ? percentEncoded(key) : decoded);
+    } catch (RuntimeException e) { // also anything that a user's codec throws
+      return "the key " + percentEncoded(key);
+    }
+  }
+
+  private static String percentEncoded(Buffer bytes) {
+    StringBuilder text = new StringBuilder();
+    for (byte each : bytes.getBytes()) {
+      text.append(each > ' ' && each <= '~' && each != '%' ? Character.toString(each) : "%%%02X".formatted(each));
+    }
+    return text.toString();
   }
 
   /** Returns a codec that writes values as their declared type, which decides on the type marks of elements. */
   static <T> Codec<T> generic(Class<?> reference, Type type) {
-    return json(type, value -> Buffer.buffer(JacksonObjects.toSent(value, type, false)),
-        GENERIC.get(reference).computeIfAbsent(type, StateCodecs::check));
+    GENERIC.get(reference).computeIfAbsent(type, StateCodecs::check);
+    return json(type, value -> Buffer.buffer(JacksonObjects.toSent(value, type, false)));
   }
 
   private static boolean check(Type type) {
@@ -59,15 +104,14 @@ public final class StateCodecs {
     }
   }
 
-  private static <T> Codec<T> json(Type type, Function<T, Buffer> write, boolean readBack) {
+  private static <T> Codec<T> json(Type type, Function<T, Buffer> write) {
+    ReadBack readBack = ReadBack.of(type);
     return Codecs.json(value -> {
       Buffer text = write.apply(value);
-      if (readBack) { // Jackson also writes a class that @JsonSubTypes does not list
-        JacksonObjects.fromStored(text, type);
-      }
       if (text.length() == 4 && text.toString().equals("null")) {
         throw new IllegalArgumentException("JSON null has no value");
       }
+      readBack.require(value, () -> JacksonObjects.fromStored(text, type));
       return text;
     }, text -> JacksonObjects.fromStored(text, type));
   }

@@ -40,7 +40,7 @@ public final class BoroughWeb {
       routing.next();
       return;
     }
-    if (failure.code() == ErrorCode.INTERNAL) {
+    if (failure.code() == ErrorCode.INTERNAL || failure.code() == ErrorCode.UNREADABLE_REPLY) {
       LOG.warn("A request failed with an unexpected exception", failure);
     }
     if (response.ended() || response.closed()) {

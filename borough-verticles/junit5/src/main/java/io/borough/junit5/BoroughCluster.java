@@ -61,6 +61,7 @@ public final class BoroughCluster {
   private final Journal journal = new Journal();
   private final TestClock clock = new TestClock(this);
   private final StrictMode strictMode;
+  private final Runnable unwatchValues;
   private final Network network = new Network();
   private final Vertx clientVertx = Network.plainVertx();
   private final List<TestNode> nodes;
@@ -83,6 +84,8 @@ public final class BoroughCluster {
     this.nodes = IntStream.range(0, plan.settings().nodes()).mapToObj(index -> new TestNode(this, index, network.add()))
         .toList();
     this.leaders = new Leaders(nodes, this::ring, waiter);
+    this.unwatchValues =
+        strictMode.watchValues(vertx -> vertx == clientVertx || nodes.stream().anyMatch(node -> node.runsOn(vertx)));
   }
 
   /** Starts a cluster and waits until it is settled. Leaves nothing behind when that fails. */
@@ -429,6 +432,7 @@ public final class BoroughCluster {
 
   /** Ends all nodes and their threads, and deletes their data. */
   void close() {
+    unwatchValues.run();
     boolean interrupted = Thread.interrupted(); // by a test's timeout
     try {
       Assertions.assertAll("the end of the cluster", // takes each step, also after one that has failed

@@ -1,12 +1,16 @@
 package io.borough.junit5;
 
 import io.borough.PartitionActor;
+import io.borough.codec.ValueWarnings;
 import io.borough.impl.text.Escapes;
 import io.borough.impl.topology.NamePattern;
 import io.borough.impl.transport.Messenger;
+import io.vertx.core.Context;
+import io.vertx.core.Vertx;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 
@@ -24,6 +28,21 @@ final class StrictMode {
   /** Returns what a node makes of its application's actors. */
   UnaryOperator<Supplier<? extends PartitionActor>> wrapper(Supplier<Messenger> node) {
     return actors -> settings.strict() ? () -> new StrictActor(actors, node, this) : actors;
+  }
+
+  /**
+   * Collects the values that change when the calling thread or the cluster writes them. Other tests may share the JVM.
+   *
+   * @return what ends the collection
+   */
+  Runnable watchValues(Predicate<Vertx> ofCluster) {
+    Thread test = Thread.currentThread();
+    return !settings.strict() ? () -> { } : ValueWarnings.watch(warning -> {
+      Context context = Vertx.currentContext();
+      if (Thread.currentThread() == test || context != null && ofCluster.test(context.owner())) {
+        add(warning);
+      }
+    });
   }
 
   boolean checks(String partition) {

@@ -1,6 +1,7 @@
 package io.borough.junit5;
 
 import io.borough.Borough;
+import io.borough.error.BoroughException;
 import io.borough.impl.async.CallerContext;
 import io.borough.impl.topology.NodeId;
 import io.borough.impl.topology.RingNode;
@@ -56,6 +57,14 @@ public final class TestNode {
   /** {@return the Vert.x of the running node, which is closed when the node ends} */
   public Vertx vertx() {
     return messenger().context().owner();
+  }
+
+  boolean runsOn(Vertx vertx) {
+    try {
+      return vertx() == vertx;
+    } catch (IllegalStateException | BoroughException e) { // the node is down, or has not started yet
+      return false;
+    }
   }
 
   /**

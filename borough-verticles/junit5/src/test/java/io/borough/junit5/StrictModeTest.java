@@ -161,6 +161,18 @@ class StrictModeTest {
     assertFound("has a side effect", "the write :ticket = ");
   }
 
+  record Amount(Number cents) {}
+
+  @Test
+  void aValueThatChangesIsFoundInAnActorAndInTheTest() {
+    borough.turns("amounts", turn -> Future.succeededFuture(Payload.of(new Amount(5L))));
+    borough.request("amounts", Payload.of("x")).await();
+    assertFound("is not read as it was written", "Amount.cents");
+
+    Codec.of(Amount.class).encode(new Amount(5L));
+    assertFound("Amount.cents");
+  }
+
   @Test
   void aCallIsFoundUnlessItHasAnId() {
     shop("calls").callWithoutId().await();

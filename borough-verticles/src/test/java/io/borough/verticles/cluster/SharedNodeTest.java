@@ -5,6 +5,7 @@ import io.borough.testing.NodeTest;
 import io.borough.testing.SmokeTest;
 import io.borough.verticles.cluster.values.BlobLifetimesTest;
 import io.borough.verticles.cluster.values.CachedValuesTest;
+import io.borough.verticles.cluster.values.ChangedValuesTest;
 import io.borough.verticles.cluster.values.CutListsTest;
 import io.borough.verticles.cluster.values.DeclaredStateTest;
 import io.borough.verticles.cluster.values.PlainResultsTest;
@@ -35,6 +36,9 @@ class SharedNodeTest {
 
   @Nested
   class CachedValues extends CachedValuesTest {}
+
+  @Nested
+  class ChangedValues extends ChangedValuesTest {}
 
   @Nested
   class CallDeadlines extends CallDeadlinesTest {}

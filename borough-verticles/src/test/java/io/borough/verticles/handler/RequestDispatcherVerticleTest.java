@@ -181,7 +181,7 @@ class RequestDispatcherVerticleTest {
       }
     });
     handlers.setFunction(request -> Future.succeededFuture(Payload.of(new Unreadable())));
-    assertThat(failureCode(ask(Payload.of("x"), 60_000))).isEqualTo(ErrorCode.INTERNAL);
+    assertThat(failureCode(ask(Payload.of("x"), 60_000))).isEqualTo(ErrorCode.UNREADABLE_REPLY);
   }
 
   /** A leadership is handed over once nothing is open, and a node leaves once it leads nothing. */

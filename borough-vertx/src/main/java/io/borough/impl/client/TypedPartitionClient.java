@@ -12,6 +12,7 @@ import io.borough.TypedEntry;
 import io.borough.TypedEntryStream;
 import io.borough.TypedPartition;
 import io.borough.codec.Codec;
+import io.borough.codec.StateCodecs;
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.error.Failures;
@@ -57,7 +58,10 @@ final class TypedPartitionClient<K, V> implements TypedPartition<K, V> {
 
   @Override
   public Future<V> get(K key) {
-    return guard(() -> partition.get(keys.encode(key)).map(this::value));
+    return guard(() -> {
+      Buffer stored = keys.encode(key);
+      return partition.get(stored).map(value -> decode(values, value, stored));
+    });
   }
 
   @Override
@@ -67,11 +71,14 @@ final class TypedPartitionClient<K, V> implements TypedPartition<K, V> {
 
   @Override
   public Future<List<V>> getMany(List<K> asked) {
-    return guard(() -> partition.getMany(asked.stream().map(keys::encode).toList()).map(found -> {
-      List<V> decoded = new ArrayList<>(found.size());
-      found.forEach(each -> decoded.add(value(each)));
-      return decoded;
-    }));
+    return guard(() -> {
+      List<Buffer> stored = asked.stream().map(keys::encode).toList();
+      return partition.getMany(stored).map(found -> {
+        List<V> decoded = new ArrayList<>(found.size());
+        found.forEach(each -> decoded.add(decode(values, each, stored.get(decoded.size()))));
+        return decoded;
+      });
+    });
   }
 
   @Override
@@ -117,26 +124,24 @@ final class TypedPartitionClient<K, V> implements TypedPartition<K, V> {
   @Override
   public TypedChangeStream<K, V> changes(ChangeOptions options) {
     return FeedStream.typed(calls.feed(options),
-        change -> new TypedChange<>(key(change.key()), value(change.value()), change));
+        change -> new TypedChange<>(decode(keys, change.key(), change.key()),
+            decode(values, change.value(), change.key()), change));
   }
 
   private TypedEntry<K, V> entry(Entry entry) {
-    return new TypedEntry<>(key(entry.key()), value(entry.value()), entry.revision(), entry.expiresAt());
+    return new TypedEntry<>(decode(keys, entry.key(), entry.key()), decode(values, entry.value(), entry.key()),
+        entry.revision(), entry.expiresAt());
   }
 
-  private K key(Buffer bytes) {
+  /** Decodes the key or the value of the entry that has a key. */
+  private <T> T decode(Codec<T> codec, Buffer bytes, Buffer key) {
     try {
-      return bytes == null ? null : keys.decode(bytes);
-    } catch (RuntimeException e) { // also anything that a user's codec throws
+      return bytes == null ? null : codec.decode(bytes);
+    } catch (BoroughException e) {
       throw refused(e);
-    }
-  }
-
-  private V value(Buffer bytes) {
-    try {
-      return bytes == null ? null : values.decode(bytes);
     } catch (RuntimeException e) { // also anything that a user's codec throws
-      throw refused(e);
+      throw refused(ErrorCode.INVALID_ARGUMENT.failure("the codec refused the entry of " + partition.name() + " with "
+          + StateCodecs.describeKey(keys, key) + ": " + Failures.messageOf(e), e));
     }
   }
 

@@ -13,11 +13,13 @@ import io.borough.Subscription;
 import io.borough.Turn;
 import io.borough.View;
 import io.borough.ViewFunction;
+import io.borough.codec.ValueWarnings;
 import io.borough.impl.async.CallerContext;
 import io.borough.impl.client.ClientRuntime;
 import io.borough.impl.client.request.FollowingStream;
 import io.borough.impl.client.routing.RequestRouter;
 import io.borough.impl.intercept.Interceptors;
+import io.borough.impl.text.EscapingLog;
 import io.borough.impl.transport.peer.FrameMessenger;
 import io.borough.info.Health;
 import io.borough.info.RingInfo;
@@ -34,6 +36,10 @@ import java.util.function.Function;
  * The calls that every node answers alike, whatever its role: they go through its {@link ClientRuntime}. Thread: any.
  */
 public abstract class AbstractNode implements Borough {
+  static {
+    ValueWarnings.logTo(new EscapingLog(ValueWarnings.class)::warn);
+  }
+
   private static final RequestOptions DEFAULT_REQUEST = new RequestOptions(); // never changed
 
   private final ClientRuntime client;

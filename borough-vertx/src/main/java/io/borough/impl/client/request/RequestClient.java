@@ -230,8 +230,8 @@ public final class RequestClient {
       } catch (Throwable e) {
         streams.refuse(parts);
         // The code of a rejection would say that the request had no effect.
-        throw ErrorCode.INTERNAL.failure("the request has run, but its reply cannot be read: " + Failures.messageOf(e),
-            e);
+        throw ErrorCode.UNREADABLE_REPLY.failure(
+            "the request has run, but its reply cannot be read: " + Failures.messageOf(e), e);
       }
     }
 

@@ -6,7 +6,9 @@ import io.borough.ScanOptions;
 import io.borough.TypedEntry;
 import io.borough.TypedReadTurn;
 import io.borough.codec.Codec;
+import io.borough.codec.StateCodecs;
 import io.vertx.core.Future;
+import io.vertx.core.buffer.Buffer;
 import java.util.Objects;
 
 /** The reads of a view with typed keys and values. Thread: the actor's context. */
@@ -23,12 +25,24 @@ class TypedReadView<K, V> implements TypedReadTurn<K, V> {
 
   @Override
   public Future<V> get(K key) {
-    return view.get(keys.encode(key)).map(value -> value == null ? null : values.decode(value));
+    Buffer stored = keys.encode(key);
+    return view.get(stored).map(value -> value == null ? null : decode(values, value, stored));
   }
 
   @Override
   public Future<Listing<TypedEntry<K, V>>> list(ScanOptions options) {
     return view.list(options).map(entries -> Listing.map(entries, entry ->
-        new TypedEntry<>(keys.decode(entry.key()), values.decode(entry.value()), entry.revision(), entry.expiresAt())));
+        new TypedEntry<>(decode(keys, entry.key(), entry.key()), decode(values, entry.value(), entry.key()),
+            entry.revision(), entry.expiresAt())));
+  }
+
+  private <T> T decode(Codec<T> codec, Buffer bytes, Buffer key) {
+    try {
+      return codec.decode(bytes);
+    } catch (IllegalArgumentException e) {
+      throw e.getClass() != IllegalArgumentException.class ? e // the application may catch its own class
+          : new IllegalArgumentException(
+              "the entry with " + StateCodecs.describeKey(keys, key) + " cannot be decoded: " + e.getMessage(), e);
+    }
   }
 }

@@ -1,0 +1,63 @@
+package io.borough.codec;
+
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Consumer;
+
+/**
+ * Reports values that are not read as they were written. For nodes and the test kit, not for applications. A warning
+ * names classes and fields, and never has their content.
+ *
+ * <p>Thread: any.
+ */
+public final class ValueWarnings {
+  private static final int MAX_LOGGED = 1_000;
+  private static final Set<String> LOGGED = ConcurrentHashMap.newKeySet();
+  private static final List<Consumer<String>> WATCHERS = new CopyOnWriteArrayList<>();
+  private static volatile Consumer<String> log;
+
+  /** Chooses the values of one type that are checked: the first ones, a share of the rest, and all for a watcher. */
+  static final class Sample {
+    private static final int FIRST = 64;
+    private static final int ONE_IN = 251; // a prime, so that values which alternate are all seen
+
+    private long count; // threads may lose a count, which only shifts the sample
+
+    boolean takesNext() {
+      long index = count++;
+      return index < FIRST || index % ONE_IN == 0 || !WATCHERS.isEmpty();
+    }
+  }
+
+  private ValueWarnings() {}
+
+  /**
+   * Sets the log of this process.
+   *
+   * @param warn gets each warning once
+   */
+  public static void logTo(Consumer<String> warn) {
+    log = warn;
+  }
+
+  /**
+   * Has every value checked.
+   *
+   * @param watcher gets each warning whenever it occurs, on the thread that writes the value
+   * @return what removes the watcher
+   */
+  public static Runnable watch(Consumer<String> watcher) {
+    WATCHERS.add(watcher);
+    return () -> WATCHERS.remove(watcher);
+  }
+
+  static void report(String difference) {
+    String warning = "A value is not read as it was written: " + difference;
+    WATCHERS.forEach(watcher -> watcher.accept(warning));
+    if (log != null && LOGGED.size() < MAX_LOGGED && LOGGED.add(difference)) {
+      log.accept(warning);
+    }
+  }
+}
