@@ -352,6 +352,10 @@ class FeedsHttpTest {
     int maxFeeds = 2_048;
     String target = "/partitions/crowd/changes?timeoutMs=60000";
     List<RawHttp> clients = new ArrayList<>();
+    String cursor;
+    try (FeedClient first = new FeedClient(port, target, TOKEN, EVENTS)) {
+      cursor = first.event().id();
+    }
     eventually(() -> metric("borough_http_feeds") == 0);
     try {
       for (int i = 0; i < maxFeeds; i++) {
@@ -366,6 +370,11 @@ class FeedsHttpTest {
       }
       assertThat(RawHttp.ask(port, "GET", "/changes", TOKEN, EVENTS).text())
           .contains("event: failure", "OVERLOADED", maxFeeds + " feeds");
+      try (FeedClient resumed = new FeedClient(port, target, TOKEN, EVENTS, "Last-Event-ID: " + cursor)) {
+        assertThat(resumed.event()).extracting(FeedClient.Event::type, FeedClient.Event::id)
+            .containsExactly("failure", cursor);
+      }
+      assertThat(RawHttp.ask(port, "GET", target, TOKEN, EVENTS, "Last-Event-ID: ?").status()).isEqualTo(400);
       assertThat(RawHttp.ask(port, "GET", "/partitions/crowd/entries/k", TOKEN).status()).isEqualTo(404);
 
       clients.get(0).close();

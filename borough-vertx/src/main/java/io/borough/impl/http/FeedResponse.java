@@ -139,12 +139,18 @@ public final class FeedResponse {
   }
 
   private ChangeOptions resumed(ChangeOptions options) {
+    ChangeCursor last = lastEventId();
+    ChangeOptions own = new ChangeOptions(options);
+    return last == null ? own : own.setAfter(last);
+  }
+
+  /** Returns the cursor of {@code Last-Event-ID}, or null; throws when it is malformed. */
+  private ChangeCursor lastEventId() {
     List<String> ids = request.headers().getAll(LAST_EVENT_ID).stream().distinct().toList();
     if (ids.size() > 1) {
       throw ErrorCode.INVALID_ARGUMENT.failure(LAST_EVENT_ID + ": is given twice, with different values");
     }
-    ChangeOptions own = new ChangeOptions(options);
-    return ids.isEmpty() || ids.get(0).isEmpty() ? own : own.setAfter(ChangeCursor.parse(ids.get(0)));
+    return ids.isEmpty() || ids.get(0).isEmpty() ? null : ChangeCursor.parse(ids.get(0));
   }
 
   private void start() {
@@ -282,15 +288,27 @@ public final class FeedResponse {
       text.appendFailure(chunk, failure, feed.cursor());
       end(failure);
     } else if (framing == FeedFraming.EVENTS && mayPass(failure)) {
-      framing.putHead(response, chunk); // an EventSource gives up for good at any other status than 200
-      text.appendFailure(chunk, failure, null);
-      end(failure);
+      failAsOnlyEvent(failure); // an EventSource gives up for good at any other status than 200
     } else {
       if (finish()) {
         host.refuse(failure);
       }
       outcome.fail(failure);
     }
+  }
+
+  /** Repeats the client's cursor, because a client forgets it when the first event of a response has no id. */
+  private void failAsOnlyEvent(BoroughException failure) {
+    ChangeCursor last;
+    try {
+      last = lastEventId();
+    } catch (BoroughException malformed) {
+      fail(malformed);
+      return;
+    }
+    framing.putHead(response, chunk);
+    text.appendFailure(chunk, failure, last);
+    end(failure);
   }
 
   /** Returns whether the same request may succeed later. */
