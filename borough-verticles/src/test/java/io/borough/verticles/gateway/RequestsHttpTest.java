@@ -192,6 +192,22 @@ class RequestsHttpTest {
   }
 
   @Test
+  void traceHeadersPassOnlyWithOneValidParentAndWithTheirStatesJoined() {
+    gateway.node().handler = request -> Future.succeededFuture(
+        Payload.of(request.headers().getAll("traceparent") + " " + request.headers().getAll("tracestate")));
+    String ids = "-" + "a".repeat(32) + "-" + "b".repeat(16) + "-01";
+
+    assertThat(List.of("00" + ids, "01" + ids + "-later")).allSatisfy(parent ->
+        assertThat(ask("", "traceparent: " + parent, "tracestate: a=1", "tracestate: b=2").text())
+            .isEqualTo("[" + parent + "] [a=1,b=2]"));
+    assertThat(List.of("x", "ff" + ids, "00" + ids + "-later", "00" + ids.replace('a', 'A'),
+        "00" + ids.replace('a', '0'), "00" + ids.replace('b', '0'))).allSatisfy(parent ->
+        assertThat(ask("", "traceparent: " + parent, "tracestate: a=1").text()).isEqualTo("[] []"));
+    assertThat(ask("", "traceparent: 00" + ids, "traceparent: 01" + ids).text()).isEqualTo("[] []");
+    assertThat(ask("", "tracestate: a=1").text()).isEqualTo("[] []");
+  }
+
+  @Test
   void aReplyHasItsBodysType() {
     gateway.node().handler = request -> Future.succeededFuture(Payload.of(new JsonObject().put("a", 1)));
     assertThat(ask("").header("Content-Type")).isEqualTo("application/json");

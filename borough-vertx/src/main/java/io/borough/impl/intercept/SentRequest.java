@@ -13,6 +13,7 @@ import io.borough.impl.async.Deadline;
 import io.borough.impl.stream.InboundStream;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
+import io.vertx.core.MultiMap;
 import io.vertx.core.Promise;
 import io.vertx.core.Timer;
 import io.vertx.core.Vertx;
@@ -54,7 +55,9 @@ public final class SentRequest extends InterceptedCall {
    * @param sender sends the payload, with so many milliseconds for the reply
    */
   public Future<Payload> send(Interceptors interceptors, Deadline deadline, LongFunction<Future<Payload>> sender) {
-    CallSpan span = CallSpan.sent(context, SpanKind.RPC, target().spanName(), target().attributes(), headers()::set);
+    MultiMap trace = MultiMap.caseInsensitiveMultiMap();
+    CallSpan span = CallSpan.sent(context, SpanKind.RPC, target().spanName(), target().attributes(), trace::set);
+    TraceHeaders.replace(trace, headers());
     if (span != CallSpan.NONE) {
       StoredTrace.carry(context, headers());
     }

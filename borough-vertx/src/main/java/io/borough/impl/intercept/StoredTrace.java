@@ -39,7 +39,7 @@ public final class StoredTrace {
     trace.set(DEPTH, Integer.toString(depthOf(context) + 1));
     return payload -> {
       Payload copy = payload == null ? Payload.of(null) : PayloadCopies.of(payload);
-      trace.forEach(header -> copy.headers().set(header.getKey(), header.getValue()));
+      TraceHeaders.replace(trace, copy.headers());
       return copy;
     };
   }

@@ -364,6 +364,41 @@ class TracingTest {
   }
 
   @Test
+  void theStateOfAMalformedOrReplacedParentEntersNoTrace() throws Exception {
+    post(gateway, "/partitions/account%2Fstate/requests?timeoutMs=60000", "malformed", "Borough-Method", "remind",
+        "X-Checked-User", "bob", "tracestate", "a=b");
+    MultiMap foreign = user().add("traceparent", parent(newTrace())).add("tracestate", "a=b");
+    traced(account("account/state", options().setHeaders(foreign))::remind);
+    Payload stored = Payload.of(null);
+    stored.headers().addAll(foreign).set(ServiceActor.METHOD, "remind").set(Timer.CALLS_METHOD, "true");
+    traced(() -> embedded.partition("account/state").setTimer("remind", Instant.EPOCH, stored));
+
+    List<SpanData> turns = Awaitility.await().atMost(LIMIT).until(() -> SPANS.getFinishedSpanItems().stream()
+        .filter(span -> "account/state".equals(attribute(span, "borough.partition")))
+        .filter(span -> is(span, SpanKind.SERVER, "account/* remind")
+            || is(span, SpanKind.CONSUMER, "account/* remind")).toList(), all -> all.size() >= 3);
+    assertThat(turns).extracting(span -> span.getSpanContext().getTraceState().get("a")).containsOnlyNulls();
+  }
+
+  @Test
+  void theRuleOfThePageSelectsFailuresButNoRefusalOrSuccess() {
+    // snippet: tracing-failed
+    Predicate<SpanData> failed = span -> {
+      String error = span.getAttributes().get(stringKey("error.type"));
+      return error != null && !error.equals("HANDLER_REFUSED");
+    };
+    // end
+    Account account = account("account/rule");
+    Map<String, String> traces = Map.of("crash", traced(() -> account.crash().otherwiseEmpty()),
+        "credit", traced(() -> account.credit(500).otherwiseEmpty()), "remind", traced(account::remind));
+
+    for (SpanKind kind : List.of(SpanKind.CLIENT, SpanKind.SERVER)) {
+      assertThat(traces.keySet()).filteredOn(method -> failed.test(
+          awaitSpan(traces.get(method), span -> is(span, kind, "account/* " + method)))).containsExactly("crash");
+    }
+  }
+
+  @Test
   void anUnknownMethodNamesNoSpan() throws Exception {
     String trace = newTrace();
     post(gateway, "/partitions/account%2Fx/requests?timeoutMs=60000", trace, "Borough-Method", "guess17",

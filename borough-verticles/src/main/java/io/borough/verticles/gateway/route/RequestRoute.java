@@ -4,6 +4,7 @@ import io.borough.Payload;
 import io.borough.error.ErrorCode;
 import io.borough.impl.async.Contexts;
 import io.borough.impl.client.request.RequestIds;
+import io.borough.impl.intercept.TraceHeaders;
 import io.borough.options.RequestOptions;
 import io.borough.verticles.gateway.exchange.HttpExchange;
 import io.borough.verticles.gateway.flow.BodyReader;
@@ -20,7 +21,6 @@ import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpServerRequest;
-import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -39,9 +39,6 @@ public final class RequestRoute {
   static final String REQUEST_ID = "Idempotency-Key";
 
   static final String READ = "Borough-Read";
-
-  /** The headers of W3C Trace Context. They reach the partition's node also when this one has no tracer. */
-  private static final List<String> TRACE_HEADERS = List.of("traceparent", "tracestate");
 
   /** 1 MiB: longer JSON and text are only streamed. */
   private static final int MAX_WHOLE_BYTES = 1_024 * 1_024;
@@ -137,7 +134,7 @@ public final class RequestRoute {
   private Future<Void> send(HttpExchange exchange, PartitionRoutes.Target target, Payload payload,
       RequestBodyStream body, boolean read) {
     copyHeaders(exchange.request().headers(), payload.headers());
-    TRACE_HEADERS.forEach(name -> payload.headers().add(name, exchange.request().headers().getAll(name)));
+    TraceHeaders.forward(exchange.request().headers(), payload.headers()); // also when this node has no tracer
     exchange.mayWrite();
     exchange.onEnd(body::abandon);
     Context context = context();
