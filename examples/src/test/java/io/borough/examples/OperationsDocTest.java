@@ -31,7 +31,8 @@ class OperationsDocTest {
   private static final Path ERRORS = Path.of("..", "docs", "errors.md");
   private static final Path MONITORING = Path.of("..", "docs", "monitoring.md");
   private static final Path SOURCES = Path.of("..", "borough-verticles", "src", "main", "java");
-  private static final Pattern METRIC = Pattern.compile("\\.(?:register|publish)\\(\\s*\"(borough\\.[a-z.]+)\"");
+  private static final Pattern METRIC =
+      Pattern.compile("\\.(?:register|registerSeconds|publish)\\(\\s*\"(borough\\.[a-z.]+)\"");
   private static final Pattern OPTION = Pattern.compile("(?m)^\\| `([a-z][A-Za-z.]*)` \\| `([^`]*)` \\|");
   private static final Pattern OPTION_RANGE =
       Pattern.compile("(?m)^\\| `([a-z][A-Za-z.]*)` \\| `-?\\d+` \\| ([^|]*) \\|");

@@ -14,6 +14,11 @@ public interface MetricRegistrar {
    */
   void register(String name, String description, LongSupplier value);
 
+  /** Registers a time in seconds. A registrar that takes only whole numbers rounds it down. */
+  default void registerSeconds(String name, String description, LongSupplier valueMs) {
+    register(name, description, () -> valueMs.getAsLong() / 1_000);
+  }
+
   /** Registers timers. A registrar that takes only numbers leaves them out. */
   default void register(TimerFamily<?> timers) {}
 

@@ -55,6 +55,11 @@ public final class NodeMeters implements MetricRegistrar {
   }
 
   @Override
+  public void registerSeconds(String name, String description, LongSupplier valueMs) {
+    publish(name, description, valueMs, ms -> ms.getAsLong() / 1_000.0);
+  }
+
+  @Override
   public synchronized void register(TimerFamily<?> timers) {
     families.add(timers);
     timers.showIn(this);
