@@ -35,7 +35,8 @@ class ReadmeTest {
   private static final List<Path> GUIDES = List.of(README, DOCS.resolve("getting-started.md"),
       DOCS.resolve("partitions.md"), DOCS.resolve("handlers.md"), DOCS.resolve("actors.md"), DOCS.resolve("state.md"),
       DOCS.resolve("messages.md"), DOCS.resolve("tasks.md"), DOCS.resolve("embedding.md"), DOCS.resolve("testing.md"),
-      DOCS.resolve("backup.md"), DOCS.resolve("tracing.md"), DOCS.resolve("export.md"), DOCS.resolve("feeds.md"));
+      DOCS.resolve("backup.md"), DOCS.resolve("tracing.md"), DOCS.resolve("export.md"), DOCS.resolve("feeds.md"),
+      DOCS.resolve("proxy.md"));
   private static final Path CLI = Path.of(
       "..", "borough-verticles", "tools", "src", "main", "java", "io", "borough", "verticles", "cli");
   private static final Pattern COMMAND = Pattern.compile("(?m)(?:^|/|\\$ |`)borough ([a-z]+)");

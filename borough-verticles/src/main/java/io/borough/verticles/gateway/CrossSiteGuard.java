@@ -89,8 +89,17 @@ final class CrossSiteGuard {
     }
     return allowedOrigin(request) != null || hasOwnOrigin(request.headers(), host)
         && (isSameSite(request.headers()) || linkable && isNavigation(request)) ? null
-        : ErrorCode.ORIGIN_REFUSED.failure(
-            "the request comes from a web page of another site, which the gateway refuses");
+        : foreign(request.headers(), host);
+  }
+
+  private static BoroughException foreign(MultiMap headers, Authority host) {
+    String message = "the request comes from a web page of another site, which the gateway refuses";
+    if (host != null && !hasOwnOrigin(headers, host)) {
+      message += ". Its Origin is " + shown(String.join(", ", headers.getAll(HttpHeaders.ORIGIN))) + " and its Host "
+          + shown(host.host() + (host.port() < 0 ? "" : ":" + host.port()))
+          + "; a proxy must forward the browser's Host with its port";
+    }
+    return ErrorCode.ORIGIN_REFUSED.failure(message);
   }
 
   /** Returns the origin of the page that has sent a request, if the options let the pages of that site in; or null. */
@@ -113,10 +122,13 @@ final class CrossSiteGuard {
     return any || host.isAddress() || names.contains(host) || names.contains(new Authority(host.host(), -1));
   }
 
+  private static String shown(String text) {
+    return "\"" + (text.length() <= MAX_SHOWN ? text : text.substring(0, MAX_SHOWN) + "...") + "\"";
+  }
+
   private static BoroughException refused(Authority host, String text) {
-    String shown = "\"" + (text.length() <= MAX_SHOWN ? text : text.substring(0, MAX_SHOWN) + "...") + "\"";
-    return host == null ? ErrorCode.INVALID_ARGUMENT.failure("the Host " + shown + " is not host or host:port")
-        : ErrorCode.HOST_REFUSED.failure("the gateway does not accept the host " + shown
+    return host == null ? ErrorCode.INVALID_ARGUMENT.failure("the Host " + shown(text) + " is not host or host:port")
+        : ErrorCode.HOST_REFUSED.failure("the gateway does not accept the host " + shown(text)
             + ": use an IP address, or add the host to httpHosts");
   }
 

@@ -2,6 +2,7 @@ package io.borough.verticles.gateway;
 
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
+import io.borough.impl.http.IntendedPath;
 import io.borough.options.RequestOptions;
 import io.borough.verticles.access.AccessControl;
 import io.borough.verticles.access.AuditLog;
@@ -90,6 +91,10 @@ final class GatewayHandler implements Handler<HttpServerRequest> {
       if (origin != null && HttpResponses.isPreflight(request)) { // it has no credentials yet
         HttpResponses.allowPreflight(request);
         return;
+      }
+      String intended = HeaderRules.single(request, IntendedPath.HEADER);
+      if (intended != null && !path.isIntended(intended)) {
+        throw ErrorCode.INVALID_ARGUMENT.failure(IntendedPath.CHANGED);
       }
       if (path.is(0, "health")) {
         operators.serve(exchange, path);

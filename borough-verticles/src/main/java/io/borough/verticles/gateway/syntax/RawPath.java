@@ -1,6 +1,7 @@
 package io.borough.verticles.gateway.syntax;
 
 import io.borough.error.ErrorCode;
+import io.borough.impl.http.IntendedPath;
 import io.vertx.core.buffer.Buffer;
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
@@ -126,6 +127,11 @@ public final class RawPath {
 
   private static String shown(String text) {
     return text.length() <= 100 ? text : text.substring(0, 100) + "...";
+  }
+
+  /** Returns whether this is the path that a value of {@link IntendedPath#HEADER} names. */
+  public boolean isIntended(String header) {
+    return IntendedPath.of(segments).equals(header);
   }
 
   /** Returns the number of segments; at least 1. */

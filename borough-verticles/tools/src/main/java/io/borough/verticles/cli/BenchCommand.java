@@ -187,6 +187,9 @@ final class BenchCommand implements Callable<Integer> {
   private Bench open(Bench.Settings settings, Consumer<String> progress) throws IOException, CommandException {
     if (where.url != null) {
       GatewayClient.Address address = GatewayClient.Address.parse(where.url);
+      if (!address.prefix().isEmpty()) {
+        throw new CommandException(ExitCodes.FAILED, "--url: bench takes no path; give a node's own address");
+      }
       return Bench.ofUrl(URI.create(address.toString()), access.clientOptions(address), access.token(console),
           settings, progress);
     }

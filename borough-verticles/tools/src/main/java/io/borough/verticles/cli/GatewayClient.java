@@ -1,5 +1,7 @@
 package io.borough.verticles.cli;
 
+import io.borough.error.ErrorCode;
+import io.borough.impl.http.IntendedPath;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.VertxOptions;
@@ -14,9 +16,13 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
 import java.net.URISyntaxException;
+import java.nio.charset.StandardCharsets;
 import java.security.cert.CertPathBuilderException;
+import java.util.HashSet;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.regex.Pattern;
 import javax.net.ssl.SSLException;
 
 /**
@@ -31,11 +37,14 @@ final class GatewayClient implements AutoCloseable {
 
   private static final int CONNECT_TIMEOUT_MS = 5_000;
   private static final int CHUNK_BYTES = 64 * 1024;
+  private static final Pattern SLASH_OR_DOTS = Pattern.compile("/|^\\.\\.?\\z");
+  private static final Pattern URI_SYNTAX = Pattern.compile("[%?#]");
 
   private final Address address;
   private final String token;
   private final Vertx vertx;
   private final HttpClient client;
+  private final Set<String> intactProbes = new HashSet<>();
 
   /**
    * Creates a client.
@@ -57,13 +66,47 @@ final class GatewayClient implements AutoCloseable {
 
   /** Sends a request and waits for the head of the response; the body is received while it is read. */
   GatewayResponse send(GatewayRequest sent, long timeoutMs) throws CommandException {
+    if (sent.uri().hasSegmentWith(SLASH_OR_DOTS)) {
+      probe("a/b", ErrorCode.NO_SUCH_ROUTE, timeoutMs);
+    }
+    if (sent.uri().hasSegmentWith(URI_SYNTAX)) { // most decoding proxies escape these again
+      probe("%", ErrorCode.INVALID_ARGUMENT, timeoutMs);
+    }
+    return exchange(sent, timeoutMs);
+  }
+
+  /**
+   * Notices a decoding proxy also before a released gateway, which ignores {@link IntendedPath}. Every role may ask for
+   * an unknown node, and gets another failure than {@code NOT_FOUND} if its id was decoded on the way.
+   */
+  private void probe(String nodeId, ErrorCode whenDecoded, long timeoutMs) throws CommandException {
+    if (intactProbes.contains(nodeId)) {
+      return;
+    }
+    RequestUri probe = RequestUri.of("/nodes").segment(nodeId.getBytes(StandardCharsets.UTF_8));
+    try {
+      GatewayResponse response = exchange(GatewayRequest.get(probe), timeoutMs);
+      response.body().setMaxSilenceMs(timeoutMs + GRACE_MS);
+      String answer = response.text();
+      if (answer.contains(whenDecoded.name()) || answer.contains(IntendedPath.CHANGED)) {
+        throw new CommandException(ExitCodes.FAILED, IntendedPath.CHANGED);
+      } else if (answer.contains(ErrorCode.NOT_FOUND.name())) {
+        intactProbes.add(nodeId);
+      }
+    } catch (IOException e) {
+      throw failed("is unreachable: " + reasonOf(e), e);
+    }
+  }
+
+  private GatewayResponse exchange(GatewayRequest sent, long timeoutMs) throws CommandException {
     RequestOptions options = new RequestOptions()
         .setMethod(sent.method())
         .setHost(address.urlHost())
         .setPort(address.port())
-        .setURI(sent.uri())
+        .setURI(address.prefix() + sent.uri())
         .setHeaders(sent.headers());
     options.putHeader(HttpHeaders.HOST, address.authority());
+    options.putHeader(IntendedPath.HEADER, sent.uri().intendedPath());
     if (token != null) {
       options.putHeader(HttpHeaders.AUTHORIZATION, "Bearer " + token);
     }
@@ -169,25 +212,24 @@ final class GatewayClient implements AutoCloseable {
     }
   }
 
-  /** The host and port of a gateway, as {@code --url} gives them. */
-  record Address(boolean secure, String host, int port) {
+  /** The host and port of a gateway, and the path below which a proxy serves it, as {@code --url} gives them. */
+  record Address(boolean secure, String host, int port, String prefix) {
     private static final int HTTP_PORT = 80;
     private static final int HTTPS_PORT = 443;
 
-    /** Parses {@code http://host:port} or {@code https://host:port}; refuses a path, a query and every other scheme. */
+    /** Parses {@code http[s]://host:port[/prefix]}; refuses a query and every other scheme. */
     static Address parse(String url) throws CommandException {
       try {
         URI uri = new URI(url.strip());
-        String path = uri.getRawPath();
-        boolean bare = (path == null || path.isEmpty() || path.equals("/"))
-            && uri.getRawQuery() == null && uri.getRawFragment() == null && uri.getRawUserInfo() == null;
+        boolean bare = uri.getRawQuery() == null && uri.getRawFragment() == null && uri.getRawUserInfo() == null;
         boolean secure = "https".equalsIgnoreCase(uri.getScheme());
         if (!secure && !"http".equalsIgnoreCase(uri.getScheme()) || uri.getHost() == null || !bare
             || uri.getPort() > 0xffff) {
           throw refused(url);
         }
         String host = uri.getHost().replace("[", "").replace("]", ""); // an IPv6 address
-        return new Address(secure, host, uri.getPort() >= 0 ? uri.getPort() : secure ? HTTPS_PORT : HTTP_PORT);
+        return new Address(secure, host, uri.getPort() >= 0 ? uri.getPort() : secure ? HTTPS_PORT : HTTP_PORT,
+            uri.getRawPath().replaceFirst("/+$", ""));
       } catch (URISyntaxException e) {
         throw refused(url);
       }
@@ -205,7 +247,7 @@ final class GatewayClient implements AutoCloseable {
 
     @Override
     public String toString() {
-      return (secure ? "https://" : "http://") + authority();
+      return (secure ? "https://" : "http://") + authority() + prefix;
     }
 
     private static CommandException refused(String url) {

@@ -57,8 +57,8 @@ final class GatewayRequest {
     return method;
   }
 
-  String uri() {
-    return uri.toString();
+  RequestUri uri() {
+    return uri;
   }
 
   MultiMap headers() {

@@ -31,7 +31,7 @@ record GatewayResponse(int status, MultiMap headers, BodyStream body) {
   private static final String REVISION = "Borough-Revision";
 
   boolean isFailure() {
-    return status >= 400;
+    return status >= 400 || status >= 300 && headers.contains("Location"); // only a proxy redirects
   }
 
   /** Returns this response, or throws its error code and message when it is a failure. */

@@ -2,6 +2,11 @@ package io.borough.verticles.cli;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.borough.impl.http.IntendedPath;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.regex.Pattern;
+
 /**
  * Builds a path and its query from raw bytes.
  *
@@ -12,12 +17,15 @@ final class RequestUri {
   private static final String PLAIN = "-_~";
 
   private final StringBuilder uri = new StringBuilder();
+  private final List<byte[]> segments = new ArrayList<>();
   private boolean query;
 
   /** Returns a path of segments that need no escaping, such as {@code /ring}. */
   static RequestUri of(String path) {
     RequestUri made = new RequestUri();
-    made.uri.append(path);
+    for (String segment : path.substring(1).split("/")) {
+      made.segment(segment.getBytes(UTF_8));
+    }
     return made;
   }
 
@@ -26,6 +34,7 @@ final class RequestUri {
   }
 
   RequestUri segment(byte[] bytes) {
+    segments.add(bytes);
     uri.append('/');
     escape(bytes);
     return this;
@@ -39,6 +48,14 @@ final class RequestUri {
       escape(value.toString().getBytes(UTF_8));
     }
     return this;
+  }
+
+  String intendedPath() {
+    return IntendedPath.of(segments);
+  }
+
+  boolean hasSegmentWith(Pattern part) {
+    return segments.stream().map(bytes -> new String(bytes, UTF_8)).anyMatch(part.asPredicate());
   }
 
   @Override

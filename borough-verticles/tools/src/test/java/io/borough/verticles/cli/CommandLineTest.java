@@ -56,7 +56,7 @@ class CommandLineTest {
 
   @ParameterizedTest
   @ValueSource(strings = {
-      "localhost:80", "ftp://h:1", "http://h:1/path", "http://h:1?q", "http://", "http://h:99999", "::"})
+      "localhost:80", "ftp://h:1", "http://h:1/path#f", "http://h:1?q", "http://", "http://h:99999", "::"})
   void aUrlThatIsNotOneIsNamed(String url) {
     Run run = Run.of("ring", "--url", url);
 

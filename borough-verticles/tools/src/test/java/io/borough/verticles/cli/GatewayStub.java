@@ -57,8 +57,7 @@ final class GatewayStub implements AfterEachCallback, AutoCloseable {
 
   private GatewayStub(String host, HttpServerOptions options) {
     origin = (options.isSsl() ? "https://" : "http://") + (host.contains(":") ? "[" + host + "]" : host);
-    server = vertx.createHttpServer(options).requestHandler(request -> handler.accept(request))
-        .listen(0, host).await();
+    server = vertx.createHttpServer(options).requestHandler(this::serve).listen(0, host).await();
   }
 
   String url() {
@@ -97,6 +96,14 @@ final class GatewayStub implements AfterEachCallback, AutoCloseable {
   @Override
   public void close() {
     vertx.close().await();
+  }
+
+  private void serve(HttpServerRequest request) {
+    if (List.of("/nodes/a%2Fb", "/nodes/%25").contains(request.uri())) { // the command looks for a decoding proxy
+      request.response().setStatusCode(404).end("{\"code\":\"NOT_FOUND\"}");
+    } else {
+      handler.accept(request);
+    }
   }
 
   private void readWhole(HttpServerRequest request) {

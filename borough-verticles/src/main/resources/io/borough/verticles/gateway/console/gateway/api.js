@@ -54,6 +54,13 @@ function segment(part) {
   return encoded;
 }
 
+/** Repeats a path in base64url. The gateway refuses the request if a proxy has made another path of it. */
+function intended(path) {
+  return path.map(part => (typeof part === 'string' ? new TextEncoder().encode(part) : part))
+    .map(bytes => btoa(Array.from(bytes, byte => String.fromCharCode(byte)).join('')))
+    .map(base64 => `/${base64.replaceAll('+', '-').replaceAll('/', '_').replaceAll('=', '')}`).join('');
+}
+
 function urlOf(path, query) {
   const parameters = Object.entries(query).filter(([, value]) => value !== null && value !== undefined)
     .map(([name, value]) => `${name}=${encodeURIComponent(value)}`).join('&');
@@ -69,6 +76,7 @@ function urlOf(path, query) {
 export async function request(method, path, { query = {}, headers = {}, body, signal } = {}) {
   const url = urlOf(path, query);
   const all = new Headers(token ? { ...headers, Authorization: `Bearer ${token}` } : headers);
+  all.set('Intended-Path', intended(path));
   const late = new AbortController();
   const timer = setTimeout(() => late.abort(), HEAD_TIMEOUT_MS);
   const response = await connected(fetch(url, {
