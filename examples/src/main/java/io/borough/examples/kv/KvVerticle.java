@@ -44,7 +44,6 @@ public final class KvVerticle extends RequestVerticle {
     }
   }
 
-  // snippet: kv
   private static Future<Payload> serve(Request request, JsonObject asked) {
     Partition partition = request.partition(); // its reads and writes are local to this node
     return switch (text(asked, "type")) {
@@ -58,9 +57,7 @@ public final class KvVerticle extends RequestVerticle {
       default -> throw refused("there is no such type: " + asked.getValue("type"));
     };
   }
-  // end
 
-  // snippet: batch
   private static WriteBatch batch(WriteBatch batch, JsonObject asked) {
     for (Object item : typed(asked, "items", JsonArray.class)) {
       if (!(item instanceof JsonObject write)) {
@@ -74,9 +71,7 @@ public final class KvVerticle extends RequestVerticle {
     }
     return batch; // nothing is written before its write()
   }
-  // end
 
-  // snippet: read-stream
   private static Payload entries(Partition partition, JsonObject asked) {
     ScanOptions options = new ScanOptions().setRange(range(asked))
         .setReverse(typedOr(asked, "reverse", Boolean.class, false))
@@ -84,7 +79,6 @@ public final class KvVerticle extends RequestVerticle {
     String name = typedOr(asked, "stream", String.class, "entries");
     return Payload.of(null).stream(name, partition.scan(options).map(KvVerticle::line));
   }
-  // end
 
   private static Buffer line(Entry entry) {
     return new JsonObject()
