@@ -9,7 +9,6 @@ import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.codec.ByteToMessageDecoder;
-import java.net.SocketException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -109,16 +108,6 @@ final class BusMessageGuard extends ByteToMessageDecoder {
       refuse(context, Unpooled.EMPTY_BUFFER, "it does not read the answers to its pings");
     }
     context.fireChannelWritabilityChanged();
-  }
-
-  /** Closes a connection that its peer has reset. Vert.x would log an error that names no node. */
-  @Override
-  public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
-    if (cause instanceof SocketException) {
-      context.close();
-    } else {
-      context.fireExceptionCaught(cause);
-    }
   }
 
   @Override

@@ -5,6 +5,7 @@ import io.borough.impl.transport.frame.UnfinishedFrames;
 import io.borough.verticles.access.MessageRefusals;
 import io.borough.verticles.access.PortGuards;
 import io.netty.channel.Channel;
+import io.netty.channel.ChannelFactory;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelPipeline;
 import io.netty.handler.ssl.SslHandler;
@@ -65,7 +66,15 @@ final class BusTransport extends NodeTransport {
       } else {
         pipeline.addAfter(tls.name(), null, new BusMessageGuard(refusals, frames, this::client));
       }
+      pipeline.addFirst(new QuietReset());
     }
     super.accepted(connection, port);
+  }
+
+  @Override
+  public ChannelFactory<? extends Channel> channelFactory(boolean domainSocket) {
+    ChannelFactory<? extends Channel> plain = super.channelFactory(domainSocket);
+    ChannelFactory<Channel> quiet = () -> plain.newChannel().pipeline().addFirst(new QuietReset()).channel();
+    return QuietReset.isWanted() ? quiet : plain;
   }
 }

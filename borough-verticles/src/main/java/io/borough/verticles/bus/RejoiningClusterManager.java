@@ -88,6 +88,7 @@ final class RejoiningClusterManager implements ClusterManager {
     this.vertx = vertx;
     connecting = CallerContext.ofNode(vertx);
     connecting.exceptionHandler(this::uncaught);
+    QuietReset.mark(connecting);
     now.init(vertx);
   }
 

@@ -67,6 +67,7 @@ public final class RingVerticle extends VerticleBase {
   private boolean optionsCompared; // whether this node's options were compared with the ring's
   private PlanInput settled; // the last input whose plan had no step, or null
   private boolean planning;
+  private Set<NodeId> reachable; // at the last change
   private long timer = -1; // no timer: the ids of Vert.x begin at 0
   private final Promise<Void> left = Promise.promise();
   private boolean leaving; // the folder is being marked as left
@@ -105,7 +106,11 @@ public final class RingVerticle extends VerticleBase {
           loop.runOnContext(news -> step());
         }
       });
-      node.liveNodes().onChange(changed -> step());
+      reachable = Set.copyOf(node.live());
+      node.liveNodes().onChange(changed -> {
+        logLostNodes();
+        step();
+      });
       node.liveNodes().setSelf(node.announcement());
       if (node.folder().ring() != null) {
         replicator.take(node.folder().ring());
@@ -344,5 +349,15 @@ public final class RingVerticle extends VerticleBase {
   private void committed(Ring ring) {
     replicator.take(ring);
     replicator.push();
+  }
+
+  /** Takes the place of the libraries' lines about each connection to a lost node. */
+  private void logLostNodes() {
+    Set<NodeId> previous = reachable;
+    reachable = Set.copyOf(node.live());
+    if (!stopped) {
+      previous.stream().filter(other -> !reachable.contains(other) && !other.equals(node.nodeId()))
+          .forEach(other -> LOG.info("Node {} has stopped, or cannot be reached from this node", other));
+    }
   }
 }
