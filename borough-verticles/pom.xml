@@ -147,6 +147,7 @@
             <exclude>**/CutListsTest.java</exclude>
             <exclude>**/DeclaredStateTest.java</exclude>
             <exclude>**/MessagesTest.java</exclude>
+            <exclude>**/OperationOrderTest.java</exclude>
             <exclude>**/PlainResultsTest.java</exclude>
             <exclude>**/RejectionsTest.java</exclude>
             <exclude>**/RequestIdsHttpTest.java</exclude>

@@ -4,6 +4,7 @@ import io.borough.codec.Codec;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import java.time.Duration;
+import java.util.function.Function;
 import java.util.function.UnaryOperator;
 
 /**
@@ -67,7 +68,9 @@ public final class Table<K, V> extends TableRange<K, V> {
   }
 
   /**
-   * Reads a row, and writes what a function makes of it, without a time to live.
+   * Reads a row, and writes what a function makes of it, without a time to live. Both steps are one operation: later
+   * operations of the turn come after it, and the turn waits for it, whether or not its future is awaited. A failure
+   * that the actor does not handle fails the turn.
    *
    * @param key not null
    * @param change gets the value, or null when the key is absent; returns the new value, which is not null
@@ -76,11 +79,13 @@ public final class Table<K, V> extends TableRange<K, V> {
   public Future<V> update(K key, UnaryOperator<V> change) {
     Turn turn = declared.writing();
     Buffer storedKey = stored(key);
-    return get(key).map(value -> {
-      V next = change.apply(value);
+    Function<Buffer, V> write = bytes -> {
+      V next = change.apply(bytes == null ? null : declared.decode(values, bytes));
       turn.put(storedKey, encoded(next));
       return next;
-    });
+    };
+    return turn instanceof ActorCalls.Updates updates ? updates.update(storedKey, write)
+        : turn.get(storedKey).map(write);
   }
 
   /**

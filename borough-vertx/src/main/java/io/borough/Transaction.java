@@ -7,7 +7,8 @@ import java.util.List;
 
 /**
  * Reads and writes of one partition that take effect together, as {@link Partition#transact} says. Writes are kept in
- * memory until the end; reads see them.
+ * memory until the end; a read sees those that were called before it. The transaction waits for the reads that it has
+ * begun, and fails when one of their handlers throws or their failure is left unhandled.
  *
  * <p>Thread: one caller at a time. After the end of the transaction every call fails with {@code TURN_OVER}. A write
  * that is refused, for example because its key is too long, fails the transaction at its end.

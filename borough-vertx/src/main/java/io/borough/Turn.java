@@ -15,6 +15,9 @@ import java.util.function.Consumer;
  * The writes are kept in memory and become one entry of the log, together with the reply, when the actor's future has
  * completed. So they take effect all or not at all, and once, also when the caller's node sends the request again.
  *
+ * <p>Reads and writes take effect in the order of their calls, and the turn waits for those that it has begun. It fails
+ * when one of their handlers throws, or when the actor leaves a failure of theirs unhandled.
+ *
  * <p>A write throws {@code OVERLOADED} when the node holds too many bytes in memory. The turn then writes nothing.
  *
  * <p>Thread: the actor's context.

@@ -31,7 +31,7 @@ public interface TypedTurn<K, V> extends TypedReadTurn<K, V> {
   TypedTurn<K, V> put(K key, V value, Duration ttl);
 
   /**
-   * Reads a value, and writes what a function makes of it.
+   * Reads a value, and writes what a function makes of it, as one operation: see {@link Table#update}.
    *
    * @param key not null
    * @param change gets the value, or null when the key is absent; returns the new value, which is not null

@@ -104,6 +104,7 @@ class ArchitectureTest {
   void onlyTheListedClassesUseTheInternalsOfVertx() {
     String allowed = String.join("|",
         "Contexts", "ServiceCallContext", "VertxCloseHook", // contexts and close hooks
+        "WatchedFuture", // the listeners of futures
         "NettyBuffers", "NettyChannels", "NodeTransport", // Netty
         "BusAddresses", "ClusterManagerView", "RemoteRequest", // the clustered event bus
         "ApplicationRegistry", "EscapingLog", "PemFile"); // metrics, the log and private keys

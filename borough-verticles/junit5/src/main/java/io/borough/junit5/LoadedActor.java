@@ -41,7 +41,8 @@ final class LoadedActor {
         throw view.isOver();
       }
       view.use(values);
-      return Objects.requireNonNull(ActorCalls.call(actor, view, method), "the actor returned a null future");
+      return view.outcomeOf(
+          Objects.requireNonNull(ActorCalls.call(actor, view, method), "the actor returned a null future"));
     }).onComplete(ended));
     return ended.future();
   }

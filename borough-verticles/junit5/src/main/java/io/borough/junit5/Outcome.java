@@ -1,11 +1,13 @@
 package io.borough.junit5;
 
+import io.borough.KeyRange;
 import io.borough.Payload;
 import io.borough.codec.BodyCodec;
 import io.borough.error.BoroughException;
 import io.borough.error.HandlerException;
 import io.borough.error.UnavailableException;
 import io.borough.error.UnknownOutcomeException;
+import io.borough.impl.client.Overlay;
 import io.borough.impl.client.request.StoredMessage;
 import io.borough.impl.client.request.StoredTimer;
 import io.borough.impl.command.Command.Mutation;
@@ -17,8 +19,16 @@ import io.vertx.core.AsyncResult;
 import io.vertx.core.buffer.Buffer;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * What one run of a turn or read has produced, in a form that can be compared.
@@ -41,10 +51,44 @@ record Outcome(String result, List<Mutation> writes, Throwable failure) {
     }
     try {
       return new Outcome(ended.result() instanceof Payload reply ? describe(reply) : "no reply",
-          turn == null ? List.of() : turn.command(1).mutations(), null);
+          turn == null ? List.of() : netEffect(turn.command(1).mutations()), null);
     } catch (BoroughException e) { // the node refuses the reply or the writes too
       return failed(e);
     }
+  }
+
+  /** Returns the last write of each key, and all writes in an order that early and late reads do not change. */
+  private static List<Mutation> netEffect(List<Mutation> writes) {
+    Map<Buffer, Mutation> byKey = new TreeMap<>(Overlay.ORDER);
+    List<Mutation> others = new ArrayList<>();
+    for (Mutation write : writes) {
+      if (write instanceof Mutation.Clear clear) {
+        byKey.keySet().removeIf(KeyRange.all().gte(clear.from()).lt(clear.to())::contains);
+      }
+      if (keyOf(write) != null) {
+        byKey.put(keyOf(write), write);
+      } else {
+        others.add(write);
+      }
+    }
+    others.sort(Comparator.comparing(Outcome::subjectOf));
+    return Stream.concat(byKey.values().stream(), others.stream()).toList();
+  }
+
+  private static Buffer keyOf(Mutation write) {
+    return write instanceof Mutation.Put put ? put.key() : write instanceof Mutation.PutExpiring put ? put.key()
+        : write instanceof Mutation.Delete delete ? delete.key() : null;
+  }
+
+  /** Returns the same text for writes whose order matters. */
+  private static String subjectOf(Mutation write) {
+    return write instanceof OutboxChange.Send send ? "message " + send.receiver()
+        : write instanceof Mutation.SetTimer set ? "timer " + set.id()
+        : write instanceof Mutation.RemoveTimer remove ? "timer " + remove.id() : write.toString();
+  }
+
+  Set<Buffer> writtenKeys() {
+    return writes.stream().map(Outcome::keyOf).filter(Objects::nonNull).collect(Collectors.toSet());
   }
 
   static Outcome failed(Throwable failure) {

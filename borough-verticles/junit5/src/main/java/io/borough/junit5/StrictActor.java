@@ -22,7 +22,10 @@ import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import java.util.List;
+import java.util.Random;
+import java.util.SplittableRandom;
 import java.util.function.BiFunction;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 
@@ -31,7 +34,8 @@ import org.slf4j.Logger;
  * commit handlers are discarded. The second run counts, on an actor that is kept as in production.
  *
  * <p>When the two differ, a second rehearsal tells why. If it differs from the first too, the call depends on something
- * outside of its partition. Otherwise the kept actor knows something that is not stored.
+ * outside of its partition. Otherwise a third one, with the {@link ReadTiming} of the run that counts, tells whether
+ * the call depends on that timing, or the kept actor knows something that is not stored.
  *
  * <p>Thread: the actor's context.
  */
@@ -44,6 +48,7 @@ final class StrictActor extends PartitionActor {
   private final StrictMode mode;
   private final Context context = Vertx.currentContext();
   private final LoadedActor kept;
+  private final Random random = new Random(); // seeded by the partition, so that a test repeats
   private Future<Long> directWrite; // the last one before the activation; null when the partition is not checked
 
   /** A method of actors, called with a view. */
@@ -70,6 +75,7 @@ final class StrictActor extends PartitionActor {
     if (!mode.checks(state.partition())) {
       return kept.activate(view);
     }
+    random.setSeed(new SplittableRandom(state.partition().hashCode()).nextLong());
     directWrite = lastDirectWrite(view);
     return directWrite.transform(known -> kept.activate(view));
   }
@@ -113,14 +119,18 @@ final class StrictActor extends PartitionActor {
     Supplier<Payload> payloads = payload == null ? () -> null : copiesOf(payload);
     String service = payload == null ? null : payload.headers().get(ServiceActor.METHOD);
     String subject = "The " + kind + (service == null ? "" : " " + service) + " of " + view.partition();
-    Supplier<Future<Rehearsal>> rehearsal = () -> rehearse(view, payloads.get(), method);
-    return rehearsal.get().compose(first -> {
+    Function<ReadView.StoredReads, Future<Rehearsal>> rehearsal =
+        reads -> rehearse(view, payloads.get(), method, reads);
+    ReadTiming timing = new ReadTiming(context.owner());
+    return rehearsal.apply(timing.recording()).compose(first -> {
+      timing.choose(first.outcome(), random);
+      view.readBy(timing.mixed());
       if (!(view instanceof Turn) && !first.changed().isEmpty()) {
         mode.add(subject + " changes " + fields(first.changed()) + ". Reads run beside each other and store nothing:"
             + " make the method a turn, or declare the field transient if it is a cache.");
       }
       return kept.call(view, actor -> method.apply(actor, view)).transform(ended ->
-          compare(subject, view, first, Outcome.of(view, ended), rehearsal).transform(compared ->
+          compare(subject, view, first, Outcome.of(view, ended), timing, rehearsal).transform(compared ->
               ended.succeeded() ? Future.succeededFuture(ended.result()) : Future.failedFuture(ended.cause())));
     });
   }
@@ -135,9 +145,11 @@ final class StrictActor extends PartitionActor {
   }
 
   /** Runs a call on a rebuilt actor. The future succeeds also when the actor fails. */
-  private <T> Future<Rehearsal> rehearse(ReadView real, Payload payload, Invocation<T> method) {
+  private <T> Future<Rehearsal> rehearse(ReadView real, Payload payload, Invocation<T> method,
+      ReadView.StoredReads reads) {
     ReadView state = real.duplicateForActivation();
     ReadView view = real.duplicate(payload);
+    view.readBy(reads);
     if (real.contextOr(context) != context) { // it has what tracers and interceptors have put there for this call
       ActorCalls.shareLocals(real.contextOr(context), view);
     }
@@ -168,19 +180,28 @@ final class StrictActor extends PartitionActor {
   }
 
   /** Reports a difference between two runs, unless a fault explains it. */
-  private Future<?> compare(String subject, ReadView view, Rehearsal first, Outcome real,
-      Supplier<Future<Rehearsal>> rehearsal) {
+  private Future<?> compare(String subject, ReadView view, Rehearsal first, Outcome real, ReadTiming timing,
+      Function<ReadView.StoredReads, Future<Rehearsal>> rehearsal) {
     String difference = first.outcome().differenceTo(real);
     if (difference == null || view.hasEnded()) {
       return Future.succeededFuture();
     }
-    return rehearsal.get().compose(second -> lastDirectWrite(view).andThen(now -> {
+    Future<Rehearsal> repeated = rehearsal.apply(timing.allLate());
+    Future<Boolean> byTiming = repeated.compose(second ->
+        timing.hasEarlyReads() && first.outcome().differenceTo(second.outcome()) == null
+            ? rehearsal.apply(timing.mixed()).map(third -> third.outcome().differenceTo(real) == null)
+            : Future.succeededFuture(false));
+    return byTiming.compose(dependsOnTiming -> lastDirectWrite(view).andThen(now -> {
+      Rehearsal second = repeated.result();
       if (now.failed() || !now.result().equals(directWrite.result()) || view.hasEnded()) {
         return; // the kept actor is outdated, which the node finds too
       }
       boolean repeatable = first.outcome().differenceTo(second.outcome()) == null;
       boolean failed = first.outcome().hasFailed() || real.hasFailed(); // a call to another node may fail in one run
-      if (repeatable && !(failed && first.unstored().isEmpty())) {
+      if (dependsOnTiming && (!failed || first.outcome().hasFailedByItself() || real.hasFailedByItself())) {
+        mode.add(subject + " depends on when its reads complete: reads from the disk give " + difference
+            + " with reads from memory. Change a row by update, or wait for a read before the next step.");
+      } else if (repeatable && !(failed && first.unstored().isEmpty())) {
         mode.add(subject + " depends on " + fields(first.unstored()) + ", which a fail-over loses: a rebuilt actor"
             + " has " + difference + ". Store the state by declareValue or declareTable, or load it in activate.");
       } else if (first.outcome().hasFailedByItself() && second.outcome().hasFailedByItself()) {

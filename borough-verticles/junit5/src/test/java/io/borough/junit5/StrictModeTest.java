@@ -8,6 +8,7 @@ import io.borough.Payload;
 import io.borough.ReadTurn;
 import io.borough.ServiceActor;
 import io.borough.Shared;
+import io.borough.Table;
 import io.borough.Turn;
 import io.borough.Value;
 import io.borough.codec.Codec;
@@ -51,6 +52,8 @@ class StrictModeTest {
 
     Future<Long> sell();
 
+    Future<Void> countTwice(boolean atomically);
+
     @Shared
     Future<Integer> visitors();
 
@@ -65,6 +68,7 @@ class StrictModeTest {
     private static final Buffer SOLD = Buffer.buffer("sold");
 
     private final Value<Long> ticket = declareValue("ticket", Long.class, 0L);
+    private final Table<String, Long> counts = declareTable("counts", String.class, Long.class);
     private final AtomicLong commits;
     private final List<String> visitors = new ArrayList<>(); // not stored
     private final Map<String, Integer> looks = new HashMap<>(); // changed by a read
@@ -105,6 +109,20 @@ class StrictModeTest {
     @Override
     public Future<Void> visit(String name) {
       visitors.add(name);
+      return Future.succeededFuture();
+    }
+
+    @Override
+    public Future<Void> countTwice(boolean atomically) {
+      counts.get("other").onSuccess(absent -> counts.put("other", 0L)); // the order of two keys is no finding
+      ticket.set(1L);
+      for (int i = 0; i < 2; i++) {
+        if (atomically) {
+          counts.update("tea", count -> count == null ? 1 : count + 1);
+        } else {
+          counts.get("tea").onSuccess(count -> counts.put("tea", count == null ? 1 : count + 1));
+        }
+      }
       return Future.succeededFuture();
     }
 
@@ -179,6 +197,13 @@ class StrictModeTest {
     assertFound("has a side effect", "the reply [1], against the reply [2]", "give calls an id");
 
     assertThat(shop("calls").callWithId().await()).isEqualTo(1);
+  }
+
+  @Test
+  void aWriteThatDependsOnWhenAReadCompletesIsFound() {
+    shop("atomic").countTwice(true).await();
+    shop("racing").countTwice(false).await();
+    assertFound("shop/racing depends on when its reads complete", ":counts/tea = 1", ":counts/tea = 2");
   }
 
   @Test

@@ -8,6 +8,7 @@ import io.borough.verticles.cluster.values.CachedValuesTest;
 import io.borough.verticles.cluster.values.ChangedValuesTest;
 import io.borough.verticles.cluster.values.CutListsTest;
 import io.borough.verticles.cluster.values.DeclaredStateTest;
+import io.borough.verticles.cluster.values.OperationOrderTest;
 import io.borough.verticles.cluster.values.PlainResultsTest;
 import io.borough.verticles.cluster.values.RejectionsTest;
 import io.borough.verticles.cluster.values.RoundTripsTest;
@@ -51,6 +52,9 @@ class SharedNodeTest {
 
   @Nested
   class Messages extends MessagesTest {}
+
+  @Nested
+  class OperationOrder extends OperationOrderTest {}
 
   @Nested
   class PlainResults extends PlainResultsTest {}

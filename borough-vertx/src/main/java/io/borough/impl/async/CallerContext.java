@@ -58,6 +58,17 @@ public final class CallerContext {
     return promise.future();
   }
 
+  /** Returns a future that completes as another one does, in a task of its own on a context. */
+  public static <T> Future<T> later(Context caller, Future<T> result) {
+    Promise<T> promise = Contexts.promise(caller);
+    result.onComplete(done -> {
+      if (!runLater(caller, () -> promise.handle(done))) {
+        promise.handle(done);
+      }
+    });
+    return promise.future();
+  }
+
   /** Returns a new context on an event loop. Undeploying a verticle does not end its timers and consumers. */
   public static Context ofNode(Vertx vertx) {
     return Contexts.create(vertx);

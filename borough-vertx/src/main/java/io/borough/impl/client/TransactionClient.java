@@ -9,6 +9,7 @@ import io.borough.Transaction;
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.error.Failures;
+import io.borough.impl.async.OpenOperations;
 import io.borough.impl.client.scan.ScanList;
 import io.borough.impl.command.Command;
 import io.borough.impl.command.CommandView;
@@ -31,6 +32,7 @@ import java.util.Map;
 final class TransactionClient implements Transaction {
   private final PartitionCalls partition;
   private final BatchClient batch;
+  private final OpenOperations operations = new OpenOperations();
   private final Overlay own = new Overlay();
   private final Map<Buffer, Long> read = new HashMap<>(); // revisions; one more than a write may depend on
   private long readBytes; // of the keys, at most what a batch may have
@@ -44,8 +46,17 @@ final class TransactionClient implements Transaction {
     this.batch = new BatchClient(partition);
   }
 
+  /** Returns the outcome of the application's function, when the reads that it has begun have ended too. */
+  <T> Future<T> outcomeOf(Future<T> result) {
+    return operations.outcomeOf(result, unused -> { });
+  }
+
   @Override
   public Future<Buffer> get(Buffer key) {
+    return operations.watch(readValue(copy(key)));
+  }
+
+  private Future<Buffer> readValue(Buffer key) {
     if (over) {
       return isOver();
     }
@@ -54,7 +65,7 @@ final class TransactionClient implements Transaction {
     }
     return partition.getEntry(key).compose(entry -> {
       long revision = entry == null ? 0 : entry.revision();
-      Long before = read.put(key.copy(), revision);
+      Long before = read.put(key, revision);
       changed |= before != null && before != revision;
       readBytes += before == null ? key.length() : 0;
       BoroughException tooMuch = read.size() > Command.MAX_CONDITIONS ? CommandView.tooManyConditions()
@@ -66,6 +77,10 @@ final class TransactionClient implements Transaction {
 
   @Override
   public Future<List<Entry>> list(ScanOptions options) {
+    return operations.watch(readList(options));
+  }
+
+  private Future<List<Entry>> readList(ScanOptions options) {
     if (over || options == null) {
       return over ? isOver() : partition.failed(ErrorCode.INVALID_ARGUMENT.failure("the options are null"));
     }
@@ -76,13 +91,14 @@ final class TransactionClient implements Transaction {
     }
     int limit = ScanList.limit(options.getLimit());
     ScanOptions asked = new ScanOptions(options).setKeys(true).setValues(true);
-    return new Scan(asked, limit).read().map(found -> own.merged(found, asked, limit));
+    return new Scan(asked, limit).read();
   }
 
   /** One scan. It ends at the first entry beyond its limit. That entry and those after it may change. */
   private final class Scan {
     private final ScanOptions options;
     private final int limit;
+    private final Overlay written = new Overlay(); // before the list was asked for
     private final List<Entry> found = new ArrayList<>();
     private final Promise<Listing<Entry>> promise = Promise.promise();
     private int entries;
@@ -93,16 +109,17 @@ final class TransactionClient implements Transaction {
     Scan(ScanOptions options, int limit) {
       this.options = options;
       this.limit = limit;
+      written.add(own);
     }
 
-    Future<Listing<Entry>> read() {
+    Future<List<Entry>> read() {
       EntryStream stream = partition.scan(new ScanOptions(options).setLimit(RangeCondition.MAX_ENTRIES + 1));
       stream.exceptionHandler(promise::tryFail).endHandler(end -> endAtEndOfRange()).handler(entry -> {
         if (found.size() < limit ? !take(entry) : !skip(entry)) {
           stream.close();
         }
       });
-      return promise.future();
+      return promise.future().map(stored -> written.merged(stored, options, limit));
     }
 
     /** Takes an entry within the limit, and returns whether the scan goes on. */
@@ -114,7 +131,7 @@ final class TransactionClient implements Transaction {
             "a transaction lists at most " + RangeCondition.MAX_ENTRIES + " entries")));
         return false;
       }
-      if (!own.decides(entry.key())) {
+      if (!written.decides(entry.key())) {
         found.add(entry);
       }
       return true;
@@ -122,7 +139,7 @@ final class TransactionClient implements Transaction {
 
     /** Examines an entry beyond the limit, and returns whether the scan goes on. */
     private boolean skip(Entry entry) {
-      if (own.decides(entry.key()) && scannedEntries + hidden < RangeCondition.MAX_ENTRIES) {
+      if (written.decides(entry.key()) && scannedEntries + hidden < RangeCondition.MAX_ENTRIES) {
         hidden++;
         newestHidden = Math.max(newestHidden, entry.revision());
         return true;
@@ -194,6 +211,7 @@ final class TransactionClient implements Transaction {
 
   private Transaction noted(Runnable write) {
     if (over) {
+      LateWrites.log(partition.name(), "transaction");
       throw Failures.received(ErrorCode.TURN_OVER.failure("the transaction has ended"));
     }
     if (batch.refusal() == null) {

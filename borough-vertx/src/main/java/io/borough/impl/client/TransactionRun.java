@@ -56,7 +56,8 @@ final class TransactionRun<T> {
   private void run() {
     runs++;
     remainingAtRunMs = deadline.remainingMs();
-    running = new TransactionClient(partition);
+    TransactionClient transaction = new TransactionClient(partition);
+    running = transaction;
     long timer = Contexts.setTimer(context, remainingAtRunMs + GRACE_MS, late -> abandon());
     Future<T> result;
     try {
@@ -64,7 +65,7 @@ final class TransactionRun<T> {
     } catch (Throwable thrown) { // the application's function
       result = Future.failedFuture(thrown);
     }
-    (result == null ? Future.<T>failedFuture("the transaction returned a null future") : result)
+    (result == null ? Future.<T>failedFuture("the transaction returned a null future") : transaction.outcomeOf(result))
         .onComplete(done -> CallerContext.run(context, () -> {
           context.owner().cancelTimer(timer);
           if (running != null) {

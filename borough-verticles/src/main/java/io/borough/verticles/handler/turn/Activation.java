@@ -94,7 +94,7 @@ final class Activation {
    */
   <T> Future<T> call(ReadView view, Function<PartitionActor, Future<T>> method) {
     view.use(values);
-    return ActorCalls.call(actor, view, method);
+    return view.outcomeOf(ActorCalls.call(actor, view, method));
   }
 
   LeaderHint leader() {

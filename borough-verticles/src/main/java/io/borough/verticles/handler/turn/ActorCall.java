@@ -209,11 +209,14 @@ final class ActorCall {
   }
 
   private <T> Supplier<Future<T>> observed(Activation actor, ReadView view, Supplier<Future<T>> call) {
-    return observer.begin(actor, view, call, unused -> {
-      if (unused instanceof Payload reply) {
-        CallerContext.run(context, () -> streams.discard(reply));
-      }
-    });
+    view.discardBy(this::discardUnused);
+    return observer.begin(actor, view, call, this::discardUnused);
+  }
+
+  private void discardUnused(Object result) {
+    if (result instanceof Payload reply) {
+      CallerContext.run(context, () -> streams.discard(reply));
+    }
   }
 
   /** Calls the actor for a turn through the interceptors, as {@link #run} does, and counts it. */

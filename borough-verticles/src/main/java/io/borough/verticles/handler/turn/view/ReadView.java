@@ -13,7 +13,7 @@ import io.borough.codec.Codec;
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.impl.async.CallerContext;
-import io.borough.impl.async.Contexts;
+import io.borough.impl.async.OpenOperations;
 import io.borough.impl.client.ClusterClient;
 import io.borough.impl.client.Overlay;
 import io.borough.impl.client.PartitionCalls;
@@ -30,13 +30,14 @@ import io.borough.impl.transport.Inbound;
 import io.borough.options.RequestOptions;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
-import io.vertx.core.Promise;
 import io.vertx.core.buffer.Buffer;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 
 /**
@@ -60,6 +61,9 @@ public class ReadView extends ReceivedCall implements TurnCalls.Source, ActorCal
   private final Payload payload;
   private final List<Overlay> writes;
   private final List<String> chain;
+  private final OpenOperations operations = new OpenOperations();
+  private Consumer<Object> discard = unused -> { };
+  private StoredReads storedReads; // null outside of the test kit
   private HandlerRequest awaitedBy; // null when no caller waits for this view
   private boolean holdsPartition = true;
   private TurnCalls.Outlet outlet;
@@ -71,6 +75,12 @@ public class ReadView extends ReceivedCall implements TurnCalls.Source, ActorCal
   private int stored; // the payloads that were given the headers of served
   private long nowMs;
   private long revision;
+
+  /** Decides when the reads of stored values complete, for the test kit. */
+  public interface StoredReads {
+    /** Returns the values of keys, which {@code store} reads from the cache or the disk. */
+    Future<List<Buffer>> read(List<Buffer> keys, Supplier<Future<List<Buffer>>> store);
+  }
 
   /**
    * Makes a view.
@@ -191,6 +201,35 @@ public class ReadView extends ReceivedCall implements TurnCalls.Source, ActorCal
     cache = values;
   }
 
+  /** Sets what reads stored values, before the actor is called. */
+  public final void readBy(StoredReads reads) {
+    storedReads = reads;
+  }
+
+  /** Sets what takes the actor's result when one of its operations fails the call. */
+  public final void discardBy(Consumer<Object> unused) {
+    discard = unused;
+  }
+
+  /** Returns the outcome of the actor's call, which includes the operations that it has begun; null for null. */
+  public final <T> Future<T> outcomeOf(Future<T> result) {
+    return result == null ? null : operations.outcomeOf(result, discard);
+  }
+
+  final OpenOperations operations() {
+    return operations;
+  }
+
+  /** Returns whether a read that is called now must wait for an update. */
+  boolean mustWait() {
+    return false;
+  }
+
+  /** Begins a read when the operations that were called before it have taken effect. */
+  <T> Future<T> inOrder(Supplier<Future<T>> read) {
+    return read.get();
+  }
+
   /** Returns what has caused the call. */
   public TurnOrigin origin() {
     return TurnOrigin.READ;
@@ -285,6 +324,16 @@ public class ReadView extends ReceivedCall implements TurnCalls.Source, ActorCal
 
   @Override
   public Future<Buffer> get(Buffer key) {
+    Buffer asked = mustWait() ? copy(key) : key;
+    return operations.watch(inOrder(() -> read(asked)));
+  }
+
+  static Buffer copy(Buffer bytes) {
+    return bytes == null ? null : bytes.copy(); // the actor may change its own buffer before the turn ends
+  }
+
+  /** Reads a value with the writes that have taken effect so far. */
+  final Future<Buffer> read(Buffer key) {
     BoroughException bad = hasEnded() ? isOver() : partition.limits().ofKey(key);
     if (bad != null) {
       return Future.failedFuture(bad);
@@ -299,6 +348,11 @@ public class ReadView extends ReceivedCall implements TurnCalls.Source, ActorCal
 
   @Override
   public Future<List<Buffer>> getMany(List<Buffer> keys) {
+    List<Buffer> asked = keys != null && mustWait() ? keys.stream().map(ReadView::copy).toList() : keys;
+    return operations.watch(inOrder(() -> readMany(asked)));
+  }
+
+  private Future<List<Buffer>> readMany(List<Buffer> keys) {
     if (hasEnded() || keys == null) {
       return Future.failedFuture(hasEnded() ? isOver() : ErrorCode.INVALID_ARGUMENT.failure("the keys are null"));
     }
@@ -327,10 +381,15 @@ public class ReadView extends ReceivedCall implements TurnCalls.Source, ActorCal
 
   /** Reads keys that no pending write decides: from the cache if it has them all, otherwise from the store. */
   private Future<List<Buffer>> stored(List<Buffer> keys) {
+    return storedReads == null ? cachedOrStored(keys) : storedReads.read(keys, () -> cachedOrStored(keys));
+  }
+
+  private Future<List<Buffer>> cachedOrStored(List<Buffer> keys) {
     ValueCache values = cache;
     List<Buffer> cached = values.find(keys, partition.limits().maxBatchBytes());
     if (cached != null) {
-      return ++hits % HITS_PER_TASK != 0 ? CallerContext.succeeded(partition.vertx(), cached) : later(cached);
+      return ++hits % HITS_PER_TASK != 0 ? CallerContext.succeeded(partition.vertx(), cached)
+          : CallerContext.later(CallerContext.of(partition.vertx()), Future.succeededFuture(cached));
     }
     long writesBefore = values.writes();
     List<Buffer> asked = keys.stream().map(Buffer::copy).toList(); // the actor may change its own buffers
@@ -340,48 +399,48 @@ public class ReadView extends ReceivedCall implements TurnCalls.Source, ActorCal
     });
   }
 
-  private <T> Future<T> later(T result) {
-    Context caller = CallerContext.of(partition.vertx());
-    Promise<T> promise = Contexts.promise(caller);
-    return CallerContext.runLater(caller, () -> promise.complete(result)) ? promise.future()
-        : Future.succeededFuture(result);
-  }
-
   @Override
   public Future<List<Entry>> list(ScanOptions options) {
     if (hasEnded() || options == null) {
       return Future.failedFuture(refusedScan());
     }
-    return ScanList.of(CallerContext.promise(partition.vertx()), this::scan,
-        new ScanOptions(options).setKeys(true).setValues(true), partition.limits());
+    return operations.watch(ScanList.of(CallerContext.promise(partition.vertx()), this::stream,
+        new ScanOptions(options).setKeys(true).setValues(true), partition.limits()));
+  }
+
+  private EntryStream stream(ScanOptions options) {
+    return new ScanStream(partition.vertx(), pages(options, false));
   }
 
   @Override
   public EntryStream scan(ScanOptions options) {
-    return hasEnded() || options == null ? new FailedScan(refusedScan())
-        : new ScanStream(partition.vertx(), pages(options, false));
+    return hasEnded() || options == null ? new FailedScan(refusedScan()) : new TurnScan(stream(options), operations);
   }
 
   @Override
   public EntryIterator iterator(ScanOptions options) {
     return hasEnded() || options == null ? new FailedScan(refusedScan())
-        : new ScanIterator(partition.vertx(), pages(options, true));
+        : new TurnScan.Steps(new ScanIterator(partition.vertx(), pages(options, true)), operations);
   }
 
   private BoroughException refusedScan() {
     return hasEnded() ? isOver() : ErrorCode.INVALID_ARGUMENT.failure("the options are null");
   }
 
-  private TurnPages pages(ScanOptions options, boolean hold) {
+  private Future<Overlay> writtenSoFar() {
     Overlay written = new Overlay(); // a copy, so that the turn may write while it scans
     for (int i = writes.size() - 1; i >= 0; i--) {
       written.add(writes.get(i));
     }
+    return Future.succeededFuture(written);
+  }
+
+  private TurnPages pages(ScanOptions options, boolean hold) {
     if (scans == null) {
       scans = new HashSet<>();
     }
-    TurnPages pages = new TurnPages(partition, leader.shard(), new ScanOptions(options), hold, written,
-        () -> hasEnded() ? isOver() : null, scans::remove);
+    TurnPages pages = new TurnPages(partition, leader.shard(), new ScanOptions(options), hold,
+        inOrder(this::writtenSoFar), operations, () -> hasEnded() ? isOver() : null, scans::remove);
     scans.add(pages);
     return pages;
   }

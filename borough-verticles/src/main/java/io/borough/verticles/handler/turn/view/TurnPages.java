@@ -2,6 +2,7 @@ package io.borough.verticles.handler.turn.view;
 
 import io.borough.ScanOptions;
 import io.borough.error.BoroughException;
+import io.borough.impl.async.OpenOperations;
 import io.borough.impl.client.Overlay;
 import io.borough.impl.client.PartitionCalls;
 import io.borough.impl.client.scan.PageSource;
@@ -30,10 +31,11 @@ final class TurnPages implements PageSource {
   private final Consumer<TurnPages> onClose;
   private final ScanOptions options;
   private final boolean hold;
-  private final Overlay writes;
-  private final PageSource stored;
+  private final OpenOperations operations;
+  private final Future<PageSource> stored; // completes when the writes before the scan are known
   private final Comparator<Buffer> order;
   private final NavigableMap<Buffer, Buffer> puts; // those of the writes within the range, in the scan's order
+  private Overlay writes;
   private NavigableMap<Buffer, Buffer> ahead; // the puts that no page has reached
   private long remaining; // entries until the limit
 
@@ -42,19 +44,25 @@ final class TurnPages implements PageSource {
    *
    * @param shard the partition's shard, whose replica on this node is read
    * @param hold whether the scan is an iterator's, which may jump after the last page, and counts its entries itself
-   * @param writes nobody changes them any more
+   * @param written the writes before the scan, which nobody changes any more
+   * @param operations of the turn, which waits for each page that is asked for
    * @param refusal returns the failure of every page once the turn has ended, and null until then
    * @param onClose called when the scan holds no snapshot any more, possibly twice
    */
-  TurnPages(PartitionCalls partition, ShardId shard, ScanOptions options, boolean hold, Overlay writes,
-      Supplier<BoroughException> refusal, Consumer<TurnPages> onClose) {
+  TurnPages(PartitionCalls partition, ShardId shard, ScanOptions options, boolean hold, Future<Overlay> written,
+      OpenOperations operations, Supplier<BoroughException> refusal, Consumer<TurnPages> onClose) {
     this.refusal = refusal;
     this.onClose = onClose;
     this.options = options;
     this.hold = hold;
-    this.writes = writes;
+    this.operations = operations;
     order = options.isReverse() ? Overlay.ORDER.reversed() : Overlay.ORDER;
     puts = new TreeMap<>(order);
+    stored = written.map(known -> prepare(partition, shard, known));
+  }
+
+  private PageSource prepare(PartitionCalls partition, ShardId shard, Overlay written) {
+    writes = written;
     writes.written().forEach((key, value) -> {
       if (value != null && options.getRange().contains(key)) {
         puts.put(key, value);
@@ -65,15 +73,19 @@ final class TurnPages implements PageSource {
     // Each write may hide one stored entry, and a clear any number.
     long needed = writes.hasCleared() || remaining > Integer.MAX_VALUE ? ScanOptions.DEFAULT_LIMIT
         : remaining + writes.written().size();
-    stored = partition.pages(new ScanOptions(options).setKeys(true).setLimit(needed), hold).onOwnReplica(shard);
+    return partition.pages(new ScanOptions(options).setKeys(true).setLimit(needed), hold).onOwnReplica(shard);
   }
 
   @Override
   public Future<ScanPage> next(Buffer seek) {
+    return operations.watchStep(stored.compose(pages -> next(pages, seek)));
+  }
+
+  private Future<ScanPage> next(PageSource pages, Buffer seek) {
     if (seek != null) {
       ahead = puts.tailMap(seek, true);
     }
-    return stored.next(seek).transform(page -> {
+    return pages.next(seek).transform(page -> {
       BoroughException ended = refusal.get();
       Throwable failure = ended != null ? ended : page.cause();
       return failure != null ? Future.failedFuture(failure) : Future.succeededFuture(merged(page.result()));
@@ -112,7 +124,7 @@ final class TurnPages implements PageSource {
 
   @Override
   public int pageEntries() {
-    return stored.pageEntries();
+    return stored.succeeded() ? stored.result().pageEntries() : options.getPageSize();
   }
 
   @Override
@@ -122,7 +134,7 @@ final class TurnPages implements PageSource {
 
   @Override
   public void close() {
-    stored.close();
+    stored.onSuccess(PageSource::close);
     onClose.accept(this);
   }
 }

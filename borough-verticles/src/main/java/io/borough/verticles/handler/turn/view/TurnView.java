@@ -1,5 +1,6 @@
 package io.borough.verticles.handler.turn.view;
 
+import io.borough.ActorCalls;
 import io.borough.ActorCalls.TurnWrites;
 import io.borough.DeadLetter;
 import io.borough.Invocation.Kind;
@@ -15,7 +16,9 @@ import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.error.Failures;
 import io.borough.error.HandlerException;
+import io.borough.impl.async.CallerContext;
 import io.borough.impl.client.BatchClient;
+import io.borough.impl.client.LateWrites;
 import io.borough.impl.client.Overlay;
 import io.borough.impl.client.request.StoredTimer;
 import io.borough.impl.client.request.TaskRules;
@@ -27,13 +30,18 @@ import io.borough.impl.message.MembershipMessages.LeaderHint;
 import io.borough.impl.topology.Feature;
 import io.borough.impl.transport.Inbound;
 import io.vertx.core.AsyncResult;
+import io.vertx.core.Context;
+import io.vertx.core.Future;
 import io.vertx.core.Handler;
+import io.vertx.core.Promise;
 import io.vertx.core.buffer.Buffer;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
@@ -43,7 +51,9 @@ import java.util.function.UnaryOperator;
  *
  * <p>Thread: the actor's context.
  */
-public final class TurnView extends ReadView implements Turn, TurnWrites {
+public final class TurnView extends ReadView implements Turn, TurnWrites, ActorCalls.Updates {
+  private static final int MAX_WAITING_OPERATIONS = 1_000_000;
+
   private final BatchClient batch;
   private final Overlay own;
   private final TurnOrigin origin;
@@ -55,6 +65,8 @@ public final class TurnView extends ReadView implements Turn, TurnWrites {
   private long reservedBytes; // guarded by this, because an actor may write on another thread
   private boolean released;
   private volatile boolean tookEffect;
+  private volatile OperationQueue queue; // null until the first update
+  private BatchClient queuedWrites; // checks and counts the writes that have had to wait; null before the first
   private TurnOutbox outbox; // null until the turn sends a message
   private TurnTasks tasks; // null until the turn changes a task
   private BoroughException refusedUse; // null unless the actor has broken a rule of messages or tasks
@@ -117,10 +129,7 @@ public final class TurnView extends ReadView implements Turn, TurnWrites {
   public Turn put(Buffer key, Buffer value) {
     Buffer ownKey = copy(key);
     Buffer ownValue = copy(value);
-    check(() -> batch.put(ownKey, ownValue));
-    cache().put(ownKey, ownValue);
-    own.put(ownKey, ownValue);
-    return this;
+    return write(ownKey, ownValue, writes -> writes.put(ownKey, ownValue));
   }
 
   @Override
@@ -131,27 +140,120 @@ public final class TurnView extends ReadView implements Turn, TurnWrites {
       check(() -> batch.refuse(
           ErrorCode.INVALID_ARGUMENT.failure("the key " + ownKey + " is a declared value, which cannot expire")));
     }
-    check(() -> batch.put(ownKey, ownValue, ttl));
-    cache().putExpiring(ownKey);
-    own.put(ownKey, ownValue);
-    return this;
+    return write(false, writes -> writes.put(ownKey, ownValue, ttl), () -> {
+      cache().putExpiring(ownKey);
+      own.put(ownKey, ownValue);
+    });
   }
 
   @Override
   public Turn delete(Buffer key) {
     Buffer ownKey = copy(key);
-    check(() -> batch.delete(ownKey));
-    cache().put(ownKey, null);
-    own.put(ownKey, null);
-    return this;
+    return write(ownKey, null, writes -> writes.delete(ownKey));
   }
 
   @Override
   public Turn clear(KeyRange range) {
-    check(() -> batch.clear(range));
-    cache().clear(range);
-    own.clear(range);
+    requireOpen();
+    return write(range != null && cache().clearDeclared(range), writes -> writes.clear(range), () -> {
+      cache().clear(range);
+      own.clear(range);
+    });
+  }
+
+  /** Writes one key; the value is null for a deletion. */
+  private Turn write(Buffer key, Buffer value, Consumer<BatchClient> mutation) {
+    if (cache().isDeclared(key)) {
+      write(true, mutation, () -> own.put(key, value));
+      cache().put(key, value);
+      return this;
+    }
+    return write(false, mutation, () -> {
+      cache().put(key, value);
+      own.put(key, value);
+    });
+  }
+
+  /**
+   * Checks a write at once, and lets it take effect in its order.
+   *
+   * @param ofValues whether it changes declared values. They change in memory at once, because reading them cannot
+   *     wait, and must reach the log in that order
+   * @param show makes the write visible to reads
+   */
+  private Turn write(boolean ofValues, Consumer<BatchClient> mutation, Runnable show) {
+    OperationQueue place = queue == null ? null : ofValues ? queue.last() : queue.current();
+    if (place == null || place.isFree()) {
+      check(() -> mutation.accept(batch));
+      show.run();
+      return this;
+    }
+    check(() -> {
+      queuedWrites = queuedWrites == null ? new BatchClient(calls()) : queuedWrites;
+      mutation.accept(queuedWrites);
+      batch.refuse(queuedWrites.refusal());
+    });
+    place.add(() -> {
+      if (!hasEnded() && collect(() -> mutation.accept(batch))) { // a refusal fails the turn at its end
+        show.run();
+      }
+    });
     return this;
+  }
+
+  @Override
+  boolean mustWait() {
+    return queue != null && !queue.current().isFree();
+  }
+
+  @Override
+  <T> Future<T> inOrder(Supplier<Future<T>> read) {
+    if (hasEnded() || !mustWait()) {
+      return read.get();
+    }
+    checkWaiting();
+    Promise<Void> reached = Promise.promise();
+    Future<T> result =
+        CallerContext.later(CallerContext.of(calls().vertx()), reached.future().compose(now -> read.get()));
+    queue.current().add(reached::complete);
+    return result;
+  }
+
+  private void checkWaiting() {
+    if (queue.size() >= MAX_WAITING_OPERATIONS) {
+      check(() -> batch.refuse(ErrorCode.BATCH_TOO_LARGE.failure(
+          "at most " + MAX_WAITING_OPERATIONS + " operations of a turn wait for an update")));
+    }
+  }
+
+  @Override
+  public <T> Future<T> update(Buffer key, Function<Buffer, T> change) {
+    if (hasEnded()) {
+      return Future.failedFuture(lateWrite());
+    }
+    Buffer ownKey = copy(key);
+    Context caller = CallerContext.of(calls().vertx());
+    Future<T> result = cache().isDeclared(ownKey)
+        ? Future.succeededFuture(copy(cache().declared(ownKey))).map(change) : queueUpdate(ownKey, change, caller);
+    // No handler runs within the queue. A failure is always late, which shows whether the actor waits for it.
+    return operations().watch(result.succeeded() ? result : CallerContext.later(caller, result));
+  }
+
+  private <T> Future<T> queueUpdate(Buffer key, Function<Buffer, T> change, Context caller) {
+    queue = queue == null ? new OperationQueue() : queue;
+    checkWaiting();
+    Future<Buffer> ahead = read(key); // at once, so that the reads of several updates overlap
+    Promise<T> result = Promise.promise();
+    queue.current().addUpdate(inner -> {
+      Future<Buffer> former = key != null && own.decides(key) ? Future.succeededFuture(own.get(key)) : ahead;
+      former.onComplete(found -> CallerContext.run(caller, () -> {
+        Future<Buffer> value = hasEnded() || found.failed()
+            ? Future.failedFuture(hasEnded() ? isOver() : found.cause()) : Future.succeededFuture(found.result());
+        result.handle(value.map(bytes -> inner.call(() -> change.apply(bytes))));
+        inner.close();
+      }));
+    });
+    return result.future();
   }
 
   @Override
@@ -245,9 +347,7 @@ public final class TurnView extends ReadView implements Turn, TurnWrites {
 
   /** Uses a feature of {@link Feature#MESSAGES}. Its refusal fails the turn, and is what the turn's caller gets. */
   private <T> T use(Supplier<T> write) {
-    if (hasEnded()) {
-      throw isOver();
-    }
+    requireOpen();
     try {
       Feature.MESSAGES.require(featureLevel.getAsInt());
       return write.get();
@@ -350,21 +450,32 @@ public final class TurnView extends ReadView implements Turn, TurnWrites {
     return tookEffect;
   }
 
-  private static Buffer copy(Buffer bytes) {
-    return bytes == null ? null : bytes.copy(); // the actor may change its own buffer before the turn ends
+  private void requireOpen() {
+    if (hasEnded()) {
+      throw lateWrite();
+    }
+  }
+
+  private BoroughException lateWrite() {
+    LateWrites.log(partition(), "turn");
+    return isOver();
   }
 
   private void check(Runnable write) {
-    if (hasEnded()) {
-      throw isOver();
-    }
-    write.run();
-    if (batch.refusal() == null && !reserve(formerBytes + batch.bytes())) {
-      batch.refuse(ByteBudget.exhausted());
-    }
-    if (batch.refusal() != null) {
+    requireOpen();
+    if (!collect(write)) {
       throw batch.refusal();
     }
+  }
+
+  /** Adds a write to the batch and reserves its memory. Returns false when the batch is refused. */
+  private boolean collect(Runnable write) {
+    write.run();
+    long bytes = Math.max(batch.bytes(), queuedWrites == null ? 0 : queuedWrites.bytes());
+    if (batch.refusal() == null && !reserve(formerBytes + bytes)) {
+      batch.refuse(ByteBudget.exhausted());
+    }
+    return batch.refusal() == null;
   }
 
   /** Raises the reservation, or returns false. Reserves all at once, so that a lone turn may exceed its share. */
@@ -405,9 +516,9 @@ public final class TurnView extends ReadView implements Turn, TurnWrites {
     return new Typed<>(this, keys, values);
   }
 
-  /** Returns whether the turn has written something, or has tried to. */
+  /** Returns whether the turn has written something, has tried to, or was broken off by one of its operations. */
   public boolean hasWrites() {
-    return batch.refusal() != null || !batch.isEmpty();
+    return batch.refusal() != null || !batch.isEmpty() || queuedWrites != null || operations().hasFailed();
   }
 
   /** Returns whether the turn sends messages or changes tasks, for which the partition may lack the capacity. */
@@ -441,9 +552,9 @@ public final class TurnView extends ReadView implements Turn, TurnWrites {
 
   /** A turn with typed keys and values. */
   private static final class Typed<K, V> extends TypedReadView<K, V> implements TypedTurn<K, V> {
-    private final Turn turn;
+    private final TurnView turn;
 
-    Typed(Turn turn, Codec<K> keys, Codec<V> values) {
+    Typed(TurnView turn, Codec<K> keys, Codec<V> values) {
       super(turn, keys, values);
       this.turn = turn;
     }
@@ -458,6 +569,16 @@ public final class TurnView extends ReadView implements Turn, TurnWrites {
     public TypedTurn<K, V> put(K key, V value, Duration ttl) {
       turn.put(keys.encode(key), values.encode(value), ttl);
       return this;
+    }
+
+    @Override
+    public Future<V> update(K key, UnaryOperator<V> change) {
+      Buffer storedKey = copy(keys.encode(key));
+      return turn.update(storedKey, bytes -> {
+        V next = change.apply(bytes == null ? null : values.decode(bytes));
+        turn.put(storedKey, values.encode(next));
+        return next;
+      });
     }
 
     @Override

@@ -152,11 +152,16 @@ public final class ValueCache {
     evict(key);
   }
 
+  /** Deletes the declared values of a range, and returns whether the range has the key of one. */
+  synchronized boolean clearDeclared(KeyRange range) {
+    List<Buffer> keys = declared.keySet().stream().filter(range::contains).toList();
+    keys.forEach(key -> declared.put(key, null));
+    return !keys.isEmpty();
+  }
+
+  /** Notes a clear for the keys that are not declared. */
   synchronized void clear(KeyRange range) {
     writes++;
-    if (!declared.isEmpty()) {
-      declared.replaceAll((key, value) -> range.contains(key) ? null : value);
-    }
     cached.keySet().stream().filter(range::contains).toList().forEach(this::evict);
   }
 

@@ -1,0 +1,189 @@
+package io.borough.impl.async;
+
+import io.vertx.core.AsyncResult;
+import io.vertx.core.Completable;
+import io.vertx.core.Expectation;
+import io.vertx.core.Future;
+import io.vertx.core.Handler;
+import io.vertx.core.impl.future.FutureBase;
+import io.vertx.core.impl.future.FutureImpl;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+/**
+ * A future that tells its {@link OpenOperations} what its handlers throw, and whether its failure is handled. A failure
+ * is handled when a derived future takes it over, which is watched too, or when a listener gets it while the code can
+ * still make it its result.
+ *
+ * <p>Vert.x's public interfaces do not show a future's listeners, and it composes only futures of its own classes.
+ * Thread: any.
+ */
+final class WatchedFuture<T> extends FutureImpl<T> {
+  private static final int MAX_NESTING = 64; // a long chain of futures would fill the stack
+
+  private final OpenOperations operations;
+  private volatile boolean listened;
+  private volatile boolean handled;
+
+  private WatchedFuture(OpenOperations operations, Future<T> source) {
+    super(((FutureBase<T>) source).context());
+    this.operations = operations;
+  }
+
+  /**
+   * Returns a future that completes as its source does, on the same context.
+   *
+   * @param awaited whether the unit of work waits for it
+   */
+  static <T> WatchedFuture<T> of(OpenOperations operations, Future<T> source, boolean awaited) {
+    WatchedFuture<T> future = new WatchedFuture<>(operations, source);
+    if (source.isComplete()) {
+      future.take(source);
+      return future;
+    }
+    if (awaited) {
+      operations.begin();
+    }
+    source.onComplete(done -> {
+      if (!awaited) {
+        operations.begin(); // a handler may complete the code's future and then throw
+      }
+      if (operations.nesting.get() < MAX_NESTING || future.context == null
+          || !CallerContext.runLater(future.context, () -> future.takeAndEnd(done))) {
+        future.takeAndEnd(done);
+      }
+    });
+    return future;
+  }
+
+  private void takeAndEnd(AsyncResult<T> done) {
+    operations.nesting.incrementAndGet();
+    try {
+      take(done);
+    } finally {
+      operations.nesting.decrementAndGet();
+      operations.end();
+    }
+  }
+
+  private void take(AsyncResult<T> done) {
+    if (done.succeeded()) {
+      tryComplete(done.result());
+      return;
+    }
+    if (listened) {
+      noteSeen();
+    }
+    operations.noteFailed(this);
+    tryFail(done.cause());
+  }
+
+  private void noteSeen() {
+    if (!operations.isAnswered()) {
+      handled = true;
+    }
+  }
+
+  boolean isHandled() {
+    return handled;
+  }
+
+  /** Notes that something else reports this future's failure. Returns this. */
+  Future<T> passOn() {
+    handled = true;
+    return this;
+  }
+
+  private <U> Future<U> derive(Future<U> derived) {
+    if (derived == this) {
+      return derived;
+    }
+    passOn();
+    return of(operations, derived, false);
+  }
+
+  @Override
+  public Throwable cause() {
+    Throwable cause = super.cause();
+    if (cause != null) {
+      noteSeen();
+    }
+    return cause;
+  }
+
+  @Override
+  public void addListener(Completable<? super T> listener) {
+    listened = true;
+    if (failed()) {
+      noteSeen();
+    }
+    addGuarded(listener);
+  }
+
+  @Override
+  public Future<T> onSuccess(Handler<? super T> handler) {
+    addGuarded((result, failure) -> {
+      if (failure == null && handler != null) {
+        handler.handle(result);
+      }
+    });
+    return this;
+  }
+
+  private void addGuarded(Completable<? super T> listener) {
+    super.addListener((result, failure) -> {
+      try {
+        listener.complete(result, failure);
+      } catch (Throwable thrown) { // the application's code
+        operations.fail(thrown);
+        throw thrown;
+      }
+    });
+  }
+
+  @Override
+  public <U> Future<U> compose(Function<? super T, Future<U>> success, Function<Throwable, Future<U>> failure) {
+    return derive(super.compose(success, failure));
+  }
+
+  @Override
+  public <U> Future<U> transform(Function<AsyncResult<T>, Future<U>> mapper) {
+    return derive(super.transform(mapper));
+  }
+
+  @Override
+  public <U> Future<T> eventually(Supplier<Future<U>> action) {
+    return derive(super.eventually(action));
+  }
+
+  @Override
+  public <U> Future<U> map(Function<? super T, U> mapper) {
+    return derive(super.map(mapper));
+  }
+
+  @Override
+  public <U> Future<U> map(U value) {
+    return derive(super.map(value));
+  }
+
+  @Override
+  public Future<T> otherwise(Function<Throwable, T> mapper) {
+    return derive(super.otherwise(mapper));
+  }
+
+  @Override
+  public Future<T> otherwise(T value) {
+    return derive(super.otherwise(value));
+  }
+
+  @Override
+  public Future<T> expecting(Expectation<? super T> expectation) {
+    return derive(super.expecting(expectation));
+  }
+
+  @Override
+  public Future<T> timeout(long delay, TimeUnit unit) {
+    return derive(super.timeout(delay, unit));
+  }
+}
