@@ -54,6 +54,7 @@ public final class RequestDispatcherVerticle extends VerticleBase implements Met
   private static final long DEPLOYING_MS = 50; // between two polls for the handlers of a node that starts
   private static final long STARTING_NANOS = TimeUnit.SECONDS.toNanos(3);
 
+  private final SeenRetries retries = new SeenRetries();
   private final HandlerHost host; // passed on to the runners of the application's code
   private final Messenger messenger;
   private final Membership membership;
@@ -171,7 +172,8 @@ public final class RequestDispatcherVerticle extends VerticleBase implements Met
     Deployment deployment = registry.find(request.partition());
     String lacking = lacking(request.partition(), deployment);
     if (deployment != null && lacking == null && !(deployment instanceof Handlers)) {
-      runTurn(deployment, new TurnRequest(inbound, request.withId(), leader, false, false));
+      boolean overtaken = retries.mayContain(request.requestId());
+      runTurn(deployment, new TurnRequest(inbound, request.withId(), leader, false, overtaken));
       return;
     }
     HandlerPool pool = deployment instanceof Handlers own ? own.pool() : null;
@@ -232,6 +234,9 @@ public final class RequestDispatcherVerticle extends VerticleBase implements Met
       inbound.fail(ErrorCode.NO_HANDLER.failure("node " + nodeId + " has no actors for partition "
           + request.partition()));
     } else {
+      if (!read && !request.named()) {
+        retries.add(request.requestId());
+      }
       runTurn(deployment, new TurnRequest(inbound, request, leader, read, !read));
     }
   }

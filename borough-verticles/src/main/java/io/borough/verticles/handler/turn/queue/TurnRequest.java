@@ -20,7 +20,7 @@ import java.util.List;
  * @param message what is asked
  * @param leader this node's leadership of the shard when the request came
  * @param read whether the request only reads
- * @param repeated of a turn, whether the request was sent before, with an unknown outcome; of a read, whether it has
+ * @param repeated of a turn, whether another attempt of the request may have come before; of a read, whether it has
  *     run and must run again alone, because the partition was written to meanwhile
  * @param bytes what the request counts as in the node's budget
  * @param trigger null for a request
