@@ -11,6 +11,7 @@ import io.borough.impl.message.FeedMessages.FeedSnapshotOpen;
 import io.borough.impl.message.OutboxListMessages.DeadLettersRequest;
 import io.borough.impl.message.OutboxListMessages.OutboxRequest;
 import io.borough.impl.message.OutboxListMessages.OutboxesRequest;
+import io.borough.impl.message.OutboxMessages.ReleaseDue;
 import io.borough.impl.message.RaftMessages.BeginTurn;
 import io.borough.impl.message.RaftMessages.ChangeGroup;
 import io.borough.impl.message.RaftMessages.CloseGroup;
@@ -357,6 +358,7 @@ public final class RaftVerticle extends VerticleBase implements MetricSource {
           .on(ConfirmReads.class, reads::confirm)
           .on(TimersRequest.class, reads::listTimers)
           .on(PartitionsRequest.class, reads::listPartitions)
+          .on(ReleaseDue.class, due -> outboxes.releaseDue(due, groups.led(due, due.message().shard())))
           .on(OutboxRequest.class, list -> reads.listOutbox(list, list.message().shard()))
           .on(DeadLettersRequest.class, list -> reads.listOutbox(list, list.message().shard()))
           .on(OutboxesRequest.class, list -> reads.listOutbox(list, list.message().shard()))

@@ -25,13 +25,18 @@ import io.borough.verticles.storage.format.OutboxLayout.Queue;
 import io.borough.verticles.storage.rocks.RangeIterator;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.List;
+import java.util.TreeSet;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.RocksIterator;
 
 /** Reads what the delivery of messages needs of a store: queues, their next messages, and marks. Any thread. */
 final class OutboxQueries {
+  /** After so many pointers of the shard, the records of one sender are the shorter way to its due messages. */
+  private static final int MAX_POINTERS = 512;
+
   private OutboxQueries() {}
 
   /** Reads marks for the turn of a message, which does not begin while its write would be refused. */
@@ -92,16 +97,43 @@ final class OutboxQueries {
       List<DueMessage> due = new ArrayList<>();
       try (RangeIterator range = new RangeIterator(db, first, end, null)) {
         RocksIterator pointers = range.first();
-        for (; due.size() < request.limit() && pointers.isValid(); pointers.next()) {
+        for (int passed = 0; due.size() < request.limit() && pointers.isValid(); pointers.next()) {
           byte[] pointer = pointers.key();
-          byte[] key = Expiring.MESSAGES.pointedTo(pointer);
-          due.add(new DueMessage(OutboxLayout.queueName(key), OutboxLayout.number(key),
-              Expiring.MESSAGES.pointerMs(pointer)));
+          DueMessage message = dueMessage(Expiring.MESSAGES.pointedTo(pointer), Expiring.MESSAGES.pointerMs(pointer));
+          if (request.sender() == null || request.sender().equals(message.queue().sender())) {
+            due.add(message);
+          } else if (++passed == MAX_POINTERS) {
+            return dueOfSender(db, request);
+          }
         }
         pointers.status();
       }
       return new DueMessages(due);
     }));
+  }
+
+  private static DueMessages dueOfSender(RocksDB db, DueMessagesRequest request) throws RocksDBException {
+    byte[] prefix = OutboxLayout.inSpace(OutboxLayout.DELAYED, KeyLayout.prefix(request.sender()));
+    TreeSet<DueMessage> oldest =
+        new TreeSet<>(Comparator.comparingLong(DueMessage::dueMs).thenComparingLong(DueMessage::number));
+    try (RangeIterator range = new RangeIterator(db, prefix, KeyLayout.afterAll(prefix), null)) {
+      RocksIterator delayed = range.first();
+      for (; delayed.isValid(); delayed.next()) {
+        long dueMs = KeyLayout.expiresMs(delayed.value());
+        if (dueMs <= request.upToMs()) {
+          oldest.add(dueMessage(delayed.key(), dueMs));
+        }
+        if (oldest.size() > request.limit()) {
+          oldest.pollLast();
+        }
+      }
+      delayed.status();
+    }
+    return new DueMessages(List.copyOf(oldest));
+  }
+
+  private static DueMessage dueMessage(byte[] key, long dueMs) {
+    return new DueMessage(OutboxLayout.queueName(key), OutboxLayout.number(key), dueMs);
   }
 
   /** Reads one receiver's batch. It needs no snapshot: a queue grows at its end, and loses only what has arrived. */

@@ -54,10 +54,12 @@ import io.borough.impl.message.OutboxMessages.Deliver;
 import io.borough.impl.message.OutboxMessages.Delivered;
 import io.borough.impl.message.OutboxMessages.DueMessages;
 import io.borough.impl.message.OutboxMessages.DueMessagesRequest;
+import io.borough.impl.message.OutboxMessages.DueReleased;
 import io.borough.impl.message.OutboxMessages.Marks;
 import io.borough.impl.message.OutboxMessages.MarksRequest;
 import io.borough.impl.message.OutboxMessages.Queues;
 import io.borough.impl.message.OutboxMessages.QueuesRequest;
+import io.borough.impl.message.OutboxMessages.ReleaseDue;
 import io.borough.impl.message.PlacementMessages.PrepareReplica;
 import io.borough.impl.message.RaftMessages.BeginTurn;
 import io.borough.impl.message.RaftMessages.ChangeGroup;
@@ -244,6 +246,8 @@ public enum MessageType {
   QUEUES(117, Queues.class, null, Sender.SELF),
   DUE_MESSAGES_REQUEST(118, DueMessagesRequest.class, Service.STORAGE, Sender.SELF),
   DUE_MESSAGES(119, DueMessages.class, null, Sender.SELF),
+  RELEASE_DUE(190, ReleaseDue.class, Service.RAFT, Sender.SELF),
+  DUE_RELEASED(191, DueReleased.class, null, Sender.SELF),
   DUE_TASKS_REQUEST(120, DueTasksRequest.class, Service.STORAGE, Sender.SELF),
   DUE_TASKS(121, DueTasks.class, null, Sender.SELF),
   END_TASK(122, EndTask.class, Service.HANDLER, Sender.SELF),

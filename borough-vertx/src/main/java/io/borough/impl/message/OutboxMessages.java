@@ -126,8 +126,18 @@ public sealed interface OutboxMessages extends RecordMessage {
   /** A page of queues; the last page is shorter than the limit. */
   record Queues(List<WaitingQueue> queues) implements OutboxMessages {}
 
-  /** Asks the own store for the delayed messages that are due, the oldest first; answered with {@link DueMessages}. */
-  record DueMessagesRequest(ShardId shard, long upToMs, int limit) implements OutboxMessages {}
+  /**
+   * Asks the own store for the delayed messages that are due, the oldest first; answered with {@link DueMessages}.
+   *
+   * @param sender null for all senders
+   */
+  record DueMessagesRequest(ShardId shard, long upToMs, int limit, @Nullable String sender) implements OutboxMessages {}
+
+  /** Has this node, as the leader, queue a sender's messages that are due; answered with {@link DueReleased}. */
+  record ReleaseDue(ShardId shard, String sender) implements OutboxMessages {}
+
+  /** Tells for how long after the request none of the sender's remaining delayed messages is due. */
+  record DueReleased(long noneDueForMs) implements OutboxMessages {}
 
   /** A delayed message that is due. */
   record DueMessage(QueueName queue, long number, long dueMs) {}

@@ -52,8 +52,11 @@ public interface FeatureLevel {
    */
   int MESSAGES = 10;
 
+  /** Messages with a salt, which keeps their ids apart from those of other clusters. */
+  int MESSAGE_SALTS = 11;
+
   /** The highest level that this version reads. */
-  int NEWEST = MESSAGES;
+  int NEWEST = MESSAGE_SALTS;
 
   /** Returns the highest level that every node of the cluster can read. */
   int level();

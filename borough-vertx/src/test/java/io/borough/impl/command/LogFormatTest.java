@@ -281,7 +281,7 @@ class LogFormatTest {
   /** A replica that refused what others of a later version apply would differ from them. */
   @Test
   void anEntryOfALaterLevelIsNotRead() {
-    for (String later : List.of("04", "03 00 0b 0000000000000000 00000000", "03 09 0b 0000000000000000")) {
+    for (String later : List.of("04", "03 00 0c 0000000000000000 00000000", "03 09 0c 0000000000000000")) {
       assertThatThrownBy(() -> LogEntry.of(hex(later))).as(later).isInstanceOfSatisfying(RejectedException.class,
           e -> assertThat(e.code()).isEqualTo(ErrorCode.FORMAT_TOO_NEW));
     }

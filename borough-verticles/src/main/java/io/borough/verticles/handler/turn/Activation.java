@@ -40,6 +40,7 @@ final class Activation {
   private final int maxStreams;
   private final Set<OutboundStream> streams = new HashSet<>(0); // open ones
   private final ValueCache values;
+  private final MessageOrder messageOrder = new MessageOrder();
   private ActorEnd end; // null while the actor may be called
 
   /**
@@ -95,6 +96,10 @@ final class Activation {
   <T> Future<T> call(ReadView view, Function<PartitionActor, Future<T>> method) {
     view.use(values);
     return view.outcomeOf(ActorCalls.call(actor, view, method));
+  }
+
+  MessageOrder messageOrder() {
+    return messageOrder;
   }
 
   LeaderHint leader() {

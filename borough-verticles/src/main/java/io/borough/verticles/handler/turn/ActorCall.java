@@ -231,6 +231,13 @@ final class ActorCall {
       if (done.failed() && !(done.cause() instanceof HandlerException)) {
         metrics.failed();
       }
+    }).compose(result -> {
+      if (!view.hasMessagesOrTasks()) {
+        return Future.succeededFuture(result);
+      }
+      view.end();
+      return actor.messageOrder().prepare(view, shared, request.workMs()).onFailure(cause -> discardUnused(result))
+          .map(result);
     });
   }
 

@@ -17,7 +17,6 @@ import io.borough.impl.message.HandlerMessages.HandlerRefusal;
 import io.borough.impl.message.OutboxMessages.DeliveryFailure;
 import io.borough.impl.message.OutboxMessages.QueuedMessage;
 import io.borough.impl.message.RaftMessages.WriteReply;
-import io.borough.impl.stream.Digests;
 import io.borough.impl.text.LogLimiter;
 import io.borough.options.ActorOptions;
 import io.borough.verticles.handler.turn.queue.MessageBatch;
@@ -29,9 +28,7 @@ import io.borough.verticles.handler.turn.view.TurnView;
 import io.borough.verticles.logging.EscapingLogger;
 import io.vertx.core.AsyncResult;
 import io.vertx.core.Future;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.util.HexFormat;
 import org.slf4j.Logger;
 
 /**
@@ -52,7 +49,6 @@ final class MessageTurn implements TriggeredTurn, TurnOrigin {
   /** Likewise, a refusal may fill it further than the turn of a message. */
   private static final int OUTBOXES_WITH_REFUSALS = 3;
 
-  private static final int ID_DIGEST_BYTES = 24;
   private static final Logger LOG = EscapingLogger.of(MessageTurn.class);
   private static final LogLimiter DEAD_LETTER_LINES = new LogLimiter(10, Duration.ofMinutes(1));
 
@@ -236,8 +232,7 @@ final class MessageTurn implements TriggeredTurn, TurnOrigin {
 
   @Override
   public String id() {
-    byte[] digest = Digests.sha256().digest(message.sender().getBytes(StandardCharsets.UTF_8));
-    return HexFormat.of().formatHex(digest, 0, ID_DIGEST_BYTES) + HexFormat.of().toHexDigits(message.number());
+    return stored.id(message.sender(), message.number());
   }
 
   @Override

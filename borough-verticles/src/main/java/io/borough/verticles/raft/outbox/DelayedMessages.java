@@ -20,6 +20,7 @@ import java.util.Map;
  */
 final class DelayedMessages {
   private static final int ROUND = 128; // the replicas copy each message
+  private static final long LOOK_AHEAD_MS = 1_000; // for a sender's next message
 
   private final LedOutbox led;
   private final long pollMs;
@@ -53,13 +54,32 @@ final class DelayedMessages {
 
   private void release(long nowMs) {
     releasing = true;
-    led.<DueMessages>ask(new DueMessagesRequest(led.shard(), nowMs, ROUND))
+    led.<DueMessages>ask(new DueMessagesRequest(led.shard(), nowMs, ROUND, null))
         .compose(due -> Future.join(release(due.messages())).map(due.messages()))
         .onComplete(done -> {
           releasing = false;
           if (done.succeeded() && !done.result().isEmpty()) { // otherwise at the next poll
             poll();
           }
+        });
+  }
+
+  /**
+   * Releases all messages of one sender that are due at a time. A round of {@link #poll} may run meanwhile: both
+   * release the oldest first, and a second release of a message does nothing.
+   *
+   * @return for how many milliseconds after that time no other message of the sender is due
+   */
+  Future<Long> releaseOf(String sender, long nowMs) {
+    long nextMs = led.store().nextMessageMs();
+    if (nextMs > nowMs + LOOK_AHEAD_MS) {
+      return Future.succeededFuture(LOOK_AHEAD_MS);
+    }
+    return led.<DueMessages>ask(new DueMessagesRequest(led.shard(), nowMs + LOOK_AHEAD_MS, ROUND, sender))
+        .map(DueMessages::messages).compose(next -> {
+          List<DueMessage> due = next.stream().filter(each -> each.dueMs() <= nowMs).toList();
+          return due.isEmpty() ? Future.succeededFuture(next.isEmpty() ? LOOK_AHEAD_MS : next.get(0).dueMs() - nowMs)
+              : Future.all(release(due)).compose(released -> releaseOf(sender, nowMs));
         });
   }
 

@@ -1,13 +1,19 @@
 package io.borough.verticles.raft.outbox;
 
+import io.borough.error.ErrorCode;
+import io.borough.error.Failures;
 import io.borough.impl.async.Scheduler;
 import io.borough.impl.client.routing.RoutingTable;
+import io.borough.impl.message.OutboxMessages.DueReleased;
+import io.borough.impl.message.OutboxMessages.ReleaseDue;
 import io.borough.impl.message.StatusMessages.Affected;
+import io.borough.impl.transport.Inbound;
 import io.borough.impl.transport.Messenger;
 import io.borough.verticles.metrics.MetricRegistrar;
 import io.borough.verticles.metrics.MetricSource;
 import io.borough.verticles.raft.group.HostedGroup;
 import io.borough.verticles.statemachine.OutboxTotals;
+import io.borough.verticles.statemachine.ShardStore;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.Executor;
@@ -52,6 +58,28 @@ public final class OutboxDriver implements MetricSource {
       shards.computeIfAbsent(group, led -> new ShardOutbox(
           new LedOutbox(led, term, messenger, routes, courier, scheduler), metrics, eventLoop, pollMs)).poll();
     }
+  }
+
+  /**
+   * Queues the delayed messages of one sender that are due, ahead of other senders'.
+   *
+   * @param group null when the request has been refused
+   */
+  public void releaseDue(Inbound<ReleaseDue> request, HostedGroup group) {
+    if (group == null) {
+      return;
+    } else if (group.stateMachine().store().nextMessageMs() == ShardStore.NEVER) {
+      request.reply(new DueReleased(Integer.MAX_VALUE));
+      return;
+    }
+    long term = group.servingTerm();
+    if (term == HostedGroup.NO_TERM || group.clockMs() == 0) {
+      request.fail(ErrorCode.UNAVAILABLE.failure("the shard's new leader does not know the time of a majority yet"));
+      return;
+    }
+    LedOutbox led = new LedOutbox(group, term, messenger, routes, courier, scheduler); // answers after its term too
+    new DelayedMessages(led, pollMs).releaseOf(request.message().sender(), led.nowMs())
+        .onComplete(ms -> request.reply(new DueReleased(ms)), cause -> request.fail(Failures.of(cause)));
   }
 
   /** Ends the delivery of a group's messages. */

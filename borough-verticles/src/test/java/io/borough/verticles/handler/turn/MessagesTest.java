@@ -18,9 +18,18 @@ import io.borough.Turn;
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.error.HandlerException;
+import io.borough.impl.client.request.StoredMessage;
+import io.borough.impl.client.routing.RequestRouter;
+import io.borough.impl.client.routing.RetryPolicy;
+import io.borough.impl.command.GeneratedId;
+import io.borough.impl.message.HandlerMessages.HandlerRequest;
+import io.borough.impl.message.HandlerMessages.RepeatedRequest;
+import io.borough.impl.node.AbstractNode;
+import io.borough.impl.topology.ShardId;
 import io.borough.options.ActorOptions;
 import io.borough.options.RequestOptions;
 import io.borough.testing.NodeTest;
+import io.borough.verticles.handler.turn.view.ReadView;
 import io.borough.verticles.kit.SharedNode;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -30,9 +39,11 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.IntStream;
@@ -451,5 +462,46 @@ public class MessagesTest {
     });
     Awaitility.await().ignoreExceptions().until(() -> await(node.request("function/1", Payload.of(null)).map(true)));
     awaitTexts("function/1", "undo hello function/1");
+  }
+
+  /** The leader releases the other receiver's messages first, in several rounds. */
+  @Test
+  void aMessageDoesNotOvertakeADelayedOneThatIsDue() {
+    String from = name("box");
+    String to = name("box");
+    String other = name("box");
+    await(step(from, turn -> {
+      IntStream.range(0, 1_000).forEach(i -> turn.sendAfter(Duration.ofMillis(1), other, Payload.of("backlog")));
+      turn.sendAfter(Duration.ofMillis(2), to, Payload.of("first"));
+    }));
+    Instant due = shared.now().plusMillis(5);
+    Awaitility.await().pollInterval(Duration.ofMillis(1)).until(() -> shared.now().isAfter(due));
+    await(send(from, to, "second"));
+    awaitTexts(to, "first", "second");
+  }
+
+  /** The reply is too large for its caller's session, which would refuse the second write. */
+  @Test
+  void aFirstAttemptThatItsRetryHasOvertakenGetsTheStoredReply() {
+    AtomicInteger runs = new AtomicInteger();
+    AtomicLong term = new AtomicLong();
+    await(node.deployActor("overtaken", () -> new PartitionActor() {
+      @Override
+      public Future<Payload> turn(Turn turn) {
+        term.set(((ReadView) turn).leader().term());
+        turn.put(Buffer.buffer("run " + runs.incrementAndGet()), Buffer.buffer("ran"));
+        return Future.succeededFuture(Payload.of("x".repeat(2_000)));
+      }
+    }, new ActorOptions()));
+    Buffer id = new GeneratedId(UUID.randomUUID(), 1).toBuffer();
+    Function<ShardId, HandlerRequest> attempt = shard -> new HandlerRequest(shard, "overtaken",
+        StoredMessage.encode(Payload.of("body")), id, false, true, List.of(), term.get(), List.of(), 1);
+    RequestRouter router = ((AbstractNode) node).router();
+
+    await(router.call("overtaken", (shard, busId) -> new RepeatedRequest(attempt.apply(shard)), RetryPolicy.ONCE, null,
+        60_000));
+    await(router.call("overtaken", (shard, busId) -> attempt.apply(shard), RetryPolicy.ONCE, null, 60_000));
+
+    assertThat(texts("overtaken")).hasSize(1);
   }
 }

@@ -8,23 +8,33 @@ import io.borough.error.ErrorCode;
 import io.borough.error.HandlerException;
 import io.borough.impl.message.HandlerMessages.HandlerRefusal;
 import io.borough.impl.message.HandlerMessages.PayloadParts;
+import io.borough.impl.stream.Digests;
 import io.borough.impl.wire.WireReader;
 import io.borough.impl.wire.WireWriter;
 import io.vertx.core.buffer.Buffer;
+import java.nio.charset.StandardCharsets;
+import java.util.HexFormat;
 
 /**
  * A message as an outbox keeps it. Encoded: the format (1 byte), then the fields in their order, each that may be null
- * behind a boolean; texts and payloads as in messages between nodes.
+ * behind a boolean; texts and payloads as in messages between nodes. A salt of 0 is left out.
  *
  * @param payload what the sender's turn has sent
  * @param onRefusal the payload of the sender's turn after a refusal, or null
  * @param refusal null in a message of a turn; otherwise the message is on its way back from the receiver that refused
+ * @param salt a random part of the message's id; 0 in a message that was sent below feature level 11
  */
-public record StoredMessage(PayloadParts payload, PayloadParts onRefusal, Refusal refusal) {
+public record StoredMessage(PayloadParts payload, PayloadParts onRefusal, Refusal refusal, long salt) {
   /** The most bytes of an encoded payload's body. */
   public static final int MAX_PAYLOAD_BYTES = 64 * 1_024;
 
   private static final int VERSION = 1;
+  private static final int ID_DIGEST_BYTES = 24;
+
+  /** Creates a message without a salt. */
+  public StoredMessage(PayloadParts payload, PayloadParts onRefusal, Refusal refusal) {
+    this(payload, onRefusal, refusal, 0);
+  }
 
   /**
    * Why a message has not taken effect.
@@ -96,7 +106,14 @@ public record StoredMessage(PayloadParts payload, PayloadParts onRefusal, Refusa
 
   /** Returns the same message with a refusal, or without one. */
   public StoredMessage with(Refusal other) {
-    return new StoredMessage(payload, onRefusal, other);
+    return new StoredMessage(payload, onRefusal, other, salt);
+  }
+
+  /** Returns the message's {@link io.borough.Call#id}, which must not change while the message is stored. */
+  public String id(String sender, long number) {
+    byte[] digest = Digests.sha256().digest(
+        salt == 0 ? sender.getBytes(StandardCharsets.UTF_8) : new WireWriter().text(sender).int64(salt).toBytes());
+    return HexFormat.of().formatHex(digest, 0, ID_DIGEST_BYTES) + HexFormat.of().toHexDigits(number);
   }
 
   /**
@@ -114,7 +131,10 @@ public record StoredMessage(PayloadParts payload, PayloadParts onRefusal, Refusa
       wire.message(onRefusal);
     }
     wire.bool(refusal != null);
-    return (refusal == null ? wire : refusal.write(wire)).toBuffer();
+    if (refusal != null) {
+      refusal.write(wire);
+    }
+    return (salt == 0 ? wire : wire.int64(salt)).toBuffer();
   }
 
   /** Reads a stored message. */
@@ -122,6 +142,6 @@ public record StoredMessage(PayloadParts payload, PayloadParts onRefusal, Refusa
     WireReader wire = new WireReader(stored);
     wire.version(VERSION);
     return new StoredMessage(PayloadParts.readFrom(wire), wire.bool() ? PayloadParts.readFrom(wire) : null,
-        wire.bool() ? Refusal.read(wire) : null);
+        wire.bool() ? Refusal.read(wire) : null, wire.remaining() == 0 ? 0 : wire.int64());
   }
 }

@@ -106,7 +106,7 @@ public class ReceivedCall implements Call {
 
   /** Notes that the handler or the actor has answered, or has no more time. */
   public void end() {
-    answeredInTime = !isLate();
+    answeredInTime = over ? answeredInTime : !isLate();
     over = true;
     if (cancelled != null && !answeredInTime) {
       cancelled.tryComplete();

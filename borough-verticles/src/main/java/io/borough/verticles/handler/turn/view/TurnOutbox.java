@@ -12,6 +12,7 @@ import io.borough.impl.message.HandlerMessages.PayloadParts;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.LongStream;
 
 /** The messages that one turn sends. Its methods throw the coded failures of bad input. Thread: the actor's context. */
 final class TurnOutbox {
@@ -56,6 +57,11 @@ final class TurnOutbox {
     return message;
   }
 
+  /** Returns the delays of the messages, in milliseconds. */
+  LongStream delaysMs() {
+    return messages.stream().mapToLong(each -> each.delayMs);
+  }
+
   private static String checked(String receiver) {
     try {
       return SizeLimits.name(receiver);
@@ -68,10 +74,11 @@ final class TurnOutbox {
    * Returns a command with the messages behind its mutations.
    *
    * @param capacity how many messages the partition's outbox may have afterwards
+   * @param salt see {@link StoredMessage}
    */
-  Command addTo(Command command, long capacity) {
+  Command addTo(Command command, long capacity, long salt) {
     List<Command.Mutation> sends = messages.stream().<Command.Mutation>map(each -> new OutboxChange.Send(each.receiver,
-        new StoredMessage(each.payload, each.onRefusal, null).toBuffer(), each.delayMs)).toList();
+        new StoredMessage(each.payload, each.onRefusal, null, salt).toBuffer(), each.delayMs)).toList();
     return command.with(new OutboxCondition.HoldsAtMost(capacity - sends.size()).toCondition()).withLast(sends);
   }
 }

@@ -28,6 +28,7 @@ import io.borough.impl.memory.ByteBudget;
 import io.borough.impl.message.HandlerMessages.HandlerRequest;
 import io.borough.impl.message.MembershipMessages.LeaderHint;
 import io.borough.impl.topology.Feature;
+import io.borough.impl.topology.FeatureLevel;
 import io.borough.impl.transport.Inbound;
 import io.vertx.core.AsyncResult;
 import io.vertx.core.Context;
@@ -40,11 +41,13 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
+import java.util.stream.LongStream;
 
 /**
  * A partition as a turn sees it: a {@link ReadView} with the writes that the turn has collected so far.
@@ -62,6 +65,7 @@ public final class TurnView extends ReadView implements Turn, TurnWrites, ActorC
   private final List<Handler<Long>> commitHandlers = new ArrayList<>();
   private final ByteBudget.Account account;
   private final long formerBytes; // the writes of former turns, which stay in memory while this turn is open
+  private final long salt; // of the messages' ids, and the same in a duplicate
   private long reservedBytes; // guarded by this, because an actor may write on another thread
   private boolean released;
   private volatile boolean tookEffect;
@@ -101,6 +105,7 @@ public final class TurnView extends ReadView implements Turn, TurnWrites, ActorC
     this.featureLevel = partition.calls()::featureLevel;
     this.batch = new BatchClient(partition.calls());
     this.account = partition.turnWrites().get();
+    this.salt = ThreadLocalRandom.current().nextLong();
     this.formerBytes = before.bytes();
     if (formerBytes >= ByteBudget.COUNTED_BYTES) {
       reservedBytes = formerBytes;
@@ -117,6 +122,7 @@ public final class TurnView extends ReadView implements Turn, TurnWrites, ActorC
     this.batch = new BatchClient(model.calls());
     this.account = model.account;
     this.tasks = origin.taskResult() == null ? null : new TurnTasks(origin.taskResult().key());
+    this.salt = model.salt;
     this.formerBytes = 0; // the model has reserved them
   }
 
@@ -542,7 +548,13 @@ public final class TurnView extends ReadView implements Turn, TurnWrites, ActorC
    */
   public Command command(int outboxes) {
     Command written = tasks == null ? batch.command() : tasks.addTo(batch.command(), rules.maxTasks());
-    return outbox == null ? written : outbox.addTo(written, (long) outboxes * rules.maxOutbox());
+    return outbox == null ? written : outbox.addTo(written, (long) outboxes * rules.maxOutbox(),
+        featureLevel.getAsInt() < FeatureLevel.MESSAGE_SALTS ? 0 : salt); // an earlier node would show another id
+  }
+
+  /** Returns the delays of the turn's messages, in milliseconds. */
+  public LongStream messageDelaysMs() {
+    return outbox == null ? LongStream.empty() : outbox.delaysMs();
   }
 
   /** Adds the turn's writes to those of former turns. */
