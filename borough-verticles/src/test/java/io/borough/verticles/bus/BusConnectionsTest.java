@@ -16,6 +16,8 @@ import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.math.BigDecimal;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.SocketException;
 import java.nio.ByteBuffer;
@@ -118,6 +120,31 @@ class BusConnectionsTest {
       assertThat(isClosedAfter(ByteBuffer.allocate(4))).isTrue();
 
       assertThat(log.text()).doesNotContain("Connection reset");
+    }
+  }
+
+  /** The test listens at the port that a third node advertises. Each connection follows the end of another. */
+  @Test
+  void anOutgoingConnectionThatIsResetIsNoError() throws IOException {
+    try (CapturedLog log = new CapturedLog();
+        ServerSocket port = new ServerSocket(0, 8, InetAddress.getLoopbackAddress())) {
+      port.setSoTimeout(60_000);
+      OwnVertx third = new OwnVertx(new BoroughOptions(OPTIONS).setAdvertisedBusPort(port.getLocalPort()));
+      long sending = asker.setPeriodic(500, timer -> asker.eventBus().send("killed", "x"));
+      try {
+        await(third.open(0, 0, List.of("127.0.0.1:" + first.port()))).eventBus().consumer("killed", message -> { });
+        for (int i = 0; i < 6; i++) { // a reset that meets a write fails only that write
+          try (Socket killed = port.accept()) {
+            killed.setSoLinger(true, 0);
+            killed.getInputStream().read();
+          }
+        }
+
+        assertThat(log.text()).doesNotContain("Connection reset");
+      } finally {
+        asker.cancelTimer(sending);
+        await(third.close());
+      }
     }
   }
 }
