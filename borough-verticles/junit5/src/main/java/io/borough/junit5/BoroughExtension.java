@@ -103,6 +103,12 @@ final class BoroughExtension implements ParameterResolver, BeforeAllCallback, Af
 
   @Override
   public void afterEach(ExtensionContext context) {
+    String advice = ClusterPlan.unusedSetUp(classesOf(context), classesOf(scopeOf(context).owner()));
+    if (advice != null) { // no refusal: the method may be meant only for the tests with clusters of their own
+      context.getExecutionException().ifPresentOrElse(
+          failure -> failure.addSuppressed(new ExtensionConfigurationException(advice)),
+          () -> System.err.println(context.getDisplayName() + ": " + advice));
+    }
     end(context);
   }
 

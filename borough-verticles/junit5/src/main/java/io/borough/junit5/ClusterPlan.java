@@ -66,15 +66,26 @@ record ClusterPlan(BoroughTest settings, List<Method> configurers, List<Method> 
    * @param preparing the classes whose methods prepare the cluster of that class
    */
   static void refuseUnusedSetUp(Class<?> type, List<Class<?>> preparing) {
-    for (Class<? extends Annotation> mark : List.of(Configure.class, Deploy.class)) {
-      for (Method method : marked(List.of(type), mark)) {
-        if (!marked(preparing, mark).contains(method) && !hasOwnCluster(type)) {
-          throw refused("the @" + mark.getSimpleName() + " method " + method.getName() + " of " + type.getSimpleName()
-              + " is never called, because the class shares the cluster of an outer class: move the method there, or"
-              + " add @BoroughTest to " + type.getSimpleName());
+    String advice = unusedSetUp(List.of(type), preparing);
+    if (advice != null && !hasOwnCluster(type)) {
+      throw refused(advice);
+    }
+  }
+
+  /** Returns advice on a set-up method of the classes that is not one of the preparing classes, or null. */
+  static String unusedSetUp(List<Class<?>> classes, List<Class<?>> preparing) {
+    for (Class<?> type : classes) {
+      for (Class<? extends Annotation> mark : List.of(Configure.class, Deploy.class)) {
+        for (Method method : marked(List.of(type), mark)) {
+          if (!marked(preparing, mark).contains(method)) {
+            return "the @" + mark.getSimpleName() + " method " + method.getName() + " of " + type.getSimpleName()
+                + " is not called for tests that share the cluster of an outer class: move the method there, or add"
+                + " @BoroughTest to " + type.getSimpleName();
+          }
         }
       }
     }
+    return null;
   }
 
   /** Returns whether a class, or a test or class within it, has the annotation. */

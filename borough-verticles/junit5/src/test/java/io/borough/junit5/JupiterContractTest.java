@@ -76,8 +76,8 @@ class JupiterContractTest {
         .selectors(Stream.of(samples).map(DiscoverySelectors::selectClass).toList())
         .configurationParameters(Map.of(parallel + "enabled", "true", parallel + "mode.default", "concurrent",
             parallel + "config.strategy", "fixed", parallel + "config.fixed.parallelism", "6")).build(), listener);
-    List<String> failures =
-        listener.getSummary().getFailures().stream().map(failure -> failure.getException().toString()).toList();
+    List<String> failures = listener.getSummary().getFailures().stream()
+        .map(failure -> failure.getException() + " " + List.of(failure.getException().getSuppressed())).toList();
     assertThat(listener.getSummary().getTestsSucceededCount()).as("%s", failures).isEqualTo(succeeding);
     assertThat(FOLDERS).noneMatch(Files::exists);
     return failures;
@@ -193,13 +193,21 @@ class JupiterContractTest {
         use(cluster);
         cluster.borough().request("nested", Payload.of(null)).await();
       }
+
+      @Test
+      void needsNoSetUp() {}
+
+      @Test
+      void missesTheSetUp() {
+        throw new AssertionError("planted");
+      }
     }
   }
 
   @Test
   void theSetUpOfANestedClassIsCalledOrRefused() {
-    assertThat(String.join("\n", run(1, NestedSetUp.class))).contains("@Deploy method more of Deploys",
-        "@Configure method more of Configures", "add @BoroughTest");
+    assertThat(String.join("\n", run(2, NestedSetUp.class))).contains("@Deploy method more of Deploys",
+        "@Configure method more of Configures", "add @BoroughTest", "@Deploy method more of WithOwnCluster");
   }
 
   static class FailingConfigure extends Base {
