@@ -150,7 +150,7 @@ public final class BodyCodec {
       };
     } catch (BoroughException e) {
       throw e;
-    } catch (RuntimeException e) { // also whatever a user's codec throws
+    } catch (Throwable e) { // also whatever a user's codec throws
       String message = "a body of kind " + kind + " " + typeName + ": " + Failures.messageOf(e);
       throw ErrorCode.INVALID_ARGUMENT.failure(message, e);
     }

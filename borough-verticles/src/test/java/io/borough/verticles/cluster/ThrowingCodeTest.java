@@ -27,10 +27,12 @@ import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.streams.ReadStream;
 import java.lang.reflect.Proxy;
+import java.time.Instant;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -150,6 +152,18 @@ class ThrowingCodeTest {
   @ValueSource(strings = {"handler", "fetch"})
   void aSourceFailsItsImport(String method) {
     assertFails(partition("import").importFrom(source(method, 0)));
+  }
+
+  @Test
+  void aCodecFailsTheTurnOfItsTimerAndNotTheListOfTimers() {
+    Partition partition = partition("actor");
+    await(partition.setTimer("t", Instant.EPOCH, Payload.of(new Body(true))));
+    try {
+      Awaitility.await().untilAsserted(() -> assertThat(await(partition.timers(null, 1)).get(0).lastFailure())
+          .contains("payload cannot be read", PLANTED));
+    } finally {
+      await(partition.cancelTimer("t"));
+    }
   }
 
   @Test

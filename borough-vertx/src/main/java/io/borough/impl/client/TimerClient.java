@@ -64,6 +64,6 @@ final class TimerClient {
       Feature.TIMER_LISTS.require(partition.featureLevel()); // an earlier version does not know the message
       return new TimersRequest(shard, partition.name(), after == null ? Buffer.buffer() : Buffer.buffer(after), limit);
     }, RetryPolicy.READ).map(page -> page.entries().stream()
-        .map(entry -> StoredTimer.of(entry.value()).toTimer(entry.key(), entry.expiresMs())).toList());
+        .map(entry -> StoredTimer.of(entry.value()).toListed(entry.key(), entry.expiresMs())).toList());
   }
 }

@@ -116,7 +116,7 @@ final class CallSpan {
   private static CallSpan guarded(Supplier<CallSpan> tracing) {
     try {
       return tracing.get();
-    } catch (RuntimeException e) {
+    } catch (Throwable e) {
       if (WARNED.compareAndSet(false, true)) {
         LOG.warn("the tracer has failed, and a span is lost; its further failures are logged at the level DEBUG", e);
       } else {

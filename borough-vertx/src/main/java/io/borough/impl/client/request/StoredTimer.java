@@ -132,14 +132,23 @@ public record StoredTimer(long dueMs, long everyMs, int failures, String lastFai
    * @param atMs the time beside it
    */
   public Timer toTimer(Buffer id, long atMs) {
+    return toTimer(id, atMs, StoredMessage.decode(payload));
+  }
+
+  private Timer toTimer(Buffer id, long atMs, Payload decoded) {
     return new Timer(
         id.toString(),
         Instant.ofEpochMilli(dueMs(atMs)),
         everyMs == 0 ? null : Duration.ofMillis(everyMs),
-        new PayloadStreams(null, null, 0).receive(payload),
+        decoded,
         failures,
         lastFailure,
         Instant.ofEpochMilli(atMs));
+  }
+
+  /** Returns the timer for a list, which one timer must not break: a body that cannot be decoded stays bytes. */
+  public Timer toListed(Buffer id, long atMs) {
+    return toTimer(id, atMs, StoredMessage.decodeOrKeep(payload));
   }
 
   /** Returns when the timer was to run first, given the time beside it. */
