@@ -29,7 +29,7 @@ final class Codecs {
     ReadBack readBack = ReadBack.of(type);
     return json(value -> {
       Buffer text = JacksonObjects.toStored(value);
-      readBack.check(value, () -> JacksonObjects.fromStored(text, type));
+      readBack.check(value, text.length(), () -> JacksonObjects.fromStored(text, type));
       return text;
     }, bytes -> JacksonObjects.fromStored(bytes, type));
   }

@@ -58,7 +58,7 @@ public final class JsonValues {
     requireDatabind(type);
     byte[] json = JacksonObjects.toSent(value, type, sorted);
     if (!JacksonObjects.isUntyped(type)) {
-      ReadBack.of(type).check(value, () -> JacksonObjects.decode(Buffer.buffer(json), type));
+      ReadBack.of(type).checkSent(value, json.length, () -> JacksonObjects.decode(Buffer.buffer(json), type));
     }
     return json;
   }

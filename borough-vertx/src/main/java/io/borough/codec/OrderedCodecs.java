@@ -147,7 +147,7 @@ final class OrderedCodecs {
     ValueWarnings.Sample sample = new ValueWarnings.Sample();
     return Codecs.of(codec.contentType(), key -> {
       Buffer bytes = codec.encode(key);
-      if (sample.takesNext()) {
+      if (sample.takesNext(bytes.length())) {
         try {
           codec.decode(bytes);
         } catch (IllegalArgumentException e) {

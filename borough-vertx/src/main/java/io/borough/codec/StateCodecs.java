@@ -111,7 +111,7 @@ public final class StateCodecs {
       if (text.length() == 4 && text.toString().equals("null")) {
         throw new IllegalArgumentException("JSON null has no value");
       }
-      readBack.require(value, () -> JacksonObjects.fromStored(text, type));
+      readBack.require(value, text.length(), () -> JacksonObjects.fromStored(text, type));
       return text;
     }, text -> JacksonObjects.fromStored(text, type));
   }

@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Calendar;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.IdentityHashMap;
@@ -51,7 +52,7 @@ final class ValueComparison {
   };
 
   private final String typeName;
-  private final Map<Object, Object> visited = new IdentityHashMap<>(4);
+  private final Set<Object> visited = Collections.newSetFromMap(new IdentityHashMap<>(4));
   private final Set<String> differences = new LinkedHashSet<>();
   private StateField field; // the innermost one, or the first on the path that is not in the JSON; null at the root
   private int depth;
@@ -62,15 +63,17 @@ final class ValueComparison {
   }
 
   /** Reports each difference to {@link ValueWarnings}, or throws {@link IllegalArgumentException} for a map's key. */
-  static void check(String typeName, Object written, Object read) {
+  static void check(String typeName, Object written, Object read, boolean refusesKeys) {
     ValueComparison comparison = new ValueComparison(typeName);
     try {
       comparison.compare(written, read);
-    } catch (RuntimeException e) { // from a user's hashCode or collection, which writing does not need
+    } catch (Throwable e) { // from a user's hashCode or collection, which writing does not need
       comparison.report("cannot be compared, because of a " + e.getClass().getName());
     }
-    if (comparison.refusal != null) {
+    if (comparison.refusal != null && refusesKeys) {
       throw new IllegalArgumentException(comparison.refusal);
+    } else if (comparison.refusal != null) {
+      ValueWarnings.report(comparison.refusal);
     }
     comparison.differences.forEach(ValueWarnings::report);
   }
@@ -83,7 +86,7 @@ final class ValueComparison {
     if (written == null) {
       expect(read instanceof JsonNode || EMPTY.contains(read), "is null, and is read with a value");
     } else if (read == null) {
-      expect(written instanceof JsonNode, "is read as null");
+      expect(written instanceof JsonNode node && (node.isNull() || node.isMissingNode()), "is read as null");
     } else if (written instanceof Map<?, ?> map && read instanceof Map<?, ?> other) {
       compareMaps(map, other);
     } else if (written instanceof Collection<?> all && read instanceof Collection<?> other) {
@@ -95,12 +98,18 @@ final class ValueComparison {
       compare(entry.getValue(), other.getValue());
     } else if (!isJson(written) || !isJson(read)) { // the numbers of JSON have no classes to keep
       compareObjects(written, read);
+    } else if (!isInJson()) {
+      expect(treeOf(written).equals(treeOf(read)), "is read with another value");
     }
     depth--;
   }
 
   private static boolean isJson(Object value) {
     return value instanceof JsonObject || value instanceof JsonArray || value instanceof JsonNode;
+  }
+
+  private static JsonNode treeOf(Object value) {
+    return JacksonObjects.fromStored(JacksonObjects.toStored(value), JsonNode.class);
   }
 
   private void compareObjects(Object written, Object read) {
@@ -231,7 +240,7 @@ final class ValueComparison {
 
   /** Ends a cycle, which the fields that are not in the JSON may form. */
   private boolean isFirstVisit(Object written, Object read) {
-    return visited.put(read, written) != written;
+    return Collections.addAll(visited, written, read); // either may be shared, as an empty list is
   }
 
   private boolean isInJson() {

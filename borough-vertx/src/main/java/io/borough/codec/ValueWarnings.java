@@ -18,16 +18,19 @@ public final class ValueWarnings {
   private static final List<Consumer<String>> WATCHERS = new CopyOnWriteArrayList<>();
   private static volatile Consumer<String> log;
 
-  /** Chooses the values of one type that are checked: the first ones, a share of the rest, and all for a watcher. */
+  /** Chooses the values of a type to check: the first ones, a share of the rest, and all for a watcher. */
   static final class Sample {
-    private static final int FIRST = 64;
-    private static final int ONE_IN = 251; // a prime, so that values which alternate are all seen
+    private static final int FIRST_BYTES = 4 << 20;
+    private static final int MIN_BYTES = 256;
+    private static final int ONE_IN = 31; // a prime, so that values which alternate are all seen
 
     private long count; // threads may lose a count, which only shifts the sample
+    private long seenBytes;
 
-    boolean takesNext() {
-      long index = count++;
-      return index < FIRST || index % ONE_IN == 0 || !WATCHERS.isEmpty();
+    boolean takesNext(int bytes) {
+      long earlier = seenBytes;
+      seenBytes = earlier + Math.max(bytes, MIN_BYTES);
+      return earlier < FIRST_BYTES || ++count % ONE_IN == 0 || !WATCHERS.isEmpty();
     }
   }
 

@@ -9,6 +9,8 @@ import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import com.fasterxml.jackson.annotation.JsonValue;
 import com.fasterxml.jackson.core.type.TypeReference;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.TextNode;
 import io.borough.Payload;
 import io.borough.ServiceActor;
 import io.borough.Table;
@@ -27,6 +29,7 @@ import io.vertx.core.json.JsonObject;
 import java.math.BigDecimal;
 import java.sql.Timestamp;
 import java.time.DayOfWeek;
+import java.time.Duration;
 import java.time.ZonedDateTime;
 import java.util.ArrayList;
 import java.util.Calendar;
@@ -52,7 +55,10 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Classes as people write them are read as they were written, or are refused, or are named in a warning. */
 @NodeTest
@@ -76,6 +82,14 @@ public class ChangedValuesTest {
   record Prefixed(String id) {
     Prefixed {
       id = "user-" + id;
+    }
+  }
+
+  record Counted(int number) {
+    static final AtomicLong MADE = new AtomicLong();
+
+    Counted {
+      MADE.incrementAndGet();
     }
   }
 
@@ -111,6 +125,8 @@ public class ChangedValuesTest {
     private final Account self = this;
     private final List<String> roleList = new ArrayList<>();
     private Map<Key, Long> index = Map.of(new Key("default"), 0L);
+    private final JsonObject extras = new JsonObject();
+    private JsonNode tree;
     private long cents;
     private long price;
     private boolean isOpen;
@@ -146,7 +162,25 @@ public class ChangedValuesTest {
     }
   }
 
+  static final class Seat {
+    public int number;
+    private Seat left = this;
+    private Seat right = this;
+  }
+
+  static final class Receipt {
+    public final long net;
+    public final long tax;
+
+    Receipt(long net, long tax) {
+      this.net = net;
+      this.tax = tax;
+    }
+  }
+
   interface Archive {
+    Future<Void> later(String way, boolean sales);
+
     Future<Void> take(Account account);
 
     Future<Long> count(Sales sales);
@@ -169,6 +203,19 @@ public class ChangedValuesTest {
   static final class ArchiveActor extends ServiceActor implements Archive {
     private final Value<Sales> stored = declareValue("sales", Sales.class, new Sales(Map.of()));
     private final Table<DayOfWeek, DayOfWeek> days = declareTable("days", DayOfWeek.class, DayOfWeek.class);
+
+    @Override
+    public Future<Void> later(String way, boolean sales) {
+      Account account = new Account();
+      account.cents = 500;
+      Consumer<Archive> call = sales ? other -> other.count(oneSale()) : other -> other.take(account);
+      if (way.equals("timer")) {
+        turn().setTimer("later", Duration.ZERO, Archive.class, call);
+      } else {
+        turn().send(Archive.class, "Archive", call);
+      }
+      return Future.succeededFuture();
+    }
 
     @Override
     public Future<Void> take(Account account) {
@@ -260,6 +307,8 @@ public class ChangedValuesTest {
   Stream<DynamicTest> aFieldThatChangesIsNamed() {
     return Stream.of(
         named("Account.cents", account -> account.cents = 500),
+        named("Account.extras", account -> account.extras.put("vip", true)),
+        named("Account.tree", account -> account.tree = new TextNode("x")),
         named("Account.price", account -> account.price = 1),
         named("Account.isOpen", account -> account.isOpen = true),
         named("Account.xPos", account -> account.xPos = 1),
@@ -315,6 +364,47 @@ public class ChangedValuesTest {
         .isInstanceOf(IllegalArgumentException.class).hasMessageContaining("sorted");
     Codec.of(Account.class).encode(account);
     assertThat(warnings).singleElement().asString().contains("Account.sorted", "cannot be read");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"message", "timer"})
+  void theArgumentOfALaterCallIsRefusedOrNamed(String way) {
+    assertThat(failure(archive.later(way, true))).hasMessageContaining("Sales.byCity");
+    await(archive.later(way, false));
+    assertThat(warnings).isNotEmpty().allMatch(warning -> warning.contains("Account.cents"));
+  }
+
+  @Test
+  @Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+  void aRingOutsideOfTheJsonIsComparedOnce() {
+    Seat first = new Seat();
+    Seat second = new Seat();
+    second.number = 2;
+    first.left = second;
+    first.right = second;
+    second.left = first;
+    second.right = first;
+    assertThat(Codec.of(Seat.class).encode(first)).hasToString("{\"number\":0}");
+    assertThat(warnings).anyMatch(warning -> warning.contains("Seat.left"));
+  }
+
+  @Test
+  void aReplyThatOnlyHttpClientsReadCausesNoWarning() {
+    record Bill(Receipt receipt) {}
+
+    node.borough().turns("Bill", turn -> Future.succeededFuture(Payload.of(new Bill(new Receipt(5, 1)))));
+    assertThat(node.post("Bill", "").status()).isEqualTo(200);
+    assertThat(warnings).isEmpty();
+  }
+
+  @Test
+  void theFirstHundredsOfValuesAreAllCompared() {
+    Codec<Counted> codec = Codec.of(Counted.class);
+    Counted value = new Counted(1);
+    unwatch.run();
+    Counted.MADE.set(0);
+    Stream.generate(() -> value).limit(200).forEach(codec::encode);
+    assertThat(Counted.MADE).hasValue(200);
   }
 
   @Test
