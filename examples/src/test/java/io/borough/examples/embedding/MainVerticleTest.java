@@ -40,13 +40,10 @@ class MainVerticleTest {
     int port = free.choose("port", 0, 0);
     Files.writeString(Files.createDirectory(folder.resolve("conf")).resolve("config.json"),
         "{\"borough\": {\"dataDir\": \"data\", \"shards\": 1}}");
-    String classPath = Arrays.stream(System.getProperty("java.class.path").split(File.pathSeparator))
-        .filter(entry -> !Path.of(entry).getFileName().toString().contains("hazelcast"))
-        .map(entry -> Path.of(entry).toAbsolutePath().toString()).collect(Collectors.joining(File.pathSeparator));
     Path log = folder.resolve("log");
     ProcessBuilder command = new ProcessBuilder(Path.of(System.getProperty("java.home"), "bin", "java").toString(),
         "-XX:TieredStopAtLevel=1", "-Dorg.slf4j.simpleLogger.log.io.vertx.launcher=info",
-        "-Dhttp.port=" + httpPort, "-Dborough.base=127.0.0.1:" + port, "-cp", classPath,
+        "-Dhttp.port=" + httpPort, "-Dborough.base=127.0.0.1:" + port, "-cp", classPath(),
         VertxApplication.class.getName(), MainVerticle.class.getName(), "--instances", "2")
         .directory(folder.toFile()).redirectErrorStream(true).redirectOutput(log.toFile());
     command.environment().put("BOROUGH_PORT", Integer.toString(port));
@@ -82,5 +79,12 @@ class MainVerticleTest {
     } finally {
       application.destroyForcibly().waitFor();
     }
+  }
+
+  /** Returns the class path of this JVM without Hazelcast, for a process in any folder. */
+  static String classPath() {
+    return Arrays.stream(System.getProperty("java.class.path").split(File.pathSeparator))
+        .filter(entry -> !Path.of(entry).getFileName().toString().contains("hazelcast"))
+        .map(entry -> Path.of(entry).toAbsolutePath().toString()).collect(Collectors.joining(File.pathSeparator));
   }
 }

@@ -51,7 +51,7 @@ final class StarterBuild {
     }
   }
 
-  private static Path copy(Path from, Path to) throws IOException {
+  static Path copy(Path from, Path to) throws IOException {
     Files.copy(from, to);
     if (Files.isDirectory(from)) {
       for (Path each : children(from, NOT_COPIED)) {

@@ -1,29 +1,15 @@
 package io.borough.examples.embedding;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.platform.engine.discovery.DiscoverySelectors.selectClass;
 
 import io.borough.testing.NodeTest;
 import io.borough.testing.SmokeTest;
-import java.io.ByteArrayOutputStream;
-import java.io.PrintWriter;
-import java.io.StringWriter;
-import java.net.URL;
-import java.net.URLClassLoader;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.stream.Stream;
-import javax.tools.ToolProvider;
 import javax.xml.parsers.DocumentBuilderFactory;
 import javax.xml.xpath.XPathFactory;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.platform.launcher.core.LauncherConfig;
-import org.junit.platform.launcher.core.LauncherDiscoveryRequestBuilder;
-import org.junit.platform.launcher.core.LauncherFactory;
-import org.junit.platform.launcher.listeners.SummaryGeneratingListener;
 
 /** Keeps examples/starter, which is no module of this build, in step with it. {@link StarterRestartTest} builds it. */
 @NodeTest
@@ -52,25 +38,9 @@ class StarterTest {
 
   @Test
   void itCompilesWithoutAWarningAndItsTestsPass(@TempDir Path classes) throws Exception {
-    List<String> arguments = new ArrayList<>(List.of("-d", classes.toString(), "-proc:none",
-        "-Xlint:all,-classfile,-path", "-Werror", "-cp", System.getProperty("java.class.path")));
-    try (Stream<Path> files = Files.walk(STARTER.resolve("src"))) {
-      files.map(Path::toString).filter(name -> name.endsWith(".java")).forEach(arguments::add);
-    }
-    ByteArrayOutputStream output = new ByteArrayOutputStream();
-    int status = ToolProvider.getSystemJavaCompiler().run(null, output, output, arguments.toArray(String[]::new));
-    assertThat(status).as(output.toString()).isZero();
+    CompiledProject.Results results = CompiledProject.compile(STARTER, classes).test("CounterTest");
 
-    SummaryGeneratingListener results = new SummaryGeneratingListener();
-    try (URLClassLoader loader = new URLClassLoader(new URL[] {classes.toUri().toURL()}, getClass().getClassLoader())) {
-      LauncherFactory.create(LauncherConfig.builder().enableTestExecutionListenerAutoRegistration(false)
-              .enableLauncherSessionListenerAutoRegistration(false).build())
-          .execute(LauncherDiscoveryRequestBuilder.request()
-              .selectors(selectClass(loader.loadClass("com.example.counter.CounterTest"))).build(), results);
-    }
-    StringWriter failures = new StringWriter();
-    results.getSummary().printFailuresTo(new PrintWriter(failures));
-    assertThat(failures.toString()).isEmpty();
-    assertThat(results.getSummary().getTestsSucceededCount()).isPositive();
+    assertThat(results.report()).isEmpty();
+    assertThat(results.passed()).isPositive();
   }
 }

@@ -1,0 +1,26 @@
+package io.borough.examples.embedding;
+
+import io.borough.examples.embedding.TutorialBlock.Action;
+import io.borough.testing.ProcessTest;
+import io.borough.testing.SmokeTest;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Follows docs/start/tutorial.md quickly. {@link TutorialStepsTest} adds the tests of each step, and the restart. */
+@ProcessTest
+@SmokeTest
+class TutorialTest {
+  @Test
+  void everyStepCompilesAndTheApplicationPassesItsTestsAndAnswers(@TempDir Path folder) throws IOException {
+    List<TutorialBlock> blocks =
+        TutorialBlock.all().stream().takeWhile(block -> block.action() != Action.RESTART).toList();
+    TutorialBlock lastTest =
+        blocks.stream().filter(block -> block.action() == Action.TEST).reduce((earlier, later) -> later).orElseThrow();
+    try (TutorialReader reader = new TutorialReader(folder)) {
+      reader.follow(blocks, lastTest::equals);
+    }
+  }
+}
