@@ -1,7 +1,7 @@
 package io.borough.examples.embedding;
 
 import io.borough.examples.embedding.TutorialBlock.Action;
-import io.borough.testing.ProcessTest;
+import io.borough.testing.NodeTest;
 import io.borough.testing.SmokeTest;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -9,14 +9,14 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Follows docs/start/tutorial.md quickly. {@link TutorialStepsTest} adds the tests of each step, and the restart. */
-@ProcessTest
+/** Follows docs/start/tutorial.md quickly. {@link TutorialStepsTest} adds each step's tests, and the HTTP calls. */
+@NodeTest
 @SmokeTest
 class TutorialTest {
   @Test
-  void everyStepCompilesAndTheApplicationPassesItsTestsAndAnswers(@TempDir Path folder) throws IOException {
+  void everyStepCompilesAndTheApplicationPassesItsTests(@TempDir Path folder) throws IOException {
     List<TutorialBlock> blocks =
-        TutorialBlock.all().stream().takeWhile(block -> block.action() != Action.RESTART).toList();
+        TutorialBlock.all().stream().takeWhile(block -> block.action() != Action.START).toList();
     TutorialBlock lastTest =
         blocks.stream().filter(block -> block.action() == Action.TEST).reduce((earlier, later) -> later).orElseThrow();
     try (TutorialReader reader = new TutorialReader(folder)) {
