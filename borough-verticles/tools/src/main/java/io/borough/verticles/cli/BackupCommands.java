@@ -43,7 +43,7 @@ final class BackupCommands {
   /** Makes a backup and shows the progress. */
   @Command(name = "backup", synopsisSubcommandLabel = "[verify]", description = {
     "Makes a backup into the nodes' --backup-to, and waits for it. It has every write acknowledged before the command.",
-    "If the command is interrupted, the backup goes on."
+    "If the command is interrupted, the backup continues."
   })
   static final class Backup extends ClientCommand {
     private static final long PATIENCE_MS = 60_000; // for the cluster to elect, while the backup is awaited

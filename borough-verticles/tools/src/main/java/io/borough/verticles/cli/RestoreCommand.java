@@ -24,7 +24,7 @@ import picocli.CommandLine.Option;
     exitCodeOnExecutionException = ExitCodes.FAILED,
     description = {
       "Makes the data folder of the first node of a new cluster from a backup. Start that node without --base, and let",
-      "empty nodes join it. Timers, messages and tasks rest until 'borough resume'. Repeat it if interrupted.",
+      "empty nodes join it. Timers, messages and tasks wait for 'borough resume'. Repeat it if interrupted.",
       "Exit code 0 when it is done; 2 when it is refused or has failed; 3 when a node uses the folder."
     })
 final class RestoreCommand implements Callable<Integer> {
