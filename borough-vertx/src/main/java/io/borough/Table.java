@@ -80,7 +80,7 @@ public final class Table<K, V> extends TableRange<K, V> {
     Turn turn = declared.writing();
     Buffer storedKey = stored(key);
     Function<Buffer, V> write = bytes -> {
-      V next = change.apply(bytes == null ? null : declared.decode(values, bytes));
+      V next = change.apply(bytes == null ? null : declared.decodeRow(values, bytes, keys, storedKey));
       turn.put(storedKey, encoded(next));
       return next;
     };

@@ -117,6 +117,11 @@ public final class Contexts {
     return ((ContextInternal) context).duplicate();
   }
 
+  /** Returns a duplicate of a context with a copy of its locals. */
+  public static Context copy(Context context) {
+    return ((ContextInternal) context).duplicate(true);
+  }
+
   /** Returns the values that belong to a context alone, and not to its duplicates. */
   public static Map<Object, Object> locals(Context context) {
     return ContextInternal.LOCAL_MAP.get(context, ConcurrentHashMap::new);

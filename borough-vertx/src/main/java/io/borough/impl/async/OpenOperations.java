@@ -23,7 +23,7 @@ public final class OpenOperations {
   private final List<Runnable> waiting = new ArrayList<>(0);
   private int open;
   private Throwable failure;
-  private volatile boolean answered;
+  private volatile Thread answeredBy; // has completed the code's future; null until then
 
   /** Returns an operation's future for the application. The unit waits for the operation and for its handlers. */
   public <T> Future<T> watch(Future<T> operation) {
@@ -62,7 +62,12 @@ public final class OpenOperations {
 
   /** Returns whether the code's future has completed, so that a handler cannot make a failure its result. */
   public boolean isAnswered() {
-    return answered;
+    return answeredBy != null;
+  }
+
+  /** Returns whether the calling thread has completed the code's future. */
+  public boolean isAnsweredByThisThread() {
+    return answeredBy == Thread.currentThread();
   }
 
   /**
@@ -82,7 +87,7 @@ public final class OpenOperations {
     }
     outcome.future().onFailure(cause -> result.onSuccess(discard::accept));
     result.onComplete(done -> {
-      answered = true;
+      answeredBy = Thread.currentThread();
       decide.run();
     });
     decide.run();
@@ -93,7 +98,7 @@ public final class OpenOperations {
     Throwable cause;
     boolean ended;
     synchronized (this) {
-      ended = answered && open == 0 && result.succeeded();
+      ended = isAnswered() && open == 0 && result.succeeded();
       if (ended && failure == null && !failed.isEmpty()) {
         failure = failed.stream().filter(each -> !each.isHandled()).findFirst().map(Future::cause).orElse(null);
       }
@@ -119,7 +124,7 @@ public final class OpenOperations {
 
   void end() {
     synchronized (this) {
-      if (--open > 0 || !answered) {
+      if (--open > 0 || !isAnswered()) {
         return;
       }
     }

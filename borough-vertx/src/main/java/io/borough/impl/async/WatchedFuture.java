@@ -103,6 +103,11 @@ final class WatchedFuture<T> extends FutureImpl<T> {
     return of(operations, derived, false);
   }
 
+  /** Notes that a function has returned a future, whose failure becomes that of the derived one. */
+  private <U> Future<U> takeOver(Future<U> next) {
+    return next instanceof WatchedFuture<U> watched && watched.operations == operations ? watched.passOn() : next;
+  }
+
   @Override
   public Throwable cause() {
     Throwable cause = super.cause();
@@ -119,6 +124,12 @@ final class WatchedFuture<T> extends FutureImpl<T> {
       noteSeen();
     }
     addGuarded(listener);
+  }
+
+  /** Called by {@code Future.all} and {@code any} when they have their outcome, which stands for this future's too. */
+  @Override
+  public void removeListener(Completable<? super T> listener) {
+    noteSeen(); // the guarded listener stays, and a composite future ignores its call
   }
 
   @Override
@@ -144,12 +155,12 @@ final class WatchedFuture<T> extends FutureImpl<T> {
 
   @Override
   public <U> Future<U> compose(Function<? super T, Future<U>> success, Function<Throwable, Future<U>> failure) {
-    return derive(super.compose(success, failure));
+    return derive(super.compose(success.andThen(this::takeOver), failure.andThen(this::takeOver)));
   }
 
   @Override
   public <U> Future<U> transform(Function<AsyncResult<T>, Future<U>> mapper) {
-    return derive(super.transform(mapper));
+    return derive(super.transform(mapper.andThen(this::takeOver)));
   }
 
   @Override

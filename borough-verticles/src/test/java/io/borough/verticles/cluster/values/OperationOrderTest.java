@@ -24,6 +24,7 @@ import io.vertx.core.DeploymentOptions;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.ThreadingModel;
+import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
@@ -69,6 +70,7 @@ public class OperationOrderTest {
 
   private static final class Actor extends PartitionActor {
     final Table<String, String> rows = declareTable("r", String.class, Codec.string());
+    final Table<String, Long> numbers = declareTable("n", String.class, Codec.int64());
     final Value<String> value = declareValue("v", Codec.string(), "");
 
     @Override
@@ -161,6 +163,74 @@ public class OperationOrderTest {
     assertThat(stored()).isEqualTo(Map.of(":r/a", "1", ":r/b", "12", ":r/c", "1", ":r/d", "12"));
   }
 
+  @Test
+  @EnabledForJreRange(min = JRE.JAVA_21)
+  void aFunctionMayAwaitAChainOfOperations() {
+    partition = "ordered-chain";
+    await(NODE.borough().deployActor(partition, Actor::new,
+        new DeploymentOptions().setThreadingModel(ThreadingModel.VIRTUAL_THREAD)));
+    await(turn(unawaited((actor, turn) -> {
+      actor.rows.update("a", absent -> actor.rows.get("c").compose(read -> Vertx.currentContext().owner().timer(1))
+          .compose(waited -> actor.append("b", "1")).await());
+      actor.append("b", "2");
+    })));
+    assertThat(stored()).isEqualTo(Map.of(":r/a", "1", ":r/b", "12"));
+  }
+
+  @Test
+  void anUpdateOfACachedRowContinuesOnItsContext() {
+    Promise<Void> foreign = Promise.promise();
+    Promise<Void> chained = Promise.promise();
+    Future<Payload> reply = turn((actor, turn) -> {
+      actor.rows.put("a", "1");
+      Future<String> last = actor.append("a", "2").compose(a -> foreign.future()).compose(x -> actor.append("a", "3"));
+      chained.complete();
+      return last;
+    });
+    await(chained.future());
+    foreign.complete();
+    await(reply);
+    assertThat(stored()).isEqualTo(Map.of(":r/a", "123"));
+  }
+
+  @Test
+  void anUpdateNamesTheRowThatItCannotDecode() {
+    await(direct().put(Buffer.buffer(":n/pears"), KEY));
+    assertThat(failure(turn((actor, turn) -> actor.numbers.update("pears", count -> count + 1))))
+        .hasMessageContaining("pears");
+  }
+
+  @Test
+  void aScanEndsWhenItsHandlerAnswersTheCall() {
+    await(turn(unawaited((actor, turn) -> KEYS.forEach(key -> actor.rows.put(key, key)))));
+    await(turn((actor, turn) -> Future.future(first -> actor.rows.scan().handler(row -> {
+      actor.rows.delete(row.key());
+      first.tryComplete();
+    }))));
+    assertThat(stored()).containsOnlyKeys(":r/b", ":r/c", ":r/d", ":r/e");
+    await(turn((actor, turn) -> Future.<Entry>future(first ->
+        turn.scan(new ScanOptions().setPageSize(1)).handler(first::complete))));
+  }
+
+  static List<Code> recoveringTurns() {
+    UnaryOperator<String> bug = OperationOrderTest::bug;
+    return List.of(
+        (actor, turn) -> Future.all(actor.rows.update("a", bug), actor.rows.update("b", bug)).otherwiseEmpty(),
+        (actor, turn) -> Future.any(actor.rows.get("c"), actor.rows.page(9).map(OperationOrderTest::bug)),
+        unawaited((actor, turn) -> actor.rows.get("a").compose(a -> actor.rows.update("b", bug)).otherwiseEmpty()),
+        unawaited((actor, turn) -> actor.rows.get("a").transform(a -> actor.rows.update("b", bug)).otherwiseEmpty()));
+  }
+
+  @ParameterizedTest
+  @MethodSource("recoveringTurns")
+  void aRecoveryCoversFailuresAfterTheAnswer(Code recovering) {
+    await(turn((actor, turn) -> {
+      actor.rows.put("c", "kept");
+      return recovering.apply(actor, turn);
+    }));
+    assertThat(stored()).isEqualTo(Map.of(":r/c", "kept"));
+  }
+
   static List<Code> failingTurns() {
     UnaryOperator<String> bug = OperationOrderTest::bug;
     return List.of(
@@ -169,6 +239,7 @@ public class OperationOrderTest {
         unawaited((actor, turn) -> Future.all(actor.append("b", "1"), actor.rows.update("a", bug))),
         unawaited((actor, turn) -> turn.as(Codec.string(), Codec.string()).update(":r/a", bug)),
         unawaited((actor, turn) -> actor.rows.get("a").map(bug)),
+        unawaited((actor, turn) -> actor.rows.get("a").compose(a -> actor.rows.update("c", bug))),
         (actor, turn) -> {
           actor.rows.update("a", bug).map(String::length).onSuccess(length -> { });
           return actor.rows.page(9);

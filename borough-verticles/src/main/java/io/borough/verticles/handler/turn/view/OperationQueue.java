@@ -1,5 +1,9 @@
 package io.borough.verticles.handler.turn.view;
 
+import io.borough.impl.async.Contexts;
+import io.vertx.core.Context;
+import io.vertx.core.ThreadingModel;
+import io.vertx.core.Vertx;
 import java.util.ArrayDeque;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -16,6 +20,7 @@ final class OperationQueue {
   private final ArrayDeque<Runnable> waiting = new ArrayDeque<>(0);
   private OperationQueue update; // the queue of the update that this one waits for, or null
   private Thread function; // runs the function whose operations this queue takes, or null
+  private Context functionContext; // belongs to that function alone; null unless the function may await
   private boolean running;
   private int size; // in the root: the waiting operations of all queues
 
@@ -34,7 +39,10 @@ final class OperationQueue {
     synchronized (root) {
       OperationQueue found = root;
       for (OperationQueue each = root.update; each != null; each = each.update) {
-        found = each.function == Thread.currentThread() ? each : found;
+        if (each.function == Thread.currentThread()
+            || each.functionContext != null && each.functionContext == Vertx.currentContext()) {
+          found = each;
+        }
       }
       return found;
     }
@@ -78,16 +86,22 @@ final class OperationQueue {
     });
   }
 
-  /** Calls an update's function, and takes the operations that it begins. */
-  <T> T call(Supplier<T> code) {
+  /**
+   * Calls an update's function, and takes the operations that it begins. While it awaits, the handlers of its futures
+   * run on other threads. A context of its own tells their operations from those that must wait for the update.
+   */
+  <T> T call(Context caller, Supplier<T> code) {
+    Context own = caller.threadingModel() == ThreadingModel.VIRTUAL_THREAD ? Contexts.copy(caller) : null;
     synchronized (root) {
       function = Thread.currentThread();
+      functionContext = own;
     }
     try {
-      return code.get();
+      return own == null ? code.get() : Contexts.call(own, code);
     } finally {
       synchronized (root) {
         function = null;
+        functionContext = null;
       }
     }
   }

@@ -2,6 +2,7 @@ package io.borough.verticles.handler.turn.view;
 
 import io.borough.ScanOptions;
 import io.borough.error.BoroughException;
+import io.borough.impl.async.CallerContext;
 import io.borough.impl.async.OpenOperations;
 import io.borough.impl.client.Overlay;
 import io.borough.impl.client.PartitionCalls;
@@ -10,6 +11,7 @@ import io.borough.impl.message.StorageMessages.ScanEntry;
 import io.borough.impl.message.StorageMessages.ScanPage;
 import io.borough.impl.topology.ShardId;
 import io.vertx.core.Future;
+import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -27,6 +29,7 @@ import java.util.function.Supplier;
  * <p>Thread: the actor's context.
  */
 final class TurnPages implements PageSource {
+  private final Vertx vertx;
   private final Supplier<BoroughException> refusal;
   private final Consumer<TurnPages> onClose;
   private final ScanOptions options;
@@ -51,6 +54,7 @@ final class TurnPages implements PageSource {
    */
   TurnPages(PartitionCalls partition, ShardId shard, ScanOptions options, boolean hold, Future<Overlay> written,
       OpenOperations operations, Supplier<BoroughException> refusal, Consumer<TurnPages> onClose) {
+    this.vertx = partition.vertx();
     this.refusal = refusal;
     this.onClose = onClose;
     this.options = options;
@@ -78,7 +82,9 @@ final class TurnPages implements PageSource {
 
   @Override
   public Future<ScanPage> next(Buffer seek) {
-    return operations.watchStep(stored.compose(pages -> next(pages, seek)));
+    // A page is always late, so that no handler of a scan runs before the actor has returned its future.
+    Future<ScanPage> page = stored.compose(pages -> next(pages, seek));
+    return operations.watchStep(CallerContext.later(CallerContext.of(vertx), page));
   }
 
   private Future<ScanPage> next(PageSource pages, Buffer seek) {

@@ -16,7 +16,8 @@ import java.util.function.Function;
 
 /**
  * A scan that fails its turn when one of its handlers throws, and when the scan fails and the actor cannot make that
- * its result: it has no exception handler, or has answered.
+ * its result: it has no exception handler, or has answered. A handler that answers the call has found its entry, and
+ * closes the scan.
  *
  * <p>Thread: as the scan.
  */
@@ -32,7 +33,7 @@ final class TurnScan implements EntryStream {
     scan.exceptionHandler(cause -> {
       if (hasExceptionHandler) {
         failUnlessHandled(cause);
-      } else { // a scan that is refused fails within handler(), and the reader may set its exception handler next
+      } else { // the reader may set its exception handler next
         operations.watchStep(CallerContext.later(Vertx.currentContext(), Future.succeededFuture()))
             .onSuccess(now -> {
               if (!hasExceptionHandler) {
@@ -59,7 +60,14 @@ final class TurnScan implements EntryStream {
 
   @Override
   public EntryStream handler(Handler<Entry> handler) {
-    scan.handler(operations.guard(handler));
+    Handler<Entry> guarded = operations.guard(handler);
+    scan.handler(handler == null ? null : entry -> {
+      boolean wasAnswered = operations.isAnswered();
+      guarded.handle(entry);
+      if (!wasAnswered && operations.isAnsweredByThisThread()) { // another thread may answer while a handler awaits
+        scan.close();
+      }
+    });
     return this;
   }
 

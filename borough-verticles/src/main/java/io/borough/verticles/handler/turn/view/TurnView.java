@@ -17,6 +17,7 @@ import io.borough.error.ErrorCode;
 import io.borough.error.Failures;
 import io.borough.error.HandlerException;
 import io.borough.impl.async.CallerContext;
+import io.borough.impl.async.Contexts;
 import io.borough.impl.client.BatchClient;
 import io.borough.impl.client.LateWrites;
 import io.borough.impl.client.Overlay;
@@ -242,7 +243,8 @@ public final class TurnView extends ReadView implements Turn, TurnWrites, ActorC
     Future<T> result = cache().isDeclared(ownKey)
         ? Future.succeededFuture(copy(cache().declared(ownKey))).map(change) : queueUpdate(ownKey, change, caller);
     // No handler runs within the queue. A failure is always late, which shows whether the actor waits for it.
-    return operations().watch(result.succeeded() ? result : CallerContext.later(caller, result));
+    return operations().watch(
+        result.succeeded() ? Contexts.succeeded(caller, result.result()) : CallerContext.later(caller, result));
   }
 
   private <T> Future<T> queueUpdate(Buffer key, Function<Buffer, T> change, Context caller) {
@@ -255,7 +257,7 @@ public final class TurnView extends ReadView implements Turn, TurnWrites, ActorC
       former.onComplete(found -> CallerContext.run(caller, () -> {
         Future<Buffer> value = hasEnded() || found.failed()
             ? Future.failedFuture(hasEnded() ? isOver() : found.cause()) : Future.succeededFuture(found.result());
-        result.handle(value.map(bytes -> inner.call(() -> change.apply(bytes))));
+        result.handle(value.map(bytes -> inner.call(caller, () -> change.apply(bytes))));
         inner.close();
       }));
     });
