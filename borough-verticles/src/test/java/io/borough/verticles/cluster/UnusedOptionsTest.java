@@ -52,4 +52,16 @@ class UnusedOptionsTest {
           .doesNotContain("secret");
     }
   }
+
+  @ParameterizedTest
+  @CsvSource({"dataDir", "security.tokensPath"})
+  void aPathWithItsQuotesIsNamed(String name) {
+    try (CapturedLog log = new CapturedLog()) {
+      for (String path : List.of("\"/data\"", "./\"meant\"")) {
+        Borough.create(new BoroughOptions(JsonObject.of(name, path, "httpPort", 0))); // and never started
+      }
+
+      assertThat(log.text()).contains(name + ": \"/data\" begins with a quotation mark").doesNotContain("meant");
+    }
+  }
 }

@@ -4,10 +4,13 @@ import io.borough.Borough;
 import io.borough.BoroughProvider;
 import io.borough.error.ErrorCode;
 import io.borough.impl.text.EscapingLog;
+import io.borough.impl.text.QuotedPaths;
 import io.borough.impl.transport.socket.SocketConfig;
 import io.borough.options.BoroughOptions;
 import io.borough.options.Role;
+import io.borough.options.SecurityOptions;
 import io.vertx.core.Vertx;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.ServiceLoader;
@@ -54,6 +57,15 @@ public final class BoroughFactory {
   private static BoroughOptions checkedCopy(BoroughOptions options) {
     BoroughOptions own = new BoroughOptions(options).validate();
     UnusedOptions.onAnyTransport(own).forEach(LOG::warn);
+    warnOfQuotedPaths(own);
     return own;
+  }
+
+  private static void warnOfQuotedPaths(BoroughOptions options) {
+    SecurityOptions security = options.getSecurity();
+    Map.of("dataDir", options.getDataDir(), "security.tokensPath", security.getTokensPath(),
+            "security.jwtKeys", security.getJwtKeys(), "security.certPath", security.getCertPath(),
+            "security.keyPath", security.getKeyPath(), "security.trustPath", security.getTrustPath())
+        .forEach((name, path) -> QuotedPaths.warning(name, path).ifPresent(LOG::warn));
   }
 }

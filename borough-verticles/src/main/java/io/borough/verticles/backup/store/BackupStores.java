@@ -1,6 +1,7 @@
 package io.borough.verticles.backup.store;
 
 import io.borough.error.ErrorCode;
+import io.borough.impl.text.QuotedPaths;
 import java.io.IOException;
 import java.net.URI;
 import java.net.URISyntaxException;
@@ -15,7 +16,6 @@ import java.util.regex.Pattern;
 public final class BackupStores {
   private static final Pattern SCHEME = Pattern.compile("([A-Za-z][A-Za-z0-9+.-]+):/.*", Pattern.DOTALL);
   private static final Pattern WITHOUT_SLASHES = Pattern.compile("(?is)(s3|file):(?!/).*");
-  private static final Pattern QUOTED = Pattern.compile("(?s)['\"`\\p{Pi}\\p{Pf}].*");
   private static final Pattern NEARLY_URI = Pattern.compile("(?is)([^/]*://|s3\\W?//|arn:aws).*");
   private static final int MAX_LINKS = 40; // as in Linux
 
@@ -79,7 +79,7 @@ public final class BackupStores {
 
   /** Refuses what would become a relative folder by mistake. A folder that exists may have backups. */
   private static void requireMeantAsFolder(String target) {
-    String mistake = QUOTED.matcher(target).matches()
+    String mistake = QuotedPaths.isQuoted(target)
         ? "begins with a quotation mark, which only a shell removes: write the target without quotes"
         : NEARLY_URI.matcher(target).matches() ? "is neither a folder nor a URI such as s3://bucket/prefix" : null;
     if (mistake != null && !Files.isDirectory(Path.of(target))) {

@@ -14,6 +14,7 @@ import java.util.List;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.IVersionProvider;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.ParseResult;
 
@@ -118,10 +119,12 @@ public final class BoroughCommand {
         .registerConverter(Path.class, FlagValues::path)
         .setExecutionStrategy(parsed -> {
           List<CommandLine> named = parsed.asCommandLineList();
-          String name = named.get(named.size() - 1).getCommandSpec().qualifiedName();
+          CommandSpec last = named.get(named.size() - 1).getCommandSpec();
+          String name = last.qualifiedName();
           environment.unknown(command).forEach(
               variable -> console.warn(name, variable + " is ignored: no option and no flag has this variable"));
           UnusedFlags.of(parsed).forEach(warning -> console.warn(name, warning));
+          FlagValues.quotedPaths(last).forEach(warning -> console.warn(name, warning));
           return new CommandLine.RunLast().execute(parsed);
         })
         .setExpandAtFiles(false) // a key may begin with @ and is not the name of a file

@@ -1,9 +1,13 @@
 package io.borough.verticles.cli;
 
+import io.borough.impl.text.QuotedPaths;
 import io.borough.options.OptionValues;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.function.BiFunction;
+import java.util.stream.Stream;
 import picocli.CommandLine.ITypeConverter;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.TypeConversionException;
 
 /** Reads the values of flags by the rules of options, {@link OptionValues}. */
@@ -18,6 +22,15 @@ final class FlagValues {
   /** Returns a path, which has nothing that only a shell would replace. */
   static Path path(String text) {
     return Path.of(convert(OptionValues::path, text));
+  }
+
+  /** Returns a warning for each quoted path of a parsed command, from its flags or their variables. */
+  static Stream<String> quotedPaths(CommandSpec command) {
+    return command.options().stream().filter(flag -> flag.auxiliaryTypes()[0] == Path.class).flatMap(flag -> {
+      Object value = flag.getValue();
+      Stream<?> paths = value instanceof List<?> repeated ? repeated.stream() : Stream.ofNullable(value);
+      return paths.flatMap(path -> QuotedPaths.warning(flag.longestName(), path.toString()).stream());
+    });
   }
 
   private static <T> T convert(BiFunction<String, String, T> reader, String text) {

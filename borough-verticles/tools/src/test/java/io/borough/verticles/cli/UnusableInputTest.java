@@ -50,4 +50,13 @@ class UnusableInputTest {
 
     assertThat(run.err()).contains(file.toString(), "longer than 4194304 bytes").hasLineCount(1);
   }
+
+  @ParameterizedTest
+  @CsvSource(delimiter = '|', value = {"BOROUGH_DATA | restore --from /no/such | --data",
+    "BOROUGH_SCRATCH | backup verify --from /no/such | --scratch", "BOROUGH_CONFIG | node | --config"})
+  void aPathThatAnEnvFileHasLeftQuotedIsNamed(String variable, String line, String flag) {
+    assertThat(Run.with().variable(variable, "'/no/such'").run(line.split(" ")).err())
+        .containsOnlyOnce("warning: " + flag + ": '/no/such' begins with a quotation mark");
+    assertThat(Run.with().variable(variable, "/no/ada's").run(line.split(" ")).err()).doesNotContain("warning");
+  }
 }
