@@ -37,9 +37,9 @@ public final class CartActor extends ServiceActor implements Cart {
 
   @Override
   public Future<Order> checkOut(String orderId) {
-    return orders.get(orderId).map(former -> {
-      if (former != null) {
-        return former; // asked for again
+    return orders.get(orderId).map(previous -> {
+      if (previous != null) {
+        return previous; // asked for again
       }
       Order order = new Order(orderId, content.get().items());
       orders.put(orderId, order);

@@ -24,7 +24,7 @@ public final class NotesActor extends ServiceActor implements Notes {
 
   @Override
   public long add(String text) {
-    long number = last.update(former -> former + 1);
+    long number = last.update(previous -> previous + 1);
     notes.put(number, text);
     return number;
   }

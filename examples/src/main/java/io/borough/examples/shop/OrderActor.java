@@ -64,7 +64,7 @@ public final class OrderActor extends ServiceActor implements Order {
   public Future<Void> lapse() {
     return switch (status.get()) {
       case RESERVING -> become(Status.LAPSED); // the stock's answer is still to come
-      case PAYING -> release(Status.LAPSED); // the task goes on, because it may have charged the card
+      case PAYING -> release(Status.LAPSED); // the task continues, because it may have charged the card
       default -> Future.succeededFuture();
     };
   }
