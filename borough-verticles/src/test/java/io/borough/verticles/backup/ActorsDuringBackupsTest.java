@@ -10,6 +10,7 @@ import io.borough.Payload;
 import io.borough.Turn;
 import io.borough.options.ActorOptions;
 import io.borough.options.BackupOptions;
+import io.borough.testing.LongTest;
 import io.borough.testing.NodeTest;
 import io.borough.verticles.kit.LocalCluster;
 import io.vertx.core.Future;
@@ -26,6 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A hold of messages that refused a turn's write would deactivate the actor, and so reset its streams. */
 @NodeTest
+@LongTest // a hold waits only 2.5 s for an open turn, so a stalled machine fails this test
 class ActorsDuringBackupsTest {
   private final List<Deactivation> deactivations = new CopyOnWriteArrayList<>();
   private final AtomicInteger messages = new AtomicInteger();
