@@ -19,7 +19,7 @@ import picocli.CommandLine.Option;
     description = {
       "Lets a node start from a copy of its data folder, for example on a new disk. Without this the start is refused",
       "(DATA_DIR_COPIED). Only when the original will not run again and has written nothing since the copy was made:",
-      "a copy that lacks acknowledged writes can bring old values back."
+      "a copy that lacks acknowledged writes can bring old values back. Exit code 3 when a node uses the folder."
     })
 final class AdoptCommand implements Callable<Integer> {
   private final Console console;

@@ -31,7 +31,8 @@ import picocli.CommandLine.ParseResult;
     footer = {
       "", "'borough COMMAND --help' describes a command.",
       "A flag that has a value may be set in the environment too: --http-port as BOROUGH_HTTP_PORT.",
-      "So may every option of a node: raft.auditMs as BOROUGH_RAFT_AUDIT_MS."
+      "So may every option of a node: raft.auditMs as BOROUGH_RAFT_AUDIT_MS.",
+      "The flags --retry, --drop and --backup have no variable."
     })
 public final class BoroughCommand {
   private final Console console;
@@ -66,6 +67,11 @@ public final class BoroughCommand {
 
   /** Runs the command with the given streams and returns its exit code. */
   static int run(Console console, String... arguments) {
+    return execute(console, parser(console, arguments), arguments);
+  }
+
+  /** Returns the command with the subcommands that the arguments need: all of them if there are no arguments. */
+  static CommandLine parser(Console console, String... arguments) {
     CommandLine command = new CommandLine(new BoroughCommand(console))
         .addSubcommand(new NodeCommand(console, Borough::create));
     // Reading the annotations of all commands slows a node's start. It needs them only to know their variables.
@@ -73,7 +79,7 @@ public final class BoroughCommand {
     if (!isNode || !new EnvironmentDefaults(console.environment()).unknown(command).isEmpty()) {
       addOtherCommands(command, console);
     }
-    return execute(console, command, arguments);
+    return command;
   }
 
   private static void addOtherCommands(CommandLine command, Console console) {

@@ -18,7 +18,10 @@ import picocli.CommandLine.ParentCommand;
     exitCodeOnInvalidInput = ExitCodes.FAILED,
     exitCodeOnExecutionException = ExitCodes.FAILED,
     footerHeading = "%nExit codes:%n",
-    footer = {"  0  done", "  1  the key does not exist", "  2  failed; one line on stderr gives the reason"})
+    footer = {
+      "  0  done", "  1  the key, node or dead letter does not exist",
+      "  2  failed; one line on stderr gives the reason"
+    })
 abstract class ClientCommand implements Callable<Integer> {
   /** The format of the output. */
   enum Output {

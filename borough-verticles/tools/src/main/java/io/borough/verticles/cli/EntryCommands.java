@@ -161,7 +161,7 @@ final class EntryCommands {
     "Applies all writes of a JSON array atomically and prints the revision. Items of the array:",
     "{\"type\":\"put\",\"key\":\"a\",\"value\":\"1\"}, {\"type\":\"del\",\"key\":\"b\"},",
     "{\"type\":\"clear\"} with gt, gte, lt, lte or prefix,",
-    "{\"type\":\"expect\",\"key\":\"c\",\"revision\":5}: nothing is written when a key has another revision"
+    "{\"type\":\"expect\",\"key\":\"c\",\"revision\":5}: nothing is written when a key has another revision."
   })
   static final class Batch extends PartitionCommand {
     @Parameters(index = "1", arity = "0..1", paramLabel = "ITEMS", description = {
