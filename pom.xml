@@ -46,7 +46,7 @@
     <vertx.version>5.2.3</vertx.version>
     <!-- The version that vertx-micrometer-metrics brings to an application: the registry must be of the same. -->
     <micrometer.version>1.17.2</micrometer.version>
-    <!-- Check each row of docs/ratis.md with another version. -->
+    <!-- Check each row of docs/internals/ratis.md with another version. -->
     <ratis.version>3.3.0</ratis.version>
     <ratis.thirdparty.version>1.1.0</ratis.thirdparty.version>
     <bouncycastle.version>1.87</bouncycastle.version>

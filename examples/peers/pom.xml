@@ -30,7 +30,7 @@
     <maven.deploy.skip>true</maven.deploy.skip>
 
     <borough.version>0.1.0-SNAPSHOT</borough.version>
-    <!-- The peers are the versions that docs/performance.md has measured. -->
+    <!-- The peers are the versions that docs/reference/performance.md has measured. -->
     <jetcd.version>0.8.7</jetcd.version>
     <jetcd.netty.version>4.2.15.Final</jetcd.netty.version>
     <rheakv.version>1.3.15</rheakv.version>

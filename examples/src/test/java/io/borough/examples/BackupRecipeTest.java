@@ -12,7 +12,7 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs the recipe of docs/backup.md. */
+/** Runs the recipe of docs/operating/backup.md. */
 @NodeTest
 @SmokeTest
 class BackupRecipeTest {

@@ -17,7 +17,7 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The code of docs/export.md. */
+/** The code of docs/operating/export.md. */
 @NodeTest
 @BoroughTest(nodes = 1, callSeconds = 60)
 @SmokeTest

@@ -33,7 +33,7 @@ import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.Test;
 
-/** The Java code of docs/feeds.md. */
+/** The Java code of docs/guide/feeds.md. */
 @NodeTest
 @BoroughTest(nodes = 1, callSeconds = 60)
 @SmokeTest

@@ -18,7 +18,7 @@ import io.vertx.core.spi.VertxServiceProvider;
 import java.util.ServiceLoader;
 import org.junit.jupiter.api.Test;
 
-/** The interceptor of docs/tracing.md, on a Vert.x that is made before the application's code runs. */
+/** The interceptor of docs/guide/tracing.md, on a Vert.x that is made before the application's code runs. */
 @NodeTest
 @BoroughTest(callSeconds = 60)
 class IdentityRecipeTest {

@@ -28,8 +28,7 @@ import org.junit.jupiter.api.Test;
 @UnitTest
 class InternalsDocTest {
   private static final Path ROOT = Path.of("..");
-  private static final Path MAP = ROOT.resolve("docs").resolve("internals.md");
-  private static final Pattern FENCE = Pattern.compile("(?ms)^ *```.*?^ *```$");
+  private static final Path MAP = ROOT.resolve("docs/internals/source-map.md");
   private static final Pattern CODE = Pattern.compile("`([^`\n]+)`");
   private static final Pattern NAME = Pattern.compile(
       "(?:([a-z]\\w*(?:\\.[a-z]\\w*)*)\\.)?([A-Z]\\w*[a-z]\\w*(?:\\.[A-Z]\\w*)?)(?:\\.([a-z]\\w*))?");
@@ -128,14 +127,14 @@ class InternalsDocTest {
   @Test
   void linesOfProseHaveAtMost120Columns() throws IOException {
     for (Path page : pages()) {
-      assertThat(FENCE.matcher(Files.readString(page)).replaceAll("").lines().filter(line -> !line.startsWith("|")))
+      assertThat(Pages.prose(page).lines().filter(line -> !line.startsWith("|")))
           .allSatisfy(line -> assertThat(line).as("a line of %s", page).hasSizeLessThanOrEqualTo(120));
     }
   }
 
   private static Set<String> names(Path page) throws IOException {
     Set<String> names = new TreeSet<>();
-    CODE.matcher(FENCE.matcher(Files.readString(page)).replaceAll("")).results().map(found -> found.group(1))
+    CODE.matcher(Pages.prose(page)).results().map(found -> found.group(1))
         .filter(word -> NAME.matcher(word).matches() || PACKAGE.matcher(word).matches())
         .forEach(names::add);
     return names;
@@ -166,12 +165,8 @@ class InternalsDocTest {
   }
 
   private static List<Path> pages() throws IOException {
-    List<Path> pages = new ArrayList<>(List.of(ROOT.resolve("CONTRIBUTING.md"), MAP,
-        ROOT.resolve("docs").resolve("design.md"), ROOT.resolve("docs").resolve("guarantees.md"),
-        ROOT.resolve("docs").resolve("ratis.md")));
-    try (Stream<Path> files = Files.list(ROOT.resolve("docs").resolve("decisions"))) {
-      files.filter(path -> path.toString().endsWith(".md")).forEach(pages::add);
-    }
+    List<Path> pages = new ArrayList<>(Pages.below(MAP.getParent()));
+    pages.addAll(List.of(ROOT.resolve("CONTRIBUTING.md"), ROOT.resolve("docs/reference/guarantees.md")));
     return pages;
   }
 }

@@ -21,18 +21,18 @@ import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** The tables of options, error codes and metrics in docs/ say what the code says. */
+/** The tables of options, error codes and metrics have all that the code has, and nothing else. */
 @UnitTest
 class OperationsDocTest {
-  private static final Path OPTIONS = Path.of("..", "docs", "options.md");
-  private static final Path ERRORS = Path.of("..", "docs", "errors.md");
-  private static final Path MONITORING = Path.of("..", "docs", "monitoring.md");
+  private static final Path OPTIONS = Path.of("../docs/reference/options.md");
+  private static final Path ERRORS = Path.of("../docs/reference/errors.md");
+  private static final Path METRICS = Path.of("../docs/reference/metrics.md");
   private static final Path SOURCES = Path.of("..", "borough-verticles", "src", "main", "java");
-  private static final Pattern METRIC =
-      Pattern.compile("\\.(?:register|registerSeconds|publish)\\(\\s*\"(borough\\.[a-z.]+)\"");
+  private static final Pattern METRIC = Pattern.compile(
+      "(?:\\.register\\w*|\\.publish|GaugeFamily|(TimerFamily<>|meters\\.timer))\\(\\s*\"(borough\\.[a-z0-9.]+)\"");
+  private static final Pattern METRIC_ON_PAGE = Pattern.compile("\\bborough_[a-z0-9_]*[a-z0-9]\\b");
   private static final Pattern OPTION = Pattern.compile("(?m)^\\| `([a-z][A-Za-z.]*)` \\| `([^`]*)` \\|");
   private static final Pattern OPTION_RANGE =
       Pattern.compile("(?m)^\\| `([a-z][A-Za-z.]*)` \\| `-?\\d+` \\| ([^|]*) \\|");
@@ -69,15 +69,33 @@ class OperationsDocTest {
   /** A number that nobody knows of is not watched. */
   @Test
   void everyNumberThatANodePublishesIsExplained() throws IOException {
-    String page = Files.readString(MONITORING);
-    List<String> names = new ArrayList<>();
-    try (Stream<Path> files = Files.walk(SOURCES)) {
-      for (Path file : files.filter(each -> each.toString().endsWith(".java")).toList()) {
-        METRIC.matcher(Files.readString(file)).results().forEach(found -> names.add(found.group(1).replace('.', '_')));
-      }
+    assertThat(metricsOn(METRICS)).hasSameElementsAs(metrics());
+  }
+
+  /** An alert on a metric that does not exist never fires. */
+  @Test
+  void everyMetricThatAPageNamesIsPublished() throws IOException {
+    List<String> published = metrics();
+    for (Path page : Pages.all()) {
+      assertThat(metricsOn(page)).as("metrics on %s", page).isSubsetOf(published);
     }
-    assertThat(names).hasSizeGreaterThan(50).doesNotHaveDuplicates()
-        .allSatisfy(name -> assertThat(page).contains("`" + name + "`"));
+  }
+
+  /** Returns the names of the metrics as Prometheus shows them. */
+  private static List<String> metrics() throws IOException {
+    List<String> names = new ArrayList<>();
+    for (Path file : Pages.files(SOURCES, ".*\\.java")) {
+      METRIC.matcher(Files.readString(file)).results()
+          .forEach(found -> names.add(found.group(2).replace('.', '_') + (found.group(1) == null ? "" : "_seconds")));
+    }
+    assertThat(names).hasSizeGreaterThan(50).doesNotHaveDuplicates();
+    return names;
+  }
+
+  /** Returns the metrics that a page names. A series of a timer counts as the timer. */
+  private static List<String> metricsOn(Path page) throws IOException {
+    return METRIC_ON_PAGE.matcher(Files.readString(page)).results()
+        .map(found -> found.group().replaceFirst("_seconds_(bucket|count|sum|max)$", "_seconds")).toList();
   }
 
   private static Map<String, String> table(Path page, Pattern row) throws IOException {

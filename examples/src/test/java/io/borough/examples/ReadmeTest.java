@@ -31,23 +31,16 @@ class ReadmeTest {
       Pattern.compile("(?ms)^<!-- snippet: (\\S+) -->\\R```java\\R(.*?)^```$");
   private static final Pattern MARK = Pattern.compile("(?m)^.*<!-- snippet: .*$");
   private static final Pattern JAVA_BLOCK = Pattern.compile("(?m)^```java$");
-  private static final Path DOCS = Path.of("..", "docs");
-  private static final List<Path> GUIDES = List.of(README, DOCS.resolve("getting-started.md"),
-      DOCS.resolve("partitions.md"), DOCS.resolve("handlers.md"), DOCS.resolve("actors.md"), DOCS.resolve("state.md"),
-      DOCS.resolve("messages.md"), DOCS.resolve("tasks.md"), DOCS.resolve("embedding.md"), DOCS.resolve("testing.md"),
-      DOCS.resolve("backup.md"), DOCS.resolve("tracing.md"), DOCS.resolve("export.md"), DOCS.resolve("feeds.md"),
-      DOCS.resolve("proxy.md"));
   private static final Path CLI = Path.of(
       "..", "borough-verticles", "tools", "src", "main", "java", "io", "borough", "verticles", "cli");
   private static final Pattern COMMAND = Pattern.compile("(?m)(?:^|/|\\$ |`)borough ([a-z]+)");
   private static final Pattern ANNOTATION = Pattern.compile("@Command\\(\\s*name = \"([a-z]+)\"");
-  private static final Pattern LINK = Pattern.compile("\\]\\(([^)#:]+)(?:#[^)]*)?\\)");
 
   @Test
   void everySnippetIsARegionOfAnExample() throws IOException {
     Map<String, String> regions = regions();
     assertThat(find(SNIPPET, Files.readString(README))).isNotEmpty();
-    for (Path page : pages()) {
+    for (Path page : Pages.all()) {
       find(SNIPPET, Files.readString(page)).forEach((name, code) ->
           assertThat(code).as("snippet %s in %s", name, page).isEqualTo(regions.get(name)));
     }
@@ -56,7 +49,7 @@ class ReadmeTest {
   /** A mark that the pattern does not read would be a snippet that nobody compares. */
   @Test
   void everyMarkHasItsBlock() throws IOException {
-    for (Path guide : GUIDES) {
+    for (Path guide : guides()) {
       String text = Files.readString(guide);
       assertThat(find(SNIPPET, text)).as("snippets in %s", guide).hasSize((int) MARK.matcher(text).results().count());
     }
@@ -65,7 +58,7 @@ class ReadmeTest {
   /** After a fence that was not closed, all of a page is code; a fence with text behind it closes nothing. */
   @Test
   void everyFenceIsClosed() throws IOException {
-    for (Path page : pages()) {
+    for (Path page : Pages.all()) {
       boolean open = false;
       for (String line : Files.readAllLines(page)) {
         if (line.startsWith("```")) {
@@ -80,7 +73,7 @@ class ReadmeTest {
   /** Code that nobody runs goes stale. */
   @Test
   void thereIsNoOtherJava() throws IOException {
-    for (Path guide : GUIDES) {
+    for (Path guide : guides()) {
       String text = Files.readString(guide);
       assertThat(find(SNIPPET, text)).as("snippets in %s", guide)
           .hasSize((int) JAVA_BLOCK.matcher(text).results().count());
@@ -91,7 +84,7 @@ class ReadmeTest {
   @Test
   void everyCommandIsThere() throws IOException {
     Set<String> named = new TreeSet<>();
-    for (Path page : pages()) {
+    for (Path page : Pages.all()) {
       COMMAND.matcher(Files.readString(page)).results().map(found -> found.group(1)).forEach(named::add);
     }
 
@@ -110,20 +103,14 @@ class ReadmeTest {
     return commands;
   }
 
-  @Test
-  void everyLinkedFileIsThere() throws IOException {
-    for (Path page : pages()) {
-      LINK.matcher(Files.readString(page)).results().map(found -> found.group(1)).forEach(link ->
-          assertThat(page.resolveSibling(link).normalize()).as(page + " links it").exists());
+  /** Returns the pages for users, without the tutorial, whose own test runs its code. */
+  private static List<Path> guides() throws IOException {
+    List<Path> guides = new ArrayList<>(List.of(README));
+    for (String part : List.of("start", "guide", "operating", "reference")) {
+      guides.addAll(Pages.below(Pages.DOCS.resolve(part)));
     }
-  }
-
-  private static List<Path> pages() throws IOException {
-    List<Path> pages = new ArrayList<>(List.of(README, README.resolveSibling("CONTRIBUTING.md")));
-    try (Stream<Path> files = Files.walk(DOCS)) {
-      files.filter(path -> path.toString().endsWith(".md")).forEach(pages::add);
-    }
-    return pages;
+    guides.remove(Pages.DOCS.resolve("start/tutorial.md"));
+    return guides;
   }
 
   private static Map<String, String> regions() throws IOException {

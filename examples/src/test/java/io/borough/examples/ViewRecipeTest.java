@@ -23,7 +23,7 @@ import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** The Java code of the views in docs/feeds.md. */
+/** The Java code of the views in docs/guide/views.md. */
 @NodeTest
 @BoroughTest(nodes = 1, callSeconds = 60)
 @SmokeTest

@@ -38,7 +38,7 @@ import org.slf4j.Logger;
  *
  * <p>Thread: any. A Hazelcast is made on a dedicated thread.
  *
- * @see "docs/decisions/0008-hazelcasts-part.md"
+ * @see "docs/internals/decisions/0008-hazelcasts-part.md"
  */
 final class RejoiningClusterManager implements ClusterManager {
   private static final Logger LOG = EscapingLogger.of(RejoiningClusterManager.class);

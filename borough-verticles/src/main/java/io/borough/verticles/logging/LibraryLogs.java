@@ -17,7 +17,7 @@ import org.slf4j.event.Level;
  *
  * <p>Thread: any that may read a file of the class path.
  *
- * @see "docs/monitoring.md"
+ * @see "docs/reference/logs.md"
  */
 public enum LibraryLogs {
   /**

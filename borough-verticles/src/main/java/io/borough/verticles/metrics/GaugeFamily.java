@@ -17,7 +17,7 @@ public final class GaugeFamily {
   private final Map<NodeMeters, Map<List<String>, Meter>> shown = new HashMap<>();
   private volatile Map<List<String>, LongSupplier> values = Map.of();
 
-  /** Creates a family without gauges. Its name must be explained in docs/monitoring.md. */
+  /** Creates a family without gauges. Its name must be explained in docs/reference/metrics.md. */
   public GaugeFamily(String name, String description) {
     this.name = name;
     this.description = description;

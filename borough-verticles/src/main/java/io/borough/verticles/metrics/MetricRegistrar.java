@@ -6,7 +6,7 @@ import java.util.function.LongSupplier;
 @FunctionalInterface
 public interface MetricRegistrar {
   /**
-   * Registers a metric. Its name must be explained in docs/monitoring.md.
+   * Registers a metric. Its name must be explained in docs/reference/metrics.md.
    *
    * @param name a Micrometer name such as {@code borough.disk.free.bytes}; a name that ends in {@code .total} is a
    *     counter

@@ -27,7 +27,7 @@ public final class TimerFamily<K extends TimerFamily.Labels> {
 
   private record Shown<K>(NodeMeters meters, Map<K, Timer> timers) {}
 
-  /** Creates timers that no registry shows. Their name must be explained in docs/monitoring.md. */
+  /** Creates timers that no registry shows. Their name must be explained in docs/reference/metrics.md. */
   public TimerFamily(String name, String description) {
     this.name = name;
     this.description = description;

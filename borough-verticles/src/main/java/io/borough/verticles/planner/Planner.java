@@ -22,7 +22,7 @@ import java.util.Set;
  * @param redundancy replicas of a shard besides the first one, when there are enough nodes
  * @param maxMovesPerNode most moves at once that add a replica to a node or remove one from it
  * @param maxMovesPerCluster most moves at once in the cluster
- * @see "docs/decisions/0005-own-placement.md"
+ * @see "docs/internals/decisions/0005-own-placement.md"
  */
 public record Planner(int redundancy, int maxMovesPerNode, int maxMovesPerCluster) {
   /**

@@ -11,7 +11,7 @@ public final class IntendedPath {
 
   /** What the user is told. */
   public static final String CHANGED = "a proxy changes the paths of requests, or the URL has a wrong prefix. "
-      + "Nothing was done, because the request could reach another partition or key; see docs/proxy.md";
+      + "Nothing was done, because the request could reach another partition or key; see docs/operating/proxy.md";
 
   private IntendedPath() {}
 

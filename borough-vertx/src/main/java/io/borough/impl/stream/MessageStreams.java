@@ -42,7 +42,7 @@ import java.util.function.Consumer;
  * <p>Thread: any. Messages arrive on the messenger's event loop and find their streams in a table. The table holds a
  * stream until the stream ends, so no other reference is needed.
  *
- * @see "docs/decisions/0004-streams-over-frames.md"
+ * @see "docs/internals/decisions/0004-streams-over-frames.md"
  */
 public final class MessageStreams implements StreamTransport {
   private static final int MIN_WINDOW_BYTES = 16 * 1024;

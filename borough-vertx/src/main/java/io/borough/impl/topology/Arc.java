@@ -15,7 +15,7 @@ import java.util.List;
  * @param epoch of the ring that says so: a shard never goes back to an older ring
  * @param in names that the shard holds though their points are outside
  * @param out names that another shard holds though their points are inside
- * @see "docs/decisions/0001-shards-as-arcs.md"
+ * @see "docs/internals/decisions/0001-shards-as-arcs.md"
  */
 public record Arc(long first, long last, long epoch, List<String> in, List<String> out) implements WireMessage {
   private static final int VERSION = 1;

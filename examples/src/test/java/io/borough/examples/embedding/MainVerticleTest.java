@@ -24,7 +24,7 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The application of docs/embedding.md under Vert.x's launcher, without Hazelcast and without its JVM flags. */
+/** The application of docs/guide/embedding.md under Vert.x's launcher, without Hazelcast and without its JVM flags. */
 @ProcessTest
 @SmokeTest
 class MainVerticleTest {

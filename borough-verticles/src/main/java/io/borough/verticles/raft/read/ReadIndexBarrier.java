@@ -25,7 +25,7 @@ import org.apache.ratis.protocol.RaftPeerId;
  *
  * <p>Thread: the event loop. The barrier has no timer: its owner calls {@link #expire} while it is not idle.
  *
- * @see "docs/decisions/0002-own-read-barrier.md"
+ * @see "docs/internals/decisions/0002-own-read-barrier.md"
  */
 public final class ReadIndexBarrier {
   private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(20);

@@ -18,7 +18,7 @@ import org.slf4j.Logger;
  * Changes what Ratis has no setting for: keeps it from acting on the whole JVM, which belongs to the application, and
  * reaches three of its private fields by reflection. Thread: any.
  *
- * @see "docs/ratis.md"
+ * @see "docs/internals/ratis.md"
  */
 final class RatisPatches {
   private static final Logger LOG = EscapingLogger.of(RatisPatches.class);

@@ -41,7 +41,7 @@ import java.util.function.LongSupplier;
  * <p>One partition may take all the capacity for waiting writes while no other needs any. When there is none, a write
  * takes the place of the last write of a partition that has more: see {@link WriteShares}.
  *
- * @see "docs/decisions/0003-group-commit.md"
+ * @see "docs/internals/decisions/0003-group-commit.md"
  */
 public final class CommandBatcher {
   private static final long LARGE_ENTRY_BYTES = 256 * 1024;

@@ -14,7 +14,7 @@ import java.util.concurrent.TimeUnit;
  *
  * <p>Thread: the event loop.
  *
- * @see "docs/decisions/0003-group-commit.md"
+ * @see "docs/internals/decisions/0003-group-commit.md"
  */
 public final class EntryGathering {
   /** Waiting for the callers of a smaller entry would save little. */

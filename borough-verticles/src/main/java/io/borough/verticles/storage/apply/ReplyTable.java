@@ -24,7 +24,7 @@ import org.rocksdb.RocksIterator;
  * <p>Threads: one at a time changes it, and readers call {@link #find} and {@link #nextExpiryMs}. The table must not be
  * used after a failed write.
  *
- * @see "docs/decisions/0014-replies-in-sessions.md"
+ * @see "docs/internals/decisions/0014-replies-in-sessions.md"
  */
 public final class ReplyTable {
   /** The place of a reply that no session has or has released. */

@@ -25,7 +25,7 @@ import org.rocksdb.RocksIterator;
  * removed. A write of a removed session, or one below its session's first open write, is answered as EXPIRED. One
  * thread. The table must not be used after a failed write.
  *
- * @see "docs/decisions/0006-sessions.md"
+ * @see "docs/internals/decisions/0006-sessions.md"
  */
 public final class SessionTable {
   public static final long IDLE_MS = TimeUnit.HOURS.toMillis(1);

@@ -26,7 +26,7 @@ import org.rocksdb.WriteOptions;
  *
  * <p>Closed after the last database. Any thread.
  *
- * @see "docs/decisions/0007-rocksdb-without-its-log.md"
+ * @see "docs/internals/decisions/0007-rocksdb-without-its-log.md"
  */
 public final class RocksSettings implements AutoCloseable {
   private static final long MIB = 1 << 20;

@@ -36,7 +36,7 @@ class HttpErrorsTest {
   @EnumSource(ErrorCode.class)
   void theStatusIsThatOfThePage(ErrorCode code) throws IOException {
     String row = "| " + code.number() + " | `" + code + "` | " + code.httpStatus() + " |";
-    assertThat(Files.readString(Path.of("..", "docs", "errors.md"))).contains(row);
+    assertThat(Files.readString(Path.of("../docs/reference/errors.md"))).contains(row);
   }
 
   /** 503 promises that nothing was proposed to the log: a client may send its write again. */

@@ -166,7 +166,7 @@ class ContainerFilesTest {
   }
 
   private static List<String> dockerCommands(String verb) throws IOException {
-    return Files.readString(Path.of("../../docs/kubernetes.md")).replace("\\\n", "").lines()
+    return Files.readString(Path.of("../../docs/operating/kubernetes.md")).replace("\\\n", "").lines()
         .filter(line -> line.startsWith("docker " + verb + " ")).toList();
   }
 

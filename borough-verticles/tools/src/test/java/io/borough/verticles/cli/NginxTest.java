@@ -27,7 +27,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.openqa.selenium.Keys;
 
-/** The command and the console behind nginx: as docs/proxy.md configures it, and with common mistakes. */
+/** The command and the console behind nginx: as docs/operating/proxy.md configures it, and with common mistakes. */
 @ProcessTest
 @ExtendWith(Nginx.Installed.class)
 class NginxTest {
@@ -55,7 +55,7 @@ class NginxTest {
     node = cluster.add(cluster.options(0).setHttpPort(0));
     cluster.awaitSettled();
     String address = "127.0.0.1:" + await(node.ring()).nodes().get(0).httpPort();
-    String documented = Files.readString(Path.of("..", "..", "docs", "proxy.md")).split("```(nginx)?")[1];
+    String documented = Files.readString(Path.of("../../docs/operating/proxy.md")).split("```(nginx)?")[1];
     assertThat(documented).containsOnlyOnce("proxy_pass").contains("proxy_pass http://127.0.0.1:8001$");
     nginx = new Nginx(folder.resolve("nginx"),
         documented.replace("127.0.0.1:8001", address) + MISTAKES.replace("NODE", address));

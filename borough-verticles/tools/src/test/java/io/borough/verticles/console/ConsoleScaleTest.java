@@ -22,8 +22,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * The console of a large cluster. It prints the figures of docs/performance.md, and asserts only what does not depend
- * on the machine's speed.
+ * The console of a large cluster. It prints the figures of docs/reference/performance.md, and asserts only what does
+ * not depend on the machine's speed.
  */
 @ProcessTest
 @LongTest

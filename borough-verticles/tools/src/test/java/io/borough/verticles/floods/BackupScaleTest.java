@@ -39,7 +39,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Three nodes with {@code -Xmx256m} are backed up and restored with a tenth of their entries, and with all. It prints
- * the figures of docs/performance.md, and asserts only what does not depend on the machine's speed.
+ * the figures of docs/reference/performance.md, and asserts only what does not depend on the machine's speed.
  */
 @ProcessTest
 @LongTest

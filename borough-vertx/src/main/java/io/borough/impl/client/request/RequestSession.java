@@ -15,7 +15,7 @@ import java.util.UUID;
  * <p>A session serves all shards, and is not registered: a shard that does not know it has no reply that an open
  * request needs. Thread: any. Bound: one item for each open request.
  *
- * @see "docs/decisions/0014-replies-in-sessions.md"
+ * @see "docs/internals/decisions/0014-replies-in-sessions.md"
  */
 public final class RequestSession {
   private static final long OVERDUE_MS = 1_000; // after its deadline; a caller's context may never end a request

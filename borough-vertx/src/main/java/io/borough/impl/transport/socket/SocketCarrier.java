@@ -37,7 +37,7 @@ import javax.net.ssl.SSLPeerUnverifiedException;
  * moment at which every lane has a connection, until a lane had none for five seconds or the node's port refuses
  * connections. {@link SocketPeers} decides that.
  *
- * @see "docs/decisions/0009-sockets-beside-the-event-bus.md"
+ * @see "docs/internals/decisions/0009-sockets-beside-the-event-bus.md"
  */
 public final class SocketCarrier implements Carrier {
   private static final long FLUSH_MS = 1_000;
