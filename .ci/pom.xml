@@ -31,7 +31,8 @@
           <sourceDirectories>
             <sourceDirectory>${maven.multiModuleProjectDirectory}</sourceDirectory>
           </sourceDirectories>
-          <includes>**/src/*/java/**/*.java</includes>
+          <!-- Maven searches every folder that could match, also an excluded one, such as docs/node_modules. -->
+          <includes>borough-*/**/src/*/java/**/*.java,examples/**/src/*/java/**/*.java</includes>
           <excludes>**/target/**,examples/peers/**</excludes>
           <includeResources>false</includeResources>
           <includeTestResources>false</includeTestResources>
