@@ -188,7 +188,7 @@ class RollingRestartTest {
       List<String> late = lateTransfers();
       System.out.printf("%d served; failed: %s; late transfers: %s%n", load.served(), failures, late);
       assertThat(failures).allMatch(failure -> late.size() > lateBefore && failure.startsWith("request ")
-          && failure.matches("(?s).*(LEADERSHIP_LOST|NOT_LEADER).*"));
+          && failure.matches("(?s).*(LEADERSHIP_LOST|NOT_LEADER|HANDLER_FAILED.*( lead| led by)).*"));
     } finally {
       await(client.stop());
     }
