@@ -89,7 +89,8 @@ class HttpsCommandTest {
         each.answering(200, "value");
         Run run = Run.of("get", "p", "k", "--url", each.url(), "--ca", own.getTrustPath(), "--cert", own.getCertPath(),
             "--key", own.getKeyPath());
-        assertThat(run.err()).isEmpty();
+        assertThat(run.err().strip()).isEqualTo(each == secure ? ""
+            : "borough get: warning: --ca, --cert, --key: not used, because --url is not https");
         assertThat(run.out()).isEqualTo("value");
         assertThat(each.url()).endsWith("://" + each.last().headers().get("Host"));
       }
