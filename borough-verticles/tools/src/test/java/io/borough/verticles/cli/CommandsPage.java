@@ -20,6 +20,8 @@ final class CommandsPage {
       # Commands
       <!-- Generated from the help texts by CommandsDocTest with -Dborough.rewriteDocs=true. -->
 
+      After a build, the command is `borough-verticles/target/borough/bin/borough`; put that folder on your `PATH`.
+
       %s
       %s
       ## Exit codes

@@ -222,7 +222,8 @@ final class SocketPeers {
     failWaiting(connection.dialed(), connection.lane());
     if (!connection.dialed().isEmpty() && !connection.isGivenUp()) {
       receiver.refused(connection.dialed(),
-          "it closed the connection and did not say who it is; its transport or its certificates may be others");
+          "it closed the connection and did not say who it is; it may have stopped, or use another transport or"
+              + " other certificates");
     }
   }
 
