@@ -3,6 +3,7 @@ package io.borough.impl.intercept;
 import static io.borough.testing.Futures.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.borough.testing.UnitTest;
 import io.vertx.core.Context;
 import io.vertx.core.Vertx;
 import io.vertx.core.spi.tracing.SpanKind;
@@ -13,6 +14,7 @@ import java.util.List;
 import java.util.function.BiConsumer;
 import org.junit.jupiter.api.Test;
 
+@UnitTest
 class CallSpanTest {
   @Test
   void aTracerThatLacksAClassLosesOnlyItsSpan() {
