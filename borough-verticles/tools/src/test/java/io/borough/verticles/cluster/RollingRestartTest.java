@@ -72,7 +72,8 @@ class RollingRestartTest {
     protected Future<Payload> handle(Request request) {
       String text = request.payload().body();
       return request.partition().put(Buffer.buffer("by-handler"), Buffer.buffer(text))
-          .map(written -> Payload.of(text));
+          .map(written -> Payload.of(text))
+          .recover(cause -> Future.failedFuture(cause.toString())); // HANDLER_FAILED omits the write's own code
     }
   }
 
@@ -188,7 +189,7 @@ class RollingRestartTest {
       List<String> late = lateTransfers();
       System.out.printf("%d served; failed: %s; late transfers: %s%n", load.served(), failures, late);
       assertThat(failures).allMatch(failure -> late.size() > lateBefore && failure.startsWith("request ")
-          && failure.matches("(?s).*(LEADERSHIP_LOST|NOT_LEADER|HANDLER_FAILED.*( lead| led by)).*"));
+          && failure.matches("(?s).*(LEADERSHIP_LOST|NOT_LEADER).*"));
     } finally {
       await(client.stop());
     }
