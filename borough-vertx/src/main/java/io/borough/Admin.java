@@ -2,11 +2,13 @@ package io.borough;
 
 import io.borough.info.BackupInfo;
 import io.borough.info.BackupStatus;
+import io.borough.info.PendingWork;
 import io.vertx.core.Future;
 import java.util.List;
 
 /**
- * Makes and lists the backups of a cluster, and resumes one that was restored. From {@link Borough#admin}.
+ * Makes and lists the backups of a cluster, resumes one that was restored, and finds out which code its stored state
+ * still needs. From {@link Borough#admin}.
  *
  * <p>The target is the data nodes' option {@link io.borough.options.BackupOptions#setTo backup.to}; without it the
  * calls for backups fail with {@code INVALID_OPTION}. They need feature level 10, and fail with {@code UNSUPPORTED}
@@ -52,4 +54,18 @@ public interface Admin {
    * @return completes when the cluster has agreed on it
    */
   Future<Void> resume();
+
+  /**
+   * Counts the timers, messages and tasks that will call the partitions of a pattern, by method and by name.
+   *
+   * <p>Reads every stored timer, message and task of the cluster, with pauses, and activates no actor. The result is no
+   * snapshot: an item that is made, or a message that is refused, during the count may be missing from it.
+   *
+   * @param pattern a partition's name, or a prefix followed by {@code *}. It need not be deployed
+   * @return the counts. Fails with {@code INVALID_ARGUMENT} for a malformed pattern, with {@code UNSUPPORTED} while a
+   *     leader does not read feature level 11, and as a read does when a shard has no leader for a minute
+   */
+  default Future<PendingWork> pending(String pattern) {
+    return Unimplemented.future(this, "pending");
+  }
 }

@@ -631,7 +631,7 @@ public interface Borough {
   Future<RingInfo> ring();
 
   /**
-   * Returns the calls for backups.
+   * Returns the calls for backups, for counting pending work, and for migrating partitions.
    *
    * @return an object that may be kept over restarts; no I/O
    */

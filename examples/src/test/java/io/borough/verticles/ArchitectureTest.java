@@ -255,7 +255,8 @@ class ArchitectureTest {
     assertOrder("verticles.storage", "", ".apply", ".feed", ".history", ".compaction", ".rocks", ".format");
     assertOrder("verticles.gateway", "", ".route", ".flow", ".exchange", ".syntax");
     assertOrder("verticles", "", ".node", ".bus", ".net", ".metrics");
-    assertOrder("impl", ".node", ".client", ".client.feed", ".client.scan", ".client.request", ".client.routing");
+    assertOrder("impl", ".node", ".client", ".client.sweep", ".client.feed", ".client.scan", ".client.request",
+        ".client.routing");
     assertOrder("impl", ".transport.peer", ".transport.bus", ".transport.socket", ".transport.frame", ".transport",
         ".memory", ".async");
   }

@@ -12,6 +12,7 @@ import io.borough.impl.message.OutboxListMessages.DeadLettersRequest;
 import io.borough.impl.message.OutboxListMessages.OutboxRequest;
 import io.borough.impl.message.OutboxListMessages.OutboxesRequest;
 import io.borough.impl.message.OutboxMessages.ReleaseDue;
+import io.borough.impl.message.PendingMessages.PendingRequest;
 import io.borough.impl.message.RaftMessages.BeginTurn;
 import io.borough.impl.message.RaftMessages.ChangeGroup;
 import io.borough.impl.message.RaftMessages.CloseGroup;
@@ -361,6 +362,7 @@ public final class RaftVerticle extends VerticleBase implements MetricSource {
           .on(ReleaseDue.class, due -> outboxes.releaseDue(due, groups.led(due, due.message().shard())))
           .on(OutboxRequest.class, list -> reads.listOutbox(list, list.message().shard()))
           .on(DeadLettersRequest.class, list -> reads.listOutbox(list, list.message().shard()))
+          .on(PendingRequest.class, reads::countPending)
           .on(OutboxesRequest.class, list -> reads.listOutbox(list, list.message().shard()))
           .on(TasksRequest.class, request -> tasks.list(request, groups))
           .on(ConfirmTerms.class, reads::confirmTerms)

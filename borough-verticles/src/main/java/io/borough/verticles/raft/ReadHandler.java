@@ -2,6 +2,7 @@ package io.borough.verticles.raft;
 
 import io.borough.error.ErrorCode;
 import io.borough.impl.async.NodeClock;
+import io.borough.impl.message.PendingMessages.PendingRequest;
 import io.borough.impl.message.RaftMessages.ConfirmReads;
 import io.borough.impl.message.RaftMessages.ConfirmTerms;
 import io.borough.impl.message.RaftMessages.LeadershipClaim;
@@ -77,6 +78,10 @@ final class ReadHandler {
   }
 
   void listPartitions(Inbound<PartitionsRequest> message) {
+    read(message, message.message().shard(), false);
+  }
+
+  void countPending(Inbound<PendingRequest> message) {
     read(message, message.message().shard(), false);
   }
 

@@ -15,6 +15,7 @@ import io.borough.impl.message.OutboxMessages.BatchesRequest;
 import io.borough.impl.message.OutboxMessages.DueMessagesRequest;
 import io.borough.impl.message.OutboxMessages.MarksRequest;
 import io.borough.impl.message.OutboxMessages.QueuesRequest;
+import io.borough.impl.message.PendingMessages.PendingRequest;
 import io.borough.impl.message.Service;
 import io.borough.impl.message.StorageMessages.CompactRequest;
 import io.borough.impl.message.StorageMessages.DueTimersRequest;
@@ -136,6 +137,7 @@ public final class StorageVerticle extends VerticleBase {
         .onForwarded(OutboxRequest.class, byScanner(requests::outbox))
         .onForwarded(DeadLettersRequest.class, byScanner(requests::deadLetters))
         .onForwarded(OutboxesRequest.class, byScanner(requests::outboxes))
+        .onForwarded(PendingRequest.class, byScanner(requests::pending))
         .onForwarded(FeedSnapshotOpen.class, byScanner(requests::openFeedSnapshot))
         .onForwarded(FeedHeadRequest.class, requests::feedHead)
         .on(FeedPoll.class, this::poll)

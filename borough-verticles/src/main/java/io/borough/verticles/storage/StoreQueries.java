@@ -18,6 +18,7 @@ import io.borough.impl.message.OutboxMessages.BatchesRequest;
 import io.borough.impl.message.OutboxMessages.DueMessagesRequest;
 import io.borough.impl.message.OutboxMessages.MarksRequest;
 import io.borough.impl.message.OutboxMessages.QueuesRequest;
+import io.borough.impl.message.PendingMessages.PendingRequest;
 import io.borough.impl.message.StorageMessages.CompactRequest;
 import io.borough.impl.message.StorageMessages.DueTimersRequest;
 import io.borough.impl.message.StorageMessages.ExportOpen;
@@ -226,6 +227,10 @@ final class StoreQueries {
 
   void outboxes(Inbound<OutboxesRequest> inbound) {
     answer(inbound, request -> OutboxSummaries.list(store(request.shard()), request, inbound.ticker()));
+  }
+
+  void pending(Inbound<PendingRequest> inbound) {
+    answer(inbound, request -> PendingQuery.page(store(request.shard()), request, inbound.ticker()));
   }
 
   /** Opens a scan and answers with its first page. */

@@ -1,6 +1,5 @@
 package io.borough.impl.client;
 
-import io.borough.Admin;
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.error.Failures;
@@ -25,7 +24,7 @@ import java.time.Instant;
 import java.util.List;
 
 /** Sends the calls for backups to the node that leads the system shard. Thread: any. */
-final class BackupClient implements Admin {
+final class BackupClient {
   private static final long PATIENCE_MS = 60_000; // of each question while a backup is awaited
   private static final Backoff POLLS = new Backoff(20, 500);
 
@@ -37,8 +36,7 @@ final class BackupClient implements Admin {
     this.timeoutMs = timeoutMs;
   }
 
-  @Override
-  public Future<BackupInfo> backup() {
+  Future<BackupInfo> backup() {
     BackupClient patient = new BackupClient(state, Math.max(timeoutMs, PATIENCE_MS));
     return patient.startBackup().compose(started -> {
       Promise<BackupInfo> ended = CallerContext.promise(state.parts().vertx());
@@ -69,13 +67,11 @@ final class BackupClient implements Admin {
         ErrorCode.BACKUP_FAILED.failure("backup " + number + " was completed, and is missing from the target"));
   }
 
-  @Override
-  public Future<BackupStatus> startBackup() {
+  Future<BackupStatus> startBackup() {
     return this.<BackupState>call(new BackupRequest(), RetryPolicy.WRITE).map(BackupClient::statusOf);
   }
 
-  @Override
-  public Future<BackupStatus> backupStatus() {
+  Future<BackupStatus> backupStatus() {
     return this.<BackupState>call(new BackupStateRequest(), RetryPolicy.READ).map(BackupClient::statusOf);
   }
 
@@ -91,13 +87,11 @@ final class BackupClient implements Admin {
         backups.cleanupFailure().isEmpty() ? null : backups.cleanupFailure());
   }
 
-  @Override
-  public Future<List<BackupInfo>> backups() {
+  Future<List<BackupInfo>> backups() {
     return this.<BackupList>call(new BackupListRequest(), RetryPolicy.LONG_READ).map(BackupList::backups);
   }
 
-  @Override
-  public Future<Void> resume() {
+  Future<Void> resume() {
     return this.<RingReply>call(new ResumeRequest(), RetryPolicy.WRITE).mapEmpty();
   }
 

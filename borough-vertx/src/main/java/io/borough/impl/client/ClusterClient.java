@@ -178,14 +178,19 @@ public final class ClusterClient {
     return state.patternOf(partition);
   }
 
-  /** Returns the calls for backups, with the node's default deadline. */
+  /** Returns the calls for operators, with the node's default deadline. */
   public Admin admin() {
     return admin(defaultTimeoutMs);
   }
 
-  /** Returns the calls for backups, with this deadline for each but a whole backup. */
+  /** Returns the calls for operators, with this deadline for each but a whole backup and the sweeps. */
   public Admin admin(long timeoutMs) {
-    return new BackupClient(state, timeoutMs);
+    return new ClusterAdmin(new BackupClient(state, timeoutMs), sweeps());
+  }
+
+  /** Returns the walks that count pending work and migrate partitions. */
+  public SweepClient sweeps() {
+    return new SweepClient(state);
   }
 
   /** Returns the ring as operators see it. */

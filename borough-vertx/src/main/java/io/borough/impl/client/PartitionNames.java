@@ -121,7 +121,7 @@ final class PartitionNames extends PullStream<String, ReadStream<String>> {
   }
 
   /** Returns the last hash of a shard that does not know it itself yet. */
-  private static long endOf(ShardId shard, Ring ring) {
+  static long endOf(ShardId shard, Ring ring) {
     Arc arc = ring.arcOf(shard);
     if (arc == null) {
       throw ErrorCode.UNAVAILABLE.failure("shard " + shard + " is no more in the ring");

@@ -141,6 +141,11 @@ public final class Membership implements LiveNodes {
     return known.patternOf(partition);
   }
 
+  /** Returns the patterns for which a live node has turns or handlers. */
+  public List<String> patterns() {
+    return known.patterns();
+  }
+
   /** Describes the patterns for which a live node has turns or handlers, for a caller whose partition matches none. */
   public String describePatterns() {
     List<String> patterns = known.patterns();

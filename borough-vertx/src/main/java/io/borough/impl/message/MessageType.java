@@ -60,6 +60,8 @@ import io.borough.impl.message.OutboxMessages.MarksRequest;
 import io.borough.impl.message.OutboxMessages.Queues;
 import io.borough.impl.message.OutboxMessages.QueuesRequest;
 import io.borough.impl.message.OutboxMessages.ReleaseDue;
+import io.borough.impl.message.PendingMessages.PendingPage;
+import io.borough.impl.message.PendingMessages.PendingRequest;
 import io.borough.impl.message.PlacementMessages.PrepareReplica;
 import io.borough.impl.message.RaftMessages.BeginTurn;
 import io.borough.impl.message.RaftMessages.ChangeGroup;
@@ -235,6 +237,8 @@ public enum MessageType {
   OUTBOXES_PAGE(141, OutboxesPage.class, null, Sender.NODE),
   QUEUE_AGES_REQUEST(142, QueueAgesRequest.class, Service.STORAGE, Sender.SELF),
   QUEUE_AGES(143, QueueAges.class, null, Sender.SELF),
+  PENDING_REQUEST(144, PendingRequest.class, Service.RAFT, Sender.CLUSTER),
+  PENDING_PAGE(145, PendingPage.class, null, Sender.NODE),
 
   DELIVER(110, Deliver.class, Service.HANDLER, Sender.NODE),
   DELIVERED(111, Delivered.class, null, Sender.NODE),

@@ -18,7 +18,8 @@ public enum Feature {
   MESSAGES(FeatureLevel.MESSAGES, "a message or a task"),
   BACKUPS(FeatureLevel.MESSAGES, "a backup"),
   EXPORTS(FeatureLevel.MESSAGES, "an export or an import"),
-  FEEDS(FeatureLevel.MESSAGES, "a change feed");
+  FEEDS(FeatureLevel.MESSAGES, "a change feed"),
+  PENDING_WORK(FeatureLevel.MESSAGE_SALTS, "a count of pending work");
 
   private final int firstLevel;
   private final String description;

@@ -22,7 +22,7 @@ public final class MessageSamples {
   private static final List<Class<?>> FILES = List.of(DeadlockMessages.class, HandlerMessages.class,
       MembershipMessages.class, PlacementMessages.class, RaftMessages.class, RingMessages.class, StorageMessages.class,
       StreamMessages.class, TaskMessages.class, OutboxListMessages.class, OutboxMessages.class, BackupMessages.class,
-      FeedMessages.class, StatusMessages.class);
+      FeedMessages.class, StatusMessages.class, PendingMessages.class);
 
   private int counter;
 

@@ -82,11 +82,13 @@ public final class KeyLayout {
   /** The space of messages whose delay has not passed. */
   static final byte DELAYED_MESSAGE = 8;
 
+  /** The key space of timers. */
+  public static final byte TIMER = 4;
+
   private static final byte METADATA = 0;
   private static final byte ENTRY = 1;
   private static final byte SESSION = 2;
   private static final byte REPLY = 3;
-  private static final byte TIMER = 4;
   private static final byte REPLY_SESSION = 0x0D;
   private static final byte EXPIRY = 0x12;
   private static final byte TIMER_DUE = 0x13;

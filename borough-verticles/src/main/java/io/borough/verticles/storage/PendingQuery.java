@@ -1,0 +1,153 @@
+package io.borough.verticles.storage;
+
+import io.borough.ServiceActor;
+import io.borough.Timer;
+import io.borough.error.ErrorCode;
+import io.borough.impl.async.Deadline;
+import io.borough.impl.async.Ticker;
+import io.borough.impl.client.request.StoredMessage;
+import io.borough.impl.client.request.StoredTimer;
+import io.borough.impl.command.ImportMark;
+import io.borough.impl.message.HandlerMessages.PayloadHeader;
+import io.borough.impl.message.HandlerMessages.PayloadParts;
+import io.borough.impl.message.PendingMessages.PendingCount;
+import io.borough.impl.message.PendingMessages.PendingGroup;
+import io.borough.impl.message.PendingMessages.PendingPage;
+import io.borough.impl.message.PendingMessages.PendingRequest;
+import io.borough.impl.message.TaskMessages.StoredTask;
+import io.borough.impl.topology.Arc;
+import io.borough.impl.topology.NamePattern;
+import io.borough.info.PendingWork.Kind;
+import io.borough.verticles.storage.format.KeyLayout;
+import io.borough.verticles.storage.format.OutboxLayout;
+import io.borough.verticles.storage.format.OutboxLayout.Letter;
+import io.borough.verticles.storage.format.TaskLayout;
+import io.borough.verticles.storage.rocks.RangeIterator;
+import io.vertx.core.buffer.Buffer;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.rocksdb.RocksDB;
+import org.rocksdb.RocksDBException;
+import org.rocksdb.RocksIterator;
+
+/** Counts one page of a store's timers, messages and tasks. Any thread, with an instance for each page. */
+final class PendingQuery {
+
+  /** In the order in which a message moves through them, so that the count does not miss one that becomes due. */
+  private static final List<Byte> SPACES =
+      List.of(KeyLayout.TIMER, OutboxLayout.DELAYED, OutboxLayout.MESSAGE, OutboxLayout.DEAD_LETTER, TaskLayout.TASK);
+
+  private static final long PAGE_MS = 10;
+  private static final int PAGE_GROUPS = 100;
+
+  private final PendingRequest request;
+  private final Arc arc; // null while the store has none
+  private final Deadline pageEnd;
+  private final Map<PendingGroup, PendingCount> counts = new HashMap<>();
+
+  private PendingQuery(PendingRequest request, Arc arc, Ticker ticker) {
+    this.request = request;
+    this.arc = arc;
+    this.pageEnd = Deadline.after(ticker, PAGE_MS);
+  }
+
+  /** Returns the counts of the next records, of which it reads at least one. */
+  static PendingPage page(RocksStore store, PendingRequest request, Ticker ticker) {
+    Buffer from = request.from();
+    if (from != null && (from.length() == 0 || !SPACES.contains(from.getByte(0)))) {
+      throw ErrorCode.INVALID_ARGUMENT.failure("no page of pending work begins at this key");
+    }
+    Arc arc = PartitionQueries.arcWith(store, request.shard(), request.point());
+    return store.onCurrent(
+        current -> current.use("count pending work", db -> new PendingQuery(request, arc, ticker).read(db)));
+  }
+
+  private PendingPage read(RocksDB db) throws RocksDBException {
+    byte[] from = request.from() == null ? startOf(SPACES.get(0)) : request.from().getBytes();
+    for (byte space : SPACES.subList(SPACES.indexOf(from[0]), SPACES.size())) {
+      try (RangeIterator range = RangeIterator.toEndOfSpace(db, space == from[0] ? from : startOf(space))) {
+        RocksIterator records = range.first();
+        for (; records.isValid(); records.next()) {
+          byte[] key = records.key();
+          if (arc == null || KeyLayout.isWithin(arc, key)) {
+            addRecord(key, records.value());
+          }
+          if (counts.size() >= PAGE_GROUPS || pageEnd.hasPassed()) {
+            return pageBefore(Buffer.buffer(KeyLayout.after(key)));
+          }
+        }
+        records.status(); // throws after a failure, which looks like the end
+      }
+    }
+    return pageBefore(null);
+  }
+
+  private byte[] startOf(byte space) {
+    return OutboxLayout.inSpace(space, KeyLayout.from(request.point()));
+  }
+
+  private PendingPage pageBefore(Buffer next) {
+    return new PendingPage(request.shard(), List.copyOf(counts.values()), next, arc == null ? null : arc.last());
+  }
+
+  private void addRecord(byte[] key, byte[] value) {
+    String holder = KeyLayout.partition(key);
+    switch (key[0]) {
+      case KeyLayout.TIMER -> {
+        if (KeyLayout.expiresMs(value) != ImportMark.AT_MS) {
+          PayloadParts payload = StoredTimer.of(KeyLayout.userValue(value)).payload();
+          add(Kind.TIMER, holder, header(payload, Timer.CALLS_METHOD) == null ? null : methodOf(payload), holder);
+        }
+      }
+      case TaskLayout.TASK -> {
+        if (KeyLayout.userKey(key).length() > 0) { // the record without a key is the partition's number of tasks
+          StoredTask task = TaskLayout.taskOf(key, value);
+          add(task.ended() ? Kind.TASK_RESULT : Kind.TASK, holder, task.name(), holder);
+        }
+      }
+      case OutboxLayout.DEAD_LETTER -> {
+        Letter letter = Letter.of(value);
+        addMessage(Kind.DEAD_LETTER, holder, letter.receiver(), letter.message());
+      }
+      default -> addMessage(Kind.MESSAGE, holder, OutboxLayout.queueName(key).receiver(), KeyLayout.userValue(value));
+    }
+  }
+
+  private void addMessage(Kind kind, String holder, String receiver, Buffer encoded) {
+    StoredMessage message = StoredMessage.of(encoded);
+    PayloadParts undo = message.onRefusal();
+    if (message.refusal() != null) { // on its way back, so the receiver is the partition that has sent it
+      add(Kind.REFUSAL, receiver, undo == null ? null : methodOf(undo), holder);
+      return;
+    }
+    add(kind, receiver, methodOf(message.payload()), holder);
+    if (undo != null) {
+      add(Kind.REFUSAL, holder, methodOf(undo), holder);
+    }
+  }
+
+  private void add(Kind kind, String called, String name, String holder) {
+    String asked = request.pattern();
+    if (NamePattern.longest(List.of(asked), called) != null) {
+      String deployed = NamePattern.longest(request.patterns(), called);
+      PendingGroup group =
+          new PendingGroup(deployed != null && NamePattern.isLonger(deployed, asked) ? deployed : asked, kind, name);
+      counts.merge(group, new PendingCount(group, 1, holder), PendingCount::plus);
+    }
+  }
+
+  private static String methodOf(PayloadParts payload) {
+    String method = header(payload, ServiceActor.METHOD);
+    return method == null ? null : StoredTimer.shortened(method); // an application may set the header to any text
+  }
+
+  private static String header(PayloadParts payload, String name) {
+    for (PayloadHeader header : payload.headers()) {
+      if (header.name().equalsIgnoreCase(name)) {
+        return header.value();
+      }
+    }
+    return null;
+  }
+}

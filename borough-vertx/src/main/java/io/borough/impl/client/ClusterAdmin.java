@@ -1,0 +1,44 @@
+package io.borough.impl.client;
+
+import io.borough.Admin;
+import io.borough.info.BackupInfo;
+import io.borough.info.BackupStatus;
+import io.borough.info.PendingWork;
+import io.vertx.core.Future;
+import java.util.List;
+
+/** Passes each call of {@link Admin} to the client that sends it. Thread: any. */
+record ClusterAdmin(BackupClient ofBackups, SweepClient sweeps) implements Admin {
+
+  private static final long PAGE_TIMEOUT_MS = 60_000; // a long count outlasts elections
+
+  @Override
+  public Future<BackupInfo> backup() {
+    return ofBackups.backup();
+  }
+
+  @Override
+  public Future<BackupStatus> startBackup() {
+    return ofBackups.startBackup();
+  }
+
+  @Override
+  public Future<BackupStatus> backupStatus() {
+    return ofBackups.backupStatus();
+  }
+
+  @Override
+  public Future<List<BackupInfo>> backups() {
+    return ofBackups.backups();
+  }
+
+  @Override
+  public Future<Void> resume() {
+    return ofBackups.resume();
+  }
+
+  @Override
+  public Future<PendingWork> pending(String pattern) {
+    return sweeps.pending(pattern, List.of(), PAGE_TIMEOUT_MS, () -> true);
+  }
+}
