@@ -11,9 +11,12 @@ import io.borough.impl.client.routing.ClientSessions;
 import io.borough.impl.client.routing.RequestRouter;
 import io.borough.impl.client.routing.RetryPolicy;
 import io.borough.impl.command.Command;
+import io.borough.impl.command.CommandView;
 import io.borough.impl.command.WriteId;
 import io.borough.impl.message.RaftMessages.WriteReply;
 import io.borough.impl.message.RaftMessages.WriteRequest;
+import io.borough.impl.topology.Feature;
+import io.borough.impl.topology.FeatureLevel;
 import io.borough.impl.topology.ShardId;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -79,6 +82,10 @@ final class NumberedWrite {
         .onComplete(done -> write.end())
         .recover(cause -> {
           ErrorCode code = Failures.of(cause).code();
+          if (code == ErrorCode.INVALID_ARGUMENT && node.parts().routes().featureLevel() == FeatureLevel.BASE) {
+            // A leader that knows no feature levels takes a newer kind of change for a malformed one.
+            Feature.requireForWrite(CommandView.checked(command).level(), FeatureLevel.BASE);
+          }
           if (code == ErrorCode.PARTITION_MOVED && deadline.remainingMs() > NEWER_RING_MS) {
             return newerRing().compose(waited -> // a late timer may have left no time for an answer
                 deadline.remainingMs() > NEWER_RING_MS ? send(session) : Future.failedFuture(cause));

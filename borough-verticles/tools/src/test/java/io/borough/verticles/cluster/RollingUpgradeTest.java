@@ -122,13 +122,14 @@ class RollingUpgradeTest {
       try (SteadyLoad load = SteadyLoad.ofEntries(client)) {
         load.awaitServed(SERVED);
         List.of(2, 1).forEach(upgraded -> restart(cluster, upgraded, THIS_BUILD, load));
-        Partition partition = client.partition("expiring");
-        assertThatThrownBy(() -> putExpiring(partition))
+        // These partitions lie in every shard, so that leaders of both builds are asked.
+        List<Partition> partitions = IntStream.range(0, 30).mapToObj(i -> client.partition("expiring/" + i)).toList();
+        assertThat(partitions).allSatisfy(partition -> assertThatThrownBy(() -> putExpiring(partition))
             .hasMessageContaining("the cluster has level " + FeatureLevel.BASE).isInstanceOfSatisfying(
-                RejectedException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.UNSUPPORTED));
+                RejectedException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.UNSUPPORTED)));
         restart(cluster, 0, THIS_BUILD, load);
         awaitNewestLevel(nodes);
-        putExpiring(partition);
+        partitions.forEach(RollingUpgradeTest::putExpiring);
         load.awaitServed(SERVED);
         refuseToReturn(nodes.get(1), previous);
         cluster.awaitSettled();

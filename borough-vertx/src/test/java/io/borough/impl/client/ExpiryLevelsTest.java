@@ -19,15 +19,30 @@ import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import org.junit.jupiter.api.Test;
 
-/** The feature level that a blob with a time to live needs. */
+/** The feature level that a value or a blob with a time to live needs. */
 @UnitTest
-class BlobLevelsTest {
+class ExpiryLevelsTest {
   private static Future<Long> putExpiring(AloneNode node, int level) {
     Ring ring = node.client.routes().ring();
     node.client.routes().setRing(
         ring.withFeatureLevel(level, ring.nodes().stream().map(each -> each.withFeatureLevel(level)).toList()));
     return node.client.partition("films")
         .putBlob(Buffer.buffer("film"), ListStream.ofNumbers(1, "", null), Duration.ofDays(1));
+  }
+
+  @Test
+  void aLeaderThatKnowsNoLevelsRefusesATimeToLiveAsEveryOtherLeaderDoes() {
+    try (AloneNode node = new AloneNode(new BoroughOptions())) {
+      node.serve(Service.RAFT,
+          request -> request.fail(ErrorCode.INVALID_ARGUMENT.failure("the write cannot be read: unknown mutation 4")));
+      assertThat(node.client.routes().featureLevel()).isEqualTo(FeatureLevel.BASE);
+      Buffer key = Buffer.buffer("k");
+
+      Future<Long> expiring = node.client.partition("films").put(key, key, Duration.ofDays(1));
+      assertThat(failureCode(expiring)).isEqualTo(ErrorCode.UNSUPPORTED);
+      assertThat(failure(expiring)).hasMessageContaining("needs feature level 1, and the cluster has level 0");
+      assertThat(failureCode(node.client.partition("films").put(key, key))).isEqualTo(ErrorCode.INVALID_ARGUMENT);
+    }
   }
 
   @Test
