@@ -27,7 +27,6 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -38,6 +37,7 @@ import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.function.Function;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Assertions;
@@ -181,6 +181,16 @@ public final class BoroughCluster {
   }
 
   /**
+   * Rolls another version of the application over the cluster: {@link TestNode#restart(Function) restarts} one node
+   * after the other with it. The roll ends at the first node that does not start, and throws its failure.
+   *
+   * @param deployments deploys that version on a node
+   */
+  public void roll(Function<Borough, ? extends Future<?>> deployments) {
+    nodes.forEach(node -> node.restart(deployments));
+  }
+
+  /**
    * Loses one reply after its call has taken effect: the next reply to a request, whoever has sent it, or to a write of
    * {@link #borough()}. The caller's node notices a lost connection. It sends a write or a request to an actor again,
    * and fails a request to a handler with {@code CONNECTION_LOST}. Does not block.
@@ -200,8 +210,13 @@ public final class BoroughCluster {
   public void awaitSettled() {
     waiter.until("the cluster to settle", () -> {
       List<String> starting = unfinishedStarts();
-      return !starting.isEmpty() ? starting : leaders.settle(routes);
+      return !starting.isEmpty() || failedStart() != null ? starting : leaders.settle(routes);
     });
+    TestNode failed = failedStart();
+    if (failed != null) {
+      throwRefusal();
+      throw new IllegalStateException(failed + " has not started", starts.get(failed).cause());
+    }
   }
 
   /**
@@ -327,7 +342,7 @@ public final class BoroughCluster {
         new ControlledNode(options, Ticker.SYSTEM, clock.ofNodes(), strictMode.wrapper(node::messenger));
     starts.put(node, node.start(next, () -> {
       node.messenger().loseReplies(reply -> isOfRequest(reply) && loseReply());
-      return plan.deploy(node).compose(declared -> facade.redeploy(node.borough()))
+      return node.deploy(() -> plan.deploy(node).compose(declared -> facade.redeploy(node.borough())))
           .onSuccess(all -> deployed.tryComplete()).compose(all -> mayEnter);
     }).onFailure(deployed::tryFail));
     return deployed.future();
@@ -335,22 +350,34 @@ public final class BoroughCluster {
 
   void restart(List<TestNode> down) {
     openPorts(down);
-    awaitAll(down.stream().map(node -> start(node, optionsOf(node), Future.succeededFuture())).toList());
+    try {
+      awaitAll(down.stream().map(node -> start(node, optionsOf(node), Future.succeededFuture())).toList());
+    } catch (RuntimeException e) {
+      throwRefusal();
+      throw e;
+    }
     awaitSettled();
   }
 
-  /** Describes the reachable nodes that could enter the ring and have not. Throws the failure of a start. */
+  private void throwRefusal() {
+    nodes.stream().filter(TestNode::isReachable).forEach(node -> node.throwIfRefused(starts.get(node)));
+  }
+
+  /** Returns what repeats on a node the deployments that the test makes from now on. */
+  Function<Borough, Future<?>> laterDeployments() {
+    return facade.fromNowOn();
+  }
+
+  /** Describes the reachable nodes that could enter the ring and have not; none when a start has failed. */
   private List<String> unfinishedStarts() {
-    List<String> starting = new ArrayList<>();
-    for (TestNode node : nodes.stream().filter(TestNode::isReachable).toList()) {
-      Future<Void> start = starts.get(node);
-      if (start.failed()) {
-        throw new IllegalStateException(node + " has not started", start.cause());
-      } else if (!start.isComplete() && leaders.hasMajority(ring().shard(ShardId.SYSTEM))) {
-        starting.add(node + " has not entered the ring");
-      }
-    }
-    return starting;
+    return failedStart() != null || !leaders.hasMajority(ring().shard(ShardId.SYSTEM)) ? List.of()
+        : nodes.stream().filter(node -> node.isReachable() && !starts.get(node).isComplete())
+            .map(node -> node + " has not entered the ring").toList();
+  }
+
+  /** Returns a node that is meant to run and whose start has failed, or null. */
+  private TestNode failedStart() {
+    return nodes.stream().filter(node -> node.isReachable() && starts.get(node).failed()).findFirst().orElse(null);
   }
 
   private static boolean isOfRequest(WireMessage reply) {

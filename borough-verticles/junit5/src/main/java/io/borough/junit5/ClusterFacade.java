@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Function;
 import org.junit.platform.commons.support.ReflectionSupport;
 
 /**
@@ -54,7 +55,18 @@ final class ClusterFacade implements InvocationHandler {
 
   /** Repeats all deployments on a node that starts. */
   Future<?> redeploy(Borough node) {
-    return Future.all(deployments.stream().map(deployment -> deployment.on(node)).toList());
+    return redeploy(node, List.of());
+  }
+
+  private Future<?> redeploy(Borough node, List<Deployment> replaced) {
+    return Future.all(deployments.stream().filter(each -> !replaced.contains(each)).map(each -> each.on(node))
+        .toList());
+  }
+
+  /** Returns what repeats only the deployments that follow this call. */
+  Function<Borough, Future<?>> fromNowOn() {
+    List<Deployment> replaced = List.copyOf(deployments);
+    return node -> redeploy(node, replaced);
   }
 
   @Override

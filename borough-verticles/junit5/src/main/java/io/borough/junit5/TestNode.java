@@ -13,6 +13,8 @@ import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import java.util.List;
+import java.util.Objects;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
@@ -33,6 +35,8 @@ public final class TestNode {
   private volatile ControlledNode running; // null while the node is down
   private volatile Freeze freeze; // null unless the node is paused
   private volatile boolean isolated;
+  private volatile Supplier<Future<?>> application; // deploys at a start; null for the cluster's own deployments
+  private volatile Supplier<Future<?>> accepted; // the application of the last start that has succeeded
 
   TestNode(BoroughCluster cluster, int index, Network.Host host) {
     this.cluster = cluster;
@@ -118,6 +122,31 @@ public final class TestNode {
       stop();
     }
     cluster.record("restart " + this);
+    cluster.restart(List.of(this));
+    return this;
+  }
+
+  /**
+   * Restarts the node with another version of the application, and otherwise as {@link #restart()} does. The node keeps
+   * that version at later restarts, also in the tests that share the cluster.
+   *
+   * <p>When the start fails, as it does for a refused schema, this method throws the start's failure. The node is then
+   * down, and {@link #restart()} starts it with its previous version. A node cannot finish its start without a
+   * majority; the restart that brings the majority back then throws the failure.
+   *
+   * @param deployments is called as a {@link Deploy} method is. It replaces those methods, and what the test's {@link
+   *     Borough} has deployed so far
+   * @return this node
+   */
+  public TestNode restart(Function<Borough, ? extends Future<?>> deployments) {
+    Objects.requireNonNull(deployments, "deployments");
+    if (running != null) {
+      stop();
+    }
+    cluster.record("restart " + this + " with other deployments");
+    Function<Borough, Future<?>> later = cluster.laterDeployments();
+    application = () -> Objects.requireNonNull(deployments.apply(borough()), "the deployments have returned null")
+        .compose(deployed -> later.apply(borough()));
     cluster.restart(List.of(this));
     return this;
   }
@@ -240,10 +269,29 @@ public final class TestNode {
    */
   Future<Void> start(ControlledNode node, Supplier<Future<?>> deployments) {
     running = node;
+    Supplier<Future<?>> starting = application;
     return node.borough().start(() -> host
         .forwardTo(((SocketCarrier) messenger().carrier()).port(), node.raft().port())
         .transform(forwarding -> Future.<Void>future(moved -> applicationContext().runOnContext(moved::complete)))
-        .compose(reachable -> deployments.get()));
+        .compose(reachable -> deployments.get()))
+        .map(started -> {
+          accepted = starting;
+          return null;
+        });
+  }
+
+  /** Deploys what a restart has given this node, or else the cluster's own deployments. */
+  Future<?> deploy(Supplier<Future<?>> ofCluster) {
+    return Objects.requireNonNullElse(application, ofCluster).get();
+  }
+
+  /** Ends a node whose start with other deployments has failed, and throws that failure. Otherwise does nothing. */
+  void throwIfRefused(Future<Void> start) {
+    if (start.failed() && application != accepted) {
+      application = accepted;
+      cluster.waiter().result("the end of " + this, halt());
+      cluster.waiter().result("the start of " + this, start);
+    }
   }
 
   /** Returns a new context on which the application holds up no part of the node. */
