@@ -5,7 +5,9 @@ import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /**
  * Calls actors so that their {@link Value values} and {@link Table tables} find the call. For nodes, not for
@@ -91,6 +93,42 @@ public final class ActorCalls {
   public static <T> Future<T> call(PartitionActor actor, ReadTurn turn, Function<PartitionActor, Future<T>> method) {
     return actor.declaresState() ? ServiceCallContext.call(actor, turn, () -> method.apply(actor))
         : method.apply(actor);
+  }
+
+  /**
+   * Calls an actor for one step of a migration. Thread: the actor's context.
+   *
+   * @param actor whose {@link #valueKeys} are loaded
+   * @param turn the step's turn
+   * @param from the partition's version
+   * @param progress what the former steps have done, to which this one adds; empty before the first
+   * @return whether the migration has ended
+   */
+  public static Future<Boolean> migrate(PartitionActor actor, Turn turn, int from, Map<String, String> progress) {
+    return ServiceCallContext.call(actor, turn, new Migration(actor, turn, from, progress)::run);
+  }
+
+  /**
+   * Returns the progress of a migration, for an actor that passes the step on to another one.
+   *
+   * @param migration an open step
+   * @return the map that {@link #migrate} was given
+   */
+  public static Map<String, String> progressOf(Migration migration) {
+    return migration.progress();
+  }
+
+  /**
+   * Tells whether an actor has a migration.
+   *
+   * @param actor any actor
+   * @return whether its class overrides {@link PartitionActor#migrateState}
+   */
+  public static boolean migrates(PartitionActor actor) {
+    return Stream.<Class<?>>iterate(actor.getClass(), type -> type != PartitionActor.class, Class::getSuperclass)
+        .flatMap(type -> Stream.of(type.getDeclaredMethods()))
+        .anyMatch(method -> method.getName().equals("migrateState")
+            && List.of(method.getParameterTypes()).equals(List.of(Migration.class)));
   }
 
   /**

@@ -129,6 +129,22 @@ public abstract class PartitionActor {
   }
 
   /**
+   * Changes the partition from one {@link io.borough.options.ActorOptions#setVersion version} to the next. It runs for
+   * each version that the partition lacks, before any other call. By default it changes nothing, which suits a new
+   * field. An empty partition is not migrated.
+   *
+   * <p>Each call is a turn, and takes effect once. It runs on a new actor, whose declared values are loaded, and which
+   * is neither activated nor deactivated. When it fails, nothing of the call is written: the partition's requests fail
+   * with {@code ACTIVATION_FAILED}, and its timers, messages and results of tasks wait.
+   *
+   * @param migration the partition's version, its state in the previous types, and the turn
+   * @return true when the partition has the form of the next version; false asks for another call
+   */
+  protected Future<Boolean> migrateState(Migration migration) {
+    return Future.succeededFuture(true);
+  }
+
+  /**
    * Prepares the actor before its first turn, for example reads the partition into its fields. Declared values are
    * loaded by then.
    *

@@ -157,7 +157,7 @@ public sealed class TableRange<K, V> permits Table {
     return new ScanOptions().setRange(range).setReverse(reverse);
   }
 
-  private Row<K, V> row(Entry entry) {
+  final Row<K, V> row(Entry entry) {
     return new Row<>(declared.decodeRow(keys, withoutPrefix(entry.key()), keys, entry.key()),
         declared.decodeRow(values, entry.value(), keys, entry.key()));
   }
@@ -166,7 +166,7 @@ public sealed class TableRange<K, V> permits Table {
     return key.getBuffer(declared.key().length(), key.length());
   }
 
-  private static String cursorOf(Buffer key) {
+  static String cursorOf(Buffer key) {
     return Base64.getUrlEncoder().withoutPadding().encodeToString(key.getBytes());
   }
 

@@ -1,7 +1,10 @@
 package io.borough.info;
 
 import io.vertx.core.json.JsonObject;
+import java.util.Collections;
+import java.util.Map;
 import java.util.Objects;
+import java.util.TreeMap;
 
 /**
  * A node's row in the ring.
@@ -16,6 +19,8 @@ import java.util.Objects;
  * @param zone the failure domain that it is in; empty when it has none
  * @param weight how many replicas it should hold, relative to other nodes; 1 to 100
  * @param featureLevel the highest feature level that the node's version has; 0 also when it is not known
+ * @param versions the {@link io.borough.options.ActorOptions#setVersion versions} of its actors by their patterns,
+ *     without those of version 0; empty while the node cannot be reached
  */
 public record NodeInfo(
     String nodeId,
@@ -27,13 +32,21 @@ public record NodeInfo(
     NodeState state,
     String zone,
     int weight,
-    int featureLevel) {
+    int featureLevel,
+    Map<String, Integer> versions) {
   /** Checks that nothing is null. */
   public NodeInfo {
     Objects.requireNonNull(nodeId, "nodeId");
     Objects.requireNonNull(host, "host");
     Objects.requireNonNull(state, "state");
     Objects.requireNonNull(zone, "zone");
+    versions = Collections.unmodifiableMap(new TreeMap<>(versions));
+  }
+
+  /** Creates the row of a node whose actors have no versions. */
+  public NodeInfo(String nodeId, String host, int port, int busPort, int raftPort, int httpPort, NodeState state,
+      String zone, int weight, int featureLevel) {
+    this(nodeId, host, port, busPort, raftPort, httpPort, state, zone, weight, featureLevel, Map.of());
   }
 
   /**
@@ -50,10 +63,11 @@ public record NodeInfo(
   /**
    * Returns the JSON form that the gateway sends.
    *
-   * @return {@code {"nodeId","host","port","busPort","raftPort","httpPort","state","zone","weight","featureLevel"}}
+   * @return {@code {"nodeId","host","port","busPort","raftPort","httpPort","state","zone","weight","featureLevel"}},
+   *     and {@code "versions"} if there are any
    */
   public JsonObject toJson() {
-    return new JsonObject()
+    JsonObject json = new JsonObject()
         .put("nodeId", nodeId)
         .put("host", host)
         .put("port", port)
@@ -64,5 +78,6 @@ public record NodeInfo(
         .put("zone", zone)
         .put("weight", weight)
         .put("featureLevel", featureLevel);
+    return versions.isEmpty() ? json : json.put("versions", new JsonObject(new TreeMap<>(versions)));
   }
 }

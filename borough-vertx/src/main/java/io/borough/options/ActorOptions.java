@@ -36,6 +36,7 @@ public final class ActorOptions extends DeploymentOptions {
 
   private static final int MOST_OUTBOX = 1_000_000;
   private static final int MOST_TASKS = 100_000; // a drop reads each task of its partition
+  private static final int MOST_VERSION = 1_000; // an old partition takes a turn for each version
   private static final long DAY_MS = 86_400_000;
 
   private long idleMs = DEFAULT_IDLE_MS;
@@ -46,6 +47,7 @@ public final class ActorOptions extends DeploymentOptions {
   private int maxOutbox = DEFAULT_MAX_OUTBOX;
   private int maxMessageAttempts = DEFAULT_MAX_MESSAGE_ATTEMPTS;
   private int maxTasks = DEFAULT_MAX_TASKS;
+  private int version;
 
   /** Makes the default options. */
   public ActorOptions() {}
@@ -66,6 +68,7 @@ public final class ActorOptions extends DeploymentOptions {
       maxOutbox = actors.maxOutbox;
       maxMessageAttempts = actors.maxMessageAttempts;
       maxTasks = actors.maxTasks;
+      version = actors.version;
     }
   }
 
@@ -201,6 +204,28 @@ public final class ActorOptions extends DeploymentOptions {
    */
   public ActorOptions setMaxTasks(int tasks) {
     maxTasks = (int) within("maxTasks", tasks, MOST_TASKS);
+    return this;
+  }
+
+  /** {@return the version of the state that these actors store; 0 unless it is set} */
+  public int getVersion() {
+    return version;
+  }
+
+  /**
+   * Sets the version of the state that these actors store. A partition of a lower version is {@link
+   * io.borough.PartitionActor#migrateState migrated} before its next call. From then on actors of a lower version
+   * refuse it with {@code NO_HANDLER}, because a partition's version never falls.
+   *
+   * @param number 0 to 1,000. Raise it by one for each change
+   * @return this
+   */
+  public ActorOptions setVersion(int number) {
+    if (number < 0 || number > MOST_VERSION) {
+      throw Failures.received(
+          ErrorCode.INVALID_OPTION.failure("version: " + number + " is not within 0 to " + MOST_VERSION));
+    }
+    version = number;
     return this;
   }
 

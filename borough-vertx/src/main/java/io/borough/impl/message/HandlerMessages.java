@@ -228,6 +228,18 @@ public sealed interface HandlerMessages extends RecordMessage {
   }
 
   /**
+   * Makes the leader of a partition's shard migrate the partition to the version of its actors, without activating one;
+   * answered with {@link MigrateReply}. It may be repeated, and goes on where the last one has stopped.
+   */
+  record MigrateRequest(ShardId shard, String partition) implements HandlerMessages {}
+
+  /** The version that a partition has now, or {@link #EMPTY}. */
+  record MigrateReply(int version) implements HandlerMessages {
+    /** The partition has no entries, and therefore no version. */
+    public static final int EMPTY = -1;
+  }
+
+  /**
    * Makes a node take no more requests for the partitions of a shard, because another node is to lead it; answered with
    * {@link Ack} when no request is open.
    *

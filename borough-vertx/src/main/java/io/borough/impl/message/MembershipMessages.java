@@ -12,6 +12,8 @@ import io.borough.impl.wire.WireFormatException;
 import io.borough.impl.wire.WireReader;
 import io.borough.impl.wire.WireWriter;
 import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
 
 /** The messages by which nodes announce themselves and the leaders of shards. */
 public sealed interface MembershipMessages extends RecordMessage {
@@ -32,9 +34,11 @@ public sealed interface MembershipMessages extends RecordMessage {
    * @param ip the IP address of the host in {@code node}, which may be a name; earlier builds do not send it, and their
    *     host is an address
    * @param handlers the patterns for which the node has request handlers; empty from an earlier build
+   * @param versions of the patterns whose actors have one; empty from an earlier build
    */
   record NodeAnnouncement(BusId busId, boolean data, RingNode node, String clusterId, List<String> base,
-      boolean answer, long serial, List<String> turns, String ip, List<String> handlers) implements MembershipMessages {
+      boolean answer, long serial, List<String> turns, String ip, List<String> handlers,
+      List<PatternVersion> versions) implements MembershipMessages {
     /**
      * The version of published announcements. 1 had no serial; the fields of 2, 3 and 4 are the same, the frames are
      * not.
@@ -48,6 +52,7 @@ public sealed interface MembershipMessages extends RecordMessage {
       base = List.copyOf(base);
       turns = List.copyOf(turns);
       handlers = List.copyOf(handlers);
+      versions = List.copyOf(versions);
     }
 
     /** Creates an announcement without a serial; the sender sets one. */
@@ -64,24 +69,33 @@ public sealed interface MembershipMessages extends RecordMessage {
     /** Creates an announcement of a node without turns. */
     public NodeAnnouncement(BusId busId, boolean data, RingNode node, String clusterId, List<String> base,
         boolean answer, long serial) {
-      this(busId, data, node, clusterId, base, answer, serial, List.of(), node.host(), List.of());
+      this(busId, data, node, clusterId, base, answer, serial, List.of(), node.host(), List.of(), List.of());
     }
 
     public NodeAnnouncement withAnswer(boolean wanted) {
       return answer == wanted ? this
-          : new NodeAnnouncement(busId, data, node, clusterId, base, wanted, serial, turns, ip, handlers);
+          : new NodeAnnouncement(busId, data, node, clusterId, base, wanted, serial, turns, ip, handlers, versions);
     }
 
     public NodeAnnouncement withSerial(long number) {
-      return new NodeAnnouncement(busId, data, node, clusterId, base, answer, number, turns, ip, handlers);
+      return new NodeAnnouncement(busId, data, node, clusterId, base, answer, number, turns, ip, handlers, versions);
     }
 
     public NodeAnnouncement withTurns(List<String> patterns) {
-      return new NodeAnnouncement(busId, data, node, clusterId, base, answer, serial, patterns, ip, handlers);
+      return new NodeAnnouncement(busId, data, node, clusterId, base, answer, serial, patterns, ip, handlers, versions);
     }
 
     public NodeAnnouncement withHandlers(List<String> patterns) {
-      return new NodeAnnouncement(busId, data, node, clusterId, base, answer, serial, turns, ip, patterns);
+      return new NodeAnnouncement(busId, data, node, clusterId, base, answer, serial, turns, ip, patterns, versions);
+    }
+
+    public NodeAnnouncement withVersions(List<PatternVersion> next) {
+      return new NodeAnnouncement(busId, data, node, clusterId, base, answer, serial, turns, ip, handlers, next);
+    }
+
+    /** Returns the {@link #versions} by their patterns. */
+    public Map<String, Integer> versionsByPattern() {
+      return versions.stream().collect(Collectors.toMap(PatternVersion::pattern, PatternVersion::version, Math::max));
     }
 
     /** Returns whether turns answer a partition's requests on the node, and no handlers of a longer pattern. */
@@ -91,7 +105,8 @@ public sealed interface MembershipMessages extends RecordMessage {
 
     /** Returns the announcement of a node whose host has this IP address. */
     public NodeAnnouncement withIp(String address) {
-      return new NodeAnnouncement(busId, data, node, clusterId, base, answer, serial, turns, address, handlers);
+      return new NodeAnnouncement(busId, data, node, clusterId, base, answer, serial, turns, address, handlers,
+          versions);
     }
 
     /** Returns what a node keeps of this announcement: of a client's at most 2 KiB, or null when that is too little. */
@@ -128,7 +143,7 @@ public sealed interface MembershipMessages extends RecordMessage {
       node.writeFirstFields(wire);
       wire.text(clusterId).list(base, WireWriter::text).bool(answer).int64(serial)
           .int32(node.featureLevel()); // earlier versions ignore what follows the serial
-      boolean hasLife = !node.life().equals(Life.NONE);
+      boolean hasLife = !node.life().equals(Life.NONE) || !versions.isEmpty();
       if (!turns.isEmpty() || !ip.equals(node.host()) || !handlers.isEmpty() || hasLife) {
         wire.list(turns, WireWriter::text).text(ip);
       }
@@ -137,6 +152,9 @@ public sealed interface MembershipMessages extends RecordMessage {
       }
       if (hasLife) {
         wire.message(node.life());
+      }
+      if (!versions.isEmpty()) {
+        wire.list(versions, (out, each) -> out.text(each.pattern()).int32(each.version()));
       }
     }
 
@@ -153,9 +171,14 @@ public sealed interface MembershipMessages extends RecordMessage {
       String ip = wire.remaining() == 0 ? node.host() : wire.text();
       List<String> handlers = wire.remaining() == 0 ? List.of() : wire.list(WireReader::text);
       node = node.withLife(Life.readFrom(wire));
-      return new NodeAnnouncement(busId, data, node, clusterId, base, answer, serial, turns, ip, handlers);
+      List<PatternVersion> versions =
+          wire.remaining() == 0 ? List.of() : wire.list(in -> new PatternVersion(in.text(), in.int32()));
+      return new NodeAnnouncement(busId, data, node, clusterId, base, answer, serial, turns, ip, handlers, versions);
     }
   }
+
+  /** The version of a node's actors for a pattern, 1 or more. */
+  record PatternVersion(String pattern, int version) {}
 
   /**
    * Names the leader of a shard: sent by the leader to every node, or by another replica to a node that asked it.

@@ -34,6 +34,8 @@ import io.borough.impl.message.HandlerMessages.FireTimer;
 import io.borough.impl.message.HandlerMessages.HandlerRefusal;
 import io.borough.impl.message.HandlerMessages.HandlerReply;
 import io.borough.impl.message.HandlerMessages.HandlerRequest;
+import io.borough.impl.message.HandlerMessages.MigrateReply;
+import io.borough.impl.message.HandlerMessages.MigrateRequest;
 import io.borough.impl.message.HandlerMessages.PauseRequests;
 import io.borough.impl.message.HandlerMessages.ReadTurnRequest;
 import io.borough.impl.message.HandlerMessages.RepeatedRequest;
@@ -215,6 +217,8 @@ public enum MessageType {
   READS_CONFIRMED(76, ReadsConfirmed.class, null, Sender.SELF),
   TURN_OUTCOME_REQUEST(77, TurnOutcomeRequest.class, Service.RAFT, Sender.SELF),
   HANDLER_REFUSAL(80, HandlerRefusal.class, null, Sender.NODE),
+  MIGRATE_REQUEST(148, MigrateRequest.class, Service.HANDLER, Sender.CLUSTER),
+  MIGRATE_REPLY(149, MigrateReply.class, null, Sender.NODE),
   FIRE_TIMER(85, FireTimer.class, Service.HANDLER, Sender.SELF),
   TIMER_FIRED(86, TimerFired.class, null, Sender.SELF),
   DUE_TIMERS_REQUEST(87, DueTimersRequest.class, Service.STORAGE, Sender.SELF),

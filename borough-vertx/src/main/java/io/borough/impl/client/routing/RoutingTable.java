@@ -217,7 +217,8 @@ public final class RoutingTable {
   private static NodeInfo info(RingNode node, Membership membership) {
     NodeAnnouncement live = membership.byNodeId(node.nodeId());
     return new NodeInfo(node.nodeId().text(), node.host(), node.port(), node.busPort(), node.raftPort(),
-        node.httpPort(), node.state(), node.zone(), node.weight(), (live == null ? node : live.node()).featureLevel());
+        node.httpPort(), node.state(), node.zone(), node.weight(), (live == null ? node : live.node()).featureLevel(),
+        live == null ? Map.of() : live.versionsByPattern());
   }
 
   private ShardInfo info(RingShard shard, Membership membership) {

@@ -1,0 +1,210 @@
+package io.borough;
+
+import io.borough.codec.Codec;
+import io.borough.error.ErrorCode;
+import io.borough.error.Failures;
+import io.vertx.core.Future;
+import io.vertx.core.buffer.Buffer;
+import java.util.Base64;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+
+/**
+ * One step of a partition's change to the next version: see {@link PartitionActor#migrateState}.
+ *
+ * <pre>{@code
+ * protected Future<Boolean> migrateState(Migration migration) {
+ *   if (migration.from() != 1) {
+ *     return Future.succeededFuture(true);
+ *   }
+ *   Table<Long, String> names = migration.table("seats", Long.class, String.class);
+ *   return migration.takeValue("price", Long.class, cents -> price.set(new Price(cents, "EUR")))
+ *       .compose(taken -> migration.forEachRow(names, (number, name) -> seats.put(number, new Seat(name))));
+ * }
+ * }</pre>
+ *
+ * <p>Every step runs the same code. The partition stores which values and rows the former steps have passed to their
+ * actions, so that each is converted once. An action writes before it returns.
+ *
+ * <p>Thread: the actor's context, until the step ends.
+ */
+public final class Migration {
+  private static final int STEP_ROWS = 1_000;
+  private static final int STEP_BYTES = 256 * 1_024; // so that the rows may grow, and still fit one write
+  private static final String ENDED = "";
+
+  private final PartitionActor actor;
+  private final Turn turn;
+  private final int from;
+  private final Map<String, String> progress; // stored: by a value's key or a table's prefix, a cursor or ENDED
+  private final Set<String> used = new HashSet<>(); // the keys of that map which this step has used
+
+  Migration(PartitionActor actor, Turn turn, int from, Map<String, String> progress) {
+    this.actor = actor;
+    this.turn = turn;
+    this.from = from;
+    this.progress = progress;
+  }
+
+  /** {@return the version that the partition has; 0 when it was written without one} */
+  public int from() {
+    return from;
+  }
+
+  /** {@return the turn of this step, which has no payload and no id} */
+  public Turn turn() {
+    return turn;
+  }
+
+  /**
+   * Deletes a stored value, and passes it in its previous type to an action, which writes the new form. Does nothing
+   * when no value is stored, or when a former step has taken it.
+   *
+   * @param name under which the value was declared; a step takes each name once
+   * @param type its previous class
+   * @param action may set a value of the same name
+   * @param <T> the previous type
+   * @return true, when the action has run or was not needed
+   */
+  public <T> Future<Boolean> takeValue(String name, Class<T> type, Consumer<T> action) {
+    return takeValue(name, Declarations.valuesOf(name, type), action);
+  }
+
+  /**
+   * Takes a value with a codec; otherwise as {@link #takeValue(String, Class, Consumer)}.
+   *
+   * @param name under which the value was declared
+   * @param codec its previous codec
+   * @param action may set a value of the same name
+   * @param <T> the previous type
+   * @return true, when the action has run or was not needed
+   */
+  public <T> Future<Boolean> takeValue(String name, Codec<T> codec, Consumer<T> action) {
+    Declaration value = declaration("value", name, "", codec);
+    String part = use(value);
+    return progress.containsKey(part) ? Future.succeededFuture(true) : turn.get(value.key()).map(stored -> {
+      if (stored != null) {
+        T previous = value.decode(codec, stored);
+        turn.delete(value.key());
+        action.accept(previous);
+      }
+      progress.put(part, ENDED);
+      return true;
+    });
+  }
+
+  /**
+   * Writes a value in a form that the actor does not declare, because a later migration changes it again.
+   *
+   * @param name of the value in the next version
+   * @param codec of the value in the next version, such as {@link Codec#of(Class)}
+   * @param value not null
+   * @param <T> its type
+   */
+  public <T> void setValue(String name, Codec<T> codec, T value) {
+    new Value<>(declaration("value", name, "", codec), codec, null).set(value);
+  }
+
+  /**
+   * Returns a table with the types of another version. The actor need not declare it.
+   *
+   * @param name of the table
+   * @param keys their class
+   * @param values their class
+   * @param <K> the keys' type
+   * @param <V> the values' type
+   * @return the table, for this step alone
+   */
+  public <K, V> Table<K, V> table(String name, Class<K> keys, Class<V> values) {
+    return table(name, Declarations.keysOf(name, keys), Declarations.valuesOf(name, values));
+  }
+
+  /**
+   * Returns a table with codecs; otherwise as {@link #table(String, Class, Class)}.
+   *
+   * @param name of the table
+   * @param keys their codec
+   * @param values their codec
+   * @param <K> the keys' type
+   * @param <V> the values' type
+   * @return the table, for this step alone
+   */
+  public <K, V> Table<K, V> table(String name, Codec<K> keys, Codec<V> values) {
+    Declarations.requireCodec(name, keys);
+    return new Table<>(declaration("table", name, "/", values), keys, values);
+  }
+
+  /**
+   * Passes the next rows of a table to an action, in the order of their keys: up to 1,000 rows or about 256 KiB in each
+   * step. A step that ends the migration before the last row fails.
+   *
+   * @param table a step walks each table once
+   * @param action may replace or delete its row. Rows that get other keys belong into a table of another name, because
+   *     a later step would meet them again
+   * @param <K> the keys' type
+   * @param <V> the values' type
+   * @return whether all rows have been passed, by this step or a former one
+   */
+  public <K, V> Future<Boolean> forEachRow(Table<K, V> table, BiConsumer<K, V> action) {
+    String part = use(table.declared);
+    String cursor = progress.get(part);
+    return ENDED.equals(cursor) ? Future.succeededFuture(true) : nextRows(table, cursor, STEP_ROWS).map(entries -> {
+      int passed = 0;
+      for (long bytes = 0; passed < entries.size() && bytes < STEP_BYTES; passed++) {
+        Entry entry = entries.get(passed);
+        Page.Row<K, V> row = table.row(entry);
+        action.accept(row.key(), row.value());
+        bytes += entry.key().length() + entry.value().length();
+      }
+      boolean ended = passed == entries.size() && !Listing.isCut(entries);
+      progress.put(part, ended ? ENDED : TableRange.cursorOf(entries.get(passed - 1).key()));
+      return ended;
+    });
+  }
+
+  private Future<List<Entry>> nextRows(Table<?, ?> table, String cursor, int limit) {
+    KeyRange all = KeyRange.prefix(table.declared.key());
+    KeyRange rest = cursor == null ? all : all.gt(Buffer.buffer(Base64.getUrlDecoder().decode(cursor)));
+    return turn.list(new ScanOptions().setRange(rest).setLimit(limit))
+        .recover(cause -> limit > 1 && Failures.of(cause).code() == ErrorCode.BATCH_TOO_LARGE
+            ? nextRows(table, cursor, limit / 10) : Future.failedFuture(cause));
+  }
+
+  private Declaration declaration(String kind, String name, String separator, Codec<?> codec) {
+    Declarations.requireCodec(name, codec);
+    return new Declaration(actor, Declarations.describe(kind, name), Declarations.keyOf(kind, name, separator), turn);
+  }
+
+  /** Returns a declaration's key in the progress. Two uses would share one cursor, and each would miss rows. */
+  private String use(Declaration declared) {
+    String part = declared.key().toString();
+    if (!used.add(part)) {
+      throw Declaration.invalid("one step of a migration converts " + declared + " twice", null);
+    }
+    return part;
+  }
+
+  Map<String, String> progress() {
+    return progress;
+  }
+
+  /** Calls the actor, and fails a step that would leave a part of the old state in the new version. */
+  Future<Boolean> run() {
+    return Objects.requireNonNull(actor.migrateState(this), "migrateState returned a null future").map(ended -> {
+      if (Objects.requireNonNull(ended, "migrateState completed with null")) {
+        used.addAll(progress.keySet());
+        List<String> open = used.stream().filter(part -> !ENDED.equals(progress.get(part))).sorted().toList();
+        if (!open.isEmpty()) {
+          throw new IllegalStateException("migrateState completed with true before it had converted " + open
+              + ": return what takeValue and forEachRow return");
+        }
+      }
+      return ended;
+    });
+  }
+}
