@@ -82,6 +82,16 @@ public final class ActorCalls {
   }
 
   /**
+   * Tells what a view does with an entry for which its function throws.
+   *
+   * @param function any function
+   * @return whether {@link ViewFunction#skippingUnreadable} has made the function
+   */
+  public static boolean skipsUnreadable(ViewFunction function) {
+    return function instanceof RangedViewFunction ranged && ranged.skipsUnreadable();
+  }
+
+  /**
    * Calls a method of an actor at once. Thread: the actor's context.
    *
    * @param actor whose {@link #valueKeys} are loaded

@@ -36,6 +36,20 @@ public interface ViewFunction {
   }
 
   /**
+   * Returns this function for a view that is not stuck when the function throws an exception, as it does for a value
+   * that cannot be decoded. Such an entry has no rows, and {@link io.borough.info.ViewInfo#skipped()} counts it, until
+   * the entry is written again or removed, or a new version of the view is built.
+   *
+   * <p>An {@link Error}, a null or too large a result still makes the view stuck. So does an exception while the
+   * cluster's feature level is below 11.
+   *
+   * @return the function to declare; one that wraps it skips nothing
+   */
+  default ViewFunction skippingUnreadable() {
+    return new RangedViewFunction(ActorCalls.declarationOf(this), keys(), this, true);
+  }
+
+  /**
    * Makes a function of a {@link Value} that actors declare. A value that is not stored has no rows, whatever its
    * initial value.
    *

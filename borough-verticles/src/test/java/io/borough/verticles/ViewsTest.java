@@ -29,6 +29,7 @@ import io.borough.error.RejectedException;
 import io.borough.impl.async.CallerContext;
 import io.borough.impl.async.NodeClock;
 import io.borough.impl.async.Ticker;
+import io.borough.impl.topology.FeatureLevel;
 import io.borough.impl.view.ViewHost;
 import io.borough.impl.view.Views;
 import io.borough.info.ViewInfo;
@@ -102,6 +103,7 @@ class ViewsTest {
 
   private final List<Borough> clients = new ArrayList<>();
   private final Deque<Runnable> closers = new ArrayDeque<>();
+  private final AtomicInteger keepersLevel = new AtomicInteger(FeatureLevel.NEWEST);
 
   enum Status { OPEN, PAID }
 
@@ -165,7 +167,8 @@ class ViewsTest {
   private Views keeper(Function<String, Partition> partitions, BiFunction<String, ChangeOptions, ChangeStream> changes,
       Ticker ticker) {
     Vertx vertx = Vertx.vertx();
-    Views views = new Views(new ViewHost(partitions, changes, small(new BoroughOptions()), ticker, NodeClock.SYSTEM));
+    Views views = new Views(new ViewHost(partitions, changes, small(new BoroughOptions()), ticker, NodeClock.SYSTEM,
+        keepersLevel::get));
     views.open(vertx);
     closers.push(() -> await(vertx.close()));
     closers.push(views::close);
@@ -318,6 +321,89 @@ class ViewsTest {
     await(view.awaitWrite(name + "/1", put(name + "/1", "k", "fixed"), LIMIT));
     assertThat(keys(view, new ScanOptions())).containsExactly("fixed", "good");
     assertThat(await(view.info()).failure()).isNull();
+  }
+
+  private static void putOrder(String partition, String status) {
+    put(partition, ":order", JsonObject.of("status", status, "cents", 5).encode());
+  }
+
+  private static long currentlySkipped(View view) {
+    await(view.awaitCurrent(LIMIT));
+    return await(view.info()).skipped();
+  }
+
+  @Test
+  void aSkippingViewCountsEachUnreadableEntryUntilItIsCorrectedOrRemoved() {
+    IntStream.range(0, 4).forEach(i -> putOrder("skip/" + i, "LAPSED"));
+    putOrder("skip/good", "OPEN");
+    put("skip/good", "other", "is not in the function's range");
+    View view = node.view("skip", 1, "skip/*", ViewFunction.ofValue("order", Order.class,
+        (partition, order) -> List.of(ViewRow.of(partition, ""))).skippingUnreadable());
+    assertThat(currentKeys(view)).containsExactly("skip/good");
+    assertThat(currentlySkipped(view)).isEqualTo(4);
+
+    putOrder("skip/0", "LOST");
+    putOrder("skip/good", "VOID");
+    assertThat(currentKeys(view)).as("the rows of a value that is gone").isEmpty();
+    assertThat(get("/views/skip").getMap()).containsEntry("state", "CURRENT").containsEntry("skipped", 5);
+    putOrder("skip/good", "VOID");
+    assertThat(currentlySkipped(view)).isEqualTo(5);
+    assertThat(get("/views/skip?encoding=utf8").getJsonObject("lastSkipped").encode())
+        .contains("\"partition\":\"skip/good\",\"key\":\":order\"", "VOID");
+    eventually(() -> assertThat(http.send("GET", "/metrics", null).body())
+        .containsPattern("borough_views_skipped_entries\\S* 5"));
+
+    putOrder("skip/0", "PAID");
+    await(node.partition("skip/1").delete(Buffer.buffer(":order")));
+    await(node.partition("skip/2").drop());
+    assertThat(currentKeys(view)).containsExactly("skip/0");
+    assertThat(currentlySkipped(view)).isEqualTo(2);
+
+    node.view("skip", 2, "skip/*", BY_VALUE.skippingUnreadable());
+    assertThat(currentlySkipped(view)).as("a version that reads all").isZero();
+    assertThat(await(view.info()).lastSkipped()).isNull();
+  }
+
+  @Test
+  void aSkippingViewIsStuckBelowItsFeatureLevelAndAtAnError() {
+    keepersLevel.set(FeatureLevel.MESSAGES);
+    put("level/1", "k", "exception");
+    ViewFunction failing = (partition, entry) -> {
+      if (entry.value().toString().equals("error")) {
+        throw new NoClassDefFoundError("Order");
+      }
+      throw new IllegalArgumentException("unreadable");
+    };
+    View view = keeper(node::partition, node::changes, Ticker.SYSTEM)
+        .declare("level", 1, "level/*", failing.skippingUnreadable(), () -> "keeper");
+    eventually(() -> assertThat(await(view.info()).failure()).asString().contains("needs feature level 11"));
+
+    keepersLevel.set(FeatureLevel.NEWEST);
+    assertThat(currentlySkipped(view)).isEqualTo(1);
+
+    put("level/2", "k", "error");
+    eventually(() -> assertThat(await(view.info()).failure()).asString().contains("NoClassDefFoundError"));
+  }
+
+  private static List<String> unkept() {
+    return new JsonObject(http.send("GET", "/status", null).body()).getJsonArray("attention").stream()
+        .map(JsonObject.class::cast).filter(item -> item.getString("kind").equals("UNKEPT_VIEW"))
+        .map(item -> item.getString("partition")).toList();
+  }
+
+  @Test
+  void theStatusNamesTheViewsWhoseVersionNoNodeHasDeclared() {
+    Borough newer = client();
+    Stream.of(node.view("kept", 1, "back/*", BY_VALUE), node.view("back", 1, "back/*", BY_VALUE),
+        newer.view("back", 2, "back/*", BY_VALUE), newer.view("added", 1, "back/*", BY_VALUE))
+        .forEach(view -> await(view.awaitCurrent(LIMIT)));
+
+    await(newer.stop());
+    eventually(() -> assertThat(unkept()).containsExactly(".view/added", ".view/back"));
+
+    node.view("back", 3, "back/*", BY_VALUE);
+    await(node.view("added").remove());
+    eventually(() -> assertThat(unkept()).isEmpty());
   }
 
   @Test

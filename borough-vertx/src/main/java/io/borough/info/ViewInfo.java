@@ -15,9 +15,30 @@ import java.time.Duration;
  *     when the change has left the history, it is the time since the rows were last brought up to date
  * @param node the node that keeps the view, or was the last to keep it
  * @param failure why the view is stuck; null in any other state
+ * @param skipped how many entries have no rows now because the function {@link
+ *     io.borough.ViewFunction#skippingUnreadable could not read them}. Each build counts from 0
+ * @param lastSkipped the entry that was skipped last, which may have been corrected since; null when {@code skipped}
+ *     is 0
  */
 public record ViewInfo(String name, int version, int servedVersion, String partitions, State state, Duration lag,
-    String node, Failure failure) {
+    String node, Failure failure, long skipped, Failure lastSkipped) {
+  /**
+   * Creates the state of a view that skips no entry.
+   *
+   * @param name the view's name
+   * @param version the highest declared version
+   * @param servedVersion the version whose rows are listed
+   * @param partitions the pattern that the view follows
+   * @param state what the view does
+   * @param lag the age of the oldest change that the view lacks
+   * @param node the node that keeps the view
+   * @param failure why the view is stuck, or null
+   */
+  public ViewInfo(String name, int version, int servedVersion, String partitions, State state, Duration lag,
+      String node, Failure failure) {
+    this(name, version, servedVersion, partitions, state, lag, node, failure, 0, null);
+  }
+
   /** What a view does. */
   public enum State {
     /** The rows are built from a snapshot. Former rows, if there are any, are served unchanged meanwhile. */
@@ -31,7 +52,7 @@ public record ViewInfo(String name, int version, int servedVersion, String parti
   }
 
   /**
-   * The entry at which a view is stuck.
+   * The entry at which a view is stuck, or which it has skipped.
    *
    * @param partition the entry's partition
    * @param key the entry's key; empty when the change is a clear or a drop

@@ -136,6 +136,8 @@ public final class NodeBootstrap implements NodeLifecycle.Run {
   /** Starts all parts. Completes when the node is UP in the ring. */
   @Override
   public Future<Void> start() {
+    Promise<Void> started = Promise.promise();
+    client.views().holdUntil(started::future);
     return resources.open(this::openCloseHook)
         .compose(hooked -> resources.open(this::openHome))
         .onSuccess(home -> events.identified().accept(home.nodeId()))
@@ -150,7 +152,8 @@ public final class NodeBootstrap implements NodeLifecycle.Run {
         .compose(placing -> resources.whileOpen(readyUnlessWithoutSeeds(placing))
             .onSuccess(ready -> placing.front().dispatcher().started()))
         .timeout(options.getStartTimeoutMs(), TimeUnit.MILLISECONDS)
-        .recover(cause -> Future.failedFuture(cause instanceof TimeoutException ? lateness() : failure(cause)));
+        .recover(cause -> Future.failedFuture(cause instanceof TimeoutException ? lateness() : failure(cause)))
+        .onSuccess(started::complete);
   }
 
   private Future<Void> openCloseHook() {
@@ -258,7 +261,7 @@ public final class NodeBootstrap implements NodeLifecycle.Run {
           resources.add(gauges.publish(given, nodeId));
           GatewayNodeView view = viewOf(data, gauges);
           NodeFigures figures = new NodeFigures(gauges, data.raft(), application.registry().metrics(), view.httpLoad(),
-              options.getStorage().getMinFreeBytes(), client.ticker(), client.clock());
+              options.getStorage().getMinFreeBytes(), client.ticker(), client.clock(), client.views());
           return options.getHttpPort() < 0
               ? Future.succeededFuture(
                   new Front(data, dispatcher, NO_GATEWAY, new HealthProbes(view, () -> true), figures))
@@ -275,7 +278,7 @@ public final class NodeBootstrap implements NodeLifecycle.Run {
         () -> retiring.get() || closeHook != null && closeHook.isClosing(), data.parts()::blockedLoop, gauges,
         ApplicationRegistry.of(given), application.registry(),
         new ClusterSurvey(data.home().nodeId(), client.messenger(), client.membership(), client.routes(),
-            options.getBackup(), client.clock()));
+            options.getBackup(), client.clock(), client.views()::list));
   }
 
   @Override

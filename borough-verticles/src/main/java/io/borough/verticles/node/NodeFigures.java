@@ -11,6 +11,7 @@ import io.borough.impl.message.StatusMessages.MemoryFigures;
 import io.borough.impl.message.StatusMessages.StatusReply;
 import io.borough.impl.message.StatusMessages.Troubles;
 import io.borough.impl.security.NodeCertificates;
+import io.borough.impl.view.Views;
 import io.borough.verticles.handler.turn.TurnMetrics;
 import io.borough.verticles.metrics.HttpLoad;
 import io.borough.verticles.raft.RaftVerticle;
@@ -36,10 +37,11 @@ final class NodeFigures implements Supplier<StatusReply> {
   private final long minFreeBytes;
   private final Ticker ticker;
   private final NodeClock clock;
+  private final Views views;
   private final long startNanos;
 
   NodeFigures(NodeGauges gauges, RaftVerticle raft, TurnMetrics turns, HttpLoad http, long minFreeBytes, Ticker ticker,
-      NodeClock clock) {
+      NodeClock clock, Views views) {
     gauges.registerMetrics((name, description, value) -> metrics.put(name, value));
     this.certificates = gauges.certificates();
     this.raft = raft;
@@ -48,6 +50,7 @@ final class NodeFigures implements Supplier<StatusReply> {
     this.minFreeBytes = minFreeBytes;
     this.ticker = ticker;
     this.clock = clock;
+    this.views = views;
     this.startNanos = ticker.nanos();
   }
 
@@ -68,7 +71,8 @@ final class NodeFigures implements Supplier<StatusReply> {
             turns.triggerFailures().addedTo(raft.stuckTasks(), Kind.TASK_RESULT),
             turns.triggerFailures().addedTo(raft.stuckQueues(), Kind.MESSAGE), raft.deadLetters(),
             metric("tasks.unregistered"), metric("views.stuck"), metric("replicas.differing"),
-            metric("storage.damaged.total")));
+            metric("storage.damaged.total")),
+        views.kept());
   }
 
   private long metric(String name) {

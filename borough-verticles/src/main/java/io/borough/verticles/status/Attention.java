@@ -7,9 +7,11 @@ import io.borough.impl.message.StatusMessages.OpenTurn;
 import io.borough.impl.message.StatusMessages.ReplicaLag;
 import io.borough.impl.message.StatusMessages.ShardFigures;
 import io.borough.impl.message.StatusMessages.Troubles;
+import io.borough.impl.view.Views;
 import io.borough.info.NodeInfo;
 import io.borough.info.NodeState;
 import io.borough.info.ShardInfo;
+import io.borough.info.ViewInfo;
 import io.borough.verticles.status.ClusterStatus.BackupAge;
 import io.borough.verticles.status.ClusterStatus.NodeReport;
 import io.borough.verticles.status.Concern.Kind;
@@ -52,6 +54,7 @@ public final class Attention {
       attention.judgeTroubles(node.nodeId(), node.figures().troubles());
       attention.judgeTurns(node.nodeId(), node.figures().openTurns());
     }
+    status.unkeptViews().forEach(attention::judgeUnkept);
     attention.judgeBackups(status.backup());
     return attention.concerns.stream()
         .sorted(Comparator.comparing((Concern each) -> !each.critical()).thenComparing(Concern::kind))
@@ -158,6 +161,12 @@ public final class Attention {
           + duration(old.get(0).ageMs()) + ", and blocks its partition. Move slow work into a task.", nodeId,
           List.of(), old.stream().map(OpenTurn::partition).toList()));
     }
+  }
+
+  private void judgeUnkept(ViewInfo view) {
+    concerns.add(new Concern(Kind.UNKEPT_VIEW, false, "No running node keeps a view, so its rows do not change: none "
+        + "has declared its version " + view.version() + ". Start one that does, declare the view with a higher "
+        + "version, or remove the view.", null, List.of(), List.of(Views.partitionOf(view.name()))));
   }
 
   private void judgeBackups(BackupAge backup) {

@@ -4,6 +4,7 @@ import io.borough.impl.message.StatusMessages.ShardFigures;
 import io.borough.impl.message.StatusMessages.StatusReply;
 import io.borough.impl.topology.RingBackups;
 import io.borough.info.RingInfo;
+import io.borough.info.ViewInfo;
 import io.borough.options.BackupOptions;
 import java.util.HashMap;
 import java.util.List;
@@ -17,9 +18,10 @@ import java.util.TreeMap;
  * @param timeMs by its clock, since 1970
  * @param unreachable the ids of the nodes that it cannot reach
  * @param nodes all nodes that have not left, by id
+ * @param unkeptViews the views whose version no running node has declared
  */
 public record ClusterStatus(String nodeId, long timeMs, RingInfo ring, List<String> unreachable,
-    List<NodeReport> nodes, BackupAge backup) {
+    List<NodeReport> nodes, BackupAge backup, List<ViewInfo> unkeptViews) {
 
   /** The figures of a node, or the reason why there are none. The other one is null. */
   public record NodeReport(String nodeId, StatusReply figures, String error) {}

@@ -19,11 +19,11 @@ import io.borough.impl.transport.Messenger;
 import io.borough.impl.wire.WireMessage;
 import io.borough.info.NodeState;
 import io.borough.info.RingInfo;
+import io.borough.info.ViewInfo;
 import io.borough.options.BackupOptions;
 import io.borough.verticles.status.ClusterStatus.BackupAge;
 import io.borough.verticles.status.ClusterStatus.NodeReport;
 import io.vertx.core.AsyncResult;
-import io.vertx.core.CompositeFuture;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
@@ -33,6 +33,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -62,20 +64,26 @@ public final class ClusterSurvey {
   private final RoutingTable routes;
   private final BackupOptions backups;
   private final NodeClock clock;
+  private final UnkeptViews unkeptViews;
   private final Map<BusId, Future<NodeReport>> questions = new HashMap<>(); // those that are open
   private final Map<BusId, Long> silent = new HashMap<>(); // when a question has last failed
   private Future<ClusterStatus> last; // null before the first gathering
   private long gatheredNanos;
 
-  /** Creates a survey that has asked nobody. */
+  /**
+   * Creates a survey that has asked nobody.
+   *
+   * @param views reads the state of the views whose names are wanted
+   */
   public ClusterSurvey(NodeId self, Messenger messenger, Membership membership, RoutingTable routes,
-      BackupOptions backups, NodeClock clock) {
+      BackupOptions backups, NodeClock clock, Function<Predicate<String>, Future<List<ViewInfo>>> views) {
     this.self = self;
     this.messenger = messenger;
     this.membership = membership;
     this.routes = routes;
     this.backups = backups;
     this.clock = clock;
+    this.unkeptViews = new UnkeptViews(views, messenger.ticker());
   }
 
   /** Returns the ring with its leaders, or null while this node does not know it. */
@@ -115,9 +123,9 @@ public final class ClusterSurvey {
       List<NodeId> members = members().toList();
       List<Future<NodeReport>> asked = members.stream().map(this::ask).toList();
       // A composite future has no context, so its own timeout would fire on a thread of Netty.
-      Promise<CompositeFuture> answered = Contexts.promise(Vertx.currentContext());
-      Future.join(asked).onComplete(answered);
-      last = answered.future().timeout(WAIT_MS, TimeUnit.MILLISECONDS).otherwiseEmpty()
+      Promise<List<NodeReport>> answered = Contexts.promise(Vertx.currentContext());
+      Future.join(asked).map(all -> all.<NodeReport>list()).onComplete(answered);
+      last = answered.future().compose(unkeptViews::search).timeout(WAIT_MS, TimeUnit.MILLISECONDS).otherwiseEmpty()
           .map(waited -> statusOf(members, asked));
     }
     return last;
@@ -134,7 +142,7 @@ public final class ClusterSurvey {
         ? asked.get(i).result() : without(members.get(i), "The node has not answered within a second.")).toList();
     long nowMs = clock.wallMs();
     return new ClusterStatus(self.text(), nowMs, ring(), unreachable(), reports,
-        BackupAge.of(backups, routes.ring().backups(), nowMs));
+        BackupAge.of(backups, routes.ring().backups(), nowMs), unkeptViews.of(reports, membership.all()));
   }
 
   private Future<NodeReport> ask(NodeId nodeId) {

@@ -41,7 +41,8 @@ import org.junit.jupiter.api.extension.ExtendWith;
 class SlowMeasurementTest {
   private static final RingNode SELF =
       new RingNode(new NodeId("n1"), "i", "h", 1, 2, 3, -1, "", 1, NodeState.UP, FeatureLevel.NEWEST, new Life(1, 7));
-  private static final StatusReply FIGURES = new StatusReply(0, 1, null, null, null, null, List.of(), List.of(), null);
+  private static final StatusReply FIGURES =
+      new StatusReply(0, 1, null, null, null, null, List.of(), List.of(), null, List.of());
 
   private final CompletableFuture<StatusReply> measured = new CompletableFuture<>();
   private FrameMessenger messenger;
@@ -74,7 +75,8 @@ class SlowMeasurementTest {
     RoutingTable routes = new RoutingTable(messenger.busId());
     routes.setRing(Ring.founded("borough", "c", SELF, UUID.randomUUID(), 1, UUID::randomUUID));
     ClusterSurvey survey =
-        new ClusterSurvey(SELF.nodeId(), messenger, membership, routes, new BackupOptions(), NodeClock.SYSTEM);
+        new ClusterSurvey(SELF.nodeId(), messenger, membership, routes, new BackupOptions(), NodeClock.SYSTEM,
+            wanted -> Future.succeededFuture(List.of()));
     Context gateway = vertx.getOrCreateContext();
     Promise<Context> endedOn = Promise.promise();
 

@@ -68,7 +68,8 @@ public final class ClientRuntime {
     this.limits = SizeLimits.of(options);
     this.cluster = new ClusterClient(state, limits, options.getRequestTimeoutMs());
     this.callers = new Callers(state, limits.maxBatchBytes());
-    this.views = new Views(new ViewHost(cluster::partition, cluster::changes, options, ticker, clock));
+    this.views = new Views(new ViewHost(cluster::partition, cluster::changes, options, ticker, clock,
+        () -> state.parts().routes().featureLevel()));
   }
 
   /** Returns the node's ticker, also while the node does not run. */

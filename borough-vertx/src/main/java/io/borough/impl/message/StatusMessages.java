@@ -2,6 +2,7 @@ package io.borough.impl.message;
 
 import io.borough.impl.topology.NodeId;
 import io.borough.impl.topology.ShardId;
+import io.borough.impl.wire.RecordCodec.Added;
 import io.borough.impl.wire.RecordCodec.Nullable;
 import io.borough.impl.wire.RecordMessage;
 import java.util.List;
@@ -19,10 +20,11 @@ public sealed interface StatusMessages extends RecordMessage {
    * @param certificate null for a node without one
    * @param shards those that the node leads
    * @param openTurns the oldest few, the oldest first
+   * @param views those that the node has declared in their stored version or a higher one; null from an earlier build
    */
   record StatusReply(long timeMs, long uptimeMs, DiskFigures disk, MemoryFigures memory,
       @Nullable CertificateFigures certificate, LoadFigures load, List<ShardFigures> shards, List<OpenTurn> openTurns,
-      Troubles troubles) implements StatusMessages {}
+      Troubles troubles, @Added @Nullable List<String> views) implements StatusMessages {}
 
   /** The disk of the data folder. Below {@code minFreeBytes} the node takes only removals. */
   record DiskFigures(long freeBytes, long totalBytes, long minFreeBytes) {}

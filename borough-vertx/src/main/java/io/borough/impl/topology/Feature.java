@@ -19,6 +19,7 @@ public enum Feature {
   BACKUPS(FeatureLevel.MESSAGES, "a backup"),
   EXPORTS(FeatureLevel.MESSAGES, "an export or an import"),
   FEEDS(FeatureLevel.MESSAGES, "a change feed"),
+  SKIPPING_VIEWS(FeatureLevel.MESSAGE_SALTS, "a view that skips an unreadable entry"),
   VERSIONS(FeatureLevel.MESSAGE_SALTS, "a version of a partition"),
   PENDING_WORK(FeatureLevel.MESSAGE_SALTS, "a count of pending work");
 

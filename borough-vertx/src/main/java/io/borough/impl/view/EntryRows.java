@@ -1,6 +1,7 @@
 package io.borough.impl.view;
 
 import io.borough.ViewRow;
+import io.borough.info.ViewInfo;
 import io.borough.options.BoroughOptions;
 import io.vertx.core.buffer.Buffer;
 import java.util.ArrayList;
@@ -13,11 +14,13 @@ import java.util.function.Supplier;
  * The rows of one entry, as they are stored.
  *
  * @param sourceKey the stored key of the entry's source
- * @param source what is stored under that key, unless there are no rows
+ * @param source what is stored under that key, if there are rows or the entry is unreadable
  * @param values the stored values, in the order of the source's positions
  * @param bytes at least what storing the rows, or removing them, adds to a batch
+ * @param unreadable why the entry is skipped; null when it is not
  */
-record EntryRows(Buffer sourceKey, ViewLayout.Source source, List<Buffer> values, long bytes) {
+record EntryRows(Buffer sourceKey, ViewLayout.Source source, List<Buffer> values, long bytes,
+    ViewInfo.Failure unreadable) {
   static final int WRITE_BYTES = 16; // what a batch counts for each write besides its key and value
 
   private static final int MAX_ROWS = 1_000;
@@ -53,7 +56,13 @@ record EntryRows(Buffer sourceKey, ViewLayout.Source source, List<Buffer> values
       values.add(value);
     }
     return new EntryRows(sourceKey, new ViewLayout.Source(key, positions), values,
-        rowBytes + sourceBytes + sourceKey.length() + WRITE_BYTES);
+        rowBytes + sourceBytes + sourceKey.length() + WRITE_BYTES, null);
+  }
+
+  /** Returns what is stored for an entry that the function cannot read. */
+  static EntryRows skipped(long generation, ViewInfo.Failure entry, BoroughOptions limits) {
+    EntryRows none = of(generation, entry.partition(), entry.key(), List.of(), limits);
+    return new EntryRows(none.sourceKey, none.source, none.values, none.bytes, entry);
   }
 
   private static void requireAtMost(String what, long bytes, long limit, String option) {

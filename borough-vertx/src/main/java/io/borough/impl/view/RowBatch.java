@@ -3,6 +3,7 @@ package io.borough.impl.view;
 import io.borough.KeyRange;
 import io.borough.ScanOptions;
 import io.borough.WriteBatch;
+import io.borough.info.ViewInfo;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import java.util.HashMap;
@@ -20,6 +21,8 @@ final class RowBatch {
   private final Map<Buffer, ViewLayout.Source> sources = new HashMap<>(); // with this batch's writes; null if absent
   private final Map<Buffer, Buffer> writes = new HashMap<>(); // null for a delete
   private long bytes;
+  private long skipped; // by how much this batch changes the number of unreadable entries
+  private ViewInfo.Failure lastSkipped; // null unless this batch skips an entry
 
   /** Makes a batch that is full at a size, which the rows of one entry may exceed. */
   RowBatch(ViewStore store, long generation, long maxBytes) {
@@ -53,12 +56,16 @@ final class RowBatch {
   void replace(EntryRows rows) {
     ViewLayout.Source former = sources.get(rows.sourceKey());
     List<Buffer> positions = rows.source().positions();
-    if (former == null || !former.positions().equals(positions)) {
+    if (former == null || positions.isEmpty() || !former.positions().equals(positions)) {
       remove(rows.sourceKey(), former);
-      if (!positions.isEmpty()) {
+      if (!positions.isEmpty() || rows.unreadable() != null) {
         sources.put(rows.sourceKey(), rows.source());
         write(rows.sourceKey(), rows.source().encode());
       }
+    }
+    if (rows.unreadable() != null) {
+      skipped++;
+      lastSkipped = rows.unreadable();
     }
     for (int i = 0; i < positions.size(); i++) {
       write(ViewLayout.rowKey(generation, positions.get(i)), rows.values().get(i));
@@ -93,6 +100,7 @@ final class RowBatch {
 
   private void remove(Buffer sourceKey, ViewLayout.Source source) {
     if (source != null) {
+      skipped -= source.positions().isEmpty() ? 1 : 0;
       source.positions().forEach(position -> write(ViewLayout.rowKey(generation, position), null));
       write(sourceKey, null);
       sources.put(sourceKey, null);
@@ -102,6 +110,11 @@ final class RowBatch {
   private void write(Buffer key, Buffer value) {
     writes.put(key, value);
     bytes += EntryRows.WRITE_BYTES + key.length() + (value == null ? 0 : value.length());
+  }
+
+  /** Returns a head whose count of unreadable entries includes this batch. */
+  ViewHead countedIn(ViewHead head) {
+    return head.skipping(skipped, lastSkipped);
   }
 
   /** Returns the last write of each key. */

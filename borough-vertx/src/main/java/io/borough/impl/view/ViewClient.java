@@ -171,7 +171,7 @@ final class ViewClient implements View {
     ViewInfo.State state = head.failure() != null ? ViewInfo.State.STUCK : head.isBuilding() ? ViewInfo.State.BUILDING
         : lag.compareTo(CURRENT_LAG) < 0 ? ViewInfo.State.CURRENT : ViewInfo.State.BEHIND;
     return new ViewInfo(name, head.version(), head.builds().servedVersion(), head.scope().partitions(), state, lag,
-        head.node(), head.failure());
+        head.node(), head.failure(), head.builds().skipped(), head.builds().lastSkipped());
   }
 
   @Override

@@ -1,5 +1,6 @@
 package io.borough.impl.view;
 
+import io.borough.ActorCalls;
 import io.borough.Change;
 import io.borough.ChangeCursor;
 import io.borough.ChangeOptions;
@@ -15,12 +16,15 @@ import io.borough.impl.async.Backoff;
 import io.borough.impl.async.Contexts;
 import io.borough.impl.async.Deadline;
 import io.borough.impl.text.EscapingLog;
+import io.borough.impl.text.LogLimiter;
+import io.borough.impl.topology.Feature;
 import io.borough.info.ViewInfo;
 import io.vertx.core.AsyncResult;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.buffer.Buffer;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -58,6 +62,7 @@ final class ViewFollower {
   private final Consumer<Throwable> overloaded;
   private final long stepBytes; // leaves room for the former and the new rows of one more entry, and for the head
   private final Promise<Void> ended = Promise.promise();
+  private final LogLimiter skipWarnings = new LogLimiter(1, Duration.ofMinutes(1));
   private ViewHead head;
   private int stepChanges = ChangeQueue.MAX_STEP_CHANGES;
   private int failures; // in a row
@@ -213,7 +218,8 @@ final class ViewFollower {
       RowBatch batch = new RowBatch(store, generation, stepBytes);
       return batch.load(rows.stream().filter(Objects::nonNull).map(EntryRows::sourceKey).distinct().toList())
           .compose(loaded -> fill(batch, taken, rows, 0))
-          .compose(count -> write(batch.toBatch(), head.at(queue.positionAfter(count), host.clock().wallMs()), count));
+          .compose(count -> write(batch.toBatch(),
+              batch.countedIn(head.at(queue.positionAfter(count), host.clock().wallMs())), count));
     }).andThen(done -> calling = false);
   }
 
@@ -240,8 +246,20 @@ final class ViewFollower {
     if (clearedBy(change) != null) {
       return null;
     }
-    List<ViewRow> rows = change.kind() != Change.Kind.PUT ? List.of() : declared.function()
-        .rows(change.partition(), new Entry(change.key(), change.value(), change.revision(), change.expiresAt()));
+    List<ViewRow> rows;
+    try {
+      rows = change.kind() != Change.Kind.PUT ? List.of() : declared.function()
+          .rows(change.partition(), new Entry(change.key(), change.value(), change.revision(), change.expiresAt()));
+    } catch (Exception e) { // also a checked one, which other languages need not declare
+      if (!ActorCalls.skipsUnreadable(declared.function())) {
+        throw e;
+      }
+      Feature.SKIPPING_VIEWS.require(host.featureLevel().getAsInt());
+      if (skipWarnings.allows()) {
+        LOG.warn("the view " + declared.name() + " skips an entry of " + change.partition(), e);
+      }
+      return EntryRows.skipped(generation, failureAt(change, e, 1), host.options());
+    }
     return EntryRows.of(generation, change.partition(), change.key(), rows, host.options());
   }
 
@@ -284,16 +302,18 @@ final class ViewFollower {
     });
   }
 
-  private Future<Void> stuck(Change change, Throwable cause) {
+  private static ViewInfo.Failure failureAt(Change change, Throwable cause, int attempts) {
     String message = cause.toString();
+    return new ViewInfo.Failure(change.partition(), change.key() == null ? Buffer.buffer() : change.key(),
+        message.substring(0, Math.min(message.length(), MAX_MESSAGE_CHARS)), attempts);
+  }
+
+  private Future<Void> stuck(Change change, Throwable cause) {
     failures++;
     if (head.failure() == null) {
       LOG.warn("the view " + declared.name() + " is stuck at an entry of " + change.partition(), cause);
     }
-    ViewInfo.Failure failure = new ViewInfo.Failure(change.partition(),
-        change.key() == null ? Buffer.buffer() : change.key(),
-        message.substring(0, Math.min(message.length(), MAX_MESSAGE_CHARS)), failures);
-    return store.write(store.partition().batch(), head.stuck(failure)).map(stored -> {
+    return store.write(store.partition().batch(), head.stuck(failureAt(change, cause, failures))).map(stored -> {
       head = stored;
       return null;
     });

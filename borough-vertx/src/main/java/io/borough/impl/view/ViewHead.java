@@ -38,8 +38,14 @@ record ViewHead(String id, int version, ViewScope scope, String node, Builds bui
    * @param served the one that readers list, or {@link #NONE}
    * @param servedVersion the version that has built it, or 0
    * @param building the one that is being built, or {@link #NONE}
+   * @param skipped the unreadable entries of the newest generation
+   * @param lastSkipped null when there are none
    */
-  record Builds(long served, int servedVersion, long building) {}
+  record Builds(long served, int servedVersion, long building, long skipped, ViewInfo.Failure lastSkipped) {
+    Builds(long served, int servedVersion, long building) {
+      this(served, servedVersion, building, 0, null);
+    }
+  }
 
   static ViewHead first(ViewDeclaration declared, String node, long nowMs) {
     return new ViewHead(UUID.randomUUID().toString(), declared.version(), declared.scope(), node,
@@ -61,13 +67,25 @@ record ViewHead(String id, int version, ViewScope scope, String node, Builds bui
 
   /** Returns the head that serves the rows which were just built. */
   ViewHead switched(ChangeCursor position, long nowMs) {
-    return new ViewHead(id, version, scope, node, new Builds(builds.building, version, NONE), position, nowMs, null,
-        revision);
+    Builds next = new Builds(builds.building, version, NONE, builds.skipped, builds.lastSkipped);
+    return new ViewHead(id, version, scope, node, next, position, nowMs, null, revision);
   }
 
   /** Returns the head after a write of rows. A build has no position. */
   ViewHead at(ChangeCursor position, long nowMs) {
     return new ViewHead(id, version, scope, node, builds, position, position == null ? timeMs : nowMs, null, revision);
+  }
+
+  /**
+   * Returns the head after a write that changes the number of skipped entries by a difference.
+   *
+   * @param last the last entry that the write skips, or null
+   */
+  ViewHead skipping(long difference, ViewInfo.Failure last) {
+    long skipped = Math.max(0, builds.skipped + difference); // a client of level 10 that follows drops the count
+    Builds next = new Builds(builds.served, builds.servedVersion, builds.building, skipped,
+        skipped == 0 ? null : last != null ? last : builds.lastSkipped);
+    return new ViewHead(id, version, scope, node, next, cursor, timeMs, failure, revision);
   }
 
   ViewHead stuck(ViewInfo.Failure cause) {
@@ -93,10 +111,22 @@ record ViewHead(String id, int version, ViewScope scope, String node, Builds bui
         .put("served", builds.served).put("servedVersion", builds.servedVersion).put("building", builds.building)
         .put("cursor", Objects.toString(cursor, null)).put("timeMs", timeMs);
     if (failure != null) {
-      json.put("failure", new JsonObject().put("partition", failure.partition()).put("key", failure.key())
-          .put("message", failure.message()).put("attempts", failure.attempts()));
+      json.put("failure", jsonOf(failure));
+    }
+    if (builds.skipped > 0) {
+      json.put("skipped", builds.skipped).put("lastSkipped", jsonOf(builds.lastSkipped));
     }
     return json.toBuffer();
+  }
+
+  private static JsonObject jsonOf(ViewInfo.Failure failure) {
+    return new JsonObject().put("partition", failure.partition()).put("key", failure.key())
+        .put("message", failure.message()).put("attempts", failure.attempts());
+  }
+
+  private static ViewInfo.Failure failureOf(JsonObject json) {
+    return json == null ? null : new ViewInfo.Failure(json.getString("partition"), json.getBuffer("key"),
+        json.getString("message"), json.getInteger("attempts"));
   }
 
   /**
@@ -124,14 +154,12 @@ record ViewHead(String id, int version, ViewScope scope, String node, Builds bui
 
   private static ViewHead read(JsonObject json, long revision) {
     String cursor = json.getString("cursor");
-    JsonObject failure = json.getJsonObject("failure");
     return new ViewHead(json.getString("id"), json.getInteger("version"),
         new ViewScope(json.getString("partitions"), json.getBuffer("start"), json.getBuffer("end")),
         json.getString("node"),
-        new Builds(json.getLong("served"), json.getInteger("servedVersion"), json.getLong("building")),
+        new Builds(json.getLong("served"), json.getInteger("servedVersion"), json.getLong("building"),
+            json.getLong("skipped", 0L), failureOf(json.getJsonObject("lastSkipped"))),
         cursor == null ? null : ChangeCursor.parse(cursor), json.getLong("timeMs"),
-        failure == null ? null : new ViewInfo.Failure(failure.getString("partition"), failure.getBuffer("key"),
-            failure.getString("message"), failure.getInteger("attempts")),
-        revision);
+        failureOf(json.getJsonObject("failure")), revision);
   }
 }

@@ -10,6 +10,7 @@ import io.borough.options.BoroughOptions;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
 import java.util.function.Function;
+import java.util.function.IntSupplier;
 
 /**
  * What views need from their node.
@@ -17,9 +18,10 @@ import java.util.function.Function;
  * @param partitions as {@code Borough.partition}
  * @param changes as {@code Borough.changes}
  * @param options the node's, for its limits and its deadline
+ * @param featureLevel the cluster's, while the node runs
  */
 public record ViewHost(Function<String, Partition> partitions, BiFunction<String, ChangeOptions, ChangeStream> changes,
-    BoroughOptions options, Ticker ticker, NodeClock clock) {
+    BoroughOptions options, Ticker ticker, NodeClock clock, IntSupplier featureLevel) {
   ChangeStream feed(ViewScope scope, ChangeOptions from) {
     return changes.apply(scope.prefix(), from);
   }

@@ -6,6 +6,7 @@ import io.borough.error.ErrorCode;
 import io.borough.error.Failures;
 import io.borough.error.UnavailableException;
 import io.borough.impl.async.Backoff;
+import io.borough.impl.async.CallerContext;
 import io.borough.impl.async.Contexts;
 import io.borough.impl.async.Deadline;
 import io.borough.impl.text.EscapingLog;
@@ -53,8 +54,8 @@ final class ViewKeeper {
   private volatile Status status = Status.NOT_FOLLOWING;
 
   /** What the metrics show of a view that this node follows. */
-  record Status(boolean following, boolean building, boolean stuck, long lagMs) {
-    static final Status NOT_FOLLOWING = new Status(false, false, false, 0);
+  record Status(boolean following, boolean building, boolean stuck, long lagMs, long skipped) {
+    static final Status NOT_FOLLOWING = new Status(false, false, false, 0, 0);
   }
 
   /** Makes a keeper, which runs {@code resigned} when the view is removed or has a newer version. */
@@ -72,9 +73,16 @@ final class ViewKeeper {
     return status;
   }
 
-  void start() {
-    poll();
-    tick();
+  /** Begins when the node's code is accepted. Code that is refused must neither raise the version nor write rows. */
+  void start(Future<?> accepted) {
+    accepted.onComplete(verdict -> CallerContext.runLater(context, () -> {
+      if (verdict.succeeded()) {
+        poll();
+        tick();
+      } else if (!closed) {
+        resign(Failures.messageOf(verdict.cause()));
+      }
+    }));
   }
 
   /**
@@ -99,7 +107,8 @@ final class ViewKeeper {
     ViewFollower now = follower;
     if (now != null) {
       now.tick();
-      status = new Status(true, now.head().isBuilding(), now.head().failure() != null, now.lagMs());
+      status = new Status(true, now.head().isBuilding(), now.head().failure() != null, now.lagMs(),
+          now.head().builds().skipped());
     }
     if (!closed) {
       Contexts.setTimer(context, TICK_MS, later -> tick());

@@ -44,7 +44,7 @@ final class ViewLayout {
   /**
    * What the view remembers of an entry.
    *
-   * @param positions of its rows
+   * @param positions of its rows. A source is stored without any only when its entry was skipped as unreadable
    */
   record Source(Buffer key, List<Buffer> positions) {
     Buffer encode() {

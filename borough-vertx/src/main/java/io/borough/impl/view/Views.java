@@ -16,6 +16,7 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
@@ -26,6 +27,7 @@ public final class Views {
   private final ViewHost host;
   private final Map<String, Declared> declared = new ConcurrentHashMap<>(); // changed under this lock
   private volatile Run run; // changed under this lock; null while the node does not run
+  private volatile Supplier<Future<?>> accepted = Future::succeededFuture;
 
   private record Declared(ViewDeclaration view, Supplier<String> node, AtomicBoolean resigned) {
     Declared renewed() {
@@ -37,7 +39,7 @@ public final class Views {
   private record Run(Context context, Map<String, ViewKeeper> keepers) {}
 
   /** The sums over the views that a node follows, for its metrics. */
-  public record Totals(long following, long building, long stuck, long maxLagMs) {}
+  public record Totals(long following, long building, long stuck, long maxLagMs, long skipped) {}
 
   public Views(ViewHost host) {
     this.host = host;
@@ -81,18 +83,28 @@ public final class Views {
     return new ViewClient(this, host, ViewDeclaration.requireName(name), timeoutMs);
   }
 
-  /** Returns the state of the views whose names begin with a prefix. They are asked one after the other. */
+  /** Returns the state of the views whose names begin with a prefix. */
   public Future<List<ViewInfo>> list(String prefix) {
+    return list(name -> name.startsWith(prefix));
+  }
+
+  /** Returns the state of the views whose names are wanted. They are asked one after the other. */
+  public Future<List<ViewInfo>> list(Predicate<String> wanted) {
     return call(context -> ViewStore.names(host).compose(names -> {
       List<ViewInfo> infos = new ArrayList<>();
       Future<Boolean> all = Future.succeededFuture();
-      for (String name : names.stream().filter(each -> each.startsWith(prefix)).toList()) {
+      for (String name : names.stream().filter(wanted).toList()) {
         all = all.compose(before -> view(name).info().map(infos::add).recover(
             cause -> ViewStore.has(cause, ErrorCode.NO_SUCH_VIEW) || ViewStore.has(cause, ErrorCode.VIEW_NAME_TAKEN)
                 ? Future.succeededFuture() : Future.failedFuture(cause))); // its partition was dropped
       }
       return all.map(last -> List.copyOf(infos));
     }));
+  }
+
+  /** Makes each later keeper wait for a future, which fails when the cluster does not accept this node's code. */
+  public void holdUntil(Supplier<Future<?>> codeAccepted) {
+    accepted = codeAccepted;
   }
 
   /** Begins to keep the declared views. The node can send calls. */
@@ -121,7 +133,7 @@ public final class Views {
         }
         ViewKeeper keeper = new ViewKeeper(running.context(), host, each.view(), each.node().get(), resigned);
         running.keepers().put(each.view().name(), keeper);
-        keeper.start();
+        keeper.start(accepted.get());
       }
     });
   }
@@ -133,7 +145,8 @@ public final class Views {
         now == null ? List.of() : now.keepers().values().stream().map(ViewKeeper::status).toList();
     return new Totals(all.stream().filter(ViewKeeper.Status::following).count(),
         all.stream().filter(ViewKeeper.Status::building).count(), all.stream().filter(ViewKeeper.Status::stuck).count(),
-        all.stream().mapToLong(ViewKeeper.Status::lagMs).max().orElse(0));
+        all.stream().mapToLong(ViewKeeper.Status::lagMs).max().orElse(0),
+        all.stream().mapToLong(ViewKeeper.Status::skipped).sum());
   }
 
   /** Returns the views that this node has declared, without those that were removed or have a newer version. */

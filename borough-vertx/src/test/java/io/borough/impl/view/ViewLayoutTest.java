@@ -51,6 +51,18 @@ class ViewLayoutTest {
   }
 
   @Test
+  void aSkippedEntryIsASourceWithoutPositionsAndTwoFieldsOfTheHead() {
+    ViewInfo.Failure entry = new ViewInfo.Failure("p", KEY, "m", 1);
+    ViewHead head = new ViewHead("i", 1, new ViewScope("p", KEY, null), "n", new ViewHead.Builds(0, 0, 9), null, 1_000,
+        null, 11).skipping(2, entry);
+
+    assertThat(hex(EntryRows.skipped(7, entry, new BoroughOptions()).source().encode())).isEqualTo("000000016b");
+    assertThat(head.encode().toString()).endsWith("\"timeMs\":1000,\"skipped\":2,"
+        + "\"lastSkipped\":{\"partition\":\"p\",\"key\":\"aw\",\"message\":\"m\",\"attempts\":1}}");
+    assertThat(ViewHead.decode(new Entry(ViewLayout.HEAD, head.encode(), 11))).isEqualTo(head);
+  }
+
+  @Test
   void aHeadOfALaterFormatIsRefused() {
     assertThatThrownBy(() -> ViewHead.decode(new Entry(ViewLayout.HEAD, Buffer.buffer("{\"boroughView\":2}"), 1)))
         .isInstanceOfSatisfying(BoroughException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.FORMAT_TOO_NEW));

@@ -52,7 +52,7 @@ public final class StatusJson {
       json.put("shards", new JsonArray(concern.shards()));
     }
     Permission needed = switch (concern.kind()) {
-      case DEAD_LETTER, STUCK_MESSAGE -> Permission.INSPECT;
+      case DEAD_LETTER, STUCK_MESSAGE, UNKEPT_VIEW -> Permission.INSPECT;
       default -> Permission.READ;
     };
     concern.partitions().stream().filter(partition -> allows.test(needed, partition)).findFirst()

@@ -22,15 +22,21 @@ public final class ViewJson {
     JsonObject json = new JsonObject().put("name", view.name()).put("version", view.version())
         .put("servedVersion", view.servedVersion()).put("partitions", view.partitions())
         .put("state", view.state().name()).put("lagMs", view.lag().toMillis()).put("node", view.node());
-    ViewInfo.Failure failure = view.failure();
-    if (failure != null) {
-      JsonObject shown = new JsonObject().put("partition", failure.partition());
-      if (withContent) {
-        Buffer key = Buffer.buffer();
-        encoding.appendJson(key, failure.key());
-        shown.put("key", Json.decodeValue(key, String.class)).put("message", failure.message());
-      }
-      json.put("failure", shown.put("attempts", failure.attempts()));
+    if (view.failure() != null) {
+      json.put("failure", of(view.failure(), encoding, withContent).put("attempts", view.failure().attempts()));
+    }
+    if (view.skipped() > 0) {
+      json.put("skipped", view.skipped()).put("lastSkipped", of(view.lastSkipped(), encoding, withContent));
+    }
+    return json;
+  }
+
+  private static JsonObject of(ViewInfo.Failure failure, ByteEncoding encoding, boolean withContent) {
+    JsonObject json = new JsonObject().put("partition", failure.partition());
+    if (withContent) {
+      Buffer key = Buffer.buffer();
+      encoding.appendJson(key, failure.key());
+      json.put("key", Json.decodeValue(key, String.class)).put("message", failure.message());
     }
     return json;
   }
