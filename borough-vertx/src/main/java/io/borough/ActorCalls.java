@@ -1,9 +1,11 @@
 package io.borough;
 
+import io.borough.codec.Codec;
 import io.borough.error.BoroughException;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
+import java.lang.reflect.Type;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
@@ -69,6 +71,44 @@ public final class ActorCalls {
    */
   public static List<String> declarations(PartitionActor actor) {
     return actor.closeDeclarations().descriptions();
+  }
+
+  /**
+   * A declared value or table.
+   *
+   * @param name as it was declared
+   * @param keys null for a value
+   * @param values the codec of the value, or of the rows
+   */
+  public record DeclaredState(String name, Codec<?> keys, Codec<?> values) {}
+
+  /**
+   * Ends an actor's declarations, and returns them.
+   *
+   * @param actor a new actor
+   * @return its values and tables, in the order of their names
+   */
+  public static List<DeclaredState> stateOf(PartitionActor actor) {
+    return actor.closeDeclarations().stateByName();
+  }
+
+  /**
+   * One overload of a service's method.
+   *
+   * @param name as it is sent and stored
+   * @param arguments their types, without variables and wildcards
+   * @param result the type without its future; {@code Void} for none
+   */
+  public record ServedMethod(String name, List<Type> arguments, Type result) {}
+
+  /**
+   * Returns the methods of an actor's service.
+   *
+   * @param actor any actor
+   * @return the methods in the order of their names and numbers of arguments; empty when the actor serves no interface
+   */
+  public static List<ServedMethod> methodsOf(PartitionActor actor) {
+    return actor instanceof ServiceActor service ? service.servedMethods() : List.of();
   }
 
   /**

@@ -5,6 +5,7 @@ import io.borough.codec.StateCodecs;
 import io.borough.error.Failures;
 import io.vertx.core.buffer.Buffer;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.function.Function;
 import java.util.regex.Pattern;
@@ -22,7 +23,7 @@ final class Declarations {
   private static final Pattern NAME = Pattern.compile("[A-Za-z0-9_.-]{1,64}");
 
   private final PartitionActor actor;
-  private final List<String> descriptions = new ArrayList<>(4);
+  private final List<ActorCalls.DeclaredState> state = new ArrayList<>(4);
   private final List<Buffer> valueKeys = new ArrayList<>(4);
   private boolean closed;
 
@@ -33,6 +34,7 @@ final class Declarations {
   <T> Value<T> value(String name, Codec<T> codec, T initial) {
     Declaration declared = declare("value", name, "");
     requireCodec(name, codec);
+    state.add(new ActorCalls.DeclaredState(name, null, codec));
     valueKeys.add(declared.key());
     return new Value<>(declared, codec, initial == null ? null : declared.encode(codec, initial, "value").copy());
   }
@@ -41,6 +43,7 @@ final class Declarations {
     Declaration declared = declare("table", name, "/");
     requireCodec(name, keys);
     requireCodec(name, values);
+    state.add(new ActorCalls.DeclaredState(name, keys, values));
     return new Table<>(declared, keys, values);
   }
 
@@ -48,12 +51,10 @@ final class Declarations {
     if (closed) {
       throw new IllegalStateException("the " + kind + " " + name + " is declared after its actor's activation has"
           + " begun: declare it in a field's initializer or in the constructor");
-    } else if (descriptions.contains(describe("value", name)) || descriptions.contains(describe("table", name))) {
+    } else if (state.stream().anyMatch(each -> each.name().equals(name))) {
       throw Declaration.invalid(actor.getClass().getName() + " declares the name " + name + " twice", null);
     }
-    String description = describe(kind, name);
-    descriptions.add(description);
-    return new Declaration(actor, description, keyOf(kind, name, separator), null);
+    return new Declaration(actor, describe(kind, name), keyOf(kind, name, separator), null);
   }
 
   static String describe(String kind, String name) {
@@ -104,6 +105,10 @@ final class Declarations {
   }
 
   List<String> descriptions() {
-    return List.copyOf(descriptions);
+    return state.stream().map(each -> describe(each.keys() == null ? "value" : "table", each.name())).toList();
+  }
+
+  List<ActorCalls.DeclaredState> stateByName() {
+    return state.stream().sorted(Comparator.comparing(ActorCalls.DeclaredState::name)).toList();
   }
 }

@@ -5,6 +5,7 @@ import io.borough.error.RejectedException;
 import io.vertx.core.Future;
 import io.vertx.core.ThreadingModel;
 import io.vertx.core.Vertx;
+import java.util.List;
 
 /**
  * An actor whose requests are calls of an interface's methods: the base class of typed services.
@@ -76,6 +77,14 @@ public abstract class ServiceActor extends PartitionActor {
   public static ThreadingModel threadingModelOf(Class<? extends ServiceActor> actor) {
     return ServiceInterface.ofActor(actor).checkThreads(ThreadingModel.VIRTUAL_THREAD).checkTypes()
         .needsVirtualThreads() ? ThreadingModel.VIRTUAL_THREAD : ThreadingModel.EVENT_LOOP;
+  }
+
+  final List<ActorCalls.ServedMethod> servedMethods() {
+    try {
+      return (service != null ? service : ServiceInterface.ofActor(getClass())).servedMethods();
+    } catch (RejectedException e) { // the class cannot be a service, which each call reports
+      return List.of();
+    }
   }
 
   final ServiceActor serving(ServiceInterface served) {

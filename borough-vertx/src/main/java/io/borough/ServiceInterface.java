@@ -143,6 +143,11 @@ final class ServiceInterface {
     return this;
   }
 
+  List<ActorCalls.ServedMethod> servedMethods() {
+    return operations.entrySet().stream().flatMap(named -> named.getValue().values().stream()
+        .map(each -> new ActorCalls.ServedMethod(named.getKey(), List.of(each.arguments()), each.result()))).toList();
+  }
+
   boolean hasMethod(String name) {
     return operations.containsKey(name);
   }

@@ -5,6 +5,7 @@ import io.vertx.core.json.DecodeException;
 import io.vertx.core.json.EncodeException;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
+import java.lang.reflect.Type;
 import java.nio.ByteBuffer;
 import java.nio.CharBuffer;
 import java.nio.charset.CharacterCodingException;
@@ -15,11 +16,17 @@ import java.util.function.Function;
 /** The codecs that come with Borough. Their bytes are part of the data format. */
 final class Codecs {
   static final Codec<Buffer> BUFFER =
-      of(ContentTypes.OCTET_STREAM, Objects::requireNonNull, Objects::requireNonNull);
-  static final Codec<String> STRING = of(ContentTypes.TEXT, Codecs::toUtf8, Codecs::fromUtf8);
-  static final Codec<JsonObject> JSON = json(JsonObject::toBuffer, Codecs::toObject);
-  static final Codec<JsonArray> JSON_ARRAY = json(JsonArray::toBuffer, Codecs::toArray);
-  static final Codec<Long> INT64 = of(ContentTypes.OCTET_STREAM, Codecs::toOrderedBytes, Codecs::fromOrderedBytes);
+      of(Buffer.class, ContentTypes.OCTET_STREAM, Objects::requireNonNull, Objects::requireNonNull);
+  static final Codec<String> STRING = of(String.class, ContentTypes.TEXT, Codecs::toUtf8, Codecs::fromUtf8);
+  static final Codec<JsonObject> JSON = json(JsonObject.class, JsonObject::toBuffer, Codecs::toObject);
+  static final Codec<JsonArray> JSON_ARRAY = json(JsonArray.class, JsonArray::toBuffer, Codecs::toArray);
+  static final Codec<Long> INT64 =
+      of(Long.class, ContentTypes.OCTET_STREAM, Codecs::toOrderedBytes, Codecs::fromOrderedBytes);
+
+  /** A codec whose bytes follow from a type: they are its JSON, or else those of {@link Codec#ordered}. */
+  interface Typed<T> extends Codec<T> {
+    Type type();
+  }
 
   private Codecs() {}
 
@@ -27,15 +34,20 @@ final class Codecs {
     Objects.requireNonNull(type, "type");
     JsonValues.requireDatabind(type);
     ReadBack readBack = ReadBack.of(type);
-    return json(value -> {
+    return json(type, value -> {
       Buffer text = JacksonObjects.toStored(value);
       readBack.check(value, text.length(), () -> JacksonObjects.fromStored(text, type));
       return text;
     }, bytes -> JacksonObjects.fromStored(bytes, type));
   }
 
-  static <T> Codec<T> of(String contentType, Function<T, Buffer> encode, Function<Buffer, T> decode) {
-    return new Codec<>() {
+  static <T> Codec<T> of(Type type, String contentType, Function<T, Buffer> encode, Function<Buffer, T> decode) {
+    return new Typed<>() {
+      @Override
+      public Type type() {
+        return type;
+      }
+
       @Override
       public Buffer encode(T value) {
         return encode.apply(Objects.requireNonNull(value, "value"));
@@ -54,8 +66,9 @@ final class Codecs {
   }
 
   /** A codec of JSON text; what Jackson refuses becomes the exception that {@link Codec} promises. */
-  static <T> Codec<T> json(Function<T, Buffer> encode, Function<Buffer, T> decode) {
+  static <T> Codec<T> json(Type type, Function<T, Buffer> encode, Function<Buffer, T> decode) {
     return of(
+        type,
         ContentTypes.JSON,
         value -> {
           try {

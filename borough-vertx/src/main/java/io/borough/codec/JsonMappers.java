@@ -14,11 +14,11 @@ import io.vertx.core.json.jackson.DatabindCodec;
 
 /**
  * Derives Borough's mapper from that of Vert.x, which belongs to the application and is never changed. The derived
- * mapper has the application's modules and settings, and follows when they change.
+ * mapper has the application's modules and settings, and follows when they change. For nodes, not for applications.
  *
  * <p>Thread: any.
  */
-final class JsonMappers {
+public final class JsonMappers {
   private static volatile Derived latest;
 
   /** A mapper with the parts of its source that Jackson replaces when a module is registered or a setting changes. */
@@ -42,6 +42,15 @@ final class JsonMappers {
       latest = derived;
     }
     return derived.mapper();
+  }
+
+  /**
+   * Returns a mapper for inspecting types, since a mapper that has seen a class ignores mix-ins that are added later.
+   *
+   * @return a new mapper with the present settings
+   */
+  public static ObjectMapper forInspection() {
+    return derive(DatabindCodec.mapper());
   }
 
   /** Returns a new mapper. Unlike a copy, it shares its source's mix-ins and subtypes, also later ones. */

@@ -77,7 +77,7 @@ final class OrderedCodecs {
 
   /** Returns a codec that decodes only the bytes that it would encode, so that two rows never have the same key. */
   private static <T> Codec<T> exact(Class<T> type, Function<T, Buffer> encode, Function<Buffer, T> decode) {
-    return Codecs.of(ContentTypes.OCTET_STREAM, encode, bytes -> {
+    return Codecs.of(type, ContentTypes.OCTET_STREAM, encode, bytes -> {
       T key;
       try {
         key = decode.apply(bytes);
@@ -145,7 +145,7 @@ final class OrderedCodecs {
   /** Warns of a record whose keys cannot be decoded. Its rows are still found by their keys, but cannot be listed. */
   private static <T> Codec<T> sampled(Class<T> type, Codec<T> codec) {
     ValueWarnings.Sample sample = new ValueWarnings.Sample();
-    return Codecs.of(codec.contentType(), key -> {
+    return Codecs.of(type, codec.contentType(), key -> {
       Buffer bytes = codec.encode(key);
       if (sample.takesNext(bytes.length())) {
         try {

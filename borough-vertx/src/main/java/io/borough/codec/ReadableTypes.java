@@ -19,7 +19,6 @@ import com.fasterxml.jackson.databind.deser.std.ReferenceTypeDeserializer;
 import com.fasterxml.jackson.databind.jsontype.TypeDeserializer;
 import com.fasterxml.jackson.databind.jsontype.impl.TypeNameIdResolver;
 import com.fasterxml.jackson.databind.ser.std.BeanSerializerBase;
-import io.vertx.core.json.jackson.DatabindCodec;
 import java.lang.reflect.Type;
 import java.util.HashSet;
 import java.util.Iterator;
@@ -42,14 +41,14 @@ final class ReadableTypes {
   }
 
   /**
-   * Checks a type, by a mapper of its own: a mapper that has seen a class ignores the mix-ins that are added later.
+   * Checks a type.
    *
    * @param written whether Jackson also writes the values
    * @return whether it has values that name their class, which are not checked
    * @throws IllegalArgumentException with the class that cannot be read
    */
   static boolean check(Type type, boolean written) {
-    ObjectMapper mapper = JsonMappers.derive(DatabindCodec.mapper());
+    ObjectMapper mapper = JsonMappers.forInspection();
     if (mapper.getDeserializationConfig().getProblemHandlers() != null) {
       return false; // the application's handler may make any value
     }

@@ -59,11 +59,21 @@ public final class StateCodecs {
         && !Map.class.isAssignableFrom(type)) {
       return Codecs.jackson(type);
     }
-    return Codecs.json(value -> {
+    return Codecs.json(type, value -> {
       Buffer text = JacksonObjects.toStored(value);
       ReadBack.checkElements(value);
       return text;
     }, text -> JacksonObjects.fromStored(text, type));
+  }
+
+  /**
+   * Returns the type that a codec stores: as JSON if that is its content type, and otherwise as {@link Codec#ordered}.
+   *
+   * @param codec any codec
+   * @return null for a codec that the application has implemented
+   */
+  public static Type typeOf(Codec<?> codec) {
+    return codec instanceof Codecs.Typed<?> typed ? typed.type() : null;
   }
 
   /**
@@ -106,7 +116,7 @@ public final class StateCodecs {
 
   private static <T> Codec<T> json(Type type, Function<T, Buffer> write) {
     ReadBack readBack = ReadBack.of(type);
-    return Codecs.json(value -> {
+    return Codecs.json(type, value -> {
       Buffer text = write.apply(value);
       if (text.length() == 4 && text.toString().equals("null")) {
         throw new IllegalArgumentException("JSON null has no value");

@@ -1,0 +1,27 @@
+package io.borough.impl.schema;
+
+import io.borough.impl.schema.Shape.MapOf;
+import io.borough.impl.schema.Shape.Ref;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * What the actors of one deployment store and are called with. The same code has an equal schema in every process.
+ *
+ * @param migrates whether the actor has a migration of its own
+ * @param methods by their stored names, with the overloads in the order of their numbers of arguments
+ * @param types what each {@link Shape.Ref} stands for; a type is named after the place of its first use
+ */
+public record ActorSchema(int version, boolean migrates, Map<String, Shape> values, Map<String, MapOf> tables,
+    Map<String, List<Signature>> methods, Map<String, Shape> types) {
+  /** Of code that declares nothing, such as a function of turns. */
+  public static final ActorSchema EMPTY = new ActorSchema(0, false, Map.of(), Map.of(), Map.of(), Map.of());
+
+  /** One overload of a method. */
+  public record Signature(List<Shape> arguments, Shape result) {}
+
+  /** Returns the type that a reference stands for, and any other shape as it is. */
+  public Shape resolve(Shape shape) {
+    return shape instanceof Ref ref ? types.get(ref.name()) : shape;
+  }
+}

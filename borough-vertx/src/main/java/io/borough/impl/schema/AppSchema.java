@@ -1,0 +1,21 @@
+package io.borough.impl.schema;
+
+import java.util.Collections;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/**
+ * The schema of all that a node deploys.
+ *
+ * @param actors by their patterns
+ * @param tasks the stored names
+ */
+public record AppSchema(Map<String, ActorSchema> actors, Set<String> tasks) {
+  /** Copies and sorts. */
+  public AppSchema {
+    actors = Collections.unmodifiableMap(new TreeMap<>(actors));
+    tasks = Collections.unmodifiableSet(new TreeSet<>(tasks));
+  }
+}

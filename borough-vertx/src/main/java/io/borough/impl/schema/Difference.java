@@ -1,0 +1,32 @@
+package io.borough.impl.schema;
+
+import io.borough.impl.text.Escapes;
+
+/**
+ * A change between two schemas that can do harm.
+ *
+ * @param pattern null for a task
+ * @param name the stored name of the method or task that has changed; null for state, and for a whole pattern
+ * @param place such as "the value order.lines[]"
+ * @param problem a sentence without its full stop
+ * @param remedy a sentence without its full stop
+ */
+public record Difference(Kind kind, String pattern, String name, String place, String problem, String remedy) {
+  /** When a change does harm. */
+  public enum Kind {
+    /** Stored values or rows would be misread, or not be read. */
+    MISREADS_STATE,
+    /** Calls between old and new code would be misread without a failure, whether they are pending or live. */
+    MISREADS_CALLS,
+    /** Timers, messages or tasks of that name could not run, if there are any. */
+    STRANDS_PENDING,
+    /** The change needs care, but may be deployed. */
+    WARNING
+  }
+
+  /** Returns one line with the place, the problem and the remedy. */
+  @Override
+  public String toString() {
+    return Escapes.line((pattern == null ? "" : pattern + ", ") + place + ": " + problem + ". " + remedy + ".");
+  }
+}

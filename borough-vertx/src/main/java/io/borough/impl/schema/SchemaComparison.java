@@ -1,0 +1,213 @@
+package io.borough.impl.schema;
+
+import io.borough.impl.schema.ActorSchema.Signature;
+import io.borough.impl.schema.Difference.Kind;
+import io.borough.impl.schema.ShapeComparison.Effect;
+import io.borough.impl.schema.ShapeComparison.Finding;
+import io.borough.impl.topology.NamePattern;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+
+/** Decides which harm a new schema would do to the state and the calls of earlier ones. Pure. */
+public final class SchemaComparison {
+  private static final String OR_MIGRATE = ". Or raise ActorOptions.setVersion and override migrateState";
+  private static final String OR_DRAIN = " until \"borough pending\" counts nothing for it";
+
+  private final String pattern;
+  private final ActorSchema was;
+  private final ActorSchema now;
+  private final Map<String, Integer> judged; // the places of more recent schemas, each with its highest version
+  private final List<Difference> found = new ArrayList<>();
+
+  private SchemaComparison(String pattern, ActorSchema was, ActorSchema now, Map<String, Integer> judged) {
+    this.pattern = pattern;
+    this.was = was;
+    this.now = now;
+    this.judged = judged;
+  }
+
+  /** Compares the schemas of two whole applications, also where partitions pass from one pattern to another. */
+  public static List<Difference> ofApp(AppSchema before, AppSchema now) {
+    List<Difference> found = new ArrayList<>();
+    Set<String> patterns = new TreeSet<>(before.actors().keySet());
+    patterns.addAll(now.actors().keySet());
+    List<String> added = patterns.stream().filter(each -> serving(before, each) == null).toList();
+    for (String pattern : patterns) {
+      ActorSchema was = serving(before, pattern);
+      ActorSchema successor = serving(now, pattern);
+      if (was != null && successor != null) {
+        found.addAll(ofActor(pattern, List.of(was), successor));
+      } else if (was != null && added.isEmpty()) {
+        found.add(new Difference(Kind.STRANDS_PENDING, pattern, null, "the pattern",
+            "it is gone, so its timers and messages would never run", "Keep it" + OR_DRAIN));
+      } else if (was != null) {
+        found.add(new Difference(Kind.MISREADS_STATE, pattern, null, "the pattern",
+            "it is gone, and the new " + String.join(" and ", added) + " would not have its partitions",
+            "Keep the pattern, or remove it in a deployment that adds none"));
+      }
+    }
+    before.tasks().stream().filter(task -> !now.tasks().contains(task)).forEach(task -> found.add(taskGone(task)));
+    return found;
+  }
+
+  /** Returns the schema of the longest pattern that matches all that a given pattern matches, or null. */
+  private static ActorSchema serving(AppSchema schema, String pattern) {
+    String longest = NamePattern.longest(schema.actors().keySet(), pattern);
+    return longest == null ? null : schema.actors().get(longest);
+  }
+
+  /** Returns the difference for a stored name of tasks that no function has any more. */
+  public static Difference taskGone(String name) {
+    return new Difference(Kind.STRANDS_PENDING, null, name, "the task " + name,
+        "it is gone, so its pending tasks would never run",
+        "Give a renamed task TaskOptions.setStoredName(\"" + name + "\"), or keep the task" + OR_DRAIN);
+  }
+
+  /**
+   * Compares a deployment's schema with those that may have written its partitions. A misreading that the most recent
+   * of these already had was accepted then, and is not reported again.
+   *
+   * @param earlier in the order of their deployments, the most recent one last
+   * @return the differences, the gravest kind first
+   */
+  public static List<Difference> ofActor(String pattern, List<ActorSchema> earlier, ActorSchema now) {
+    Set<Difference> found = new LinkedHashSet<>();
+    Map<String, Integer> judged = new HashMap<>();
+    int last = earlier.size() - 1;
+    for (int i = last; i >= 0; i--) {
+      List<Difference> differences = new SchemaComparison(pattern, earlier.get(i), now, judged).compare(earlier);
+      if (i < last && !differences.isEmpty()) {
+        List<Difference> accepted =
+            new SchemaComparison(pattern, earlier.get(i), earlier.get(last), new HashMap<>()).compare(earlier);
+        differences.removeIf(each -> each.kind() != Kind.STRANDS_PENDING && accepted.contains(each));
+      }
+      found.addAll(differences);
+    }
+    return found.stream().sorted(Comparator.comparing(Difference::kind)).toList();
+  }
+
+  private List<Difference> compare(List<ActorSchema> history) {
+    if (now.version() < was.version()) {
+      add(Kind.WARNING, null, "the version", "it has fallen from " + was.version() + " to " + now.version()
+          + ", so this code serves no migrated partition", "To go back, give the old code a higher version");
+    } else if (!migrates(now)) {
+      compareState();
+      if (history.stream().anyMatch(this::migrates) && found.removeIf(each -> each.kind() == Kind.MISREADS_STATE)) {
+        add(Kind.WARNING, null, "the migration", "it is gone, so partitions of version " + was.version()
+            + " would be misread", "Keep it until \"borough migrate\" counts none");
+      }
+    }
+    was.methods().forEach((name, overloads) -> overloads.forEach(each -> compareMethod(name, each)));
+    return found;
+  }
+
+  /** Returns whether a schema's code migrates the older schema's partitions to a version that the newer one serves. */
+  private boolean migrates(ActorSchema schema) {
+    return schema.migrates() && was.version() < schema.version() && schema.version() <= now.version();
+  }
+
+  private void compareState() {
+    List<String> added = declarations(now).filter(each -> declarations(was).noneMatch(each::equals)).toList();
+    if (declarations(was).findAny().isPresent() && isMostRecent("the declarations")) {
+      declarations(was).filter(each -> declarations(now).noneMatch(each::equals)).forEach(gone -> {
+        if (added.isEmpty()) {
+          add(Kind.WARNING, null, gone, "it is gone, and its entries stay stored", "Delete them in a migration");
+        } else {
+          add(Kind.MISREADS_STATE, null, gone, "it is gone, and " + String.join(" and ", added) + " would begin empty",
+              "Keep the declared name, or remove it in a deployment that adds no state" + OR_MIGRATE);
+        }
+      });
+    }
+    was.values().forEach((name, shape) -> {
+      if (now.values().containsKey(name)) {
+        compareStored("the value " + name, shape, now.values().get(name));
+      }
+    });
+    was.tables().forEach((name, table) -> {
+      if (now.tables().containsKey(name)) {
+        compareStored("the key of the table " + name, table.keys(), now.tables().get(name).keys());
+        compareStored("the table " + name, table.values(), now.tables().get(name).values());
+      }
+    });
+  }
+
+  private static Stream<String> declarations(ActorSchema schema) {
+    return Stream.concat(schema.values().keySet().stream().map(name -> "the value " + name),
+        schema.tables().keySet().stream().map(name -> "the table " + name));
+  }
+
+  private void compareStored(String place, Shape written, Shape read) {
+    for (Finding each : findings(place, written, read)) {
+      String at = place + each.path();
+      switch (each.effect()) {
+        case UNKNOWN -> add(Kind.WARNING, null, at, each.problem(), each.remedy());
+        case EXTENDED, REDUCED -> {
+          if (now.version() == was.version()) { // otherwise older code never reads what the newer one writes
+            add(Kind.WARNING, null, at, each.problem(), each.remedy() + ". Or raise ActorOptions.setVersion");
+          }
+        }
+        default -> add(Kind.MISREADS_STATE, null, at, each.problem(), each.remedy() + OR_MIGRATE);
+      }
+    }
+  }
+
+  private void compareMethod(String name, Signature before) {
+    String method = "the method " + name;
+    int count = before.arguments().size();
+    Signature after = now.methods().getOrDefault(name, List.of()).stream()
+        .filter(each -> each.arguments().size() >= count).findFirst().orElse(null);
+    if (!now.methods().containsKey(name)) {
+      add(Kind.STRANDS_PENDING, name, method, "it is gone, so its pending timers and messages would never run",
+          "Mark a renamed method @MethodName(\"" + name + "\"), or keep the method" + OR_DRAIN);
+    } else if (after == null) {
+      add(Kind.STRANDS_PENDING, name, method, "it no longer takes argument " + count,
+          "Keep an overload with the previous parameters" + OR_DRAIN);
+    } else {
+      for (int i = 0; i < count; i++) {
+        compareSent(name, count, "argument " + (i + 1) + " of " + method, before.arguments().get(i),
+            after.arguments().get(i), Kind.STRANDS_PENDING);
+      }
+      if (!before.result().equals(Shape.VOID)) {
+        compareSent(name, count, "the result of " + method, before.result(), after.result(), Kind.WARNING);
+      }
+    }
+  }
+
+  private void compareSent(String name, int overload, String place, Shape written, Shape read, Kind unreadable) {
+    for (Finding each : findings(place + "/" + overload, written, read)) {
+      Kind kind = switch (each.effect()) {
+        case RENAMED, MISREAD -> Kind.MISREADS_CALLS;
+        case UNREADABLE -> unreadable;
+        default -> Kind.WARNING;
+      };
+      if (each.effect() != Effect.EXTENDED || unreadable != Kind.WARNING) { // an older caller needs no new field
+        add(kind, name, place + (each.path().isEmpty() ? "" : ", at " + each.path()), each.problem(),
+            each.remedy() + (kind == Kind.WARNING ? "" : ". Or add a method of another name for the new form"));
+      }
+    }
+  }
+
+  private List<Finding> findings(String place, Shape written, Shape read) {
+    boolean mostRecent = isMostRecent(place);
+    return ShapeComparison.of(was, written, now, read).stream()
+        .filter(each -> mostRecent || each.effect() == Effect.MISREAD || each.effect() == Effect.UNREADABLE).toList();
+  }
+
+  /** Only a place's most recent form shows a renaming: a removal and an addition in two deployments are none. */
+  private boolean isMostRecent(String place) {
+    boolean mostRecent = judged.getOrDefault(place, -1) < was.version();
+    judged.merge(place, was.version(), Math::max);
+    return mostRecent;
+  }
+
+  private void add(Kind kind, String name, String place, String problem, String remedy) {
+    found.add(new Difference(kind, pattern, name, place, problem, remedy));
+  }
+}

@@ -1,0 +1,60 @@
+package io.borough.impl.schema;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/** The form in which a type is stored or sent. The names of the application's classes are no part of it. */
+public sealed interface Shape {
+  /** JSON of any form. */
+  Shape ANY = new Simple("any JSON");
+  /** What a codec or a deserializer of the application reads. */
+  Shape CUSTOM = new Simple("custom");
+  /** Bytes that are not decoded. */
+  Shape BYTES = new Simple("raw bytes");
+  /** The result of a method that has none. */
+  Shape VOID = new Simple("Void");
+
+  /** One of the constants above, or a class of Java or Vert.x by its simple name, such as {@code long}. */
+  record Simple(String name) implements Shape {}
+
+  /** Stands for one of {@link ActorSchema#types}, so that types may contain themselves. */
+  record Ref(String name) implements Shape {}
+
+  /** Any number of items, or with {@link #ORDERED} one item in the bytes of {@code Codec.ordered}. */
+  record Container(String kind, Shape item) implements Shape {
+    public static final String LIST = "list";
+    public static final String SET = "set";
+    public static final String STREAM = "stream";
+    public static final String ORDERED = "ordered";
+  }
+
+  /** An object whose names are data. */
+  record MapOf(Shape keys, Shape values) implements Shape {}
+
+  /**
+   * An object with named fields.
+   *
+   * @param aliases further names that are read, each with its field
+   * @param required the fields without which the object is not read
+   * @param ignored the names that {@code @JsonIgnoreProperties} lists
+   */
+  record Fields(Map<String, Shape> fields, Map<String, String> aliases, Set<String> required,
+      Set<String> ignored) implements Shape {}
+
+  /** Components that are stored by position. Their names only reveal that two have changed places. */
+  record Tuple(List<String> names, List<Shape> components) implements Shape {}
+
+  /** An enum, by the stored names of its constants, and the further names that are read. */
+  record Constants(Set<String> names, Set<String> aliases) implements Shape {}
+
+  /**
+   * A type whose values name their subtype.
+   *
+   * @param mark where that name stands, such as "the field type"
+   * @param cases the subtypes by each name that is read, and by {@link #UNMARKED} that of values without a name
+   */
+  record Cases(String mark, Map<String, Shape> cases) implements Shape {
+    public static final String UNMARKED = "(default)";
+  }
+}

@@ -1,0 +1,235 @@
+package io.borough.impl.schema;
+
+import io.borough.impl.schema.Shape.Cases;
+import io.borough.impl.schema.Shape.Constants;
+import io.borough.impl.schema.Shape.Container;
+import io.borough.impl.schema.Shape.Fields;
+import io.borough.impl.schema.Shape.MapOf;
+import io.borough.impl.schema.Shape.Ref;
+import io.borough.impl.schema.Shape.Simple;
+import io.borough.impl.schema.Shape.Tuple;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+
+/** Finds what happens when data of one shape is read as another. {@link SchemaComparison} judges the findings. */
+final class ShapeComparison {
+  /** What a change does to data. */
+  enum Effect {
+    /** A field is gone and another one is new, which is taken for a renaming. */
+    RENAMED,
+    /** Old data is read as something else, without a failure. */
+    MISREAD,
+    /** Old data may fail to be read. */
+    UNREADABLE,
+    /** Old data is read, and older code drops or refuses a part of new data. */
+    EXTENDED,
+    /** Old data is read, and older code misses a part of new data. */
+    REDUCED,
+    /** The effect depends on the data, or on the application's code. */
+    UNKNOWN
+  }
+
+  /** A change at a path such as {@code .lines[].price}. */
+  record Finding(Effect effect, String path, String problem, String remedy) {}
+
+  private static final Map<String, String> PRIMITIVES = Map.of("Byte", "byte", "Short", "short", "Integer", "int",
+      "Long", "long", "Float", "float", "Double", "double", "Boolean", "boolean", "Character", "char");
+
+  // In each list a type reads the values of those before it.
+  private static final List<List<String>> WIDER_KEYS =
+      List.of(List.of("byte", "short", "int", "long"), List.of("float", "double"));
+  private static final List<List<String>> WIDER_JSON = List.of(
+      List.of("byte", "short", "int", "long", "BigInteger", "BigDecimal", "Number"),
+      List.of("byte", "short", "int", "double"), List.of("float", "double", "BigDecimal", "Number"),
+      List.of("char", "String"), List.of("UUID", "String"));
+
+  private static final String ALL_NODES_FIRST = "Use it only when all nodes have this code";
+
+  private final ActorSchema older;
+  private final ActorSchema newer;
+  private final boolean ordered; // the bytes are those of Codec.ordered, and no JSON
+  private final Set<List<Shape>> visited = new HashSet<>();
+  private final List<Finding> findings = new ArrayList<>();
+
+  private ShapeComparison(ActorSchema older, ActorSchema newer, boolean ordered) {
+    this.older = older;
+    this.newer = newer;
+    this.ordered = ordered;
+  }
+
+  /** Compares a shape of one schema with a shape of a newer one. A type that occurs twice is reported once. */
+  static List<Finding> of(ActorSchema older, Shape written, ActorSchema newer, Shape read) {
+    ShapeComparison comparison = new ShapeComparison(older, newer, is(written, Container.ORDERED));
+    comparison.compare(written, read, "");
+    return comparison.findings;
+  }
+
+  private void compare(Shape written, Shape read, String path) {
+    if ((written instanceof Ref || read instanceof Ref) && !visited.add(List.of(written, read))) {
+      return;
+    }
+    Shape was = older.resolve(written);
+    Shape now = newer.resolve(read);
+    if (was instanceof Simple && was.equals(now) || takesAsItIs(now, was)) {
+      return;
+    }
+    if (was.equals(Shape.CUSTOM) || now.equals(Shape.CUSTOM) || takesAsItIs(was, now)) {
+      add(Effect.UNKNOWN, path, change(was, now) + ", which cannot be checked", "Test that old data is still read");
+    } else if (was instanceof Fields before && now instanceof Fields after) {
+      compareFields(before, after, path);
+    } else if (was instanceof Constants before && now instanceof Constants after) {
+      compareConstants(before, after, path);
+    } else if (was instanceof Tuple before && now instanceof Tuple after) {
+      compareTuples(before, after, path);
+    } else if (was instanceof Cases before && now instanceof Cases after && before.mark().equals(after.mark())) {
+      compareCases(before, after, path);
+    } else if (was instanceof Fields && now instanceof Cases after && after.mark().startsWith("the field")
+        && after.cases().containsKey(Cases.UNMARKED)) {
+      compare(written, after.cases().get(Cases.UNMARKED), path);
+    } else if (was instanceof MapOf before && now instanceof MapOf after) {
+      compare(before.keys(), after.keys(), path + "[key]");
+      compare(before.values(), after.values(), path + "[]");
+    } else if (was instanceof Container before && now instanceof Container after
+        && (is(was, after.kind()) || is(was, Container.SET) && is(now, Container.LIST))) {
+      compare(before.item(), after.item(), ordered ? path : path + "[]");
+    } else if (was instanceof Simple before && now instanceof Simple after && widens(before, after)) {
+      if (!ordered && PRIMITIVES.containsKey(before.name()) && PRIMITIVES.containsValue(after.name())) {
+        add(Effect.UNKNOWN, path, change(was, now) + ", which has no null", "Keep the type if a value may be null");
+      }
+    } else if (!(was instanceof Constants && now.equals(new Simple("String")))) {
+      add(Effect.UNREADABLE, path, change(was, now), "Keep the type");
+    }
+  }
+
+  /** Returns whether a shape leaves its content undeclared, and can hold every value of another. */
+  private static boolean takesAsItIs(Shape untyped, Shape other) {
+    if (untyped.equals(new Simple("JsonObject")) || untyped.equals(new MapOf(new Simple("String"), Shape.ANY))) {
+      return other instanceof Fields || other instanceof MapOf || other.equals(new Simple("JsonObject"));
+    } else if (untyped.equals(new Simple("JsonArray"))) {
+      return is(other, Container.LIST) || is(other, Container.SET);
+    }
+    return untyped.equals(Shape.BYTES) || untyped.equals(Shape.ANY) && !is(other, Container.ORDERED)
+        && !is(other, Container.STREAM) && !other.equals(Shape.BYTES) && !other.equals(Shape.CUSTOM);
+  }
+
+  private static boolean is(Shape shape, String kind) {
+    return shape instanceof Container container && container.kind().equals(kind);
+  }
+
+  private boolean widens(Simple was, Simple now) {
+    String from = PRIMITIVES.getOrDefault(was.name(), was.name());
+    String to = PRIMITIVES.getOrDefault(now.name(), now.name());
+    return from.equals(to) || (ordered ? WIDER_KEYS : WIDER_JSON).stream()
+        .anyMatch(types -> types.contains(from) && types.indexOf(from) < types.indexOf(to));
+  }
+
+  private void compareFields(Fields was, Fields now, String path) {
+    Set<String> added = new TreeSet<>(now.fields().keySet());
+    was.fields().keySet().stream().map(name -> readerOf(now, name)).filter(Objects::nonNull).forEach(added::remove);
+    was.fields().forEach((name, shape) -> {
+      String reader = readerOf(now, name);
+      if (reader != null) {
+        compare(shape, now.fields().get(reader), path + "." + name);
+        if (!name.equals(readerOf(was, reader))) {
+          add(Effect.REDUCED, path, "the field " + name + " is now written as " + reader + ", so older code reads it as"
+              + " null or 0", "If older code may still run, use " + annotation("JsonProperty", name) + " instead");
+        }
+      } else if (!now.ignored().contains(name) && added.isEmpty()) {
+        add(Effect.REDUCED, path, "the field " + name + " is gone, so older code reads it as null or 0",
+            "Confirm that by " + annotation("JsonIgnoreProperties", name) + " on the class");
+      } else if (!now.ignored().contains(name)) {
+        add(Effect.RENAMED, path, "the field " + name + " is gone, and the new " + String.join(" and ", added)
+            + " would be read as null or 0", "Mark a renamed field " + annotation("JsonProperty", name)
+            + ", or confirm a removal by " + annotation("JsonIgnoreProperties", name) + " on the class");
+      }
+    });
+    was.aliases().forEach((alias, name) -> {
+      if (readerOf(now, name) != null && readerOf(now, alias) == null && !now.ignored().contains(alias)) {
+        add(Effect.UNREADABLE, path, "the field " + name + " is no longer read by its alias " + alias, "Keep the alias,"
+            + " or confirm that no data has it by " + annotation("JsonIgnoreProperties", alias) + " on the class");
+      }
+    });
+    for (String name : added) {
+      if (now.required().contains(name)) {
+        add(Effect.UNREADABLE, path, "the new field " + name + " is required", "Make it optional");
+      } else if (findings.stream().noneMatch(each -> each.effect() == Effect.RENAMED && each.path().equals(path))) {
+        add(Effect.EXTENDED, path, "older code drops the new field " + name, ALL_NODES_FIRST);
+      }
+    }
+  }
+
+  /** Returns the field that reads a stored name, or null. */
+  private static String readerOf(Fields shape, String name) {
+    return shape.fields().containsKey(name) ? name : shape.ignored().contains(name) ? null : shape.aliases().get(name);
+  }
+
+  private void compareConstants(Constants was, Constants now, String path) {
+    Stream.concat(was.names().stream(), was.aliases().stream()).filter(name -> !reads(now, name)).forEach(name ->
+        add(Effect.UNREADABLE, path, "the constant " + name + " is gone", ordered ? "Keep it under that name"
+            : "Keep it, mark a renamed constant " + annotation("JsonProperty", name) + ", or mark its successor "
+                + annotation("JsonAlias", name)));
+    now.names().stream().filter(name -> !reads(was, name)).forEach(name ->
+        add(Effect.EXTENDED, path, "older code cannot read the new constant " + name, ALL_NODES_FIRST));
+  }
+
+  private static boolean reads(Constants shape, String name) {
+    return shape.names().contains(name) || shape.aliases().contains(name);
+  }
+
+  private void compareTuples(Tuple was, Tuple now, String path) {
+    int count = was.names().size();
+    boolean moved = was.names().stream()
+        .anyMatch(name -> now.names().contains(name) && now.names().indexOf(name) != was.names().indexOf(name));
+    if (moved || now.names().size() < count || ordered && now.names().size() > count) {
+      add(moved ? Effect.MISREAD : Effect.UNREADABLE, path, "the components " + was.names() + " are stored by position,"
+          + " and have become " + now.names(), "Keep their number and order");
+      return;
+    }
+    for (int i = 0; i < count; i++) {
+      compare(was.components().get(i), now.components().get(i), path + "." + was.names().get(i));
+    }
+  }
+
+  private void compareCases(Cases was, Cases now, String path) {
+    was.cases().forEach((name, shape) -> {
+      if (now.cases().containsKey(name)) {
+        compare(shape, now.cases().get(name), path + "<" + name + ">");
+      } else {
+        add(now.cases().containsKey(Cases.UNMARKED) ? Effect.MISREAD : Effect.UNREADABLE, path,
+            "the subtype " + name + " is gone", "Keep a subtype of that stored name");
+      }
+    });
+    now.cases().keySet().stream().filter(name -> !was.cases().containsKey(name) && !name.equals(Cases.UNMARKED))
+        .forEach(name -> add(Effect.EXTENDED, path, "older code cannot read the new subtype " + name, ALL_NODES_FIRST));
+  }
+
+  private void add(Effect effect, String path, String problem, String remedy) {
+    findings.add(new Finding(effect, path, problem, remedy));
+  }
+
+  private static String annotation(String type, String name) {
+    return "@" + type + "(\"" + name + "\")";
+  }
+
+  private static String change(Shape was, Shape now) {
+    return "the type has changed from " + describe(was) + " to " + describe(now);
+  }
+
+  private static String describe(Shape shape) {
+    if (shape instanceof Simple simple) {
+      return shape.equals(Shape.CUSTOM) ? "a custom format" : simple.name();
+    } else if (shape instanceof Container container) {
+      return is(shape, Container.ORDERED) ? describe(container.item()) + " without JSON" : "a " + container.kind();
+    } else if (shape instanceof Cases cases) {
+      return "subtypes named by " + cases.mark();
+    }
+    return shape instanceof MapOf ? "a map" : shape instanceof Constants ? "an enum"
+        : shape instanceof Tuple tuple ? "the components " + tuple.names() : "an object";
+  }
+}

@@ -1,0 +1,7 @@
+/**
+ * Describes what an application stores and sends, and compares two such descriptions.
+ *
+ * <p>Start at {@link io.borough.impl.schema.ActorSchema} and {@link io.borough.impl.schema.SchemaComparison}. Schemas
+ * are immutable, and any thread may use them. Making one loads classes, which does not belong on an event loop.
+ */
+package io.borough.impl.schema;
