@@ -251,7 +251,8 @@ class ArchitectureTest {
   void thePackagesOfEachPartImportDownwards() {
     assertOrder("verticles.raft", "", ".monitor", ".outbox", ".task", ".group", ".server", ".write", ".time",
         ".peer", ".folder");
-    assertOrder("verticles.handler", "", ".turn", ".turn.view", ".turn.queue", ".turn.reply", ".deadlock");
+    assertOrder("verticles.handler", "", ".turn", ".turn.version", ".turn.view", ".turn.queue", ".turn.reply",
+        ".deadlock");
     assertOrder("verticles.storage", "", ".apply", ".feed", ".history", ".compaction", ".rocks", ".format");
     assertOrder("verticles.gateway", "", ".route", ".flow", ".exchange", ".syntax");
     assertOrder("verticles", "", ".node", ".bus", ".net", ".metrics");

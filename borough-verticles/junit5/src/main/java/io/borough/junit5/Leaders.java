@@ -8,6 +8,7 @@ import io.borough.impl.topology.Ring;
 import io.borough.impl.topology.RingShard;
 import io.borough.impl.topology.ShardId;
 import io.borough.impl.transport.Messenger;
+import io.borough.info.RingInfo;
 import io.borough.verticles.raft.RaftControl.Led;
 import io.vertx.core.Future;
 import java.util.ArrayList;
@@ -100,7 +101,8 @@ final class Leaders {
         obstacles.add(leaderless(row.shard()));
       } else if (row.move() != null) {
         obstacles.add("a replica of shard " + row.shard() + " is being moved");
-      } else if (leader.node() != preferred && preferred.id().equals(row.replicas().get(0))) {
+      } else if (leader.node() != preferred && preferred.id().equals(row.replicas().get(0))
+          && !hasOlderActors(preferred, leader.node())) {
         obstacles.add(leader.node() + " leads shard " + row.shard() + " in place of " + preferred);
         transfers.add(transfer(leader, preferred));
       } else if (!leader.shard().knowsTime()) {
@@ -111,5 +113,15 @@ final class Leaders {
     }
     waiter.result("the transfer of leaderships", Future.join(transfers).otherwiseEmpty()); // the next poll tries again
     return obstacles;
+  }
+
+  /** Returns whether a node would refuse what a leader has migrated. The leader then keeps its shards. */
+  private boolean hasOlderActors(TestNode node, TestNode leader) {
+    Map<String, Map<String, Integer>> versions = new HashMap<>();
+    waiter.result("asking " + leader + " for the ring", leader.borough().ring().map(RingInfo::nodes)
+        .otherwise(List.of())).forEach(each -> versions.put(each.nodeId(), each.versions()));
+    Map<String, Integer> own = versions.getOrDefault(node.id().text(), Map.of());
+    return versions.getOrDefault(leader.id().text(), Map.of()).entrySet().stream()
+        .anyMatch(newest -> own.getOrDefault(newest.getKey(), 0) < newest.getValue());
   }
 }

@@ -28,9 +28,13 @@ final class LoadedActor {
 
   /** Loads the declared values, and then activates the actor. */
   Future<Void> activate(ReadView state) {
-    values = state.cache();
-    return values.declare(state, ActorCalls.valueKeys(actor))
-        .compose(loaded -> call(state, called -> called.activate(state)));
+    return load(state, called -> called.activate(state));
+  }
+
+  /** Loads the declared values, and then makes the actor's first call. */
+  <T> Future<T> load(ReadView view, Function<PartitionActor, Future<T>> first) {
+    values = view.cache();
+    return values.declare(view, ActorCalls.valueKeys(actor)).compose(loaded -> call(view, first));
   }
 
   /** Calls the actor in a task of its context, so that it may await, and inherits nothing from the former call. */

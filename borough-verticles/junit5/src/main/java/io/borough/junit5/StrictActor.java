@@ -3,6 +3,7 @@ package io.borough.junit5;
 import io.borough.ActorCalls;
 import io.borough.Deactivation;
 import io.borough.DeadLetter;
+import io.borough.Migration;
 import io.borough.PartitionActor;
 import io.borough.Payload;
 import io.borough.ReadTurn;
@@ -67,6 +68,13 @@ final class StrictActor extends PartitionActor {
     this.node = node;
     this.mode = mode;
     this.kept = new LoadedActor(actors.get(), context);
+  }
+
+  /** Runs once: every step has a new actor anyway. */
+  @Override
+  protected Future<Boolean> migrateState(Migration migration) {
+    return kept.load((ReadView) migration.turn(),
+        actor -> ActorCalls.migrate(actor, migration.turn(), migration.from(), ActorCalls.progressOf(migration)));
   }
 
   @Override

@@ -37,6 +37,7 @@ public final class ActorVerticle extends VerticleBase {
     runner = new TurnRunner(host, context, registry.metrics(), supplier, true, options, maxOpen,
         registry.rulesOf(options), actors.pattern(), partition -> registry.serves(actors, partition));
     actors.add(runner);
+    registry.setVersion(actors, options.getVersion());
     return Future.succeededFuture();
   }
 

@@ -39,6 +39,7 @@ public sealed interface Deployment {
     private final int instances;
     private final List<TurnRunner> runners = new CopyOnWriteArrayList<>();
     private volatile List<String> declarations;
+    private volatile int version; // 0 until a runner has started
 
     Actors(String pattern, Supplier<? extends PartitionActor> actor, int instances) {
       this.pattern = pattern;
@@ -62,6 +63,14 @@ public sealed interface Deployment {
 
     void setDeclarations(List<String> declared) {
       declarations = declared;
+    }
+
+    int version() {
+      return version;
+    }
+
+    void setVersion(int number) {
+      version = number;
     }
 
     void add(TurnRunner runner) {

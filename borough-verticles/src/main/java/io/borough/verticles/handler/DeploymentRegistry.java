@@ -13,6 +13,7 @@ import io.borough.impl.async.Ticker;
 import io.borough.impl.client.DescribedActors;
 import io.borough.impl.client.ServiceDescription;
 import io.borough.impl.client.ServiceSupplier;
+import io.borough.impl.message.MembershipMessages.PatternVersion;
 import io.borough.impl.topology.NamePattern;
 import io.borough.impl.topology.ShardId;
 import io.borough.options.ActorOptions;
@@ -32,7 +33,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -47,11 +47,17 @@ public final class DeploymentRegistry {
   private final Map<String, Deployment> deployments = new ConcurrentSkipListMap<>();
   private final ViewSourceCheck viewSources = new ViewSourceCheck(deployments);
   private final Functions missing = new Functions("", Missing::new, false);
-  private volatile BiConsumer<List<String>, List<String>> listener = (turns, handlers) -> { };
+  private volatile Listener listener = (turns, handlers, versions) -> { };
   private final Ticker ticker;
   private volatile UnaryOperator<Supplier<? extends PartitionActor>> wrapper = UnaryOperator.identity();
   private volatile Collection<TurnRunner> functionRunners = List.of();
   private volatile long changedNanos;
+
+  /** Receives what the node announces. */
+  public interface Listener {
+    /** Takes the patterns of turns, those of handlers, and the versions of the actors that have one. */
+    void accept(List<String> turns, List<String> handlers, List<PatternVersion> versions);
+  }
 
   /** Creates an empty registry. */
   public DeploymentRegistry(Ticker ticker) {
@@ -141,6 +147,7 @@ public final class DeploymentRegistry {
 
   /** Ends the deployed actors of a shard that this node does not lead any more, or leads in another term. */
   void leadershipChanged(ShardId shard) {
+    metrics.versions().forgetShard(shard);
     forEachRunner(runner -> runner.leadershipChanged(shard));
   }
 
@@ -179,14 +186,28 @@ public final class DeploymentRegistry {
   }
 
   /** Sets the listener that receives the patterns of turns and those of handlers, at once and whenever they change. */
-  public void onChange(BiConsumer<List<String>, List<String>> next) {
+  public void onChange(Listener next) {
     listener = next;
     notifyListener();
   }
 
   private synchronized void notifyListener() { // two threads that deploy must not report the older patterns last
     changedNanos = ticker.nanos();
-    listener.accept(patterns(false), patterns(true));
+    listener.accept(patterns(false), patterns(true), versions());
+  }
+
+  private List<PatternVersion> versions() {
+    return deployments.values().stream().filter(Actors.class::isInstance).map(Actors.class::cast)
+        .filter(actors -> actors.version() > 0).map(actors -> new PatternVersion(actors.pattern(), actors.version()))
+        .toList();
+  }
+
+  /** Announces the version of actors that have started. */
+  void setVersion(Actors actors, int version) {
+    if (actors.version() != version) {
+      actors.setVersion(version);
+      notifyListener();
+    }
   }
 
   private List<String> patterns(boolean ofHandlers) {

@@ -11,6 +11,7 @@ import io.borough.impl.message.DeadlockMessages.WaitReport;
 import io.borough.impl.message.DeadlockMessages.WithdrawCalls;
 import io.borough.impl.message.HandlerMessages.FireTimer;
 import io.borough.impl.message.HandlerMessages.HandlerRequest;
+import io.borough.impl.message.HandlerMessages.MigrateRequest;
 import io.borough.impl.message.HandlerMessages.PauseRequests;
 import io.borough.impl.message.HandlerMessages.ReadTurnRequest;
 import io.borough.impl.message.HandlerMessages.RepeatedRequest;
@@ -107,6 +108,7 @@ public final class RequestDispatcherVerticle extends VerticleBase implements Met
         .on(HandlerRequest.class, this::handleRequest)
         .on(RepeatedRequest.class, inbound -> askActor(inbound, inbound.message().request(), false))
         .on(ReadTurnRequest.class, inbound -> askActor(inbound, inbound.message().request(), true))
+        .on(MigrateRequest.class, this::migrate)
         .on(FireTimer.class, this::fireTimer)
         .on(EndTask.class, this::endTask)
         .on(WaitProbe.class, this::probe)
@@ -198,11 +200,16 @@ public final class RequestDispatcherVerticle extends VerticleBase implements Met
       inbound.fail(ErrorCode.PAYLOAD_TOO_LARGE.failure("a body of " + bytes + " bytes; node " + nodeId
           + " takes at most " + maxBodyBytes + " (maxBatchBytes): send more as a stream"));
       return null;
-    } else if (request.shard().isSystem()) { // a turn there would write beside the ring
+    }
+    return admit(inbound, request.shard());
+  }
+
+  private LeaderHint admit(Inbound<?> inbound, ShardId shard) {
+    if (shard.isSystem()) { // a turn there would write beside the ring
       inbound.fail(ErrorCode.PARTITION_MOVED.failure("the system shard has no partitions of applications"));
       return null;
     }
-    return leadership(inbound, request.shard());
+    return leadership(inbound, shard);
   }
 
   private void awaitHandlers(Inbound<HandlerRequest> inbound) {
@@ -223,22 +230,35 @@ public final class RequestDispatcherVerticle extends VerticleBase implements Met
    */
   private void askActor(Inbound<?> inbound, HandlerRequest request, boolean read) {
     LeaderHint leader = admit(inbound, request);
-    Deployment deployment = registry.find(request.partition());
-    if (leader == null) {
-      return;
-    }
-    String lacking = lacking(request.partition(), deployment);
-    if (lacking != null) {
-      refuse(inbound, lacking);
-    } else if (deployment == null || deployment instanceof Handlers) {
-      inbound.fail(ErrorCode.NO_HANDLER.failure("node " + nodeId + " has no actors for partition "
-          + request.partition()));
-    } else {
+    Deployment deployment = leader == null ? null : actorsOf(inbound, request.partition());
+    if (deployment != null) {
       if (!read && !request.named()) {
         retries.add(request.requestId());
       }
       runTurn(deployment, new TurnRequest(inbound, request, leader, read, !read));
     }
+  }
+
+  private void migrate(Inbound<MigrateRequest> inbound) {
+    LeaderHint leader = admit(inbound, inbound.message().shard());
+    Deployment deployment = leader == null ? null : actorsOf(inbound, inbound.message().partition());
+    if (deployment != null) {
+      runTurn(deployment, TurnRequest.ofMigration(inbound, leader));
+    }
+  }
+
+  /** Returns the actors or functions of a partition, or fails the request and returns null. */
+  private Deployment actorsOf(Inbound<?> inbound, String partition) {
+    Deployment deployment = registry.find(partition);
+    String lacking = lacking(partition, deployment);
+    if (lacking != null) {
+      refuse(inbound, lacking);
+    } else if (deployment == null || deployment instanceof Handlers) {
+      inbound.fail(ErrorCode.NO_HANDLER.failure("node " + nodeId + " has no actors for partition " + partition));
+    } else {
+      return deployment;
+    }
+    return null;
   }
 
   /**

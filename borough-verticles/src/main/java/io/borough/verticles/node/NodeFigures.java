@@ -71,7 +71,8 @@ final class NodeFigures implements Supplier<StatusReply> {
             turns.triggerFailures().addedTo(raft.stuckTasks(), Kind.TASK_RESULT),
             turns.triggerFailures().addedTo(raft.stuckQueues(), Kind.MESSAGE), raft.deadLetters(),
             metric("tasks.unregistered"), metric("views.stuck"), metric("replicas.differing"),
-            metric("storage.damaged.total")),
+            metric("storage.damaged.total"), turns.versions().failedPartitions(),
+            turns.versions().refusedPartitions()),
         views.kept());
   }
 

@@ -9,6 +9,7 @@ import io.borough.impl.message.RaftRole;
 import io.borough.impl.message.StorageMessages.ReadReply;
 import io.borough.impl.message.StorageMessages.ReadRequest;
 import io.borough.impl.topology.BusId;
+import io.borough.impl.topology.Feature;
 import io.borough.impl.topology.NodeId;
 import io.borough.impl.topology.Ring;
 import io.borough.impl.topology.RingNode;
@@ -52,6 +53,14 @@ record LiveReplicas(NodeId nodeId, Messenger messenger, RoutingTable routes,
   BusId busIdOf(NodeId other, Ring ring) {
     NodeAnnouncement peer = liveNodes.apply(other);
     return peer != null && peer.clusterId().equals(ring.clusterId()) ? peer.busId() : null;
+  }
+
+  /** Returns whether another node's actors would refuse the partitions that this node's have migrated. */
+  boolean hasOlderActors(NodeId other) {
+    NodeAnnouncement own = liveNodes.apply(nodeId);
+    NodeAnnouncement peer = liveNodes.apply(other);
+    return own != null && peer != null && Feature.VERSIONS.isAvailable(routes.featureLevel())
+        && peer.isOlderThan(own.versionsByPattern());
   }
 
   /** Asks a node for the state of its replica of a shard. */

@@ -224,7 +224,8 @@ public final class PlacementVerticle extends VerticleBase {
       begin(row, "reporting " + report.replicas(), report(row, report.replicas(), false));
     } else if (step instanceof ReconcileAction.HandOver handOver) {
       RingNode target = handOver.targets().get(ThreadLocalRandom.current().nextInt(handOver.targets().size()));
-      if (transferBackoff.begin(target.nodeId(), ticker.nanos())) {
+      boolean harms = row.move() == null && replicas.hasOlderActors(target.nodeId()); // only a move cannot wait
+      if (!harms && transferBackoff.begin(target.nodeId(), ticker.nanos())) {
         begin(row, "transferring the leadership to " + target.nodeId(), handOver(row, target, handOver.commitIndex()));
       }
     }

@@ -1,6 +1,7 @@
 package io.borough.verticles.ring;
 
 import io.borough.impl.message.MembershipMessages.NodeAnnouncement;
+import io.borough.impl.topology.Feature;
 import io.borough.impl.topology.FeatureLevel;
 import io.borough.impl.topology.NodeId;
 import java.util.Collection;
@@ -12,7 +13,7 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Notes since when a node is without actors or handlers that another live node has, by the patterns that nodes
- * announce. A node that has just started gets time to deploy its own.
+ * announce, or has a lower version of them. A node that has just started gets time to deploy its own.
  *
  * <p>Thread: the ring verticle's event loop. Bound: the live nodes.
  */
@@ -35,9 +36,13 @@ final class MissingActors {
     Set<String> handlers = new HashSet<>();
     nodes.forEach(node -> handlers.addAll(node.handlers()));
     handlers.removeAll(all); // actors win over other nodes' handlers of the same pattern
+    Map<String, Integer> newest = new HashMap<>();
+    nodes.forEach(node -> node.versions().forEach(each -> newest.merge(each.pattern(), each.version(), Math::max)));
     Set<NodeId> missing = new HashSet<>();
     for (NodeAnnouncement node : nodes) {
-      if (!Set.copyOf(node.turns()).containsAll(all) || !Set.copyOf(node.handlers()).containsAll(handlers)) {
+      boolean refuses = // actors with a version wait for the feature level
+          Feature.VERSIONS.isAvailable(featureLevel) ? node.isOlderThan(newest) : !node.versions().isEmpty();
+      if (refuses || !Set.copyOf(node.turns()).containsAll(all) || !Set.copyOf(node.handlers()).containsAll(handlers)) {
         missing.add(node.node().nodeId());
       }
     }

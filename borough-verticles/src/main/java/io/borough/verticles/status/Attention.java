@@ -136,6 +136,11 @@ public final class Attention {
   }
 
   private void judgeTroubles(String nodeId, Troubles troubles) {
+    ofPartitions(Kind.VERSION, nodeId, troubles.refusedVersions(), "partition waits for another version",
+        "partitions wait for another version", ". Finish the roll, or go back with a higher version; that node's log "
+            + "names the versions.");
+    ofPartitions(Kind.MIGRATION, nodeId, troubles.failedMigrations(), "partition cannot be migrated",
+        "partitions cannot be migrated", ". Repair the migration or the data; that node's log says why it fails.");
     ofPartitions(Kind.DEAD_LETTER, nodeId, troubles.deadLetters(), "dead letter waits", "dead letters wait",
         ". Retry or drop each; \"borough outbox\" lists them.");
     ofPartitions(Kind.STUCK_MESSAGE, nodeId, troubles.stuckQueues(), "queue of messages is stuck",
@@ -203,7 +208,7 @@ public final class Attention {
   }
 
   private void ofPartitions(Kind kind, String nodeId, Affected affected, String one, String many, String rest) {
-    if (affected.count() > 0) {
+    if (affected != null && affected.count() > 0) { // a node of an earlier version reports fewer kinds
       concerns.add(new Concern(kind, false, counted(affected.count(), one, many) + " on " + nodeId + rest, nodeId,
           List.of(), affected.partitions()));
     }

@@ -222,7 +222,7 @@ class RequestDispatcherVerticleTest {
   /** The others' actors have their own idea of the partition's entries. */
   @Test
   void aNodeWithoutThePartitionsActorsRefusesAndNamesThem() {
-    client.membership().setPatterns(List.of("ord*"), List.of()); // as if another node had them
+    client.membership().setPatterns(List.of("ord*"), List.of(), List.of()); // as if another node had them
     Awaitility.await().until(() -> client.membership().turnsOf("orders") != null);
     Future<Payload> request = Awaitility.await().until(() -> ask(Payload.of("hello"), 100), // sent until its deadline
         asked -> failureCode(asked) != ErrorCode.TIMEOUT); // which may pass during an attempt

@@ -5,11 +5,14 @@ import static io.borough.testing.Ids.nodeId;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.borough.impl.message.MembershipMessages.NodeAnnouncement;
+import io.borough.impl.message.MembershipMessages.PatternVersion;
 import io.borough.impl.topology.FeatureLevel;
+import io.borough.impl.topology.NodeId;
 import io.borough.impl.topology.RingNode;
 import io.borough.info.NodeState;
 import io.borough.testing.UnitTest;
 import java.util.List;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 @UnitTest
@@ -53,5 +56,20 @@ class MissingActorsTest {
     assertThat(missing.at(nodes, FeatureLevel.TURNS, 0)).isEmpty();
     assertThat(missing.at(nodes, FeatureLevel.TURNS, MissingActors.PATIENCE_NANOS))
         .containsExactlyInAnyOrder(nodeId("b"), nodeId("c"));
+  }
+
+  @Test
+  void aLowerVersionCountsAsMissingOnceTheClusterHasVersions() {
+    List<NodeAnnouncement> nodes = List.of(node("a", "cart/*").withVersions(List.of(new PatternVersion("cart/*", 2))),
+        node("b", "cart/*").withVersions(List.of(new PatternVersion("cart/*", 1))), node("c", "cart/*"));
+
+    assertThat(missingAt(nodes, FeatureLevel.NEWEST)).containsExactlyInAnyOrder(nodeId("b"), nodeId("c"));
+    assertThat(missingAt(nodes, FeatureLevel.MESSAGES)).containsExactlyInAnyOrder(nodeId("a"), nodeId("b"));
+  }
+
+  private static Set<NodeId> missingAt(List<NodeAnnouncement> nodes, int level) {
+    MissingActors missing = new MissingActors();
+    missing.at(nodes, level, 0);
+    return missing.at(nodes, level, MissingActors.PATIENCE_NANOS);
   }
 }

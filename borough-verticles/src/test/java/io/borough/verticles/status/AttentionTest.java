@@ -41,7 +41,8 @@ class AttentionTest {
   private CertificateFigures certificate;
   private List<ShardFigures> led = List.of();
   private List<OpenTurn> turns = List.of();
-  private Troubles troubles = new Troubles(Affected.NONE, Affected.NONE, Affected.NONE, Affected.NONE, 0, 0, 0, 0);
+  private Troubles troubles =
+      new Troubles(Affected.NONE, Affected.NONE, Affected.NONE, Affected.NONE, 0, 0, 0, 0, null, null);
 
   private static ShardInfo shard(int number, String leader) {
     return new ShardInfo(number, 1, leader, NODES, null);
@@ -137,7 +138,7 @@ class AttentionTest {
   @Test
   void criticalItemsComeFirstAndNoMessageNamesAPartition() {
     Affected some = new Affected(2, List.of("secret"));
-    troubles = new Troubles(some, some, some, some, 1, 1, 1, 1);
+    troubles = new Troubles(some, some, some, some, 1, 1, 1, 1, null, null);
     turns = List.of(new OpenTurn("secret", 12_000, 3));
     resting = true;
 

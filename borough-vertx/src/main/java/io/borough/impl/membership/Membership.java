@@ -5,6 +5,7 @@ import io.borough.impl.async.CallerContext;
 import io.borough.impl.async.ContextListeners;
 import io.borough.impl.async.Contexts;
 import io.borough.impl.message.MembershipMessages.NodeAnnouncement;
+import io.borough.impl.message.MembershipMessages.PatternVersion;
 import io.borough.impl.message.Service;
 import io.borough.impl.topology.BusId;
 import io.borough.impl.topology.NodeId;
@@ -49,6 +50,7 @@ public final class Membership implements LiveNodes {
   private long changesOfSelf; // guarded by this
   private List<String> turns = List.of(); // guarded by this
   private List<String> handlers = List.of(); // guarded by this
+  private List<PatternVersion> versions = List.of(); // guarded by this
   private volatile NodeAnnouncement self; // changed under this lock
   private volatile NodeAnnouncement twin; // of this node's node id
 
@@ -106,7 +108,7 @@ public final class Membership implements LiveNodes {
       throw new IllegalArgumentException(announcement.busId() + " is not this node's bus id " + messenger.busId());
     }
     NodeAnnouncement own = announcement.withAnswer(false).withSerial(++changesOfSelf)
-        .withTurns(turns).withHandlers(handlers);
+        .withTurns(turns).withHandlers(handlers).withVersions(versions);
     self = own;
     messenger.belongTo(own.clusterId());
     context.runOnContext(now -> {
@@ -116,8 +118,10 @@ public final class Membership implements LiveNodes {
     });
   }
 
-  /** Sets the patterns for which this node has turns and request handlers, and publishes them. */
-  public synchronized void setPatterns(List<String> ofTurns, List<String> ofHandlers) {
+  /** Sets the patterns for which this node has turns and request handlers, and its versions, and publishes them. */
+  public synchronized void setPatterns(List<String> ofTurns, List<String> ofHandlers,
+      List<PatternVersion> ofActors) {
+    versions = List.copyOf(ofActors);
     turns = List.copyOf(ofTurns);
     handlers = List.copyOf(ofHandlers);
     if (self != null) {

@@ -98,6 +98,12 @@ public sealed interface MembershipMessages extends RecordMessage {
       return versions.stream().collect(Collectors.toMap(PatternVersion::pattern, PatternVersion::version, Math::max));
     }
 
+    /** Returns whether the node would refuse partitions that actors of these versions have written. */
+    public boolean isOlderThan(Map<String, Integer> others) {
+      Map<String, Integer> own = versionsByPattern();
+      return others.entrySet().stream().anyMatch(other -> own.getOrDefault(other.getKey(), 0) < other.getValue());
+    }
+
     /** Returns whether turns answer a partition's requests on the node, and no handlers of a longer pattern. */
     public boolean hasTurns(String partition) {
       return NamePattern.winner(turns, handlers, partition) != null;

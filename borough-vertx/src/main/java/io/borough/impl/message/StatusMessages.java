@@ -57,7 +57,8 @@ public sealed interface StatusMessages extends RecordMessage {
 
   /** What waits for an operator at one node. */
   record Troubles(Affected stuckTimers, Affected stuckTasks, Affected stuckQueues, Affected deadLetters,
-      long unregisteredTasks, long stuckViews, long differingReplicas, long damagedStores) {}
+      long unregisteredTasks, long stuckViews, long differingReplicas, long damagedStores,
+      @Added @Nullable Affected failedMigrations, @Added @Nullable Affected refusedVersions) {}
 
   /** A number of timers, tasks, queues or letters, and some of their partitions, as far as these are known. */
   record Affected(long count, List<String> partitions) {

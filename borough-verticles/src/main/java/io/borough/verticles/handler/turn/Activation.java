@@ -8,6 +8,7 @@ import io.borough.impl.async.CallerContext;
 import io.borough.impl.message.MembershipMessages.LeaderHint;
 import io.borough.impl.stream.OutboundStream;
 import io.borough.verticles.handler.turn.view.ReadView;
+import io.borough.verticles.handler.turn.view.TurnView;
 import io.borough.verticles.handler.turn.view.ValueCache;
 import io.borough.verticles.logging.EscapingLogger;
 import io.vertx.core.Context;
@@ -17,6 +18,7 @@ import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.Function;
 import org.slf4j.Logger;
@@ -87,6 +89,13 @@ final class Activation {
     }
     Future<Void> activated = call(state, called -> called.activate(state));
     return activated != null ? activated : Future.failedFuture("the actor returned a null future");
+  }
+
+  /** Loads the values that the actor has declared, and then calls it for one step of a migration. */
+  Future<Boolean> migrate(TurnView turn, int from, Map<String, String> progress) {
+    turn.use(values);
+    return values.declare(turn, ActorCalls.valueKeys(actor)).compose(loaded -> turn.hasEnded()
+        ? Future.failedFuture(turn.isOver()) : call(turn, called -> ActorCalls.migrate(called, turn, from, progress)));
   }
 
   /**

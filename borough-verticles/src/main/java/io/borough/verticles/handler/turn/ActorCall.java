@@ -64,6 +64,7 @@ final class ActorCall {
   private PayloadParts replyParts; // without streams; null until the actor has replied
   private long turnBegunNanos;
   private boolean inTurn;
+  private boolean waitsForVersion;
   private boolean besideTurn; // a second actor answers the request
 
   ActorCall(TurnContext shared, TurnRequest request, RequestQueue queue) {
@@ -89,6 +90,15 @@ final class ActorCall {
 
   TriggerFailures triggerFailures() {
     return shared.metrics().triggerFailures();
+  }
+
+  void setWaitsForVersion() {
+    waitsForVersion = true;
+  }
+
+  /** Returns whether the partition lacks the version of its actors, so that a failure is no fault of the request. */
+  boolean waitsForVersion() {
+    return waitsForVersion;
   }
 
   /** Returns what the caller has sent, with its streams. */

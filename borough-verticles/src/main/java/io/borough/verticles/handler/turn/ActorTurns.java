@@ -5,8 +5,11 @@ import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.error.Failures;
 import io.borough.error.HandlerException;
+import io.borough.error.UnknownOutcomeException;
+import io.borough.impl.client.request.StoredVersion;
 import io.borough.impl.memory.ByteBudget;
 import io.borough.impl.message.HandlerMessages.HandlerReply;
+import io.borough.impl.message.HandlerMessages.MigrateReply;
 import io.borough.impl.message.HandlerMessages.PayloadParts;
 import io.borough.impl.message.MembershipMessages.LeaderHint;
 import io.borough.impl.message.RaftMessages.WriteReply;
@@ -19,12 +22,15 @@ import io.borough.verticles.handler.turn.queue.TimerBatch;
 import io.borough.verticles.handler.turn.queue.Trigger;
 import io.borough.verticles.handler.turn.queue.TurnRequest;
 import io.borough.verticles.handler.turn.reply.StoredReply;
+import io.borough.verticles.handler.turn.version.VersionCheck;
 import io.borough.verticles.handler.turn.view.PartitionViews;
 import io.borough.verticles.handler.turn.view.ReadView;
 import io.borough.verticles.handler.turn.view.TurnView;
 import io.vertx.core.AsyncResult;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
+import java.util.function.Function;
+import java.util.function.Supplier;
 
 /**
  * The actor of one partition and its turns, which {@code ActivePartition} calls one after the other.
@@ -117,13 +123,15 @@ final class ActorTurns {
     TurnRequest request = call.request();
     if (request.trigger() != null) {
       return fire(call, turnOf(call, request.trigger()));
+    } else if (request.onlyMigrates()) {
+      return migrateOnly(call);
     } else if (request.read() && unapplied > 0) {
       endChain(); // the next one begins when these writes are applied
     }
     return begun(request)
         .compose(ready -> request.mayBeKnown() ? chain.storedReply(request) : Future.succeededFuture())
         .compose(known -> known != null ? replay(call, known)
-            : activated(call).compose(ready -> request.read() ? readAlone(call) : turn(call)))
+            : withActor(call, () -> request.read() ? readAlone(call) : turn(call)))
         .recover(cause -> { // the turn has written nothing
           call.fail(Failures.of(cause));
           return Future.succeededFuture();
@@ -158,12 +166,68 @@ final class ActorTurns {
         });
   }
 
-  /** Makes and activates an actor when there is none. */
+  /** Goes on when the partition has an actor, which it gets as {@link #whenCurrent} allows. */
+  private Future<Void> withActor(ActorCall call, Supplier<Future<Void>> then) {
+    return chain != null && hasActor() ? then.get() : whenCurrent(call, current -> {
+      views.setVersionStored(!current.empty());
+      return activated(call).compose(ready -> then.get());
+    });
+  }
+
+  /** Goes on if the partition has the actors' version. An older one takes a step of its migration instead. */
+  private Future<Void> whenCurrent(ActorCall call, Function<VersionCheck.Current, Future<Void>> then) {
+    TurnRequest request = call.request();
+    ReadView state = views.ofActivation(openChain().leader(), request, chain.pending());
+    return shared.versions().run(state, request.onlyMigrates())
+        .recover(cause -> Future.failedFuture(!(cause instanceof UnknownOutcomeException) ? cause
+            : ErrorCode.UNAVAILABLE.failure("the version of partition " + name + " was not read", cause)))
+        .compose(verdict -> {
+          if (verdict instanceof VersionCheck.Current current) {
+            return then.apply(current);
+          }
+          call.setWaitsForVersion();
+          BoroughException refusal = verdict instanceof VersionCheck.Refused refused ? refused.why()
+              : shared.failedActivations().of(name, openChain().leader(), chain.directWrite());
+          return refusal != null ? confirmed(call).compose(ended -> Future.failedFuture(refusal))
+              : migrate(request, ((VersionCheck.Older) verdict).stored());
+        });
+  }
+
+  /** Runs one step of a migration, and then makes the request the next one again. */
+  private Future<Void> migrate(TurnRequest request, StoredVersion from) {
+    ActorCall call = new ActorCall(shared, request.asTurn(), queue);
+    MigrationTurn step = new MigrationTurn(shared, call, openChain(), views, from);
+    return step.run()
+        .recover(cause -> confirmed(call).compose(ended -> Future.failedFuture(cause)))
+        .compose(ran -> Future.<WriteReply>future(applied -> sent(openChain(), 0, step.write(), applied::handle)))
+        .transform(applied -> {
+          if (applied.failed()) {
+            endChain();
+            return Future.failedFuture(step.fail(TurnChain.failureOf(name, applied.cause())));
+          }
+          step.end(applied.result().revision());
+          if (shared.requests().admit(request)) {
+            queue.addFirst(request);
+          }
+          return Future.succeededFuture();
+        });
+  }
+
+  /** Answers a request that wants the partition's version, and no actor. */
+  private Future<Void> migrateOnly(ActorCall call) {
+    return begun(call.request())
+        .compose(ready -> whenCurrent(call, current -> confirmed(call).onSuccess(ended ->
+            call.reply(new MigrateReply(current.empty() ? MigrateReply.EMPTY : shared.options().getVersion())))))
+        .recover(cause -> {
+          call.fail(Failures.of(cause));
+          return Future.succeededFuture();
+        });
+  }
+
+  /** Makes and activates an actor. */
   private Future<Void> activated(ActorCall call) {
     if (chain == null) {
       return Future.failedFuture(TurnChain.over(name));
-    } else if (hasActor()) {
-      return Future.succeededFuture();
     }
     giveUp(ActorEnd.FAILED);
     BoroughException recent = shared.failedActivations().of(name, chain.leader(), chain.directWrite());
@@ -338,12 +402,8 @@ final class ActorTurns {
     }
     return begun(call.request())
         .compose(ready -> turn.begin(openChain()))
-        .compose(due -> !due ? Future.succeededFuture()
-            : activated(call).compose(ready -> turn.run(active, openChain(), views)))
-        .<Void>map(done -> {
-          write(call, turn);
-          return null;
-        })
+        .compose(due -> !due ? write(call, turn)
+            : withActor(call, () -> turn.run(active, openChain(), views).compose(done -> write(call, turn))))
         .recover(cause -> {
           endChain();
           failed(call, turn, Failures.of(cause));
@@ -351,8 +411,8 @@ final class ActorTurns {
         });
   }
 
-  /** Queues the next trigger of the batch, and proposes the write of a trigger's turn. */
-  private void write(ActorCall call, TriggeredTurn turn) {
+  /** Queues the next trigger of the batch, and proposes the write of a trigger's turn. Completes at once. */
+  private Future<Void> write(ActorCall call, TriggeredTurn turn) {
     TurnChain writing = openChain();
     TurnRequest following = call.mayGoOn() ? turn.following() : null;
     if (following != null) {
@@ -366,6 +426,7 @@ final class ActorTurns {
         failed(call, turn, TurnChain.failureOf(name, applied.cause()));
       }
     });
+    return Future.succeededFuture();
   }
 
   private void failed(ActorCall call, TriggeredTurn turn, BoroughException failure) {

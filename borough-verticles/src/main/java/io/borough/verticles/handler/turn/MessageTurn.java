@@ -218,7 +218,7 @@ final class MessageTurn implements TriggeredTurn, TurnOrigin {
     call.triggerFailures().failed(trigger(), failures, failure, calledActor);
     String text = StoredTimer.shortened(Failures.messageOf(failure));
     HandlerRefusal refusal = failure instanceof HandlerException ofActivation ? HandlerRefusal.of(ofActivation)
-        : failures < options.getMaxMessageAttempts() ? null
+        : failures < options.getMaxMessageAttempts() || call.waitsForVersion() ? null
         : new HandlerRefusal(500, DeadLetter.TOO_MANY_FAILURES, text, null);
     if (message.failure() != null && message.failure().refusal() != null) {
       refusal = null; // it could not be stored, and would come again without a pause

@@ -237,7 +237,7 @@ final class TurnChain {
    * @param proof what holds right after this write only if the chain's changes so far are applied
    */
   private Future<WriteReply> propose(ActorCall call, TurnView view, Command changes, Condition proof, long nextMs) {
-    Command command = changes.with(unapplied()).withTerm(leader.term());
+    Command command = (view == null ? changes : view.withVersion(changes)).with(unapplied()).withTerm(leader.term());
     link = proof;
     byte[] bytes = command.toBytes();
     writes++;

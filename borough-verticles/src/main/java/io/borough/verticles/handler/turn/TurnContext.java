@@ -14,6 +14,7 @@ import io.borough.verticles.handler.turn.queue.ReplyMemory;
 import io.borough.verticles.handler.turn.queue.RequestSlots;
 import io.borough.verticles.handler.turn.queue.TakenRequests;
 import io.borough.verticles.handler.turn.reply.SessionReplies;
+import io.borough.verticles.handler.turn.version.VersionCheck;
 import io.borough.verticles.handler.turn.view.LocalReplicas;
 import io.borough.verticles.handler.turn.view.PartitionViews;
 import io.borough.verticles.handler.turn.view.SendRules;
@@ -41,7 +42,8 @@ record TurnContext(Context context, Supplier<? extends PartitionActor> actors, A
     Function<String, PartitionViews> views, LocalReplicas replicas, RequestSlots slots, TakenRequests requests,
     ReplyMemory replies, ReadConfirmer confirmer, CallDeadlines deadlines, FailedActivations failedActivations,
     CurrentTerms currentTerms, DeadlockDetector deadlocks, Ticker ticker, NodeClock clock, String pattern,
-    Interceptors interceptors, SendRules rules, Predicate<String> serves, SessionReplies sessionReplies) {
+    Interceptors interceptors, SendRules rules, Predicate<String> serves, SessionReplies sessionReplies,
+    VersionCheck versions) {
 
   /**
    * Creates the shared parts of a runner without requests.
@@ -59,10 +61,11 @@ record TurnContext(Context context, Supplier<? extends PartitionActor> actors, A
         new DeadlockDetector(context, host.ticker(), host.router(), replicas::findHeld, metrics.deadlocks());
     TurnCalls.Outlet outlet = new TurnCalls.Outlet(replicas, deadlocks);
     return new TurnContext(context, actors, options, maxActorStreams, metrics, host.budget(),
-        host.callers()::payloadStreams, name -> new PartitionViews(host, name, outlet, rules), replicas, slots,
-        new TakenRequests(slots, replies), replies, new ReadConfirmer(replicas, context), new CallDeadlines(),
-        new FailedActivations(host.ticker()), new CurrentTerms(), deadlocks, host.ticker(), host.clock(), pattern,
-        host.cluster().interceptors(), rules, serves,
-        new SessionReplies(() -> host.router().get().routes().featureLevel(), host.ticker()));
+        host.callers()::payloadStreams, name -> new PartitionViews(host, name, outlet, rules, options.getVersion()),
+        replicas, slots, new TakenRequests(slots, replies), replies, new ReadConfirmer(replicas, context),
+        new CallDeadlines(), new FailedActivations(host.ticker()), new CurrentTerms(), deadlocks, host.ticker(),
+        host.clock(), pattern, host.cluster().interceptors(), rules, serves,
+        new SessionReplies(() -> host.router().get().routes().featureLevel(), host.ticker()),
+        new VersionCheck(options.getVersion(), () -> host.router().get().routes().featureLevel(), metrics.versions()));
   }
 }

@@ -10,6 +10,7 @@ import io.borough.impl.message.StatusMessages.Latencies;
 import io.borough.impl.message.StatusMessages.OpenTurn;
 import io.borough.verticles.handler.deadlock.DeadlockMetrics;
 import io.borough.verticles.handler.turn.queue.RequestQueue;
+import io.borough.verticles.handler.turn.version.VersionTroubles;
 import io.borough.verticles.handler.turn.view.ValueCaches;
 import io.borough.verticles.metrics.LatencyHistogram;
 import io.borough.verticles.metrics.MetricRegistrar;
@@ -29,6 +30,7 @@ import java.util.concurrent.atomic.LongAdder;
 public final class TurnMetrics implements MetricSource {
   private final Ticker ticker;
   private final TriggerFailures triggerFailures;
+  private final VersionTroubles versions;
   private final LongAdder turns = new LongAdder();
   private final LongAdder failures = new LongAdder();
   private final LongAdder reads = new LongAdder();
@@ -67,9 +69,14 @@ public final class TurnMetrics implements MetricSource {
   public TurnMetrics(Ticker ticker) {
     this.ticker = ticker;
     this.triggerFailures = new TriggerFailures(ticker);
+    this.versions = new VersionTroubles(ticker);
     for (ActorEnd why : ActorEnd.values()) {
       ends.put(why, new LongAdder());
     }
+  }
+
+  public VersionTroubles versions() {
+    return versions;
   }
 
   public TriggerFailures triggerFailures() {
@@ -153,6 +160,7 @@ public final class TurnMetrics implements MetricSource {
   public void registerMetrics(MetricRegistrar metrics) {
     deadlocks.registerMetrics(metrics);
     caches.registerMetrics(metrics);
+    versions.registerMetrics(metrics);
     metrics.register(latencies);
     metrics.register("borough.turns.total", "Times that actors were called for a turn", turns::sum);
     metrics.register("borough.turns.failed.total", "Turns that failed, but for those that actors refused",

@@ -42,7 +42,7 @@ final class TurnObserver {
    */
   <T> Supplier<Future<T>> begin(Activation actor, ReadView view, Supplier<Future<T>> code, Consumer<T> discard) {
     boolean observed = ServedCall.isObserved(shared.context(), shared.interceptors());
-    if (!observed && !shared.metrics().measuresLatency()) {
+    if (!observed && !shared.metrics().measuresLatency() || view.origin().isMigration()) {
       return code;
     }
     TurnOrigin origin = view.origin();

@@ -11,6 +11,7 @@ import io.borough.error.ErrorCode;
 import io.borough.error.Failures;
 import io.borough.impl.async.NodeClock;
 import io.borough.impl.client.ClientRuntime;
+import io.borough.impl.client.request.StoredVersion;
 import io.borough.impl.message.Ack;
 import io.borough.impl.message.HandlerMessages.HandlerRequest;
 import io.borough.impl.message.HandlerMessages.PayloadParts;
@@ -69,7 +70,7 @@ final class ActorNode implements AutoCloseable {
   final Queue<Inbound<ConfirmReads>> questions = new ConcurrentLinkedQueue<>();
   final Queue<Inbound<ScanOpen>> scans = new ConcurrentLinkedQueue<>();
   final AtomicInteger closedGates = new AtomicInteger(); // chains of turns that have begun, less those ended by EndTurn
-  final AtomicInteger storeReads = new AtomicInteger();
+  final AtomicInteger storeReads = new AtomicInteger(); // by actors
   volatile long directWrite; // the number of the last one
   volatile String stored; // the value of every key
   final DeploymentRegistry turns = new DeploymentRegistry(RunningTime.TICKER);
@@ -119,7 +120,7 @@ final class ActorNode implements AutoCloseable {
 
   private void answer(Inbound<ReadRequest> read) {
     List<Buffer> keys = read.message().keys();
-    storeReads.addAndGet(keys.isEmpty() ? 0 : 1);
+    storeReads.addAndGet(keys.isEmpty() || keys.equals(List.of(StoredVersion.KEY)) ? 0 : 1);
     read.reply(new ReadReply(
         keys.stream().map(key -> new ReadResult(stored == null ? null : Buffer.buffer(stored), 1)).toList()));
   }

@@ -92,7 +92,8 @@ class HandlerPatternsTest {
     deploy("cart/*");
     node.turns.addHandlers("deploying/*");
     // as if another node had them
-    node.client.membership().setPatterns(List.of(ActorNode.PATTERN, "cart/*"), List.of("img/*", "actor-b*"));
+    node.client.membership().setPatterns(List.of(ActorNode.PATTERN, "cart/*"), List.of("img/*", "actor-b*"),
+        List.of());
     Awaitility.await().until(() -> node.client.membership().patternOf("img/1") != null);
     assertRefused("img/1", "img/*");
     assertRefused("actor-b", "actor-b*");

@@ -11,7 +11,7 @@ import io.vertx.core.buffer.Buffer;
  * The actor of a benchmark's nodes: counts the requests to its partition in an entry, and answers reads by its memory.
  */
 public final class BenchCounter extends PartitionActor {
-  static final String PATTERN = "bench-count-*";
+  public static final String PATTERN = "bench-count-*";
   static final Buffer KEY = Buffer.buffer("count");
 
   private Buffer count; // null before the first request

@@ -3,6 +3,7 @@ package io.borough.verticles.cli;
 import io.borough.options.BoroughOptions;
 import io.borough.options.Transport;
 import io.borough.verticles.bench.Bench;
+import io.borough.verticles.bench.BenchCounter;
 import io.borough.verticles.bench.Operation;
 import io.borough.verticles.bench.Workload;
 import io.vertx.core.json.JsonObject;
@@ -107,6 +108,9 @@ final class BenchCommand implements Callable<Integer> {
       description = "The number of shards of the cluster of --embedded; 3 by default.")
   private Integer shards;
 
+  @Option(names = "--versioned", description = "Gives the actors of --op turn a version, in the nodes of --embedded.")
+  private boolean versioned;
+
   @Option(names = "--transport", paramLabel = "auto|bus|sockets",
       description = "What carries messages between the nodes of --embedded, and to them; auto by default.")
   private Transport transport;
@@ -161,6 +165,8 @@ final class BenchCommand implements Callable<Integer> {
     if (where.nodes != null) {
       within("--embedded", where.nodes, 1, MAX_NODES);
       return;
+    } else if (versioned) {
+      throw failed("--versioned needs --embedded");
     }
     for (Operation operation : operations) {
       if (!operation.overHttp()) {
@@ -202,6 +208,9 @@ final class BenchCommand implements Callable<Integer> {
     if (transport != null) {
       flags.addAll(List.of("--transport", transport.name()));
       common.setTransport(transport);
+    }
+    if (versioned) {
+      flags.addAll(List.of("--actor-version", BenchCounter.PATTERN + "=1"));
     }
     if (shards != null) {
       flags.addAll(List.of("--shards", shards.toString()));

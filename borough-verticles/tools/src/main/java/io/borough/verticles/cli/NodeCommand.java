@@ -4,6 +4,8 @@ import io.borough.Borough;
 import io.borough.PartitionActor;
 import io.borough.RequestVerticle;
 import io.borough.TaskFunction;
+import io.borough.error.RejectedException;
+import io.borough.options.ActorOptions;
 import io.borough.options.BoroughOptions;
 import io.borough.verticles.cli.NodeProcess.Deployment;
 import io.vertx.core.Future;
@@ -43,6 +45,11 @@ final class NodeCommand implements Callable<Integer> {
     "A PartitionActor for the partitions of a name, or of names that begin so: 'cart/*=com.shop.Cart'. May be repeated."
   })
   private Map<String, String> actors = Map.of();
+
+  @Option(names = "--actor-version", paramLabel = "PARTITIONS=NUMBER", description = {
+    "The version of the state that an --actor stores, to which it migrates partitions: 'cart/*=2'. May be repeated."
+  })
+  private Map<String, Integer> versions = Map.of();
 
   @Option(names = "--task", paramLabel = "NAME=CLASS", description = {
     "A TaskFunction for the durable tasks of a name: 'charge=com.shop.Charge'. May be repeated."
@@ -85,9 +92,24 @@ final class NodeCommand implements Callable<Integer> {
       String flag = "--actor " + each.getKey() + "=" + each.getValue();
       HandlerClass<PartitionActor> actor =
           HandlerClass.loadActor(flag, each.getValue(), loader, classPath);
-      deployments.add(new Deployment(flag, node -> node.deployActor(each.getKey(), actor, actor.options())));
+      ActorOptions versioned = withVersion(each.getKey(), new ActorOptions(actor.options()));
+      versioned.setClassLoader(actor.options().getClassLoader()); // Vert.x does not copy it
+      deployments.add(new Deployment(flag, node -> node.deployActor(each.getKey(), actor, versioned)));
+    }
+    for (String pattern : versions.keySet()) {
+      if (!actors.containsKey(pattern)) {
+        throw new CommandException(ExitCodes.NODE_REFUSED, "--actor-version: no --actor has the pattern " + pattern);
+      }
     }
     return new NodeProcess(create(options), deployments, console).run();
+  }
+
+  private ActorOptions withVersion(String pattern, ActorOptions options) throws CommandException {
+    try {
+      return options.setVersion(versions.getOrDefault(pattern, 0));
+    } catch (RejectedException e) {
+      throw new CommandException(ExitCodes.NODE_REFUSED, "--actor-version " + pattern + ": " + e.getMessage(), e);
+    }
   }
 
   private Borough create(BoroughOptions options) throws CommandException {

@@ -192,7 +192,7 @@ class CallOutcomesTest {
   /** While a cluster is upgraded, the leader may be of a build that cannot read the message. */
   @Test
   void aReadOfAnActorWaitsForALeaderThatKnowsSuchReads() {
-    node.client.membership().setPatterns(List.of("orders"), List.of());
+    node.client.membership().setPatterns(List.of("orders"), List.of(), List.of());
     Awaitility.await().until(() -> node.client.membership().turnsOf("orders") != null);
     AtomicInteger asked = new AtomicInteger();
     node.serve(Service.HANDLER, inbound -> {

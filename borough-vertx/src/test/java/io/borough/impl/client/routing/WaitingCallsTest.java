@@ -65,7 +65,7 @@ class WaitingCallsTest {
     BoroughOptions options = new BoroughOptions();
     options.getStream().setMaxPendingCalls(100);
     try (AloneNode node = new AloneNode(options)) {
-      node.client.membership().setPatterns(List.of("lacking"), List.of());
+      node.client.membership().setPatterns(List.of("lacking"), List.of(), List.of());
       Awaitility.await().until(() -> node.client.membership().turnsOf("lacking") != null);
       node.serve(Service.HANDLER, inbound -> inbound.fail(ErrorCode.NO_HANDLER.failure("not yet")));
       node.serve(Service.RAFT, inbound -> inbound.reply(new WriteReply(1)));

@@ -5,6 +5,7 @@ import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.impl.message.HandlerMessages.FireTimer;
 import io.borough.impl.message.HandlerMessages.HandlerRequest;
+import io.borough.impl.message.HandlerMessages.MigrateRequest;
 import io.borough.impl.message.HandlerMessages.PayloadParts;
 import io.borough.impl.message.MembershipMessages.LeaderHint;
 import io.borough.impl.message.OutboxMessages.Deliver;
@@ -50,6 +51,11 @@ public record TurnRequest(Inbound<?> inbound, HandlerRequest message, LeaderHint
   /** Returns the outcome of a task. */
   public static TurnRequest ofTask(Inbound<EndTask> inbound, LeaderHint leader) {
     return of(inbound, leader, inbound.message().task().partition(), new EndedTask(inbound));
+  }
+
+  /** Returns a request that {@link #onlyMigrates}. */
+  public static TurnRequest ofMigration(Inbound<MigrateRequest> inbound, LeaderHint leader) {
+    return of(inbound, leader, inbound.message().partition(), null);
   }
 
   private static TurnRequest of(Inbound<?> inbound, LeaderHint leader, String partition, Trigger first) {
@@ -113,5 +119,15 @@ public record TurnRequest(Inbound<?> inbound, HandlerRequest message, LeaderHint
   /** Returns the read that is to run again. */
   public TurnRequest again() {
     return new TurnRequest(inbound, message, leader, read, true);
+  }
+
+  /** Returns whether the request has its answer when the partition has the version of its actors. */
+  public boolean onlyMigrates() {
+    return inbound.message() instanceof MigrateRequest;
+  }
+
+  /** Returns the request with the time of a turn, so that an impatient reader does not fail a migration. */
+  public TurnRequest asTurn() {
+    return new TurnRequest(inbound, message, leader, false, repeated, bytes, trigger);
   }
 }

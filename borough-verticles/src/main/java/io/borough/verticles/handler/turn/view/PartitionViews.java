@@ -17,13 +17,15 @@ public final class PartitionViews {
   private final HandlerHost host;
   private final SendRules rules;
   private final String name;
+  private final VersionStamp stamp; // null when the actors have no version
   private final TurnCalls.Outlet outlet;
   private Future<?> chainWrites = Future.succeededFuture(); // the last write of the current chain of turns
   private ViewedPartition partition; // null before its first use, which may refuse the name
   private long clockOffsetMs; // of the shard's time from the monotonic clock, as the last chain found it
   private long revision; // of the shard; every write to the partition up to it is applied
 
-  public PartitionViews(HandlerHost host, String name, TurnCalls.Outlet outlet, SendRules rules) {
+  public PartitionViews(HandlerHost host, String name, TurnCalls.Outlet outlet, SendRules rules, int version) {
+    this.stamp = version == 0 ? null : new VersionStamp(version);
     this.host = host;
     this.rules = rules;
     this.name = name;
@@ -45,6 +47,13 @@ public final class PartitionViews {
   /** Takes the revision of a turn's write. */
   public void applied(long written) {
     revision = Math.max(revision, written);
+  }
+
+  /** Takes whether the partition has its version, before an actor is activated. */
+  public void setVersionStored(boolean stored) {
+    if (stamp != null) {
+      stamp.setStored(stored);
+    }
   }
 
   public ReadView ofActivation(LeaderHint leader, TurnRequest request, Overlay pending) {
@@ -77,8 +86,8 @@ public final class PartitionViews {
 
   private ViewedPartition partition() {
     if (partition == null) {
-      partition =
-          new ViewedPartition(host.cluster().callsOf(name), host.cluster(), host.callers(), host.turnWrites(), rules);
+      partition = new ViewedPartition(host.cluster().callsOf(name), host.cluster(), host.callers(), host.turnWrites(),
+          rules, stamp);
     }
     return partition;
   }

@@ -346,6 +346,12 @@ public class ReadView extends ReceivedCall implements TurnCalls.Source, ActorCal
     return stored(List.of(key)).map(values -> values.get(0));
   }
 
+  /** Reads a value for the node itself, without an actor and its cache. */
+  public final Future<Buffer> readUncached(Buffer key) {
+    return writesBefore().decides(key) ? Future.succeededFuture(writesBefore().get(key))
+        : partition.readOwnReplica(leader.shard(), List.of(key), READ_MS).map(reply -> reply.found().get(0).value());
+  }
+
   @Override
   public Future<List<Buffer>> getMany(List<Buffer> keys) {
     List<Buffer> asked = keys != null && mustWait() ? keys.stream().map(ReadView::copy).toList() : keys;

@@ -34,6 +34,11 @@ public interface TurnOrigin {
     return true;
   }
 
+  /** Returns whether the turn is a step of a migration, which passes no interceptor and stores its own version. */
+  default boolean isMigration() {
+    return false;
+  }
+
   default String id() {
     return null;
   }

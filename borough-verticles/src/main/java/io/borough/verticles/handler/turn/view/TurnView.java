@@ -22,6 +22,7 @@ import io.borough.impl.client.BatchClient;
 import io.borough.impl.client.LateWrites;
 import io.borough.impl.client.Overlay;
 import io.borough.impl.client.request.StoredTimer;
+import io.borough.impl.client.request.StoredVersion;
 import io.borough.impl.client.request.TaskRules;
 import io.borough.impl.command.Command;
 import io.borough.impl.command.TaskChange;
@@ -62,6 +63,7 @@ public final class TurnView extends ReadView implements Turn, TurnWrites, ActorC
   private final Overlay own;
   private final TurnOrigin origin;
   private final SendRules rules;
+  private final VersionStamp stamp; // null when the actor has no version
   private final IntSupplier featureLevel;
   private final List<Handler<Long>> commitHandlers = new ArrayList<>();
   private final ByteBudget.Account account;
@@ -103,6 +105,7 @@ public final class TurnView extends ReadView implements Turn, TurnWrites, ActorC
     this.origin = origin;
     this.tasks = origin.taskResult() == null ? null : new TurnTasks(origin.taskResult().key());
     this.rules = partition.rules();
+    this.stamp = partition.stamp();
     this.featureLevel = partition.calls()::featureLevel;
     this.batch = new BatchClient(partition.calls());
     this.account = partition.turnWrites().get();
@@ -119,6 +122,7 @@ public final class TurnView extends ReadView implements Turn, TurnWrites, ActorC
     this.own = own;
     this.origin = model.origin;
     this.rules = model.rules;
+    this.stamp = model.stamp;
     this.featureLevel = model.featureLevel;
     this.batch = new BatchClient(model.calls());
     this.account = model.account;
@@ -134,14 +138,14 @@ public final class TurnView extends ReadView implements Turn, TurnWrites, ActorC
 
   @Override
   public Turn put(Buffer key, Buffer value) {
-    Buffer ownKey = copy(key);
+    Buffer ownKey = keyToPut(key);
     Buffer ownValue = copy(value);
     return write(ownKey, ownValue, writes -> writes.put(ownKey, ownValue));
   }
 
   @Override
   public Turn put(Buffer key, Buffer value, Duration ttl) {
-    Buffer ownKey = copy(key);
+    Buffer ownKey = keyToPut(key);
     Buffer ownValue = copy(value);
     if (cache().isDeclared(ownKey)) { // it would not expire in the actor's memory
       check(() -> batch.refuse(
@@ -151,6 +155,14 @@ public final class TurnView extends ReadView implements Turn, TurnWrites, ActorC
       cache().putExpiring(ownKey);
       own.put(ownKey, ownValue);
     });
+  }
+
+  private Buffer keyToPut(Buffer key) {
+    if (stamp != null && StoredVersion.KEY.equals(key)) {
+      check(() -> batch.refuse(
+          ErrorCode.INVALID_ARGUMENT.failure("the key " + key + " holds the version of the partition")));
+    }
+    return copy(key);
   }
 
   @Override
@@ -552,6 +564,17 @@ public final class TurnView extends ReadView implements Turn, TurnWrites, ActorC
     Command written = tasks == null ? batch.command() : tasks.addTo(batch.command(), rules.maxTasks());
     return outbox == null ? written : outbox.addTo(written, (long) outboxes * rules.maxOutbox(),
         featureLevel.getAsInt() < FeatureLevel.MESSAGE_SALTS ? 0 : salt); // an earlier node would show another id
+  }
+
+  /** Returns the turn's command, which is proposed now, with the partition's version if that is to be stored. */
+  public Command withVersion(Command changes) {
+    Buffer version = stamp == null || origin.isMigration() ? null : stamp.after(changes.mutations());
+    if (version == null) {
+      return changes;
+    }
+    cache().put(StoredVersion.KEY, version);
+    own.put(StoredVersion.KEY, version);
+    return changes.withLast(List.of(new Command.Mutation.Put(StoredVersion.KEY, version)));
   }
 
   /** Returns the delays of the turn's messages, in milliseconds. */

@@ -1,0 +1,110 @@
+package io.borough.verticles.handler.turn.version;
+
+import io.borough.error.BoroughException;
+import io.borough.impl.async.Ticker;
+import io.borough.impl.message.StatusMessages.Affected;
+import io.borough.impl.text.LogLimiter;
+import io.borough.impl.topology.ShardId;
+import io.borough.verticles.logging.EscapingLogger;
+import io.borough.verticles.metrics.MetricRegistrar;
+import io.borough.verticles.metrics.MetricSource;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.LongAdder;
+import org.slf4j.Logger;
+
+/**
+ * Counts a node's migrations, and reports the partitions whose migration fails or whose version its actors refuse. A
+ * partition is reported until it is served, its shard gets another leader, or nobody has called it for a while.
+ *
+ * <p>Thread: any. Bound: about {@link #MAX_KEPT} partitions.
+ */
+public final class VersionTroubles implements MetricSource {
+  private static final Logger LOG = EscapingLogger.of(VersionTroubles.class);
+  private static final int MAX_KEPT = 10_000;
+  private static final long KEPT_NANOS = TimeUnit.MINUTES.toNanos(15); // longer than a failing timer's longest pause
+
+  private final LogLimiter lines = new LogLimiter(10, Duration.ofMinutes(1));
+  private final Map<String, Trouble> troubles = new ConcurrentHashMap<>();
+  private final LongAdder migrations = new LongAdder();
+  private final LongAdder failures = new LongAdder();
+  private final LongAdder refusals = new LongAdder();
+  private final Ticker ticker;
+
+  private record Trouble(ShardId shard, boolean failed, long atNanos) {}
+
+  public VersionTroubles(Ticker ticker) {
+    this.ticker = ticker;
+  }
+
+  /** Notes that a step of a migration has taken effect, and whether it has raised the version. */
+  public void stepped(String partition, boolean ended) {
+    migrations.add(ended ? 1 : 0);
+    forget(partition);
+  }
+
+  /** Notes that a step of a migration has failed. */
+  public void failed(ShardId shard, String partition, BoroughException why) {
+    failures.increment();
+    add(partition, new Trouble(shard, true, ticker.nanos()), why);
+  }
+
+  void refused(ShardId shard, String partition, BoroughException why) {
+    refusals.increment();
+    add(partition, new Trouble(shard, false, ticker.nanos()), why);
+  }
+
+  private void add(String partition, Trouble trouble, BoroughException why) {
+    long omitted = lines.tryAcquire();
+    if (omitted != LogLimiter.NO_LINE) {
+      LOG.warn("A partition is not served: {}{}", why.getMessage(),
+          omitted == 0 ? "" : " (" + omitted + " such lines were omitted)");
+      forgetOld();
+    }
+    if (troubles.size() < MAX_KEPT || troubles.containsKey(partition)) {
+      troubles.put(partition, trouble);
+    }
+  }
+
+  void forget(String partition) {
+    troubles.remove(partition);
+  }
+
+  /** Forgets the partitions of a shard whose leadership has changed. */
+  public void forgetShard(ShardId shard) {
+    troubles.values().removeIf(trouble -> trouble.shard.equals(shard));
+  }
+
+  private void forgetOld() {
+    long now = ticker.nanos();
+    troubles.values().removeIf(trouble -> now - trouble.atNanos > KEPT_NANOS);
+  }
+
+  /** Returns the partitions whose last migration has failed. */
+  public Affected failedPartitions() {
+    return partitions(true);
+  }
+
+  /** Returns the partitions that this node's actors must not touch. */
+  public Affected refusedPartitions() {
+    return partitions(false);
+  }
+
+  private Affected partitions(boolean failed) {
+    forgetOld();
+    List<String> names =
+        troubles.entrySet().stream().filter(each -> each.getValue().failed == failed).map(Map.Entry::getKey).toList();
+    return Affected.of(names.size(), names.stream());
+  }
+
+  @Override
+  public void registerMetrics(MetricRegistrar metrics) {
+    metrics.register("borough.migrations.total", "Times that a partition's version was raised", migrations::sum);
+    metrics.register("borough.migrations.failed.total", "Steps of migrations that failed", failures::sum);
+    metrics.register("borough.versions.refused.total", "Calls that this node's actors must not take by their version",
+        refusals::sum);
+  }
+}
