@@ -19,8 +19,8 @@ public enum Feature {
   BACKUPS(FeatureLevel.MESSAGES, "a backup"),
   EXPORTS(FeatureLevel.MESSAGES, "an export or an import"),
   FEEDS(FeatureLevel.MESSAGES, "a change feed"),
-  SKIPPING_VIEWS(FeatureLevel.MESSAGE_SALTS, "a view that skips an unreadable entry"),
   VERSIONS(FeatureLevel.MESSAGE_SALTS, "a version of a partition"),
+  SKIPPING_VIEWS(FeatureLevel.MESSAGE_SALTS, "a view that skips an unreadable entry"),
   PENDING_WORK(FeatureLevel.MESSAGE_SALTS, "a count of pending work");
 
   private final int firstLevel;

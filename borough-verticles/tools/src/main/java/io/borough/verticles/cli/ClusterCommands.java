@@ -5,7 +5,10 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
@@ -25,6 +28,27 @@ final class ClusterCommands {
           node.getValue("weight"), node.getValue("featureLevel"));
     }
     return table;
+  }
+
+  /** Returns an object for each version of each pattern, with the nodes that announce it; the newest version first. */
+  private static List<JsonObject> versionsOf(List<JsonObject> nodes) {
+    Map<String, Map<Integer, JsonArray>> byPattern = new TreeMap<>();
+    for (JsonObject node : nodes) {
+      JsonObject versions = node.getJsonObject("versions", new JsonObject());
+      for (String pattern : versions.fieldNames()) {
+        byPattern.computeIfAbsent(pattern, first -> new TreeMap<>(Comparator.reverseOrder()))
+            .computeIfAbsent(versions.getInteger(pattern), first -> new JsonArray()).add(node.getString("nodeId"));
+      }
+    }
+    return byPattern.keySet().stream().flatMap(pattern -> byPattern.get(pattern).entrySet().stream()
+        .map(each -> JsonObject.of("partitions", pattern, "version", each.getKey(), "nodes", each.getValue())))
+        .toList();
+  }
+
+  private static String versionLine(JsonObject version, long members) {
+    JsonArray nodes = version.getJsonArray("nodes");
+    return "\nversion " + version.getInteger("version") + " of " + TextTable.cell(version.getString("partitions"))
+        + " on " + nodes.size() + " of " + members + " nodes: " + TextTable.cell(nodes);
   }
 
   private static TextTable shardTable(JsonArray shards) {
@@ -93,6 +117,7 @@ final class ClusterCommands {
   /** Shows in a few lines whether the cluster serves requests. */
   @Command(name = "status", description = {
     "Shows whether the node is ready, how many nodes are up and how many shards have a leader.",
+    "Where actors have versions, it shows which nodes run each.",
     "Exit code 0 when the node is ready and every shard has a leader, else 2."
   })
   static final class Status extends ClientCommand {
@@ -122,12 +147,18 @@ final class ClusterCommands {
       if (resting) {
         status.put("resting", true);
       }
+      List<JsonObject> versions = versionsOf(nodes);
+      if (!versions.isEmpty()) {
+        status.put("versions", new JsonArray(versions));
+      }
+      long members = nodes.stream().filter(node -> !"LEFT".equals(node.getString("state"))).count();
       print(status, "cluster " + ring.getString("clusterName") + ", epoch " + ring.getValue("epoch")
           + "\nready   " + (ready ? "yes" : "no")
           + "\nnodes   " + up + " of " + nodes.size() + " up"
           + "\nshards  " + led + " of " + shards.size() + " with a leader"
           + "\nlevel   " + level
           + (ahead == 0 ? "" : ", and " + ahead + " of " + nodes.size() + " nodes have a higher one")
+          + versions.stream().map(each -> versionLine(each, members)).collect(Collectors.joining())
           + (resting ? "\nresting restored from a backup: timers, messages and tasks wait for"
               + " 'borough resume'" : ""));
       return ready && led == shards.size() ? ExitCodes.DONE : ExitCodes.FAILED;

@@ -135,6 +135,22 @@ class ClusterCommandsTest {
   }
 
   @Test
+  void statusShowsWhichNodesRunWhichVersion() {
+    JsonObject ring = new JsonObject(RING);
+    ring.getJsonArray("nodes").getJsonObject(0).put("versions", JsonObject.of("order/*", 9, "a\nb", 1));
+    ring.getJsonArray("nodes").getJsonObject(1).put("versions", JsonObject.of("order/*", 10, "a\nb", 1));
+    gateway.answering(200, ring.encode());
+
+    assertThat(Run.of("status", "--url", gateway.url()).out()).endsWith("""
+        version 1 of a\\nb on 2 of 2 nodes: n1,node-2
+        version 10 of order/* on 1 of 2 nodes: node-2
+        version 9 of order/* on 1 of 2 nodes: n1
+        """);
+    assertThat(new JsonObject(Run.of("status", "-o", "json", "--url", gateway.url()).out()).getJsonArray("versions"))
+        .endsWith(JsonObject.of("partitions", "order/*", "version", 9, "nodes", JsonArray.of("n1")));
+  }
+
+  @Test
   void statusFailsWhileTheNodeIsNotReady() {
     String led = RING.replace("\"leader\":null", "\"leader\":\"n1\"");
     gateway.handling(request -> request.response()

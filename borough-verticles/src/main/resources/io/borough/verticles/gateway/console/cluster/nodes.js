@@ -9,6 +9,7 @@ import { hostAndPort } from '../ui/frame.js';
 import { live } from '../ui/states.js';
 import { table } from '../ui/table.js';
 import { nodeLabel } from './colors.js';
+import { versions } from './versions.js';
 
 const STATES = {
   JOINING: ['plain', 'joining'], UP: ['good', 'up'], DRAINING: ['warning', 'leaving'], LEFT: ['plain', 'left'],
@@ -16,7 +17,7 @@ const STATES = {
 
 export function nodesPage(page) {
   const waits = new Map(); // what the leave of each node waits for, asked once for each status
-  return [heading('Nodes'), live(page, () =>
+  return [heading('Nodes'), live(page, versions), live(page, () =>
     h('div', { class: 'nodes' }, nodeRows().map(row => nodeCard(page, row, waitsOf(page, row, waits)))))];
 }
 

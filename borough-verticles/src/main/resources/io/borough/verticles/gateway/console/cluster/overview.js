@@ -10,6 +10,7 @@ import { lastBackup } from './backups.js';
 import { charts } from './charts.js';
 import { briefNodes } from './nodes.js';
 import { ringPicture } from './ring.js';
+import { VIEW_PREFIX } from './views.js';
 
 /** The part of a partition's page that shows each kind of problem. */
 const PARTITION_TABS = {
@@ -19,7 +20,8 @@ const PARTITION_TABS = {
 const PAGES = {
   NO_MAJORITY: 'shards', NO_LEADER: 'shards', REPLICA: 'shards',
   NODE_DOWN: 'nodes', DISK: 'nodes', CERTIFICATE: 'nodes',
-  STUCK_MESSAGE: 'outboxes', DEAD_LETTER: 'outboxes', STUCK_VIEW: 'views', BACKUP: 'backups', RESTING: 'backups',
+  STUCK_MESSAGE: 'outboxes', DEAD_LETTER: 'outboxes', STUCK_VIEW: 'views', UNKEPT_VIEW: 'views',
+  BACKUP: 'backups', RESTING: 'backups',
 };
 
 export function overviewPage(page) {
@@ -47,7 +49,9 @@ function attention() {
 }
 
 function linkOf({ kind, partition }) {
-  if (partition) {
+  if (partition && kind === 'UNKEPT_VIEW') {
+    return link(address(['views']), 'See the view ', name(partition.slice(VIEW_PREFIX.length)));
+  } else if (partition) {
     return link(address(['partitions', partition, PARTITION_TABS[kind] ?? 'entries']), 'Open ', name(partition));
   }
   return PAGES[kind] && link(address([PAGES[kind]]), `See the ${PAGES[kind]}`);
