@@ -5,6 +5,7 @@ import io.borough.error.ErrorCode;
 import io.borough.error.Failures;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
+import java.time.Duration;
 import java.util.Base64;
 import java.util.HashSet;
 import java.util.List;
@@ -144,8 +145,8 @@ public final class Migration {
    * step. A step that ends the migration before the last row fails.
    *
    * @param table a step walks each table once
-   * @param action may replace or delete its row. Rows that get other keys belong into a table of another name, because
-   *     a later step would meet them again
+   * @param action may delete its row, or replace it, which keeps its expiry. Rows that get other keys belong in a
+   *     table of another name, because a later step would meet them again
    * @param <K> the keys' type
    * @param <V> the values' type
    * @return whether all rows have been passed, by this step or a former one
@@ -159,12 +160,21 @@ public final class Migration {
         Entry entry = entries.get(passed);
         Page.Row<K, V> row = table.row(entry);
         action.accept(row.key(), row.value());
+        keepExpiry(entry);
         bytes += entry.key().length() + entry.value().length();
       }
       boolean ended = passed == entries.size() && !Listing.isCut(entries);
       progress.put(part, ended ? ENDED : TableRange.cursorOf(entries.get(passed - 1).key()));
       return ended;
     });
+  }
+
+  /** A put ends a row's time to live, which the action does not know. */
+  private void keepExpiry(Entry row) {
+    if (row.expiresAt() != null && turn instanceof ActorCalls.Updates updates) {
+      Duration left = Duration.ofMillis(Math.max(1, Duration.between(turn.now(), row.expiresAt()).toMillis()));
+      updates.update(row.key(), value -> value == null ? turn : turn.put(row.key(), value, left));
+    }
   }
 
   private Future<List<Entry>> nextRows(Table<?, ?> table, String cursor, int limit) {

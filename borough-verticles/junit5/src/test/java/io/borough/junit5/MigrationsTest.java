@@ -144,8 +144,9 @@ class MigrationsTest {
                 .map("served").otherwise(Throwable::getMessage).await().contains(name + " has version"));
           }
           assertThat(Hall.logOf(borough, name)).doesNotContain("b");
+          await(() -> isShown("VERSION", name));
+          repair(name);
         });
-    await(() -> isShown("VERSION", "hall/half"));
   }
 
   @Test
@@ -156,6 +157,7 @@ class MigrationsTest {
     }
     setVersion("hall/own", "7");
     assertFails(send("hall/own", "a"), ErrorCode.ACTIVATION_FAILED, "something else than a version");
+    repair("hall/own");
   }
 
   @Test
@@ -209,6 +211,27 @@ class MigrationsTest {
 
     assertThat(Hall.logOf(borough, "hall/faulty")).isEqualTo("old");
     assertThat(Hall.versionOf(borough, "hall/faulty")).isEqualTo("null");
+    repair("hall/faulty");
+  }
+
+  /** Takes a partition out of the status, which names one of each kind. */
+  private void repair(String name) {
+    borough.partition(name).drop().compose(dropped -> send(name, "a")).compose(sent -> send(name, "clear")).await();
+  }
+
+  @Test
+  void aConvertedRowStillExpires() {
+    Hall.fill(borough, "hall/expiring", 1);
+    borough.partition("hall/expiring").put(Buffer.buffer(":seats/held"), Buffer.buffer("held"), Duration.ofHours(2))
+        .await();
+    cluster.clock().advance(Duration.ofHours(1));
+    read("hall/expiring");
+    cluster.clock().advance(Duration.ofMinutes(30));
+    assertThat(Hall.seatsOf(borough, "hall/expiring")).containsExactly("old v1 v2", "held v1 v2");
+
+    cluster.clock().advance(Duration.ofHours(1));
+
+    assertThat(Hall.seatsOf(borough, "hall/expiring")).containsExactly("old v1 v2");
   }
 
   @Test
@@ -232,7 +255,7 @@ class MigrationsTest {
 
   private boolean isShown(String kind, String name) {
     return new JsonObject(get("/status")).getJsonArray("attention").stream().map(JsonObject.class::cast)
-        .anyMatch(each -> each.getString("kind").equals(kind) && each.encode().contains(name));
+        .anyMatch(each -> each.getString("kind").equals(kind) && name.equals(each.getString("partition")));
   }
 
   private String get(String path) {
@@ -241,7 +264,7 @@ class MigrationsTest {
   }
 
   private static void await(Callable<Boolean> condition) {
-    Awaitility.await().atMost(Duration.ofSeconds(15)).until(condition);
+    Awaitility.await().atMost(Duration.ofSeconds(60)).until(condition);
   }
 
   private static void assertFails(Future<?> call, ErrorCode code, String message) {

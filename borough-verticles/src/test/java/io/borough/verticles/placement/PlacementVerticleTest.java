@@ -13,6 +13,7 @@ import io.borough.error.ErrorCode;
 import io.borough.impl.client.routing.RoutingTable;
 import io.borough.impl.message.Ack;
 import io.borough.impl.message.MembershipMessages.NodeAnnouncement;
+import io.borough.impl.message.MembershipMessages.PatternVersion;
 import io.borough.impl.message.PlacementMessages.PrepareReplica;
 import io.borough.impl.message.RaftMessages.ChangeGroup;
 import io.borough.impl.message.RaftMessages.CloseGroup;
@@ -33,6 +34,7 @@ import io.borough.impl.message.Service;
 import io.borough.impl.message.StorageMessages.ReadReply;
 import io.borough.impl.message.StorageMessages.ReadRequest;
 import io.borough.impl.message.StorageMessages.ReadResult;
+import io.borough.impl.topology.FeatureLevel;
 import io.borough.impl.topology.NodeId;
 import io.borough.impl.topology.Ring;
 import io.borough.impl.topology.RingNode;
@@ -57,6 +59,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -71,6 +74,7 @@ class PlacementVerticleTest {
   private static final RingNode B = node("b");
 
   private final Groups groups = new Groups();
+  private final Map<String, List<PatternVersion>> versions = new ConcurrentHashMap<>(); // by node
   private Vertx vertx;
   private FakeBus bus;
   private Node a;
@@ -235,7 +239,8 @@ class PlacementVerticleTest {
       await(messenger.handle(ring()));
       await(vertx.deployVerticle(new PlacementVerticle(nodeId(id),
           new PlacementOptions().setTickMs(20).setReplaceAfterMs(300), messenger, routes,
-          other -> new NodeAnnouncement(busId("bus-" + other), true, node(other.text()), "c", List.of(), false),
+          other -> new NodeAnnouncement(busId("bus-" + other), true, node(other.text()), "c", List.of(), false)
+              .withVersions(versions.getOrDefault(other.text(), List.of())),
           new OpenFailures(300, RunningTime.TICKER))));
     }
 
@@ -410,6 +415,20 @@ class PlacementVerticleTest {
   void theLeadershipGoesToThePreferred() {
     groups.set(SHARD, "a", "b", "a");
     tell(ring(3, row(SHARD, 3, null, "b", "a")));
+    await().until(() -> nodeId("b").equals(groups.leader(SHARD)));
+  }
+
+  /** It would refuse the partitions that the leader has migrated. */
+  @Test
+  void aNodeWithOlderActorsIsNotMadeLeader() {
+    versions.put("a", List.of(new PatternVersion("cart/*", 2)));
+    groups.set(SHARD, "a", "b", "a");
+    tell(ring(3, row(SHARD, 3, null, "b", "a")).withFeatureLevel(FeatureLevel.NEWEST, List.of(A, B)));
+    await().until(() -> bus.sent(GroupsRequest.class).size() >= 20);
+    assertThat(bus.sent(ReplicaRequest.class)).isEmpty();
+
+    versions.put("b", versions.get("a"));
+
     await().until(() -> nodeId("b").equals(groups.leader(SHARD)));
   }
 

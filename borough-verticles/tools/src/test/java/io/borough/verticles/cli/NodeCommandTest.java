@@ -204,6 +204,15 @@ class NodeCommandTest {
     assertThat(node.done).isEmpty();
   }
 
+  @Test
+  void aVersionNeedsItsActorAndItsRange() {
+    String actor = "room/*=" + CounterActor.class.getName();
+
+    assertThat(run("--actor", actor, "--actor-version", "rooms/*=2").err()).contains("no --actor has the pattern");
+    assertThat(run("--actor", actor, "--actor-version", "room/*=-1").err()).contains("room/*", "0 to 1000");
+    assertThat(node.done).isEmpty();
+  }
+
   /** Is described by the gateway. */
   public interface Counter {
     Future<Long> add(long amount);
