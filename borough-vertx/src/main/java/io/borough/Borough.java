@@ -155,7 +155,8 @@ public interface Borough {
    * @param deployments called once, on the caller's context, when {@link #deploy} and {@link #deployActor} may be
    *     called; on a client, and on a node that was started before, when that start has completed. For a caller
    *     without a context it is called on an event loop, and must not block
-   * @return as {@link #start()}; fails also when the deployments do, whose time counts towards {@code startTimeoutMs}
+   * @return as {@link #start()}; fails also when the deployments do, whose time counts towards {@code startTimeoutMs},
+   *     and with {@code INCOMPATIBLE_SCHEMA} when they would misread stored state or strand pending work
    */
   default Future<Void> start(Supplier<Future<?>> deployments) {
     return start().compose(started -> deployments.get()).mapEmpty();
@@ -445,7 +446,8 @@ public interface Borough {
    * @param partitions the partitions' names, as in {@link #turns}
    * @param actor makes an actor for a partition
    * @param options Vert.x's deployment options, or {@link io.borough.options.ActorOptions}
-   * @return the deployment id, when the node takes requests for the partitions. Fails as {@link #turns} does
+   * @return the deployment id, when the node takes requests for the partitions. Fails as {@link #turns} does, and
+   *     with {@code INCOMPATIBLE_SCHEMA} for an unsafe change. That check creates one actor that is never activated
    */
   default Future<String> deployActor(String partitions, Supplier<? extends PartitionActor> actor,
       DeploymentOptions options) {

@@ -16,6 +16,7 @@ import io.borough.verticles.handler.Deployment;
 import io.borough.verticles.handler.DeploymentRegistry;
 import io.borough.verticles.handler.HandlerPool;
 import io.borough.verticles.handler.HandlerVerticle;
+import io.borough.verticles.schema.SchemaGate;
 import io.vertx.core.Deployable;
 import io.vertx.core.DeploymentOptions;
 import io.vertx.core.Future;
@@ -36,16 +37,18 @@ final class ApplicationDeployer {
   private final HandlerHost host;
   private final HandlerPool handlers; // those without a pattern
   private final DeploymentRegistry registry;
+  private final SchemaGate gate;
   private volatile boolean shared;
 
   ApplicationDeployer(BoroughOptions options, Vertx given, Supplier<Vertx> ownVertx, HandlerHost host,
-      HandlerPool handlers, DeploymentRegistry registry) {
+      HandlerPool handlers, DeploymentRegistry registry, SchemaGate gate) {
     this.options = options;
     this.given = given;
     this.ownVertx = ownVertx;
     this.host = host;
     this.handlers = handlers;
     this.registry = registry;
+    this.gate = gate;
   }
 
   /** Deploys handlers for the partitions that match no pattern. */
@@ -67,8 +70,9 @@ final class ApplicationDeployer {
     if (handler == null || deploymentOptions == null) {
       return refused(ErrorCode.INVALID_ARGUMENT.failure("deploy: the handler or its options are null"));
     }
-    return reserveAndDeploy(() -> registry.addHandlers(pattern), reserved -> new HandlerVerticle(reserved.pool(),
-        handler.get(), options.getMaxRequestsInFlight(), () -> registry.remove(reserved)), deploymentOptions);
+    return reserveAndDeploy(() -> registry.addHandlers(pattern), reserved -> deployVerticles(
+        () -> new HandlerVerticle(reserved.pool(), handler.get(), options.getMaxRequestsInFlight(),
+            () -> registry.remove(reserved)), deploymentOptions));
   }
 
   /** Deploys actors for the partitions that match a pattern. */
@@ -78,14 +82,19 @@ final class ApplicationDeployer {
       return refused(ErrorCode.INVALID_ARGUMENT.failure("deployActor: the actor or its options are null"));
     }
     ActorOptions bounds = new ActorOptions(deploymentOptions);
-    return reserveAndDeploy(() -> registry.addActors(pattern, actor, deploymentOptions.getInstances()),
-        reserved -> new ActorVerticle(host, registry, reserved, bounds, options.getMaxRequestsInFlight()),
-        deploymentOptions);
+    return reserveAndDeploy(() -> registry.addHeldActors(pattern, actor, bounds), reserved -> {
+      Future<String> deployed = deployVerticles(
+          () -> new ActorVerticle(host, registry, reserved, bounds, options.getMaxRequestsInFlight()),
+          deploymentOptions);
+      return CallerContext.returning(gate.check(reserved, bounds, deployed).compose(accepted -> deployed,
+          cause -> deployed.compose(id -> reserved.context().owner().undeploy(id))
+              .transform(undeployed -> Future.failedFuture(cause))));
+    });
   }
 
   /** Reserves a pattern and deploys its verticles. The pattern is free again when that fails, in whichever way. */
-  private <D extends Deployment> Future<String> reserveAndDeploy(Supplier<D> reserve, Function<D, Deployable> verticle,
-      DeploymentOptions deploymentOptions) {
+  private <D extends Deployment> Future<String> reserveAndDeploy(Supplier<D> reserve,
+      Function<D, Future<String>> deploy) {
     D reserved;
     try {
       reserved = reserve.get();
@@ -93,7 +102,7 @@ final class ApplicationDeployer {
       return refused(Failures.of(e));
     }
     try {
-      return deployVerticles(() -> verticle.apply(reserved), deploymentOptions).andThen(done -> {
+      return deploy.apply(reserved).andThen(done -> {
         if (done.failed()) {
           registry.remove(reserved);
         }

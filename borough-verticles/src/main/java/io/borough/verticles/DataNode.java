@@ -33,6 +33,7 @@ import io.borough.verticles.logging.EscapingLogger;
 import io.borough.verticles.net.HostResolver;
 import io.borough.verticles.node.NodeBootstrap;
 import io.borough.verticles.node.NodeEvents;
+import io.borough.verticles.schema.SchemaGate;
 import io.vertx.core.DeploymentOptions;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
@@ -60,6 +61,7 @@ final class DataNode extends AbstractNode {
   private final ClientRuntime client;
   private final HandlerPool handlers;
   private final DeploymentRegistry registry;
+  private final SchemaGate gate;
   private final ApplicationDeployer deployer;
   private final NodeLifecycle life;
   private volatile Handler<Throwable> failureHandler;
@@ -96,13 +98,15 @@ final class DataNode extends AbstractNode {
     this.names = names;
     this.handlers = new HandlerPool(client.ticker());
     this.registry = new DeploymentRegistry(client.ticker());
-    this.deployer = new ApplicationDeployer(options, given, client::vertx, client.handlerHost(), handlers, registry);
+    this.gate = new SchemaGate(options, registry);
+    this.deployer =
+        new ApplicationDeployer(options, given, client::vertx, client.handlerHost(), handlers, registry, gate);
     this.life = new NodeLifecycle(() -> bootstrap(Future::succeededFuture));
   }
 
   private NodeBootstrap bootstrap(Supplier<Future<?>> deployments) {
     parts = new NodeBootstrap(options, given, names, client,
-        new NodeBootstrap.Application(handlers, registry, deployments),
+        new NodeBootstrap.Application(handlers, registry, gate, deployments),
         new NodeEvents(id -> nodeId = id, this::left, this::stop, this::report));
     return parts;
   }
@@ -139,6 +143,7 @@ final class DataNode extends AbstractNode {
 
   @Override
   public Future<Void> start(Supplier<Future<?>> deployments) {
+    gate.startsWith(deployments);
     Promise<Void> mayDeploy = Promise.promise();
     Future<?> deployed = CallerContext.returning(mayDeploy.future())
         .compose(now -> Objects.requireNonNull(deployments.get(), "start: the deployments returned a null future"));

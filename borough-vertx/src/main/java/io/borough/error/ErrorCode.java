@@ -127,6 +127,8 @@ public enum ErrorCode {
   NO_SUCH_VIEW(140),
   /** The partition of a view holds entries that no view has written. */
   VIEW_NAME_TAKEN(141),
+  /** A deployment would misread stored state or strand pending work, and has not served. */
+  INCOMPATIBLE_SCHEMA(142),
 
   // 2xx unavailable: nothing was written; send it again
 

@@ -93,6 +93,8 @@ public final class BoroughOptions extends AbstractOptions<BoroughOptions> implem
 
   /** Off: a tracer that lies on the class path for another purpose costs the node nothing. */
   public static final boolean DEFAULT_TRACING = false;
+  /** Refuse: a renamed field is read as absent, and no later error would show that. */
+  public static final SchemaCheck DEFAULT_SCHEMA_CHECK = SchemaCheck.REFUSE;
 
   /** On: the console's files hold no data, and its pages can do only what their user's credentials allow. */
   public static final boolean DEFAULT_HTTP_CONSOLE = true;
@@ -143,6 +145,7 @@ public final class BoroughOptions extends AbstractOptions<BoroughOptions> implem
   private static final Option<Integer> MAX_BATCH_BYTES =
       SCHEMA.int32("maxBatchBytes", DEFAULT_MAX_BATCH_BYTES, Checks.KIB, 16 * Checks.MIB);
   private static final Option<Boolean> TRACING = SCHEMA.flag("tracing", DEFAULT_TRACING);
+  private static final Option<SchemaCheck> SCHEMA_CHECK = SCHEMA.constant("schemaCheck", DEFAULT_SCHEMA_CHECK);
   private static final Option<RaftOptions> RAFT = SCHEMA.nested("raft", RaftOptions::new, RaftOptions::new);
   private static final Option<StorageOptions> STORAGE =
       SCHEMA.nested("storage", StorageOptions::new, StorageOptions::new);
@@ -852,6 +855,21 @@ public final class BoroughOptions extends AbstractOptions<BoroughOptions> implem
    */
   public BoroughOptions setTracing(boolean tracing) {
     return set(TRACING, tracing);
+  }
+
+  /** {@return what the node does with an unsafe change of the application; {@code REFUSE} by default} */
+  public SchemaCheck getSchemaCheck() {
+    return get(SCHEMA_CHECK);
+  }
+
+  /**
+   * Sets what the node does with a deployment that would misread stored state or strand pending work.
+   *
+   * @param schemaCheck not null
+   * @return this
+   */
+  public BoroughOptions setSchemaCheck(SchemaCheck schemaCheck) {
+    return set(SCHEMA_CHECK, schemaCheck);
   }
 
   /** {@return the options of backups; the settings themselves, so that one of them can be set in place; never null} */

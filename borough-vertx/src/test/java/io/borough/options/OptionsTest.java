@@ -27,6 +27,7 @@ class OptionsTest {
   private static final Map<String, Object> OTHER_VALUES = Map.of(
       "clusterName", "other", "base", new JsonArray().add("10.0.0.1:5701").add("[::1]:5702"), "role", "CLIENT",
       "transport", "SOCKETS",
+      "schemaCheck", "WARN",
       "httpHosts", new JsonArray().add("node-1.example").add("proxy:443").add("*"),
       "httpCors", new JsonArray().add("https://app.example"), "nodeNames", new JsonArray().add("node-*"),
       "consistency", "LOCAL", "headers", new JsonObject().put("X-Trace", new JsonArray().add("1").add("2")));

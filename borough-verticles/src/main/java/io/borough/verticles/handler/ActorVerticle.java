@@ -36,7 +36,7 @@ public final class ActorVerticle extends VerticleBase {
     Supplier<? extends PartitionActor> supplier = registry.wrapped(registry.viewSources().watching(actors));
     runner = new TurnRunner(host, context, registry.metrics(), supplier, true, options, maxOpen,
         registry.rulesOf(options), actors.pattern(), partition -> registry.serves(actors, partition));
-    actors.add(runner);
+    actors.add(runner, context);
     registry.setVersion(actors, options.getVersion());
     return Future.succeededFuture();
   }

@@ -3,6 +3,7 @@ package io.borough.verticles.handler;
 import io.borough.PartitionActor;
 import io.borough.impl.topology.PartitionHash;
 import io.borough.verticles.handler.turn.TurnRunner;
+import io.vertx.core.Context;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -40,6 +41,8 @@ public sealed interface Deployment {
     private final List<TurnRunner> runners = new CopyOnWriteArrayList<>();
     private volatile List<String> declarations;
     private volatile int version; // 0 until a runner has started
+    private volatile Context context;
+    private volatile boolean held;
 
     Actors(String pattern, Supplier<? extends PartitionActor> actor, int instances) {
       this.pattern = pattern;
@@ -52,7 +55,8 @@ public sealed interface Deployment {
       return pattern;
     }
 
-    Supplier<? extends PartitionActor> actor() {
+    /** Returns the application's supplier. */
+    public Supplier<? extends PartitionActor> actor() {
       return actor;
     }
 
@@ -73,7 +77,22 @@ public sealed interface Deployment {
       version = number;
     }
 
-    void add(TurnRunner runner) {
+    /** Returns the context of one of the verticles, or null before the first has started. */
+    public Context context() {
+      return context;
+    }
+
+    /** Returns whether the actors wait for the check of their schema, and take no requests. */
+    boolean isHeld() {
+      return held;
+    }
+
+    void setHeld(boolean held) {
+      this.held = held;
+    }
+
+    void add(TurnRunner runner, Context itsContext) {
+      context = itsContext;
       runners.add(runner);
     }
 
@@ -81,9 +100,9 @@ public sealed interface Deployment {
       runners.forEach(action);
     }
 
-    /** Returns the runner of a partition, or null while a runner is missing. */
+    /** Returns the runner of a partition, or null while the actors are held or a runner is missing. */
     public TurnRunner runnerOf(String partition) {
-      if (runners.size() < instances) {
+      if (held || runners.size() < instances) {
         return null;
       }
       long hash = PartitionHash.of(partition.getBytes(StandardCharsets.UTF_8));

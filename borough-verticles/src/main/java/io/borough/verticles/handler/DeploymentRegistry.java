@@ -52,6 +52,7 @@ public final class DeploymentRegistry {
   private volatile UnaryOperator<Supplier<? extends PartitionActor>> wrapper = UnaryOperator.identity();
   private volatile Collection<TurnRunner> functionRunners = List.of();
   private volatile long changedNanos;
+  private volatile boolean held;
 
   /** Receives what the node announces. */
   public interface Listener {
@@ -74,6 +75,41 @@ public final class DeploymentRegistry {
    */
   public Actors addActors(String pattern, Supplier<? extends PartitionActor> actor, int instances) {
     return add(new Actors(pattern, actor, instances));
+  }
+
+  /** Reserves a pattern as {@link #addActors} does, for actors that take no requests before {@link #release}. */
+  public Actors addHeldActors(String pattern, Supplier<? extends PartitionActor> actor, ActorOptions options) {
+    Actors actors = new Actors(pattern, actor, options.getInstances());
+    actors.setHeld(true);
+    return add(actors);
+  }
+
+  /** Lets held actors take requests, and announces their version. */
+  public void release(Actors actors) {
+    actors.setHeld(false);
+    if (actors.version() > 0) {
+      notifyListener();
+    }
+  }
+
+  /** Sets whether all code of the application waits for the check of a start: also handlers, functions and tasks. */
+  public void setHeld(boolean held) {
+    this.held = held;
+  }
+
+  /** Returns what {@link #setHeld} has set. */
+  public boolean isHeld() {
+    return held;
+  }
+
+  /** Returns whether a deployment still has its pattern. */
+  public boolean has(Deployment deployment) {
+    return deployments.get(deployment.pattern()) == deployment;
+  }
+
+  /** Returns the sorted patterns of actors and of functions that take turns. */
+  public List<String> turnPatterns() {
+    return patterns(false);
   }
 
   /** Reserves a pattern for request handlers, as {@link #addActors} does for actors. */
@@ -198,8 +234,8 @@ public final class DeploymentRegistry {
 
   private List<PatternVersion> versions() {
     return deployments.values().stream().filter(Actors.class::isInstance).map(Actors.class::cast)
-        .filter(actors -> actors.version() > 0).map(actors -> new PatternVersion(actors.pattern(), actors.version()))
-        .toList();
+        .filter(actors -> actors.version() > 0 && !actors.isHeld())
+        .map(actors -> new PatternVersion(actors.pattern(), actors.version())).toList();
   }
 
   /** Announces the version of actors that have started. */

@@ -370,6 +370,10 @@ public final class RequestDispatcherVerticle extends VerticleBase implements Met
           + shard));
       return null;
     }
+    if (registry.isHeld()) {
+      inbound.fail(ErrorCode.UNAVAILABLE.failure("node " + nodeId + " is checking the schemas of its deployments"));
+      return null;
+    }
     if (inbound.expiresWithin(HandlerRunner.LEAST_MS)) {
       inbound.fail(ErrorCode.UNAVAILABLE.failure("the request came after its deadline"));
       return null;

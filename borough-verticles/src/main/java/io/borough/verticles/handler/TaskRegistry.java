@@ -7,6 +7,7 @@ import io.borough.error.Failures;
 import io.borough.impl.client.request.TaskRules;
 import io.borough.options.TaskOptions;
 import io.vertx.core.Future;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
@@ -37,6 +38,11 @@ public final class TaskRegistry {
 
   private static RuntimeException invalid(String text) {
     return Failures.received(ErrorCode.INVALID_ARGUMENT.failure(text));
+  }
+
+  /** Returns the sorted names under which tasks are stored. */
+  public List<String> storedNames() {
+    return functions.keySet().stream().sorted().toList();
   }
 
   boolean has(String name) {

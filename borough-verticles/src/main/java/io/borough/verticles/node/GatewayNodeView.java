@@ -200,7 +200,7 @@ final class GatewayNodeView implements GatewayNode {
   @Override
   public boolean ready() {
     RingVerticle joining = ring.get();
-    return joining != null && joining.ready().succeeded();
+    return joining != null && joining.ready().succeeded() && !deployments.isHeld();
   }
 
   @Override

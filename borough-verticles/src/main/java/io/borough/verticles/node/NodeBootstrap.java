@@ -45,6 +45,8 @@ import io.borough.verticles.ring.BaseNames;
 import io.borough.verticles.ring.DataFolder;
 import io.borough.verticles.ring.NodeRecord;
 import io.borough.verticles.ring.RingVerticle;
+import io.borough.verticles.schema.SchemaGate;
+import io.borough.verticles.schema.SchemaHost;
 import io.borough.verticles.status.ClusterSurvey;
 import io.borough.verticles.status.StatusVerticle;
 import io.borough.verticles.storage.RocksStores;
@@ -95,7 +97,8 @@ public final class NodeBootstrap implements NodeLifecycle.Run {
    *
    * @param deployments deploys what the application wants deployed before the node joins its ring
    */
-  public record Application(HandlerPool handlers, DeploymentRegistry registry, Supplier<Future<?>> deployments) {}
+  public record Application(HandlerPool handlers, DeploymentRegistry registry, SchemaGate gate,
+      Supplier<Future<?>> deployments) {}
 
   /** A node whose storage, Raft and backups are deployed. */
   private record Data(NodeHome home, NodeNetwork.Opened network, PartDeployer parts, RocksStores stores,
@@ -112,7 +115,7 @@ public final class NodeBootstrap implements NodeLifecycle.Run {
   }
 
   /** A node that joins its ring, or has joined it. */
-  private record Member(Front front, RingVerticle ring) {}
+  private record Member(Front front, RingVerticle ring, SchemaGate.Run check) {}
 
   /**
    * Creates the bootstrap of a node; {@link #start} starts the parts.
@@ -137,7 +140,7 @@ public final class NodeBootstrap implements NodeLifecycle.Run {
   @Override
   public Future<Void> start() {
     Promise<Void> started = Promise.promise();
-    client.views().holdUntil(started::future);
+    client.views().holdUntil(() -> started.future().compose(up -> application.gate().checked()));
     return resources.open(this::openCloseHook)
         .compose(hooked -> resources.open(this::openHome))
         .onSuccess(home -> events.identified().accept(home.nodeId()))
@@ -145,15 +148,37 @@ public final class NodeBootstrap implements NodeLifecycle.Run {
             .compose(network -> resources.open(() -> deployData(home, network))))
         .compose(data -> resources.open(() -> deployFront(data)))
         .compose(front -> CallerContext.returning(resources.whileOpen(application.deployments().get())).map(front))
-        .compose(front -> resources.open(() -> deployRing(front)))
+        .compose(front -> resources.whileOpen(application.gate().begin(schemaHost(front.data())))
+            .compose(check -> resources.open(() -> deployRing(front, check))))
         .compose(joining -> resources.whileOpen(joining.ring().admitted()).map(joining))
-        .compose(admitted -> resources.open(() -> deployPlacement(admitted.front().data())).map(admitted))
-        .compose(placing -> resources.open(() -> deployStatus(placing.front())).map(placing))
-        .compose(placing -> resources.whileOpen(readyUnlessWithoutSeeds(placing))
+        .compose(placing -> place(placing)
             .onSuccess(ready -> placing.front().dispatcher().started()))
         .timeout(options.getStartTimeoutMs(), TimeUnit.MILLISECONDS)
         .recover(cause -> Future.failedFuture(cause instanceof TimeoutException ? lateness() : failure(cause)))
         .onSuccess(started::complete);
+  }
+
+  private SchemaHost schemaHost(Data data) {
+    DataFolder folder = data.home().folder();
+    return new SchemaHost(data.home().nodeId(), client.cluster(), client.routes(), client.membership(),
+        () -> functionContext(data.network().vertx()), resources, client.ticker(), folder.schemas(), folder.ring());
+  }
+
+  /**
+   * Opens the replicas, and completes when the node is UP and its deployments are accepted. The check may need the
+   * replicas that the node has. A new member gets none before it: if it were refused, their groups would lose a voter.
+   */
+  private Future<Void> place(Member admitted) {
+    Data data = admitted.front().data();
+    boolean isNew = !data.home().folder().node().hasCluster();
+    Future<Void> up = resources.whileOpen(readyUnlessWithoutSeeds(admitted));
+    Future<Void> accepted = up.compose(ready -> admitted.check().joined());
+    Future<Void> mayPlace = !isNew || !application.registry().isHeld() ? Future.succeededFuture()
+        : up.compose(ready -> client.routes().ring().shards().stream()
+            .anyMatch(row -> row.replicas().contains(data.home().nodeId())) ? up : accepted);
+    return mayPlace.compose(now -> resources.open(() -> deployPlacement(data)))
+        .compose(placing -> resources.open(() -> deployStatus(admitted.front())))
+        .compose(placing -> accepted);
   }
 
   private Future<Void> openCloseHook() {
@@ -235,7 +260,8 @@ public final class NodeBootstrap implements NodeLifecycle.Run {
   private TaskFunctions taskFunctions(Vertx vertx) {
     TaskRegistry tasks = application.registry().tasks();
     return new TaskFunctions(tasks::optionsOf,
-        new TaskCaller(tasks, client.cluster(), () -> functionContext(vertx), options.getMaxBatchBytes())::call);
+        new TaskCaller(tasks, client.cluster(), () -> functionContext(vertx), options.getMaxBatchBytes())::call,
+        application.registry()::isHeld);
   }
 
   /** Creates a context for a function of the application, on another event loop than the node's own. */
@@ -305,7 +331,7 @@ public final class NodeBootstrap implements NodeLifecycle.Run {
   }
 
   /** Deploys the ring verticle, which joins the ring. */
-  private Future<Member> deployRing(Front front) {
+  private Future<Member> deployRing(Front front, SchemaGate.Run check) {
     NodeHome home = front.data().home();
     DataFolder folder = home.folder();
     NodeRecord.Ports ports = front.ports();
@@ -314,7 +340,7 @@ public final class NodeBootstrap implements NodeLifecycle.Run {
         client.routes(),
         new BaseNames(options, home.host().ipText(), base -> SeedAddresses.of(base, others).all(), client.ticker()),
         events.failed());
-    Member joining = new Member(front, ring);
+    Member joining = new Member(front, ring, check);
     member = joining;
     ring.left().onSuccess(done -> events.left().run());
     return DedicatedThread.run("start", () -> {
@@ -442,6 +468,8 @@ public final class NodeBootstrap implements NodeLifecycle.Run {
   private BoroughException lateness() {
     RingVerticle late = ringOrNull();
     return ErrorCode.UNAVAILABLE.failure("the node was not UP within startTimeoutMs = " + options.getStartTimeoutMs()
-        + ": " + (late == null ? "its transport, data or handlers were still being opened" : late.waitingFor()));
+        + ": " + (late == null ? "its transport, data or handlers were still being opened"
+            : late.ready().succeeded() && application.registry().isHeld() ? SchemaGate.NEEDS_CLUSTER
+            : late.waitingFor()));
   }
 }

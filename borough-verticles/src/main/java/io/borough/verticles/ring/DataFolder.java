@@ -176,7 +176,7 @@ public final class DataFolder implements AutoCloseable {
     PrivateFiles files = new PrivateFiles();
     boolean wasOpen = files.tighten(folder);
     for (String file : List.of("lock", "node.json", "node.json.tmp", "node.json.copy", "node.json.copy.tmp", "ring.bin",
-        "ring.bin.tmp")) { // .tmp: of a crash
+        "ring.bin.tmp", "schemas", "schemas.tmp")) { // .tmp: of a crash
       Path path = folder.resolve(file);
       if (!Files.isSymbolicLink(path)) { // a link leads to a file that is not the node's
         files.tighten(path);
@@ -256,6 +256,11 @@ public final class DataFolder implements AutoCloseable {
   /** Returns the folder of the replicas; each is in a folder named by its Raft group. */
   public Path shards() {
     return folder.resolve("shards");
+  }
+
+  /** Returns the file in which the node notes the schemas that it has served, which may not exist. */
+  public Path schemas() {
+    return folder.resolve("schemas");
   }
 
   /** Returns the folder for the checkpoints of a running backup, which may not exist. */

@@ -2,6 +2,7 @@ package io.borough.verticles.storage;
 
 import io.borough.error.ErrorCode;
 import io.borough.impl.async.Ticker;
+import io.borough.impl.message.FeedMessages.FeedScope;
 import io.borough.impl.message.StorageMessages.PartitionsPage;
 import io.borough.impl.message.StorageMessages.PartitionsRequest;
 import io.borough.impl.topology.Arc;
@@ -57,7 +58,7 @@ final class PartitionQueries {
           return new PartitionsPage(request.shard(), names, null, end);
         }
         last = KeyLayout.partition(next);
-        if (last.startsWith(request.prefix()) && (arc == null || KeyLayout.isWithin(arc, next))) {
+        if (FeedScope.isFoundBy(request.prefix(), last) && (arc == null || KeyLayout.isWithin(arc, next))) {
           names.add(last);
         }
         from = KeyLayout.afterAll(KeyLayout.prefix(last));

@@ -222,7 +222,7 @@ public final class TestNode implements PeerDirectory {
             snapshotBytesPerSecond, certificates, () -> FeatureLevel.NEWEST, messenger.ticker(), clock, handshakes,
             refusals),
         messenger, wrapped(), this, routes, (receiver, messages) -> Future.failedFuture("no turns run here"),
-        new TaskFunctions(name -> null, (task, leads) -> Future.failedFuture("no tasks run here")));
+        new TaskFunctions(name -> null, (task, leads) -> Future.failedFuture("no tasks run here"), () -> false));
     try {
       storageId = await(vertx.deployVerticle(new StorageVerticle(messenger, stores, new StorageOptions(),
           new ReadBounds(1 << 22, 24))));

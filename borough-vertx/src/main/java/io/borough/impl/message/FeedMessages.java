@@ -26,10 +26,17 @@ public sealed interface FeedMessages extends RecordMessage {
      * would push that build's own cursor out of the history, and it would begin again for ever.
      */
     public static final String VIEW_PREFIX = ".view/";
+    /** The partition of the cluster's schemas. No application has asked for it, so no shorter prefix finds it. */
+    public static final String SCHEMA_PARTITION = ".schema/";
+
+    /** Returns whether the feeds and lists of a prefix have a partition. */
+    public static boolean isFoundBy(String prefix, String partition) {
+      return partition.equals(SCHEMA_PARTITION) ? prefix.equals(partition) : partition.startsWith(prefix);
+    }
 
     /** Returns whether a partition is one of the feed's. */
     public boolean has(String partition) {
-      return (byPrefix ? partition.startsWith(name) : partition.equals(name)) && !partition.startsWith(VIEW_PREFIX);
+      return (byPrefix ? isFoundBy(name, partition) : partition.equals(name)) && !partition.startsWith(VIEW_PREFIX);
     }
 
     /**

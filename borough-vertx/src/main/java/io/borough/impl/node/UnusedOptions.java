@@ -11,7 +11,7 @@ import java.util.stream.Stream;
 /** Finds the options that are set and that a node cannot use with its transport, Vert.x, role or other options. */
 public final class UnusedOptions {
   private static final String OF_GATEWAY = "(security.)?(http.*|jwt.*|tokensPath)";
-  private static final String OF_DATA_NODE = "dataDir|shards|redundancy|weight|maxRequestsInFlight"
+  private static final String OF_DATA_NODE = "dataDir|shards|redundancy|weight|maxRequestsInFlight|schemaCheck"
       + "|advertised(Raft|Http)Port|(raft|storage|placement|feed|backup).*";
 
   private final List<String> names = new ArrayList<>();

@@ -21,6 +21,7 @@ public enum Feature {
   FEEDS(FeatureLevel.MESSAGES, "a change feed"),
   VERSIONS(FeatureLevel.MESSAGE_SALTS, "a version of a partition"),
   SKIPPING_VIEWS(FeatureLevel.MESSAGE_SALTS, "a view that skips an unreadable entry"),
+  SCHEMAS(FeatureLevel.MESSAGE_SALTS, "a remembered schema"),
   PENDING_WORK(FeatureLevel.MESSAGE_SALTS, "a count of pending work");
 
   private final int firstLevel;

@@ -56,7 +56,8 @@ public final class TaskDriver implements MetricSource {
 
   /** Begins or ends running a group's tasks, as its leadership is now, and does what is due. */
   public void poll(HostedGroup group) {
-    long term = group.isClosed() || group.shard().isSystem() ? HostedGroup.NO_TERM : group.servingTerm();
+    long term = group.isClosed() || group.shard().isSystem() || functions.held().getAsBoolean()
+        ? HostedGroup.NO_TERM : group.servingTerm();
     if (shards.containsKey(group) && shards.get(group).term() != term) {
       remove(group);
     }

@@ -1,0 +1,184 @@
+package io.borough.verticles.schema;
+
+import io.borough.error.BoroughException;
+import io.borough.error.ErrorCode;
+import io.borough.error.Failures;
+import io.borough.error.UnavailableException;
+import io.borough.error.UnknownOutcomeException;
+import io.borough.impl.async.Backoff;
+import io.borough.impl.async.CallerContext;
+import io.borough.impl.async.Contexts;
+import io.borough.impl.async.Deadline;
+import io.borough.impl.message.FeedMessages.FeedScope;
+import io.borough.impl.topology.Feature;
+import io.borough.options.BoroughOptions;
+import io.borough.options.Consistency;
+import io.borough.options.SchemaCheck;
+import io.borough.verticles.logging.EscapingLogger;
+import io.borough.verticles.net.DedicatedThread;
+import io.vertx.core.Context;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Executors;
+import org.slf4j.Logger;
+
+/**
+ * Decides whether candidates may serve, and has the cluster remember those that do, during one run of a node. Only a
+ * candidate that is new to the node waits for the cluster.
+ *
+ * <p>Thread: any may call; the work runs on a context of its own.
+ */
+final class Admission {
+  private static final Logger LOG = EscapingLogger.of(Admission.class);
+  private static final long CALL_MS = 3_000;
+  private static final Backoff AWAITED = new Backoff(20, 500);
+  private static final Backoff BACKGROUND = new Backoff(50, 10_000);
+
+  private final SchemaHost host;
+  private final BoroughOptions options;
+  private final Future<Void> joined;
+  private final AcceptedSchemas accepted;
+  private final Context context;
+  private final SchemaStore store;
+  private final boolean upgraded; // the folder's last run was by a build that noted no schemas
+  private final Promise<Void> levelReached = Promise.promise();
+  private volatile boolean closed;
+
+  private Admission(SchemaHost host, BoroughOptions options, Future<Void> joined, Context context,
+      AcceptedSchemas accepted) {
+    this.host = host;
+    this.options = options;
+    this.joined = joined;
+    this.context = context;
+    this.accepted = accepted;
+    this.store = new SchemaStore(host.cluster().partition(FeedScope.SCHEMA_PARTITION, CALL_MS));
+    this.upgraded = accepted.list().digests().isEmpty() && host.savedRing() != null
+        && !Feature.SCHEMAS.isAvailable(host.savedRing().featureLevel());
+    host.routes().onRing(ring -> noteLevel());
+    noteLevel();
+    host.resources().add(() -> {
+      closed = true;
+      return DedicatedThread.run("close", Executors.callable(accepted::close));
+    });
+  }
+
+  /**
+   * Reads what the node has served before.
+   *
+   * @param joined completes when the node is UP in its ring
+   */
+  static Future<Admission> open(SchemaHost host, BoroughOptions options, Future<Void> joined) {
+    Context context = host.contexts().get();
+    return context.executeBlocking(() -> new AcceptedSchemas(host.file()), false)
+        .map(accepted -> new Admission(host, options, joined, context, accepted));
+  }
+
+  private void noteLevel() {
+    if (hasLevel()) {
+      levelReached.tryComplete();
+    }
+  }
+
+  private boolean hasLevel() {
+    return Feature.SCHEMAS.isAvailable(host.routes().featureLevel());
+  }
+
+  /** Returns whether {@link #admit} waits until the node has joined. */
+  boolean asksCluster(Candidate candidate) {
+    return options.getSchemaCheck() == SchemaCheck.REFUSE && (!upgraded || joined.isComplete())
+        && !candidate.parts().stream().allMatch(part -> accepted.list().has(part.digest()));
+  }
+
+  /** Completes when a candidate may serve. Fails with {@code INCOMPATIBLE_SCHEMA} or {@code UNAVAILABLE}. */
+  Future<Void> admit(Candidate candidate) {
+    DigestList served = accepted.list();
+    Future<Boolean> remembered = !asksCluster(candidate) ? Future.succeededFuture(false)
+        : CallerContext.later(context, joined).compose(up -> !hasLevel() ? Future.succeededFuture(false)
+            : ask(candidate, served, Deadline.after(host.ticker(), options.getStartTimeoutMs()), 0));
+    return remembered.compose(done -> {
+      if (!done) {
+        CallerContext.later(context, Future.all(joined, levelReached.future()))
+            .onSuccess(now -> rememberLater(candidate, served, 0));
+      }
+      return context.executeBlocking(Executors.callable(() -> accepted.add(candidate)), false).mapEmpty();
+    });
+  }
+
+  /** Checks a candidate, and returns whether the cluster has remembered it too. */
+  private Future<Boolean> ask(Candidate candidate, DigestList served, Deadline deadline, int retries) {
+    return store.histories(candidate, Consistency.LINEARIZABLE)
+        .recover(cause -> store.histories(candidate, Consistency.LOCAL).compose(stale -> // enough to recognise code
+            changed(candidate, served, stale).isEmpty() ? Future.succeededFuture(stale) : Future.failedFuture(cause)))
+        .compose(histories -> changed(candidate, served, histories).isEmpty() ? Future.succeededFuture(false)
+            : objections(candidate, served, histories).compose(objections -> objections.isEmpty()
+                ? rememberNow(candidate, histories) : Future.failedFuture(refusal(objections))))
+        .recover(cause -> {
+          if (Failures.of(cause).code() == ErrorCode.KEY_TOO_LARGE) { // nothing is remembered of such a pattern
+            return Future.succeededFuture(false);
+          } else if (!isTransient(cause)) {
+            return Future.failedFuture(cause);
+          } else if (closed || deadline.hasPassed()) {
+            return Future.failedFuture(ErrorCode.UNAVAILABLE.failure("the deployment was not checked within"
+                + " startTimeoutMs: " + SchemaGate.NEEDS_CLUSTER + ": " + Failures.messageOf(cause), cause));
+          }
+          return Contexts.timer(context, AWAITED.delayMs(retries))
+              .compose(later -> ask(candidate, served, deadline, retries + 1));
+        });
+  }
+
+  /** A cluster that cannot store a harmless schema still runs its code, which may be what frees the disk. */
+  private Future<Boolean> rememberNow(Candidate candidate, Map<String, SchemaStore.History> histories) {
+    return Future.succeededFuture().compose(now -> store.remember(candidate, histories)).map(true)
+        .recover(cause -> isTransient(cause) && Failures.of(cause).code() != ErrorCode.DISK_FULL
+            ? Future.failedFuture(cause) : Future.succeededFuture(false));
+  }
+
+  /** Remembers a candidate that serves already. Retries until the node stops. */
+  private void rememberLater(Candidate candidate, DigestList served, int retries) {
+    if (closed) {
+      return;
+    }
+    store.histories(candidate, Consistency.LINEARIZABLE)
+        .compose(histories -> objections(candidate, served, histories).compose(objections -> {
+          objections.forEach(each -> LOG.warn("The deployment serves despite an unsafe change: {}", each));
+          return store.remember(candidate, histories);
+        }))
+        .onFailure(cause -> {
+          if (!isTransient(cause)) {
+            LOG.warn("The cluster does not remember the schemas of {}, so changes to them are not checked: {}",
+                candidate.actors().keySet(), Failures.messageOf(cause));
+          } else if (!closed) {
+            Contexts.setTimer(context, BACKGROUND.delayMs(retries),
+                later -> rememberLater(candidate, served, retries + 1));
+          }
+        });
+  }
+
+  private Future<List<String>> objections(Candidate candidate, DigestList served,
+      Map<String, SchemaStore.History> histories) {
+    List<String> subjects = changed(candidate, served, histories).stream()
+        .filter(subject -> !histories.get(subject).list().digests().isEmpty()).toList();
+    return new Review(host, context, store, candidate, served, () -> !closed).objections(subjects);
+  }
+
+  /** Returns the subjects of the parts that neither this node nor its cluster has served. */
+  private static List<String> changed(Candidate candidate, DigestList served,
+      Map<String, SchemaStore.History> histories) {
+    return candidate.parts().stream()
+        .filter(part -> !served.has(part.digest()) && !histories.get(part.subject()).list().has(part.digest()))
+        .map(Candidate.Part::subject).toList();
+  }
+
+  private static boolean isTransient(Throwable cause) {
+    return cause instanceof UnavailableException || cause instanceof UnknownOutcomeException
+        || cause instanceof BoroughException failure && failure.code() == ErrorCode.REVISION_MISMATCH;
+  }
+
+  private static BoroughException refusal(List<String> objections) {
+    objections.forEach(each -> LOG.error("The deployment is refused: {}", each));
+    return ErrorCode.INCOMPATIBLE_SCHEMA.failure("the deployment does not fit the code that this cluster has run:\n- "
+        + String.join("\n- ", objections) + "\nTo deploy it all the same, set the option schemaCheck to WARN once.");
+  }
+}

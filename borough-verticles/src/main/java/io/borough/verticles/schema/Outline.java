@@ -1,0 +1,31 @@
+package io.borough.verticles.schema;
+
+import io.vertx.core.json.JsonArray;
+import io.vertx.core.json.JsonObject;
+import java.util.List;
+
+/**
+ * The names that a node has deployed when it starts, each list sorted.
+ *
+ * @param patterns those of actors and of functions that take turns
+ * @param tasks the stored names
+ */
+record Outline(List<String> patterns, List<String> tasks) {
+  private static final Integer FORMAT = 1;
+
+  /** Reads what {@link #toJson} has returned, and throws for anything else. */
+  static Outline of(JsonObject json) {
+    if (!FORMAT.equals(json.getValue("format"))) {
+      throw new IllegalArgumentException("the format is not " + FORMAT);
+    }
+    return new Outline(texts(json.getJsonArray("patterns")), texts(json.getJsonArray("tasks")));
+  }
+
+  private static List<String> texts(JsonArray array) {
+    return array.stream().map(Object::toString).toList();
+  }
+
+  JsonObject toJson() {
+    return JsonObject.of("format", FORMAT, "patterns", new JsonArray(patterns), "tasks", new JsonArray(tasks));
+  }
+}

@@ -1,0 +1,202 @@
+package io.borough.verticles.schema;
+
+import io.borough.impl.schema.ActorSchema;
+import io.borough.impl.schema.Difference;
+import io.borough.impl.schema.SchemaComparison;
+import io.borough.impl.schema.SchemaJson;
+import io.borough.impl.topology.NamePattern;
+import io.borough.info.PendingWork;
+import io.borough.verticles.logging.EscapingLogger;
+import io.vertx.core.Context;
+import io.vertx.core.Future;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.BooleanSupplier;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import org.slf4j.Logger;
+
+/**
+ * Compares one candidate with what its cluster remembers, and asks the cluster which of the differences do harm. It
+ * counts pending work and looks for partitions only when a difference depends on them. Thread: the given context.
+ */
+final class Review {
+  private static final Logger LOG = EscapingLogger.of(Review.class);
+  private static final long WALK_MS = 30_000;
+  private static final int PAGE_NAMES = 100;
+  private static final String RENAMED = " Other nodes are running and may make more such calls. If nothing was renamed,"
+      + " add the new one in one roll and remove the old one in the next.";
+
+  private final SchemaHost host;
+  private final Context context;
+  private final SchemaStore store;
+  private final Candidate candidate;
+  private final DigestList served;
+  private final BooleanSupplier wanted;
+  private final Set<String> patterns = new HashSet<>(); // the present and the previous ones
+  private final Set<String> objections = new LinkedHashSet<>();
+  private final List<Suspect> suspects = new ArrayList<>();
+
+  /**
+   * A difference that does harm while certain work is pending.
+   *
+   * @param growing whether other nodes probably create such work, so that a count of 0 proves nothing
+   */
+  private record Suspect(String text, Predicate<PendingWork.Row> strands, boolean growing) {}
+
+  /**
+   * Prepares a review.
+   *
+   * @param served what this node has served before
+   * @param wanted false when the node has stopped
+   */
+  Review(SchemaHost host, Context context, SchemaStore store, Candidate candidate, DigestList served,
+      BooleanSupplier wanted) {
+    this.host = host;
+    this.context = context;
+    this.store = store;
+    this.candidate = candidate;
+    this.served = served;
+    this.wanted = wanted;
+    patterns.addAll(candidate.actors().keySet());
+  }
+
+  /** Returns a line with its remedy for each harmful difference of some parts, and logs the other differences. */
+  Future<List<String>> objections(List<String> subjects) {
+    return SchemaStore.inOrder(subjects, subject -> subject.equals(Candidate.OUTLINE)
+            ? store.read(subject, Outline::of).compose(this::compareOutline) : compare(subject, subject, subject))
+        .compose(compared -> countPending())
+        .map(counted -> List.copyOf(objections));
+  }
+
+  /** Compares the actors that had some partitions by one pattern with those that get them by the same or another. */
+  private Future<Void> compare(String partitions, String from, String to) {
+    ActorSchema now = candidate.actors().getOrDefault(to, ActorSchema.EMPTY);
+    String moved = from.equals(to) ? "" : "The pattern " + to + " takes over partitions of " + from + ". ";
+    return store.read(from, SchemaJson::readActor).compose(earlier -> earlier.isEmpty() ? Future.succeededFuture()
+        : context.executeBlocking(() -> SchemaComparison.ofActor(partitions, earlier, now), false).compose(found ->
+            (moved.isEmpty() || found.isEmpty() ? Future.succeededFuture(true) : exist(partitions, null)).map(any -> {
+              if (any) {
+                found.forEach(each -> weigh(moved + each, each, from, last(earlier), now));
+              }
+              return null;
+            })));
+  }
+
+  private void weigh(String text, Difference difference, String from, ActorSchema last, ActorSchema now) {
+    switch (difference.kind()) {
+      case WARNING -> LOG.warn("The deployment has changed: {}", text);
+      case STRANDS_PENDING -> suspects.add(new Suspect(text,
+          row -> row.pattern().equals(difference.pattern()) && difference.name().equals(row.name())
+              && row.kind() != PendingWork.Kind.TASK && row.kind() != PendingWork.Kind.TASK_RESULT,
+          isReplaced(difference.name(), last, now) && runsElsewhere(List.of(from))));
+      default -> objections.add(text);
+    }
+  }
+
+  /** Returns whether a method gives way to a new one. The running code then had no other to call. */
+  private static boolean isReplaced(String method, ActorSchema last, ActorSchema now) {
+    return last.methods().containsKey(method) && (now.methods().containsKey(method)
+        ? now.methods().get(method).size() >= last.methods().get(method).size()
+        : !last.methods().keySet().containsAll(now.methods().keySet()));
+  }
+
+  /**
+   * Compares names with those of this node's previous start. Nodes may differ in what they deploy, so a new node is
+   * compared with one that shares a pattern, and lacks a name only when it brings another that no node has had.
+   */
+  private Future<Void> compareOutline(List<Outline> earlier) {
+    Outline now = candidate.outline();
+    Outline own = last(earlier.stream()
+        .filter(each -> served.has(Candidate.digestOf(Candidate.OUTLINE, each.toJson()))).toList());
+    Outline before = own != null ? own
+        : last(earlier.stream().filter(each -> !Collections.disjoint(each.patterns(), now.patterns())).toList());
+    if (before == null) {
+      return Future.succeededFuture();
+    }
+    patterns.addAll(before.patterns());
+    patterns.addAll(now.patterns());
+    boolean newTasks = !without(now.tasks(), earlier.stream().flatMap(each -> each.tasks().stream()).toList())
+        .isEmpty();
+    if (own != null || newTasks) {
+      without(before.tasks(), now.tasks()).forEach(name -> suspects.add(new Suspect(
+          SchemaComparison.taskGone(name).toString(),
+          row -> row.kind() == PendingWork.Kind.TASK && name.equals(row.name()),
+          newTasks && runsElsewhere(before.patterns()))));
+    }
+    List<String> added = without(now.patterns(), earlier.stream().flatMap(each -> each.patterns().stream()).toList());
+    List<String> gone = own != null || !added.isEmpty() ? without(before.patterns(), now.patterns()) : List.of();
+    return SchemaStore.inOrder(added, pattern -> compareAdded(pattern, before))
+        .compose(compared -> SchemaStore.inOrder(gone, pattern -> compareGone(pattern, added)));
+  }
+
+  private Future<Void> compareAdded(String pattern, Outline before) {
+    String shadowed = NamePattern.longest(before.patterns(), pattern);
+    return shadowed == null ? Future.succeededFuture() : store.read(pattern, Function.identity())
+        .compose(deployed -> deployed.isEmpty() ? compare(pattern, shadowed, pattern) : Future.succeededFuture());
+  }
+
+  private Future<Void> compareGone(String pattern, List<String> added) {
+    String heir = NamePattern.longest(candidate.outline().patterns(), pattern);
+    if (heir != null) {
+      return compare(pattern, pattern, heir);
+    }
+    suspects.add(new Suspect("The pattern " + pattern + " is gone. Deploy it until nothing is pending for it.",
+        row -> row.pattern().equals(pattern), false));
+    return added.isEmpty() ? Future.succeededFuture() : exist(pattern, null).map(any -> {
+      if (any) {
+        objections.add("The pattern " + pattern + " is gone and " + String.join(", ", added) + " is new, but partitions"
+            + " keep their names. Keep the pattern, or remove it in a roll that adds no other.");
+      }
+      return null;
+    });
+  }
+
+  /** Returns whether a partition exists whose longest pattern is the given one. */
+  private Future<Boolean> exist(String pattern, String after) {
+    int limit = after == null ? 1 : PAGE_NAMES;
+    return host.cluster().partitions(pattern.replace("*", ""), after, limit, WALK_MS).compose(names -> {
+      boolean any = names.stream().anyMatch(name -> pattern.equals(NamePattern.longest(patterns, name)));
+      return any || names.size() < limit ? Future.succeededFuture(any) : exist(pattern, last(names));
+    });
+  }
+
+  private Future<Void> countPending() {
+    return suspects.isEmpty() ? Future.succeededFuture()
+        : host.cluster().sweeps().pending("*", patterns, WALK_MS, wanted).map(pending -> {
+          suspects.forEach(suspect -> judge(suspect, pending));
+          return null;
+        });
+  }
+
+  private void judge(Suspect suspect, PendingWork pending) {
+    List<String> stranded = pending.rows().stream().filter(suspect.strands())
+        .map(row -> row.count() + " of kind " + row.kind() + ", as in partition " + row.example()).toList();
+    if (!stranded.isEmpty()) {
+      objections.add(suspect.text() + " Pending: " + String.join("; ", stranded) + ".");
+    } else if (suspect.growing()) {
+      objections.add(suspect.text() + RENAMED);
+    } else if (pending.omitted() > 0) {
+      objections.add(suspect.text() + " The pending work has too many names to rule this one out.");
+    } else {
+      LOG.info("Nothing is pending that this change would strand: {}", suspect.text());
+    }
+  }
+
+  private boolean runsElsewhere(List<String> anyOf) {
+    return host.liveNodes().all().stream()
+        .anyMatch(node -> !node.node().nodeId().equals(host.nodeId()) && !Collections.disjoint(node.turns(), anyOf));
+  }
+
+  private static List<String> without(List<String> names, List<String> others) {
+    return names.stream().filter(name -> !others.contains(name)).toList();
+  }
+
+  private static <T> T last(List<T> list) {
+    return list.isEmpty() ? null : list.get(list.size() - 1);
+  }
+}

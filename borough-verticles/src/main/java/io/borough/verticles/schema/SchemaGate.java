@@ -1,0 +1,178 @@
+package io.borough.verticles.schema;
+
+import io.borough.PartitionActor;
+import io.borough.error.Failures;
+import io.borough.impl.async.CallerContext;
+import io.borough.impl.schema.ActorSchema;
+import io.borough.impl.schema.ActorSchemas;
+import io.borough.options.ActorOptions;
+import io.borough.options.BoroughOptions;
+import io.borough.options.SchemaCheck;
+import io.borough.verticles.handler.Deployment.Actors;
+import io.borough.verticles.handler.DeploymentRegistry;
+import io.borough.verticles.logging.EscapingLogger;
+import io.vertx.core.Context;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+
+/**
+ * Holds the application's code back until its schemas are accepted. What is deployed before the node joins its ring is
+ * checked as a whole, and fails the start. A later deployment is checked alone, and fails its own future.
+ *
+ * <p>The gate outlives restarts, as the deployments on an application's Vert.x do. Thread: any.
+ */
+public final class SchemaGate {
+  /** Why a start or a deployment waits. */
+  public static final String NEEDS_CLUSTER = "changed code is compared with the cluster's schemas and pending work,"
+      + " which needs a leader for every shard (schemaCheck)";
+  private static final Logger LOG = EscapingLogger.of(SchemaGate.class);
+
+  private final BoroughOptions options;
+  private final DeploymentRegistry registry;
+  // The schemas of the actors that wait for the next start. Guarded by this, as all below.
+  private final Map<Actors, Future<ActorSchema>> waiting = new HashMap<>();
+  private final Set<Class<?>> starters = new HashSet<>(); // instances of one verticle pass lambdas of one class
+  private final List<Future<Void>> open = new ArrayList<>(); // the checks of later deployments
+  private boolean whole = true; // whether the next start has everything that the application starts with
+  private Run run; // null unless a start has taken the waiting actors, and its node has not stopped
+
+  /** Creates the gate of a node. */
+  public SchemaGate(BoroughOptions options, DeploymentRegistry registry) {
+    this.options = options;
+    this.registry = registry;
+  }
+
+  /** Notes a caller's deployments. When callers bring different ones, chance decides which the node starts with. */
+  public synchronized void startsWith(Supplier<?> deployments) {
+    starters.add(deployments == null ? null : deployments.getClass());
+  }
+
+  /**
+   * Releases held actors when their schema is accepted.
+   *
+   * @param deployed completes when their verticles run
+   * @return completes when they serve, or when a start is left to decide that
+   */
+  public synchronized Future<Void> check(Actors actors, ActorOptions settings, Future<?> deployed) {
+    Future<ActorSchema> described = deployed.compose(running -> describe(actors, settings));
+    if (run == null) {
+      waiting.keySet().removeIf(each -> !registry.has(each));
+      waiting.put(actors, described.otherwiseEmpty());
+      return described.mapEmpty();
+    }
+    Run now = run;
+    Future<Void> check = described.compose(schema -> schema == null ? Future.<Void>succeededFuture()
+            : now.admit(Candidate.of(Map.of(actors.pattern(), schema), null)))
+        .map(admitted -> {
+          registry.release(actors);
+          return null;
+        });
+    open.removeIf(Future::isComplete);
+    open.add(check);
+    return check;
+  }
+
+  /** Completes when the later deployments that are being checked now are accepted, and fails when one is not. */
+  public synchronized Future<Void> checked() {
+    open.removeIf(Future::isComplete);
+    return Future.all(List.copyOf(open)).mapEmpty();
+  }
+
+  /** Returns the schema of actors, or null when they are not checked. Creates one where the others are created. */
+  private Future<ActorSchema> describe(Actors actors, ActorOptions settings) {
+    if (options.getSchemaCheck() == SchemaCheck.OFF) {
+      return Future.succeededFuture();
+    }
+    Context context = actors.context();
+    return CallerContext.later(context, Future.succeededFuture())
+        .<PartitionActor>map(now -> actors.actor().get())
+        .compose(actor -> context.executeBlocking(() -> ActorSchemas.of(actor, settings), false))
+        .otherwise(cause -> { // a supplier may need what the application sets up later
+          LOG.warn("The schema of {} is not checked, because no actor could be created and described: {}",
+              actors.pattern(), Failures.messageOf(cause));
+          return null;
+        });
+  }
+
+  /** Begins the check of what the node starts with. When this completes, that code is either released or held. */
+  public synchronized Future<Run> begin(SchemaHost host) {
+    Run next = new Run(host);
+    run = next;
+    host.resources().add(this::end);
+    waiting.keySet().removeIf(each -> !registry.has(each));
+    Map<Actors, Future<ActorSchema>> taken = Map.copyOf(waiting);
+    List<String> patterns = registry.turnPatterns();
+    Outline outline = whole && starters.size() <= 1 && !patterns.isEmpty()
+        ? new Outline(patterns, registry.tasks().storedNames()) : null;
+    if (options.getSchemaCheck() == SchemaCheck.OFF || taken.isEmpty() && outline == null) {
+      release(taken.keySet());
+      return Future.succeededFuture(next);
+    }
+    registry.setHeld(true);
+    return Future.all(List.copyOf(taken.values())).compose(described -> next.admission()).compose(admission -> {
+      Map<String, ActorSchema> schemas = new TreeMap<>();
+      taken.forEach((actors, schema) -> schemas.put(actors.pattern(), schema.result()));
+      schemas.values().removeIf(Objects::isNull);
+      Candidate candidate = Candidate.of(schemas, outline);
+      boolean asks = admission.asksCluster(candidate);
+      next.verdict = next.admit(candidate).andThen(admitted -> {
+        if (admitted.succeeded()) {
+          release(taken.keySet());
+        }
+      });
+      return asks ? Future.succeededFuture(next) : next.verdict.map(next);
+    });
+  }
+
+  private synchronized void release(Set<Actors> admitted) {
+    whole = false; // a further start also finds what was deployed after this one
+    waiting.keySet().removeAll(admitted);
+    admitted.forEach(registry::release);
+    registry.setHeld(false);
+  }
+
+  private synchronized Future<?> end() {
+    run = null;
+    starters.clear();
+    return Future.succeededFuture();
+  }
+
+  /** The checks between a start and a stop. */
+  public final class Run {
+    private final SchemaHost host;
+    private final Promise<Void> joined = Promise.promise();
+    private volatile Future<Void> verdict = Future.succeededFuture();
+    private Future<Admission> admission; // guarded by this; null while there was nothing to check
+
+    private Run(SchemaHost host) {
+      this.host = host;
+    }
+
+    /** Notes that the node is UP in its ring, and completes when the code that it has started with serves. */
+    public Future<Void> joined() {
+      joined.tryComplete();
+      return verdict;
+    }
+
+    private Future<Void> admit(Candidate candidate) {
+      return host.resources().whileOpen(admission().compose(opened -> opened.admit(candidate)));
+    }
+
+    private synchronized Future<Admission> admission() {
+      if (admission == null) {
+        admission = Admission.open(host, options, joined.future());
+      }
+      return admission;
+    }
+  }
+}

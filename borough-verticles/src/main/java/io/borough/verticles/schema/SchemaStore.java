@@ -1,0 +1,103 @@
+package io.borough.verticles.schema;
+
+import io.borough.Partition;
+import io.borough.WriteBatch;
+import io.borough.error.Failures;
+import io.borough.options.Consistency;
+import io.borough.options.ReadOptions;
+import io.borough.verticles.logging.EscapingLogger;
+import io.vertx.core.Future;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.json.JsonObject;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
+import org.slf4j.Logger;
+
+/**
+ * The schemas that a cluster remembers, in the entries of one partition: {@code history/SUBJECT} is a {@link
+ * DigestList}, and {@code schema/DIGEST} is JSON. Thread: any; futures complete on the caller's context.
+ */
+final class SchemaStore {
+  /** For each subject: two years of weekly changes. */
+  static final int MAX_HISTORY = 100;
+  private static final Logger LOG = EscapingLogger.of(SchemaStore.class);
+
+  private final Partition partition;
+
+  /** The history of a subject, and the revision of its entry, which is 0 while there is none. */
+  record History(DigestList list, long revision) {}
+
+  SchemaStore(Partition partition) {
+    this.partition = partition;
+  }
+
+  private Future<History> history(String subject, Consistency consistency) {
+    return partition.getEntry(historyKey(subject), new ReadOptions().setConsistency(consistency))
+        .map(entry -> entry == null ? new History(DigestList.EMPTY, 0)
+            : new History(DigestList.read(entry.value()), entry.revision()));
+  }
+
+  /** Reads the histories of a candidate's parts, by their subjects. */
+  Future<Map<String, History>> histories(Candidate candidate, Consistency consistency) {
+    Map<String, History> found = new HashMap<>();
+    return inOrder(candidate.parts(), part -> history(part.subject(), consistency)
+        .map(history -> found.put(part.subject(), history))).map(found);
+  }
+
+  /** Reads what a subject's history names, the most recently deployed last. Skips what the reader throws for. */
+  <T> Future<List<T>> read(String subject, Function<JsonObject, T> reader) {
+    List<T> found = new ArrayList<>();
+    return history(subject, Consistency.LINEARIZABLE).compose(history -> inOrder(history.list().digests(),
+        digest -> partition.get(schemaKey(digest)).andThen(read -> {
+          try {
+            if (read.result() != null) {
+              found.add(reader.apply(read.result().toJsonObject()));
+            }
+          } catch (RuntimeException e) {
+            LOG.warn("The entry {} of partition {} cannot be read, so no deployment is compared with it: {}",
+                schemaKey(digest), partition.name(), Failures.messageOf(e));
+          }
+        }))).map(found);
+  }
+
+  /**
+   * Makes each part the last of its history, in one write or none. Fails with {@code REVISION_MISMATCH} when another
+   * node has changed such a history since it was read.
+   */
+  Future<Void> remember(Candidate candidate, Map<String, History> histories) {
+    WriteBatch batch = partition.batch();
+    boolean changes = false;
+    for (Candidate.Part part : candidate.parts()) {
+      History history = histories.get(part.subject());
+      DigestList next = history.list().with(part.digest(), MAX_HISTORY);
+      if (!next.equals(history.list())) {
+        changes = true;
+        batch.expect(historyKey(part.subject()), history.revision())
+            .put(historyKey(part.subject()), next.toBuffer()).put(schemaKey(part.digest()), part.json());
+        history.list().digests().stream().filter(old -> !next.has(old)).forEach(old -> batch.delete(schemaKey(old)));
+      }
+    }
+    return changes ? batch.write().mapEmpty() : Future.succeededFuture();
+  }
+
+  /** Runs a step for each item, one at a time, until one fails. */
+  static <T> Future<Void> inOrder(Collection<T> items, Function<T, Future<?>> step) {
+    Future<Void> done = Future.succeededFuture();
+    for (T item : items) {
+      done = done.compose(before -> step.apply(item).mapEmpty());
+    }
+    return done;
+  }
+
+  private static Buffer historyKey(String subject) {
+    return Buffer.buffer("history/" + subject);
+  }
+
+  private static Buffer schemaKey(String digest) {
+    return Buffer.buffer("schema/" + digest);
+  }
+}

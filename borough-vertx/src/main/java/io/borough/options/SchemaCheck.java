@@ -1,0 +1,11 @@
+package io.borough.options;
+
+/** What a data node does with a deployment that would misread stored state or strand pending work. */
+public enum SchemaCheck {
+  /** The deployment fails with {@code INCOMPATIBLE_SCHEMA} before it serves. */
+  REFUSE,
+  /** The deployment serves at once, and the node logs the differences. The cluster remembers it as accepted. */
+  WARN,
+  /** The node compares and remembers nothing, and creates no actor to read its declarations. */
+  OFF
+}
