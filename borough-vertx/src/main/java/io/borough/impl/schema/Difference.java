@@ -12,6 +12,9 @@ import io.borough.impl.text.Escapes;
  * @param remedy a sentence without its full stop
  */
 public record Difference(Kind kind, String pattern, String name, String place, String problem, String remedy) {
+  /** The place of the warning that a version has fallen. */
+  public static final String VERSION = "the version";
+
   /** When a change does harm. */
   public enum Kind {
     /** Stored values or rows would be misread, or not be read. */

@@ -95,11 +95,12 @@ public final class SchemaComparison {
 
   private List<Difference> compare(List<ActorSchema> history) {
     if (now.version() < was.version()) {
-      add(Kind.WARNING, null, "the version", "it has fallen from " + was.version() + " to " + now.version()
+      add(Kind.WARNING, null, Difference.VERSION, "it has fallen from " + was.version() + " to " + now.version()
           + ", so this code serves no migrated partition", "To go back, give the old code a higher version");
     } else if (!migrates(now)) {
-      compareState();
-      if (history.stream().anyMatch(this::migrates) && found.removeIf(each -> each.kind() == Kind.MISREADS_STATE)) {
+      if (history.stream().noneMatch(this::migrates)) {
+        compareState();
+      } else if (ofActor(pattern, List.of(was), now).stream().anyMatch(each -> each.kind() == Kind.MISREADS_STATE)) {
         add(Kind.WARNING, null, "the migration", "it is gone, so partitions of version " + was.version()
             + " would be misread", "Keep it until \"borough migrate\" counts none");
       }
@@ -115,7 +116,7 @@ public final class SchemaComparison {
 
   private void compareState() {
     List<String> added = declarations(now).filter(each -> declarations(was).noneMatch(each::equals)).toList();
-    if (declarations(was).findAny().isPresent() && isMostRecent("the declarations")) {
+    if (isMostRecent("the declarations")) {
       declarations(was).filter(each -> declarations(now).noneMatch(each::equals)).forEach(gone -> {
         if (added.isEmpty()) {
           add(Kind.WARNING, null, gone, "it is gone, and its entries stay stored", "Delete them in a migration");

@@ -116,8 +116,8 @@ public final class SchemaJson {
 
   private static JsonObject withoutFormat(JsonObject json) {
     JsonObject rest = json.copy();
-    Object format = rest.remove("format");
-    require(Integer.valueOf(FORMAT).equals(format),
+    int format = as(Integer.class, rest.remove("format"));
+    require(format == FORMAT,
         "the format " + format + ", and this version of Borough reads the format " + FORMAT);
     return rest;
   }
@@ -195,7 +195,8 @@ public final class SchemaJson {
 
   private static <T> T as(Class<T> type, Object value) {
     if (!type.isInstance(value)) {
-      throw new IllegalArgumentException("the schema has " + value + " in place of a " + type.getSimpleName());
+      throw new IllegalArgumentException(
+          "the schema has " + value + " in place of a value of the type " + type.getSimpleName());
     }
     return type.cast(value);
   }

@@ -22,7 +22,7 @@ import org.junit.platform.launcher.core.LauncherFactory;
 import org.junit.platform.launcher.listeners.SummaryGeneratingListener;
 
 /** The starter or a copy of it, compiled and tested within this JVM and against this build, without Maven. */
-record CompiledProject(Path classes) {
+record CompiledProject(Path project, Path classes) {
   /** The outcome of a run of tests; {@code report} has the stack traces of the failures. */
   record Results(long passed, long failed, String report) {}
 
@@ -34,12 +34,14 @@ record CompiledProject(Path classes) {
     ByteArrayOutputStream output = new ByteArrayOutputStream();
     int status = ToolProvider.getSystemJavaCompiler().run(null, output, output, arguments.toArray(String[]::new));
     assertThat(status).as(output.toString()).isZero();
-    return new CompiledProject(classes);
+    return new CompiledProject(project, classes);
   }
 
   /** Runs the test classes whose names have this ending. */
   Results test(String ending) throws IOException, ClassNotFoundException {
     SummaryGeneratingListener listener = new SummaryGeneratingListener();
+    String basedir = System.getProperty("basedir", "");
+    System.setProperty("basedir", project.toAbsolutePath().toString()); // as Maven does
     try (URLClassLoader loader = new URLClassLoader(new URL[] {classes.toUri().toURL()}, getClass().getClassLoader())) {
       LauncherDiscoveryRequestBuilder request = LauncherDiscoveryRequestBuilder.request();
       for (Path file : files(classes, ending + ".class")) {
@@ -48,6 +50,8 @@ record CompiledProject(Path classes) {
       }
       LauncherFactory.create(LauncherConfig.builder().enableTestExecutionListenerAutoRegistration(false)
           .enableLauncherSessionListenerAutoRegistration(false).build()).execute(request.build(), listener);
+    } finally {
+      System.setProperty("basedir", basedir);
     }
     StringWriter report = new StringWriter();
     listener.getSummary().printFailuresTo(new PrintWriter(report));

@@ -38,7 +38,7 @@ class StarterTest {
 
   @Test
   void itCompilesWithoutAWarningAndItsTestsPass(@TempDir Path classes) throws Exception {
-    CompiledProject.Results results = CompiledProject.compile(STARTER, classes).test("CounterTest");
+    CompiledProject.Results results = CompiledProject.compile(STARTER, classes).test("Test");
 
     assertThat(results.report()).isEmpty();
     assertThat(results.passed()).isPositive();
