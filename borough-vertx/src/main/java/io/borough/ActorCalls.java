@@ -5,6 +5,7 @@ import io.borough.error.BoroughException;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
+import java.lang.reflect.Method;
 import java.lang.reflect.Type;
 import java.util.List;
 import java.util.Map;
@@ -93,13 +94,24 @@ public final class ActorCalls {
   }
 
   /**
-   * One overload of a service's method.
+   * One overload of a service's method. A method with {@link AddedParameter}s has one for each number of arguments.
    *
    * @param name as it is sent and stored
    * @param arguments their types, without variables and wildcards
    * @param result the type without its future; {@code Void} for none
+   * @param declaration the method of the interface
    */
-  public record ServedMethod(String name, List<Type> arguments, Type result) {}
+  public record ServedMethod(String name, List<Type> arguments, Type result, Method declaration) {}
+
+  /**
+   * Returns the methods of a service.
+   *
+   * @param service an interface that can be served
+   * @return the methods in the order of their names and numbers of arguments
+   */
+  public static List<ServedMethod> methodsOf(Class<?> service) {
+    return ServiceInterface.of(service).servedMethods();
+  }
 
   /**
    * Returns the methods of an actor's service.

@@ -26,6 +26,7 @@ import java.lang.reflect.Type;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -62,7 +63,9 @@ final class ServiceInterface {
       List.of(Future.class, Promise.class, CompletionStage.class, java.util.concurrent.Future.class);
 
   private final Class<?> type;
-  private final Map<String, Map<Integer, Operation>> operations = new TreeMap<>(); // by name and number of arguments
+  // By stored name and number of arguments. A method with added parameters has several numbers.
+  private final Map<String, Map<Integer, Operation>> operations = new TreeMap<>();
+  private final Map<Method, Operation> byMethod = new HashMap<>();
   private final Set<Method> readable = ConcurrentHashMap.newKeySet(); // whose results this process can read
   private final Set<Method> readBack = ConcurrentHashMap.newKeySet(); // whose results only their values can prove
 
@@ -72,7 +75,8 @@ final class ServiceInterface {
   }
 
   /** A method; one that is awaited returns its result without a future. */
-  private record Operation(Method method, boolean shared, boolean awaited, Type[] arguments, Type result) {
+  private record Operation(Method method, StoredMethod stored, boolean shared, boolean awaited, Type[] arguments,
+      Type result) {
     boolean streams() {
       return ServiceTypes.raw(result) == ReadStream.class;
     }
@@ -96,7 +100,15 @@ final class ServiceInterface {
       throw refused("has type parameters");
     }
     ServiceTypes types = new ServiceTypes(type);
-    methods().forEach(method -> add(operation(method, types)));
+    List<Operation> declared = methods().stream().map(method -> operation(method, types)).toList();
+    declared.forEach(this::add);
+    declared.forEach(each ->
+        byMethod.put(each.method(), operations.get(each.stored().name()).get(each.arguments().length)));
+    for (Method method : type.getMethods()) {
+      if (!byMethod.containsKey(method) && StoredMethod.isMarked(method)) {
+        throw refused("has @MethodName or @AddedParameter on a method that runs at its caller: " + method.getName());
+      }
+    }
     if (operations.isEmpty()) {
       throw refused("has no methods");
     }
@@ -144,8 +156,10 @@ final class ServiceInterface {
   }
 
   List<ActorCalls.ServedMethod> servedMethods() {
-    return operations.entrySet().stream().flatMap(named -> named.getValue().values().stream()
-        .map(each -> new ActorCalls.ServedMethod(named.getKey(), List.of(each.arguments()), each.result()))).toList();
+    return operations.entrySet().stream().flatMap(named -> named.getValue().entrySet().stream()
+        .map(each -> new ActorCalls.ServedMethod(named.getKey(),
+            List.of(each.getValue().arguments()).subList(0, each.getKey()), each.getValue().result(),
+            each.getValue().method()))).toList();
   }
 
   boolean hasMethod(String name) {
@@ -255,9 +269,11 @@ final class ServiceInterface {
     String name = method.getName();
     Type returned;
     Type[] arguments;
+    StoredMethod stored;
     try {
       returned = types.resolve(method.getGenericReturnType());
       arguments = Arrays.stream(method.getGenericParameterTypes()).map(types::resolve).toArray(Type[]::new);
+      stored = StoredMethod.of(type, types, method);
     } catch (IllegalArgumentException e) {
       throw refused("has a method with " + e.getMessage() + ": " + name);
     }
@@ -278,19 +294,21 @@ final class ServiceInterface {
     } catch (RuntimeException e) { // a module that does not open its package
       throw refused("cannot be called: " + e.getMessage());
     }
-    return new Operation(method, method.isAnnotationPresent(Shared.class), awaited, arguments, result);
+    return new Operation(method, stored, method.isAnnotationPresent(Shared.class), awaited, arguments, result);
   }
 
   private void add(Operation operation) {
-    operations.computeIfAbsent(operation.method().getName(), name -> new TreeMap<>())
-        .merge(operation.arguments().length, operation, this::oneOf);
+    Map<Integer, Operation> overloads = operations.computeIfAbsent(operation.stored().name(), name -> new TreeMap<>());
+    for (int count = operation.stored().required(); count <= operation.arguments().length; count++) {
+      overloads.merge(count, operation, this::oneOf);
+    }
   }
 
   /** Chooses between two declarations of one method. JSON tells overloads apart only by their number of arguments. */
   private Operation oneOf(Operation one, Operation other) {
-    if (!parameters(one).equals(parameters(other))) {
+    if (!one.method().getName().equals(other.method().getName()) || !parameters(one).equals(parameters(other))) {
       throw refused("has two methods of one name with as many parameters: " + one.method().getName() + parameters(one)
-          + " and " + other.method().getName() + parameters(other));
+          + " and " + other.method().getName() + parameters(other) + ". @MethodName gives one of them another name");
     }
     if (overrides(one, other) || overrides(other, one)) {
       return overrides(one, other) ? one : other;
@@ -328,7 +346,7 @@ final class ServiceInterface {
     Operation operation = overloads.size() == 1 ? first : overloads.getOrDefault(JsonValues.count(body), first);
     Object[] arguments;
     try {
-      arguments = JsonValues.fromBody(body, operation.arguments());
+      arguments = operation.stored().read(body, operation.arguments());
     } catch (RuntimeException e) { // also whatever the constructor of an argument's class throws
       return Future.failedFuture(new HandlerException(400, "UNREADABLE_ARGUMENTS",
           type.getSimpleName() + "." + name + ": " + Failures.messageOf(e) + advice(request, overloads.keySet())));
@@ -410,7 +428,7 @@ final class ServiceInterface {
         };
       }
       return method.isDefault() ? callDefault(proxy, method, arguments)
-          : call.apply(operations.get(method.getName()).get(method.getParameterCount()), arguments);
+          : call.apply(byMethod.get(method), arguments);
     };
     return Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, handler);
   }
@@ -442,14 +460,14 @@ final class ServiceInterface {
   private static Payload request(Operation operation, Object[] arguments) {
     Payload request;
     try {
-      request = Payload.of(JsonValues.toText(arguments, operation.arguments()));
+      request = Payload.of(operation.stored().write(arguments, operation.arguments()));
     } catch (RejectedException e) {
       throw e;
     } catch (RuntimeException e) { // whatever Jackson or an argument's method throws
       throw Failures.received(ErrorCode.INVALID_ARGUMENT.failure(
           "the arguments of " + operation.method().getName() + " have no JSON form: " + Failures.messageOf(e), e));
     }
-    request.headers().set(ServiceActor.METHOD, operation.method().getName());
+    request.headers().set(ServiceActor.METHOD, operation.stored().name());
     return request;
   }
 

@@ -1,5 +1,8 @@
 package io.borough.options;
 
+import io.borough.error.ErrorCode;
+import io.borough.error.Failures;
+
 /**
  * The limits of the durable tasks of one name on one node, for {@link io.borough.Borough#task}.
  *
@@ -24,6 +27,7 @@ public final class TaskOptions {
   private int maxAttempts = DEFAULT_MAX_ATTEMPTS;
   private long timeoutMs = DEFAULT_TIMEOUT_MS;
   private long firstPauseMs = DEFAULT_FIRST_PAUSE_MS;
+  private String storedName;
 
   /** Makes the default options. */
   public TaskOptions() {}
@@ -38,6 +42,7 @@ public final class TaskOptions {
     maxAttempts = other.maxAttempts;
     timeoutMs = other.timeoutMs;
     firstPauseMs = other.firstPauseMs;
+    storedName = other.storedName;
   }
 
   /** {@return how many attempts run on the node at once} */
@@ -105,6 +110,28 @@ public final class TaskOptions {
    */
   public TaskOptions setFirstPauseMs(long ms) {
     firstPauseMs = ActorOptions.within("firstPauseMs", ms, MAX_PAUSE_MS);
+    return this;
+  }
+
+  /** {@return the name under which the tasks are stored, or null when that is the name of their function} */
+  public String getStoredName() {
+    return storedName;
+  }
+
+  /**
+   * Sets the name under which the tasks are stored, so that a function can be renamed while its tasks are pending.
+   * Turns start them by the function's name, which {@link io.borough.Task} and {@link io.borough.TaskResult} have too.
+   * Lists, interceptors and spans have the stored name.
+   *
+   * @param name 1 to 64 ASCII letters, digits, '_', '.' or '-'; null for the name of the function
+   * @return this
+   */
+  public TaskOptions setStoredName(String name) {
+    if (name != null && !name.matches("[A-Za-z0-9_.-]{1,64}")) {
+      throw Failures.received(ErrorCode.INVALID_OPTION.failure(
+          "storedName: \"" + name + "\" is not 1 to 64 ASCII letters, digits, '_', '.' or '-'"));
+    }
+    storedName = name;
     return this;
   }
 }

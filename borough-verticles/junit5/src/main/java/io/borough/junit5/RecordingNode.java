@@ -9,6 +9,7 @@ import io.borough.impl.schema.ActorSchemas;
 import io.borough.impl.schema.AppSchema;
 import io.borough.impl.topology.NamePattern;
 import io.borough.options.ActorOptions;
+import io.borough.options.TaskOptions;
 import io.vertx.core.DeploymentOptions;
 import io.vertx.core.Future;
 import java.lang.reflect.InvocationHandler;
@@ -77,7 +78,7 @@ final class RecordingNode implements InvocationHandler {
         yield node;
       }
       case "task" -> {
-        tasks.add((String) arguments[0]);
+        tasks.add(Objects.requireNonNullElse(((TaskOptions) arguments[1]).getStoredName(), (String) arguments[0]));
         yield node;
       }
       default -> method.getReturnType() == Borough.class ? node : unusable(node, method, arguments);

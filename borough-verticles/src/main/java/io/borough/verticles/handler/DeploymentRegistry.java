@@ -274,7 +274,8 @@ public final class DeploymentRegistry {
 
   /** Returns what the turns of actors with these options must keep to. */
   SendRules rulesOf(ActorOptions options) {
-    return new SendRules(options.getMaxOutbox(), options.getMaxTasks(), tasks::has, this::methodsOf);
+    return new SendRules(options.getMaxOutbox(), options.getMaxTasks(), tasks::storedNameOf, tasks::nameOf,
+        this::methodsOf);
   }
 
   /** Returns the pattern that this node has for a partition, and the name and methods of its typed service. */

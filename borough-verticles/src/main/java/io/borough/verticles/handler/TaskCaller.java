@@ -91,7 +91,7 @@ public final class TaskCaller {
     StoredTask stored = due.task();
     Future<Payload> result;
     try {
-      Task task = new Task(TaskRules.idOf(stored), stored.partition(), stored.key(), stored.name(),
+      Task task = new Task(TaskRules.idOf(stored), stored.partition(), stored.key(), registry.nameOf(stored.name()),
           TaskRules.decodeInput(due.input()), stored.failures() + 1);
       result = ServedCall.isObserved(Vertx.currentContext(), cluster.interceptors())
           ? callObserved(task, ended.future(), leads) : callFunction(task);
@@ -118,8 +118,8 @@ public final class TaskCaller {
 
   /** Calls the function within a span, and through the interceptors. */
   private Future<Payload> callObserved(Task task, Future<Buffer> ended, BooleanSupplier leads) {
-    CallTarget target =
-        new CallTarget(Kind.TASK, task.partition(), cluster.patternOf(task.partition()), task.name(), true);
+    CallTarget target = new CallTarget(Kind.TASK, task.partition(), cluster.patternOf(task.partition()),
+        registry.storedNameOf(task.name()), true);
     ServedCall served = new ServedCall(Vertx.currentContext(), cluster.interceptors(), target,
         task.payload().headers(), ServedCall.Origin.CALLER);
     ended.onFailure(cause -> served.end(ErrorCode.TIMEOUT.failure(Failures.messageOf(cause)))); // unless it has ended

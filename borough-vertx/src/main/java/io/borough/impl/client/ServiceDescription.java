@@ -3,6 +3,8 @@ package io.borough.impl.client;
 import com.fasterxml.jackson.databind.JavaType;
 import com.fasterxml.jackson.databind.type.TypeBindings;
 import com.fasterxml.jackson.databind.type.TypeFactory;
+import io.borough.ActorCalls;
+import io.borough.ActorCalls.ServedMethod;
 import io.borough.Shared;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
@@ -10,12 +12,7 @@ import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import io.vertx.core.streams.ReadStream;
 import java.lang.reflect.Method;
-import java.lang.reflect.Modifier;
 import java.lang.reflect.Parameter;
-import java.util.Arrays;
-import java.util.Comparator;
-import java.util.Map;
-import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -40,33 +37,14 @@ public final class ServiceDescription {
     return vertx.executeBlocking(() -> DESCRIPTIONS.get(service), false); // the first call loads classes
   }
 
-  /** Returns one method for each name and number of arguments, which is all that a request can tell apart. */
-  private static Stream<Method> methodsOf(Class<?> service) {
-    Map<Method, Method> methods =
-        new TreeMap<>(Comparator.comparing(Method::getName).thenComparing(Method::getParameterCount));
-    for (Method method : service.getMethods()) {
-      if (Modifier.isAbstract(method.getModifiers()) && !isOfObject(method)) {
-        methods.merge(method, method, ServiceDescription::oneOf);
-      }
-    }
-    return methods.values().stream();
+  /** Returns each method once, with all of its parameters. */
+  private static Stream<ServedMethod> methodsOf(Class<?> service) {
+    return ActorCalls.methodsOf(service).stream()
+        .filter(each -> each.arguments().size() == each.declaration().getParameterCount());
   }
 
-  private static boolean isOfObject(Method method) {
-    return Arrays.stream(Object.class.getMethods()).anyMatch(own ->
-        own.getName().equals(method.getName()) && Arrays.equals(own.getParameterTypes(), method.getParameterTypes()));
-  }
-
-  /** Chooses the declaration that overrides the other; of two inherited ones, one that writes. */
-  private static Method oneOf(Method one, Method other) {
-    if (other.getDeclaringClass().isAssignableFrom(one.getDeclaringClass())) {
-      return one;
-    }
-    return one.getDeclaringClass().isAssignableFrom(other.getDeclaringClass()) || one.isAnnotationPresent(Shared.class)
-        ? other : one;
-  }
-
-  private static JsonObject describe(Class<?> service, Method method) {
+  private static JsonObject describe(Class<?> service, ServedMethod served) {
+    Method method = served.declaration();
     TypeFactory types = TypeFactory.defaultInstance();
     TypeBindings bindings = types.constructType(service).findSuperType(method.getDeclaringClass()).getBindings();
     JsonArray parameters = new JsonArray();
@@ -78,7 +56,7 @@ public final class ServiceDescription {
     }
     JavaType returned = types.resolveMemberType(method.getGenericReturnType(), bindings);
     JavaType result = returned.hasRawClass(Future.class) ? returned.containedTypeOrUnknown(0) : returned;
-    JsonObject json = new JsonObject().put("name", method.getName())
+    JsonObject json = new JsonObject().put("name", served.name())
         .put("read", method.isAnnotationPresent(Shared.class)).put("parameters", parameters)
         .put("returns", nameOf(result)).put("stream", result.hasRawClass(ReadStream.class));
     if (!values.isEmpty()) {

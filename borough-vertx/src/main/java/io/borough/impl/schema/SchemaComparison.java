@@ -170,6 +170,9 @@ public final class SchemaComparison {
     } else if (after == null) {
       add(Kind.STRANDS_PENDING, name, method, "it no longer takes argument " + count,
           "Keep an overload with the previous parameters" + OR_DRAIN);
+    } else if (after.arguments().size() > count) {
+      add(Kind.STRANDS_PENDING, name, method, "it now needs argument " + (count + 1) + ", which older calls lack",
+          "Mark each new last parameter @AddedParameter, or keep an overload with the previous ones" + OR_DRAIN);
     } else {
       for (int i = 0; i < count; i++) {
         compareSent(name, count, "argument " + (i + 1) + " of " + method, before.arguments().get(i),

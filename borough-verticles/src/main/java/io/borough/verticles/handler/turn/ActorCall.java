@@ -28,6 +28,7 @@ import io.borough.verticles.handler.turn.reply.StoredReply;
 import io.borough.verticles.handler.turn.reply.StreamComparison;
 import io.borough.verticles.handler.turn.view.PartitionViews;
 import io.borough.verticles.handler.turn.view.ReadView;
+import io.borough.verticles.handler.turn.view.SendRules;
 import io.borough.verticles.handler.turn.view.TurnView;
 import io.borough.verticles.logging.EscapingLogger;
 import io.vertx.core.AsyncResult;
@@ -82,6 +83,10 @@ final class ActorCall {
 
   SessionReplies sessionReplies() {
     return shared.sessionReplies();
+  }
+
+  SendRules rules() {
+    return shared.rules();
   }
 
   TurnObserver observer() {

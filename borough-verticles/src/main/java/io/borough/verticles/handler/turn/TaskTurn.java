@@ -71,7 +71,7 @@ final class TaskTurn implements TriggeredTurn, TurnOrigin {
   @Override
   public Future<Void> run(Activation active, TurnChain chain, PartitionViews views) {
     try {
-      result = TaskOutcome.of(outcome).toResult(task);
+      result = TaskOutcome.of(outcome).toResult(task, call.rules().taskNames().apply(task.name()));
     } catch (RuntimeException e) { // of a type that this node does not know, for example
       throw ErrorCode.TURN_FAILED.failure("the task's result cannot be read: " + Failures.messageOf(e), e);
     }

@@ -6,24 +6,27 @@ import io.borough.error.ErrorCode;
 import io.borough.error.HandlerException;
 import java.util.Set;
 import java.util.function.Function;
-import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 
 /**
  * What the messages, timers and tasks of a runner's turns must keep to.
  *
  * @param maxOutbox the most messages of a partition's outbox
  * @param maxTasks the most tasks of a partition
- * @param taskNames tells whether this node has a function for the tasks of a name
+ * @param storedTaskNames returns the stored name of a task's function, or null when this node has no such function
+ * @param taskNames returns the name that this node's code has for a stored name of tasks
  * @param methods returns the methods of the service that this node has for a partition, or null when it knows none
  */
-public record SendRules(int maxOutbox, int maxTasks, Predicate<String> taskNames,
-    Function<String, Set<String>> methods) {
-  /** Throws {@code INVALID_ARGUMENT} unless this node has a function for the tasks of a name. */
-  void checkTask(String name) {
-    if (name == null || !taskNames.test(name)) {
+public record SendRules(int maxOutbox, int maxTasks, UnaryOperator<String> storedTaskNames,
+    UnaryOperator<String> taskNames, Function<String, Set<String>> methods) {
+  /** Returns the stored name of a function. Throws {@code INVALID_ARGUMENT} unless this node has the function. */
+  String storedTaskName(String name) {
+    String stored = name == null ? null : storedTaskNames.apply(name);
+    if (stored == null) {
       throw ErrorCode.INVALID_ARGUMENT.failure("this node has no function for tasks named \"" + name
           + "\": register one by Borough.task");
     }
+    return stored;
   }
 
   /** Throws what the partition's service would answer if a payload names a method that the service lacks. */

@@ -348,8 +348,8 @@ public final class TurnView extends ReadView implements Turn, TurnWrites, ActorC
   @Override
   public Turn startTask(String key, String name, Payload input) {
     return use(() -> {
-      rules.checkTask(name);
-      return change(new TaskChange.Start(key, name, TaskRules.encodeInput(startingTask(name, input))));
+      String stored = rules.storedTaskName(name);
+      return change(new TaskChange.Start(key, stored, TaskRules.encodeInput(startingTask(stored, input))));
     });
   }
 
