@@ -2,9 +2,12 @@ package io.borough;
 
 import io.borough.info.BackupInfo;
 import io.borough.info.BackupStatus;
+import io.borough.info.MigrationReport;
 import io.borough.info.PendingWork;
+import io.borough.options.SweepOptions;
 import io.vertx.core.Future;
 import java.util.List;
+import java.util.function.Predicate;
 
 /**
  * Makes and lists the backups of a cluster, resumes one that was restored, and finds out which code its stored state
@@ -67,5 +70,34 @@ public interface Admin {
    */
   default Future<PendingWork> pending(String pattern) {
     return Unimplemented.future(this, "pending");
+  }
+
+  /**
+   * Migrates every partition of a pattern with the default options: see {@link #migrate(String, SweepOptions,
+   * Predicate)}.
+   *
+   * @param pattern that of deployed actors, or a longer one for some of their partitions
+   * @return the report of the whole sweep
+   */
+  default Future<MigrationReport> migrate(String pattern) {
+    return migrate(pattern, new SweepOptions(), report -> true);
+  }
+
+  /**
+   * Visits every partition of a pattern at a bounded rate, migrates it to the version that its leader has deployed, and
+   * counts the versions. Leaves out the partitions of longer deployed patterns.
+   *
+   * <p>A partition that fails is named in the report, and the sweep goes on. The sweep ends when this node stops or the
+   * calling verticle is undeployed. It may be repeated, and no migration takes effect twice.
+   *
+   * @param pattern that of deployed actors, or a longer one for some of their partitions
+   * @param options the rate, and whether the sweep only counts
+   * @param progress gets the report so far after each step, on the caller's context; false ends the sweep
+   * @return the last report. Fails with {@code INVALID_ARGUMENT} for a malformed pattern, with {@code NO_HANDLER} when
+   *     no live node has actors for it, with {@code UNSUPPORTED} below feature level 11 unless it only counts, and as a
+   *     read does when a shard's partitions cannot be listed
+   */
+  default Future<MigrationReport> migrate(String pattern, SweepOptions options, Predicate<MigrationReport> progress) {
+    return Unimplemented.future(this, "migrate");
   }
 }

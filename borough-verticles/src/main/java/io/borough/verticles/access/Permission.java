@@ -15,13 +15,13 @@ public enum Permission {
   VIEW(EnumSet.allOf(AccessRole.class)),
   /** Reads entries. */
   READ(EnumSet.of(READER, WRITER)),
-  /** Lists outboxes: names, numbers and times. What their messages and failures say needs {@link #READ} too. */
+  /** Shows names, numbers and times, as of outboxes. What messages and failures say needs {@link #READ} too. */
   INSPECT(EnumSet.of(READER, WRITER, OPERATOR)),
   /** Writes entries. */
   WRITE(EnumSet.of(WRITER)),
   /** Calls a partition's handler. */
   CALL(EnumSet.of(AccessRole.CALLER)),
-  /** Changes the cluster, or ends a dead letter; the audit log has each such request. */
+  /** Changes the cluster, migrates partitions, or ends a dead letter; the audit log has each such request. */
   OPERATE(EnumSet.of(OPERATOR));
 
   private final Set<AccessRole> roles;

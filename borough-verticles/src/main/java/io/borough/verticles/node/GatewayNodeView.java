@@ -12,6 +12,7 @@ import io.borough.impl.async.CallerContext;
 import io.borough.impl.async.Ticker;
 import io.borough.impl.client.ClusterClient;
 import io.borough.impl.client.PartitionSearch;
+import io.borough.impl.client.SweepClient;
 import io.borough.impl.client.routing.RoutingTable;
 import io.borough.impl.membership.Membership;
 import io.borough.impl.memory.ByteBudget;
@@ -233,6 +234,11 @@ final class GatewayNodeView implements GatewayNode {
   @Override
   public Admin admin(long timeoutMs) {
     return cluster.admin(timeoutMs);
+  }
+
+  @Override
+  public SweepClient sweeps() {
+    return cluster.sweeps();
   }
 
   @Override

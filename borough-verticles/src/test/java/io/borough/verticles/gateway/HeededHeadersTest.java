@@ -63,6 +63,8 @@ class HeededHeadersTest {
       read("GET", "/partitions/{p}/changes"), read("GET", "/changes"),
       read("GET", "/views"), read("HEAD", "/views"), read("GET", "/views/{name}"), read("HEAD", "/views/{name}"),
       read("GET", "/views/{name}/rows"),
+      read("GET", "/patterns/{pattern}/pending"), read("GET", "/patterns/{pattern}/versions"),
+      write("POST", "/patterns/{pattern}/migrate", null, 200),
       read("GET", "/outboxes"), read("HEAD", "/outboxes"),
       read("GET", "/partitions/{p}/outbox"), read("HEAD", "/partitions/{p}/outbox"),
       read("GET", "/partitions/{p}/dead-letters"), read("HEAD", "/partitions/{p}/dead-letters"),
@@ -135,7 +137,8 @@ class HeededHeadersTest {
           + "Cookie: a=b\r\nTE: trailers\r\nPrefer: respond-async\r\nPriority: u=0\r\nVia: 1.1 proxy\r\n"
           + "X-Forwarded-For: 127.0.0.2\r\nX-Forwarded-For: 127.0.0.3\r\nX-Request-Id: 7", s -> SERVED),
       new Addition("a query", s -> s.send("?dryRun=true", s.body),
-          s -> s.pattern.matches("/partitions.*|/changes|/views.*|/outboxes|/backups.*") ? 400 : s.refusedIfWrites()),
+          s -> s.pattern.matches("/partitions.*|/changes|/views.*|/outboxes|/backups.*|/patterns.*") ? 400
+              : s.refusedIfWrites()),
       new Addition("a deadline", s -> s.send("?timeoutMs=30000", s.body), s -> SERVED),
       new Addition("a body", s -> s.send("", s.body != null ? s.body : "{\"prefix\":\"YQ==\"}"),
           s -> s.body != null ? SERVED : 400),
@@ -187,7 +190,8 @@ class HeededHeadersTest {
 
     String target() {
       return pattern.replace("{p}", "p").replace("{key}", isEntry() ? "k" : "b").replace("{number}", "7")
-          .replace("{file}", "main.js").replace("{name}", "v").replace("{node}", writes ? "nobody" : node.nodeId());
+          .replace("{file}", "main.js").replace("{name}", "v").replace("{pattern}", "p")
+          .replace("{node}", writes ? "nobody" : node.nodeId());
     }
 
     RawHttp.Answer send(String query, String content, String... headers) {
@@ -321,7 +325,7 @@ class HeededHeadersTest {
       RawHttp.Answer answer = addition.send().apply(sample);
       all.assertThat(answer.status()).as(what + ": " + answer.text())
           .isEqualTo(expected == SERVED ? sample.status() : expected);
-      if (sample.writes() && !sample.is("POST", "/resume")) { // which changes no partition
+      if (sample.writes() && !sample.pattern().matches("/resume|.*/migrate")) { // which have nothing to change here
         boolean changed = !stored().equals(before);
         all.assertThat(changed).as(what + " has written").isEqualTo(answer.status() < 300);
         if (changed) {

@@ -86,6 +86,9 @@ class RolesHttpTest {
       "GET, /views, reader writer operator",
       "GET, /views/v, reader writer operator",
       "GET, /views/v/rows, reader writer",
+      "GET, /patterns/p*/pending, reader writer operator",
+      "GET, /patterns/p*/versions, reader writer operator",
+      "POST, /patterns/p*/migrate, operator",
       "GET, /outboxes, reader writer operator",
       "GET, /partitions/p/outbox, reader writer operator",
       "GET, /partitions/p/dead-letters, reader writer operator",
@@ -138,6 +141,8 @@ class RolesHttpTest {
       }
       assertThat(status("POST", "/partitions/" + closed + "/requests", cartToken)).as(closed).isEqualTo(403);
       assertThat(status("GET", "/partitions/" + closed + "/changes", cartToken)).as(closed).isEqualTo(403);
+      assertThat(status("GET", "/patterns/" + closed + "*/pending", cartToken)).as(closed).isEqualTo(403);
+      assertThat(status("GET", "/patterns/" + closed + "*/versions", cartToken)).as(closed).isEqualTo(403);
       assertThat(status("GET", "/changes?prefix=" + closed, cartToken)).as(closed).isEqualTo(403);
       assertThat(status("POST", "/partitions/" + closed + "/import", cartToken)).as(closed).isEqualTo(403);
     }

@@ -3,9 +3,12 @@ package io.borough.impl.client;
 import io.borough.Admin;
 import io.borough.info.BackupInfo;
 import io.borough.info.BackupStatus;
+import io.borough.info.MigrationReport;
 import io.borough.info.PendingWork;
+import io.borough.options.SweepOptions;
 import io.vertx.core.Future;
 import java.util.List;
+import java.util.function.Predicate;
 
 /** Passes each call of {@link Admin} to the client that sends it. Thread: any. */
 record ClusterAdmin(BackupClient ofBackups, SweepClient sweeps) implements Admin {
@@ -40,5 +43,10 @@ record ClusterAdmin(BackupClient ofBackups, SweepClient sweeps) implements Admin
   @Override
   public Future<PendingWork> pending(String pattern) {
     return sweeps.pending(pattern, List.of(), PAGE_TIMEOUT_MS, () -> true);
+  }
+
+  @Override
+  public Future<MigrationReport> migrate(String pattern, SweepOptions options, Predicate<MigrationReport> progress) {
+    return sweeps.migrate(pattern, options, progress);
   }
 }

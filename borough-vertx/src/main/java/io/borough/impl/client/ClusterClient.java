@@ -100,10 +100,7 @@ public final class ClusterClient {
    */
   public Future<PartitionSearch.Found> searchPartitions(String prefix, String cursor, int limit, long searchMs,
       long timeoutMs) {
-    Deadline deadline = Deadline.after(state.ticker(), timeoutMs);
-    return new PartitionSearch(
-        (from, most, pageMs) -> PartitionNames.page(state, prefix, from, most, pageMs, deadline.remainingMs()),
-        PartitionSearch.positionOf(cursor), limit, Deadline.after(state.ticker(), searchMs)).run();
+    return PartitionSearch.run(state, prefix, cursor, limit, searchMs, Deadline.after(state.ticker(), timeoutMs));
   }
 
   /** Returns the next outboxes within the default time. */
@@ -190,7 +187,7 @@ public final class ClusterClient {
 
   /** Returns the walks that count pending work and migrate partitions. */
   public SweepClient sweeps() {
-    return new SweepClient(state);
+    return new SweepClient(state, limits);
   }
 
   /** Returns the ring as operators see it. */

@@ -99,6 +99,14 @@ public final class PartitionSearch {
     }
   }
 
+  /** Searches the cluster of a node, from a cursor on or for null from the beginning. */
+  static Future<Found> run(ClientState state, String prefix, String cursor, int limit, long searchMs,
+      Deadline deadline) {
+    return new PartitionSearch(
+        (from, most, pageMs) -> PartitionNames.page(state, prefix, from, most, pageMs, deadline.remainingMs()),
+        positionOf(cursor), limit, Deadline.after(state.ticker(), searchMs)).run();
+  }
+
   /** Searches. Fails only when it has made no progress: otherwise the next search meets the failure, if it lasts. */
   Future<Found> run() {
     return read(start);
@@ -134,7 +142,12 @@ public final class PartitionSearch {
   }
 
   private Found found() {
-    long thousandths = (resumable.point() >>> 48) * 1_000 >>> 16;
-    return new Found(names, cursorOf(resumable), thousandths / 1_000.0);
+    return new Found(names, cursorOf(resumable), partBefore(resumable.point()));
+  }
+
+  /** Returns the part of the ring that lies before a hash, rounded down to thousandths. */
+  static double partBefore(long point) {
+    long thousandths = (point >>> 48) * 1_000 >>> 16;
+    return thousandths / 1_000.0;
   }
 }

@@ -10,6 +10,7 @@ import io.borough.Payload;
 import io.borough.error.ErrorCode;
 import io.borough.impl.async.Ticker;
 import io.borough.impl.client.PartitionSearch;
+import io.borough.impl.client.SweepClient;
 import io.borough.impl.memory.ByteBudget;
 import io.borough.impl.topology.FeatureLevel;
 import io.borough.impl.view.Views;
@@ -263,6 +264,11 @@ public interface GatewayNode {
    */
   default Future<Void> leave(String nodeId) {
     return Future.failedFuture(ErrorCode.UNSUPPORTED.failure("this version cannot drain a node: " + nodeId));
+  }
+
+  /** Returns the walks that count pending work and migrate partitions. */
+  default SweepClient sweeps() {
+    throw ErrorCode.UNSUPPORTED.failure("this node runs no sweeps");
   }
 
   /** Returns the way to the cluster's views. */

@@ -27,6 +27,10 @@ public final class ListRoutes {
     return new TaskRoutes(node);
   }
 
+  PatternRoutes patterns() {
+    return new PatternRoutes(node);
+  }
+
   void partitions(HttpExchange exchange, PartitionRoutes.Target target) {
     long searchMs = target.parameters().searchMs();
     if (searchMs > 0) {

@@ -2,6 +2,7 @@ package io.borough.verticles.gateway.route;
 
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
+import io.borough.impl.client.SweepClient;
 import io.borough.impl.topology.PartitionHash;
 import io.borough.verticles.access.Permission;
 import io.borough.verticles.gateway.exchange.HttpExchange;
@@ -15,7 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** Maps the paths below {@code /partitions}, {@code /outboxes} and {@code /changes}, and methods, to routes. */
+/** Maps the paths that are about partitions, their patterns or their views, and methods, to routes. */
 public final class PartitionRoutes {
   private static final int PARTITION = 1;
   private static final int KIND = 2;
@@ -47,6 +48,9 @@ public final class PartitionRoutes {
   private final Route<Target> views;
   private final Route<Target> view;
   private final Route<Target> viewRows;
+  private final Route<Target> pending;
+  private final Route<Target> versions;
+  private final Route<Target> migrate;
 
   public PartitionRoutes(BodyReader bodies, EntryRoutes entries, ScanRoute scans, BatchRoute batches,
       MultiGetRoute manyReads, RequestRoute handlers, ListRoutes lists, OutboxRoutes messages, BlobRoutes blobs,
@@ -94,6 +98,13 @@ public final class PartitionRoutes {
     views = route("/views").onGet(Permission.INSPECT, Heeds.reading(), derived::list);
     view = route("/views/{name}").onGet(Permission.INSPECT, Heeds.reading(), derived::info);
     viewRows = route("/views/{name}/rows").on(HttpMethod.GET, Permission.READ, Heeds.reading(), derived::rows);
+    PatternRoutes patterns = lists.patterns();
+    pending = route("/patterns/{pattern}/pending")
+        .on(HttpMethod.GET, Permission.INSPECT, Heeds.reading(), patterns::pending);
+    versions = route("/patterns/{pattern}/versions")
+        .on(HttpMethod.GET, Permission.INSPECT, Heeds.reading(), patterns::versions);
+    migrate = route("/patterns/{pattern}/migrate")
+        .on(HttpMethod.POST, Permission.OPERATE, Heeds.writing(), patterns::migrate);
   }
 
   private Route<Target> route(String pattern) {
@@ -118,9 +129,10 @@ public final class PartitionRoutes {
       return;
     }
     QueryParameters parameters = QueryParameters.parse(path.query());
+    boolean ofPattern = path.is(0, "patterns");
     String name = path.is(0, "views") ? ViewRoutes.partitionOf(path, parameters)
-        : path.size() == PARTITION ? parameters.prefix() : nameOf(path);
-    exchange.requirePermission(action.needed(), name);
+        : ofPattern ? path.text(PARTITION) : path.size() == PARTITION ? parameters.prefix() : nameOf(path);
+    exchange.requirePermission(action.needed(), ofPattern ? SweepClient.prefixOf(name) : name);
     exchange.setTimeoutMs(parameters.timeoutMs());
     action.run(exchange, bodies, new Target(name, path.size() > KEY ? path.bytes(KEY) : null, parameters));
   }
@@ -139,6 +151,8 @@ public final class PartitionRoutes {
   private Route<Target> routeOf(RawPath path) {
     if (path.is(0, "views")) {
       return viewRouteOf(path);
+    } else if (path.is(0, "patterns")) {
+      return patternRouteOf(path);
     } else if (path.size() == PARTITION) {
       return path.is(0, "outboxes") ? outboxes : path.is(0, "changes") ? allChanges : all;
     } else if (path.size() == PARTITION + 1) {
@@ -179,6 +193,15 @@ public final class PartitionRoutes {
     throw ErrorCode.NO_SUCH_ROUTE.failure("there is no such path below /views");
   }
 
+  private Route<Target> patternRouteOf(RawPath path) {
+    Route<Target> route = path.size() != KIND + 1 ? null : path.is(KIND, "pending") ? pending
+        : path.is(KIND, "versions") ? versions : path.is(KIND, "migrate") ? migrate : null;
+    if (route == null) {
+      throw ErrorCode.NO_SUCH_ROUTE.failure("there is no such path below /patterns; write a pattern's / as %2F");
+    }
+    return route;
+  }
+
   private static String nameOf(RawPath path) {
     String name = path.text(PARTITION);
     int bytes = path.bytes(PARTITION).length();
@@ -192,7 +215,7 @@ public final class PartitionRoutes {
   /**
    * The partition, key and parameters of a request.
    *
-   * @param partition the partition's name, checked; of a list of partitions, the beginning of their names
+   * @param partition the partition's name, checked; of a list of partitions, the beginning of their names; or a pattern
    * @param key the key, or null on routes without one; its length is not checked
    * @param parameters the query parameters; the route reads its own and then calls {@link QueryParameters#end()}
    */

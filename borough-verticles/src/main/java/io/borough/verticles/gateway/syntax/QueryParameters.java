@@ -9,6 +9,7 @@ import io.borough.error.ErrorCode;
 import io.borough.impl.client.PartitionSearch;
 import io.borough.options.Consistency;
 import io.borough.options.RequestOptions;
+import io.borough.options.SweepOptions;
 import io.vertx.core.buffer.Buffer;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
@@ -185,12 +186,21 @@ public final class QueryParameters {
 
   /** Returns how many items a list may have at most: by default as many as it can. */
   public int limit(int most) {
-    String text = text("limit");
-    long limit = text == null ? most : wholeNumber("limit", text);
-    if (limit < 1 || limit > most) {
-      throw bad("limit", limit + " is not within 1 to " + most);
+    return count("limit", most, most);
+  }
+
+  /** Returns the most partitions that a sweep visits in a second. */
+  public int rate() {
+    return count("rate", SweepOptions.DEFAULT_RATE, SweepOptions.MAX_RATE);
+  }
+
+  private int count(String name, int otherwise, int most) {
+    String text = text(name);
+    long count = text == null ? otherwise : wholeNumber(name, text);
+    if (count < 1 || count > most) {
+      throw bad(name, count + " is not within 1 to " + most);
     }
-    return (int) limit;
+    return (int) count;
   }
 
   /** Returns for how long a list of partitions is searched; 0 for as long as it takes. */

@@ -94,6 +94,8 @@ public final class BoroughCommand {
         .addSubcommand(new RequestCommand())
         .addSubcommand(new ListCommands.Timers())
         .addSubcommand(new TasksCommand())
+        .addSubcommand(new PatternCommands.Pending())
+        .addSubcommand(new PatternCommands.Migrate())
         .addSubcommand(new ListCommands.AllPartitions())
         .addSubcommand(new OutboxCommand())
         .addSubcommand(new ListCommands.Drop())

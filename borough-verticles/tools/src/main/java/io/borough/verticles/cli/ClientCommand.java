@@ -81,7 +81,12 @@ abstract class ClientCommand implements Callable<Integer> {
 
   /** Sends a request and returns its response, which may be a failure. */
   final GatewayResponse send(GatewayClient gateway, GatewayRequest request) throws CommandException {
-    return gateway.send(request, timeoutMs == null ? defaultTimeoutMs() : timeoutMs);
+    return gateway.send(request, timeoutMs());
+  }
+
+  /** Returns the deadline of each request. */
+  final long timeoutMs() {
+    return timeoutMs == null ? defaultTimeoutMs() : timeoutMs;
   }
 
   /** Returns the deadline that the command's route has without {@code --timeout-ms}. */

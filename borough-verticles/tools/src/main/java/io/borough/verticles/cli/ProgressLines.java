@@ -5,7 +5,7 @@ import io.borough.impl.async.Ticker;
 import java.util.Locale;
 import java.util.function.LongConsumer;
 
-/** Says on stderr how far a long copy is, at most once in two seconds. One thread. */
+/** Says on stderr how far a long copy or sweep is, at most once in two seconds. One thread. */
 final class ProgressLines {
   private static final long EVERY_MS = 2_000;
   private static final double MIB = 1 << 20;
@@ -26,10 +26,15 @@ final class ProgressLines {
   /** Notes how far a copy is; its total is 0 while it is not known. */
   void at(String what, long doneBytes, long totalBytes) {
     done = doneBytes;
+    say(what + ": " + (totalBytes == 0 ? "waiting for the checkpoints"
+        : mebibytes(doneBytes) + " of " + mebibytes(totalBytes)));
+  }
+
+  /** Prints a line if one is due. */
+  void say(String line) {
     if (next.hasPassed()) {
       next = Deadline.after(Ticker.SYSTEM, EVERY_MS);
-      console.err().println(what + ": " + (totalBytes == 0 ? "waiting for the checkpoints"
-          : mebibytes(doneBytes) + " of " + mebibytes(totalBytes)));
+      console.err().println(line);
     }
   }
 

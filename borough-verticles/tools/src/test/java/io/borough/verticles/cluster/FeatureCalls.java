@@ -9,8 +9,10 @@ import io.borough.ChangeOptions;
 import io.borough.ChangeStream;
 import io.borough.Payload;
 import io.borough.error.BoroughException;
+import io.borough.impl.topology.Feature;
 import io.borough.impl.topology.FeatureLevel;
 import io.borough.info.BackupInfo;
+import io.borough.info.PendingWork;
 import io.borough.options.RequestOptions;
 import io.borough.verticles.kit.ForkedCluster;
 import io.borough.verticles.kit.ForkedNode;
@@ -20,6 +22,7 @@ import io.vertx.core.Future;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
@@ -76,6 +79,9 @@ final class FeatureCalls {
     for (HttpApi gateway : gateways) {
       Stream.concat(previousNames.stream(), names.stream()).forEach(name -> assertShown(gateway, name));
       Stream.concat(previousErrands.stream(), errands.stream()).forEach(name -> assertErrandsShown(gateway, name));
+    }
+    if (Feature.PENDING_WORK.isAvailable(await(client.ring()).featureLevel())) {
+      sweep(names);
     }
     previousNames = names;
     previousErrands = errands;
@@ -138,6 +144,14 @@ final class FeatureCalls {
         .contains(Errands.KINDS.stream().map(kind -> "ended " + kind).toList()));
     assertThat(Errands.KINDS).as("the copy of %s", name).allSatisfy(
         kind -> assertThat(gateway.get("copy-" + name, "ended%20" + kind + TIMEOUT).status()).isEqualTo(200));
+  }
+
+  /** Counts the timers that {@link #write} has left, and visits their partitions. */
+  private void sweep(List<String> names) {
+    String pattern = "counter/timer-" + round + "-*";
+    long count = names.size();
+    assertThat(await(client.admin().pending(pattern)).rows()).map(PendingWork.Row::count).containsExactly(count);
+    assertThat(await(client.admin().migrate(pattern)).versions()).isEqualTo(Map.of(0, count));
   }
 
   private static ConditionFactory patiently() {

@@ -1,8 +1,8 @@
 package io.borough.verticles.floods;
 
 import io.borough.Borough;
-import io.borough.Partition;
 import io.borough.error.Failures;
+import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import java.util.Map;
 import java.util.TreeMap;
@@ -10,6 +10,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiFunction;
 import org.HdrHistogram.ConcurrentHistogram;
 import org.HdrHistogram.Histogram;
 
@@ -23,20 +24,24 @@ final class PacedPuts implements AutoCloseable {
   private final ScheduledExecutorService clock = Executors.newSingleThreadScheduledExecutor();
   private final Histogram micros = new ConcurrentHistogram(TimeUnit.MINUTES.toMicros(2), 2);
   private final Map<String, Integer> failures = new ConcurrentHashMap<>();
-  private final Borough client;
+  private final BiFunction<String, Buffer, Future<?>> put;
   private long n;
 
   PacedPuts(Borough client) {
-    this.client = client;
+    this((partition, key) -> client.partition(partition).put(key, VALUE));
+  }
+
+  /** Begins puts that a function makes from a partition's name and a key, for example by a turn. */
+  PacedPuts(BiFunction<String, Buffer, Future<?>> put) {
+    this.put = put;
     clock.scheduleAtFixedRate(this::tick, 0, TICK_MS, TimeUnit.MILLISECONDS);
   }
 
   private void tick() {
     for (int i = 0; i < PUTS_A_TICK; i++) {
       n++;
-      Partition partition = client.partition("puts-" + n % PARTITIONS);
       long begun = System.nanoTime();
-      partition.put(Buffer.buffer("k" + n % 10_000), VALUE).onComplete(done -> {
+      put.apply("puts-" + n % PARTITIONS, Buffer.buffer("k" + n % 10_000)).onComplete(done -> {
         micros.recordValue(Math.min(micros.getHighestTrackableValue(), (System.nanoTime() - begun) / 1_000));
         if (done.failed()) {
           failures.merge(Failures.of(done.cause()).code().name(), 1, Integer::sum);
