@@ -385,6 +385,20 @@ class ViewsTest {
     eventually(() -> assertThat(await(view.info()).failure()).asString().contains("NoClassDefFoundError"));
   }
 
+  @Test
+  void onlyARefusedSchemaKeepsANodeFromItsView() {
+    put("held/1", "k", "a");
+    Views views = keeper(node::partition, node::changes, Ticker.SYSTEM);
+    views.holdUntil(() -> Future.failedFuture(ErrorCode.INCOMPATIBLE_SCHEMA.failure("a field is renamed")));
+    View view = views.declare("held", 1, "held/*", BY_VALUE, () -> "keeper");
+    eventually(() -> assertThat(views.kept()).isEmpty());
+    assertThat(headOf("held")).isNull();
+
+    views.holdUntil(() -> Future.failedFuture("a verticle has not started"));
+    views.declare("held", 1, "held/*", BY_VALUE, () -> "keeper");
+    assertThat(currentKeys(view)).containsExactly("a");
+  }
+
   private static List<String> unkept() {
     return new JsonObject(http.send("GET", "/status", null).body()).getJsonArray("attention").stream()
         .map(JsonObject.class::cast).filter(item -> item.getString("kind").equals("UNKEPT_VIEW"))

@@ -4,10 +4,19 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.borough.Borough;
+import io.borough.PartitionActor;
 import io.borough.Payload;
+import io.borough.ScanOptions;
+import io.borough.Turn;
+import io.borough.Value;
+import io.borough.View;
+import io.borough.ViewFunction;
+import io.borough.ViewRow;
 import io.borough.error.RejectedException;
+import io.borough.options.ActorOptions;
 import io.borough.options.BoroughOptions;
 import io.vertx.core.Future;
+import java.util.List;
 import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 
@@ -44,6 +53,56 @@ class UpgradesTest {
     assertThat(ask(borough, "version")).isEqualTo("second");
     cluster.leaderOf("version").crash();
     assertThat(ask(borough, "version")).isEqualTo("second");
+  }
+
+  /** Stores one value, whose type depends on the version. */
+  static final class Price<T> extends PartitionActor {
+    private final T price;
+    private final Value<T> stored;
+
+    Price(Class<T> type, T price) {
+      this.price = price;
+      this.stored = declareValue("price", type, null);
+    }
+
+    static <T> Function<Borough, Future<?>> withView(int viewVersion, Class<T> type, T price) {
+      return node -> {
+        node.view("prices", viewVersion, "price/*",
+            ViewFunction.ofValue("price", type, (partition, value) -> List.of(ViewRow.of("v" + viewVersion, ""))));
+        return node.deployActor("price/*", () -> new Price<>(type, price), new ActorOptions());
+      };
+    }
+
+    @Override
+    public Future<Payload> turn(Turn turn) {
+      stored.set(price);
+      return Future.succeededFuture(Payload.of("stored"));
+    }
+  }
+
+  private static List<String> rows(BoroughCluster cluster) {
+    cluster.awaitDrained();
+    return cluster.borough().view("prices").list(new ScanOptions()).await().rows().stream()
+        .map(row -> row.key().toString()).toList();
+  }
+
+  @Test
+  void aViewSurvivesARefusedSchemaAndTheWayBack(Borough borough, BoroughCluster cluster) {
+    View view = borough.view("prices");
+    cluster.roll(Price.withView(2, String.class, "five"));
+    ask(borough, "price/1");
+
+    assertThatThrownBy(() -> cluster.roll(Price.withView(3, Long.class, 5L)))
+        .isInstanceOf(RejectedException.class).hasMessageContaining("from String to Long");
+    cluster.node(0).restart();
+    ask(borough, "price/2");
+    assertThat(rows(cluster)).containsExactly("v2", "v2");
+
+    cluster.roll(Price.withView(1, String.class, "five"));
+    assertThat(rows(cluster)).containsExactly("v2", "v2");
+    view.remove().await();
+    cluster.node(0).restart();
+    assertThat(rows(cluster)).containsExactly("v1", "v1");
   }
 
   @Test

@@ -76,7 +76,7 @@ final class ViewKeeper {
   /** Begins when the node's code is accepted. Code that is refused must neither raise the version nor write rows. */
   void start(Future<?> accepted) {
     accepted.onComplete(verdict -> CallerContext.runLater(context, () -> {
-      if (verdict.succeeded()) {
+      if (!ViewStore.has(verdict.cause(), ErrorCode.INCOMPATIBLE_SCHEMA)) { // other failures say nothing about views
         poll();
         tick();
       } else if (!closed) {

@@ -102,7 +102,7 @@ public final class Views {
     }));
   }
 
-  /** Makes each later keeper wait for a future, which fails when the cluster does not accept this node's code. */
+  /** Makes each later keeper wait for a future, and resign if that fails with {@code INCOMPATIBLE_SCHEMA}. */
   public void holdUntil(Supplier<Future<?>> codeAccepted) {
     accepted = codeAccepted;
   }
