@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.borough.Borough;
+import io.borough.MethodName;
 import io.borough.ServiceActor;
 import io.borough.codec.Codec;
 import io.borough.options.ActorOptions;
@@ -35,7 +36,12 @@ class BoroughSchemaTest {
     Future<Void> expire();
   }
 
-  static final class OrderActor extends ServiceActor implements Order, RenamedOrder {
+  interface MarkedOrder {
+    @MethodName("lapse")
+    Future<Void> expire();
+  }
+
+  static final class OrderActor extends ServiceActor implements Order, RenamedOrder, MarkedOrder {
     OrderActor(Class<?> stored) {
       declareValue("order", stored, null);
     }
@@ -103,6 +109,8 @@ class BoroughSchemaTest {
 
     assertThatThrownBy(() -> serving(RenamedOrder.class, "pay", new TaskOptions()).assertCompatibleWith(before))
         .hasMessageContainingAll("@MethodName(\"lapse\")", "setStoredName(\"charge\")");
+    assertThat(serving(MarkedOrder.class, "pay", new TaskOptions().setStoredName("charge")))
+        .hasToString(before.toString());
   }
 
   @Test
