@@ -1,6 +1,7 @@
 package io.borough.verticles.handler;
 
 import io.borough.PartitionActor;
+import io.borough.impl.schema.ActorSchema;
 import io.borough.impl.topology.PartitionHash;
 import io.borough.verticles.handler.turn.TurnRunner;
 import io.vertx.core.Context;
@@ -43,6 +44,7 @@ public sealed interface Deployment {
     private volatile int version; // 0 until a runner has started
     private volatile Context context;
     private volatile boolean held;
+    private volatile ActorSchema schema;
 
     Actors(String pattern, Supplier<? extends PartitionActor> actor, int instances) {
       this.pattern = pattern;
@@ -67,6 +69,16 @@ public sealed interface Deployment {
 
     void setDeclarations(List<String> declared) {
       declarations = declared;
+    }
+
+    /** Returns what the check has found the actors to store and take, or null when they are not checked. */
+    public ActorSchema schema() {
+      return schema;
+    }
+
+    /** Sets what {@link #schema} returns. */
+    public void setSchema(ActorSchema described) {
+      schema = described;
     }
 
     int version() {

@@ -33,6 +33,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -53,6 +54,7 @@ public final class DeploymentRegistry {
   private volatile Collection<TurnRunner> functionRunners = List.of();
   private volatile long changedNanos;
   private volatile boolean held;
+  private volatile BiFunction<Actors, Payload, Future<Boolean>> otherCode; // set before actors with a schema serve
 
   /** Receives what the node announces. */
   public interface Listener {
@@ -275,7 +277,18 @@ public final class DeploymentRegistry {
   /** Returns what the turns of actors with these options must keep to. */
   SendRules rulesOf(ActorOptions options) {
     return new SendRules(options.getMaxOutbox(), options.getMaxTasks(), tasks::storedNameOf, tasks::nameOf,
-        this::methodsOf);
+        this::methodsOf, this::isForOtherCode);
+  }
+
+  /** Sets what finds whether a call that actors with a schema cannot take is meant for another version of them. */
+  public void setOtherCode(BiFunction<Actors, Payload, Future<Boolean>> takes) {
+    otherCode = takes;
+  }
+
+  private Future<Boolean> isForOtherCode(String partition, Payload call) {
+    Deployment found = find(partition);
+    return found instanceof Actors actors && actors.schema() != null ? otherCode.apply(actors, call)
+        : Future.succeededFuture(found == null); // undeployed during the turn: the next deployment decides
   }
 
   /** Returns the pattern that this node has for a partition, and the name and methods of its typed service. */

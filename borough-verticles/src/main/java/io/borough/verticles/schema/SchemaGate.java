@@ -64,7 +64,8 @@ public final class SchemaGate {
    * @return completes when they serve, or when a start is left to decide that
    */
   public synchronized Future<Void> check(Actors actors, ActorOptions settings, Future<?> deployed) {
-    Future<ActorSchema> described = deployed.compose(running -> describe(actors, settings));
+    Future<ActorSchema> described = deployed.compose(running -> describe(actors, settings))
+        .andThen(done -> actors.setSchema(done.result()));
     if (run == null) {
       waiting.keySet().removeIf(each -> !registry.has(each));
       waiting.put(actors, described.otherwiseEmpty());
@@ -108,6 +109,7 @@ public final class SchemaGate {
   public synchronized Future<Run> begin(SchemaHost host) {
     Run next = new Run(host);
     run = next;
+    registry.setOtherCode((actors, call) -> next.otherCode().takes(actors, call));
     host.resources().add(this::end);
     waiting.keySet().removeIf(each -> !registry.has(each));
     Map<Actors, Future<ActorSchema>> taken = Map.copyOf(waiting);
@@ -153,6 +155,7 @@ public final class SchemaGate {
     private final Promise<Void> joined = Promise.promise();
     private volatile Future<Void> verdict = Future.succeededFuture();
     private Future<Admission> admission; // guarded by this; null while there was nothing to check
+    private OtherCode otherCode; // guarded by this; created late, since it needs jackson-databind
 
     private Run(SchemaHost host) {
       this.host = host;
@@ -166,6 +169,13 @@ public final class SchemaGate {
 
     private Future<Void> admit(Candidate candidate) {
       return host.resources().whileOpen(admission().compose(opened -> opened.admit(candidate)));
+    }
+
+    private synchronized OtherCode otherCode() {
+      if (otherCode == null) {
+        otherCode = new OtherCode(host);
+      }
+      return otherCode;
     }
 
     private synchronized Future<Admission> admission() {

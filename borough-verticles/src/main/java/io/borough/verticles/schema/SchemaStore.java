@@ -35,7 +35,7 @@ final class SchemaStore {
     this.partition = partition;
   }
 
-  private Future<History> history(String subject, Consistency consistency) {
+  Future<History> history(String subject, Consistency consistency) {
     return partition.getEntry(historyKey(subject), new ReadOptions().setConsistency(consistency))
         .map(entry -> entry == null ? new History(DigestList.EMPTY, 0)
             : new History(DigestList.read(entry.value()), entry.revision()));

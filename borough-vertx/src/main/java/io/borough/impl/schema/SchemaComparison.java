@@ -86,7 +86,9 @@ public final class SchemaComparison {
       if (i < last && !differences.isEmpty()) {
         List<Difference> accepted =
             new SchemaComparison(pattern, earlier.get(i), earlier.get(last), new HashMap<>()).compare(earlier);
-        differences.removeIf(each -> each.kind() != Kind.STRANDS_PENDING && accepted.contains(each));
+        // Pending work is counted by name, so that of a method which still exists says nothing of its former forms.
+        differences.removeIf(each -> accepted.contains(each)
+            && (each.kind() != Kind.STRANDS_PENDING || now.methods().containsKey(each.name())));
       }
       found.addAll(differences);
     }

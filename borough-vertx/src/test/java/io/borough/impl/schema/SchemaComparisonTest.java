@@ -79,7 +79,10 @@ class SchemaComparisonTest {
     Shape number = new Simple("long");
     ActorSchema takes = method(price, Shape.VOID, record);
 
-    assertThat(kinds(takes, method(price, number, record, number))).isEmpty();
+    ActorSchema needsMore = method(price, Shape.VOID, record, number);
+    assertThat(kinds(takes, method(price, number, record))).isEmpty();
+    assertThat(kinds(takes, needsMore)).containsExactly(Kind.STRANDS_PENDING);
+    assertThat(kinds(takes, needsMore, method(price, number, record, number))).as("accepted before").isEmpty();
     assertThat(kinds(takes, method(price, Shape.VOID))).containsExactly(Kind.STRANDS_PENDING);
     assertThat(kinds(takes, method(dated, Shape.VOID, record))).containsExactly(Kind.STRANDS_PENDING);
     assertThat(kinds(takes, method(renamed, Shape.VOID, record))).containsExactly(Kind.MISREADS_CALLS);

@@ -101,7 +101,12 @@ final class ActorCall {
     waitsForVersion = true;
   }
 
-  /** Returns whether the partition lacks the version of its actors, so that a failure is no fault of the request. */
+  /** Finds whether only another version of the actors takes a call. Completes on the runner's context. */
+  Future<Boolean> isForOtherCode(Payload payload) {
+    return CallerContext.later(context, rules().isForOtherCode().apply(request.message().partition(), payload));
+  }
+
+  /** Returns whether the partition or the call needs another version, so that a failure is no fault of the request. */
   boolean waitsForVersion() {
     return waitsForVersion;
   }

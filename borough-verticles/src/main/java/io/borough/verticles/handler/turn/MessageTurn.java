@@ -123,9 +123,28 @@ final class MessageTurn implements TriggeredTurn, TurnOrigin {
         .transform(reply -> {
           turn.end();
           call.discard(reply);
+          if (letter == null && reply.cause() instanceof HandlerException why && TriggerFailures.isUncallable(why)) {
+            return failIfForOtherCode(payload, why).map(none -> {
+              ended(turn, reply, active);
+              return null;
+            });
+          }
           ended(turn, reply, active);
           return Future.succeededFuture();
         });
+  }
+
+  /** Keeps a message for code that has its method: the sender would take a refusal for the receiver's decision. */
+  private Future<Void> failIfForOtherCode(Payload payload, HandlerException why) {
+    return call.isForOtherCode(payload).transform(found -> {
+      if (found.succeeded() && !found.result()) {
+        return Future.succeededFuture();
+      }
+      call.setWaitsForVersion();
+      String text = "the message waits for " + (found.succeeded() ? "another version of the application"
+          : "the cluster's schemas (" + Failures.of(found.cause()).code() + ")") + ": " + why.getMessage();
+      return Future.failedFuture(ErrorCode.TURN_FAILED.failure(text, ErrorCode.NO_HANDLER.failure(text)));
+    });
   }
 
   private void ended(TurnView turn, AsyncResult<Payload> reply, Activation active) {

@@ -73,9 +73,14 @@ public final class TriggerFailures {
 
   /** Logs the refusal of a message that no method has seen, which its sender may take for the receiver's decision. */
   void refused(Id id, HandlerException refusal) {
-    if (UNCALLABLE.contains(refusal.reason())) {
+    if (isUncallable(refusal)) {
       warn("No method takes " + id + ", so it is refused", refusal);
     }
+  }
+
+  /** Returns whether a service has refused a call for which it has no method. */
+  static boolean isUncallable(HandlerException refusal) {
+    return UNCALLABLE.contains(refusal.reason());
   }
 
   /** Notes that a trigger has had its effect. */
@@ -100,7 +105,7 @@ public final class TriggerFailures {
 
   private static boolean needsOtherCode(BoroughException failure, boolean calledActor) {
     if (failure instanceof HandlerException refusal) {
-      return UNCALLABLE.contains(refusal.reason());
+      return isUncallable(refusal);
     }
     return failure.code() == ErrorCode.TURN_FAILED && !calledActor // the payload cannot be read
         || failure.getCause() instanceof LinkageError

@@ -4,7 +4,9 @@ import io.borough.Payload;
 import io.borough.ServiceActor;
 import io.borough.error.ErrorCode;
 import io.borough.error.HandlerException;
+import io.vertx.core.Future;
 import java.util.Set;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
 
@@ -16,9 +18,11 @@ import java.util.function.UnaryOperator;
  * @param storedTaskNames returns the stored name of a task's function, or null when this node has no such function
  * @param taskNames returns the name that this node's code has for a stored name of tasks
  * @param methods returns the methods of the service that this node has for a partition, or null when it knows none
+ * @param isForOtherCode finds whether only another version of a partition's service takes a call
  */
 public record SendRules(int maxOutbox, int maxTasks, UnaryOperator<String> storedTaskNames,
-    UnaryOperator<String> taskNames, Function<String, Set<String>> methods) {
+    UnaryOperator<String> taskNames, Function<String, Set<String>> methods,
+    BiFunction<String, Payload, Future<Boolean>> isForOtherCode) {
   /** Returns the stored name of a function. Throws {@code INVALID_ARGUMENT} unless this node has the function. */
   String storedTaskName(String name) {
     String stored = name == null ? null : storedTaskNames.apply(name);

@@ -1,0 +1,120 @@
+package io.borough.impl.schema;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.TextNode;
+import io.borough.impl.schema.Shape.Cases;
+import io.borough.impl.schema.Shape.Constants;
+import io.borough.impl.schema.Shape.Container;
+import io.borough.impl.schema.Shape.Fields;
+import io.borough.impl.schema.Shape.MapOf;
+import io.borough.impl.schema.Shape.Simple;
+import io.borough.impl.schema.Shape.Tuple;
+import java.math.BigInteger;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
+
+/**
+ * Decides whether the code of a schema could take a call. What a schema does not show, such as the checks of a
+ * constructor or the format of a date, counts as fitting. Pure.
+ */
+public final class CallFit {
+  private static final String INNER_MARK = "the field ";
+  private static final String OUTER_MARK = "the outer field ";
+  private static final Set<String> PRIMITIVES =
+      Set.of("byte", "short", "int", "long", "float", "double", "boolean", "char");
+  private static final Pattern WHOLE = Pattern.compile("(-?\\d{1,1000})(\\.0*)?");
+  private static final Pattern UUID = Pattern.compile("\\p{XDigit}{8}(-\\p{XDigit}{4}){3}-\\p{XDigit}{12}");
+
+  private final ActorSchema schema;
+
+  private CallFit(ActorSchema schema) {
+    this.schema = schema;
+  }
+
+  /** Returns whether a schema has a method of a stored name for an array of arguments. */
+  public static boolean takes(ActorSchema schema, String method, JsonNode arguments) {
+    return schema.methods().getOrDefault(method, List.of()).stream().anyMatch(each ->
+        each.arguments().size() == arguments.size() && new CallFit(schema).fitsEach(each.arguments(), arguments));
+  }
+
+  private boolean fitsEach(List<Shape> shapes, JsonNode array) {
+    return array.isArray() && array.size() <= shapes.size()
+        && IntStream.range(0, array.size()).allMatch(i -> fits(shapes.get(i), array.get(i), array));
+  }
+
+  private boolean fits(Shape given, JsonNode value, JsonNode parent) {
+    Shape shape = schema.resolve(given);
+    if (shape instanceof Simple simple) {
+      return value.isNull() ? !PRIMITIVES.contains(simple.name()) : fitsSimple(simple.name(), value);
+    } else if (value.isNull()) {
+      return true;
+    } else if (shape instanceof Constants constants) {
+      return constants.names().contains(value.asText()) || constants.aliases().contains(value.asText())
+          || constants.names().stream().anyMatch(name -> name.endsWith(" as " + value.asText()));
+    } else if (shape instanceof Container items) {
+      return value.isArray() && IntStream.range(0, value.size()).allMatch(i -> fits(items.item(), value.get(i), value));
+    } else if (shape instanceof MapOf map) {
+      return value.isObject() && value.properties().stream().allMatch(each ->
+          fits(map.keys(), new TextNode(each.getKey()), value) && fits(map.values(), each.getValue(), value));
+    } else if (shape instanceof Fields fields) {
+      return value.isObject() && fitsFields(fields, value);
+    }
+    return shape instanceof Tuple tuple ? fitsEach(tuple.components(), value) : fitsCase((Cases) shape, value, parent);
+  }
+
+  private boolean fitsFields(Fields shape, JsonNode object) {
+    Set<String> missing = new HashSet<>(shape.required());
+    for (Map.Entry<String, JsonNode> each : object.properties()) {
+      String field = shape.aliases().getOrDefault(each.getKey(), each.getKey());
+      missing.remove(field);
+      if (!fits(shape.fields().getOrDefault(field, Shape.ANY), each.getValue(), object)) {
+        return false;
+      }
+    }
+    return missing.isEmpty();
+  }
+
+  private boolean fitsCase(Cases shape, JsonNode value, JsonNode parent) {
+    String mark = shape.mark();
+    if (mark.startsWith(OUTER_MARK)) {
+      return fitsSubtype(shape, parent.path(mark.substring(OUTER_MARK.length())).asText(), value);
+    } else if (value.isArray()) { // Jackson also wraps a subtype that is no object in this way
+      return fitsSubtype(shape, value.path(0).asText(), value.path(1));
+    } else if (mark.startsWith(INNER_MARK)) {
+      return fitsSubtype(shape, value.path(mark.substring(INNER_MARK.length())).asText(), value);
+    }
+    return value.properties().stream().anyMatch(only -> fitsSubtype(shape, only.getKey(), only.getValue()));
+  }
+
+  private boolean fitsSubtype(Cases shape, String name, JsonNode content) {
+    Shape subtype = shape.cases().entrySet().stream()
+        .filter(each -> each.getKey().equals(name) || name.startsWith(".") && each.getKey().endsWith(name))
+        .map(Map.Entry::getValue).findFirst().orElse(shape.cases().get(Cases.UNMARKED));
+    return subtype != null && fits(subtype, content, content);
+  }
+
+  private static boolean fitsSimple(String type, JsonNode value) {
+    return switch (type) {
+      case "byte", "Byte" -> isWhole(value, Byte.SIZE);
+      case "short", "Short" -> isWhole(value, Short.SIZE);
+      case "int", "Integer" -> isWhole(value, Integer.SIZE);
+      case "long", "Long" -> isWhole(value, Long.SIZE);
+      case "BigInteger" -> isWhole(value, Integer.MAX_VALUE);
+      case "float", "Float" -> value.isValueNode() && (value.isTextual() || Float.isFinite(value.floatValue()));
+      case "char", "Character" -> value.asText().length() == 1;
+      case "UUID" -> UUID.matcher(value.asText()).matches();
+      case "String", "boolean", "Boolean", "double", "Double", "BigDecimal", "Number" -> value.isValueNode();
+      default -> true;
+    };
+  }
+
+  private static boolean isWhole(JsonNode value, int bits) {
+    Matcher digits = WHOLE.matcher(value.asText());
+    return digits.matches() && new BigInteger(digits.group(1)).bitLength() < bits;
+  }
+}
