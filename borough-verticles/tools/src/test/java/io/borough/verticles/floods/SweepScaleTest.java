@@ -8,13 +8,11 @@ import io.borough.Migration;
 import io.borough.PartitionActor;
 import io.borough.Payload;
 import io.borough.Turn;
-import io.borough.options.ActorOptions;
 import io.borough.options.BoroughOptions;
 import io.borough.options.SweepOptions;
 import io.borough.testing.LongTest;
 import io.borough.testing.ProcessTest;
 import io.borough.verticles.cli.InProcessCommand;
-import io.borough.verticles.cli.PreparedNode;
 import io.borough.verticles.kit.ForkedCluster;
 import io.borough.verticles.kit.ForkedNode;
 import io.vertx.core.Future;
@@ -42,10 +40,6 @@ class SweepScaleTest {
 
   /** Rewrites its value, in a turn and in a migration. */
   public static final class Rewriter extends PartitionActor {
-    public static void main(String[] arguments) {
-      PreparedNode.run(node -> node.deployActor("p*", Rewriter::new, new ActorOptions().setVersion(1)), arguments);
-    }
-
     @Override
     public Future<Payload> turn(Turn turn) {
       turn.put(KEY, VALUE);
@@ -62,8 +56,9 @@ class SweepScaleTest {
   @Test
   @Timeout(value = 30, unit = TimeUnit.MINUTES)
   void aSweepKeepsTheHeapFlatAndFailsNoOtherTurn(@TempDir Path folder) throws InterruptedException {
-    try (ForkedCluster cluster = new ForkedCluster(folder)) {
-      cluster.onSockets().start(List.of(cluster.make().withMain(Rewriter.class)));
+    try (ForkedCluster cluster =
+        new ForkedCluster(folder, "--actor", "p*=" + Rewriter.class.getName(), "--actor-version", "p*=1")) {
+      cluster.onSockets().start(1);
       ForkedNode node = cluster.node(0);
       Borough client = cluster.client(new BoroughOptions().setRequestTimeoutMs(60_000));
       int each = PARTITIONS / PARTS;
