@@ -8,6 +8,7 @@ import io.borough.impl.topology.NamePattern;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -23,10 +24,17 @@ public final class SchemaComparison {
   private final String pattern;
   private final ActorSchema was;
   private final ActorSchema now;
-  private final Map<String, Integer> judged; // the places of more recent schemas, each with its highest version
+  private final Judged judged;
   private final List<Difference> found = new ArrayList<>();
 
-  private SchemaComparison(String pattern, ActorSchema was, ActorSchema now, Map<String, Integer> judged) {
+  /** The places of more recent schemas, each with its highest version, and the stored fields that only go now. */
+  private record Judged(Map<String, Integer> places, Set<String> removed) {
+    Judged() {
+      this(new HashMap<>(), new HashSet<>());
+    }
+  }
+
+  private SchemaComparison(String pattern, ActorSchema was, ActorSchema now, Judged judged) {
     this.pattern = pattern;
     this.was = was;
     this.now = now;
@@ -79,13 +87,13 @@ public final class SchemaComparison {
    */
   public static List<Difference> ofActor(String pattern, List<ActorSchema> earlier, ActorSchema now) {
     Set<Difference> found = new LinkedHashSet<>();
-    Map<String, Integer> judged = new HashMap<>();
+    Judged judged = new Judged();
     int last = earlier.size() - 1;
     for (int i = last; i >= 0; i--) {
       List<Difference> differences = new SchemaComparison(pattern, earlier.get(i), now, judged).compare(earlier);
       if (i < last && !differences.isEmpty()) {
         List<Difference> accepted =
-            new SchemaComparison(pattern, earlier.get(i), earlier.get(last), new HashMap<>()).compare(earlier);
+            new SchemaComparison(pattern, earlier.get(i), earlier.get(last), new Judged()).compare(earlier);
         // Pending work is counted by name, so that of a method which still exists says nothing of its former forms.
         differences.removeIf(each -> accepted.contains(each)
             && (each.kind() != Kind.STRANDS_PENDING || now.methods().containsKey(each.name())));
@@ -149,6 +157,9 @@ public final class SchemaComparison {
   private void compareStored(String place, Shape written, Shape read) {
     for (Finding each : findings(place, written, read)) {
       String at = place + each.path();
+      if (each.effect() == Effect.REDUCED && each.lostField() != null) {
+        judged.removed().add(at + "." + each.lostField());
+      }
       switch (each.effect()) {
         case UNKNOWN -> add(Kind.WARNING, null, at, each.problem(), each.remedy());
         case EXTENDED, REDUCED -> {
@@ -203,13 +214,16 @@ public final class SchemaComparison {
   private List<Finding> findings(String place, Shape written, Shape read) {
     boolean mostRecent = isMostRecent(place);
     return ShapeComparison.of(was, written, now, read).stream()
-        .filter(each -> mostRecent || each.effect() == Effect.MISREAD || each.effect() == Effect.UNREADABLE).toList();
+        .filter(each -> mostRecent || each.effect() == Effect.MISREAD || each.effect() == Effect.UNREADABLE
+            || each.effect() == Effect.RENAMED
+                && judged.removed().contains(place + each.path() + "." + each.lostField()))
+        .toList();
   }
 
-  /** Only a place's most recent form shows a renaming: a removal and an addition in two deployments are none. */
+  /** A removal and a later addition are no renaming, so an older form counts only for a field that goes now. */
   private boolean isMostRecent(String place) {
-    boolean mostRecent = judged.getOrDefault(place, -1) < was.version();
-    judged.merge(place, was.version(), Math::max);
+    boolean mostRecent = judged.places().getOrDefault(place, -1) < was.version();
+    judged.places().merge(place, was.version(), Math::max);
     return mostRecent;
   }
 

@@ -35,8 +35,8 @@ final class ShapeComparison {
     UNKNOWN
   }
 
-  /** A change at a path such as {@code .lines[].price}. */
-  record Finding(Effect effect, String path, String problem, String remedy) {}
+  /** A change at a path such as {@code .lines[].price}. {@code lostField} is null unless a field is gone there. */
+  record Finding(Effect effect, String path, String lostField, String problem, String remedy) {}
 
   private static final Map<String, String> PRIMITIVES = Map.of("Byte", "byte", "Short", "short", "Integer", "int",
       "Long", "long", "Float", "float", "Double", "double", "Boolean", "boolean", "Character", "char");
@@ -141,12 +141,14 @@ final class ShapeComparison {
               + " null or 0", "If older code may still run, use " + annotation("JsonProperty", name) + " instead");
         }
       } else if (!now.ignored().contains(name) && added.isEmpty()) {
-        add(Effect.REDUCED, path, "the field " + name + " is gone, so older code reads it as null or 0",
-            "Confirm that by " + annotation("JsonIgnoreProperties", name) + " on the class");
+        findings.add(new Finding(Effect.REDUCED, path, name,
+            "the field " + name + " is gone, so older code reads it as null or 0",
+            "Confirm that by " + annotation("JsonIgnoreProperties", name) + " on the class"));
       } else if (!now.ignored().contains(name)) {
-        add(Effect.RENAMED, path, "the field " + name + " is gone, and the new " + String.join(" and ", added)
-            + " would be read as null or 0", "Mark a renamed field " + annotation("JsonProperty", name)
-            + ", or confirm a removal by " + annotation("JsonIgnoreProperties", name) + " on the class");
+        findings.add(new Finding(Effect.RENAMED, path, name, "the field " + name + " is gone, and the new "
+            + String.join(" and ", added) + " would be read as null or 0",
+            "Mark a renamed field " + annotation("JsonProperty", name) + ", or confirm a removal by "
+                + annotation("JsonIgnoreProperties", name) + " on the class"));
       }
     });
     was.aliases().forEach((alias, name) -> {
@@ -210,7 +212,7 @@ final class ShapeComparison {
   }
 
   private void add(Effect effect, String path, String problem, String remedy) {
-    findings.add(new Finding(effect, path, problem, remedy));
+    findings.add(new Finding(effect, path, null, problem, remedy));
   }
 
   private static String annotation(String type, String name) {

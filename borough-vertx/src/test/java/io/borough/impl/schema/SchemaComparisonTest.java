@@ -2,6 +2,7 @@ package io.borough.impl.schema;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import io.borough.impl.schema.ActorSchema.Signature;
 import io.borough.impl.schema.Difference.Kind;
 import io.borough.impl.schema.Shape.Ref;
@@ -20,6 +21,11 @@ class SchemaComparisonTest {
   record Price(long cents) {}
 
   record Renamed(long priceCents) {}
+
+  record Both(long cents, long priceCents) {}
+
+  @JsonIgnoreProperties("cents")
+  record Confirmed(long priceCents) {}
 
   record Empty() {}
 
@@ -61,6 +67,16 @@ class SchemaComparisonTest {
     assertThat(kinds(price, empty, renamed)).containsExactly(Kind.WARNING);
     assertThat(kinds(price, empty, dated)).contains(Kind.MISREADS_STATE);
     assertThat(kinds(price, ActorSchema.EMPTY, renamed)).contains(Kind.MISREADS_STATE);
+  }
+
+  @Test
+  void anAdditionAndALaterRemovalAreARenamingUnlessConfirmedOrMigrated() {
+    ActorSchema both = Declaring.valueOf(Both.class);
+
+    assertThat(kinds(price, both, renamed)).contains(Kind.MISREADS_STATE);
+    assertThat(kinds(price, both, Declaring.valueOf(Confirmed.class))).isEmpty();
+    assertThat(kinds(price, at(1, true, both), at(1, true, renamed))).containsExactly(Kind.WARNING);
+    assertThat(kinds(price, both, renamed, at(1, false, renamed))).isEmpty();
   }
 
   @Test
