@@ -138,12 +138,15 @@ final class DataNode extends AbstractNode {
 
   @Override
   public Future<Void> start() {
+    if (!life.isBegun()) {
+      gate.startsBare(shared != null);
+    }
     return life.start();
   }
 
   @Override
   public Future<Void> start(Supplier<Future<?>> deployments) {
-    gate.startsWith(deployments);
+    gate.startsWith(deployments, !life.isBegun());
     Promise<Void> mayDeploy = Promise.promise();
     Future<?> deployed = CallerContext.returning(mayDeploy.future())
         .compose(now -> Objects.requireNonNull(deployments.get(), "start: the deployments returned a null future"));
@@ -176,7 +179,7 @@ final class DataNode extends AbstractNode {
       return refused(ErrorCode.INVALID_ARGUMENT.failure("join: " + Failures.messageOf(e), e));
     }
     return life.stop() // a start that failed makes way for this one
-        .compose(stopped -> life.start())
+        .compose(stopped -> start())
         .onFailure(cause -> options.setBase(before));
   }
 

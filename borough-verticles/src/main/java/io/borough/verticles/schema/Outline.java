@@ -11,6 +11,7 @@ import java.util.List;
  * @param tasks the stored names
  */
 record Outline(List<String> patterns, List<String> tasks) {
+  static final Outline EMPTY = new Outline(List.of(), List.of());
   private static final Integer FORMAT = 1;
 
   /** Reads what {@link #toJson} has returned, and throws for anything else. */

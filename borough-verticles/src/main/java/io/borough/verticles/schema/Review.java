@@ -128,6 +128,9 @@ final class Review {
           row -> row.kind() == PendingWork.Kind.TASK && name.equals(row.name()),
           newTasks && runsElsewhere(before.patterns()))));
     }
+    if (now.patterns().isEmpty()) { // they are deployed after the start
+      return Future.succeededFuture();
+    }
     List<String> added = without(now.patterns(), earlier.stream().flatMap(each -> each.patterns().stream()).toList());
     List<String> gone = own != null || !added.isEmpty() ? without(before.patterns(), now.patterns()) : List.of();
     return SchemaStore.inOrder(added, pattern -> compareAdded(pattern, before))

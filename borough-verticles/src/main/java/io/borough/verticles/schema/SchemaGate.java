@@ -1,6 +1,7 @@
 package io.borough.verticles.schema;
 
 import io.borough.PartitionActor;
+import io.borough.error.ErrorCode;
 import io.borough.error.Failures;
 import io.borough.impl.async.CallerContext;
 import io.borough.impl.schema.ActorSchema;
@@ -14,7 +15,6 @@ import io.borough.verticles.logging.EscapingLogger;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -42,7 +42,8 @@ public final class SchemaGate {
   // The schemas of the actors that wait for the next start. Guarded by this, as all below.
   private final Map<Actors, Future<ActorSchema>> waiting = new HashMap<>();
   private final Set<Class<?>> starters = new HashSet<>(); // instances of one verticle pass lambdas of one class
-  private final List<Future<Void>> open = new ArrayList<>(); // the checks of later deployments
+  private final Map<String, Future<Void>> later = new HashMap<>(); // open and refused checks, by their patterns
+  private Outline atStart; // null unless the start has no deployments of its own
   private boolean whole = true; // whether the next start has everything that the application starts with
   private Run run; // null unless a start has taken the waiting actors, and its node has not stopped
 
@@ -53,8 +54,23 @@ public final class SchemaGate {
   }
 
   /** Notes a caller's deployments. When callers bring different ones, chance decides which the node starts with. */
-  public synchronized void startsWith(Supplier<?> deployments) {
+  public synchronized void startsWith(Supplier<?> deployments, boolean beginsStart) {
+    if (beginsStart) {
+      atStart = null;
+    }
     starters.add(deployments == null ? null : deployments.getClass());
+  }
+
+  /**
+   * Notes a start without deployments. Only the names that the node has now belong to it, since later ones race with
+   * it. On a shared node all names race, because any verticle may be the first to start it.
+   */
+  public synchronized void startsBare(boolean shared) {
+    atStart = shared ? Outline.EMPTY : names();
+  }
+
+  private Outline names() {
+    return new Outline(registry.turnPatterns(), registry.tasks().storedNames());
   }
 
   /**
@@ -78,15 +94,15 @@ public final class SchemaGate {
           registry.release(actors);
           return null;
         });
-    open.removeIf(Future::isComplete);
-    open.add(check);
+    later.values().removeIf(Future::succeeded);
+    later.put(actors.pattern(), check.recover(cause ->
+        Failures.of(cause).code() == ErrorCode.INCOMPATIBLE_SCHEMA ? check : Future.succeededFuture()));
     return check;
   }
 
-  /** Completes when the later deployments that are being checked now are accepted, and fails when one is not. */
+  /** Completes when the open checks of later deployments have ended. Fails while a pattern's last one is refused. */
   public synchronized Future<Void> checked() {
-    open.removeIf(Future::isComplete);
-    return Future.all(List.copyOf(open)).mapEmpty();
+    return Future.all(List.copyOf(later.values())).mapEmpty();
   }
 
   /** Returns the schema of actors, or null when they are not checked. Creates one where the others are created. */
@@ -113,9 +129,8 @@ public final class SchemaGate {
     host.resources().add(this::end);
     waiting.keySet().removeIf(each -> !registry.has(each));
     Map<Actors, Future<ActorSchema>> taken = Map.copyOf(waiting);
-    List<String> patterns = registry.turnPatterns();
-    Outline outline = whole && starters.size() <= 1 && !patterns.isEmpty()
-        ? new Outline(patterns, registry.tasks().storedNames()) : null;
+    Outline names = atStart != null ? atStart : names();
+    Outline outline = whole && starters.size() <= 1 && !names.equals(Outline.EMPTY) ? names : null;
     if (options.getSchemaCheck() == SchemaCheck.OFF || taken.isEmpty() && outline == null) {
       release(taken.keySet());
       return Future.succeededFuture(next);
@@ -145,7 +160,9 @@ public final class SchemaGate {
 
   private synchronized Future<?> end() {
     run = null;
+    atStart = null;
     starters.clear();
+    later.clear();
     return Future.succeededFuture();
   }
 

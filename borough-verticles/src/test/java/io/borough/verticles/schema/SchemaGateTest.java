@@ -11,6 +11,8 @@ import io.borough.Entry;
 import io.borough.Partition;
 import io.borough.Payload;
 import io.borough.ScanOptions;
+import io.borough.Task;
+import io.borough.ViewFunction;
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.impl.async.NodeClock;
@@ -19,11 +21,13 @@ import io.borough.options.ActorOptions;
 import io.borough.options.BoroughOptions;
 import io.borough.options.Consistency;
 import io.borough.options.SchemaCheck;
+import io.borough.options.TaskOptions;
 import io.borough.options.Transport;
 import io.borough.testing.Futures;
 import io.borough.testing.NodeTest;
 import io.borough.testing.RunningTime;
 import io.borough.verticles.NodeProvider;
+import io.borough.verticles.kit.CapturedLog;
 import io.borough.verticles.schema.Tills.ExpiringActor;
 import io.borough.verticles.schema.Tills.Hold;
 import io.borough.verticles.schema.Tills.HoldActor;
@@ -32,6 +36,7 @@ import io.borough.verticles.schema.Tills.Price;
 import io.borough.verticles.schema.Tills.Renamed;
 import io.borough.verticles.schema.Tills.RenamedAndNoted;
 import io.vertx.core.Future;
+import io.vertx.core.Promise;
 import io.vertx.core.buffer.Buffer;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -87,6 +92,11 @@ class SchemaGateTest {
   }
 
   private Future<Borough> start(int index, Function<Borough, Future<?>> version) {
+    Borough node = create(index);
+    return node.start(() -> version.apply(node)).map(node);
+  }
+
+  private Borough create(int index) {
     if (nodes.containsKey(index)) {
       await(nodes.get(index).stop());
     }
@@ -95,7 +105,7 @@ class SchemaGateTest {
     own.getPlacement().setTickMs(100);
     Borough node = NodeProvider.dataNode(null, own, RunningTime.TICKER, NodeClock.SYSTEM);
     nodes.put(index, node);
-    return node.start(() -> version.apply(node)).map(node);
+    return node;
   }
 
   private Borough run(Function<Borough, Future<?>> version) {
@@ -199,6 +209,61 @@ class SchemaGateTest {
   }
 
   @Test
+  void whatRacesWithAStartIsNotMissedAtTheNextOne() {
+    Borough node = create(0).turns("echo", turn -> Future.succeededFuture());
+    Future<Void> started = node.start();
+    Tills.charging("charge", new AtomicInteger()).apply(node);
+    await(started);
+    ask(node, "pay/1");
+
+    await(create(0).turns("echo", turn -> Future.succeededFuture()).start());
+  }
+
+  @Test
+  void aRenamedTaskIsRefusedBeforeAPlainStartAndReportedAfterIt() {
+    Function<Task, Future<Payload>> endless = task -> Promise.<Payload>promise().future();
+    Borough node = run(Tills.charging("charge", new AtomicInteger()));
+    ask(node, "pay/1");
+
+    assertThat(refusal(create(0).task("debit", new TaskOptions(), endless).start()))
+        .contains("setStoredName(\"charge\")").doesNotContain("pay/* is gone");
+
+    try (CapturedLog log = new CapturedLog()) {
+      run(NOTHING).task("debit", new TaskOptions(), endless);
+      log.awaitLine("WARN", "setStoredName(\"charge\")");
+    }
+  }
+
+  @Test
+  void aViewThatIsDeclaredWithARefusedLaterDeploymentIsNotBuilt() {
+    ask(run(first), "till/1");
+    Borough node = run(NOTHING);
+
+    try (CapturedLog log = new CapturedLog()) {
+      refusal(renamed.apply(node));
+      node.view("prices", 2, "till/*", ViewFunction.ofValue("price", Renamed.class, (till, price) -> {
+        unsafeCalls.incrementAndGet();
+        return List.of();
+      }));
+      eventually(() -> unsafeCalls.get() > 0 || log.text().contains("does not keep the view prices"));
+    }
+    assertThat(unsafeCalls).hasValue(0);
+
+    await(first.apply(node));
+    await(node.view("prices", 3, "till/*", ViewFunction.ofValue("price", Price.class, (till, price) -> List.of()))
+        .awaitCurrent(Futures.PATIENCE));
+  }
+
+  @Test
+  void aFullDiskStopsOnlyAnUnsafeChange() {
+    ask(run(first), "till/1");
+    options.getStorage().setMinFreeBytes(1L << 40);
+
+    refusal(start(0, renamed));
+    run(noted);
+  }
+
+  @Test
   void aPatternMustFitThePartitionsThatItTakesOverAndCannotBeRenamed() {
     ask(run(first), "till/big/1");
 
@@ -221,7 +286,7 @@ class SchemaGateTest {
   }
 
   @Test
-  void ofTwoConflictingDeploymentsOneWinsAndOnlyKnownCodeStartsWithoutAQuorum() {
+  void ofTwoConflictingDeploymentsOneWinsAndOnlyKnownCodeStartsWithoutAQuorum() throws IOException {
     Borough founder = run(both(first, HoldActor::deploy));
     letOthersJoin();
     await(Future.all(start(1, first), start(2, first)));
@@ -233,6 +298,10 @@ class SchemaGateTest {
     stop();
 
     await(priced("late/*").apply(run(both(first, HoldActor::deploy))));
+
+    stop();
+    Files.delete(folder.resolve("node-0/schemas")); // so only its replica knows
+    run(both(first, HoldActor::deploy));
 
     Future<Borough> changed = start(0, both(noted, HoldActor::deploy));
     eventually(() -> nodes.get(0).ring().succeeded());

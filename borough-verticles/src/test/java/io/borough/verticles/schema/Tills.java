@@ -42,7 +42,7 @@ public final class Tills {
   }
 
   /** Returns a version that stores a value, and counts its turns. */
-  static <T> Function<Borough, Future<?>> storing(String pattern, Class<T> type, T stored, AtomicInteger turns) {
+  public static <T> Function<Borough, Future<?>> storing(String pattern, Class<T> type, T stored, AtomicInteger turns) {
     return node -> node.deployActor(pattern, () -> new PartitionActor() {
       private final Value<T> price = declareValue("price", type, null);
 
@@ -61,7 +61,7 @@ public final class Tills {
   }
 
   /** Returns a version whose turns start a task that never ends, and which counts the attempts. */
-  static Function<Borough, Future<?>> charging(String task, AtomicInteger attempts) {
+  public static Function<Borough, Future<?>> charging(String task, AtomicInteger attempts) {
     return node -> Future.succeededFuture(node.task(task, new TaskOptions(), attempt -> {
       attempts.incrementAndGet();
       return Promise.<Payload>promise().future();

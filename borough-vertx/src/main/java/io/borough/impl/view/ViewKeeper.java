@@ -80,6 +80,7 @@ final class ViewKeeper {
         poll();
         tick();
       } else if (!closed) {
+        LOG.warn("this node does not keep the view " + declared.name() + ", because a deployment was refused");
         resign(Failures.messageOf(verdict.cause()));
       }
     }));

@@ -100,7 +100,8 @@ final class TaskMetrics implements MetricSource {
   /** Logs, once in ten minutes, that tasks wait for the function of this name. */
   void lacksFunction(String name) {
     if (missingFunctions.allowsDistinct(name)) {
-      LOG.warn("Tasks wait because this node has no function of the name {}. Register it on every node", name);
+      LOG.warn("Tasks wait because this node has no function of the name {}. Register it on every node. If the task"
+          + " was renamed, give it TaskOptions.setStoredName(\"{}\")", name, name);
     }
   }
 }
