@@ -145,8 +145,8 @@ public final class Migration {
    * step. A step that ends the migration before the last row fails.
    *
    * @param table a step walks each table once
-   * @param action may delete its row, or replace it, which keeps its expiry. Rows that get other keys belong in a
-   *     table of another name, because a later step would meet them again
+   * @param action may delete its row, or replace it, which keeps its expiry unless the put has one. A put of another
+   *     key into this table fails, because a later step would meet it. For other tables see {@link #timeToLive}
    * @param <K> the keys' type
    * @param <V> the values' type
    * @return whether all rows have been passed, by this step or a former one
@@ -159,8 +159,13 @@ public final class Migration {
       for (long bytes = 0; passed < entries.size() && bytes < STEP_BYTES; passed++) {
         Entry entry = entries.get(passed);
         Page.Row<K, V> row = table.row(entry);
-        action.accept(row.key(), row.value());
-        keepExpiry(entry);
+        actor.conversion = new RowConversion(turn, table.declared, entry);
+        try {
+          action.accept(row.key(), row.value());
+          actor.conversion.end();
+        } finally {
+          actor.conversion = null;
+        }
         bytes += entry.key().length() + entry.value().length();
       }
       boolean ended = passed == entries.size() && !Listing.isCut(entries);
@@ -169,12 +174,18 @@ public final class Migration {
     });
   }
 
-  /** A put ends a row's time to live, which the action does not know. */
-  private void keepExpiry(Entry row) {
-    if (row.expiresAt() != null && turn instanceof ActorCalls.Updates updates) {
-      Duration left = Duration.ofMillis(Math.max(1, Duration.between(turn.now(), row.expiresAt()).toMillis()));
-      updates.update(row.key(), value -> value == null ? turn : turn.put(row.key(), value, left));
+  /**
+   * Tells an action of {@link #forEachRow} when its row expires. If the row does, and the action puts a row without a
+   * time to live into another table, the step fails unless the action has called this method.
+   *
+   * @return the time for {@link Table#put(Object, Object, Duration)}; null when the row does not expire
+   * @throws IllegalStateException outside of such an action
+   */
+  public Duration timeToLive() {
+    if (actor.conversion == null) {
+      throw new IllegalStateException("timeToLive() is called outside of an action of forEachRow");
     }
+    return actor.conversion.timeToLive();
   }
 
   private Future<List<Entry>> nextRows(Table<?, ?> table, String cursor, int limit) {

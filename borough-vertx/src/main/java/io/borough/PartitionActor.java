@@ -19,6 +19,7 @@ import io.vertx.core.Future;
  */
 public abstract class PartitionActor {
   private Declarations declarations; // null until the first declaration or the activation
+  RowConversion conversion; // null unless an action of Migration.forEachRow runs
 
   /** For subclasses. */
   protected PartitionActor() {}

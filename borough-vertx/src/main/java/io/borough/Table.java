@@ -53,7 +53,7 @@ public final class Table<K, V> extends TableRange<K, V> {
    * @param value not null; encoded at once
    */
   public void put(K key, V value) {
-    declared.writing().put(stored(key), encoded(value));
+    declared.writing().put(keyToPut(key, false), encoded(value));
   }
 
   /**
@@ -64,7 +64,7 @@ public final class Table<K, V> extends TableRange<K, V> {
    * @param ttl its time to live, 1 ms or more
    */
   public void put(K key, V value, Duration ttl) {
-    declared.writing().put(stored(key), encoded(value), ttl);
+    declared.writing().put(keyToPut(key, true), encoded(value), ttl);
   }
 
   /**
@@ -78,7 +78,7 @@ public final class Table<K, V> extends TableRange<K, V> {
    */
   public Future<V> update(K key, UnaryOperator<V> change) {
     Turn turn = declared.writing();
-    Buffer storedKey = stored(key);
+    Buffer storedKey = keyToPut(key, false);
     Function<Buffer, V> write = bytes -> {
       V next = change.apply(bytes == null ? null : declared.decodeRow(values, bytes, keys, storedKey));
       turn.put(storedKey, encoded(next));
@@ -110,6 +110,15 @@ public final class Table<K, V> extends TableRange<K, V> {
   /** {@return this table without its codecs, to read, replace or delete rows that they cannot decode} */
   public Table<Buffer, Buffer> asBytes() {
     return new Table<>(declared, Codec.buffer(), Codec.buffer());
+  }
+
+  private Buffer keyToPut(K key, boolean expires) {
+    Buffer storedKey = stored(key);
+    RowConversion conversion = declared.actor().conversion;
+    if (conversion != null) {
+      conversion.notePut(declared, storedKey, expires);
+    }
+    return storedKey;
   }
 
   private Buffer encoded(V value) {

@@ -5,8 +5,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.borough.Borough;
 import io.borough.Migration;
+import io.borough.PartitionActor;
 import io.borough.Payload;
 import io.borough.ScanOptions;
+import io.borough.Table;
+import io.borough.Turn;
 import io.borough.codec.Codec;
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
@@ -21,15 +24,20 @@ import io.vertx.core.buffer.Buffer;
 import io.vertx.core.file.FileSystem;
 import io.vertx.core.file.OpenOptions;
 import io.vertx.core.json.JsonObject;
+import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.Callable;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
@@ -61,7 +69,8 @@ class MigrationsTest {
   static Future<?> deploy(Borough node) {
     node.task("held", new TaskOptions(), started -> task.future());
     node.turns("function/*", turn -> Future.succeededFuture(Payload.of("called")));
-    return Future.all(Hall.deploy(node, "hall/*", 2), Hall.deploy(node, "plain/*", 0));
+    return Future.all(Hall.deploy(node, "hall/*", 2), Hall.deploy(node, "plain/*", 0),
+        node.deployActor("flaky/*", Flaky::new, new ActorOptions().setMaxMessageAttempts(3)));
   }
 
   @Test
@@ -100,6 +109,28 @@ class MigrationsTest {
         .compose(file -> borough.partition("hall/turns").importFrom(file).eventually(file::close)).await();
 
     assertThat(read("hall/turns")).isEqualTo("old v1 v2");
+  }
+
+  /** The rows that are still to come would keep their old form under the new version. */
+  @Test
+  void aPartitionIsNotMigratedBeforeItsImportHasEnded(@TempDir Path folder) throws IOException {
+    Buffer large = Buffer.buffer("x".repeat(500_000));
+    IntStream.range(0, 12).forEach(i -> borough.partition("source").put(Buffer.buffer(":seats/" + i), large).await());
+    FileSystem files = cluster.node(0).vertx().fileSystem();
+    Path export = folder.resolve("export");
+    files.open(export.toString(), new OpenOptions()).compose(borough.partition("source")::exportTo).await();
+    Files.write(export, Files.readAllLines(export).subList(0, 12));
+    assertFails(files.open(export.toString(), new OpenOptions())
+        .compose(file -> borough.partition("hall/importing").importFrom(file).eventually(file::close)),
+        ErrorCode.IMPORT_INCOMPLETE, "import");
+
+    await(() -> {
+      String answer = borough.request("hall/importing", Payload.of(""),
+          new RequestOptions().setRead(true).setTimeoutMs(300)).map("served").otherwise(Throwable::getMessage).await();
+      assertThat(Hall.versionOf(borough, "hall/importing")).isEqualTo("null");
+      return answer.contains("the import into partition hall/importing has not ended");
+    });
+    repair("hall/importing");
   }
 
   @Test
@@ -203,6 +234,17 @@ class MigrationsTest {
     assertFaulty("cannot be decoded", step -> step.takeValue("log", Codec.int64(), old -> { }));
   }
 
+  /** A later step would convert the row again, which no test with a small table shows. */
+  @Test
+  void aRowCannotGetAnotherKeyInItsTable() {
+    assertFaulty("a table of another name", step -> step.forEachRow(table(step, "seats"),
+        (seat, old) -> table(step, "seats").put("row " + seat.replace("row ", ""), old + " again")));
+  }
+
+  private static Table<String, String> table(Migration step, String name) {
+    return step.table(name, Codec.string(), Codec.string());
+  }
+
   private void assertFaulty(String message, Function<Migration, Future<Boolean>> migration) {
     Hall.MIGRATIONS.put("hall/faulty", migration);
     Hall.fill(borough, "hall/faulty", 1_001);
@@ -232,6 +274,71 @@ class MigrationsTest {
     cluster.clock().advance(Duration.ofHours(1));
 
     assertThat(Hall.seatsOf(borough, "hall/expiring")).containsExactly("old v1 v2");
+  }
+
+  @Test
+  void aRowThatMovesToAnotherTableDoesNotLoseItsExpiryUnnoticed() {
+    String name = "hall/moved";
+    Hall.MIGRATIONS.put(name, step -> step.forEachRow(table(step, "holds"), table(step, "seats")::put));
+    borough.partition(name).put(Buffer.buffer(":holds/1"), Buffer.buffer("held"), Duration.ofHours(2)).await();
+    assertFails(send(name, "a"), ErrorCode.ACTIVATION_FAILED, "timeToLive()");
+
+    Hall.MIGRATIONS.put(name, step -> step.forEachRow(table(step, "holds"),
+        (seat, old) -> table(step, "seats").put(seat, old, step.timeToLive())));
+    setVersion(name, "{\"boroughVersion\":1}"); // a direct write ends the pause after a failure
+    read(name);
+    cluster.clock().advance(Duration.ofHours(1));
+    assertThat(Hall.seatsOf(borough, name)).containsExactly("held");
+    cluster.clock().advance(Duration.ofMinutes(90));
+    assertThat(Hall.seatsOf(borough, name)).isEmpty();
+  }
+
+  @Test
+  void aMigrationMayGiveARowAnotherExpiry() {
+    String name = "hall/prolonged";
+    Hall.MIGRATIONS.put(name, step -> step.forEachRow(table(step, "seats"),
+        (seat, old) -> table(step, "seats").put(seat, old, Duration.ofDays(1))));
+    borough.partition(name).put(Buffer.buffer(":seats/1"), Buffer.buffer("held"), Duration.ofHours(1)).await();
+    read(name);
+
+    cluster.clock().advance(Duration.ofHours(2));
+
+    assertThat(Hall.seatsOf(borough, name)).containsExactly("held");
+  }
+
+  @Test
+  void aMessageThatHasWaitedStillHasAllItsAttempts() {
+    String name = "flaky/a";
+    send(name, "send").await();
+    setVersion(name, SECOND);
+    await(() -> {
+      cluster.clock().advance(Duration.ofHours(1));
+      return borough.partition(name).outbox(null, 1).await().get(0).failures() > 3;
+    });
+
+    borough.partition(name).delete(Hall.VERSION).await();
+
+    await(() -> {
+      cluster.clock().advance(Duration.ofMinutes(10));
+      return !borough.partition(name).deadLetters(0, 1).await().isEmpty();
+    });
+    assertThat(Flaky.ATTEMPTS).hasSize(3);
+    borough.partition(name).drop().await();
+  }
+
+  /** Sends itself a message that always fails. */
+  private static final class Flaky extends PartitionActor {
+    static final Set<Instant> ATTEMPTS = ConcurrentHashMap.newKeySet(); // a rehearsal has the time of its turn
+
+    @Override
+    public Future<Payload> turn(Turn turn) {
+      if (turn.payload().body(String.class).equals("send")) {
+        turn.sendAfter(Duration.ofHours(1), turn.partition(), Payload.of("fail"));
+        return Future.succeededFuture(Payload.of("sent"));
+      }
+      ATTEMPTS.add(turn.now());
+      return Future.failedFuture("no luck");
+    }
   }
 
   @Test

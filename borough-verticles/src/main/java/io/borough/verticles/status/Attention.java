@@ -7,6 +7,7 @@ import io.borough.impl.message.StatusMessages.OpenTurn;
 import io.borough.impl.message.StatusMessages.ReplicaLag;
 import io.borough.impl.message.StatusMessages.ShardFigures;
 import io.borough.impl.message.StatusMessages.Troubles;
+import io.borough.impl.topology.Feature;
 import io.borough.impl.view.Views;
 import io.borough.info.NodeInfo;
 import io.borough.info.NodeState;
@@ -136,9 +137,12 @@ public final class Attention {
   }
 
   private void judgeTroubles(String nodeId, Troubles troubles) {
+    int level = status.ring().featureLevel();
+    String remedy = Feature.VERSIONS.isAvailable(level)
+        ? ". Finish the roll, or go back with a higher version; that node's log names the versions."
+        : ". Versions do not work at feature level " + level + ": finish the upgrade of Borough on all nodes.";
     ofPartitions(Kind.VERSION, nodeId, troubles.refusedVersions(), "partition waits for another version",
-        "partitions wait for another version", ". Finish the roll, or go back with a higher version; that node's log "
-            + "names the versions.");
+        "partitions wait for another version", remedy);
     ofPartitions(Kind.MIGRATION, nodeId, troubles.failedMigrations(), "partition cannot be migrated",
         "partitions cannot be migrated", ". Repair the migration or the data; that node's log says why it fails.");
     ofPartitions(Kind.DEAD_LETTER, nodeId, troubles.deadLetters(), "dead letter waits", "dead letters wait",

@@ -68,6 +68,14 @@ class AttentionTest {
   }
 
   @Test
+  void versionedActorsBelowTheirFeatureLevelAskForTheUpgradeOfBorough() {
+    troubles = new Troubles(Affected.NONE, Affected.NONE, Affected.NONE, Affected.NONE, 0, 0, 0, 0, Affected.NONE,
+        new Affected(1, List.of("cart/a")));
+
+    assertThat(concerns()).singleElement().asString().contains("feature level 10", "upgrade of Borough");
+  }
+
+  @Test
   void aHealthyClusterNeedsNothing() {
     led = List.of(lags(1, 0, 500));
     turns = List.of(new OpenTurn("p", 2_000, 0));

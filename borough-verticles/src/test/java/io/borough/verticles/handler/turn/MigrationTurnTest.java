@@ -8,13 +8,18 @@ import io.borough.PartitionActor;
 import io.borough.Payload;
 import io.borough.Turn;
 import io.borough.error.ErrorCode;
+import io.borough.impl.message.Service;
+import io.borough.impl.message.StorageMessages.ReadReply;
+import io.borough.impl.message.StorageMessages.StoredTimerRequest;
 import io.borough.impl.topology.FeatureLevel;
 import io.borough.impl.topology.Ring;
+import io.borough.impl.transport.MessageDispatcher;
 import io.borough.options.ActorOptions;
 import io.borough.testing.UnitTest;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.junit5.VertxExtension;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
@@ -59,6 +64,8 @@ class MigrationTurnTest {
     Ring ring = node.client.routes().ring();
     node.client.routes().setRing(ring.withFeatureLevel(level, ring.nodes()));
     node.stored = "{\"boroughVersion\":1}";
+    node.client.messenger().handle(new MessageDispatcher(Service.STORAGE)
+        .on(StoredTimerRequest.class, timers -> timers.reply(new ReadReply(List.of())))).await();
     return node;
   }
 }
