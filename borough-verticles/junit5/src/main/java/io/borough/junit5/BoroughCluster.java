@@ -5,6 +5,7 @@ import io.borough.impl.async.Ticker;
 import io.borough.impl.client.routing.RoutingTable;
 import io.borough.impl.message.HandlerMessages.HandlerRefusal;
 import io.borough.impl.message.HandlerMessages.HandlerReply;
+import io.borough.impl.message.MembershipMessages.NodeAnnouncement;
 import io.borough.impl.message.RaftMessages.WriteReply;
 import io.borough.impl.node.AbstractNode;
 import io.borough.impl.node.ClientNode;
@@ -210,7 +211,8 @@ public final class BoroughCluster {
   public void awaitSettled() {
     waiter.until("the cluster to settle", () -> {
       List<String> starting = unfinishedStarts();
-      return !starting.isEmpty() || failedStart() != null ? starting : leaders.settle(routes);
+      return !starting.isEmpty() || failedStart() != null ? starting
+          : Stream.concat(leaders.settle(routes).stream(), unheardNodes()).toList();
     });
     TestNode failed = failedStart();
     if (failed != null) {
@@ -373,6 +375,15 @@ public final class BoroughCluster {
     return failedStart() != null || !leaders.hasMajority(ring().shard(ShardId.SYSTEM)) ? List.of()
         : nodes.stream().filter(node -> node.isReachable() && !starts.get(node).isComplete())
             .map(node -> node + " has not entered the ring").toList();
+  }
+
+  /** Describes the started nodes whose patterns the client lacks. It would fail their reads without a retry. */
+  private Stream<String> unheardNodes() {
+    return nodes.stream().filter(node -> node.isReachable() && starts.get(node).succeeded()).filter(node -> {
+      NodeAnnouncement own = node.controlled().borough().membership().self();
+      NodeAnnouncement heard = client.membership().byBusId(own.busId());
+      return heard == null || !heard.turns().equals(own.turns());
+    }).map(node -> "the client has not heard which actors " + node + " has");
   }
 
   /** Returns a node that is meant to run and whose start has failed, or null. */

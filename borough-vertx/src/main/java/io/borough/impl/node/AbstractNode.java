@@ -19,6 +19,7 @@ import io.borough.impl.client.ClientRuntime;
 import io.borough.impl.client.request.FollowingStream;
 import io.borough.impl.client.routing.RequestRouter;
 import io.borough.impl.intercept.Interceptors;
+import io.borough.impl.membership.Membership;
 import io.borough.impl.text.EscapingLog;
 import io.borough.impl.transport.peer.FrameMessenger;
 import io.borough.info.Health;
@@ -142,6 +143,11 @@ public abstract class AbstractNode implements Borough {
   /** Returns the messenger of the running node, for the test kit. */
   public final FrameMessenger messenger() {
     return (FrameMessenger) client.messenger();
+  }
+
+  /** Returns the membership of the running node, for the test kit. */
+  public final Membership membership() {
+    return client.membership();
   }
 
   /** Returns the router of the running node, for the test kit. */
