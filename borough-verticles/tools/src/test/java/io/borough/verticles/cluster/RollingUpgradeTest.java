@@ -24,6 +24,7 @@ import io.borough.verticles.kit.ForkedCluster;
 import io.borough.verticles.kit.ForkedNode;
 import io.borough.verticles.kit.PreviousBuild;
 import io.borough.verticles.kit.SteadyLoad;
+import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonObject;
 import java.io.File;
@@ -52,6 +53,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 @LongTest
 class RollingUpgradeTest {
   private static final int SERVED = 300; // operations between two steps
+  private static final int TILLS = 30; // some lie in every shard
   private static final UnaryOperator<ForkedNode> THIS_BUILD = node -> node.running(null).withMain(Errands.Node.class);
 
   @TempDir
@@ -68,8 +70,7 @@ class RollingUpgradeTest {
   @EnumSource(names = {"RELEASE", "LEVEL_8"})
   @Timeout(value = 20, unit = TimeUnit.MINUTES)
   void nodesOfTwoBuildsServeSideBySideUntilTheLevelRises(PreviousBuild build) throws URISyntaxException {
-    Path actors = Path.of(CountingActor.class.getProtectionDomain().getCodeSource().getLocation().toURI());
-    String classPath = build.classPath() + File.pathSeparator + actors;
+    String classPath = withTestClasses(build);
     boolean hasMessages = build != PreviousBuild.LEVEL_8;
     UnaryOperator<ForkedNode> previous =
         node -> node.running(classPath).withMain(hasMessages ? Errands.Node.class : null);
@@ -138,6 +139,37 @@ class RollingUpgradeTest {
     }
   }
 
+  /** The release knows no versions, so nothing may migrate beside it. It has remembered no schema either. */
+  @Test
+  @Timeout(value = 20, unit = TimeUnit.MINUTES)
+  void whatTheReleaseHasStoredIsGuardedAndMigratedOnceTheLevelRises() throws URISyntaxException {
+    String release = withTestClasses(PreviousBuild.RELEASE);
+    String reshaped = "--actor=till/*=" + Till.Reshaped.class.getName();
+    String version = "--actor-version=till/*=1";
+    try (ForkedCluster cluster = new ForkedCluster(folder, "--actor", "till/*=" + Till.Plain.class.getName())) {
+      List<ForkedNode> nodes = start(cluster.onSockets(), node -> node.running(release));
+      Borough client = cluster.client(new BoroughOptions().setRequestTimeoutMs(60_000));
+      assertThat(addToTills(client, 1, 60_000)).map(Futures::await).containsOnly(1L);
+
+      relaunch(nodes.get(1), reshaped, version);
+      cluster.awaitSettled();
+      await(Future.join(addToTills(client, 0, 3_000)).otherwiseEmpty()); // the new node lets its callers wait
+      List.of(1, 2, 0).forEach(upgraded -> relaunch(nodes.get(upgraded)));
+      assertThat(addToTills(client, 1, 60_000)).map(Futures::await).as("tills that have not migrated").containsOnly(2L);
+
+      Awaitility.await().atMost(60, TimeUnit.SECONDS).untilAsserted(() -> assertThat(
+          await(client.partition(".schema/").list(new ScanOptions()))).map(entry -> entry.key().toString())
+          .anyMatch(key -> key.contains("till/*")));
+      assertThat(nodes.get(1).stop()).isZero();
+      assertThat(nodes.get(1).launch(reshaped).await()).as("another form without a version").isEqualTo(1);
+      assertThat(nodes.get(1).errors()).contains("till/*", "the value sum", "setVersion");
+
+      List.of(1, 2, 0).forEach(upgraded -> relaunch(nodes.get(upgraded), reshaped, version));
+      assertThat(await(client.admin().migrate("till/*")).versions()).isEqualTo(Map.of(1, (long) TILLS));
+      assertThat(addToTills(client, 1, 60_000)).map(Futures::await).containsOnly(3L);
+    }
+  }
+
   /** The folder stays in place, unlike the recorded folders of {@code ReleasedNodeTest}. */
   @ParameterizedTest
   @EnumSource(names = {"RELEASE", "LEVEL_8"})
@@ -185,6 +217,23 @@ class RollingUpgradeTest {
       putOnEveryReplica(node, "3");
       assertThat(node.errors()).contains("the history of changes does not reach the store");
     }
+  }
+
+  private static String withTestClasses(PreviousBuild build) throws URISyntaxException {
+    Path actors = Path.of(CountingActor.class.getProtectionDomain().getCodeSource().getLocation().toURI());
+    return build.classPath() + File.pathSeparator + actors;
+  }
+
+  private static List<Future<Long>> addToTills(Borough client, long cents, long timeoutMs) {
+    RequestOptions options = new RequestOptions().setTimeoutMs(timeoutMs);
+    return IntStream.range(0, TILLS).mapToObj(i -> client.service(Till.class, "till/" + i, options).add(cents))
+        .toList();
+  }
+
+  /** Starts a node anew with this build. A further flag for a pattern replaces the cluster's. */
+  private static void relaunch(ForkedNode node, String... flags) {
+    node.stop();
+    node.running(null).launch(flags).awaitReady();
   }
 
   private static void putOnEveryReplica(ForkedNode node, String value) {
