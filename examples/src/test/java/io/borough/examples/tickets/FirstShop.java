@@ -1,0 +1,172 @@
+package io.borough.examples.tickets;
+
+import io.borough.Borough;
+import io.borough.Payload;
+import io.borough.ServiceActor;
+import io.borough.Shared;
+import io.borough.Table;
+import io.borough.TaskResult;
+import io.borough.Value;
+import io.borough.ViewFunction;
+import io.borough.ViewRow;
+import io.borough.error.HandlerException;
+import io.borough.examples.invoice.Payments;
+import io.borough.options.ActorOptions;
+import io.borough.options.TaskOptions;
+import io.vertx.core.Future;
+import java.time.Duration;
+import java.util.List;
+
+/** A ticket shop's first release. An order holds a seat, debits a wallet, and pays the organizer by a task. */
+public record FirstShop(Payments payments) implements Shop {
+  @Override
+  public Future<?> deploy(Borough node) {
+    registerPayouts(node);
+    declareView(node, 1);
+    return Future.all(
+        node.deployService("order/*", Order.class, OrderActor::new, new ActorOptions()),
+        node.deployService("wallet/*", Wallet.class, WalletActor::new, new ActorOptions()));
+  }
+
+  void registerPayouts(Borough node) {
+    node.task("payout", new TaskOptions(),
+        task -> payments.charge(task.id(), Long.parseLong(task.payload().body())).map(Payload::of));
+  }
+
+  static void declareView(Borough node, int version) {
+    node.view("my-tickets", version, "order/*", ViewFunction.ofValue("ticket", Ticket.class,
+        (partition, ticket) -> List.of(ViewRow.of(ticket.buyer(), ticket.status().name()))));
+  }
+
+  /** The steps of an order. */
+  public enum Status { HELD, PAYING, PAID, USED, CANCELLED, LAPSED }
+
+  /** What an order stores. */
+  public record Ticket(String buyer, long seat, long cents, Status status) {}
+
+  /** What an order asks of a wallet. */
+  public record Debit(long seat, long amount) {}
+
+  /** The purchase of one seat. */
+  public interface Order {
+    Future<Void> hold(String buyer, long seat, long price, Duration time);
+
+    Future<Void> lapse();
+
+    Future<Void> pay(Duration delay);
+
+    Future<Void> debited();
+
+    Future<Void> noFunds();
+
+    /** Uses the ticket, and returns whether it was valid. */
+    Future<Boolean> admit();
+
+    @Shared
+    Future<Ticket> ticket();
+  }
+
+  /** A buyer's money. */
+  public interface Wallet {
+    Future<Void> deposit(long sum);
+
+    Future<Void> debit(Debit request);
+
+    @Shared
+    Future<Long> balance();
+
+    /** Returns what was paid for a seat, or null. */
+    @Shared
+    Future<Long> paidFor(long seat);
+  }
+
+  static class OrderActor extends ServiceActor implements Order {
+    final Value<Ticket> ticket = declareValue("ticket", Ticket.class, null);
+
+    @Override
+    public Future<Void> hold(String buyer, long seat, long price, Duration time) {
+      ticket.set(new Ticket(buyer, seat, price, Status.HELD));
+      turn().setTimer("hold", time, Order.class, order -> order.lapse());
+      return Future.succeededFuture();
+    }
+
+    @Override
+    public Future<Void> lapse() {
+      return become(Status.LAPSED);
+    }
+
+    @Override
+    public Future<Void> pay(Duration delay) {
+      Ticket held = ticket.get();
+      if (held.status() != Status.HELD) {
+        throw new HandlerException(409, "NOT_HELD", "the ticket is " + held.status());
+      }
+      Debit request = new Debit(held.seat(), held.cents());
+      turn().cancelTimer("hold").sendAfter(delay, Wallet.class, "wallet/" + held.buyer(), to -> to.debit(request))
+          .onRefusal(Order.class, Order::noFunds);
+      return become(Status.PAYING);
+    }
+
+    @Override
+    public Future<Void> debited() {
+      turn().startTask("payment", "payout", Payload.of(Long.toString(ticket.get().cents())));
+      return Future.succeededFuture();
+    }
+
+    @Override
+    public Future<Void> noFunds() {
+      return become(Status.CANCELLED);
+    }
+
+    @Override
+    protected Future<Void> taskEnded(TaskResult result) {
+      return result.succeeded() ? become(Status.PAID) : Future.failedFuture(result.failure());
+    }
+
+    @Override
+    public Future<Boolean> admit() {
+      return ticket.get().status() == Status.PAID ? become(Status.USED).map(true) : Future.succeededFuture(false);
+    }
+
+    @Override
+    public Future<Ticket> ticket() {
+      return Future.succeededFuture(ticket.get());
+    }
+
+    private Future<Void> become(Status status) {
+      ticket.update(was -> new Ticket(was.buyer(), was.seat(), was.cents(), status));
+      return Future.succeededFuture();
+    }
+  }
+
+  static class WalletActor extends ServiceActor implements Wallet {
+    final Value<Long> balance = declareValue("balance", Long.class, 0L);
+    private final Table<Long, Long> seats = declareTable("seats", Long.class, Long.class);
+
+    @Override
+    public Future<Void> deposit(long sum) {
+      balance.update(was -> was + sum);
+      return Future.succeededFuture();
+    }
+
+    @Override
+    public Future<Void> debit(Debit request) {
+      if (balance.get() < request.amount()) {
+        throw new HandlerException(402, "NO_FUNDS", "the balance is " + balance.get());
+      }
+      seats.put(request.seat(), request.amount());
+      turn().send(Order.class, turn().sender(), Order::debited);
+      return deposit(-request.amount());
+    }
+
+    @Override
+    public Future<Long> balance() {
+      return Future.succeededFuture(balance.get());
+    }
+
+    @Override
+    public Future<Long> paidFor(long seat) {
+      return seats.get(seat);
+    }
+  }
+}
