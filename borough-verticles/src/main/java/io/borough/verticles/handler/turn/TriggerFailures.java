@@ -93,7 +93,9 @@ public final class TriggerFailures {
   /** Returns the stuck triggers of a kind together with those that will be stuck. */
   public Affected addedTo(Affected stuck, Kind kind) {
     forgetOverdue();
-    List<String> partitions = lasting.keySet().stream().filter(id -> id.kind() == kind).map(Id::partition).toList();
+    List<String> partitions = lasting.keySet().stream().filter(id -> id.kind() == kind).map(Id::partition)
+        .filter(name -> kind != Kind.MESSAGE || !stuck.partitions().contains(name)) // a queue is also stuck by its age
+        .toList();
     return Affected.of(stuck.count() + partitions.size(),
         Stream.concat(stuck.partitions().stream(), partitions.stream()));
   }
