@@ -18,6 +18,8 @@ public record BackupId(String cluster, long number) implements Comparable<Backup
   private static final Pattern TEXT = Pattern.compile(ID);
   private static final Pattern MANIFEST = Pattern.compile(MANIFESTS + ID + "\\.json");
   private static final Pattern FILE = Pattern.compile(FILES + ID + "/[0-9a-f]{64}");
+  private static final Pattern LOG = Pattern.compile("logs/([0-9a-f]{8})/([1-9][0-9]{0,17})/[0-9a-f]{64}");
+  private static final Pattern REMAINS = Pattern.compile("\\.[^/.]+\\.part$");
   /** Also the remains of an interrupted put, whose names are longer. */
   private static final Pattern ANY =
       Pattern.compile("(?:" + FILES + "|" + MANIFESTS + ")" + ID + "(?:/[0-9a-f]{64}|\\.json)(?:\\.[^/]+\\.part)?");
@@ -47,6 +49,16 @@ public record BackupId(String cluster, long number) implements Comparable<Backup
     return of(ANY.matcher(object));
   }
 
+  /** Returns the attempt that has uploaded a complete {@link LogFile} of this name, or null. */
+  static BackupId ofLog(String object) {
+    return of(LOG.matcher(object));
+  }
+
+  /** Returns the name that the remains of an interrupted put were to get, and any other name as it is. */
+  static String intended(String object) {
+    return REMAINS.matcher(object).replaceFirst("");
+  }
+
   private static BackupId of(Matcher name) {
     return name.matches() ? new BackupId(name.group(1), Long.parseLong(name.group(2))) : null;
   }
@@ -72,6 +84,16 @@ public record BackupId(String cluster, long number) implements Comparable<Backup
   /** Returns the name of a file that this attempt uploads. */
   public String file(String sha256) {
     return FILES + this + "/" + sha256;
+  }
+
+  /** Returns the name of a {@link LogFile} that this attempt uploads. */
+  public String logFile(String sha256) {
+    return logs() + number + "/" + sha256;
+  }
+
+  /** Returns the beginning of the names of the cluster's {@link LogFile}s. */
+  String logs() {
+    return "logs/" + cluster + "/";
   }
 
   boolean isOfSameCluster(BackupId other) {

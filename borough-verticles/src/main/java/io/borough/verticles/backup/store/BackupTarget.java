@@ -4,7 +4,7 @@ import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.error.Failures;
 import io.borough.impl.message.BackupMessages.BackupFile;
-import io.borough.impl.stream.Digests;
+import io.borough.impl.topology.NodeId;
 import io.borough.verticles.io.SystemErrors;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -15,16 +15,21 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.security.MessageDigest;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashSet;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -38,6 +43,7 @@ import java.util.stream.Stream;
  */
 public final class BackupTarget implements AutoCloseable {
   private static final int BUFFER_BYTES = 256 << 10;
+  private static final int DELETIONS_AT_ONCE = 8;
   private static final Pattern FULL = Pattern.compile("(?i)quota ?exceeded|the server is full");
 
   private final BackupStore store;
@@ -60,6 +66,15 @@ public final class BackupTarget implements AutoCloseable {
     this.store = store;
   }
 
+  /** Returns the moments, which continue the backups. */
+  public TargetLog log() {
+    return new TargetLog(this);
+  }
+
+  public TargetErasures erasures() {
+    return new TargetErasures(this);
+  }
+
   /** Returns the backups of all clusters that have a manifest, each cluster's by their numbers. */
   public List<BackupId> ids() {
     return list(BackupId.MANIFESTS).keySet().stream().map(BackupId::ofManifest).filter(Objects::nonNull).sorted()
@@ -77,19 +92,29 @@ public final class BackupTarget implements AutoCloseable {
    * @throws BoroughException also {@code NOT_FOUND}, {@code CORRUPT_DATA} or {@code FORMAT_TOO_NEW}
    */
   public Manifest manifest(BackupId id) {
-    return call("read " + id.manifest() + " in", () -> {
-      try (InputStream in = store.get(id.manifest())) {
-        return Manifest.read(in.readNBytes(Manifest.MAX_BYTES), id, describe(id.manifest()));
+    return Manifest.read(read(id.manifest(), () -> ErrorCode.NOT_FOUND.failure(store + " has no backup " + id)), id,
+        describe(id.manifest()));
+  }
+
+  /** Returns the bytes of a backup's or a moment's manifest. */
+  byte[] read(String name, Supplier<BoroughException> ifMissing) {
+    return call("read " + name + " in", () -> {
+      try (InputStream in = store.get(name)) {
+        return in.readNBytes(Manifest.MAX_BYTES);
       } catch (NoSuchFileException e) {
-        throw ErrorCode.NOT_FOUND.failure(store + " has no backup " + id);
+        throw ifMissing.get();
       }
     });
   }
 
   /** Returns a manifest, or null when it is damaged or gone: then there is no complete backup of that id. */
   public Manifest intactManifest(BackupId id) {
+    return ifIntact(() -> manifest(id));
+  }
+
+  static <T> T ifIntact(Supplier<T> reader) {
     try {
-      return manifest(id);
+      return reader.get();
     } catch (BoroughException e) {
       if (e.code() == ErrorCode.CORRUPT_DATA || e.code() == ErrorCode.NOT_FOUND) {
         return null;
@@ -104,10 +129,12 @@ public final class BackupTarget implements AutoCloseable {
         .filter(Objects::nonNull).findFirst().orElse(null);
   }
 
-  /** Returns the highest number that a backup or an attempt of the same cluster has left in the store; 0 for none. */
+  /** Returns the highest number that a backup, a moment or an attempt of the same cluster has left; 0 for none. */
   public long highestNumber(BackupId any) {
-    return Stream.concat(list(BackupId.MANIFESTS).keySet().stream(), list(BackupId.FILES).keySet().stream())
-        .map(BackupId::ofAny).filter(any::isOfSameCluster).mapToLong(BackupId::number).max().orElse(0);
+    Stream<BackupId> ofBackups = Stream.of(BackupId.MANIFESTS, BackupId.FILES)
+        .flatMap(prefix -> list(prefix).keySet().stream()).map(BackupId::ofAny).filter(any::isOfSameCluster);
+    return Stream.concat(ofBackups, log().ids(any).stream().map(MomentId::attempt)).mapToLong(BackupId::number).max()
+        .orElse(0);
   }
 
   /** Returns what the store has of the same cluster. */
@@ -136,7 +163,7 @@ public final class BackupTarget implements AutoCloseable {
     return files;
   }
 
-  private static Set<String> objectsOf(Manifest manifest) {
+  static Set<String> objectsOf(Manifest manifest) {
     return manifest.files().stream().map(BackupFile::object).collect(Collectors.toSet());
   }
 
@@ -151,12 +178,7 @@ public final class BackupTarget implements AutoCloseable {
   public void complete(Manifest manifest) {
     Map<String, Long> stored = list(BackupId.FILES);
     for (Manifest.Shard shard : manifest.shards()) {
-      for (BackupFile file : shard.files()) {
-        if (!isIn(stored, file)) {
-          throw ErrorCode.BACKUP_FAILED.failure("node " + shard.node() + " has uploaded " + file.object() + ", which "
-              + store + " does not have here: backup.to must name the same place on all nodes");
-        }
-      }
+      shard.files().forEach(file -> requireIn(stored, file, shard.node()));
     }
     byte[] bytes = manifest.toBytes();
     if (bytes.length > Manifest.MAX_BYTES) {
@@ -170,22 +192,31 @@ public final class BackupTarget implements AutoCloseable {
     }
   }
 
+  void requireIn(Map<String, Long> stored, BackupFile file, NodeId uploader) {
+    if (!isIn(stored, file)) {
+      throw ErrorCode.BACKUP_FAILED.failure("node " + uploader + " has uploaded " + file.object() + ", which " + store
+          + " does not have here: backup.to must name the same place on all nodes");
+    }
+  }
+
   private static boolean areIn(Map<String, Long> stored, Manifest manifest) {
     return manifest.files().stream().allMatch(file -> isIn(stored, file));
   }
 
-  private static boolean isIn(Map<String, Long> stored, BackupFile file) {
+  static boolean isIn(Map<String, Long> stored, BackupFile file) {
     return stored.getOrDefault(file.object(), -1L) == file.bytes();
   }
 
   /**
    * Deletes all but some of the complete backups up to one, and the files of earlier attempts that no remaining backup
-   * has. A backup that lacks a file does not count. Later attempts and other clusters are left alone.
+   * has. A backup that lacks a file does not count. Later attempts and other clusters are left alone. The log and the
+   * records of erasures stay from the oldest remaining backup on.
    */
   public void prune(BackupId newest, int keep) {
     Set<String> spared = new HashSet<>();
     Map<String, Long> stored = list(BackupId.FILES);
     int complete = 0;
+    BackupId oldest = newest;
     for (BackupId id : idsLike(newest)) {
       if (complete == keep) {
         delete(id.manifest());
@@ -193,6 +224,7 @@ public final class BackupTarget implements AutoCloseable {
       }
       Manifest manifest = intactManifest(id);
       spared.add(id.manifest());
+      oldest = id.number() < oldest.number() ? id : oldest;
       if (manifest != null) {
         spared.addAll(objectsOf(manifest));
         complete += id.number() <= newest.number() && areIn(stored, manifest) ? 1 : 0;
@@ -209,7 +241,9 @@ public final class BackupTarget implements AutoCloseable {
         }
       }
     }
-    deleteUnfinishedBefore(newest);
+    deleteUnfinished(BackupId.FILES, BackupId::parse, newest);
+    log().prune(oldest, newest);
+    erasures().prune(oldest);
   }
 
   /**
@@ -239,7 +273,7 @@ public final class BackupTarget implements AutoCloseable {
     if (found.discarded() > 0) {
       deleteDiscarded(new BackupId(next.cluster(), found.discarded()));
     }
-    deleteUnfinishedBefore(next);
+    deleteUnfinished(BackupId.FILES, BackupId::parse, next);
   }
 
   private void deleteDiscarded(BackupId last) {
@@ -271,10 +305,11 @@ public final class BackupTarget implements AutoCloseable {
     return objects;
   }
 
-  private void deleteUnfinishedBefore(BackupId attempt) {
+  /** Deletes the unfinished uploads of the attempts before one, which the segment after a prefix names. */
+  void deleteUnfinished(String prefix, Function<String, BackupId> ownerOf, BackupId attempt) {
     call("delete unfinished uploads in", () -> {
-      store.deleteUnfinished(BackupId.FILES, segment -> {
-        BackupId owner = BackupId.parse(segment);
+      store.deleteUnfinished(prefix, segment -> {
+        BackupId owner = ownerOf.apply(segment);
         return attempt.isOfSameCluster(owner) && owner.number() < attempt.number();
       });
       return attempt;
@@ -295,47 +330,39 @@ public final class BackupTarget implements AutoCloseable {
       if (ids().contains(backup)) { // a manifest is deleted before its files
         throw e;
       }
-      throw ErrorCode.NOT_FOUND.failure("backup " + backup + " was deleted from " + store + " while it was read: a"
-          + " cluster keeps only its newest backups. Run the command again with a newer backup, and raise backup.keep"
-          + " if this happens again", e);
+      throw deleted("backup " + backup, e);
     }
+  }
+
+  /** Returns the failure of a reader whom the cleanup has overtaken; the cause may be null. */
+  BoroughException deleted(String what, BoroughException cause) {
+    return ErrorCode.NOT_FOUND.failure(what + " was deleted from " + store + " while it was read: a cluster keeps only"
+        + " its newest backups. Run the command again with a newer backup, and raise backup.keep if this happens again",
+        cause);
   }
 
   void download(BackupFile file, Path copy) throws IOException {
-    String named = describe(file.object()) + " (" + file.name() + " of shard " + file.shard() + ")";
     String reading = "read " + file.object() + " in";
-    MessageDigest digest = Digests.sha256();
     byte[] buffer = new byte[BUFFER_BYTES];
-    long bytes = 0;
-    try (InputStream in = call(reading, () -> open(file, named));
-        OutputStream out = Files.newOutputStream(copy, StandardOpenOption.CREATE_NEW)) {
-      while (bytes <= file.bytes()) {
-        int count = call(reading, () -> in.read(buffer));
-        if (count < 0) {
-          break;
-        }
-        digest.update(buffer, 0, count);
+    try (InputStream in = open(file); OutputStream out = Files.newOutputStream(copy, StandardOpenOption.CREATE_NEW)) {
+      Call<Integer> read = () -> in.read(buffer);
+      for (int count = call(reading, read); count >= 0; count = call(reading, read)) {
         out.write(buffer, 0, count);
-        bytes += count;
       }
     }
-    if (bytes != file.bytes()) {
-      throw ErrorCode.CORRUPT_DATA.failure(named + " is damaged: it has " + (bytes < file.bytes() ? "fewer" : "more")
-          + " than its " + file.bytes() + " bytes");
-    } else if (!HexFormat.of().formatHex(digest.digest()).equals(file.sha256())) {
-      throw ErrorCode.CORRUPT_DATA.failure(named + " is damaged: it does not match its SHA-256");
-    }
   }
 
-  private InputStream open(BackupFile file, String named) throws IOException {
-    try {
-      return store.get(file.object());
-    } catch (NoSuchFileException e) {
-      throw ErrorCode.CORRUPT_DATA.failure(named + " is missing");
-    }
+  CheckedStream open(BackupFile file) {
+    return call("read " + file.object() + " in", () -> {
+      try {
+        return new CheckedStream(store.get(file.object()), file, describe(file));
+      } catch (NoSuchFileException e) {
+        throw ErrorCode.CORRUPT_DATA.failure(describe(file) + " is missing");
+      }
+    });
   }
 
-  private SortedMap<String, Long> list(String prefix) {
+  SortedMap<String, Long> list(String prefix) {
     return call("list", () -> store.list(prefix));
   }
 
@@ -346,7 +373,7 @@ public final class BackupTarget implements AutoCloseable {
     });
   }
 
-  private void put(String name, byte[] bytes) {
+  void put(String name, byte[] bytes) {
     BackupStore.Content content = () -> new ByteArrayInputStream(bytes);
     put(name, bytes.length, content.withPreview(content));
   }
@@ -358,6 +385,27 @@ public final class BackupTarget implements AutoCloseable {
     });
   }
 
+  /** Deletes several objects at a time, because a day of the log has thousands and each takes a round trip. */
+  void deleteAll(Collection<String> names) {
+    ExecutorService threads = Executors.newFixedThreadPool(DELETIONS_AT_ONCE, task -> {
+      Thread made = new Thread(task, "borough-backup-cleanup");
+      made.setDaemon(true);
+      return made;
+    });
+    try {
+      for (Future<String> deletion : names.stream().map(name -> threads.submit(() -> delete(name), name)).toList()) {
+        deletion.get();
+      }
+    } catch (ExecutionException e) {
+      throw Failures.of(e.getCause());
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw ErrorCode.STOPPED.failure("the cleanup of " + store + " was interrupted", e);
+    } finally {
+      threads.shutdownNow();
+    }
+  }
+
   private <T> T call(String doing, Call<T> call) {
     try {
       return call.run();
@@ -367,7 +415,11 @@ public final class BackupTarget implements AutoCloseable {
     }
   }
 
-  private String describe(String object) {
+  String describe(BackupFile file) {
+    return describe(file.object()) + " (" + file.name() + " of shard " + file.shard() + ")";
+  }
+
+  String describe(String object) {
     return store + "/" + object;
   }
 

@@ -1,33 +1,22 @@
 package io.borough.verticles.backup.store;
 
-import io.borough.error.BoroughException;
-import io.borough.error.ErrorCode;
-import io.borough.error.Failures;
 import io.borough.impl.message.BackupMessages.BackupFile;
 import io.borough.impl.message.BackupMessages.Checkpointed;
-import io.borough.impl.stream.Digests;
 import io.borough.impl.topology.NodeId;
 import io.borough.impl.topology.ShardId;
 import io.borough.info.BackupInfo;
-import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
-import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
 import java.time.Instant;
-import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Objects;
 import java.util.regex.Pattern;
-import java.util.stream.IntStream;
-import java.util.stream.Stream;
 
 /**
  * What a backup consists of. It is written last: without it there is no backup.
  *
- * <p>Format 1 is a JSON object, a line break, and a last line with the SHA-256 of all bytes before it. Every later
- * format keeps that last line and the field {@code format}, and every later release reads this one.
+ * <p>Format 1 is {@link SealedJson}, and every later release reads it.
  *
  * @param timeMs when the backup began
  * @param ringEpoch of the ring when it began; no arc in its stores has a higher one
@@ -40,7 +29,6 @@ public record Manifest(String clusterName, String clusterId, long number, long t
   static final int MAX_BYTES = 64 << 20;
 
   private static final int FORMAT = 1;
-  private static final int LAST_LINE_BYTES = lastLine(new byte[0], 0).length;
   private static final Pattern FILE_NAME = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._-]{0,99}");
 
   /**
@@ -71,8 +59,7 @@ public record Manifest(String clusterName, String clusterId, long number, long t
         .put("number", number).put("time", Instant.ofEpochMilli(timeMs).toString()).put("featureLevel", featureLevel)
         .put("ringEpoch", ringEpoch).put("redundancy", redundancy).put("addedBytes", addedBytes)
         .put("shards", new JsonArray(shards.stream().map(Manifest::jsonOf).toList()));
-    byte[] text = (json.encodePrettily() + "\n").getBytes(StandardCharsets.UTF_8);
-    return Buffer.buffer(text).appendBytes(lastLine(text, text.length)).getBytes();
+    return SealedJson.write(json);
   }
 
   private static JsonObject jsonOf(Shard shard) {
@@ -84,46 +71,18 @@ public record Manifest(String clusterName, String clusterId, long number, long t
             "object", file.object(), "bytes", file.bytes(), "sha256", file.sha256())).toList()));
   }
 
-  private static byte[] lastLine(byte[] text, int length) {
-    MessageDigest digest = Digests.sha256();
-    digest.update(text, 0, length);
-    return ("{\"sha256\":\"" + HexFormat.of().formatHex(digest.digest()) + "\"}\n").getBytes(StandardCharsets.UTF_8);
-  }
-
-  /**
-   * Reads a manifest.
-   *
-   * @param where names the object, for messages
-   * @throws BoroughException {@code CORRUPT_DATA}; {@code FORMAT_TOO_NEW}
-   */
+  /** Reads a manifest, and fails as {@link SealedJson#read} does. */
   static Manifest read(byte[] bytes, BackupId id, String where) {
-    int length = bytes.length - LAST_LINE_BYTES;
-    if (length < 0 || !Arrays.equals(bytes, length, bytes.length, lastLine(bytes, length), 0, LAST_LINE_BYTES)) {
-      throw ErrorCode.CORRUPT_DATA.failure(where + " is damaged: it does not match the checksum in its last line");
-    }
-    try {
-      JsonObject json = new JsonObject(new String(bytes, 0, length, StandardCharsets.UTF_8));
-      if (json.getInteger("format") > FORMAT) {
-        throw ErrorCode.FORMAT_TOO_NEW.failure(where + " has format " + json.getInteger("format")
-            + ", and this version reads those up to " + FORMAT);
-      }
+    return SealedJson.read(bytes, FORMAT, where, json -> {
       Manifest read = new Manifest(Objects.requireNonNull(json.getString("clusterName")), json.getString("clusterId"),
           json.getLong("number"), Instant.parse(json.getString("time")).toEpochMilli(), json.getInteger("featureLevel"),
           json.getLong("ringEpoch"), json.getInteger("redundancy"), json.getLong("addedBytes"),
-          objects(json.getJsonArray("shards")).map(Manifest::shardOf).toList());
+          SealedJson.objects(json.getJsonArray("shards")).map(Manifest::shardOf).toList());
       if (!read.id().equals(id)) {
         throw new IllegalArgumentException("it is the manifest of backup " + read.id());
       }
       return read;
-    } catch (BoroughException e) {
-      throw e;
-    } catch (RuntimeException e) { // a field is missing, or of another type
-      throw ErrorCode.CORRUPT_DATA.failure(where + " cannot be read: " + Failures.messageOf(e), e);
-    }
-  }
-
-  private static Stream<JsonObject> objects(JsonArray array) {
-    return IntStream.range(0, array.size()).mapToObj(array::getJsonObject);
+    });
   }
 
   private static Shard shardOf(JsonObject json) {
@@ -131,7 +90,7 @@ public record Manifest(String clusterName, String clusterId, long number, long t
     return new Shard(shard, HexFormat.fromHexDigitsToLong(json.getString("arcStart")),
         new NodeId(json.getString("node")),
         new Checkpointed(json.getLong("term"), json.getLong("index"), json.getLong("revision")),
-        objects(json.getJsonArray("files")).map(file -> fileOf(shard, file)).toList());
+        SealedJson.objects(json.getJsonArray("files")).map(file -> fileOf(shard, file)).toList());
   }
 
   /** A restore makes paths of the names, so they must not lead out of their folders. */

@@ -97,6 +97,21 @@ public abstract class BackupStoreContract {
   }
 
   @Test
+  void theLogAndErasuresAreWrittenReadAndPruned() throws IOException {
+    StoredChain stored = new StoredChain(store);
+    stored.moments(4, 1, 3);
+    ErasureRecord erasure = new ErasureRecord(1, ErasureRecord.hashOf("a"), 2, 3_500, 4);
+    stored.target().erasures().add(stored.id(1), erasure);
+    assertThat(stored.verify(3, true).entries()).isEqualTo(3);
+
+    stored.target().prune(stored.id(3), 1);
+
+    assertThat(store.list("logs/")).hasSize(1);
+    assertThat(stored.verify(3, true).problems()).isEmpty();
+    assertThat(stored.target().erasures().list(stored.id(1))).containsExactly(erasure);
+  }
+
+  @Test
   void aListHasTheNamesAndSizesUnderItsPrefixAtAnyDepthInOrder() throws IOException {
     assertThat(store.list("files/")).isEmpty();
     for (String name : List.of("files/b/2", "files/a/1", "files/c", "files-x/3", "backups/4.json")) {

@@ -1,0 +1,215 @@
+package io.borough.verticles.backup.store;
+
+import io.borough.error.BoroughException;
+import io.borough.error.ErrorCode;
+import io.borough.info.BackupSpan;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.NavigableSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+
+/**
+ * Which backup and which moments lead to a time, by the names that a target had for one cluster.
+ *
+ * <p>A <em>run</em> is the moment of a complete backup with the moments that continue it. Numbers give the order, since
+ * clocks may go back. A deposed coordinator may leave a moment that no other continues; the run passes it by.
+ *
+ * <p>Any thread. A method that returns a route reads one manifest, and fails as {@link BackupTarget#manifest} does.
+ */
+public final class Chain {
+  private static final int MAX_NAMED_SPANS = 8;
+
+  private final BackupTarget target;
+  private final BackupId any;
+  private final NavigableSet<Long> backups = new TreeSet<>();
+  private final NavigableMap<Long, MomentId> moments = new TreeMap<>();
+  private final Map<Long, Link> links = new HashMap<>(); // of the moments that a backup leads to
+  private final List<List<MomentId>> runs; // the oldest first
+
+  /**
+   * What to restore and to replay.
+   *
+   * @param moments those after the backup, in order. The first may have entries that the backup has too
+   * @param timeMs of the last moment, or of the backup
+   */
+  public record Route(Manifest base, List<MomentId> moments, long timeMs) {}
+
+  /** The way back from a moment: to the one before it, or null, and to the first number of its run. */
+  private record Link(MomentId before, long first) {}
+
+  Chain(BackupTarget target, BackupId any, List<BackupId> backups, List<MomentId> moments) {
+    this.target = target;
+    this.any = any;
+    backups.forEach(id -> this.backups.add(id.number()));
+    moments.forEach(id -> this.moments.put(id.number(), id));
+    Map<Long, MomentId> ends = new HashMap<>();
+    for (MomentId moment : this.moments.values()) {
+      MomentId before = before(moment);
+      if (before != null || isBackup(moment)) {
+        Link link = new Link(before, before == null ? moment.number() : links.get(before.number()).first());
+        links.put(moment.number(), link);
+        ends.put(link.first(), moment);
+      }
+    }
+    runs = ends.values().stream().sorted(Comparator.comparingLong(MomentId::number)).map(this::runTo).toList();
+  }
+
+  /** A moment that has passed a backup by has all entries after it, and must outlive the older backups. */
+  private MomentId before(MomentId moment) {
+    if (moment.previous() == 0) {
+      return null;
+    }
+    Long backup = backups.lower(moment.number());
+    MomentId passed = backup == null || backup <= moment.previous() ? null : moments.get(backup);
+    return links.containsKey(moment.previous()) ? moments.get(moment.previous()) : passed;
+  }
+
+  private List<MomentId> runTo(MomentId end) {
+    List<MomentId> run = new ArrayList<>();
+    for (MomentId moment = end; moment != null; moment = links.get(moment.number()).before()) {
+      run.add(moment);
+    }
+    Collections.reverse(run);
+    return List.copyOf(run);
+  }
+
+  private boolean isBackup(MomentId moment) {
+    return backups.contains(moment.number());
+  }
+
+  /** Returns whether a complete backup leads to the newest moment. */
+  public boolean isWhole() {
+    return !moments.isEmpty() && links.containsKey(moments.lastKey());
+  }
+
+  /** Returns the times that can be reached, the oldest first. */
+  public List<BackupSpan> spans() {
+    return runs.stream().map(run -> new BackupSpan(run.get(0).toString(), run.get(0).untilMs(),
+        Math.max(run.get(0).untilMs(), last(run).timeMs()), run.size())).toList();
+  }
+
+  NavigableSet<Long> backups() {
+    return backups;
+  }
+
+  NavigableMap<Long, MomentId> moments() {
+    return moments;
+  }
+
+  /** Returns a sentence for each manifest that the target has lost, by the number of the moment that needs it. */
+  NavigableMap<Long, String> losses() {
+    NavigableMap<Long, String> losses = new TreeMap<>();
+    for (MomentId moment : moments.values()) {
+      if (backups.floor(moment.previous()) != null && !moments.containsKey(moment.previous())) {
+        losses.put(moment.number(), target.describe(MomentId.prefixLike(any) + moment.previous() + "-*.json")
+            + " is missing, which moment " + moment + " of " + Instant.ofEpochMilli(moment.timeMs()) + " continues");
+      }
+    }
+    return losses;
+  }
+
+  /**
+   * Returns the route to the last moment that has no write after a time, or whose time is exactly that.
+   *
+   * @throws BoroughException {@code NOT_FOUND}, with the cause and the times that can be reached
+   */
+  public Route toMoment(long timeMs) {
+    List<MomentId> run = runAt(timeMs);
+    int end = lastIndex(run, moment -> moment.untilMs() <= timeMs || moment.timeMs() == timeMs);
+    return route(run.subList(0, end + 1), this::isBackup);
+  }
+
+  /**
+   * Returns the route from the newest backup that has no write after a time to the end of its run. The exact time of a
+   * run's first moment gives the whole run.
+   *
+   * @throws BoroughException {@code NOT_FOUND}, with the cause and the times that can be reached
+   */
+  public Route through(long timeMs) {
+    return route(runAt(timeMs), moment -> isBackup(moment) && moment.untilMs() <= timeMs);
+  }
+
+  /** Returns the route from a backup to the end of its run. It has no moments if no log continues the backup. */
+  public Route from(BackupId backup) {
+    Link link = links.get(backup.number());
+    Manifest base = target.manifest(backup);
+    List<MomentId> later = runs.stream().filter(run -> link != null && run.get(0).number() == link.first())
+        .flatMap(List::stream).filter(moment -> moment.number() > backup.number()).toList();
+    return new Route(base, later, later.isEmpty() ? base.timeMs() : last(later).timeMs());
+  }
+
+  /**
+   * Returns the route from the newest backup to the end of its run.
+   *
+   * @throws BoroughException {@code NOT_FOUND} without a backup; {@code CORRUPT_DATA} when a later moment is missing,
+   *     since the route would silently lack the newest writes
+   */
+  public Route toNewest() {
+    if (backups.isEmpty()) {
+      throw ErrorCode.NOT_FOUND.failure(target + " has no backup of cluster " + any.cluster());
+    }
+    Map.Entry<Long, String> loss = losses().higherEntry(backups.last());
+    if (loss != null && !isWhole()) {
+      throw ErrorCode.CORRUPT_DATA.failure(loss.getValue() + ". Name a time or a backup. " + reach());
+    }
+    return from(new BackupId(any.cluster(), backups.last()));
+  }
+
+  private Route route(List<MomentId> run, Predicate<MomentId> mayBeBase) {
+    int base = lastIndex(run, mayBeBase);
+    return new Route(target.manifest(run.get(base).attempt()), run.subList(base + 1, run.size()), last(run).timeMs());
+  }
+
+  /** Returns 0 if no other moment matches. */
+  private static int lastIndex(List<MomentId> run, Predicate<MomentId> matches) {
+    int index = run.size() - 1;
+    while (index > 0 && !matches.test(run.get(index))) {
+      index--;
+    }
+    return index;
+  }
+
+  private List<MomentId> runAt(long timeMs) {
+    return runs.stream().filter(run -> run.get(0).untilMs() <= timeMs || run.get(0).timeMs() == timeMs)
+        .filter(run -> run.stream().anyMatch(moment -> moment.untilMs() >= timeMs)).reduce((older, newer) -> newer)
+        .orElseThrow(() -> ErrorCode.NOT_FOUND.failure(target + " cannot reach " + Instant.ofEpochMilli(timeMs) + ": "
+            + whyNot(timeMs) + ". " + reach()));
+  }
+
+  private String whyNot(long timeMs) {
+    if (moments.isEmpty()) {
+      return "it has no log of cluster " + any.cluster() + ", which nodes write with backup.logEveryMs"
+          + " (--backup-log-every)";
+    } else if (runs.isEmpty()) {
+      return "no complete backup precedes its log";
+    }
+    MomentId end = runs.stream().map(Chain::last).filter(moment -> moment.untilMs() < timeMs)
+        .reduce((older, newer) -> newer).orElse(null);
+    if (end == null) {
+      return "that is before the oldest backup that has a log";
+    }
+    Long next = moments.higherKey(end.number());
+    return next == null ? "that is after the log's last moment" : "the log has a gap there, because "
+        + losses().getOrDefault(next, "the cluster began it anew with moment " + moments.get(next)
+            + (backups.contains(next) ? "" : ", whose backup is not complete"));
+  }
+
+  private String reach() {
+    return runs.isEmpty() ? "Only whole backups can be used" : spans().stream()
+        .skip(Math.max(0, runs.size() - MAX_NAMED_SPANS)).map(span -> "from " + span.from() + " to " + span.to())
+        .collect(Collectors.joining(", and ", "The log reaches ", ""));
+  }
+
+  private static MomentId last(List<MomentId> run) {
+    return run.get(run.size() - 1);
+  }
+}

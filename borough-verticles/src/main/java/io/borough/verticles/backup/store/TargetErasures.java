@@ -1,0 +1,127 @@
+package io.borough.verticles.backup.store;
+
+import io.borough.error.BoroughException;
+import io.borough.error.ErrorCode;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableSet;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * The erasures that a target has recorded. Threads and failures are those of {@link BackupTarget}. A parameter
+ * {@code any} is any id of the cluster that is meant.
+ *
+ * <p>A record is an empty object whose name has its format and its fields, so that one listing reads all records. An
+ * erasure has one record while its replicas purge and a second one afterwards, so no listing can miss both.
+ */
+public final class TargetErasures {
+  private static final int FORMAT = 1;
+  private static final String PURGING = "purging";
+  private static final Pattern ANY_FORMAT = Pattern.compile("v([0-9]{1,9})-.*");
+  private static final Pattern NAME = Pattern.compile(
+      "v1-([0-9a-f]{16})-([0-9a-f]{64})-([0-9]{1,18})-([0-9]{1,18})-([0-9]{1,18}|" + PURGING + ")");
+
+  private final BackupTarget target;
+
+  TargetErasures(BackupTarget target) {
+    this.target = target;
+  }
+
+  /** Records an erasure, or its last attempt. May be repeated. */
+  public void add(BackupId any, ErasureRecord erasure) {
+    String name = "v" + FORMAT + "-" + HexFormat.of().toHexDigits(erasure.point()) + "-" + keyOf(erasure) + "-"
+        + erasure.timeMs() + "-" + (isPurging(erasure) ? PURGING : String.valueOf(erasure.lastAttempt()));
+    if (!NAME.matcher(name).matches()) {
+      throw new IllegalArgumentException("a target cannot record " + erasure);
+    }
+    target.put(prefixLike(any) + name, new byte[0]);
+  }
+
+  /**
+   * Returns each erasure once, the oldest first.
+   *
+   * @throws BoroughException also {@code CORRUPT_DATA} or {@code FORMAT_TOO_NEW}: no record is passed over
+   */
+  public List<ErasureRecord> list(BackupId any) {
+    return merged(stored(any)).values().stream()
+        .sorted(Comparator.comparingLong(ErasureRecord::timeMs).thenComparingLong(ErasureRecord::revision)).toList();
+  }
+
+  /**
+   * Returns the backups that may hold an erasure's bytes, themselves or in the log after them, the oldest first. A
+   * backup also counts while it runs, and until a cleanup has deleted all that it has left. Reads their manifests.
+   *
+   * @param lastAttempt see {@link ErasureRecord}
+   */
+  public List<BackupId> holders(BackupId any, long lastAttempt) {
+    NavigableSet<BackupId> holders = new TreeSet<>(target.idsLike(any));
+    Set<String> loose = new HashSet<>(target.list(BackupId.FILES).keySet());
+    holders.stream().map(target::intactManifest).filter(Objects::nonNull).map(BackupTarget::objectsOf)
+        .forEach(loose::removeAll);
+    loose.stream().map(BackupId::ofAny).filter(any::isOfSameCluster).forEach(holders::add);
+    target.log().ids(any).stream().map(MomentId::attempt).findFirst().filter(first -> holders.floor(first) == null)
+        .ifPresent(holders::add);
+    return holders.stream().filter(id -> id.number() <= lastAttempt).toList();
+  }
+
+  /** Deletes the records of erasures that were complete before the oldest backup began. */
+  void prune(BackupId oldest) {
+    Map<String, ErasureRecord> stored = stored(oldest);
+    Map<String, ErasureRecord> merged = merged(stored);
+    stored.values().removeIf(erasure -> merged.get(keyOf(erasure)).lastAttempt() >= oldest.number());
+    for (boolean purging : List.of(true, false)) { // left alone, the first record of an erasure would stay for ever
+      target.deleteAll(stored.keySet().stream().filter(name -> isPurging(stored.get(name)) == purging).toList());
+    }
+  }
+
+  /** Returns the records by the names of their objects. The remains of an interrupted put say the truth too. */
+  private Map<String, ErasureRecord> stored(BackupId any) {
+    Map<String, ErasureRecord> stored = new HashMap<>();
+    for (String object : target.list(prefixLike(any)).keySet()) {
+      String name = BackupId.intended(object).substring(prefixLike(any).length());
+      Matcher format = ANY_FORMAT.matcher(name);
+      if (format.matches()) {
+        SealedJson.requireFormat(target.describe(object), Integer.parseInt(format.group(1)), FORMAT);
+        stored.put(object, parse(name, target.describe(object)));
+      }
+    }
+    return stored;
+  }
+
+  private static ErasureRecord parse(String name, String where) {
+    Matcher fields = NAME.matcher(name);
+    if (!fields.matches()) {
+      throw ErrorCode.CORRUPT_DATA.failure(where + " is damaged: its name is not that of an erasure's record");
+    }
+    return new ErasureRecord(HexFormat.fromHexDigitsToLong(fields.group(1)), fields.group(2),
+        Long.parseLong(fields.group(3)), Long.parseLong(fields.group(4)),
+        fields.group(5).equals(PURGING) ? ErasureRecord.PURGING : Long.parseLong(fields.group(5)));
+  }
+
+  private static Map<String, ErasureRecord> merged(Map<String, ErasureRecord> stored) {
+    Map<String, ErasureRecord> merged = new HashMap<>();
+    stored.values().forEach(erasure -> merged.merge(keyOf(erasure), erasure, (one, other) ->
+        isPurging(other) || !isPurging(one) && one.lastAttempt() > other.lastAttempt() ? one : other));
+    return merged;
+  }
+
+  private static boolean isPurging(ErasureRecord erasure) {
+    return erasure.lastAttempt() == ErasureRecord.PURGING;
+  }
+
+  private static String keyOf(ErasureRecord erasure) {
+    return erasure.nameHash() + "-" + erasure.revision();
+  }
+
+  private static String prefixLike(BackupId any) {
+    return "erasures/" + any.cluster() + "/";
+  }
+}
