@@ -1,6 +1,7 @@
 package io.borough;
 
 import io.borough.info.BackupInfo;
+import io.borough.info.BackupSpan;
 import io.borough.info.BackupStatus;
 import io.borough.info.MigrationReport;
 import io.borough.info.PendingWork;
@@ -49,6 +50,17 @@ public interface Admin {
    * @return the backups, the oldest first; fails with {@code BACKUP_FAILED} when the target cannot be read
    */
   Future<List<BackupInfo>> backups();
+
+  /**
+   * Lists the times to which the target can take this cluster or a partition back. It goes by the names of the files;
+   * {@code borough backup verify} reads them.
+   *
+   * @return the spans, the oldest first, with a gap between any two; none unless the log is backed up. Fails with
+   *     {@code BACKUP_FAILED} when the target cannot be read
+   */
+  default Future<List<BackupSpan>> backupSpans() {
+    return Unimplemented.future(this, "backupSpans");
+  }
 
   /**
    * Lets the timers, messages and tasks of a restored cluster run. Does nothing in a cluster that does not

@@ -1,5 +1,6 @@
 package io.borough.verticles.backup;
 
+import io.borough.impl.message.BackupMessages.BackupList;
 import io.borough.info.BackupInfo;
 import io.borough.verticles.backup.store.BackupId;
 import io.borough.verticles.backup.store.BackupTarget;
@@ -22,9 +23,10 @@ final class BackupLister {
     this.target = target;
   }
 
-  /** Returns the backups, the oldest first. */
-  List<BackupInfo> list(String clusterId) {
-    List<BackupId> ids = target.idsLike(BackupId.of(clusterId, 1));
+  /** Returns the backups. The spans take a list of all moments. */
+  BackupList list(String clusterId, boolean withSpans) {
+    BackupId any = BackupId.of(clusterId, 1);
+    List<BackupId> ids = target.idsLike(any);
     known.keySet().retainAll(Set.copyOf(ids));
     for (BackupId id : ids) {
       Manifest manifest = known.containsKey(id) ? null : target.intactManifest(id);
@@ -32,6 +34,6 @@ final class BackupLister {
         known.put(id, manifest.info());
       }
     }
-    return List.copyOf(known.values());
+    return new BackupList(List.copyOf(known.values()), withSpans ? target.log().chain(any).spans() : List.of());
   }
 }

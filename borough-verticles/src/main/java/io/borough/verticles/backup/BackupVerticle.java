@@ -7,7 +7,6 @@ import io.borough.impl.async.NodeClock;
 import io.borough.impl.client.routing.RequestRouter;
 import io.borough.impl.membership.LiveNodes;
 import io.borough.impl.message.BackupMessages.AbandonUpload;
-import io.borough.impl.message.BackupMessages.BackupList;
 import io.borough.impl.message.BackupMessages.BackupListRequest;
 import io.borough.impl.message.BackupMessages.BackupRequest;
 import io.borough.impl.message.BackupMessages.BackupStateRequest;
@@ -101,7 +100,7 @@ public final class BackupVerticle extends VerticleBase implements MetricSource {
 
   private void list(Inbound<BackupListRequest> inbound) {
     coordinate(inbound, () -> coordinator.afterCleanup().compose(cleaned ->
-        coordinator.ask(() -> new BackupList(lister.list(router.routes().ring().clusterId())))));
+        coordinator.ask(() -> lister.list(router.routes().ring().clusterId(), inbound.message().withSpans()))));
   }
 
   /** Answers a request that only the leader of the system shard may answer. */

@@ -17,6 +17,7 @@ import io.borough.impl.topology.Feature;
 import io.borough.impl.topology.RingBackups;
 import io.borough.impl.wire.WireMessage;
 import io.borough.info.BackupInfo;
+import io.borough.info.BackupSpan;
 import io.borough.info.BackupStatus;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -88,7 +89,11 @@ final class BackupClient {
   }
 
   Future<List<BackupInfo>> backups() {
-    return this.<BackupList>call(new BackupListRequest(), RetryPolicy.LONG_READ).map(BackupList::backups);
+    return this.<BackupList>call(new BackupListRequest(false), RetryPolicy.LONG_READ).map(BackupList::backups);
+  }
+
+  Future<List<BackupSpan>> backupSpans() {
+    return this.<BackupList>call(new BackupListRequest(true), RetryPolicy.LONG_READ).map(BackupList::spans);
   }
 
   Future<Void> resume() {

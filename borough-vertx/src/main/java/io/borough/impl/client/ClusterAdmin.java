@@ -2,6 +2,7 @@ package io.borough.impl.client;
 
 import io.borough.Admin;
 import io.borough.info.BackupInfo;
+import io.borough.info.BackupSpan;
 import io.borough.info.BackupStatus;
 import io.borough.info.MigrationReport;
 import io.borough.info.PendingWork;
@@ -33,6 +34,11 @@ record ClusterAdmin(BackupClient ofBackups, SweepClient sweeps) implements Admin
   @Override
   public Future<List<BackupInfo>> backups() {
     return ofBackups.backups();
+  }
+
+  @Override
+  public Future<List<BackupSpan>> backupSpans() {
+    return ofBackups.backupSpans();
   }
 
   @Override

@@ -3,9 +3,11 @@ package io.borough.impl.message;
 import io.borough.impl.command.MessageHold;
 import io.borough.impl.topology.RingBackups;
 import io.borough.impl.topology.ShardId;
+import io.borough.impl.wire.RecordCodec.Added;
 import io.borough.impl.wire.RecordCodec.Nullable;
 import io.borough.impl.wire.RecordMessage;
 import io.borough.info.BackupInfo;
+import io.borough.info.BackupSpan;
 import java.util.List;
 import java.util.UUID;
 
@@ -26,10 +28,10 @@ public sealed interface BackupMessages extends RecordMessage {
   record BackupState(RingBackups backups, long doneBytes, long totalBytes) implements BackupMessages {}
 
   /** Asks for the cluster's complete backups in the target; answered with {@link BackupList}. */
-  record BackupListRequest() implements BackupMessages {}
+  record BackupListRequest(@Added boolean withSpans) implements BackupMessages {}
 
-  /** Complete backups, the oldest first. */
-  record BackupList(List<BackupInfo> backups) implements BackupMessages {}
+  /** Complete backups and, if they were asked for, the spans of the log, both the oldest first. */
+  record BackupList(List<BackupInfo> backups, @Added List<BackupSpan> spans) implements BackupMessages {}
 
   /** Ends the rest of a restored cluster; answered with {@link RingMessages.RingReply}. */
   record ResumeRequest() implements BackupMessages {}

@@ -4,6 +4,7 @@ import io.borough.Admin;
 import io.borough.error.ErrorCode;
 import io.borough.impl.topology.LeaveProgress;
 import io.borough.info.BackupInfo;
+import io.borough.info.BackupSpan;
 import io.borough.info.BackupStatus;
 import io.borough.info.NodeInfo;
 import io.borough.info.RingInfo;
@@ -145,8 +146,9 @@ public final class OperatorRoutes {
   }
 
   private static Future<JsonObject> backups(Admin admin) {
-    return admin.backups().compose(complete -> admin.backupStatus().map(status ->
-        status.toJson().put("backups", new JsonArray(complete.stream().map(BackupInfo::toJson).toList()))));
+    return admin.backups().compose(complete -> admin.backupSpans().compose(spans -> admin.backupStatus().map(status ->
+        status.toJson().put("backups", new JsonArray(complete.stream().map(BackupInfo::toJson).toList()))
+            .put("spans", new JsonArray(spans.stream().map(BackupSpan::toJson).toList())))));
   }
 
   /** Returns the row of a node, the number of its replicas, and what its leave waits for. */

@@ -9,6 +9,7 @@ import io.borough.verticles.backup.store.BackupTarget;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
+import java.util.HashSet;
 import java.util.Set;
 import java.util.concurrent.locks.LockSupport;
 import picocli.CommandLine.Command;
@@ -38,6 +39,14 @@ final class BackupCommands {
             + ProgressLines.mebibytes(running.getLong("doneBytes")) + " of "
             + ProgressLines.mebibytes(running.getLong("totalBytes")))
         + (cleanup == null ? "" : "; " + CLEANUP_FAILED + TextTable.cell(cleanup));
+  }
+
+  /** Returns a paragraph on the times that the log reaches, to follow a table; empty without a log. */
+  static String reach(JsonArray spans) {
+    TextTable table = new TextTable("LOG AFTER", "REACHES FROM", "TO", "MOMENTS");
+    TextTable.objects(spans).forEach(each -> table.row(each.getValue("backup"), each.getValue("from"),
+        each.getValue("to"), each.getValue("moments")));
+    return spans.isEmpty() ? "" : "\n\n" + table;
   }
 
   /** Makes a backup and shows the progress. */
@@ -100,8 +109,8 @@ final class BackupCommands {
 
   /** Lists the backups of a cluster, or all that a target has. */
   @Command(name = "backups", description = {
-    "Lists a cluster's complete backups, and says how far the last one is. With --from it needs no cluster, and lists",
-    "the backups of all clusters in that target."
+    "Lists a cluster's complete backups and the times that its log reaches, and says how far the last backup is.",
+    "With --from it needs no cluster, and lists those of all clusters in that target."
   })
   static final class Backups extends ClientCommand {
     @Option(names = "--from", paramLabel = "FOLDER|URI", description = "A target to read, in place of --url.")
@@ -123,14 +132,19 @@ final class BackupCommands {
         }
       }
       JsonArray backups = new JsonArray();
+      JsonArray spans = new JsonArray();
+      Set<String> clusters = new HashSet<>();
       try (BackupTarget target = new BackupTarget(BackupStores.open("--from", from))) {
         for (BackupId id : target.ids()) {
           addOrWarn(backups, target, id);
+          if (clusters.add(id.cluster())) {
+            target.log().chain(id).spans().forEach(span -> spans.add(span.toJson()));
+          }
         }
       } catch (BoroughException e) {
         throw VerifyCommand.failure(e);
       }
-      print(JsonObject.of("backups", backups), table(backups).toString());
+      print(JsonObject.of("backups", backups, "spans", spans), table(backups) + reach(spans));
       return true;
     }
 
@@ -149,7 +163,8 @@ final class BackupCommands {
     @Override
     int run(GatewayClient gateway) throws IOException, CommandException {
       JsonObject all = send(gateway, GatewayRequest.get(withTimeout(RequestUri.of("/backups")))).orFail().object();
-      print(all, table(all.getJsonArray("backups")) + "\n\nbackup  " + summary(all));
+      print(all, table(all.getJsonArray("backups")) + reach(all.getJsonArray("spans", new JsonArray()))
+          + "\n\nbackup  " + summary(all));
       return ExitCodes.DONE;
     }
 

@@ -4,8 +4,10 @@ import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.error.StorageException;
 import io.borough.impl.text.Escapes;
+import io.borough.info.BackupSpan;
 import io.borough.verticles.backup.store.BackupId;
 import io.borough.verticles.backup.store.BackupTarget;
+import io.borough.verticles.backup.store.ChainVerifier;
 import io.borough.verticles.backup.store.Manifest;
 import io.borough.verticles.offline.BackupVerifier;
 import io.vertx.core.json.JsonArray;
@@ -15,6 +17,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -22,7 +25,7 @@ import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** Reads every byte of a backup. */
+/** Reads every byte of a backup, and of the log. */
 @Command(
     name = "verify",
     mixinStandardHelpOptions = true,
@@ -31,6 +34,7 @@ import picocli.CommandLine.Spec;
     description = {
       "Reads every byte of a backup, compares it with its checksum, and opens and reads the store of each shard. Needs",
       "no cluster, and writes nothing to the target.",
+      "Also reads the cluster's whole log in the target, or with --backup the log after that backup.",
       "Exit code 0 when the backup is intact, 1 when something is damaged or missing, 2 when it cannot be verified."
     })
 final class BackupVerifyCommand implements Callable<Integer> {
@@ -69,11 +73,11 @@ final class BackupVerifyCommand implements Callable<Integer> {
         if (e.code() != ErrorCode.CORRUPT_DATA) {
           throw e;
         }
-        return report(id, 0, List.of(), List.of(e.getMessage()));
+        return report(id, 0, List.of(), List.of(e.getMessage()), verifyLog(target, id));
       }
       List<BackupVerifier.Found> found = verify(target, backup);
       return report(id, backup.info().bytes(), found,
-          found.stream().flatMap(each -> each.problems().stream()).toList());
+          found.stream().flatMap(each -> each.problems().stream()).toList(), verifyLog(target, id));
     } catch (BoroughException e) {
       throw VerifyCommand.failure(e);
     }
@@ -88,8 +92,15 @@ final class BackupVerifyCommand implements Callable<Integer> {
     }
   }
 
-  private int report(BackupId id, long bytes, List<BackupVerifier.Found> found, List<String> problems)
-      throws IOException {
+  private ChainVerifier.Found verifyLog(BackupTarget target, BackupId id) {
+    boolean isWhole = command.findOption("--backup").getValue() == null;
+    return new ChainVerifier(target, new ProgressLines(console)::say).verify(id, isWhole);
+  }
+
+  private int report(BackupId id, long bytes, List<BackupVerifier.Found> found, List<String> ofBackup,
+      ChainVerifier.Found log) throws IOException {
+    List<String> problems = Stream.concat(ofBackup.stream(), log.problems().stream()).toList();
+    JsonArray spans = new JsonArray(log.spans().stream().map(BackupSpan::toJson).toList());
     TextTable table = new TextTable("SHARD", "FILES", "ENTRIES", "PROBLEMS");
     JsonArray shards = new JsonArray();
     for (BackupVerifier.Found each : found) {
@@ -98,11 +109,14 @@ final class BackupVerifyCommand implements Callable<Integer> {
       shards.add(JsonObject.of("shard", each.shard().shard().number(), "files", each.shard().files().size(),
           "entries", entries));
     }
-    JsonObject json = JsonObject.of("id", id.toString(), "bytes", bytes, "shards", shards, "problems", problems);
+    JsonObject json = JsonObject.of("id", id.toString(), "bytes", bytes, "shards", shards, "problems", problems,
+        "log", JsonObject.of("moments", log.moments(), "entries", log.entries(), "bytes", log.bytes(), "spans", spans));
     console.print(output == ClientCommand.Output.JSON ? json.encode() + "\n"
-        : "backup " + id + "\n\n" + table + "\n\n"
+        : "backup " + id + "\n\n" + table + BackupCommands.reach(spans) + "\n\n"
             + problems.stream().map(each -> Escapes.line(each) + "\n").collect(Collectors.joining())
-            + bytes + " bytes, " + problems.size() + " problems\n");
+            + bytes + " bytes, "
+            + (log.moments() == 0 ? "" : log.bytes() + " bytes of log in " + log.moments() + " moments, ")
+            + problems.size() + " problems\n");
     return problems.isEmpty() ? ExitCodes.DONE : ExitCodes.DAMAGED;
   }
 }

@@ -57,7 +57,7 @@ async function lastAttempt(page) {
 
 async function backups(page) {
   const { backup } = cluster.status ?? await json(['status'], { signal: page.signal });
-  const all = backup.configured ? (await json(['backups'], { signal: page.signal })).backups : [];
+  const { backups: all = [], spans = [] } = backup.configured ? await json(['backups'], { signal: page.signal }) : {};
   const newest = all.toSorted((a, b) => Date.parse(b.time) - Date.parse(a.time));
   const first = Math.max(0, Number(page.query.after) || 0);
   return [
@@ -69,6 +69,16 @@ async function backups(page) {
       ['Added', backup => size(backup.addedBytes)],
     ], newest.slice(first, first + PAGE_SIZE)),
     pager(page, first + PAGE_SIZE < newest.length ? first + PAGE_SIZE : null),
+    spans.length > 0 && [
+      hint('The log reaches these times, for ', h('code', {}, 'borough restore --at'), ' and ',
+        h('code', {}, 'borough rewind'), '.'),
+      table('Times that the log reaches', [
+        ['After backup', span => name(span.backup)],
+        ['From', span => time(span.from)],
+        ['To', span => time(span.to)],
+        ['Moments', span => String(span.moments)],
+      ], spans.toReversed()),
+    ],
   ];
 }
 
