@@ -11,6 +11,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.stream.IntStream;
 
 /**
  * What one log entry has done to a shard's entries: all that is needed to tell its changes without the store. It refers
@@ -82,6 +83,19 @@ public record FeedRecord(long term, long index, long timeMs, long timeOfDayMs, l
     int[] numbers = new int[wire.int32()];
     Arrays.setAll(numbers, index -> wire.int32());
     return numbers;
+  }
+
+  /**
+   * Returns this record without the changes that precede an erasure of their partition, and without the entry's other
+   * commands, which may be replies, timers or refused writes of that partition. Returns itself if it has neither.
+   */
+  FeedRecord without(ErasedPartitions erased) {
+    int[] kept = IntStream.range(0, writeCount()).filter(write -> !erased.hides(partitionOf(write), revisionOf(write)))
+        .flatMap(write -> Arrays.stream(writes, WRITE_FIELDS * write, WRITE_FIELDS * (write + 1))).toArray();
+    byte[] commands = Builder.extract(entry, kept);
+    List<Expired> left = expired.stream().filter(each -> !erased.hides(each.partition(), revision)).toList();
+    return commands.length == entry.length && left.size() == expired.size() ? this
+        : new FeedRecord(term, index, timeMs, timeOfDayMs, afterRevision, revision, commands, kept, left);
   }
 
   int writeCount() {

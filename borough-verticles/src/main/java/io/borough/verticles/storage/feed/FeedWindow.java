@@ -3,6 +3,7 @@ package io.borough.verticles.storage.feed;
 import io.borough.impl.topology.Arc;
 import io.borough.impl.topology.ShardId;
 import io.borough.verticles.storage.history.FeedLog;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
@@ -31,6 +32,7 @@ public final class FeedWindow {
   private final FeedLog files; // null when the node keeps none
   private final List<FeedRecord> records = new ArrayList<>(); // guarded by this, as all that follows
   private final WaitingPolls waiting = new WaitingPolls();
+  private ErasedPartitions erased = new ErasedPartitions();
   private int evicted; // so many records at the beginning of the list are null
   private long bytes;
   private long floor;
@@ -85,6 +87,39 @@ public final class FeedWindow {
       }
       empty(revision, false);
     }
+  }
+
+  /**
+   * Has feeds skip a partition's changes before the revision of its erasure. The store tells this before it appends
+   * that revision, and again at each opening until a {@link #scrub} has succeeded.
+   */
+  public synchronized void hide(String partition, long revision) {
+    erased.add(partition, revision);
+  }
+
+  /**
+   * Removes the bytes of the hidden changes from the files, durably. Every cursor stays valid, unless the disk refuses
+   * a copy. One thread at a time, which may block, and runs beside the store's.
+   *
+   * @throws IOException when a file may still have such bytes
+   */
+  public void scrub() throws IOException {
+    long through = head();
+    ErasedPartitions hidden = erased();
+    if (files != null) {
+      files.rewrite((after, last, content) -> {
+        FeedRecord record = FeedRecord.read(after, last, content);
+        FeedRecord rest = record.without(hidden);
+        return rest == record ? content : rest.toBytes();
+      });
+    }
+    synchronized (this) {
+      erased = erased.after(isRecording() ? Math.min(floor, through) : Long.MAX_VALUE);
+    }
+  }
+
+  private synchronized ErasedPartitions erased() {
+    return erased;
   }
 
   /** Deletes the files of the history if the disk is short of space. Any thread that may block. */
@@ -145,7 +180,7 @@ public final class FeedWindow {
     }
     int to = Math.min(records.size(), from + SLICE_RECORDS);
     long end = to < records.size() ? records.get(to).afterRevision() : Math.max(revision, head);
-    return new FeedSlice(new ArrayList<>(records.subList(from, to)), end, head);
+    return new FeedSlice(new ArrayList<>(records.subList(from, to)), end, head, erased);
   }
 
   /** Returns whether the files may have the changes after a revision. Does not block. */
@@ -155,6 +190,7 @@ public final class FeedWindow {
 
   /** Returns the next records after a revision from the files, or null when they lack some. Blocks. */
   FeedSlice fromFiles(long revision) {
+    ErasedPartitions hidden = erased(); // before the read: a scrub forgets the erasures whose files it has replaced
     List<FeedRecord> read = new ArrayList<>();
     long[] readBytes = {0};
     files.read(revision, (after, last, content) -> {
@@ -166,7 +202,7 @@ public final class FeedWindow {
       return null;
     }
     long end = read.get(read.size() - 1).revision();
-    return new FeedSlice(read, end, Math.max(end, head())); // the files have a record a moment before the window
+    return new FeedSlice(read, end, Math.max(end, head()), hidden); // the files get each record before the window
   }
 
   /**

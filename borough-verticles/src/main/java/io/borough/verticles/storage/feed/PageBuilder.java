@@ -20,6 +20,7 @@ final class PageBuilder implements CommandView.Visitor<RuntimeException> {
 
   private final FeedPoll poll;
   private final FeedScope scope;
+  private final ErasedPartitions erased;
   private final byte[] from;
   private final byte[] to; // or null
   private final ChangeWriter page = new ChangeWriter();
@@ -28,8 +29,9 @@ final class PageBuilder implements CommandView.Visitor<RuntimeException> {
   private long timeOfDayMs;
   private String requestId; // of the command that is being read
 
-  private PageBuilder(FeedPoll poll) {
+  private PageBuilder(FeedPoll poll, ErasedPartitions erased) {
     this.poll = poll;
+    this.erased = erased;
     this.scope = poll.scope();
     this.from = scope.from().getBytes();
     this.to = scope.to() == null ? null : scope.to().getBytes();
@@ -37,7 +39,7 @@ final class PageBuilder implements CommandView.Visitor<RuntimeException> {
 
   /** Returns the page with the changes after a revision, from a slice that begins there. */
   static FeedPage pageOf(FeedPoll poll, long after, FeedSlice slice) {
-    PageBuilder builder = new PageBuilder(poll);
+    PageBuilder builder = new PageBuilder(poll, slice.erased());
     long end = slice.end();
     for (FeedRecord record : slice.records()) {
       long reached = builder.add(record, after);
@@ -56,7 +58,7 @@ final class PageBuilder implements CommandView.Visitor<RuntimeException> {
     timeOfDayMs = record.timeOfDayMs();
     for (int write = 0; write < record.writeCount(); write++) {
       long revision = record.revisionOf(write);
-      if (revision > after && scope.has(record.partitionOf(write))) {
+      if (revision > after && isWanted(record.partitionOf(write), revision)) {
         int before = page.length();
         CommandView command = record.commandOf(write);
         requestId = null;
@@ -74,7 +76,7 @@ final class PageBuilder implements CommandView.Visitor<RuntimeException> {
   }
 
   private void add(FeedRecord.Expired expired, long revision) {
-    if (scope.has(expired.partition())) {
+    if (isWanted(expired.partition(), revision)) {
       byte[] name = expired.partition().getBytes(StandardCharsets.UTF_8);
       page.begin(revision, timeOfDayMs, name, 0, name.length);
       expire(expired.key(), expired.isLease());
@@ -90,6 +92,10 @@ final class PageBuilder implements CommandView.Visitor<RuntimeException> {
     }
     page.truncate(before);
     return false;
+  }
+
+  private boolean isWanted(String partition, long revision) {
+    return scope.has(partition) && !erased.hides(partition, revision);
   }
 
   private boolean isWanted(byte[] bytes, int key, int length) {

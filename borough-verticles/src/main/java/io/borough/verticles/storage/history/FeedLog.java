@@ -23,12 +23,13 @@ import org.slf4j.Logger;
  * checked. Opening verifies the newest file and cuts it to the store's revision, because the store applies later
  * entries again. Readers verify the older files. Whatever lies before a gap or damage is deleted.
  *
- * <p>No method fails for the disk's sake. Thread: any that may block; {@link #floor} does not block.
+ * <p>Only {@link #rewrite} fails for the disk's sake. Thread: any that may block; {@link #floor} does not block.
  */
 public final class FeedLog implements AutoCloseable {
   private static final Logger LOG = EscapingLogger.of(FeedLog.class);
   /** How long nothing is written after the disk has refused. */
   static final long PAUSE_MS = 60_000;
+  private static final String COPY = "rewritten.tmp"; // no segment's name, so an opening deletes it
 
   private final FeedLogs logs;
   private final ShardId shard;
@@ -49,6 +50,13 @@ public final class FeedLog implements AutoCloseable {
      * @return whether the next record is wanted
      */
     boolean next(long after, long last, byte[] content);
+  }
+
+  /** Changes the contents of records. */
+  @FunctionalInterface
+  public interface Editor {
+    /** Returns the new content of a record, or the same array to leave it. May be asked twice. */
+    byte[] edit(long after, long last, byte[] content);
   }
 
   FeedLog(FeedLogs logs, ShardId shard, Path folder, long revision) {
@@ -135,7 +143,7 @@ public final class FeedLog implements AutoCloseable {
       Files.createDirectory(folder);
     } else {
       FeedSegment newest = segments.lastEntry().getValue();
-      if (newest.bytes() < logs.segmentBytes()) {
+      if (!newest.isSealed() && newest.bytes() < logs.segmentBytes()) {
         return newest;
       }
       newest.close();
@@ -162,29 +170,94 @@ public final class FeedLog implements AutoCloseable {
    */
   public void read(long after, Reader reader) {
     FeedSegment segment = segmentWith(after);
+    boolean[] passed = {false};
     try {
       if (segment != null) {
-        segment.read(after, reader);
+        segment.read(after, (recordAfter, last, content) -> {
+          passed[0] = true;
+          return reader.next(recordAfter, last, content);
+        });
       }
     } catch (IOException e) {
-      unreadable(segment, e);
+      if (isCurrent(segment)) {
+        lose(segment, "is unreadable", e);
+      } else if (!passed[0]) {
+        read(after, reader); // the file was rewritten or evicted before it was opened
+      }
     }
+  }
+
+  /**
+   * Replaces each file with a record that an editor changes, while appends go on in a new file. A file that cannot be
+   * copied is deleted with all before it. No crash brings the former contents back. One thread at a time.
+   *
+   * @throws IOException when former contents may be left
+   */
+  public void rewrite(Editor editor) throws IOException {
+    Path copy = folder.resolve(COPY);
+    for (FeedSegment segment : seal()) {
+      try {
+        if (segment.isChangedBy(editor)) {
+          logs.requireSpace(folder);
+          segment.copyTo(copy, editor);
+          replace(segment, copy);
+        }
+      } catch (IOException e) {
+        lose(segment, "cannot be rewritten", e);
+      }
+    }
+    deleteStrayFiles();
+    if (Files.exists(folder)) {
+      DurableFiles.sync(folder);
+    }
+    DurableFiles.sync(folder.toAbsolutePath().getParent());
+  }
+
+  private synchronized List<FeedSegment> seal() throws IOException {
+    if (!segments.isEmpty()) {
+      segments.lastEntry().getValue().seal();
+    }
+    return List.copyOf(segments.values());
+  }
+
+  private synchronized void replace(FeedSegment segment, Path copy) throws IOException {
+    if (isCurrent(segment)) {
+      FeedSegment next = segment.replaceBy(copy);
+      count(-segment.bytes());
+      add(next);
+    }
+  }
+
+  /** Deletes an unused copy, and whatever an earlier deletion has failed to. */
+  private synchronized void deleteStrayFiles() throws IOException {
+    if (closed) {
+      throw new IOException("the history of shard " + shard + " was closed while it was rewritten");
+    }
+    for (Path file : DurableFiles.listIfPresent(folder)) {
+      if (!segments.containsKey(FeedSegment.afterOf(file))) {
+        DurableFiles.delete(file);
+      }
+    }
+  }
+
+  private synchronized boolean isCurrent(FeedSegment segment) {
+    return segments.get(segment.after()) == segment;
   }
 
   private synchronized FeedSegment segmentWith(long after) {
     return after < floor || after >= revision ? null : segments.floorEntry(after).getValue();
   }
 
-  private synchronized void unreadable(FeedSegment segment, IOException cause) {
-    if (segments.get(segment.after()) != segment) {
+  private synchronized void lose(FeedSegment segment, String problem, IOException cause) {
+    if (!isCurrent(segment)) {
       return; // it was evicted while it was read
     }
     while (segments.containsKey(segment.after())) {
       evictOldest();
     }
     logs.failed();
-    LOG.warn("shard {}: a file of the history of changes is unreadable, and the history begins after revision {}: {}",
-        shard, floor, cause.toString());
+    LOG.warn("shard {}: a file of the history of changes {}, and the history begins after revision {}: {}",
+        shard, problem, floor, cause.toString());
   }
 
   /** Deletes the oldest file, if there is one. */

@@ -1,13 +1,17 @@
 package io.borough.verticles.storage.history;
 
+import io.borough.verticles.io.DurableFiles;
 import java.io.BufferedInputStream;
+import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.util.Arrays;
 import java.util.Locale;
@@ -47,6 +51,7 @@ final class FeedSegment {
   private volatile long last;
   private volatile long bytes;
   private OutputStream out; // null until a record is appended, and once closed
+  private boolean sealed;
 
   private FeedSegment(Path file, long after, long last, long bytes) {
     this.file = file;
@@ -182,6 +187,51 @@ final class FeedSegment {
     try (FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE)) {
       channel.truncate(bytes);
     }
+  }
+
+  /** Ends the appends, so that the file can be copied without a lock. */
+  void seal() throws IOException {
+    sealed = true;
+    close();
+  }
+
+  boolean isSealed() {
+    return sealed;
+  }
+
+  boolean isChangedBy(FeedLog.Editor editor) throws IOException {
+    boolean[] changed = {false};
+    read(after, (recordAfter, recordLast, content) -> {
+      changed[0] = editor.edit(recordAfter, recordLast, content) != content;
+      return !changed[0];
+    });
+    return changed[0];
+  }
+
+  /** Writes the edited records to another file, and syncs it. */
+  void copyTo(Path target, FeedLog.Editor editor) throws IOException {
+    FeedSegment copy = new FeedSegment(target, after, after, HEADER.length);
+    try (OutputStream buffered = new BufferedOutputStream(Files.newOutputStream(target), CHUNK_BYTES)) {
+      buffered.write(HEADER);
+      copy.out = buffered;
+      read(after, (recordAfter, recordLast, content) -> {
+        try {
+          copy.append(recordLast, editor.edit(recordAfter, recordLast, content));
+          return true;
+        } catch (IOException e) {
+          throw new UncheckedIOException(e);
+        }
+      });
+    } catch (UncheckedIOException e) {
+      throw e.getCause();
+    }
+    DurableFiles.sync(target);
+  }
+
+  /** Moves a copy over this segment's file, and returns the segment that reads it. */
+  FeedSegment replaceBy(Path copy) throws IOException {
+    Files.move(copy, file, StandardCopyOption.ATOMIC_MOVE);
+    return of(file, last);
   }
 
   void close() throws IOException {

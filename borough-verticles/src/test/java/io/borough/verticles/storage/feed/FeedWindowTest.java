@@ -2,11 +2,13 @@ package io.borough.verticles.storage.feed;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.borough.KeyRange;
 import io.borough.impl.async.Ticker;
 import io.borough.impl.command.Command;
 import io.borough.impl.command.Command.Mutation;
 import io.borough.impl.command.CommandBatch;
 import io.borough.impl.command.LogEntry;
+import io.borough.impl.message.ChangeReader;
 import io.borough.impl.message.FeedMessages.FeedPoll;
 import io.borough.impl.message.FeedMessages.FeedScope;
 import io.borough.impl.message.MessageType;
@@ -18,10 +20,13 @@ import io.borough.testing.UnitTest;
 import io.borough.verticles.storage.format.AppliedState;
 import io.borough.verticles.storage.history.FeedLogs;
 import io.vertx.core.buffer.Buffer;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -40,12 +45,16 @@ class FeedWindowTest {
   private final ManualTicker ticker = new ManualTicker();
 
   private static void put(FeedWindow into, String partition, int bytes) {
-    Mutation put = new Mutation.Put(Buffer.buffer("k"), Buffer.buffer(new byte[bytes]));
-    byte[] command = Command.of(partition, put).toBytes();
-    byte[] entry = new CommandBatch(0, List.of(new CommandBatch.Item(null, command))).toBytes();
-    FeedRecord.Builder record = new FeedRecord.Builder(into.head(), 1);
-    record.applied(LogEntry.of(entry).commands().get(0), into.head() + 1);
-    into.append(record.build(entry, new AppliedState(1, 1, into.head() + 1, 0, 0), 0));
+    append(into, 1, Command.of(partition, new Mutation.Put(Buffer.buffer("k"), Buffer.buffer(new byte[bytes]))));
+  }
+
+  /** Appends an entry of which the first commands have taken effect. */
+  private static void append(FeedWindow into, int applied, Command... commands) {
+    byte[] entry = new CommandBatch(0,
+        Stream.of(commands).map(command -> new CommandBatch.Item(null, command.toBytes())).toList()).toBytes();
+    FeedRecord.Builder record = new FeedRecord.Builder(into.head(), commands.length);
+    IntStream.range(0, applied).forEach(i -> record.applied(LogEntry.of(entry).commands().get(i), into.head() + 1 + i));
+    into.append(record.build(entry, new AppliedState(1, 1, into.head() + applied, 0, 0), 0));
   }
 
   private OpenPoll waiting(String name, boolean byPrefix) {
@@ -109,10 +118,48 @@ class FeedWindowTest {
 
     put(other, "q", 2 * CAPACITY);
     assertThat(window.after(11)).isNull();
-    assertThat(window.after(12)).isEqualTo(new FeedSlice(List.of(), 12, 12));
+    assertThat(window.after(12)).extracting(FeedSlice::records, FeedSlice::end, FeedSlice::applied)
+        .containsExactly(List.of(), 12L, 12L);
     assertThat(other.after(1).records()).hasSize(1);
     other.close();
     assertThat(windows.bytes()).isZero();
+  }
+
+  @Test
+  void anErasedPartitionsEarlierChangesLeaveFeedsAtOnceAndTheFilesByAScrub(@TempDir Path folder) throws IOException {
+    FeedWindows withFiles = new FeedWindows(CAPACITY, new FeedLogs(1 << 20, 0, Ticker.SYSTEM), woken::addAll);
+    FeedWindow history = withFiles.open(SHARD, folder, 0, () -> null);
+    append(history, 2, putOf("ada", "secret-put"), putOf("bob", "b1"));
+    append(history, 1, putOf("bob", "b2"), putOf("ada", "secret-refused"));
+    history.append(new FeedRecord(1, 1, 0, 0, 3, 4, new byte[0], new int[0], List.of(
+        new FeedRecord.Expired("ada", Buffer.buffer("secret-expired"), false),
+        new FeedRecord.Expired("bob", Buffer.buffer("b1"), false))));
+    history.hide("ada", 6);
+    append(history, 3, putOf("ada", "secret-last"), Command.of("ada", new Mutation.Drop()), putOf("ada", "anew"));
+    List<String> left = List.of("2 PUT b1", "3 PUT b2", "4 EXPIRED b1", "6 DROPPED null", "7 PUT anew");
+    Path file = folder.resolve("history/0000000000000000000.feed");
+
+    assertThat(changesOf(history.after(0))).isEqualTo(changesOf(history.fromFiles(0))).isEqualTo(left);
+    assertThat(file).content(StandardCharsets.ISO_8859_1).contains("secret-put", "secret-refused", "secret-expired");
+    history.scrub();
+    assertThat(file).content(StandardCharsets.ISO_8859_1).doesNotContain("secret");
+    assertThat(changesOf(history.after(0))).isEqualTo(left);
+    history.close();
+    FeedWindow reopened = withFiles.open(SHARD, folder, 7, () -> null);
+    assertThat(changesOf(reopened.fromFiles(0))).isEqualTo(left);
+    reopened.close();
+  }
+
+  private static Command putOf(String partition, String key) {
+    return Command.of(partition, new Mutation.Put(Buffer.buffer(key), Buffer.buffer()));
+  }
+
+  private static List<String> changesOf(FeedSlice slice) {
+    FeedScope all = new FeedScope(SHARD, 0, -1, "", true, Buffer.buffer(), null, true);
+    List<String> changes = new ArrayList<>();
+    new ChangeReader(PageBuilder.pageOf(new FeedPoll(all, 0, 0, 1_000, true, false), 0, slice).changes(),
+        KeyRange.all()).forEachRemaining(each -> changes.add(each.revision() + " " + each.kind() + " " + each.key()));
+    return changes;
   }
 
   @Test

@@ -1,6 +1,7 @@
 package io.borough.verticles.storage.history;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIOException;
 
 import io.borough.impl.topology.ShardId;
 import io.borough.testing.ManualTicker;
@@ -21,6 +22,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
@@ -250,6 +252,65 @@ class FeedLogTest {
       writing.join();
     }
     assertThat(metric(FAILURES)).isZero();
+  }
+
+  @Test
+  void aReaderBesideRewritesAndAppendsMissesNoRecord() throws IOException {
+    try (FeedLog log = logs.open(SHARD, root, 0)) {
+      LongStream.range(0, 8).forEach(revision -> log.append(revision, revision + 1, new byte[1_000]));
+      AtomicBoolean over = new AtomicBoolean();
+      CompletableFuture<Void> reading = CompletableFuture.runAsync(() -> {
+        for (long from = 0; !over.get(); from = (from + 1) % 8) {
+          List<Long> found = new ArrayList<>();
+          log.read(from, (after, last, content) -> found.add(after));
+          assertThat(found).startsWith(from);
+        }
+      });
+      AtomicLong head = new AtomicLong(8);
+      try {
+        for (int round = 0; round < 10; round++) {
+          log.rewrite((after, last, content) -> {
+            if (after == 0) {
+              append(log, head.get(), head.incrementAndGet());
+            }
+            return after < 8 ? new byte[content.length - 50] : content;
+          });
+        }
+      } finally {
+        over.set(true);
+      }
+      reading.join();
+      assertThat(readAll(log, 8)).isEqualTo(head.get());
+      assertThat(metric(BYTES)).isEqualTo(bytesOnDisk());
+    }
+    assertThat(metric(FAILURES)).isZero();
+  }
+
+  @Test
+  void aFileThatCannotBeRewrittenIsDeletedWithThoseBeforeIt() throws IOException {
+    try (FeedLog log = logs.open(SHARD, root, 0)) {
+      append(log, 0, 200);
+      Path blocked = Files.createDirectory(root.resolve("history/rewritten.tmp"));
+      log.rewrite((after, last, content) -> last == 100 ? new byte[0] : content);
+      assertThat(log.floor()).isBetween(100L, 150L);
+      assertThat(readAll(log, log.floor())).isEqualTo(200);
+      assertThat(metric(BYTES)).isEqualTo(bytesOnDisk());
+      assertThat(blocked).doesNotExist();
+    }
+  }
+
+  @Test
+  void aRewriteOfALogThatClosesMeanwhileFailsAndTheNextOpeningDeletesItsCopy() {
+    FeedLog closing = logs.open(SHARD, root, 0);
+    append(closing, 0, 5);
+    assertThatIOException().isThrownBy(() -> closing.rewrite((after, last, content) -> {
+      closing.close();
+      return new byte[0];
+    }));
+    try (FeedLog log = logs.open(SHARD, root, 5)) {
+      assertThat(readAll(log, 0)).isEqualTo(5);
+      assertThat(metric(BYTES)).isEqualTo(bytesOnDisk());
+    }
   }
 
   private static void append(FeedLog log, long after, long last) {
