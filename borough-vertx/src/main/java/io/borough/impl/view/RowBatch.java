@@ -7,8 +7,10 @@ import io.borough.info.ViewInfo;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 /**
  * The rows and sources that one write of a view changes. It replaces whatever rows the stored sources name, so applying
@@ -20,6 +22,7 @@ final class RowBatch {
   private final long maxBytes;
   private final Map<Buffer, ViewLayout.Source> sources = new HashMap<>(); // with this batch's writes; null if absent
   private final Map<Buffer, Buffer> writes = new HashMap<>(); // null for a delete
+  private final Set<String> dropped = new HashSet<>(); // without those that have a skipped entry since
   private long bytes;
   private long skipped; // by how much this batch changes the number of unreadable entries
   private ViewInfo.Failure lastSkipped; // null unless this batch skips an entry
@@ -44,6 +47,10 @@ final class RowBatch {
     });
   }
 
+  boolean isEmpty() {
+    return writes.isEmpty();
+  }
+
   boolean isHalfFull() {
     return bytes >= maxBytes / 2;
   }
@@ -66,6 +73,7 @@ final class RowBatch {
     if (rows.unreadable() != null) {
       skipped++;
       lastSkipped = rows.unreadable();
+      dropped.remove(lastSkipped.partition());
     }
     for (int i = 0; i < positions.size(); i++) {
       write(ViewLayout.rowKey(generation, positions.get(i)), rows.values().get(i));
@@ -86,6 +94,12 @@ final class RowBatch {
     }
     return store.scanWhile(new ScanOptions().setRange(stored),
         entry -> sources.containsKey(entry.key()) || clear(entry.key(), ViewLayout.Source.decode(entry.value()), keys));
+  }
+
+  /** Clears a whole partition, and has the head forget what it quotes of its entries. */
+  Future<Boolean> drop(String partition) {
+    dropped.add(partition);
+    return clear(partition, KeyRange.all());
   }
 
   private boolean clear(Buffer sourceKey, ViewLayout.Source source, KeyRange keys) {
@@ -112,9 +126,9 @@ final class RowBatch {
     bytes += EntryRows.WRITE_BYTES + key.length() + (value == null ? 0 : value.length());
   }
 
-  /** Returns a head whose count of unreadable entries includes this batch. */
+  /** Returns a head whose count of unreadable entries includes this batch, and which quotes no dropped entry. */
   ViewHead countedIn(ViewHead head) {
-    return head.skipping(skipped, lastSkipped);
+    return head.skipping(skipped, lastSkipped).without(dropped);
   }
 
   /** Returns the last write of each key. */

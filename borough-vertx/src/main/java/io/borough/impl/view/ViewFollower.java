@@ -50,7 +50,6 @@ final class ViewFollower {
   private static final long RECHECK_MS = 2_000;
   private static final long CHECK_TIMEOUT_MS = 15_000; // a feed waits five seconds for a replica that is down
   private static final long MAX_FUNCTION_MS = 250; // then the rows that are made so far are stored
-  private static final int MAX_STEP_BYTES = 1 << 20;
   private static final int MAX_MESSAGE_CHARS = 1_000;
 
   private final Context context;
@@ -60,7 +59,7 @@ final class ViewFollower {
   private final ChangeStream feed;
   private final ChangeQueue queue;
   private final Consumer<Throwable> overloaded;
-  private final long stepBytes; // leaves room for the former and the new rows of one more entry, and for the head
+  private final long stepBytes;
   private final Promise<Void> ended = Promise.promise();
   private final LogLimiter skipWarnings = new LogLimiter(1, Duration.ofMinutes(1));
   private ViewHead head;
@@ -96,7 +95,7 @@ final class ViewFollower {
     this.declared = declared;
     this.store = store;
     this.head = head;
-    this.stepBytes = Math.min(MAX_STEP_BYTES, host.options().getMaxBatchBytes() / 4);
+    this.stepBytes = host.stepBytes();
     this.writtenNanos = host.ticker().nanos();
     this.checkedNanos = writtenNanos;
     ChangeCursor from = fromSnapshot ? null : head.cursor();
@@ -278,7 +277,8 @@ final class ViewFollower {
       KeyRange cleared = clearedBy(change);
       if (cleared != null) {
         int at = i;
-        return batch.clear(change.partition(), cleared)
+        return (change.kind() == Change.Kind.DROPPED ? batch.drop(change.partition())
+            : batch.clear(change.partition(), cleared))
             .compose(all -> all ? fill(batch, items, rows, at + 1) : Future.succeededFuture(at));
       } else if (rows.get(i) != null) {
         batch.replace(rows.get(i));

@@ -8,6 +8,7 @@ import io.borough.info.ViewInfo;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonObject;
 import java.util.Objects;
+import java.util.Set;
 import java.util.UUID;
 
 /**
@@ -86,6 +87,14 @@ record ViewHead(String id, int version, ViewScope scope, String node, Builds bui
     Builds next = new Builds(builds.served, builds.servedVersion, builds.building, skipped,
         skipped == 0 ? null : last != null ? last : builds.lastSkipped);
     return new ViewHead(id, version, scope, node, next, cursor, timeMs, failure, revision);
+  }
+
+  /** Returns the head without the keys and messages of failures in some partitions. */
+  ViewHead without(Set<String> dropped) {
+    ViewInfo.Failure last = builds.lastSkipped;
+    ViewHead rest = last == null || !dropped.contains(last.partition()) ? this
+        : skipping(0, new ViewInfo.Failure(last.partition(), Buffer.buffer(), "the partition has been dropped", 1));
+    return failure != null && dropped.contains(failure.partition()) ? rest.stuck(null) : rest;
   }
 
   ViewHead stuck(ViewInfo.Failure cause) {

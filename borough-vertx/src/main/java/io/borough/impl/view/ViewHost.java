@@ -22,6 +22,13 @@ import java.util.function.IntSupplier;
  */
 public record ViewHost(Function<String, Partition> partitions, BiFunction<String, ChangeOptions, ChangeStream> changes,
     BoroughOptions options, Ticker ticker, NodeClock clock, IntSupplier featureLevel) {
+  private static final int MAX_STEP_BYTES = 1 << 20;
+
+  /** Returns the size of a write that leaves room for the former and the new rows of one more entry, and the head. */
+  long stepBytes() {
+    return Math.min(MAX_STEP_BYTES, options.getMaxBatchBytes() / 4);
+  }
+
   ChangeStream feed(ViewScope scope, ChangeOptions from) {
     return changes.apply(scope.prefix(), from);
   }

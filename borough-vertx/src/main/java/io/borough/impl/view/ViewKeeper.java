@@ -13,7 +13,6 @@ import io.borough.impl.text.EscapingLog;
 import io.borough.impl.text.LogLimiter;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
-import io.vertx.core.buffer.Buffer;
 import java.time.Duration;
 import java.util.List;
 
@@ -30,7 +29,6 @@ final class ViewKeeper {
   private static final long PATIENCE_MS = 2_000; // with a follower that has work
   private static final long LONG_PATIENCE_MS = 6_000; // a takeover begins a build again, and a stuck follower pauses
   private static final Backoff RETRIES = new Backoff(TICK_MS, 10_000);
-  private static final List<Buffer> POLLED = List.of(ViewLayout.HEAD, ViewLayout.HEARTBEAT);
 
   private final Context context;
   private final ViewHost host;
@@ -121,7 +119,7 @@ final class ViewKeeper {
       return;
     }
     int asked = declarations;
-    store.partition().getEntries(POLLED)
+    store.partition().getEntries(ViewLayout.SIGNS_OF_LIFE)
         .compose(entries -> closed || asked != declarations ? Future.succeededFuture(false) : decide(entries))
         .onFailure(this::warn)
         .onComplete(again -> {
@@ -150,13 +148,18 @@ final class ViewKeeper {
           + " with other partitions or keys; raise the version");
       return resign("its declaration differs");
     } else if (follower != null && head.revision() > follower.head().revision()
-        && (!node.equals(head.node()) || !head.id().equals(follower.head().id()))) {
+        && (!node.equals(head.node()) || !head.id().equals(follower.head().id()) || stopsFollower(entries.get(1)))) {
       stopFollowing();
     }
-    long newest = Math.max(head.revision(), entries.get(1) == null ? 0 : entries.get(1).revision());
+    long newest = ViewLayout.newestRevision(entries);
     boolean claims = follower == null && (nextClaim == null || nextClaim.hasPassed())
         && (head.version() < declared.version() || node.equals(head.node()) || isAbandoned(head, newest));
     return register().compose(listed -> claims && !closed ? claim(head) : Future.succeededFuture()).map(false);
+  }
+
+  private boolean stopsFollower(Entry heartbeat) {
+    return heartbeat != null && heartbeat.revision() > follower.head().revision()
+        && ViewLayout.STOP.equals(heartbeat.value());
   }
 
   /** A catalog that cannot be written only hides the view from the list of views. */

@@ -10,13 +10,14 @@ import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 
 /**
  * The partitions, keys and values of views. They are a stored format.
  *
  * <pre>
  * h                                          the head, see ViewHead
- * b                                          the heartbeat of a follower that is busy; empty
+ * b                                          the heartbeat of a follower that is busy; empty, or STOP
  * g GENERATION r ROWKEY 00 00 ENTRY ORDINAL  a row: the sizes and bytes of its partition and source key, and its value
  * g GENERATION s PARTITION KEY               a source: the sizes and bytes of its key and of its rows' positions
  * </pre>
@@ -28,10 +29,14 @@ import java.util.List;
  */
 final class ViewLayout {
   static final String PREFIX = FeedScope.VIEW_PREFIX;
-  /** The partition whose keys are the names of the views. */
+  /** The partition whose keys are the names of the views, and behind a slash those of removed views. */
   static final String CATALOG = PREFIX;
   static final Buffer HEAD = Buffer.buffer("h");
   static final Buffer HEARTBEAT = Buffer.buffer("b");
+  /** The keys of which a working follower writes at least one. */
+  static final List<Buffer> SIGNS_OF_LIFE = List.of(HEAD, HEARTBEAT);
+  /** The heartbeat by which an erasure tells the follower that it has replaced the head. */
+  static final Buffer STOP = Buffer.buffer("stop");
 
   private static final int WHOLE_KEY_BYTES = 200;
   private static final int DIGEST_BYTES = 16;
@@ -66,6 +71,11 @@ final class ViewLayout {
 
   static boolean isOfViews(String partition) {
     return partition.startsWith(PREFIX);
+  }
+
+  /** Returns the revision of the last write to the entries of {@link #SIGNS_OF_LIFE}. */
+  static long newestRevision(List<Entry> signs) {
+    return signs.stream().filter(Objects::nonNull).mapToLong(Entry::revision).max().orElse(0);
   }
 
   /** Returns the rows and the sources of one build. */

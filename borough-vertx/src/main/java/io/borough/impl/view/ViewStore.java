@@ -20,6 +20,7 @@ import java.util.function.Predicate;
 final class ViewStore {
   private static final Buffer MARK_KEY = Buffer.buffer(); // no view has the empty name
   private static final Buffer MARK = Buffer.buffer("borough views 1");
+  private static final String REMOVED = "/"; // no view's name begins so
 
   private final String name;
   private final Partition partition;
@@ -74,21 +75,36 @@ final class ViewStore {
   /** Removes the name first, so that a view which is created again meanwhile stays in the catalog. */
   Future<Void> remove() {
     return head().compose(head -> head == null ? Future.succeededFuture() : catalog.get(MARK_KEY)
-        .compose(mark -> MARK.equals(mark) ? catalog.delete(Buffer.buffer(name)) : Future.succeededFuture())
+        .compose(mark -> MARK.equals(mark) ? unregister() : Future.succeededFuture())
         .compose(unlisted -> partition.batch().expect(ViewLayout.HEAD, Partition.PRESENT).clear(KeyRange.all()).write())
         .<Void>mapEmpty()
         .recover(cause -> has(cause, ErrorCode.REVISION_MISMATCH) ? Future.succeededFuture() // another caller was first
             : Future.failedFuture(cause)));
   }
 
+  /** The catalog remembers the view for erasures, because files may have its rows for a long time yet. */
+  private Future<Long> unregister() {
+    return catalog.batch().delete(Buffer.buffer(name)).put(Buffer.buffer(REMOVED + name), Buffer.buffer()).write();
+  }
+
   /** Returns the names in the catalog. A name may outlast its view. */
   static Future<List<String>> names(ViewHost host) {
+    return names(host, "");
+  }
+
+  /** Returns the names under which a view was ever removed. */
+  static Future<List<String>> removedNames(ViewHost host) {
+    return names(host, REMOVED);
+  }
+
+  private static Future<List<String>> names(ViewHost host, String prefix) {
     Partition catalog = host.partitions().apply(ViewLayout.CATALOG);
     return catalog.list(new ScanOptions()).map(entries -> {
       if (!entries.isEmpty() && !MARK.equals(entries.get(0).value())) {
         throw taken(catalog);
       }
-      return entries.stream().map(entry -> entry.key().toString()).filter(ViewDeclaration::isName).toList();
+      return entries.stream().map(entry -> entry.key().toString()).filter(key -> key.startsWith(prefix))
+          .map(key -> key.substring(prefix.length())).filter(ViewDeclaration::isName).toList();
     });
   }
 

@@ -13,6 +13,8 @@ import io.vertx.core.Vertx;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
@@ -100,6 +102,30 @@ public final class Views {
       }
       return all.map(last -> List.copyOf(infos));
     }));
+  }
+
+  /**
+   * Removes from all views the rows that partitions had before their erasure, also from views that are stuck or have no
+   * keeper. May be repeated. Fails with {@code VIEW_BEHIND} after some seconds while a view can still get such rows.
+   *
+   * @param erased the revision of each partition's erasure
+   * @param replicasPurged whether no replica's feed has the changes before these erasures any more
+   * @return the partitions of the views whose deleted rows may be of these partitions
+   */
+  public Future<List<String>> forget(Map<String, Long> erased, boolean replicasPurged) {
+    return call(context -> noneIfTaken(ViewStore.names(host)).compose(names -> {
+      Set<String> concerned = new TreeSet<>();
+      return Future.join(names.stream().map(name -> new ViewErasure(host, context, name, erased, replicasPurged).run()
+              .map(mayHaveHadRows -> mayHaveHadRows && concerned.add(name))).toList())
+          .compose(all -> noneIfTaken(ViewStore.removedNames(host))).map(concerned::addAll)
+          .map(all -> concerned.stream().map(Views::partitionOf).toList());
+    }));
+  }
+
+  /** An application that uses the catalog's partition for itself must still be able to erase. */
+  private static Future<List<String>> noneIfTaken(Future<List<String>> names) {
+    return names.recover(cause -> ViewStore.has(cause, ErrorCode.VIEW_NAME_TAKEN) ? Future.succeededFuture(List.of())
+        : Future.failedFuture(cause));
   }
 
   /** Makes each later keeper wait for a future, and resign if that fails with {@code INCOMPATIBLE_SCHEMA}. */
