@@ -19,7 +19,7 @@ import java.util.Objects;
  *       #NO_SUCH_VIEW}</td></tr>
  *   <tr><td>405</td><td>{@link #METHOD_NOT_ALLOWED}</td></tr>
  *   <tr><td>409</td><td>{@link #PARTITION_NOT_EMPTY}, {@link #VIEW_NAME_TAKEN}</td></tr>
- *   <tr><td>410</td><td>{@link #COMPACTED}</td></tr>
+ *   <tr><td>410</td><td>{@link #COMPACTED}, {@link #ERASED}</td></tr>
  *   <tr><td>412</td><td>{@link #REVISION_MISMATCH}</td></tr>
  *   <tr><td>413</td><td>{@link #VALUE_TOO_LARGE}, {@link #BATCH_TOO_LARGE}, {@link #PAYLOAD_TOO_LARGE}</td></tr>
  *   <tr><td>415</td><td>{@link #CONTENT_TYPE_REFUSED}</td></tr>
@@ -129,6 +129,8 @@ public enum ErrorCode {
   VIEW_NAME_TAKEN(141),
   /** A deployment would misread stored state or strand pending work, and has not served. */
   INCOMPATIBLE_SCHEMA(142),
+  /** The request took effect before, and its stored reply was erased with its partition. It has not run again. */
+  ERASED(143),
 
   // 2xx unavailable: nothing was written; send it again
 
@@ -268,7 +270,7 @@ public enum ErrorCode {
       case NOT_FOUND, NO_SUCH_ROUTE, NO_SUCH_VIEW -> 404;
       case METHOD_NOT_ALLOWED -> 405;
       case PARTITION_NOT_EMPTY, VIEW_NAME_TAKEN -> 409;
-      case COMPACTED -> 410;
+      case COMPACTED, ERASED -> 410;
       case REVISION_MISMATCH -> 412;
       case VALUE_TOO_LARGE, BATCH_TOO_LARGE, PAYLOAD_TOO_LARGE -> 413;
       case CONTENT_TYPE_REFUSED -> 415;

@@ -3,6 +3,7 @@ package io.borough.verticles.statemachine;
 import io.borough.error.StorageException;
 import io.borough.impl.command.CommandResult;
 import io.borough.impl.command.MessageHold;
+import io.borough.impl.command.OpenErasure;
 import io.borough.impl.message.OutboxMessages.QueueName;
 import io.borough.impl.message.RaftMessages.Digest;
 import io.borough.impl.message.TaskMessages.TaskPosition;
@@ -117,6 +118,9 @@ public interface ShardStore {
 
   /** Returns the last step of a hold of messages that has counted. Any thread. */
   MessageHold.State hold();
+
+  /** Returns the erasures that are not complete, by ascending revision. Any thread. */
+  List<OpenErasure> erasures();
 
   /** Returns the digests at the latest indexes at which replicas are compared, by ascending index. */
   List<Digest> digests();

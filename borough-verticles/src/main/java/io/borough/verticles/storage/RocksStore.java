@@ -9,6 +9,7 @@ import io.borough.impl.command.CommandResult;
 import io.borough.impl.command.GeneratedId;
 import io.borough.impl.command.LogEntry;
 import io.borough.impl.command.MessageHold;
+import io.borough.impl.command.OpenErasure;
 import io.borough.impl.message.FeedMessages.FeedScope;
 import io.borough.impl.message.OutboxMessages.QueueName;
 import io.borough.impl.message.RaftMessages.Digest;
@@ -251,6 +252,11 @@ final class RocksStore implements ShardStore {
   }
 
   @Override
+  public List<OpenErasure> erasures() {
+    return entries.erasures().open();
+  }
+
+  @Override
   public long nextMessageMs() {
     return delayedMessages().nextMs();
   }
@@ -470,12 +476,20 @@ final class RocksStore implements ShardStore {
   }
 
   /**
-   * Returns the stored reply to a request, from its session or from a record of its own; a null value for none.
+   * Returns the stored reply to a request, from its session or from a record of its own; a null value for none, and
+   * an empty one when the partition has been erased since.
    *
    * @param prefix of the request's partition
    * @throws io.borough.error.UnknownOutcomeException {@code TIMEOUT} when the caller has released the reply
    */
   ReadResult storedReply(byte[] prefix, Buffer requestId) {
+    long erasedAt = entries.erasures().erasedAt(KeyLayout.partition(prefix));
+    ReadResult found = readReply(prefix, requestId);
+    return found.value() != null && found.revision() < erasedAt ? new ReadResult(Buffer.buffer(), found.revision())
+        : found;
+  }
+
+  private ReadResult readReply(byte[] prefix, Buffer requestId) {
     GeneratedId generated = GeneratedId.of(requestId);
     long index = generated == null ? ReplyTable.NONE : entries.replies().find(generated);
     if (index == ReplyTable.NONE) {

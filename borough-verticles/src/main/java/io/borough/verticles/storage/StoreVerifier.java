@@ -5,6 +5,7 @@ import io.borough.error.StorageException;
 import io.borough.impl.async.Ticker;
 import io.borough.verticles.io.FileProblem;
 import io.borough.verticles.storage.apply.EntryApplier;
+import io.borough.verticles.storage.apply.ErasureTable;
 import io.borough.verticles.storage.apply.ReplyTable;
 import io.borough.verticles.storage.format.AppliedState;
 import io.borough.verticles.storage.format.KeyLayout;
@@ -99,7 +100,7 @@ public final class StoreVerifier {
         format = formatOf(db.get(KeyLayout.FORMAT_KEY), folder);
         EntryApplier.holdOf(db.get(KeyLayout.HOLD_KEY));
         entries = verifyEntries(db, folder, applied);
-        ReplyTable.load(db);
+        ErasureTable.load(db, ReplyTable.load(db));
         new OutboxVerifier(db, applied.revision()).verify();
         String ofTasks = TaskVerifier.problemOf(db);
         if (ofTasks != null) {

@@ -4,6 +4,7 @@ import io.borough.error.ErrorCode;
 import io.borough.error.StorageException;
 import io.borough.impl.command.CommandResult;
 import io.borough.impl.command.MessageHold;
+import io.borough.impl.command.OpenErasure;
 import io.borough.impl.message.OutboxMessages.QueueName;
 import io.borough.impl.message.RaftMessages.Digest;
 import io.borough.impl.message.TaskMessages.TaskPosition;
@@ -37,6 +38,11 @@ public record FaultyStore(ShardStore store, BooleanSupplier failing, UnaryOperat
   @Override
   public void onReadFailure(Predicate<StorageException> stopsReplica) {
     store.onReadFailure(stopsReplica);
+  }
+
+  @Override
+  public List<OpenErasure> erasures() {
+    return store.erasures();
   }
 
   @Override

@@ -18,8 +18,8 @@ import java.util.List;
  * the mutations, each behind its kind (1). Texts, keys and values have their length before them (4), lists their count.
  * The kinds of mutations: 1 put, 2 delete, 3 clear, 4 put with a time to live, 6 set a timer, 7 remove a timer, 10
  * store the reply of a turn, 11 drop the partition, 12 put a lease, 24 put until a time, 25 store a
- * reply in a session. Kinds 8, 9 and 13 to 17 are those of {@link OutboxChange}, and 20 to 23 those of {@link
- * TaskChange}. Reserved: 5 add to a number.
+ * reply in a session, 26 erase the partition, 27 purge it. Kinds 8, 9 and 13 to 17 are those of {@link OutboxChange},
+ * and 20 to 23 those of {@link TaskChange}. Reserved: 5 add to a number.
  *
  * @param partition the name
  * @param term when not 0, the Raft term in which alone the command counts: a handler's writes end with its leadership
@@ -48,6 +48,8 @@ public record Command(String partition, long term, List<Condition> conditions, L
   static final int PUT_LEASE = 12;
   static final int PUT_UNTIL = 24;
   static final int SESSION_REPLY = 25;
+  static final int ERASE = 26;
+  static final int PURGE = 27;
 
   public Command {
     conditions = List.copyOf(conditions);
@@ -164,6 +166,10 @@ public record Command(String partition, long term, List<Condition> conditions, L
       wire.int8(REMOVE_TIMER).bytes(remove.id()).int64(remove.atMs());
     } else if (mutation instanceof Mutation.Drop) {
       wire.int8(DROP);
+    } else if (mutation instanceof Mutation.Erase) {
+      wire.int8(ERASE);
+    } else if (mutation instanceof Mutation.Purge) {
+      wire.int8(PURGE);
     } else if (mutation instanceof Mutation.Delete delete) {
       wire.int8(DELETE).bytes(delete.key());
     } else if (mutation instanceof Mutation.Clear clear) {
@@ -242,7 +248,7 @@ public record Command(String partition, long term, List<Condition> conditions, L
   /** One change of a partition's entries. */
   public sealed interface Mutation permits Mutation.Put, Mutation.PutExpiring, Mutation.PutLease, Mutation.StoreReply,
       Mutation.SetTimer, Mutation.RemoveTimer, Mutation.Drop, Mutation.Delete, Mutation.Clear, OutboxChange,
-      TaskChange, Mutation.PutUntil {
+      TaskChange, Mutation.PutUntil, Mutation.Erase, Mutation.Purge {
     /** Writes a value. */
     record Put(Buffer key, Buffer value) implements Mutation {}
 
@@ -308,6 +314,15 @@ public record Command(String partition, long term, List<Condition> conditions, L
 
     /** Removes what the partition has: entries, timers, tasks. Its messages stay, and replies until they expire. */
     record Drop() implements Mutation {}
+
+    /**
+     * Drops the partition, removes its dead letters, and begins an {@link OpenErasure}. It is its command's only
+     * mutation, and is refused while the shard has {@link OpenErasure#MAX_OPEN} of its kind.
+     */
+    record Erase() implements Mutation {}
+
+    /** Removes nothing, and begins an {@link OpenErasure} of what the partition has deleted, as {@link Erase} does. */
+    record Purge() implements Mutation {}
 
     /** Deletes a key; absent is no error. */
     record Delete(Buffer key) implements Mutation {}

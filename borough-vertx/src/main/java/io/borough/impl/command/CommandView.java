@@ -32,6 +32,8 @@ public final class CommandView {
   private boolean malformed;
   private boolean setsMark;
   private boolean changesEntries;
+  private boolean erases;
+  private boolean purges;
   private GeneratedId answered;
   private int numbered; // the messages that its mutations may number
   private int numberedTasks; // likewise the changes of tasks
@@ -147,6 +149,16 @@ public final class CommandView {
         + " keys and ranges");
   }
 
+  /** Returns whether the command is a {@link Mutation.Erase}. */
+  public boolean erases() {
+    return erases;
+  }
+
+  /** Returns whether the command begins an {@link OpenErasure} of either kind. */
+  public boolean purges() {
+    return purges;
+  }
+
   /** Returns whether a message takes effect by the command, or is refused by it. */
   public boolean setsMark() {
     return setsMark;
@@ -230,6 +242,7 @@ public final class CommandView {
         level = Math.max(level, FeatureLevel.TIMERS);
       }
       case Command.DROP -> level = Math.max(level, FeatureLevel.TIMERS);
+      case Command.ERASE, Command.PURGE -> checkErasure(kind);
       case Command.DELETE -> wire.skip(wire.int32());
       case Command.CLEAR -> {
         wire.skip(wire.int32());
@@ -250,9 +263,18 @@ public final class CommandView {
   private static boolean isOfEntries(int kind) {
     return switch (kind) {
       case Command.PUT, Command.PUT_EXPIRING, Command.PUT_LEASE, Command.PUT_UNTIL, Command.DELETE, Command.CLEAR,
-          Command.DROP -> true;
+          Command.DROP, Command.ERASE -> true;
       default -> false;
     };
+  }
+
+  private void checkErasure(int kind) {
+    if (mutations > 1) {
+      throw new WireFormatException("an erasure beside other mutations");
+    }
+    erases = kind == Command.ERASE;
+    purges = true;
+    level = Math.max(level, FeatureLevel.MESSAGE_SALTS);
   }
 
   private void checkSessionReply(WireReader wire) {
@@ -368,6 +390,11 @@ public final class CommandView {
       if (kind == Command.DROP) {
         visitor.drop();
         continue;
+      } else if (kind == Command.ERASE) {
+        visitor.erase();
+        continue;
+      } else if (kind == Command.PURGE) {
+        continue; // it changes nothing in its partition
       } else if (OutboxChange.isKind(kind)) {
         visitor.outbox(OutboxChange.read(kind, wire));
         continue;
@@ -454,6 +481,11 @@ public final class CommandView {
     /** See {@link Mutation.Drop}. By default refuses a command that has one. */
     default void drop() throws E {
       throw new UnsupportedOperationException("a command that drops a partition");
+    }
+
+    /** See {@link Mutation.Erase}. By default visits it as a drop. */
+    default void erase() throws E {
+      drop();
     }
 
     /** Visits a change that concerns messages. By default refuses a command that has one. */

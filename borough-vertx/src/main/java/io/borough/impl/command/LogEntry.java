@@ -34,6 +34,7 @@ import java.util.function.Consumer;
  *   <tr><td>4</td><td>set clock lag</td><td>int64: how many milliseconds the log's clock is behind the median of the
  *       voters' clocks</td></tr>
  *   <tr><td>5</td><td>hold</td><td>a {@link MessageHold}: its token (8), step (4) and milliseconds (4)</td></tr>
+ *   <tr><td>7</td><td>erasure</td><td>an {@link ErasureStep}: a count (4), revisions (8 each), a backup (8)</td></tr>
  * </table>
  *
  * <p>Formats 1 and 2 have only commands: the format (1), the clock (8), the commands. In format 1 each command holds
@@ -41,16 +42,17 @@ import java.util.function.Consumer;
  *
  * @param level the feature level by whose rules the entry is applied
  * @param kind {@link #COMMANDS}, {@link #EXPIRE}, {@link #SET_ARC}, {@link #SET_CLOCK_LAG}, {@link #HOLD},
- *     {@link #UNSUPPORTED} or {@link #MALFORMED}
+ *     {@link #ERASURE}, {@link #UNSUPPORTED} or {@link #MALFORMED}
  * @param timeMs the log's clock when the entry was proposed
  * @param commands in order; none for other kinds
  * @param limit of an entry that expires others: how many it examines
  * @param arc of an entry that sets the arc; otherwise null
  * @param clockLagMs of an entry that sets it; otherwise 0
  * @param hold of an entry that holds messages; otherwise null
+ * @param erasure of an entry that advances erasures; otherwise null
  */
 public record LogEntry(int level, int kind, long timeMs, List<CommandView> commands, int limit, Arc arc,
-    long clockLagMs, MessageHold hold) {
+    long clockLagMs, MessageHold hold, ErasureStep erasure) {
   /** The kind of a {@link CommandBatch}. */
   public static final int COMMANDS = 0;
   /** The kind of an entry that removes what has expired. */
@@ -61,6 +63,8 @@ public record LogEntry(int level, int kind, long timeMs, List<CommandView> comma
   public static final int SET_CLOCK_LAG = 4;
   /** The kind of an entry that keeps messages from taking effect for a while. */
   public static final int HOLD = 5;
+  /** The kind of an entry that advances the open erasures. */
+  public static final int ERASURE = 7;
   /** Stands for a clock's lag that no leader knows: so large that the next start adds nothing. */
   public static final long UNKNOWN_LAG_MS = 1L << 50;
   /** Stands for every kind that the entry's level does not have. */
@@ -75,9 +79,9 @@ public record LogEntry(int level, int kind, long timeMs, List<CommandView> comma
   private static final int COMMANDS_ALONE = 2;
   private static final int VERSION = 3;
 
-  /** Creates an entry of another kind than {@link #HOLD}. */
+  /** Creates an entry of another kind than {@link #HOLD} and {@link #ERASURE}. */
   public LogEntry(int level, int kind, long timeMs, List<CommandView> commands, int limit, Arc arc, long clockLagMs) {
-    this(level, kind, timeMs, commands, limit, arc, clockLagMs, null);
+    this(level, kind, timeMs, commands, limit, arc, clockLagMs, null, null);
   }
 
   /**
@@ -125,6 +129,11 @@ public record LogEntry(int level, int kind, long timeMs, List<CommandView> comma
   /** Returns an encoded entry with a step of a hold. */
   public static byte[] hold(int level, long timeMs, MessageHold hold) {
     return encode(HOLD, level, timeMs, 0, wire -> wire.message(hold));
+  }
+
+  /** Returns an encoded entry that advances the open erasures. */
+  public static byte[] erasure(int level, long timeMs, ErasureStep step) {
+    return encode(ERASURE, level, timeMs, 0, wire -> wire.message(step));
   }
 
   /**
@@ -181,6 +190,7 @@ public record LogEntry(int level, int kind, long timeMs, List<CommandView> comma
       case SET_ARC -> settingArc(level, timeMs, wire);
       case SET_CLOCK_LAG -> settingClockLag(level, timeMs, wire);
       case HOLD -> holding(level, timeMs, wire);
+      case ERASURE -> erasing(level, timeMs, wire);
       default -> new LogEntry(level, UNSUPPORTED, timeMs, List.of(), 0, null, 0);
     };
   }
@@ -191,6 +201,7 @@ public record LogEntry(int level, int kind, long timeMs, List<CommandView> comma
       case COMMANDS -> FeatureLevel.BASE;
       case EXPIRE, SET_ARC, SET_CLOCK_LAG -> FeatureLevel.ENTRY_KINDS;
       case HOLD -> FeatureLevel.MESSAGES;
+      case ERASURE -> FeatureLevel.MESSAGE_SALTS;
       default -> Integer.MAX_VALUE;
     };
   }
@@ -219,7 +230,13 @@ public record LogEntry(int level, int kind, long timeMs, List<CommandView> comma
   private static LogEntry holding(int level, long timeMs, WireReader wire) {
     MessageHold hold = new MessageHold(wire.int64(), wire.int32(), wire.int32());
     wire.end();
-    return new LogEntry(level, HOLD, timeMs, List.of(), 0, null, 0, hold);
+    return new LogEntry(level, HOLD, timeMs, List.of(), 0, null, 0, hold, null);
+  }
+
+  private static LogEntry erasing(int level, long timeMs, WireReader wire) {
+    ErasureStep step = new ErasureStep(wire.list(WireReader::int64), wire.int64());
+    wire.end();
+    return new LogEntry(level, ERASURE, timeMs, List.of(), 0, null, 0, null, step);
   }
 
   private static RuntimeException tooNew(String what, int newest) {

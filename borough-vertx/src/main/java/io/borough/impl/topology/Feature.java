@@ -19,6 +19,7 @@ public enum Feature {
   BACKUPS(FeatureLevel.MESSAGES, "a backup"),
   EXPORTS(FeatureLevel.MESSAGES, "an export or an import"),
   FEEDS(FeatureLevel.MESSAGES, "a change feed"),
+  ERASURES(FeatureLevel.MESSAGE_SALTS, "an erasure"),
   VERSIONS(FeatureLevel.MESSAGE_SALTS, "a version of a partition"),
   SKIPPING_VIEWS(FeatureLevel.MESSAGE_SALTS, "a view that skips an unreadable entry"),
   SCHEMAS(FeatureLevel.MESSAGE_SALTS, "a remembered schema"),

@@ -46,6 +46,7 @@ final class CommandApplier implements CommandView.Visitor<RocksDBException> {
   private final long timersMs;
   private final SessionTable sessions;
   private final ReplyTable sessionReplies;
+  private final ErasureTable erasures;
   private final ExpiryIndex expiries;
   private final ExpiryIndex replies;
   private final ExpiryIndex timers;
@@ -67,13 +68,15 @@ final class CommandApplier implements CommandView.Visitor<RocksDBException> {
   private boolean isOurs; // whether the shard holds that partition
 
   private CommandApplier(RocksDB db, long term, long timeMs, long timersMs, long revision, SessionTable sessions,
-      ReplyTable sessionReplies, ExpiryIndex.All indexes, Map<String, TaskTotals> taskTotals, Arc arc, int bytes) {
+      ReplyTable sessionReplies, ErasureTable erasures, ExpiryIndex.All indexes, Map<String, TaskTotals> taskTotals,
+      Arc arc, int bytes) {
     this.db = db;
     this.term = term;
     this.timeMs = timeMs;
     this.timersMs = timersMs;
     this.sessions = sessions;
     this.sessionReplies = sessionReplies;
+    this.erasures = erasures;
     this.expiries = indexes.entries();
     this.replies = indexes.replies();
     this.timers = indexes.timers();
@@ -95,15 +98,16 @@ final class CommandApplier implements CommandView.Visitor<RocksDBException> {
    * @param revision the last revision that was given
    * @param sessions the sessions, which have begun the entry
    * @param sessionReplies the replies in sessions, which have begun the entry too
+   * @param erasures the erasures, likewise
    * @param indexes what expires, and the timers
    * @param taskTotals how many tasks each queue has
    * @param arc the partitions that the shard holds; null when the shard does not know yet
    */
   static CommandApplier begin(RocksDB db, byte[] entry, List<CommandView> commands, long term, long timeMs,
-      long timersMs, long revision, SessionTable sessions, ReplyTable sessionReplies, ExpiryIndex.All indexes,
-      Map<String, TaskTotals> taskTotals, Arc arc) throws RocksDBException {
-    CommandApplier stage = new CommandApplier(db, term, timeMs, timersMs, revision, sessions, sessionReplies, indexes,
-        taskTotals, arc, entry.length + METADATA_BYTES);
+      long timersMs, long revision, SessionTable sessions, ReplyTable sessionReplies, ErasureTable erasures,
+      ExpiryIndex.All indexes, Map<String, TaskTotals> taskTotals, Arc arc) throws RocksDBException {
+    CommandApplier stage = new CommandApplier(db, term, timeMs, timersMs, revision, sessions, sessionReplies, erasures,
+        indexes, taskTotals, arc, entry.length + METADATA_BYTES);
     for (CommandView command : commands) {
       if (!command.conditions().isEmpty()) {
         stage.watch(command);
@@ -227,6 +231,12 @@ final class CommandApplier implements CommandView.Visitor<RocksDBException> {
       if (ImportMark.isCondition(condition) ? now != ImportMark.revisionOf(condition) : !condition.isMetBy(now)) {
         return new CommandResult(CommandResult.Status.REFUSED, now);
       }
+    }
+    if (command.purges()) {
+      if (!erasures.hasRoom(command.erases())) {
+        return new CommandResult(CommandResult.Status.REFUSED, 0);
+      }
+      erasures.add(batch, command.partition(), command.erases(), revision + 1);
     }
     revision++;
     current = command;
@@ -444,6 +454,12 @@ final class CommandApplier implements CommandView.Visitor<RocksDBException> {
       watched.subMap(first, end).replaceAll((key, now) -> Condition.ABSENT);
       noteCleared(first, end);
     }
+  }
+
+  @Override
+  public void erase() throws RocksDBException {
+    drop();
+    outboxes().erase(prefix, revision);
   }
 
   private void noteCleared(byte[] first, byte[] end) {

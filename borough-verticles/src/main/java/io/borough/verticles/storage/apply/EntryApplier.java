@@ -51,6 +51,7 @@ public final class EntryApplier {
   private final WriteOptions writes;
   private final SessionTable sessions;
   private final ReplyTable replies;
+  private final ErasureTable erasures;
   private final AppliedDigestChain digests = new AppliedDigestChain();
   private final ExpiryIndex.All indexes;
   private int format; // of the database
@@ -64,8 +65,8 @@ public final class EntryApplier {
   private boolean passedOver; // whether the field applied is ahead of the one on the disk
 
   private EntryApplier(WriteOptions writes, int format, AppliedState applied, Arc arc, long clockLagMs,
-      SessionTable sessions, ReplyTable replies, ExpiryIndex.All indexes, OutboxTotals outboxTotals,
-      Map<String, TaskTotals> taskTotals) {
+      SessionTable sessions, ReplyTable replies, ErasureTable erasures, ExpiryIndex.All indexes,
+      OutboxTotals outboxTotals, Map<String, TaskTotals> taskTotals) {
     this.writes = writes;
     this.format = format;
     this.applied = applied;
@@ -73,6 +74,7 @@ public final class EntryApplier {
     this.clockLagMs = clockLagMs;
     this.sessions = sessions;
     this.replies = replies;
+    this.erasures = erasures;
     this.indexes = indexes;
     this.outboxTotals = outboxTotals;
     this.taskTotals = taskTotals;
@@ -80,10 +82,11 @@ public final class EntryApplier {
 
   /** Reads what a database says of itself. */
   public static EntryApplier of(GuardedRocksDb database, RocksSettings settings, SessionTable.Bounds bounds) {
+    ReplyTable replies = database.use("read the replies in sessions", ReplyTable::load);
     EntryApplier loaded = new EntryApplier(settings.writes(), database.format(), database.applied(), database.arc(),
         database.clockLagMs(),
         database.use("read the sessions", db -> SessionTable.load(db, bounds)),
-        database.use("read the replies in sessions", ReplyTable::load),
+        replies, database.use("read the erasures", db -> ErasureTable.load(db, replies)),
         database.use("read what expires", db -> ExpiryIndex.All.load(db, settings.uncached())),
         database.use("count messages", db -> OutboxLayout.totalsOf(db.get(OutboxLayout.TOTALS_KEY))),
         database.use("count tasks", TaskApplier::readTotals));
@@ -164,6 +167,11 @@ public final class EntryApplier {
     return replies;
   }
 
+  /** Returns the erasures. Any thread. */
+  public ErasureTable erasures() {
+    return erasures;
+  }
+
   /** Returns when the next entry or stored reply expires, by the log's clock, or {@link ExpiryIndex#NEVER}. */
   public long nextExpiryMs() {
     return Math.min(Math.min(indexes.entries().nextMs(), indexes.replies().nextMs()), replies.nextExpiryMs());
@@ -203,10 +211,12 @@ public final class EntryApplier {
     long timeMs = Math.max(applied.timeMs(), decoded.timeMs()); // the log's clock never goes back
     sessions.begin(index, timeMs);
     replies.begin(index, timeMs);
+    erasures.begin(index, LogEntry.timersMs(timeMs, clockLagMs));
     indexes.begin();
     List<CommandView> commands = decoded.commands();
     CommandApplier applier = CommandApplier.begin(db, entry, commands, term, timeMs,
-        LogEntry.timersMs(timeMs, clockLagMs), applied.revision(), sessions, replies, indexes, taskTotals, arc);
+        LogEntry.timersMs(timeMs, clockLagMs), applied.revision(), sessions, replies, erasures, indexes, taskTotals,
+        arc);
     long before = applied.revision();
     FeedRecord.Builder recorded = history.isRecording() ? new FeedRecord.Builder(before, commands.size()) : null;
     applier.recordIn(recorded);
@@ -218,7 +228,8 @@ public final class EntryApplier {
     switch (decoded.kind()) {
       case LogEntry.COMMANDS -> { }
       case LogEntry.EXPIRE -> outcomes.add(applier.expire(decoded.limit(), decoded.level()));
-      case LogEntry.SET_ARC, LogEntry.SET_CLOCK_LAG -> outcomes.add(new CommandResult(Status.APPLIED, 0));
+      case LogEntry.SET_ARC, LogEntry.SET_CLOCK_LAG, LogEntry.ERASURE ->
+          outcomes.add(new CommandResult(Status.APPLIED, 0));
       case LogEntry.HOLD -> outcomes.add(new CommandResult(holds ? Status.APPLIED : Status.REFUSED, 0));
       case LogEntry.MALFORMED -> outcomes.add(new CommandResult(Status.MALFORMED, 0));
       default -> outcomes.add(new CommandResult(Status.UNSUPPORTED, 0));
@@ -240,6 +251,9 @@ public final class EntryApplier {
       hold = new MessageHold.State(step.token(), step.step(), timeMs + step.forMs(), index);
       changes.put(KeyLayout.HOLD_KEY, WireWriter.bytesOf(hold));
     }
+    if (decoded.erasure() != null) {
+      erasures.apply(db, changes, indexes, decoded.erasure());
+    }
     if (format < KeyLayout.FORMAT && decoded.level() >= FeatureLevel.ENTRY_KINDS) {
       changes.put(KeyLayout.FORMAT_KEY, KeyLayout.format(KeyLayout.FORMAT));
       format = KeyLayout.FORMAT;
@@ -252,6 +266,7 @@ public final class EntryApplier {
     digests.applied(applied, next);
     applied = next;
     passedOver = false;
+    erasures.written();
     if (recorded != null && next.revision() > before) {
       history.append(recorded.build(entry, next, LogEntry.timersMs(timeMs, clockLagMs)));
     }

@@ -13,10 +13,13 @@ import io.borough.verticles.storage.rocks.RangeIterator;
 import io.vertx.core.buffer.Buffer;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.RocksIterator;
@@ -192,6 +195,33 @@ final class OutboxApplier {
       enqueue(letter.receiver(), letter.message());
     } else {
       count(-1);
+    }
+  }
+
+  /** Removes the dead letters of a partition that the command with this revision erases. */
+  void erase(byte[] partition, long ofCommand) throws RocksDBException {
+    prefix = partition;
+    revision = ofCommand;
+    byte[] first = OutboxLayout.inSpace(OutboxLayout.DEAD_LETTER, prefix);
+    Set<ByteBuffer> letters = new HashSet<>();
+    try (RangeIterator range = new RangeIterator(db, first, KeyLayout.afterAll(first), null)) {
+      RocksIterator each = range.first();
+      for (; each.isValid(); each.next()) {
+        letters.add(ByteBuffer.wrap(each.key()));
+      }
+      each.status();
+    }
+    changed.forEach((key, value) -> {
+      if (value == null) {
+        letters.remove(key);
+      } else if (Arrays.mismatch(first, key.array()) == first.length) {
+        letters.add(key);
+      }
+    });
+    if (!letters.isEmpty()) {
+      letters.forEach(key -> set(key.array(), null));
+      dead -= letters.size();
+      count(-letters.size());
     }
   }
 

@@ -120,6 +120,11 @@ final class ReplySession {
     return records.isEmpty() ? ExpiryIndex.NEVER : records.getFirst().expiresMs;
   }
 
+  /** Returns the log index of the oldest record. */
+  long oldestIndex() {
+    return records.getFirst().index;
+  }
+
   /** Removes the oldest record, which is closed, and returns its key. */
   byte[] removeOldest() {
     Stored oldest = records.removeFirst();

@@ -104,6 +104,11 @@ public final class ReplyTable {
     return nextExpiryMs;
   }
 
+  /** Returns the log index of the oldest record, or {@link Long#MAX_VALUE} when there is none. Any thread. */
+  synchronized long oldestIndex() {
+    return byId.values().stream().mapToLong(ReplySession::oldestIndex).min().orElse(Long.MAX_VALUE);
+  }
+
   /** Begins an entry, and removes the records that have expired. */
   void begin(long entryIndex, long timeMs) {
     index = entryIndex;

@@ -32,13 +32,14 @@ import java.util.concurrent.TimeUnit;
  * 05 to 0A, and 15                    messages between partitions: see {@link OutboxLayout}
  * 0B, 0C, 16 and 17                   durable tasks: see {@link TaskLayout}
  * 0D | 16 bytes of a session's id | int64 index -> {@link ReplyRecord}; since feature level 10
+ * 0E and 0F                           erasures: see {@link ErasureLayout}
  * 12 | int64 when it expires | NAME | key       -> nothing; since format 3
  *                                     or 01 when the entry is a lease; since feature level 9
  * 13 | int64 when it runs next | NAME | id of a timer      -> nothing
  * 14 | int64 when it is forgotten | NAME | id of a request -> nothing
  * </pre>
  *
- * <p>Spaces 01 to 0D hold the truth. Those of partitions lie in the order of the partitions' hashes, so that a part of
+ * <p>Spaces 01 to 0F hold the truth. Those of partitions lie in the order of the partitions' hashes, so that a part of
  * the arc is one range of each. Spaces 12 to 15 lie in the order of time and hold only pointers into the others. A
  * pointer may be stale, and is checked when its time has come: a range of the truth can be deleted without them.
  *

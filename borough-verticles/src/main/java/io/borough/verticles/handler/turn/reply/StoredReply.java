@@ -103,9 +103,13 @@ public final class StoredReply {
    *
    * @param revision the one of the turn's writes
    * @throws io.borough.error.RejectedException {@code REQUEST_ID_REUSED} when it is the reply to another request,
-   *     {@code REPLY_HAD_STREAMS}
+   *     {@code REPLY_HAD_STREAMS}, {@code ERASED} when it is empty
    */
   public static Replay replay(HandlerRequest request, Buffer stored, long revision) {
+    if (stored.length() == 0) {
+      throw ErrorCode.ERASED.failure("a request with this id took effect at revision " + revision
+          + ", and its reply was erased with its partition");
+    }
     WireReader wire = new WireReader(stored.getBytes());
     wire.version(VERSION);
     long checksum = wire.int64();

@@ -1,0 +1,157 @@
+package io.borough.verticles.storage.apply;
+
+import io.borough.impl.command.CompleteErasure;
+import io.borough.impl.command.ErasureStep;
+import io.borough.impl.command.OpenErasure;
+import io.borough.impl.topology.PartitionHash;
+import io.borough.verticles.storage.format.ErasureLayout;
+import io.borough.verticles.storage.rocks.RangeIterator;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+import org.rocksdb.RocksDB;
+import org.rocksdb.RocksDBException;
+import org.rocksdb.RocksIterator;
+
+/**
+ * Keeps the records of a shard's erasures, and the open ones also in memory.
+ *
+ * <p>Replies in sessions name no partition, so an erasure first waits until those before it have gone. Then it joins
+ * the next {@link ErasureSweep}, after which replicas purge. The leader logs its completion.
+ *
+ * <p>Threads: one at a time changes it, and any may call the public methods. It must not be used after a failed write.
+ */
+public final class ErasureTable {
+  private final ReplyTable replies;
+  private final Map<Long, OpenErasure> byRevision = new TreeMap<>();
+  private final NavigableSet<Long> complete = new TreeSet<>(); // revisions
+  private volatile List<OpenErasure> open; // as far as it is written
+  private boolean changed;
+  private ErasureLayout.Sweep sweep; // null while none runs
+  private long index; // of the entry that is being applied
+  private long timersMs;
+
+  private ErasureTable(ReplyTable replies) {
+    this.replies = replies;
+  }
+
+  /**
+   * Reads the erasures of a store.
+   *
+   * @throws io.borough.error.StorageException {@code CORRUPT_DATA} when a record cannot be read
+   */
+  public static ErasureTable load(RocksDB db, ReplyTable replies) throws RocksDBException {
+    ErasureTable table = new ErasureTable(replies);
+    read(db, ErasureLayout.open(0), OpenErasure.class, each -> table.byRevision.put(each.revision(), each));
+    read(db, ErasureLayout.complete(0), CompleteErasure.class, each -> table.complete.add(each.revision()));
+    table.sweep = ErasureLayout.read(ErasureLayout.Sweep.class, db.get(ErasureLayout.SWEEP_KEY));
+    table.open = List.copyOf(table.byRevision.values());
+    return table;
+  }
+
+  private static <R extends Record> void read(RocksDB db, byte[] first, Class<R> type, Consumer<R> reader)
+      throws RocksDBException {
+    try (RangeIterator range = RangeIterator.toEndOfSpace(db, first)) {
+      RocksIterator each = range.first();
+      for (; each.isValid(); each.next()) {
+        reader.accept(ErasureLayout.read(type, each.value()));
+      }
+      each.status(); // throws after a failure, which looks like the end
+    }
+  }
+
+  /** Returns the open erasures by ascending revision. */
+  public List<OpenErasure> open() {
+    return open;
+  }
+
+  /** Returns the revision of a partition's last open erasure, or 0. */
+  public long erasedAt(String partition) {
+    return open.stream().filter(each -> each.drops() && each.partition().equals(partition))
+        .mapToLong(OpenErasure::revision).max().orElse(0);
+  }
+
+  /** Returns whether a sweep has work. Those that only purge wait for the next that drops, to share its purge. */
+  public boolean isSweepDue() {
+    List<OpenErasure> waiting = open.stream().filter(each -> !each.isSwept()).toList();
+    return waiting.stream().filter(OpenErasure::drops).findFirst().map(first -> first.index() < replies.oldestIndex())
+        .orElse(!waiting.isEmpty());
+  }
+
+  void begin(long entryIndex, long entryTimersMs) {
+    index = entryIndex;
+    timersMs = entryTimersMs;
+  }
+
+  /** Returns whether another erasure may begin. Each kind has its own bound, since one waits for the other. */
+  boolean hasRoom(boolean drops) {
+    return byRevision.values().stream().filter(each -> each.drops() == drops).count() < OpenErasure.MAX_OPEN;
+  }
+
+  void add(RawWriteBatch batch, String partition, boolean drops, long revision) {
+    put(batch, new OpenErasure(partition, drops, revision, index, timersMs, 0));
+  }
+
+  private void put(RawWriteBatch batch, OpenErasure erasure) {
+    byRevision.put(erasure.revision(), erasure);
+    batch.put(ErasureLayout.open(erasure.revision()), ErasureLayout.value(erasure));
+    changed = true;
+  }
+
+  /** Applies an entry of the kind {@link io.borough.impl.command.LogEntry#ERASURE}. */
+  void apply(RocksDB db, RawWriteBatch batch, ExpiryIndex.All indexes, ErasureStep step) throws RocksDBException {
+    if (step.completed().isEmpty()) {
+      sweep(db, batch, indexes);
+    }
+    for (long revision : step.completed()) {
+      OpenErasure erasure = byRevision.get(revision);
+      if (erasure != null && erasure.isSwept()) {
+        complete(batch, erasure, step.lastBackup());
+      }
+    }
+  }
+
+  private void sweep(RocksDB db, RawWriteBatch batch, ExpiryIndex.All indexes) throws RocksDBException {
+    long before = sweep == null ? Math.min(index, replies.oldestIndex()) : sweep.beforeIndex();
+    List<OpenErasure> served =
+        open.stream().filter(each -> !each.isSwept() && (!each.drops() || each.index() < before)).toList();
+    byte[] next = new ErasureSweep(db, batch, indexes, served).step(sweep == null ? null : sweep.next());
+    if (next == null) {
+      sweep = null;
+      batch.delete(ErasureLayout.SWEEP_KEY);
+      served.forEach(each -> put(batch, each.sweptAt(index)));
+    } else {
+      sweep = new ErasureLayout.Sweep(before, next);
+      batch.put(ErasureLayout.SWEEP_KEY, ErasureLayout.value(sweep));
+    }
+  }
+
+  private void complete(RawWriteBatch batch, OpenErasure erasure, long lastBackup) {
+    byRevision.remove(erasure.revision());
+    batch.delete(ErasureLayout.open(erasure.revision()));
+    changed = true;
+    if (!erasure.drops()) {
+      return;
+    }
+    if (complete.size() >= CompleteErasure.MAX_KEPT) {
+      batch.delete(ErasureLayout.complete(complete.pollFirst()));
+    }
+    complete.add(erasure.revision());
+    batch.put(ErasureLayout.complete(erasure.revision()), ErasureLayout.value(new CompleteErasure(
+        CompleteErasure.hashOf(erasure.partition()), PartitionHash.of(erasure.partition()), erasure.revision(),
+        erasure.timeMs(), timersMs, lastBackup)));
+  }
+
+  /** Shows the entry's changes to other threads, after they were written. Returns whether it had any. */
+  boolean written() {
+    boolean any = changed;
+    if (any) {
+      open = List.copyOf(byRevision.values());
+      changed = false;
+    }
+    return any;
+  }
+}
