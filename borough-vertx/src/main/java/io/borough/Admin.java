@@ -7,6 +7,7 @@ import io.borough.info.MigrationReport;
 import io.borough.info.PendingWork;
 import io.borough.options.SweepOptions;
 import io.vertx.core.Future;
+import java.time.Instant;
 import java.util.List;
 import java.util.function.Predicate;
 
@@ -36,6 +37,18 @@ public interface Admin {
    * @return the status after the request, whose {@link BackupStatus#wanted} a complete backup or a failure will reach
    */
   Future<BackupStatus> startBackup();
+
+  /**
+   * Backs up the log now, without waiting for {@link io.borough.options.BackupOptions#setLogEveryMs its schedule}. The
+   * target then has every write that was acknowledged before this call. Calls that come at once share the work.
+   *
+   * @return the time that can now be restored. Fails with {@code INVALID_OPTION} without {@code backup.logEveryMs},
+   *     with {@code UNSUPPORTED} below feature level 11, and with {@code BACKUP_FAILED}, also when the upload or a full
+   *     backup that must precede it is still running after a minute
+   */
+  default Future<Instant> backupLog() {
+    return Unimplemented.future(this, "backupLog");
+  }
 
   /**
    * Returns the progress of the running backup, and how the last one has ended. Does not ask the target.

@@ -15,11 +15,12 @@ import java.time.Instant;
  * @param completeTime when that backup began; null when there is none
  * @param failure of the last backup that has ended; null when that one is complete
  * @param cleanupFailure why old backups, or the files of failed ones, were not deleted; null when they were
+ * @param log null when the log is not backed up
  */
 public record BackupStatus(long wanted, long running, long doneBytes, long totalBytes, long complete,
-    Instant completeTime, Failure failure, String cleanupFailure) {
+    Instant completeTime, Failure failure, String cleanupFailure, Log log) {
   /**
-   * Makes a status whose cleanup has not failed.
+   * Makes a status whose cleanup has not failed, and whose log is not backed up.
    *
    * @param wanted see {@link #wanted()}
    * @param running see {@link #running()}
@@ -31,7 +32,7 @@ public record BackupStatus(long wanted, long running, long doneBytes, long total
    */
   public BackupStatus(long wanted, long running, long doneBytes, long totalBytes, long complete, Instant completeTime,
       Failure failure) {
-    this(wanted, running, doneBytes, totalBytes, complete, completeTime, failure, null);
+    this(wanted, running, doneBytes, totalBytes, complete, completeTime, failure, null, null);
   }
 
   /**
@@ -42,22 +43,37 @@ public record BackupStatus(long wanted, long running, long doneBytes, long total
    * @param code the kind of the cause
    * @param message names the cause
    */
-  public record Failure(long number, Instant time, ErrorCode code, String message) {}
+  public record Failure(long number, Instant time, ErrorCode code, String message) {
+    private JsonObject toJson() {
+      return JsonObject.of("number", number, "time", time.toString(), "code", code.name(), "message", message);
+    }
+  }
+
+  /**
+   * How far the backup of the log is.
+   *
+   * @param time up to which the target has the log; null while the log waits for a full backup
+   * @param failure of the last upload of the log; null when that one is complete
+   */
+  public record Log(Instant time, Failure failure) {}
 
   /**
    * Returns the JSON form that the gateway sends.
    *
    * @return {@code {"wanted","running":{"number","doneBytes","totalBytes"},"complete":{"number","time"},
    *     "failure":{"number","time","code","message"}}}; each of the three objects may be null. The text
-   *     {@code "cleanupFailure"} follows if there is one
+   *     {@code "cleanupFailure"} and {@code "log":{"time","failure"}} follow if they are not null
    */
   public JsonObject toJson() {
     JsonObject json = new JsonObject().put("wanted", wanted)
         .put("running", running == 0 ? null
             : JsonObject.of("number", running, "doneBytes", doneBytes, "totalBytes", totalBytes))
         .put("complete", complete == 0 ? null : JsonObject.of("number", complete, "time", completeTime.toString()))
-        .put("failure", failure == null ? null : JsonObject.of("number", failure.number(),
-            "time", failure.time().toString(), "code", failure.code().name(), "message", failure.message()));
+        .put("failure", failure == null ? null : failure.toJson());
+    if (log != null) {
+      json.put("log", JsonObject.of("time", log.time() == null ? null : log.time().toString(),
+          "failure", log.failure() == null ? null : log.failure().toJson()));
+    }
     return cleanupFailure == null ? json : json.put("cleanupFailure", cleanupFailure);
   }
 }

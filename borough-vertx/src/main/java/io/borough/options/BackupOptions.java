@@ -8,6 +8,10 @@ public final class BackupOptions extends AbstractOptions<BackupOptions> {
   public static final String DEFAULT_TO = "";
   /** 0: no schedule. */
   public static final long DEFAULT_EVERY_MS = 0;
+  /** 0: the log is not backed up. */
+  public static final long DEFAULT_LOG_EVERY_MS = 0;
+  /** 1 GiB: a minute of a shard that writes 17 MiB a second. */
+  public static final long DEFAULT_LOG_BYTES = Checks.GIB;
   /** 7: a week of daily backups. */
   public static final int DEFAULT_KEEP = 7;
   /** 32 MiB a second: a quarter of a link of 1 Gbit/s, and 100 GiB within an hour. */
@@ -17,6 +21,8 @@ public final class BackupOptions extends AbstractOptions<BackupOptions> {
   private static final OptionSchema SCHEMA = new OptionSchema();
   private static final Option<String> TO = SCHEMA.path("to", DEFAULT_TO, 0, 4_096);
   private static final Option<Long> EVERY_MS = SCHEMA.int64("everyMs", DEFAULT_EVERY_MS, 0, YEAR_MS);
+  private static final Option<Long> LOG_EVERY_MS = SCHEMA.int64("logEveryMs", DEFAULT_LOG_EVERY_MS, 0, YEAR_MS);
+  private static final Option<Long> LOG_BYTES = SCHEMA.int64("logBytes", DEFAULT_LOG_BYTES, 0, 1_024 * Checks.GIB);
   private static final Option<Integer> KEEP = SCHEMA.int32("keep", DEFAULT_KEEP, 1, 1_000);
   private static final Option<Long> BYTES_PER_SECOND =
       SCHEMA.int64("bytesPerSecond", DEFAULT_BYTES_PER_SECOND, 0, 1_024 * Checks.GIB);
@@ -78,6 +84,40 @@ public final class BackupOptions extends AbstractOptions<BackupOptions> {
     return set(EVERY_MS, everyMs);
   }
 
+  /** {@return the time from one backup of the log to the next; milliseconds, 0 for none} */
+  public long getLogEveryMs() {
+    return get(LOG_EVERY_MS);
+  }
+
+  /**
+   * Sets how often the cluster adds its new log entries to the target, so that times between full backups can be
+   * restored. Needs a target, and begins with a full backup once the cluster has feature level 11.
+   *
+   * @param logEveryMs milliseconds, 1,000 to a year; 0, the default, for no backup of the log
+   * @return this
+   * @throws IllegalArgumentException when negative or above a year
+   */
+  public BackupOptions setLogEveryMs(long logEveryMs) {
+    return set(LOG_EVERY_MS, logEveryMs);
+  }
+
+  /** {@return how much log each replica keeps only because the target does not have it yet; bytes} */
+  public long getLogBytes() {
+    return get(LOG_BYTES);
+  }
+
+  /**
+   * Sets how much log each replica keeps only because the target does not have it yet. When no replica has the entries
+   * any more, their times cannot be restored, and the cluster makes a full backup.
+   *
+   * @param logBytes 1 GiB by default
+   * @return this
+   * @throws IllegalArgumentException when negative or above 1 TiB
+   */
+  public BackupOptions setLogBytes(long logBytes) {
+    return set(LOG_BYTES, logBytes);
+  }
+
   /** {@return how many complete backups of this cluster the target keeps; 1 to 1,000} */
   public int getKeep() {
     return get(KEEP);
@@ -115,5 +155,8 @@ public final class BackupOptions extends AbstractOptions<BackupOptions> {
   void validate() {
     Checks.that(getEveryMs() == 0 || getEveryMs() >= 1_000, "backup.everyMs: must be 0 or at least 1000");
     Checks.that(getEveryMs() == 0 || !getTo().isEmpty(), "backup.everyMs: needs backup.to, the target of backups");
+    Checks.that(getLogEveryMs() == 0 || getLogEveryMs() >= 1_000, "backup.logEveryMs: must be 0 or at least 1000");
+    Checks.that(getLogEveryMs() == 0 || !getTo().isEmpty(),
+        "backup.logEveryMs: needs backup.to, the target of backups");
   }
 }

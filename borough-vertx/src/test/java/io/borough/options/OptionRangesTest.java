@@ -38,6 +38,7 @@ class OptionRangesTest {
     Function<JsonObject, Object> read = ReadOptions::new;
     return Stream.of(
         arguments("everyMs", backup, 0, 31_622_400_000L), arguments("keep", backup, 1, 1_000),
+        arguments("logEveryMs", backup, 0, 31_622_400_000L), arguments("logBytes", backup, 0, 1_024 * GIB),
         arguments("bytesPerSecond", backup, 0, 1_024 * GIB), arguments("windowBytes", feed, -1, 64 * GIB),
         arguments("historyBytes", feed, 0, 1_024 * GIB),
         arguments("port", node, 0, 65_535), arguments("busPort", node, 0, 65_535),
@@ -163,6 +164,8 @@ class OptionRangesTest {
     misfit("stream.peerBudgetBytes", options -> options.getStream().setPeerBudgetBytes(128 * KIB));
     misfit("backup.everyMs", options -> options.getBackup().setEveryMs(60_000));
     misfit("backup.everyMs", options -> options.getBackup().setTo("backups").setEveryMs(6));
+    misfit("backup.logEveryMs", options -> options.getBackup().setLogEveryMs(60_000));
+    misfit("backup.logEveryMs", options -> options.getBackup().setTo("backups").setLogEveryMs(1));
     misfit("feed.historyBytes", options -> options.getFeed().setWindowBytes(0).setHistoryBytes(MIB));
     misfit("stream.idleTimeoutMs", options -> options.getStream().setPingMs(5_001));
     misfit("placement.replaceAfterMs", options -> options.getPlacement().setReplaceAfterMs(9_999));

@@ -5,7 +5,6 @@ import io.borough.error.ErrorCode;
 import io.borough.error.Failures;
 import io.borough.error.RejectedException;
 import io.borough.error.StorageException;
-import io.borough.impl.async.Backoff;
 import io.borough.impl.async.Deadline;
 import io.borough.impl.client.routing.RequestRouter;
 import io.borough.impl.membership.LiveNodes;
@@ -13,6 +12,7 @@ import io.borough.impl.message.BackupMessages.BackupState;
 import io.borough.impl.message.BackupMessages.BeginBackup;
 import io.borough.impl.message.BackupMessages.EndBackup;
 import io.borough.impl.message.BackupMessages.EndCleanup;
+import io.borough.impl.message.BackupMessages.MomentRequest;
 import io.borough.impl.message.BackupMessages.WantBackup;
 import io.borough.impl.message.MembershipMessages.LeaderHint;
 import io.borough.impl.message.RingMessages.RingReply;
@@ -21,6 +21,7 @@ import io.borough.impl.topology.NodeId;
 import io.borough.impl.topology.Ring;
 import io.borough.impl.topology.RingBackups;
 import io.borough.impl.topology.ShardId;
+import io.borough.impl.transport.Inbound;
 import io.borough.impl.transport.Messenger;
 import io.borough.impl.wire.WireMessage;
 import io.borough.info.BackupInfo;
@@ -33,8 +34,6 @@ import io.vertx.core.Vertx;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.Callable;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 
@@ -47,7 +46,6 @@ import org.slf4j.Logger;
 final class BackupCoordinator {
   private static final Logger LOG = EscapingLogger.of(BackupCoordinator.class);
   private static final long RING_MS = 5_000;
-  private static final Backoff AGAIN = new Backoff(250, 8_000);
 
   private final Vertx vertx;
   private final Messenger messenger;
@@ -57,9 +55,11 @@ final class BackupCoordinator {
   private final BackupVerticle.Setup setup;
   private final BackupWorker worker;
   private final Map<NodeId, Integer> failures = new HashMap<>(); // of the attempts at the wanted backup
-  private BackupAttempt attempt; // null for none
+  private final MomentCoordinator moments;
+  private NodeUploads attempt; // null for none
   private Future<Void> ending = Future.succeededFuture(); // of the last attempt: its outcome and its cleanup
   private boolean busy;
+  private boolean cutting; // from the beginning of an attempt until its cut is made
   private Deadline pause; // before the next attempt; null for none
 
   /** Creates a coordinator; the target is null when this node has none. */
@@ -72,6 +72,7 @@ final class BackupCoordinator {
     this.target = target;
     this.setup = setup;
     this.worker = new BackupWorker(vertx, "backup");
+    this.moments = new MomentCoordinator(vertx, messenger, router, nodes, target, setup);
   }
 
   /** Returns whether this node leads the system shard, as far as it knows. */
@@ -80,9 +81,11 @@ final class BackupCoordinator {
     return leader != null && leader.nodeId().equals(setup.nodeId()) && router.routes().ring() != null;
   }
 
-  BackupState state(RingBackups backups) {
+  BackupState state(Ring ring) {
+    RingBackups backups = ring.backups();
     boolean runs = attempt != null && attempt.id().number() == backups.begun() && backups.isWanted();
-    return new BackupState(backups, runs ? attempt.doneBytes() : 0, runs ? attempt.totalBytes() : 0);
+    return new BackupState(backups, runs ? attempt.doneBytes() : 0, runs ? attempt.totalBytes() : 0,
+        moments.everyMs(ring) == 0 ? null : ring.moments());
   }
 
   /** Succeeds when the cleanup after the last attempt has ended, and the ring has its outcome. */
@@ -92,7 +95,13 @@ final class BackupCoordinator {
 
   /** Asks for a backup that has not begun yet. */
   Future<BackupState> want() {
-    return changeRing(new WantBackup()).map(ring -> state(ring.backups())).onSuccess(wanted -> poll());
+    return changeRing(new WantBackup()).map(this::state).onSuccess(wanted -> poll());
+  }
+
+  /** Asks for a moment that has not begun yet. */
+  void wantMoment(Inbound<MomentRequest> inbound) {
+    moments.want(inbound);
+    poll();
   }
 
   /** Does what has become due. */
@@ -103,11 +112,20 @@ final class BackupCoordinator {
       if (attempt != null) {
         attempt.end();
       }
-    } else if (busy || pause != null && !pause.hasPassed() || !Feature.BACKUPS.isAvailable(ring.featureLevel())) {
+      moments.resign();
+    } else if (Feature.BACKUPS.isAvailable(ring.featureLevel())) {
+      pollBackups(ring, setup.clock().wallMs());
+      moments.poll(ring, !cutting);
+    }
+  }
+
+  private void pollBackups(Ring ring, long nowMs) {
+    if (busy || moments.isBusy() || pause != null && !pause.hasPassed()) {
       return;
     } else if (ring.backups().isWanted()) {
       whileBusy(() -> begin(ring));
-    } else if (BackupSchedule.isDue(ring.backups(), setup.options().getEveryMs(), setup.clock().wallMs())) {
+    } else if (BackupSchedule.isDue(ring.backups(), setup.options().getEveryMs(), nowMs)
+        || BackupSchedule.isBaseDue(ring, moments.everyMs(ring), nowMs)) {
       whileBusy(this::want);
     }
   }
@@ -116,17 +134,20 @@ final class BackupCoordinator {
     busy = true;
     work.get().onComplete(done -> {
       busy = false;
+      cutting = false;
       attempt = null;
       pause = null;
       if (done.failed()) {
-        pause = Deadline.after(messenger.ticker(), AGAIN.delayMs(router.routes().ring().backups().attempts()));
+        pause = Deadline.after(messenger.ticker(),
+            BackupSchedule.AGAIN.delayMs(router.routes().ring().backups().attempts()));
       }
     });
   }
 
   /** The target's numbers count too, because a ring that was recovered from an old copy has forgotten some. */
   private Future<?> begin(Ring known) {
-    long begun = known.backups().begun();
+    cutting = true;
+    long begun = known.lastAttempt();
     return ask(() -> target.survey(BackupId.of(known.clusterId(), 1))).transform(found ->
         changeRing(new BeginBackup(1 + (found.failed() ? begun : Math.max(begun, found.result().highestNumber()))))
             .compose(ring -> (found.failed() ? Future.<Manifest>failedFuture(found.cause()) : run(ring, found.result()))
@@ -143,14 +164,22 @@ final class BackupCoordinator {
       return Future.failedFuture(ErrorCode.BACKUP_FAILED.failure("the backup was interrupted "
           + BackupSchedule.MAX_ATTEMPTS + " times, because the leader of the system shard has changed"));
     }
-    BackupAttempt begun = new BackupAttempt(vertx, messenger, router, nodes, ring, failures);
-    attempt = begun;
-    return cleanUp(worker.run(() -> target.cleanBefore(begun.id(), found, setup.options().getKeep())))
-        .compose(cleaned -> begun.run(found.newest(), setup.clock().wallMs()))
+    BackupId id = BackupId.of(ring.clusterId(), ring.backups().begun());
+    attempt = new NodeUploads(vertx, messenger, nodes, id, false, failures);
+    return cleanUp(worker.run(() -> target.cleanBefore(id, found, setup.options().getKeep())))
+        .compose(cleaned -> cutAndUpload(ring, found.newest(), setup.clock().wallMs()))
         .compose(manifest -> ask(() -> {
           target.complete(manifest);
           return manifest;
         }));
+  }
+
+  private Future<Manifest> cutAndUpload(Ring ring, Manifest former, long timeMs) {
+    ClusterCut cut = new ClusterCut(router, messenger.ticker(), ring);
+    return new BackupAttempt(router.routes(), cut, attempt).run(former, timeMs, () -> {
+      cutting = false;
+      return moments.ofBackup(cut, timeMs);
+    });
   }
 
   /** Prunes only once the ring has accepted the backup: no later attempt has then begun that could not see it. */
@@ -200,7 +229,8 @@ final class BackupCoordinator {
 
   /** Waits for a cleanup and notes its outcome, also one that comes after the wait has ended. Never fails. */
   private Future<Void> cleanUp(Future<Void> cleanup) {
-    return inTime(cleanup.transform(done -> noteCleanup(done.failed() ? Failures.messageOf(done.cause()) : "")))
+    return BackupWorker.inTime(target,
+            cleanup.transform(done -> noteCleanup(done.failed() ? Failures.messageOf(done.cause()) : "")))
         .recover(late -> noteCleanup(Failures.messageOf(late)));
   }
 
@@ -218,16 +248,14 @@ final class BackupCoordinator {
 
   /** Calls the target on its thread, after the calls before it. */
   <T> Future<T> ask(Callable<T> call) {
-    return target == null ? Future.failedFuture(setup.noTarget()) : inTime(worker.call(call));
-  }
-
-  private <T> Future<T> inTime(Future<T> answer) {
-    return answer.timeout(BackupAttempt.STALL_MS, TimeUnit.MILLISECONDS).recover(cause ->
-        Future.failedFuture(cause instanceof TimeoutException ? ErrorCode.BACKUP_FAILED.failure(
-            target + " is too slow: it has not answered within " + BackupAttempt.STALL_MS / 1_000 + " s") : cause));
+    return target == null ? Future.failedFuture(setup.noTarget()) : worker.ask(target, call);
   }
 
   private Future<Ring> changeRing(WireMessage change) {
+    return changeRing(messenger, change);
+  }
+
+  static Future<Ring> changeRing(Messenger messenger, WireMessage change) {
     return messenger.<RingReply>request(messenger.busId(), change, RING_MS).map(RingReply::ring);
   }
 
@@ -235,6 +263,7 @@ final class BackupCoordinator {
     if (attempt != null) {
       attempt.end();
     }
+    moments.close();
     worker.close();
   }
 }

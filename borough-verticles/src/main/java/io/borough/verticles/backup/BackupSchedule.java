@@ -3,12 +3,16 @@ package io.borough.verticles.backup;
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.error.RejectedException;
+import io.borough.impl.async.Backoff;
+import io.borough.impl.topology.Ring;
 import io.borough.impl.topology.RingBackups;
+import io.borough.impl.topology.RingMoments;
 
-/** Decides when a backup is due, and whether a failed attempt is repeated. Pure. */
+/** Decides when a backup or a moment is due, and whether a failed attempt is repeated. Pure. */
 final class BackupSchedule {
   /** How many attempts one request gets, with those that other coordinators have begun. */
   static final int MAX_ATTEMPTS = 8;
+  static final Backoff AGAIN = new Backoff(250, 8_000);
 
   private static final long RETRY_MS = 300_000; // after a scheduled backup has failed
 
@@ -20,7 +24,21 @@ final class BackupSchedule {
    * @param everyMs 0 for no schedule
    */
   static boolean isDue(RingBackups backups, long everyMs, long nowMs) {
-    return everyMs > 0 && !backups.isWanted() && isOlder(backups.complete(), everyMs, nowMs)
+    return mayBegin(backups, everyMs, nowMs) && isOlder(backups.complete(), everyMs, nowMs);
+  }
+
+  /** Returns whether the log wants a backup to begin from. The interval is that of moments, or 0. */
+  static boolean isBaseDue(Ring ring, long everyMs, long nowMs) {
+    return mayBegin(ring.backups(), everyMs, nowMs) && !ring.moments().hasBase(ring.backups());
+  }
+
+  static boolean isMomentDue(RingMoments moments, long everyMs, long nowMs) {
+    return moments.hasChain()
+        && isOlder(moments.ended(), moments.ended().hasFailed() ? Math.min(everyMs, RETRY_MS) : everyMs, nowMs);
+  }
+
+  private static boolean mayBegin(RingBackups backups, long everyMs, long nowMs) {
+    return everyMs > 0 && !backups.isWanted()
         && (!backups.ended().hasFailed() || isOlder(backups.ended(), Math.min(everyMs, RETRY_MS), nowMs));
   }
 

@@ -11,17 +11,20 @@ import io.borough.impl.message.BackupMessages.BackupListRequest;
 import io.borough.impl.message.BackupMessages.BackupRequest;
 import io.borough.impl.message.BackupMessages.BackupStateRequest;
 import io.borough.impl.message.BackupMessages.CutShard;
+import io.borough.impl.message.BackupMessages.MomentRequest;
 import io.borough.impl.message.BackupMessages.UploadRequest;
 import io.borough.impl.message.Service;
 import io.borough.impl.topology.NodeId;
 import io.borough.impl.topology.Ring;
 import io.borough.impl.topology.RingBackups;
+import io.borough.impl.topology.RingMoments;
 import io.borough.impl.transport.Inbound;
 import io.borough.impl.transport.MessageDispatcher;
 import io.borough.impl.transport.Messenger;
 import io.borough.impl.wire.WireMessage;
 import io.borough.options.BackupOptions;
 import io.borough.verticles.backup.store.BackupTarget;
+import io.borough.verticles.io.LogEntries;
 import io.borough.verticles.metrics.MetricRegistrar;
 import io.borough.verticles.metrics.MetricSource;
 import io.vertx.core.Future;
@@ -47,6 +50,7 @@ public final class BackupVerticle extends VerticleBase implements MetricSource {
   private final LongAdder uploaded = new LongAdder();
   private BackupCoordinator coordinator; // set by start
   private Uploader uploader;
+  private Uploader logUploader;
   private BackupLister lister;
   private long timer = -1; // no timer: the ids of Vert.x begin at 0
 
@@ -54,9 +58,15 @@ public final class BackupVerticle extends VerticleBase implements MetricSource {
    * What the backups need of their node.
    *
    * @param folder for checkpoints, on the file system of the stores; emptied at the start
+   * @param logFolder the same for logs
    * @param verifier blocks, and throws when a file of a checkpoint is damaged
    */
-  public record Setup(NodeId nodeId, BackupOptions options, Path folder, Consumer<Path> verifier, NodeClock clock) {
+  public record Setup(NodeId nodeId, BackupOptions options, Path folder, Path logFolder, Consumer<Path> verifier,
+      LogEntries logs, NodeClock clock) {
+    BoroughException notLeading() {
+      return ErrorCode.NOT_LEADER.failure("node " + nodeId + " does not lead the system shard");
+    }
+
     BoroughException noTarget() {
       return ErrorCode.INVALID_OPTION.failure("backup.to: node " + nodeId + " has no target for backups; start every"
           + " data node with this option (--backup-to)");
@@ -75,18 +85,22 @@ public final class BackupVerticle extends VerticleBase implements MetricSource {
   @Override
   public Future<?> start() {
     coordinator = new BackupCoordinator(vertx, messenger, router, nodes, target, setup);
-    uploader = new Uploader(vertx, messenger, target, setup, uploaded);
+    uploader = new Uploader(vertx, messenger, target, setup, false, uploaded);
+    logUploader = new Uploader(vertx, messenger, target, setup, true, uploaded);
     lister = new BackupLister(target);
-    return uploader.clean().compose(cleaned -> messenger.handle(new MessageDispatcher(Service.BACKUP)
+    Future<?> cleaning = Future.join(uploader.clean(), logUploader.clean());
+    return cleaning.compose(cleaned -> messenger.handle(new MessageDispatcher(Service.BACKUP)
         .on(BackupRequest.class, this::want)
         .on(BackupStateRequest.class, this::state)
         .on(BackupListRequest.class, this::list)
+        .on(MomentRequest.class, coordinator::wantMoment)
         .on(CutShard.class, this::cut)
-        .on(UploadRequest.class, uploader::upload)
-        .on(AbandonUpload.class, uploader::abandon)))
+        .on(UploadRequest.class, request -> uploader(request.message().ofLog()).upload(request))
+        .on(AbandonUpload.class, request -> uploader(request.message().ofLog()).abandon(request))))
         .onSuccess(served -> timer = vertx.setPeriodic(POLL_MS, tick -> {
           coordinator.poll();
           uploader.poll();
+          logUploader.poll();
         }));
   }
 
@@ -95,7 +109,7 @@ public final class BackupVerticle extends VerticleBase implements MetricSource {
   }
 
   private void state(Inbound<BackupStateRequest> inbound) {
-    coordinate(inbound, () -> Future.succeededFuture(coordinator.state(router.routes().ring().backups())));
+    coordinate(inbound, () -> Future.succeededFuture(coordinator.state(router.routes().ring())));
   }
 
   private void list(Inbound<BackupListRequest> inbound) {
@@ -108,7 +122,7 @@ public final class BackupVerticle extends VerticleBase implements MetricSource {
     if (coordinator.leads()) {
       answer.get().onSuccess(inbound::reply).onFailure(cause -> inbound.fail(Failures.of(cause)));
     } else {
-      inbound.fail(ErrorCode.NOT_LEADER.failure("node " + setup.nodeId() + " does not lead the system shard"));
+      inbound.fail(setup.notLeading());
     }
   }
 
@@ -116,8 +130,12 @@ public final class BackupVerticle extends VerticleBase implements MetricSource {
     if (target == null) {
       inbound.fail(setup.noTarget());
     } else {
-      uploader.cut(inbound);
+      uploader(inbound.message().first() > 0).cut(inbound);
     }
+  }
+
+  private Uploader uploader(boolean ofLog) {
+    return ofLog ? logUploader : uploader;
   }
 
   @Override
@@ -129,13 +147,24 @@ public final class BackupVerticle extends VerticleBase implements MetricSource {
         });
     metrics.register("borough.backup.failed", "1 when the cluster's last backup has failed",
         () -> backups().ended().hasFailed() ? 1 : 0);
+    metrics.register("borough.backup.log.age.seconds",
+        "Seconds since the cluster's last backup of the log began; -1 when there is none that can be restored",
+        () -> Math.floorDiv(moments().ageMs(backups(), setup.clock().wallMs()), 1_000));
+    metrics.register("borough.backup.log.failed", "1 when the cluster's last backup of the log has failed",
+        () -> moments().ended().hasFailed() ? 1 : 0);
     metrics.register("borough.backup.cleanup.failed",
         "1 when old files cannot be deleted from the target of backups, or this node's checkpoints from its disk",
-        () -> !backups().cleanupFailure().isEmpty() || uploader.hasUndeletedCheckpoints() ? 1 : 0);
+        () -> !backups().cleanupFailure().isEmpty() || uploader.hasUndeletedCheckpoints()
+            || logUploader.hasUndeletedCheckpoints() ? 1 : 0);
     metrics.register("borough.backup.uploaded.bytes.total", "Bytes that the node has sent to the target of backups",
         uploaded::sum);
     metrics.register("borough.resting", "1 while the timers, messages and tasks of a restored cluster rest",
         () -> backups().resting() ? 1 : 0);
+  }
+
+  private RingMoments moments() {
+    Ring ring = router.routes().ring();
+    return ring == null || setup.options().getLogEveryMs() == 0 ? RingMoments.NONE : ring.moments();
   }
 
   private RingBackups backups() {
@@ -147,6 +176,6 @@ public final class BackupVerticle extends VerticleBase implements MetricSource {
   public Future<?> stop() {
     vertx.cancelTimer(timer);
     coordinator.close();
-    return uploader.close();
+    return Future.join(uploader.close(), logUploader.close());
   }
 }

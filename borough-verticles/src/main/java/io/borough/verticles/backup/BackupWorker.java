@@ -1,6 +1,7 @@
 package io.borough.verticles.backup;
 
 import io.borough.error.ErrorCode;
+import io.borough.verticles.backup.store.BackupTarget;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import java.util.concurrent.Callable;
@@ -10,6 +11,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 
 /**
  * One thread for work that a hanging target may block for ever, so that it occupies no pool. The thread exists only
@@ -45,6 +47,17 @@ final class BackupWorker {
           : ErrorCode.BACKUP_FAILED.failure(MAX_WAITING + " calls wait for the target of backups, which is too slow"));
     }
     return Future.fromCompletionStage(result, vertx.getOrCreateContext());
+  }
+
+  /** Calls the target, and waits for a limited time. */
+  <T> Future<T> ask(BackupTarget target, Callable<T> call) {
+    return inTime(target, call(call));
+  }
+
+  static <T> Future<T> inTime(BackupTarget target, Future<T> answer) {
+    return answer.timeout(NodeUploads.STALL_MS, TimeUnit.MILLISECONDS).recover(cause ->
+        Future.failedFuture(cause instanceof TimeoutException ? ErrorCode.BACKUP_FAILED.failure(
+            target + " is too slow: it has not answered within " + NodeUploads.STALL_MS / 1_000 + " s") : cause));
   }
 
   /** Runs work that has no result. */

@@ -9,6 +9,7 @@ import io.borough.impl.topology.ShardId;
 import io.borough.verticles.backup.store.BackupId;
 import io.borough.verticles.backup.store.BackupStore;
 import io.borough.verticles.backup.store.BackupTarget;
+import io.borough.verticles.backup.store.LogFile;
 import io.borough.verticles.io.DurableFiles;
 import java.io.FilterInputStream;
 import java.io.IOException;
@@ -105,6 +106,7 @@ final class CheckpointUpload {
       BackupFile file = new BackupFile(ShardId.of(Integer.parseInt(path.getParent().getFileName().toString())),
           path.getFileName().toString(), shared.getOrDefault(hash + size, id.file(hash)), size, hash);
       if (shared.putIfAbsent(hash + size, file.object()) == null) {
+        verifier.accept(path);
         upload(path, file);
       }
       files.add(file);
@@ -113,6 +115,20 @@ final class CheckpointUpload {
       steps.incrementAndGet();
     }
     return files;
+  }
+
+  /** Uploads the file of a shard's log. */
+  BackupFile uploadLog(ShardId shard, Path path) throws IOException {
+    String hash = hash(path);
+    BackupFile file = new BackupFile(shard, LogFile.NAME, id.logFile(hash), Files.size(path), hash);
+    upload(path, file);
+    return file;
+  }
+
+  /** Notes that the node gets on, or throws when the upload was cancelled. */
+  void step() throws IOException {
+    pace.take(0, () -> cancelled);
+    steps.incrementAndGet();
   }
 
   /** Returns what a file has in common with its hard links, and with no file that is written later. */
@@ -136,7 +152,6 @@ final class CheckpointUpload {
   }
 
   private void upload(Path path, BackupFile file) {
-    verifier.accept(path);
     AtomicReference<BoroughException> ofDisk = new AtomicReference<>();
     BackupStore.Content content = () -> new Sending(path, file, ofDisk);
     try {
@@ -151,8 +166,7 @@ final class CheckpointUpload {
     return new FilterInputStream(Files.newInputStream(path)) {
       @Override
       public int read(byte[] buffer, int offset, int length) throws IOException {
-        pace.take(0, () -> cancelled);
-        steps.incrementAndGet();
+        step();
         return in.read(buffer, offset, length);
       }
     };

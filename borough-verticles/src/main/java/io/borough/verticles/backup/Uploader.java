@@ -22,6 +22,7 @@ import io.vertx.core.Vertx;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -31,6 +32,7 @@ import org.slf4j.Logger;
 /**
  * Makes and uploads the checkpoints that the coordinator wants of this node. It serves one attempt at a time, and
  * abandons it when a later one begins or the coordinator falls silent, since a checkpoint's links hold disk space.
+ * A second uploader does the same for the logs of moments, so that these do not wait for a backup.
  *
  * <p>Thread: the event loop. Checkpoints are uploaded by one thread, and deleted by another that no target can block.
  */
@@ -42,6 +44,8 @@ final class Uploader {
   private final Messenger messenger;
   private final BackupTarget target;
   private final BackupVerticle.Setup setup;
+  private final boolean ofLog;
+  private final Path root;
   private final BackupWorker uploads;
   private final BackupWorker disk;
   private final LongAdder uploaded;
@@ -56,6 +60,7 @@ final class Uploader {
     private final Path folder;
     private final CheckpointUpload upload;
     private final Future<?> created; // its folder
+    private final List<CutShard> cuts = new ArrayList<>(); // that have succeeded
     private Future<?> checkpoints; // of all that were begun
     private Future<List<BackupFile>> files; // null until the upload has begun
     private Deadline silence;
@@ -69,10 +74,13 @@ final class Uploader {
     }
   }
 
-  Uploader(Vertx vertx, Messenger messenger, BackupTarget target, BackupVerticle.Setup setup, LongAdder uploaded) {
+  Uploader(Vertx vertx, Messenger messenger, BackupTarget target, BackupVerticle.Setup setup, boolean ofLog,
+      LongAdder uploaded) {
     this.messenger = messenger;
     this.target = target;
     this.setup = setup;
+    this.ofLog = ofLog;
+    this.root = ofLog ? setup.logFolder() : setup.folder();
     this.uploaded = uploaded;
     this.uploads = new BackupWorker(vertx, "backup-upload");
     this.disk = new BackupWorker(vertx, "backup-disk");
@@ -95,12 +103,13 @@ final class Uploader {
     Future<Checkpointed> made = attempt.created
         .compose(folder -> messenger.request(messenger.busId(), request, Math.max(1, inbound.remainingMs())));
     attempt.checkpoints = Future.join(attempt.checkpoints, made);
-    made.onSuccess(inbound::reply).onFailure(cause -> inbound.fail(failureOf(cause)));
+    made.onSuccess(applied -> attempt.cuts.add(cut)).onSuccess(inbound::reply)
+        .onFailure(cause -> inbound.fail(failureOf(cause)));
   }
 
   private void begin(BackupId id) {
     abandon();
-    Path folder = setup.folder().resolve(id.toString());
+    Path folder = root.resolve(id.toString());
     ReadPace pace = new ReadPace(setup.options().getBytesPerSecond(), messenger.ticker());
     current = new Attempt(id, folder, disk.call(() -> Files.createDirectories(folder)),
         new CheckpointUpload(id, folder, target, pace, setup.verifier(), uploaded));
@@ -114,7 +123,9 @@ final class Uploader {
     }
     attempt.silence = Deadline.after(messenger.ticker(), SILENCE_MS);
     if (attempt.files == null) {
-      attempt.files = uploads.call(() -> attempt.upload.run(hashes)).eventually(() -> delete(attempt.folder));
+      LogUpload logs = new LogUpload(attempt.folder, List.copyOf(attempt.cuts), setup.logs(), attempt.upload);
+      attempt.files = uploads.call(() -> ofLog ? logs.run() : attempt.upload.run(hashes))
+          .eventually(() -> delete(attempt.folder));
     }
     if (attempt.files.failed()) {
       inbound.fail(failureOf(attempt.files.cause()));
@@ -123,8 +134,9 @@ final class Uploader {
     }
   }
 
-  private static BoroughException failureOf(Throwable cause) {
-    return cause instanceof IOException ? ErrorCode.STORAGE_FAILED.failure("a checkpoint failed: " + cause, cause)
+  private BoroughException failureOf(Throwable cause) {
+    return cause instanceof IOException
+        ? ErrorCode.STORAGE_FAILED.failure((ofLog ? "a copy of the log" : "a checkpoint") + " failed: " + cause, cause)
         : Failures.of(cause);
   }
 
@@ -163,7 +175,7 @@ final class Uploader {
   private Future<Void> delete(Path folder) {
     Path running = current == null || current.folder.equals(folder) ? null : current.folder;
     return disk.<Void>call(() -> {
-      for (Path each : DurableFiles.listIfPresent(setup.folder())) {
+      for (Path each : DurableFiles.listIfPresent(root)) {
         if (!each.equals(running)) {
           DurableFiles.delete(each);
         }
@@ -179,7 +191,7 @@ final class Uploader {
 
   /** Deletes the checkpoints of all attempts but the current one. */
   Future<Void> clean() {
-    return delete(setup.folder());
+    return delete(root);
   }
 
   /** Ends the upload, and deletes its checkpoints. */

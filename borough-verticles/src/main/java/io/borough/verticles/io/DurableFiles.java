@@ -157,4 +157,13 @@ public final class DurableFiles {
       }
     });
   }
+
+  /** Makes a hard link, or a copy where that fails. Syncs nothing. */
+  public static void linkOrCopy(Path file, Path link) throws IOException {
+    try {
+      Files.createLink(link, file);
+    } catch (UnsupportedOperationException | IOException e) { // another file system, or one without links
+      Files.copy(file, link);
+    }
+  }
 }

@@ -38,6 +38,7 @@ import io.borough.verticles.net.SeedProbe;
 import io.borough.verticles.placement.OpenFailures;
 import io.borough.verticles.placement.PlacementVerticle;
 import io.borough.verticles.raft.RaftVerticle;
+import io.borough.verticles.raft.log.KeptLog;
 import io.borough.verticles.raft.outbox.Courier;
 import io.borough.verticles.raft.server.RaftConfig;
 import io.borough.verticles.raft.task.TaskFunctions;
@@ -236,8 +237,8 @@ public final class NodeBootstrap implements NodeLifecycle.Run {
         }))
         .compose(raft -> {
           BackupVerticle backups = new BackupVerticle(new BackupVerticle.Setup(home.nodeId(), options.getBackup(),
-              home.folder().checkpoints(), stores::verifyFile, client.clock()), home.backups(), client.messenger(),
-              client.router(), client.membership());
+              home.folder().checkpoints(), home.folder().momentLogs(), stores::verifyFile, KeptLog::read,
+              client.clock()), home.backups(), client.messenger(), client.router(), client.membership());
           return parts.deploy(backups).map(new Data(home, network, parts, stores, raft, backups));
         });
   }
@@ -245,7 +246,9 @@ public final class NodeBootstrap implements NodeLifecycle.Run {
   private RaftConfig raftConfig(NodeHome home, int port) {
     String peerId = RingNode.peerIdOf(home.nodeId(), home.folder().node().incarnation());
     return new RaftConfig(home.nodeId(), peerId, home.host().boundText(), port, home.folder().shards(),
-        options.getRaft(), options.getStorage().getMinFreeBytes(), options.getPlacement().getSnapshotBytesPerSecond(),
+        options.getRaft(), options.getStorage().getMinFreeBytes(),
+        options.getBackup().getLogEveryMs() == 0 ? 0 : options.getBackup().getLogBytes(),
+        options.getPlacement().getSnapshotBytesPerSecond(),
         home.certificates(), client.routes()::featureLevel, client.ticker(), client.clock(), guards.raft(),
         guards.messages());
   }

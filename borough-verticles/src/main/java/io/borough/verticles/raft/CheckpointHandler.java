@@ -73,11 +73,12 @@ final class CheckpointHandler {
       ShardStore store = group.stateMachine().store();
       MessageHold.State state = store.hold();
       if (state.isOf(hold)) {
-        inbound.reply(new MessagesHeld(state.index()));
+        MessageHold.Position at = store.heldAt();
+        inbound.reply(new MessagesHeld(state.index(), at != null && at.index() == state.index() ? at : null));
       } else if (state.admits(hold, store.timeMs())) { // so the entry was not applied
         inbound.fail(notYet(group));
       } else {
-        inbound.reply(new MessagesHeld(-1));
+        inbound.reply(new MessagesHeld(-1, null));
       }
     });
   }
@@ -86,7 +87,7 @@ final class CheckpointHandler {
     return ErrorCode.NOT_LEADER.failure("shard " + group.shard() + " has not logged the hold of its messages");
   }
 
-  /** Makes a checkpoint as soon as this node's replica has applied the entry that the backup needs. */
+  /** Makes a checkpoint, or links the log, as soon as this node's replica has applied the entry of the cut. */
   void checkpoint(Inbound<CheckpointRequest> inbound) {
     CutShard cut = inbound.message().cut();
     HostedGroup group = groups.of(cut.groupId());
@@ -98,7 +99,12 @@ final class CheckpointHandler {
     if (store.appliedIndex() >= cut.index()) {
       workers.call(vertx, () -> {
         Checkpointed applied = new Checkpointed(store.appliedTerm(), store.appliedIndex(), store.revision());
-        store.checkpoint(Path.of(inbound.message().folder()));
+        Path folder = Path.of(inbound.message().folder());
+        if (cut.first() == 0) {
+          store.checkpoint(folder);
+        } else if (!group.stateMachine().keptLog().link(cut.first(), cut.index(), folder)) {
+          throw ErrorCode.COMPACTED.failure("the replica of shard " + cut.shard() + " lacks entries of its log");
+        }
         return applied;
       }).onSuccess(inbound::reply).onFailure(cause -> inbound.fail(Failures.of(cause)));
     } else if (inbound.expiresWithin(RaftReplica.REPLY_MARGIN_MS + POLL_MS)) {

@@ -59,6 +59,7 @@ import io.borough.verticles.raft.monitor.DeadLeaders;
 import io.borough.verticles.raft.monitor.GroupMonitor;
 import io.borough.verticles.raft.monitor.HangingLogs;
 import io.borough.verticles.raft.monitor.IsolatedLeaders;
+import io.borough.verticles.raft.monitor.LogKeeper;
 import io.borough.verticles.raft.monitor.PeerReconnector;
 import io.borough.verticles.raft.monitor.SpaceReclaimer;
 import io.borough.verticles.raft.monitor.StepDownOnStall;
@@ -418,6 +419,7 @@ public final class RaftVerticle extends VerticleBase implements MetricSource {
           new HangingLogs(vertx, server.elections(), workers, electionTimeoutMs, setup.ticker()),
           new StuckReplicas(vertx, messenger, peers, server.elections(), workers, reads.barrier()::hasReads,
               electionTimeoutMs),
+          new LogKeeper(routes::ring, setup.keptLogBytes(), space::isNearlyFull, checkpointing),
           new SpaceReclaimer(vertx, eventLoop, workers, space, group -> fullDisks.includesFull(group.quorum()),
               options.getReclaimMs(), setup.ticker()));
     }

@@ -268,6 +268,11 @@ public final class DataFolder implements AutoCloseable {
     return shards().resolve(".backup");
   }
 
+  /** Returns the folder for the logs of a running moment, which are hard links to the replicas' files. */
+  public Path momentLogs() {
+    return shards().resolve(".moment");
+  }
+
   /** Returns whether there is a replica of a Raft group. */
   boolean holds(UUID group) {
     return Files.isDirectory(shards().resolve(group.toString()));

@@ -6,8 +6,10 @@ import io.borough.error.Failures;
 import io.borough.error.RejectedException;
 import io.borough.impl.message.Ack;
 import io.borough.impl.message.BackupMessages.BeginBackup;
+import io.borough.impl.message.BackupMessages.BeginMoment;
 import io.borough.impl.message.BackupMessages.EndBackup;
 import io.borough.impl.message.BackupMessages.EndCleanup;
+import io.borough.impl.message.BackupMessages.EndMoment;
 import io.borough.impl.message.BackupMessages.ResumeRequest;
 import io.borough.impl.message.BackupMessages.WantBackup;
 import io.borough.impl.message.MembershipMessages.NodeAnnouncement;
@@ -26,6 +28,7 @@ import io.borough.impl.topology.BusId;
 import io.borough.impl.topology.NodeId;
 import io.borough.impl.topology.Ring;
 import io.borough.impl.topology.RingBackups;
+import io.borough.impl.topology.RingMoments;
 import io.borough.impl.topology.RingNode;
 import io.borough.impl.topology.Tombstone;
 import io.borough.impl.transport.Inbound;
@@ -83,7 +86,10 @@ final class RingRequests {
         .on(ReplicaDeleted.class, this::replicaDeleted)
         .on(ReplicaLost.class, this::replicaLost)
         .on(WantBackup.class, want -> changeBackups(want, RingBackups::want))
-        .on(BeginBackup.class, begin -> changeBackups(begin, now -> now.begin(begin.message().number())))
+        .on(BeginBackup.class, begin -> note(begin, ring -> RingMoments.beginBackup(ring, begin.message().number())))
+        .on(BeginMoment.class, begin -> note(begin, RingMoments::begin))
+        .on(EndMoment.class, end -> note(end, ring ->
+            RingMoments.end(ring, end.message().outcome(), end.message().first(), end.message().marks())))
         .on(EndBackup.class, end -> changeBackups(end, now -> now.end(end.message().outcome())))
         .on(EndCleanup.class, end -> changeBackups(end, now -> now.endCleanup(end.message().failure())))
         .on(ResumeRequest.class, resume -> changeBackups(resume, RingBackups::resume))
@@ -157,14 +163,17 @@ final class RingRequests {
         ring -> RingTransitions.lost(ring, lost, node.live()));
   }
 
+  private void changeBackups(Inbound<?> inbound, UnaryOperator<RingBackups> next) {
+    note(inbound, ring -> ring.withBackups(next.apply(ring.backups())));
+  }
+
   /**
    * Changes the state of backups. The ring is written also when the state stays the same, so that a deposed coordinator
    * does not answer from its copy. The sender has chosen this node as the coordinator, so nothing is passed on.
    */
-  private void changeBackups(Inbound<?> inbound, UnaryOperator<RingBackups> next) {
+  private void note(Inbound<?> inbound, UnaryOperator<Ring> next) {
     if (node.coordinates()) {
-      change(inbound, false, "noting " + inbound.type(), ring -> ring.withBackups(next.apply(ring.backups())),
-          RingReply::new);
+      change(inbound, false, "noting " + inbound.type(), next, RingReply::new);
     } else {
       inbound.fail(notCoordinating());
     }

@@ -122,6 +122,9 @@ public interface ShardStore {
   /** Returns the erasures that are not complete, by ascending revision. Any thread. */
   List<OpenErasure> erasures();
 
+  /** Returns where the store was after the last step of a hold since it was opened, or null. Any thread. */
+  MessageHold.Position heldAt();
+
   /** Returns the digests at the latest indexes at which replicas are compared, by ascending index. */
   List<Digest> digests();
 

@@ -28,6 +28,7 @@ import java.util.stream.Collectors;
 
 /** Judges what in a status needs an operator. Pure. */
 public final class Attention {
+  private static final long LOG_UPLOAD_MS = 60_000; // so that an election raises no alarm at a short interval
   static final int MAX_CONCERNS = 100;
   /** 10 s: a third of the default deadline of a turn. */
   private static final long LONG_TURN_MS = 10_000;
@@ -183,6 +184,7 @@ public final class Attention {
       ofNode(Kind.RESTING, false, null, "The cluster was restored, and its timers, messages and tasks wait. "
           + "Run \"borough resume\" when they may go on.");
     }
+    ClusterStatus.LogAge log = backup.log();
     if (backup.failed()) {
       ofNode(Kind.BACKUP, false, null, "The last backup has failed. \"borough backups\" says why; repair the cause "
           + "and start another.");
@@ -191,6 +193,15 @@ public final class Attention {
     } else if (backup.everyMs() > 0 && backup.ageMs() / 2 > backup.everyMs()) {
       ofNode(Kind.BACKUP, false, null, "The last backup began " + duration(backup.ageMs()) + " ago, more than twice "
           + "backup.everyMs. \"borough backups\" shows how far the next one is.");
+    } else if (log != null && log.failed()) {
+      ofNode(Kind.BACKUP, false, null, "The last backup of the log has failed. \"borough backups\" says why; repair "
+          + "the cause.");
+    } else if (log != null && log.ageMs() < 0 && !backup.running()) {
+      ofNode(Kind.BACKUP, false, null, "The log is not backed up yet. That needs feature level 11, and "
+          + "backup.logEveryMs on every node.");
+    } else if (log != null && log.ageMs() > 2 * log.everyMs() + LOG_UPLOAD_MS) {
+      ofNode(Kind.BACKUP, false, null, "The last backup of the log began " + duration(log.ageMs()) + " ago. The "
+          + "target or backup.bytesPerSecond may be too slow for the writes.");
     } else if (backup.cleanupFailed()) {
       ofNode(Kind.BACKUP, false, null, "Old backups or their files cannot be deleted, so the target grows. "
           + "\"borough backups\" says why; repair the cause and start a backup.");

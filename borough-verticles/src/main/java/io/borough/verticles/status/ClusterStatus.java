@@ -2,6 +2,7 @@ package io.borough.verticles.status;
 
 import io.borough.impl.message.StatusMessages.ShardFigures;
 import io.borough.impl.message.StatusMessages.StatusReply;
+import io.borough.impl.topology.Ring;
 import io.borough.impl.topology.RingBackups;
 import io.borough.info.RingInfo;
 import io.borough.info.ViewInfo;
@@ -35,15 +36,27 @@ public record ClusterStatus(String nodeId, long timeMs, RingInfo ring, List<Stri
    * @param failed whether the last backup has failed
    * @param running whether one is being made
    * @param cleanupFailed whether the last cleanup of the target has failed
+   * @param log null when the log is not backed up
    */
   public record BackupAge(boolean configured, long everyMs, long ageMs, boolean failed, boolean running,
-      boolean cleanupFailed) {
-    static BackupAge of(BackupOptions options, RingBackups backups, long nowMs) {
+      boolean cleanupFailed, LogAge log) {
+    static BackupAge of(BackupOptions options, Ring ring, long nowMs) {
+      RingBackups backups = ring.backups();
+      LogAge log = options.getLogEveryMs() == 0 ? null : new LogAge(options.getLogEveryMs(),
+          ring.moments().ageMs(backups, nowMs), ring.moments().ended().hasFailed());
       return new BackupAge(!options.getTo().isEmpty(), options.getEveryMs(),
           backups.complete().number() == 0 ? -1 : Math.max(0, nowMs - backups.complete().timeMs()),
-          backups.ended().hasFailed(), backups.isWanted(), !backups.cleanupFailure().isEmpty());
+          backups.ended().hasFailed(), backups.isWanted(), !backups.cleanupFailure().isEmpty(), log);
     }
   }
+
+  /**
+   * The state of the backup of the log.
+   *
+   * @param ageMs of the last moment; -1 when it cannot be restored, or there is none
+   * @param failed whether the last moment has failed
+   */
+  public record LogAge(long everyMs, long ageMs, boolean failed) {}
 
   /** Returns the nodes that have figures. */
   public List<NodeReport> answered() {

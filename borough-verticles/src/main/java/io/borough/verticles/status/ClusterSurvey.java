@@ -142,7 +142,7 @@ public final class ClusterSurvey {
         ? asked.get(i).result() : without(members.get(i), "The node has not answered within a second.")).toList();
     long nowMs = clock.wallMs();
     return new ClusterStatus(self.text(), nowMs, ring(), unreachable(), reports,
-        BackupAge.of(backups, routes.ring().backups(), nowMs), unkeptViews.of(reports, membership.all()));
+        BackupAge.of(backups, routes.ring(), nowMs), unkeptViews.of(reports, membership.all()));
   }
 
   private Future<NodeReport> ask(NodeId nodeId) {

@@ -204,6 +204,11 @@ final class RocksStore implements ShardStore {
   }
 
   @Override
+  public MessageHold.Position heldAt() {
+    return entries.heldAt();
+  }
+
+  @Override
   public MessageHold.State hold() {
     return entries.hold();
   }

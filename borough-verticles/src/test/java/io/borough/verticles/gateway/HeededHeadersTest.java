@@ -80,7 +80,7 @@ class HeededHeadersTest {
       write("POST", "/nodes/{node}/leave", null, 404), // of a node that does not exist
       read("GET", "/backups/status"), read("HEAD", "/backups/status"), write("POST", "/resume", null, 200),
       new Sample("GET", "/backups", null, 400, false), new Sample("HEAD", "/backups", null, 400, false), // no target
-      write("POST", "/backups", null, 400),
+      write("POST", "/backups", null, 400), write("POST", "/backups/log", null, 400),
       read("GET", "/health/live"), read("HEAD", "/health/live"), read("GET", "/health/ready"),
       read("HEAD", "/health/ready"), read("GET", "/metrics"), read("HEAD", "/metrics"));
 

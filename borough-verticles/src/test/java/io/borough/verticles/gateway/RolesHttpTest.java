@@ -94,6 +94,7 @@ class RolesHttpTest {
       "GET, /partitions/p/dead-letters, reader writer operator",
       "DELETE, /partitions/p/dead-letters/7, operator",
       "POST, /partitions/p/dead-letters/7/retry, operator",
+      "POST, /backups/log, operator",
       "GET, /partitions/p/tasks, reader writer",
       "DELETE, /partitions/p/tasks/k, writer",
       "GET, /ring, reader writer caller monitor operator",

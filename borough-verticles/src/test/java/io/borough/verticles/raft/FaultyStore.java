@@ -96,6 +96,11 @@ public record FaultyStore(ShardStore store, BooleanSupplier failing, UnaryOperat
   }
 
   @Override
+  public MessageHold.Position heldAt() {
+    return store.heldAt();
+  }
+
+  @Override
   public MessageHold.State hold() {
     return store.hold();
   }

@@ -75,7 +75,7 @@ class HangingGroupTest {
         .around(this::withSlowCheckpoints).start();
     node.open(GROUP, node);
     await().until(node::leads);
-    CutShard cut = new CutShard("0123abcd-1", TestNode.SHARD, GROUP, 0);
+    CutShard cut = new CutShard("0123abcd-1", TestNode.SHARD, GROUP, 0, 0);
     List<Future<WireMessage>> checkpoints = IntStream.range(0, 16)
         .mapToObj(i -> node.answer(new CheckpointRequest(cut, folder.resolve("cut-" + i).toString()), 60_000)).toList();
 

@@ -218,7 +218,7 @@ public final class TestNode implements PeerDirectory {
     routes = new RoutingTable(busId);
     routes.onLeader(claims::add);
     raft = new RaftVerticle(
-        new RaftConfig(nodeId, peerId(nodeId), "127.0.0.1", port, folder, options, minFreeBytes,
+        new RaftConfig(nodeId, peerId(nodeId), "127.0.0.1", port, folder, options, minFreeBytes, 0,
             snapshotBytesPerSecond, certificates, () -> FeatureLevel.NEWEST, messenger.ticker(), clock, handshakes,
             refusals),
         messenger, wrapped(), this, routes, (receiver, messages) -> Future.failedFuture("no turns run here"),

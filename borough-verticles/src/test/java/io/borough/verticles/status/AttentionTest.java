@@ -36,7 +36,7 @@ class AttentionTest {
   private List<ShardInfo> shards = List.of(shard(0, "a"), shard(1, "a"), shard(2, "b"));
   private List<String> unreachable = List.of();
   private boolean resting;
-  private BackupAge backup = new BackupAge(false, 0, -1, false, false, false);
+  private BackupAge backup = new BackupAge(false, 0, -1, false, false, false, null);
   private DiskFigures disk = new DiskFigures(50 * GIB, 100 * GIB, GIB); // this and the next are of node a
   private CertificateFigures certificate;
   private List<ShardFigures> led = List.of();
@@ -139,7 +139,16 @@ class AttentionTest {
       "0, -1, false, false, BACKUP", "1, -1, false, true, ''", "1, 0, true, false, BACKUP"})
   void aBackupIsMissedWhenItHasFailedOrIsOverdue(long everyDays, long ageDays, boolean failed, boolean running,
       String expected) {
-    backup = new BackupAge(true, everyDays * DAY_MS, ageDays < 0 ? -1 : ageDays * DAY_MS, failed, running, false);
+    backup = new BackupAge(true, everyDays * DAY_MS, ageDays < 0 ? -1 : ageDays * DAY_MS, failed, running, false,
+        null);
+    assertThat(kinds()).isEqualTo(expected);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"180000, false, false, ''", "180001, false, false, BACKUP", "0, true, false, BACKUP",
+      "-1, false, false, BACKUP", "-1, false, true, ''"})
+  void theLogOfEachMinuteIsMissedLikewise(long ageMs, boolean failed, boolean running, String expected) {
+    backup = new BackupAge(true, 0, 0, false, running, false, new ClusterStatus.LogAge(60_000, ageMs, failed));
     assertThat(kinds()).isEqualTo(expected);
   }
 

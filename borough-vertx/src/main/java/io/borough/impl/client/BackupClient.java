@@ -11,10 +11,13 @@ import io.borough.impl.message.BackupMessages.BackupListRequest;
 import io.borough.impl.message.BackupMessages.BackupRequest;
 import io.borough.impl.message.BackupMessages.BackupState;
 import io.borough.impl.message.BackupMessages.BackupStateRequest;
+import io.borough.impl.message.BackupMessages.MomentMade;
+import io.borough.impl.message.BackupMessages.MomentRequest;
 import io.borough.impl.message.BackupMessages.ResumeRequest;
 import io.borough.impl.message.RingMessages.RingReply;
 import io.borough.impl.topology.Feature;
 import io.borough.impl.topology.RingBackups;
+import io.borough.impl.topology.RingMoments;
 import io.borough.impl.wire.WireMessage;
 import io.borough.info.BackupInfo;
 import io.borough.info.BackupSpan;
@@ -72,6 +75,12 @@ final class BackupClient {
     return this.<BackupState>call(new BackupRequest(), RetryPolicy.WRITE).map(BackupClient::statusOf);
   }
 
+  Future<Instant> backupLog() {
+    return new BackupClient(state, Math.max(timeoutMs, PATIENCE_MS))
+        .<MomentMade>call(Feature.MOMENTS, new MomentRequest(), RetryPolicy.WRITE)
+        .map(made -> Instant.ofEpochMilli(made.timeMs()));
+  }
+
   Future<BackupStatus> backupStatus() {
     return this.<BackupState>call(new BackupStateRequest(), RetryPolicy.READ).map(BackupClient::statusOf);
   }
@@ -83,9 +92,18 @@ final class BackupClient {
     long running = !backups.isWanted() ? 0 : Math.max(backups.begun(), ended.number() + 1);
     return new BackupStatus(backups.wanted(), running, reply.doneBytes(), reply.totalBytes(), complete.number(),
         complete.number() == 0 ? null : Instant.ofEpochMilli(complete.timeMs()),
-        !ended.hasFailed() ? null : new BackupStatus.Failure(ended.number(), Instant.ofEpochMilli(ended.timeMs()),
-            ErrorCode.of(ended.code()), ended.failure()),
-        backups.cleanupFailure().isEmpty() ? null : backups.cleanupFailure());
+        failureOf(ended), backups.cleanupFailure().isEmpty() ? null : backups.cleanupFailure(),
+        reply.moments() == null ? null : logOf(reply.moments(), backups));
+  }
+
+  private static BackupStatus.Log logOf(RingMoments moments, RingBackups backups) {
+    return new BackupStatus.Log(moments.hasBase(backups) ? Instant.ofEpochMilli(moments.complete().timeMs()) : null,
+        failureOf(moments.ended()));
+  }
+
+  private static BackupStatus.Failure failureOf(RingBackups.Outcome ended) {
+    return !ended.hasFailed() ? null : new BackupStatus.Failure(ended.number(), Instant.ofEpochMilli(ended.timeMs()),
+        ErrorCode.of(ended.code()), ended.failure());
   }
 
   Future<List<BackupInfo>> backups() {
@@ -101,10 +119,14 @@ final class BackupClient {
   }
 
   private <R extends WireMessage> Future<R> call(WireMessage request, RetryPolicy kind) {
+    return call(Feature.BACKUPS, request, kind);
+  }
+
+  private <R extends WireMessage> Future<R> call(Feature feature, WireMessage request, RetryPolicy kind) {
     try {
       ClientState.Parts parts = state.parts();
       if (parts.routes().ring() != null) {
-        Feature.BACKUPS.require(parts.routes().featureLevel());
+        feature.require(parts.routes().featureLevel());
       }
       return parts.router().callCoordinator(request, kind, timeoutMs);
     } catch (BoroughException e) {

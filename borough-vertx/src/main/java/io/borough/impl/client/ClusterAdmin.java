@@ -8,6 +8,7 @@ import io.borough.info.MigrationReport;
 import io.borough.info.PendingWork;
 import io.borough.options.SweepOptions;
 import io.vertx.core.Future;
+import java.time.Instant;
 import java.util.List;
 import java.util.function.Predicate;
 
@@ -24,6 +25,11 @@ record ClusterAdmin(BackupClient ofBackups, SweepClient sweeps) implements Admin
   @Override
   public Future<BackupStatus> startBackup() {
     return ofBackups.startBackup();
+  }
+
+  @Override
+  public Future<Instant> backupLog() {
+    return ofBackups.backupLog();
   }
 
   @Override

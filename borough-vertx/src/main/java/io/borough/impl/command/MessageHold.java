@@ -26,6 +26,14 @@ public record MessageHold(long token, int step, int forMs) implements RecordMess
   }
 
   /**
+   * Where a store was right after a step.
+   *
+   * @param timeMs by the clock of timers
+   * @param changedIndex after this entry the store has applied nothing but steps of holds
+   */
+  public record Position(long term, long index, long revision, long digest, long timeMs, long changedIndex) {}
+
+  /**
    * The last step that a shard has applied.
    *
    * @param untilMs when the hold ends, by the log's clock

@@ -2,6 +2,7 @@ package io.borough.impl.message;
 
 import io.borough.impl.command.MessageHold;
 import io.borough.impl.topology.RingBackups;
+import io.borough.impl.topology.RingMoments;
 import io.borough.impl.topology.ShardId;
 import io.borough.impl.wire.RecordCodec.Added;
 import io.borough.impl.wire.RecordCodec.Nullable;
@@ -24,8 +25,10 @@ public sealed interface BackupMessages extends RecordMessage {
    *
    * @param doneBytes of the running attempt: the bytes that the target has
    * @param totalBytes of the running attempt; 0 until it has its checkpoints
+   * @param moments null when the log is not backed up
    */
-  record BackupState(RingBackups backups, long doneBytes, long totalBytes) implements BackupMessages {}
+  record BackupState(RingBackups backups, long doneBytes, long totalBytes, @Added @Nullable RingMoments moments)
+      implements BackupMessages {}
 
   /** Asks for the cluster's complete backups in the target; answered with {@link BackupList}. */
   record BackupListRequest(@Added boolean withSpans) implements BackupMessages {}
@@ -48,6 +51,18 @@ public sealed interface BackupMessages extends RecordMessage {
   /** Has the ring apply {@link RingBackups#endCleanup}; answered with {@link RingMessages.RingReply}. */
   record EndCleanup(String failure) implements BackupMessages {}
 
+  /** Asks for a moment that begins after this request; answered with {@link MomentMade} when it can be restored. */
+  record MomentRequest() implements BackupMessages {}
+
+  /** The time of a complete moment, since 1970. */
+  record MomentMade(long timeMs) implements BackupMessages {}
+
+  /** Has the ring apply {@link RingMoments#begin}; answered with {@link RingMessages.RingReply}. */
+  record BeginMoment() implements BackupMessages {}
+
+  /** Has the ring apply {@link RingMoments#end}; answered with {@link RingMessages.RingReply}. */
+  record EndMoment(RingBackups.Outcome outcome, long first, List<RingMoments.Mark> marks) implements BackupMessages {}
+
   /** Asks a shard's leader to log a step of a hold; may be repeated. Answered with {@link MessagesHeld}. */
   record HoldMessages(ShardId shard, MessageHold hold) implements BackupMessages {}
 
@@ -55,18 +70,22 @@ public sealed interface BackupMessages extends RecordMessage {
    * The result of a step of a hold.
    *
    * @param index of the step's entry; -1 when the hold had lapsed or was replaced
+   * @param position null when the leader has opened its store since that entry
    */
-  record MessagesHeld(long index) implements BackupMessages {}
+  record MessagesHeld(long index, @Added @Nullable MessageHold.Position position) implements BackupMessages {}
 
   /**
-   * Asks a node for a checkpoint of its replica; answered with {@link Checkpointed}.
+   * Asks a node for a checkpoint of its replica, or for a part of its log; answered with {@link Checkpointed}, or with
+   * {@code COMPACTED} when the replica lacks some of the entries.
    *
    * @param backup the id of the attempt
-   * @param index the entry that the checkpoint must have
+   * @param index the entry that the checkpoint must have, or the last of the log
+   * @param first the first entry of the log; 0 for a checkpoint
    */
-  record CutShard(String backup, ShardId shard, UUID groupId, long index) implements BackupMessages {}
+  record CutShard(String backup, ShardId shard, UUID groupId, long index, @Added long first)
+      implements BackupMessages {}
 
-  /** Has this node's Raft write the checkpoint of a {@link CutShard} into a new folder. */
+  /** Has this node's Raft put the files of a {@link CutShard} into a new folder. */
   record CheckpointRequest(CutShard cut, String folder) implements BackupMessages {}
 
   /** What the store had applied at least when its checkpoint was made. */
@@ -75,8 +94,10 @@ public sealed interface BackupMessages extends RecordMessage {
   /**
    * Has a node upload its checkpoints of an attempt, and keeps it from abandoning them. Repeated until the reply, an
    * {@link UploadState}, has the files.
+   *
+   * @param ofLog whether the parts of logs are meant, which are uploaded beside the checkpoints
    */
-  record UploadRequest(String backup) implements BackupMessages {}
+  record UploadRequest(String backup, @Added boolean ofLog) implements BackupMessages {}
 
   /**
    * How far a node's upload is.
@@ -87,8 +108,8 @@ public sealed interface BackupMessages extends RecordMessage {
   record UploadState(long doneBytes, long totalBytes, long steps, @Nullable List<BackupFile> files)
       implements BackupMessages {}
 
-  /** Has a node delete its checkpoints of an attempt that has ended; answered with {@link Ack}. */
-  record AbandonUpload(String backup) implements BackupMessages {}
+  /** Has a node delete its checkpoints or its logs of an attempt that has ended; answered with {@link Ack}. */
+  record AbandonUpload(String backup, @Added boolean ofLog) implements BackupMessages {}
 
   /**
    * A file of a shard's checkpoint.

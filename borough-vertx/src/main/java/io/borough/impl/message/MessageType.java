@@ -9,13 +9,17 @@ import io.borough.impl.message.BackupMessages.BackupRequest;
 import io.borough.impl.message.BackupMessages.BackupState;
 import io.borough.impl.message.BackupMessages.BackupStateRequest;
 import io.borough.impl.message.BackupMessages.BeginBackup;
+import io.borough.impl.message.BackupMessages.BeginMoment;
 import io.borough.impl.message.BackupMessages.CheckpointRequest;
 import io.borough.impl.message.BackupMessages.Checkpointed;
 import io.borough.impl.message.BackupMessages.CutShard;
 import io.borough.impl.message.BackupMessages.EndBackup;
 import io.borough.impl.message.BackupMessages.EndCleanup;
+import io.borough.impl.message.BackupMessages.EndMoment;
 import io.borough.impl.message.BackupMessages.HoldMessages;
 import io.borough.impl.message.BackupMessages.MessagesHeld;
+import io.borough.impl.message.BackupMessages.MomentMade;
+import io.borough.impl.message.BackupMessages.MomentRequest;
 import io.borough.impl.message.BackupMessages.ResumeRequest;
 import io.borough.impl.message.BackupMessages.UploadRequest;
 import io.borough.impl.message.BackupMessages.UploadState;
@@ -285,6 +289,10 @@ public enum MessageType {
   UPLOAD_STATE(165, UploadState.class, null, Sender.NODE),
   ABANDON_UPLOAD(166, AbandonUpload.class, Service.BACKUP, Sender.NODE),
   END_CLEANUP(167, EndCleanup.class, Service.RING, Sender.SELF),
+  MOMENT_REQUEST(224, MomentRequest.class, Service.BACKUP, Sender.CLUSTER),
+  MOMENT_MADE(225, MomentMade.class, null, Sender.NODE),
+  BEGIN_MOMENT(226, BeginMoment.class, Service.RING, Sender.SELF),
+  END_MOMENT(227, EndMoment.class, Service.RING, Sender.SELF),
   EXPORT_OPEN(170, ExportOpen.class, Service.RAFT, Sender.CLUSTER),
 
   FEED_POLL(180, FeedPoll.class, Service.STORAGE, Sender.CLUSTER),

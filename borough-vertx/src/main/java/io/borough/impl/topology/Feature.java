@@ -22,6 +22,7 @@ public enum Feature {
   ERASURES(FeatureLevel.MESSAGE_SALTS, "an erasure"),
   VERSIONS(FeatureLevel.MESSAGE_SALTS, "a version of a partition"),
   SKIPPING_VIEWS(FeatureLevel.MESSAGE_SALTS, "a view that skips an unreadable entry"),
+  MOMENTS(FeatureLevel.MESSAGE_SALTS, "a backup of the log"),
   SCHEMAS(FeatureLevel.MESSAGE_SALTS, "a remembered schema"),
   PENDING_WORK(FeatureLevel.MESSAGE_SALTS, "a count of pending work");
 

@@ -41,6 +41,7 @@ public final class Ring implements WireMessage {
   private final List<RingShard> shards;
   private final List<Tombstone> tombstones;
   private final RingBackups backups;
+  private final RingMoments moments;
   private final RingShard[] byArc;
   private final Map<ShardId, RingShard> byId = new HashMap<>();
 
@@ -53,11 +54,11 @@ public final class Ring implements WireMessage {
   public Ring(String clusterName, String clusterId, long epoch, List<RingNode> nodes, List<RingShard> shards,
       List<Tombstone> tombstones) {
     this(clusterName, clusterId, epoch, NO_REDUNDANCY, FeatureLevel.BASE, nodes, shards, tombstones,
-        RingBackups.NONE);
+        RingBackups.NONE, RingMoments.NONE);
   }
 
   private Ring(String clusterName, String clusterId, long epoch, int redundancy, int featureLevel, List<RingNode> nodes,
-      List<RingShard> shards, List<Tombstone> tombstones, RingBackups backups) {
+      List<RingShard> shards, List<Tombstone> tombstones, RingBackups backups, RingMoments moments) {
     this.clusterName = clusterName;
     this.clusterId = clusterId;
     this.epoch = epoch;
@@ -67,6 +68,7 @@ public final class Ring implements WireMessage {
     this.shards = List.copyOf(shards);
     this.tombstones = List.copyOf(tombstones);
     this.backups = backups;
+    this.moments = moments;
     this.shards.forEach(shard -> byId.put(shard.shard(), shard));
     byArc = shards.stream()
         .filter(shard -> !shard.shard().isSystem())
@@ -91,7 +93,7 @@ public final class Ring implements WireMessage {
       shards.add(new RingShard(ShardId.of(i + 1), start, groupIds.get(), 1, founder.nodeId(), replicas, null));
     }
     return new Ring(clusterName, clusterId, 1, NO_REDUNDANCY, founder.featureLevel(), List.of(founder), shards,
-        List.of(), RingBackups.NONE);
+        List.of(), RingBackups.NONE, RingMoments.NONE);
   }
 
   /** Returns the shard that holds a partition: the shard whose arc contains the hash of the partition's name. */
@@ -149,13 +151,15 @@ public final class Ring implements WireMessage {
     next.removeIf(each -> each.nodeId().equals(node.nodeId()));
     next.add(node);
     next.sort(Comparator.comparing(RingNode::nodeId));
-    return new Ring(clusterName, clusterId, epoch + 1, redundancy, featureLevel, next, shards, tombstones, backups);
+    return new Ring(clusterName, clusterId, epoch + 1, redundancy, featureLevel, next, shards, tombstones, backups,
+        moments);
   }
 
   /** Returns the next table, without this node. */
   public Ring withoutNode(NodeId nodeId) {
     List<RingNode> next = nodes.stream().filter(node -> !node.nodeId().equals(nodeId)).toList();
-    return new Ring(clusterName, clusterId, epoch + 1, redundancy, featureLevel, next, shards, tombstones, backups);
+    return new Ring(clusterName, clusterId, epoch + 1, redundancy, featureLevel, next, shards, tombstones, backups,
+        moments);
   }
 
   /** Returns the next table, with this row in place of the shard's former row. */
@@ -167,7 +171,8 @@ public final class Ring implements WireMessage {
 
   /** Returns the next table, with these shards. */
   public Ring withShards(List<RingShard> next) {
-    return new Ring(clusterName, clusterId, epoch + 1, redundancy, featureLevel, nodes, next, tombstones, backups);
+    return new Ring(clusterName, clusterId, epoch + 1, redundancy, featureLevel, nodes, next, tombstones, backups,
+        moments);
   }
 
   /**
@@ -177,33 +182,43 @@ public final class Ring implements WireMessage {
     List<Tombstone> next = new ArrayList<>(tombstones);
     next.add(tombstone);
     Ring ring = withShard(shard);
-    return new Ring(clusterName, clusterId, ring.epoch, redundancy, featureLevel, nodes, ring.shards, next, backups);
+    return new Ring(clusterName, clusterId, ring.epoch, redundancy, featureLevel, nodes, ring.shards, next, backups,
+        moments);
   }
 
   /** Returns the next table, with these tombstones. */
   public Ring withTombstones(List<Tombstone> next) {
-    return new Ring(clusterName, clusterId, epoch + 1, redundancy, featureLevel, nodes, shards, next, backups);
+    return new Ring(clusterName, clusterId, epoch + 1, redundancy, featureLevel, nodes, shards, next, backups, moments);
   }
 
   /** Returns the same table with a later epoch. */
   public Ring withEpoch(long later) {
-    return new Ring(clusterName, clusterId, later, redundancy, featureLevel, nodes, shards, tombstones, backups);
+    return new Ring(clusterName, clusterId, later, redundancy, featureLevel, nodes, shards, tombstones, backups,
+        moments);
   }
 
   /** Returns the next table, with this redundancy. */
   public Ring withRedundancy(int next) {
-    return new Ring(clusterName, clusterId, epoch + 1, next, featureLevel, nodes, shards, tombstones, backups);
+    return new Ring(clusterName, clusterId, epoch + 1, next, featureLevel, nodes, shards, tombstones, backups, moments);
   }
 
   /** Returns the next table, with this feature level and these rows of all nodes. */
   public Ring withFeatureLevel(int next, List<RingNode> rows) {
-    return new Ring(clusterName, clusterId, epoch + 1, redundancy, next, rows, shards, tombstones, backups);
+    return new Ring(clusterName, clusterId, epoch + 1, redundancy, next, rows, shards, tombstones, backups, moments);
   }
 
   /** Returns the next table, with this state of backups. Throws {@code UNSUPPORTED} below their feature level. */
   public Ring withBackups(RingBackups next) {
     Feature.BACKUPS.require(featureLevel);
-    return new Ring(clusterName, clusterId, epoch + 1, redundancy, featureLevel, nodes, shards, tombstones, next);
+    return new Ring(clusterName, clusterId, epoch + 1, redundancy, featureLevel, nodes, shards, tombstones, next,
+        moments);
+  }
+
+  /** Returns the next table, with this state of moments. Throws {@code UNSUPPORTED} below their feature level. */
+  Ring withMoments(RingMoments next) {
+    Feature.MOMENTS.require(featureLevel);
+    return new Ring(clusterName, clusterId, epoch + 1, redundancy, featureLevel, nodes, shards, tombstones, backups,
+        next);
   }
 
   /** Returns a node's row as this table keeps it: without the fields of higher feature levels. */
@@ -265,9 +280,18 @@ public final class Ring implements WireMessage {
     return backups;
   }
 
+  public RingMoments moments() {
+    return moments;
+  }
+
+  /** Returns the number of the last attempt at a backup or a moment; 0 before the first. */
+  public long lastAttempt() {
+    return Math.max(backups.begun(), moments.begun());
+  }
+
   /** Returns false if the cluster was never restored or recovered, so that it has never had another id. */
   public boolean mayBeRestored() {
-    return epoch >= EPOCH_LEAP;
+    return epoch - moments.changes() >= EPOCH_LEAP; // moments alone take that many epochs in a year
   }
 
   /** Returns whether the ring has a node of this id that is UP. */
@@ -304,8 +328,12 @@ public final class Ring implements WireMessage {
     if (featureLevel >= FeatureLevel.LIVES) {
       nodes.forEach(node -> wire.message(node.life()));
     }
-    if (!backups.equals(RingBackups.NONE)) { // a later field must be preceded by this one in any case
+    boolean hasMoments = !moments.equals(RingMoments.NONE);
+    if (hasMoments || !backups.equals(RingBackups.NONE)) {
       wire.bytes(WireWriter.bytesOf(backups));
+    }
+    if (hasMoments) { // a later field must be preceded by both in any case
+      wire.bytes(WireWriter.bytesOf(moments));
     }
   }
 
@@ -348,8 +376,11 @@ public final class Ring implements WireMessage {
         featureLevel >= FeatureLevel.MESSAGES && featureLevel <= FeatureLevel.NEWEST && wire.remaining() > 0;
     RingBackups backups =
         hasBackups ? RecordCodec.of(RingBackups.class).read(wire.part(wire.int32())) : RingBackups.NONE;
+    RingMoments moments = hasBackups && Feature.MOMENTS.isAvailable(featureLevel) && wire.remaining() > 0
+        ? RecordCodec.of(RingMoments.class).read(wire.part(wire.int32())) : RingMoments.NONE;
     try {
-      return new Ring(clusterName, clusterId, epoch, redundancy, featureLevel, nodes, shards, tombstones, backups);
+      return new Ring(clusterName, clusterId, epoch, redundancy, featureLevel, nodes, shards, tombstones, backups,
+          moments);
     } catch (IllegalArgumentException e) {
       throw new WireFormatException(e.getMessage());
     }
@@ -360,7 +391,7 @@ public final class Ring implements WireMessage {
     return other instanceof Ring ring && clusterName.equals(ring.clusterName) && clusterId.equals(ring.clusterId)
         && epoch == ring.epoch && redundancy == ring.redundancy && featureLevel == ring.featureLevel
         && nodes.equals(ring.nodes) && shards.equals(ring.shards)
-        && tombstones.equals(ring.tombstones) && backups.equals(ring.backups);
+        && tombstones.equals(ring.tombstones) && backups.equals(ring.backups) && moments.equals(ring.moments);
   }
 
   @Override

@@ -36,7 +36,12 @@ public final class TargetLog {
   /** Lists all moments and returns the newest, or null when there is none or it is damaged. */
   public Moment newest(BackupId any) {
     List<MomentId> ids = ids(any);
-    return ids.isEmpty() ? null : BackupTarget.ifIntact(() -> moment(ids.get(ids.size() - 1)));
+    return ids.isEmpty() ? null : intactMoment(ids.get(ids.size() - 1));
+  }
+
+  /** Returns a moment, or null when its manifest is damaged or gone. */
+  public Moment intactMoment(MomentId id) {
+    return BackupTarget.ifIntact(() -> moment(id));
   }
 
   /**

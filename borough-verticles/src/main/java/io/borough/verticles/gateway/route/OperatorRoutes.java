@@ -65,6 +65,8 @@ public final class OperatorRoutes {
         .on(HttpMethod.POST, Permission.OPERATE, Heeds.writing(),
             admin(202, true, admin -> admin.startBackup().map(BackupStatus::toJson))));
     get("/backups/status", Permission.VIEW, admin(200, false, admin -> admin.backupStatus().map(BackupStatus::toJson)));
+    add(new Route<RawPath>("/backups/log").on(HttpMethod.POST, Permission.OPERATE, Heeds.writing(),
+        admin(200, true, admin -> admin.backupLog().map(time -> JsonObject.of("time", time.toString())))));
     add(new Route<RawPath>("/resume").on(HttpMethod.POST, Permission.OPERATE, Heeds.writing(),
         admin(200, true, admin -> admin.resume().map(JsonObject.of("resting", false)))));
     get("/access", Permission.VIEW,

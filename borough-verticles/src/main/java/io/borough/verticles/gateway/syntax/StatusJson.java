@@ -36,8 +36,16 @@ public final class StatusJson {
         .put("shards", array(status.shards().stream().map(StatusJson::of)))
         .put("openTurns", array(status.answered().stream().flatMap(node -> openTurns(node, allows))
             .sorted(Comparator.comparingLong(turn -> -turn.getLong("ageMs")))))
-        .put("backup", new JsonObject().put("configured", backup.configured())
-            .put("ageSeconds", backup.ageMs() < 0 ? null : backup.ageMs() / 1_000).put("failed", backup.failed()));
+        .put("backup", jsonOf(backup));
+  }
+
+  private static JsonObject jsonOf(ClusterStatus.BackupAge backup) {
+    JsonObject json = JsonObject.of("configured", backup.configured()).mergeIn(age(backup.ageMs(), backup.failed()));
+    return backup.log() == null ? json : json.put("log", age(backup.log().ageMs(), backup.log().failed()));
+  }
+
+  private static JsonObject age(long ageMs, boolean failed) {
+    return JsonObject.of("ageSeconds", ageMs < 0 ? null : ageMs / 1_000, "failed", failed);
   }
 
   private static JsonObject of(Concern concern, BiPredicate<Permission, String> allows) {

@@ -83,6 +83,11 @@ public final class DiskSpaceGuard implements MetricSource {
     return full;
   }
 
+  /** Returns whether less than twice the bound is free. */
+  public boolean isNearlyFull() {
+    return bytes / 2 < minBytes;
+  }
+
   /** Returns whether the disk is so full that the log may not even take a removal. */
   public boolean isExhausted() {
     return full && bytes < Math.min(minBytes, MIN_REMOVAL_BYTES);

@@ -50,7 +50,7 @@ public final class SegmentReader {
      * @param offset of its record
      * @return whether to go on
      */
-    boolean entry(long offset, LogEntryProto entry);
+    boolean entry(long offset, LogEntryProto entry) throws IOException;
   }
 
   /** Reads the file to its end or to the first problem. */

@@ -21,6 +21,7 @@ import java.nio.file.Path;
  * @param raftPort the port to bind, or 0 for any free one
  * @param folder holds the groups' folders and nothing else
  * @param minFreeBytes the free bytes of the folder's disk below which writes are refused; 0 for no limit
+ * @param keptLogBytes how much log each replica may keep for its backup
  * @param snapshotBytesPerSecond how fast the node sends snapshots, 1 MiB at least; 0 for no limit
  * @param certificates with them, Raft demands the certificate of a node from every peer; null for none
  * @param features tells which formats the node may write into logs
@@ -37,6 +38,7 @@ public record RaftConfig(
     Path folder,
     RaftOptions options,
     long minFreeBytes,
+    long keptLogBytes,
     long snapshotBytesPerSecond,
     NodeCertificates certificates,
     FeatureLevel features,

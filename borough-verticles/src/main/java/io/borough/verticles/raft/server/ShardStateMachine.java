@@ -9,6 +9,7 @@ import io.borough.impl.topology.ShardId;
 import io.borough.options.RaftOptions;
 import io.borough.verticles.logging.EscapingLogger;
 import io.borough.verticles.raft.folder.ReplicaContinuity;
+import io.borough.verticles.raft.log.KeptLog;
 import io.borough.verticles.raft.log.LogFiles;
 import io.borough.verticles.raft.snapshot.PartialSnapshots;
 import io.borough.verticles.raft.snapshot.SnapshotStore;
@@ -77,6 +78,7 @@ public final class ShardStateMachine extends GroupStateMachine {
   private boolean snapshotAsked;
   private boolean closed;
   private Path logFolder;
+  private volatile KeptLog kept;
   private long snapshotNanos; // when the last snapshot was taken
   private volatile ReplicaFootprint footprint = ReplicaFootprint.UNKNOWN;
   private volatile long awaitedIndex = NOBODY;
@@ -107,6 +109,7 @@ public final class ShardStateMachine extends GroupStateMachine {
       long snapshotIndex = snapshots.newestIndex();
       Path log = storage.getStorageDir().getCurrentDir().toPath();
       logFolder = log;
+      kept = new KeptLog(log);
       store = ReplicaContinuity.open(
           shard, stores, storage.getStorageDir().getRoot().toPath(), snapshots.newestFolder(), log);
       ReplicaContinuity.check(shard, store, snapshotIndex, log);
@@ -315,6 +318,7 @@ public final class ShardStateMachine extends GroupStateMachine {
     if (log != null && log.isOpened()) {
       long index = purgeIndex(LogFiles.read(logFolder), snapshotIndex, log.getNextIndex(), snapshots.newestBytes());
       if (index >= 0) {
+        kept.keep(index);
         log.purge(index);
       }
     }
@@ -415,6 +419,11 @@ public final class ShardStateMachine extends GroupStateMachine {
   /** Returns the store, of which any thread may ask what {@link ShardStore} says; null before it is open. */
   public ShardStore store() {
     return store;
+  }
+
+  /** Returns the log that is kept for its backup; null before the replica is open. Any thread. */
+  public KeptLog keptLog() {
+    return kept;
   }
 
   /** Returns the received files of snapshots that are not installed. */

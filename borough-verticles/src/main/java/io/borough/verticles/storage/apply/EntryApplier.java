@@ -62,6 +62,8 @@ public final class EntryApplier {
   private volatile OutboxTotals outboxTotals;
   private volatile Map<String, TaskTotals> taskTotals;
   private volatile MessageHold.State hold = MessageHold.State.NONE;
+  private volatile MessageHold.Position heldAt;
+  private long changedIndex; // the entries after it were steps of holds
   private boolean passedOver; // whether the field applied is ahead of the one on the disk
 
   private EntryApplier(WriteOptions writes, int format, AppliedState applied, Arc arc, long clockLagMs,
@@ -70,6 +72,7 @@ public final class EntryApplier {
     this.writes = writes;
     this.format = format;
     this.applied = applied;
+    this.changedIndex = applied.index();
     this.arc = arc;
     this.clockLagMs = clockLagMs;
     this.sessions = sessions;
@@ -156,6 +159,11 @@ public final class EntryApplier {
   /** Returns the last step of a hold of messages. Any thread. */
   public MessageHold.State hold() {
     return hold;
+  }
+
+  /** Returns where the store was after the last step of a hold since it was opened, or null. Any thread. */
+  public MessageHold.Position heldAt() {
+    return heldAt;
   }
 
   public SessionTable sessions() {
@@ -246,8 +254,13 @@ public final class EntryApplier {
       changes.put(KeyLayout.CLOCK_LAG_KEY, KeyLayout.int64(decoded.clockLagMs()));
       clockLagMs = decoded.clockLagMs();
     }
+    if (decoded.kind() != LogEntry.HOLD) {
+      changedIndex = index;
+    }
     if (holds) {
       MessageHold step = decoded.hold();
+      heldAt = new MessageHold.Position(term, index, next.revision(), digest, LogEntry.timersMs(timeMs, clockLagMs),
+          changedIndex);
       hold = new MessageHold.State(step.token(), step.step(), timeMs + step.forMs(), index);
       changes.put(KeyLayout.HOLD_KEY, WireWriter.bytesOf(hold));
     }

@@ -132,20 +132,12 @@ public final class StoreFolder {
     for (Path file : DurableFiles.list(source)) {
       String name = file.getFileName().toString();
       if (SHARED_FILE.matcher(name).matches()) {
-        linkOrCopy(file, target.resolve(name));
+        DurableFiles.linkOrCopy(file, target.resolve(name));
       } else if (OWN_FILE.matcher(name).matches()) {
         Files.copy(file, target.resolve(name));
       }
     }
     DurableFiles.syncWithFiles(target);
-  }
-
-  private static void linkOrCopy(Path file, Path link) throws IOException {
-    try {
-      Files.createLink(link, file);
-    } catch (UnsupportedOperationException | IOException e) { // another file system, or one without links
-      Files.copy(file, link);
-    }
   }
 
   /** Syncs a new checkpoint to the disk. Deletes the empty file of RocksDB's own log, which holds no write. */

@@ -89,7 +89,7 @@ public final class FakeReplica {
     leader = self;
     voters.forEach(voter -> written.put(voter.getId().toString(), INDEX));
     RaftConfig setup = new RaftConfig(nodeId(self.toString()), self.toString(), "", 0, null, new RaftOptions(), 0, 0,
-        null, () -> FeatureLevel.NEWEST, loop.ticker(), NodeClock.SYSTEM, null, null);
+        0, null, () -> FeatureLevel.NEWEST, loop.ticker(), NodeClock.SYSTEM, null, null);
     ReplicaClock clock = new ReplicaClock(NodeClock.SYSTEM);
     ShardStateMachine stateMachine =
         new ShardStateMachine(ShardId.of(1), null, setup.options(), clock, new IdleListener(), loop.ticker());

@@ -38,6 +38,7 @@ final class BackupCommands {
         + (running == null ? "" : "; " + running.getValue("number") + " is running, at "
             + ProgressLines.mebibytes(running.getLong("doneBytes")) + " of "
             + ProgressLines.mebibytes(running.getLong("totalBytes")))
+        + (status.containsKey("log") ? summaryOfLog(status.getJsonObject("log")) : "")
         + (cleanup == null ? "" : "; " + CLEANUP_FAILED + TextTable.cell(cleanup));
   }
 
@@ -47,6 +48,13 @@ final class BackupCommands {
     TextTable.objects(spans).forEach(each -> table.row(each.getValue("backup"), each.getValue("from"),
         each.getValue("to"), each.getValue("moments")));
     return spans.isEmpty() ? "" : "\n\n" + table;
+  }
+
+  private static String summaryOfLog(JsonObject log) {
+    JsonObject failure = log.getJsonObject("failure");
+    return (log.getValue("time") == null ? "; the log waits for a full backup"
+        : "; the log is backed up until " + TextTable.cell(log.getValue("time")))
+        + (failure == null ? "" : "; its last upload has failed: " + TextTable.cell(failure.getValue("message")));
   }
 
   /** Makes a backup and shows the progress. */

@@ -45,6 +45,7 @@ final class NodeFlags {
       Map.entry("zone", "--zone"),
       Map.entry("backup.to", "--backup-to"),
       Map.entry("backup.everyMs", "--backup-every"),
+      Map.entry("backup.logEveryMs", "--backup-log-every"),
       Map.entry("security.tokensPath", "--tokens"));
 
   /** Flags that set options, but under which no failure is reported: the option may have been set without them. */
@@ -156,6 +157,11 @@ final class NodeFlags {
   })
   private Long backupEveryMs;
 
+  @Option(names = "--backup-log-every", paramLabel = "TIME", converter = FlagValues.Millis.class, description = {
+    "Backs up the log that often, such as 1m, so that times between backups can be restored; never by default."
+  })
+  private Long backupLogEveryMs;
+
   @Option(names = "--certificates", paramLabel = "FOLDER", description = {
     "A folder with cert.pem, key.pem and ca.pem (the authority), as 'borough ca issue' makes it, or with tls.crt, "
         + "tls.key and ca.crt, as a TLS Secret of Kubernetes has them."
@@ -221,6 +227,7 @@ final class NodeFlags {
     set(zone, name -> options.setZone(name.strip()));
     set(backupTo, options.getBackup()::setTo);
     set(backupEveryMs, options.getBackup()::setEveryMs);
+    set(backupLogEveryMs, options.getBackup()::setLogEveryMs);
     set(certificates, folder -> CertificateFolder.use(folder, options.getSecurity()));
     set(tokens, file -> options.getSecurity().setTokensPath(file.toString()));
     if (insecure) {

@@ -15,7 +15,8 @@ import org.junit.jupiter.api.io.TempDir;
 class EveryFeatureTest {
   @Test
   void everyFeatureWorksAndKeepsItsDataWhenALeaderIsKilled(@TempDir Path folder, @TempDir Path backups) {
-    try (ForkedCluster cluster = new ForkedCluster(folder, FeatureCalls.flags("--backup-to", backups.toString()))) {
+    try (ForkedCluster cluster = new ForkedCluster(folder,
+        FeatureCalls.flags("--backup-to", backups.toString(), "--backup-log-every", "1m"))) {
       cluster.onSockets().start(Stream.generate(() -> cluster.make().withMain(Errands.Node.class)).limit(3).toList());
       FeatureCalls calls = new FeatureCalls(cluster, cluster.client(new BoroughOptions().setRequestTimeoutMs(60_000)));
       calls.useEveryFeature();
@@ -23,6 +24,7 @@ class EveryFeatureTest {
 
       cluster.leaderOf(1).kill();
       calls.useEveryFeature();
+      calls.backUpLog();
     }
   }
 }

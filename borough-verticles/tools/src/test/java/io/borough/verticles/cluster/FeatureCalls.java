@@ -87,6 +87,13 @@ final class FeatureCalls {
     previousErrands = errands;
   }
 
+  /** Backs up the log of a cluster that has that option. */
+  void backUpLog() {
+    patiently().ignoreException(BoroughException.class)
+        .until(() -> await(client.admin().backupLog()), Objects::nonNull);
+    assertThat(await(client.admin().backupStatus()).log().time()).isNotNull();
+  }
+
   /** Makes a backup of a cluster that has a target. An attempt that meets an election fails, and is made again. */
   void backUp() {
     BackupInfo backup = patiently().ignoreException(BoroughException.class)

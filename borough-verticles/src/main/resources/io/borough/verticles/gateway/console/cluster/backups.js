@@ -28,7 +28,10 @@ export function backupsPage(page) {
     heading('Backups'),
     card(null,
       live(page, () => cluster.status && [
-        facts([['Last backup', lastBackup(cluster.status.backup)]]),
+        facts([
+          ['Last backup', lastBackup(cluster.status.backup)],
+          ['Log backed up', lastBackup({ configured: 'log' in cluster.status.backup, ...cluster.status.backup.log })],
+        ]),
         !cluster.status.backup.configured
           && hint('To make backups, give every node the option ', h('code', {}, 'backup.to'), ': a folder or S3.'),
         cluster.ring.resting && h('p', { class: 'notice warning' }, 'This cluster was restored, and its timers, ',
@@ -45,11 +48,13 @@ export function backupsPage(page) {
 /** Returns the progress or the failure of the last backup, which the cluster knows also without its target. */
 async function lastAttempt(page) {
   const status = await json(['backups', 'status'], { signal: page.signal });
-  const { failure, complete, cleanupFailure } = status;
+  const { failure, complete, cleanupFailure, log } = status;
   return [
     isUnderWay(status) && progress(page, status),
     failure && failure.number > (complete?.number ?? 0) && h('p', { class: 'notice critical' },
       `Backup ${failure.number} failed at `, time(failure.time), `: ${sentence(visible(failure.message))}`),
+    log?.failure && h('p', { class: 'notice critical' },
+      'The backup of the log failed at ', time(log.failure.time), `: ${sentence(visible(log.failure.message))}`),
     cleanupFailure && h('p', { class: 'notice warning' },
       `The cleanup of the target failed: ${sentence(visible(cleanupFailure))}`),
   ];

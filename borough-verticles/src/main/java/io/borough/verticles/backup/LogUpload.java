@@ -1,0 +1,44 @@
+package io.borough.verticles.backup;
+
+import io.borough.impl.message.BackupMessages.BackupFile;
+import io.borough.impl.message.BackupMessages.CutShard;
+import io.borough.verticles.backup.store.LogFile;
+import io.borough.verticles.io.DurableFiles;
+import io.borough.verticles.io.LogEntries;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Uploads this node's logs of one moment. One shard at a time, the entries are copied from Raft's files into a
+ * {@link LogFile}, whose size and hash must be known before it is sent. Thread: the uploader's.
+ *
+ * @param folder has the linked files of each cut, in a folder that is named by its shard
+ */
+record LogUpload(Path folder, List<CutShard> cuts, LogEntries logs, CheckpointUpload upload) {
+  List<BackupFile> run() throws IOException {
+    List<BackupFile> files = new ArrayList<>();
+    for (CutShard cut : cuts) {
+      Path linked = folder.resolve(cut.shard().toString());
+      files.add(upload.uploadLog(cut.shard(), copy(cut, linked)));
+      DurableFiles.delete(linked);
+    }
+    return files;
+  }
+
+  private Path copy(CutShard cut, Path linked) throws IOException {
+    Path copy = linked.resolve(LogFile.NAME);
+    try (OutputStream out = Files.newOutputStream(copy)) {
+      LogFile.Writer writer = new LogFile.Writer(out, cut.shard());
+      logs.read(linked, cut.first(), cut.index(), (term, index, content) -> {
+        writer.append(term, index, content);
+        upload.step();
+      });
+      writer.finish();
+    }
+    return copy;
+  }
+}

@@ -1,0 +1,116 @@
+package io.borough.verticles.backup;
+
+import io.borough.error.ErrorCode;
+import io.borough.error.Failures;
+import io.borough.impl.client.routing.RoutingTable;
+import io.borough.impl.command.MessageHold.Position;
+import io.borough.impl.message.BackupMessages.BackupFile;
+import io.borough.impl.topology.NodeId;
+import io.borough.impl.topology.Ring;
+import io.borough.impl.topology.RingShard;
+import io.borough.impl.topology.ShardId;
+import io.borough.verticles.backup.store.Moment;
+import io.vertx.core.Future;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.UUID;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+
+/** One attempt at a moment, from the finished cut to the uploaded entries. Thread: the event loop. */
+final class MomentAttempt {
+  private static final int MAX_IDLE_ENTRIES = 180; // the holds of sixty moments
+  private static final int EPOCHS_OF_A_MOMENT = 2;
+
+  private final RoutingTable routes;
+  private final ClusterCut cut;
+  private final NodeUploads uploads;
+  private final boolean ofBackup;
+  private final Map<ShardId, NodeId> sources = new HashMap<>();
+
+  MomentAttempt(RoutingTable routes, ClusterCut cut, NodeUploads uploads) {
+    this.routes = routes;
+    this.cut = cut;
+    this.uploads = uploads;
+    this.ofBackup = uploads.id().number() == cut.ring().backups().begun();
+  }
+
+  /** Returns a moment without entries, with which a chain begins. */
+  Moment first() {
+    return moment(0, shard -> cutOf(shard, shard.replicas().get(0), null));
+  }
+
+  /**
+   * Uploads the entries since another moment.
+   *
+   * @param ofAllShards whether idle shards upload the entries of their holds too
+   * @return the manifest, which is not written yet; fails with {@code COMPACTED} when the entries cannot be had
+   */
+  Future<Moment> after(Moment previous, boolean ofAllShards) {
+    Map<UUID, Moment.Cut> before = previous.cuts().stream().collect(Collectors.toMap(Moment.Cut::groupId, at -> at));
+    if (!before.keySet().equals(cut.shards().stream().map(RingShard::groupId).collect(Collectors.toSet()))) {
+      return Future.failedFuture(ErrorCode.COMPACTED.failure("the groups of the shards have changed"));
+    }
+    // A replica that a move adds lacks the entries of earlier holds, and no later cut may precede a checkpoint.
+    boolean sparesIdle = !ofAllShards && previous.number() > cut.ring().backups().begun()
+        && cut.ring().epoch() == previous.ringEpoch() + EPOCHS_OF_A_MOMENT;
+    return Future.join(cut.shards().stream().filter(shard -> !sparesIdle || !isIdle(before.get(shard.groupId())))
+            .map(shard -> link(shard, before.get(shard.groupId()).index() + 1, new HashSet<>())).toList())
+        .compose(linked -> uploads.upload(sources.values()))
+        .map(files -> moment(previous.number(), shard -> sources.containsKey(shard.shard())
+            ? cutOf(shard, sources.get(shard.shard()), fileOf(shard.shard(), files))
+            : repeated(before.get(shard.groupId()))));
+  }
+
+  private boolean isIdle(Moment.Cut before) {
+    Position now = cut.atCut(before.shard());
+    return now.changedIndex() <= before.index() && now.index() - before.index() < MAX_IDLE_ENTRIES;
+  }
+
+  /** Asks one live replica after another, until one has the entries. */
+  private Future<Void> link(RingShard shard, long first, Set<NodeId> lacking) {
+    NodeId node = uploads.source(shard, null, routes.leaderOf(shard.shard()), lacking);
+    long last = cut.atCut(shard.shard()).index();
+    if (node == null || last < first) {
+      return Future.failedFuture((node == null && lacking.isEmpty() ? ErrorCode.NO_QUORUM : ErrorCode.COMPACTED)
+          .failure("no live replica of shard " + shard.shard() + " has its log from entry " + first + " on"));
+    }
+    sources.put(shard.shard(), node);
+    return uploads.cut(node, shard, last, first).<Void>mapEmpty().recover(cause -> {
+      lacking.add(node);
+      return isGap(cause) ? link(shard, first, lacking) : Future.failedFuture(cause);
+    });
+  }
+
+  /** Returns whether a failure says that the chain cannot be continued. */
+  static boolean isGap(Throwable cause) {
+    return Failures.of(cause).code() == ErrorCode.COMPACTED;
+  }
+
+  private static BackupFile fileOf(ShardId shard, List<BackupFile> files) {
+    return files.stream().filter(file -> file.shard().equals(shard)).findFirst().orElseThrow(() ->
+        ErrorCode.UNAVAILABLE.failure("the log of shard " + shard + " was lost before its upload"));
+  }
+
+  private Moment.Cut cutOf(RingShard shard, NodeId node, BackupFile file) {
+    Position at = cut.atCut(shard.shard());
+    return new Moment.Cut(shard.shard(), shard.groupId(), node, at.term(), at.index(), at.revision(), at.digest(),
+        (ofBackup ? cut.atRelease(shard.shard()) : at).timeMs(), file);
+  }
+
+  private Moment.Cut repeated(Moment.Cut at) {
+    return new Moment.Cut(at.shard(), at.groupId(), at.node(), at.term(), at.index(), at.revision(), at.digest(),
+        cut.atCut(at.shard()).timeMs(), null);
+  }
+
+  private Moment moment(long previous, Function<RingShard, Moment.Cut> cuts) {
+    Ring ring = cut.ring();
+    long firstCutMs = cut.shards().stream().mapToLong(shard -> cut.atCut(shard.shard()).timeMs()).min().orElseThrow();
+    long timeMs = firstCutMs - 1; // more entries of the same millisecond may follow a cut
+    return new Moment(ring.clusterId(), uploads.id().number(), previous, timeMs, ring.featureLevel(), ring.epoch(),
+        cut.shards().stream().map(cuts).toList());
+  }
+}

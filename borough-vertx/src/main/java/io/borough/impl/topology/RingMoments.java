@@ -1,0 +1,81 @@
+package io.borough.impl.topology;
+
+import io.borough.error.ErrorCode;
+import io.borough.impl.topology.RingBackups.Outcome;
+import io.borough.impl.wire.RecordMessage;
+import java.util.List;
+import java.util.UUID;
+
+/**
+ * What the ring knows of moments: the cuts of all shards up to which their logs are in the target of backups. Moments
+ * and backups share one sequence of numbers, and the attempt at a backup makes the moment of its own number.
+ *
+ * @param begun the number of the last attempt at a moment without a backup
+ * @param first the chain of moments begins at this number or later; earlier ones must not be continued
+ * @param ended the last moment that was completed or has failed for good
+ * @param complete the last moment that was completed
+ * @param marks how far the target has each log
+ * @param changes how many epochs of the ring the moments have taken
+ */
+public record RingMoments(long begun, long first, Outcome ended, Outcome complete, List<Mark> marks, long changes)
+    implements RecordMessage {
+  /** The state of a cluster that has never backed up its log. */
+  public static final RingMoments NONE = new RingMoments(0, Long.MAX_VALUE, Outcome.NONE, Outcome.NONE, List.of(), 0);
+
+  /** The last entry of a group that the backup does not need any more. */
+  public record Mark(UUID groupId, long index) {}
+
+  /** Returns whether there is a moment that the next one may continue. */
+  public boolean hasChain() {
+    return complete.number() >= first;
+  }
+
+  /** Returns whether the chain has a complete backup, without which none of its moments can be restored. */
+  public boolean hasBase(RingBackups backups) {
+    return hasChain() && backups.complete().number() >= first;
+  }
+
+  /** Returns how old the last moment that can be restored is, in milliseconds; -1 while the chain has none. */
+  public long ageMs(RingBackups backups, long nowMs) {
+    return hasBase(backups) ? Math.max(0, nowMs - complete.timeMs()) : -1;
+  }
+
+  /** Gives the next number to an attempt at a moment. */
+  public static Ring begin(Ring ring) {
+    RingMoments now = ring.moments();
+    return ring.withMoments(
+        new RingMoments(ring.lastAttempt() + 1, now.first, now.ended, now.complete, now.marks, now.changes + 1));
+  }
+
+  /**
+   * Gives a number to an attempt at a backup. A number that skips others ends the chain: the target then has attempts
+   * which this ring has forgotten, so the logs may have forgotten their entries.
+   *
+   * @throws io.borough.error.BoroughException {@code STALE_EPOCH} when the number is taken, or no backup is wanted
+   */
+  public static Ring beginBackup(Ring ring, long number) {
+    RingMoments now = ring.moments();
+    if (number <= now.begun) {
+      throw ErrorCode.STALE_EPOCH.failure("the number of backup " + number + " was taken by a moment");
+    }
+    Ring next = ring.withBackups(ring.backups().begin(number));
+    return now.equals(NONE) || number == ring.lastAttempt() + 1 ? next
+        : next.withMoments(new RingMoments(now.begun, number, now.ended, now.complete, now.marks, now.changes + 1));
+  }
+
+  /**
+   * Ends the moment of the last attempt.
+   *
+   * @param first where the chain begins from now on
+   * @param marks ignored after a failure
+   * @throws io.borough.error.BoroughException {@code STALE_EPOCH} when a later attempt has begun
+   */
+  public static Ring end(Ring ring, Outcome outcome, long first, List<Mark> marks) {
+    if (outcome.number() != ring.lastAttempt()) {
+      throw ErrorCode.STALE_EPOCH.failure("moment " + outcome.number() + " was replaced by " + ring.lastAttempt());
+    }
+    RingMoments now = ring.moments();
+    return ring.withMoments(new RingMoments(now.begun, first, outcome, outcome.hasFailed() ? now.complete : outcome,
+        outcome.hasFailed() ? now.marks : marks, now.changes + 1));
+  }
+}
