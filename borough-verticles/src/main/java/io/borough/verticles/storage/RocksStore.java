@@ -31,6 +31,7 @@ import io.borough.verticles.storage.apply.ReplyTable;
 import io.borough.verticles.storage.apply.SessionTable;
 import io.borough.verticles.storage.compaction.CompactionPlan;
 import io.borough.verticles.storage.compaction.StoreCompactor;
+import io.borough.verticles.storage.feed.FeedRecord;
 import io.borough.verticles.storage.feed.FeedWindow;
 import io.borough.verticles.storage.feed.FeedWindows;
 import io.borough.verticles.storage.format.KeyLayout;
@@ -162,6 +163,15 @@ final class RocksStore implements ShardStore {
     if (!entries.applied().covers(shard, term, index)) {
       entries.passOver(term, index);
     }
+  }
+
+  long appliedDigest() {
+    return entries.applied().digest();
+  }
+
+  /** See {@link FeedWindow#divertTo}. */
+  void divertHistory(Consumer<FeedRecord> consumer) {
+    history.divertTo(consumer);
   }
 
   /** See {@link EntryApplier#leap}. */

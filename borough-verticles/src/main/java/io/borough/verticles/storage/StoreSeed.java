@@ -1,33 +1,47 @@
 package io.borough.verticles.storage;
 
+import io.borough.impl.client.export.ExportItems;
+import io.borough.impl.client.export.ExportLine;
 import io.borough.impl.command.Command;
 import io.borough.impl.command.Command.Mutation;
 import io.borough.impl.command.CommandBatch;
 import io.borough.impl.command.CommandResult;
+import io.borough.impl.command.LogEntry;
+import io.borough.impl.message.StorageMessages.ExportOpen;
+import io.borough.impl.message.StorageMessages.ScanPage;
 import io.borough.impl.topology.FeatureLevel;
 import io.borough.impl.topology.ShardId;
+import io.borough.info.ExportInfo;
 import io.borough.options.StorageOptions;
+import io.borough.verticles.storage.apply.EntryApplier;
+import io.borough.verticles.storage.feed.FeedRecord;
 import io.borough.verticles.storage.format.KeyLayout;
 import io.vertx.core.buffer.Buffer;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 
 /**
- * The store of a replica that is being made from another store's files while the node is stopped. The files that it is
- * made from stay as they are. One thread; blocks on the disk.
+ * A store that is made from another store's files outside of a node, for a new replica or to be read. The files that it
+ * is made from stay as they are. One thread; blocks on the disk.
  */
 public final class StoreSeed implements AutoCloseable {
   private static final long LEAP_REVISIONS = 1L << 40; // five months at 80,000 writes a second
   private static final long LEAP_REVISIONS_PER_MS = 1 << 10; // more than a shard writes
   private static final long MAX_AGE_MS = TimeUnit.DAYS.toMillis(3_650); // revisions stay exact in JSON's doubles
+  private static final int PAGE_ITEMS = 2_000;
+  private static final int PAGE_BYTES = 1 << 20;
 
+  private final ShardId shard;
   private final RocksStores stores;
   private final RocksStore store;
 
-  private StoreSeed(RocksStores stores, RocksStore store) {
+  private StoreSeed(ShardId shard, RocksStores stores, RocksStore store) {
+    this.shard = shard;
     this.stores = stores;
     this.store = store;
   }
@@ -44,7 +58,7 @@ public final class StoreSeed implements AutoCloseable {
     RocksStores stores = new RocksStores(new StorageOptions());
     try {
       stores.open(shard, root, base);
-      return new StoreSeed(stores, stores.find(shard));
+      return new StoreSeed(shard, stores, stores.find(shard));
     } catch (RuntimeException e) {
       stores.close();
       throw e;
@@ -62,6 +76,60 @@ public final class StoreSeed implements AutoCloseable {
     } else {
       store.apply(term, index, commands);
     }
+  }
+
+  /** Applies the next entry of the log, which is not one of Raft's own, and returns its writes to a partition. */
+  public List<AppliedWrite> apply(long term, long index, byte[] entry, String partition) {
+    LogEntry decoded = EntryApplier.decode(shard, index, entry);
+    List<AppliedWrite> writes = new ArrayList<>();
+    List<FeedRecord.Expired> expired = new ArrayList<>();
+    long revision = revision();
+    store.divertHistory(decoded.kind() == LogEntry.EXPIRE ? record -> expired.addAll(record.expired()) : null);
+    List<CommandResult> results = store.apply(term, index, entry);
+    store.divertHistory(null);
+    for (int i = 0; i < decoded.commands().size(); i++) {
+      CommandResult result = results.get(i);
+      if (result.status() == CommandResult.Status.APPLIED && result.revision() > revision) { // else it is a repetition
+        revision = result.revision();
+        if (decoded.commands().get(i).partition().equals(partition)) {
+          writes.add(new AppliedWrite(timeMs(), store.timeMs(), revision, decoded.commands().get(i), List.of()));
+        }
+      }
+    }
+    expired.removeIf(key -> !key.partition().equals(partition));
+    if (!expired.isEmpty()) {
+      writes.add(new AppliedWrite(timeMs(), store.timeMs(), revision(), null, expired));
+    }
+    return writes;
+  }
+
+  /** Returns the time of day of the last entry, by the clock of timers. */
+  public long timeMs() {
+    return LogEntry.timersMs(store.timeMs(), store.clockLagMs());
+  }
+
+  /** Returns what {@link #timeMs} will be after the next entry, which is not one of Raft's own. */
+  public long timeAfter(long index, byte[] entry) {
+    LogEntry decoded = EntryApplier.decode(shard, index, entry);
+    return LogEntry.timersMs(Math.max(store.timeMs(), decoded.timeMs()),
+        decoded.kind() == LogEntry.SET_CLOCK_LAG ? decoded.clockLagMs() : store.clockLagMs());
+  }
+
+  /** Passes on the lines of a partition's export, from the header to the end. */
+  public ExportInfo export(String partition, Consumer<ExportLine> lines) {
+    ExportItems items = new ExportItems(partition);
+    ExportCursor cursor = store.export(new ExportOpen(shard, partition, PAGE_ITEMS), PAGE_BYTES, null);
+    try {
+      ScanPage page;
+      do {
+        page = cursor.page(0, null);
+        page.entries().forEach(item -> lines.accept(items.lineOf(item)));
+      } while (!page.last());
+    } finally {
+      cursor.close();
+    }
+    lines.accept(items.end());
+    return items.info();
   }
 
   /**
@@ -94,6 +162,15 @@ public final class StoreSeed implements AutoCloseable {
 
   public long index() {
     return store.appliedIndex();
+  }
+
+  public long revision() {
+    return store.revision();
+  }
+
+  /** Returns the digest of the entries that were applied, and of their results. */
+  public long digest() {
+    return store.appliedDigest();
   }
 
   /** Writes a snapshot of the present state into a folder that does not exist. */

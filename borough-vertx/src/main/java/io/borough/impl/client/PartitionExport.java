@@ -4,11 +4,9 @@ import io.borough.error.BoroughException;
 import io.borough.error.Failures;
 import io.borough.impl.async.CallerContext;
 import io.borough.impl.async.Contexts;
-import io.borough.impl.client.export.ExportLine;
+import io.borough.impl.client.export.ExportItems;
 import io.borough.impl.client.export.ExportWriter;
-import io.borough.impl.client.request.StoredTimer;
 import io.borough.impl.client.scan.ScanPages;
-import io.borough.impl.message.ExportItem;
 import io.borough.impl.message.StorageMessages.ScanEntry;
 import io.borough.impl.message.StorageMessages.ScanPage;
 import io.borough.info.ExportInfo;
@@ -33,16 +31,12 @@ final class PartitionExport {
   private static final int PAGE_ITEMS = 2_000; // the store's bound in bytes ends a page of larger items
   private static final int CHUNK_BYTES = 64 * 1_024; // many lines share a write
 
-  private final String partition;
+  private final ExportItems items;
   private final Context context;
   private final WriteStream<Buffer> out;
   private final ScanPages pages;
   private final Promise<ExportInfo> result;
   private final Queue<ScanEntry> page = new ArrayDeque<>();
-  private ExportLine.Header header;
-  private long clockLagMs;
-  private long entries;
-  private long timers;
   private int openWrites;
   private boolean reading;
   private boolean read; // the last page has come
@@ -51,7 +45,7 @@ final class PartitionExport {
   private boolean proceeding;
 
   PartitionExport(PartitionCalls calls, Context context, WriteStream<Buffer> out) {
-    this.partition = calls.name();
+    this.items = new ExportItems(calls.name());
     this.context = context;
     this.out = out;
     this.pages = calls.exportPages(PAGE_ITEMS);
@@ -90,7 +84,7 @@ final class PartitionExport {
     }
     if (written && openWrites == 0 && !ending && !result.future().isComplete()) {
       ending = true;
-      out.end().map(ended -> header.toInfo(entries, timers)).onComplete(result);
+      out.end().map(ended -> items.info()).onComplete(result);
     }
   }
 
@@ -115,32 +109,13 @@ final class PartitionExport {
   private Buffer nextChunk() {
     Buffer chunk = Buffer.buffer();
     while (!page.isEmpty() && chunk.length() < CHUNK_BYTES) {
-      ExportWriter.append(chunk, lineOf(page.remove()));
+      ExportWriter.append(chunk, items.lineOf(page.remove()));
     }
     if (page.isEmpty() && read) {
       written = true;
-      ExportWriter.append(chunk, new ExportLine.End(entries + timers));
+      ExportWriter.append(chunk, items.end());
     }
     return chunk;
-  }
-
-  private ExportLine lineOf(ScanEntry item) {
-    ExportItem kind = ExportItem.of(item);
-    Buffer key = ExportItem.keyOf(item);
-    if (kind == ExportItem.SUMMARY) {
-      ExportItem.Summary summary = ExportItem.Summary.of(item);
-      clockLagMs = summary.clockLagMs();
-      header = new ExportLine.Header(partition, summary.messages(), summary.tasks());
-      return header;
-    } else if (kind == ExportItem.TIMER) {
-      timers++;
-      StoredTimer timer = StoredTimer.of(item.value());
-      return new ExportLine.Timer(key.toString(), timer.dueMs(item.expiresMs()), timer.everyMs(), timer.payload());
-    }
-    entries++;
-    long expiresMs = item.expiresMs() == 0 ? 0 : item.expiresMs() + clockLagMs;
-    return kind == ExportItem.LEASE ? new ExportLine.Lease(key, expiresMs)
-        : new ExportLine.Entry(key, item.value(), expiresMs);
   }
 
   private void write(Buffer chunk) {

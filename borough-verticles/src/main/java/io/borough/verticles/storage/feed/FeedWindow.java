@@ -6,6 +6,7 @@ import io.borough.verticles.storage.history.FeedLog;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
@@ -30,6 +31,7 @@ public final class FeedWindow {
   private final ShardId shard;
   private final Supplier<Arc> arc;
   private final FeedLog files; // null when the node keeps none
+  private Consumer<FeedRecord> diverted; // null in a node
   private final List<FeedRecord> records = new ArrayList<>(); // guarded by this, as all that follows
   private final WaitingPolls waiting = new WaitingPolls();
   private ErasedPartitions erased = new ErasedPartitions();
@@ -51,11 +53,20 @@ public final class FeedWindow {
 
   /** Returns whether the store is to append its records. */
   public boolean isRecording() {
-    return all.keepsHistory();
+    return diverted != null || all.keepsHistory();
+  }
+
+  /** Passes the next records to a consumer instead of keeping them; null ends that. For a store outside of a node. */
+  public void divertTo(Consumer<FeedRecord> consumer) {
+    diverted = consumer;
   }
 
   /** Adds the record of an entry that the store has written, and wakes the polls of its partitions. */
   public void append(FeedRecord record) {
+    if (diverted != null) {
+      diverted.accept(record);
+      return;
+    }
     continueAt(record.afterRevision());
     if (files != null) { // first, so that the files have whatever the window evicts
       files.append(record.afterRevision(), record.revision(), record.toBytes());

@@ -19,6 +19,19 @@ final class BackupChoice {
   })
   private String backup;
 
+  BackupChoice() {}
+
+  /** Takes the flags of a command that also works without a target; the backup may be null. */
+  BackupChoice(String from, String backup) {
+    this.from = from;
+    this.backup = backup;
+  }
+
+  /** Returns whether {@code --backup} is given. */
+  boolean isNamed() {
+    return backup != null;
+  }
+
   BackupTarget open() {
     return new BackupTarget(BackupStores.open("--from", from));
   }

@@ -18,7 +18,8 @@ import picocli.CommandLine.ParameterException;
  * {@code BOROUGH_HTTP_PORT}. An empty variable is none.
  *
  * <p>Flags without a value, such as {@code --yes}, have no variable: what confirms a step must be typed for that step.
- * Nor have those that turn a list into a write, or that choose a backup.
+ * Nor have those that turn a list into a write, that choose a backup or a time, or that turn an export of the
+ * present into one of the past.
  *
  * @param environment the environment variables
  */
@@ -54,7 +55,9 @@ record EnvironmentDefaults(Map<String, String> environment) implements IDefaultV
   }
 
   private static boolean hasVariable(OptionSpec option) {
-    return option.arity().max() > 0 && !Set.of("--retry", "--drop", "--backup").contains(option.longestName());
+    String flag = option.longestName();
+    return option.arity().max() > 0 && !Set.of("--retry", "--drop", "--backup", "--at").contains(flag)
+        && !(flag.equals("--from") && option.command().userObject() instanceof ExportCommands.Export);
   }
 
   /** Refuses a reference to what is not set, for which picocli would write "null", or leave the flag out. */

@@ -4,7 +4,10 @@ import io.borough.error.BoroughException;
 import io.borough.impl.client.export.ExportLine;
 import io.borough.impl.client.export.ExportReader;
 import io.borough.info.ExportInfo;
+import io.borough.verticles.backup.store.BackupId;
+import io.borough.verticles.backup.store.BackupTarget;
 import io.borough.verticles.io.DurableFiles;
+import io.borough.verticles.offline.Replay;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.json.JsonObject;
@@ -18,9 +21,15 @@ import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.Set;
+import java.util.function.LongConsumer;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
 
 /** The commands that write a partition to a file, and read it from one. */
 final class ExportCommands {
@@ -124,12 +133,83 @@ final class ExportCommands {
     "Messages and tasks are not included; a warning counts them. FILE is replaced only by a complete export."
   })
   static final class Export extends FileCommand {
+    private static final Set<String> FOR_ANY_SOURCE = Set.of("--output", "--allow-empty");
+    private static final Set<String> FOR_TARGET = Set.of("--from", "--backup", "--at", "--scratch");
+
     @Option(names = "--allow-empty", description = "Replaces FILE also when the partition" + HAS_NOTHING + ".")
     private boolean allowEmpty;
+
+    @Option(names = "--from", paramLabel = "FOLDER|URI", description = {
+      "Reads the partition from a target of backups, without a cluster; by default its newest state there."
+    })
+    private String from;
+
+    @Option(names = "--backup", paramLabel = "ID", description = {
+      "With --from: the state in this backup. With --at it only chooses the cluster."
+    })
+    private String backup;
+
+    @Option(names = "--at", paramLabel = "TIME", converter = TimeFlag.class,
+        description = "With --from: the state at this time, " + TimeFlag.FORMS + ".")
+    private Long atMs;
+
+    @Mixin
+    private ScratchFlag scratch;
+
+    @Spec
+    private CommandSpec command;
+
+    /** Where the lines come from: a node or a target. */
+    private interface Source {
+      ExportInfo writeTo(OutputStream out) throws IOException, CommandException;
+    }
+
+    @Override
+    boolean runWithoutNode() throws IOException, CommandException {
+      requireFlagsOfOneSource();
+      if (from == null) {
+        return false;
+      }
+      BackupChoice choice = new BackupChoice(from, backup);
+      try (BackupTarget target = choice.open(); Replay replay = replay(target, choice.in(target))) {
+        String time = TimeFlag.text(replay.timeMs());
+        export(replay::exportTo, JsonObject.of("time", time, "backup", replay.backup().id().toString()));
+        console().err().println("this is the state at " + time);
+      } catch (BoroughException e) {
+        throw VerifyCommand.failure(e);
+      }
+      return true;
+    }
+
+    private void requireFlagsOfOneSource() throws CommandException {
+      for (OptionSpec option : command.commandLine().getParseResult().matchedOptions()) {
+        String flag = option.longestName();
+        if (!FOR_ANY_SOURCE.contains(flag) && FOR_TARGET.contains(flag) == (from == null)) {
+          throw new CommandException(ExitCodes.FAILED, flag
+              + (from == null ? ": has no use without --from" : ": has no use with --from, which asks no node"));
+        }
+      }
+    }
+
+    private Replay replay(BackupTarget target, BackupId id) throws CommandException {
+      LongConsumer progress = new ProgressLines(console()).adding("reading the partition's shard");
+      try {
+        return atMs == null && backup != null
+            ? Replay.of(target, target.manifest(id), partitionName(), scratch.folder(), progress)
+            : Replay.open(target, id, partitionName(), atMs == null ? Replay.END : atMs, scratch.folder(), progress);
+      } catch (IOException e) {
+        throw scratch.unusable(e);
+      }
+    }
 
     @Override
     int run(GatewayClient gateway) throws IOException, CommandException {
       InputStream lines = send(gateway, GatewayRequest.get(route("export"))).orFail().body();
+      export(out -> copyChecked(lines, out, "the response"), new JsonObject());
+      return ExitCodes.DONE;
+    }
+
+    private void export(Source lines, JsonObject origin) throws IOException, CommandException {
       ExportInfo info;
       try {
         info = file() == null ? write(lines, stdout()) : save(lines, file());
@@ -141,19 +221,18 @@ final class ExportCommands {
       }
       warnOmitted("export", info.toJson());
       if (file() != null) {
-        printCounts(info.toJson());
+        printCounts(info.toJson().mergeIn(origin));
       }
-      return ExitCodes.DONE;
     }
 
-    private static ExportInfo write(InputStream lines, OutputStream out) throws IOException, CommandException {
+    private static ExportInfo write(Source lines, OutputStream out) throws IOException, CommandException {
       try (out) {
-        return copyChecked(lines, out, "the response");
+        return lines.writeTo(out);
       }
     }
 
     /** Writes beside the file, which is replaced when the export is complete and on the disk. */
-    private ExportInfo save(InputStream lines, Path file) throws IOException, CommandException {
+    private ExportInfo save(Source lines, Path file) throws IOException, CommandException {
       if (Files.exists(file) && !Files.isRegularFile(file)) { // a pipe or a device must not be replaced
         return write(lines, Files.newOutputStream(file));
       }

@@ -9,6 +9,10 @@ abstract class PartitionCommand extends ClientCommand {
   @Parameters(index = "0", paramLabel = "PARTITION", description = "The partition's name.")
   private String partition;
 
+  final String partitionName() {
+    return partition;
+  }
+
   final RequestUri partition() {
     return RequestUri.ofPartition(partition);
   }

@@ -38,6 +38,14 @@ final class ProgressLines {
     }
   }
 
+  /** Returns what adds the size of each copied file, when their total is not known. */
+  LongConsumer adding(String what) {
+    return bytes -> {
+      done += bytes;
+      say(what + ": " + mebibytes(done));
+    };
+  }
+
   /** Returns what adds the size of each copied file. */
   LongConsumer adding(String what, long totalBytes) {
     return bytes -> at(what, done + bytes, totalBytes);

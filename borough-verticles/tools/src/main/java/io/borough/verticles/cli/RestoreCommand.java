@@ -4,12 +4,15 @@ import io.borough.error.BoroughException;
 import io.borough.impl.topology.Ring;
 import io.borough.info.BackupInfo;
 import io.borough.options.BoroughOptions;
+import io.borough.verticles.backup.store.BackupId;
 import io.borough.verticles.backup.store.BackupTarget;
+import io.borough.verticles.backup.store.Chain;
 import io.borough.verticles.backup.store.Manifest;
 import io.borough.verticles.offline.Restore;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.function.LongConsumer;
 import picocli.CommandLine.Command;
@@ -25,6 +28,7 @@ import picocli.CommandLine.Option;
     description = {
       "Makes the data folder of the first node of a new cluster from a backup. Start that node without --base, and let",
       "empty nodes join it. Timers, messages and tasks wait for 'borough resume'. Repeat it if interrupted.",
+      "If the target has a log, the cluster is that of its last moment, unless --at or --backup chooses another.",
       "Exit code 0 when it is done; 2 when it is refused or has failed; 3 when a node uses the folder."
     })
 final class RestoreCommand implements Callable<Integer> {
@@ -32,6 +36,12 @@ final class RestoreCommand implements Callable<Integer> {
 
   @Mixin
   private BackupChoice choice;
+
+  @Option(names = "--at", paramLabel = "TIME", converter = TimeFlag.class, description = {
+    "Restores the log's last moment at or before this time, " + TimeFlag.FORMS + ".",
+    "--backup then only chooses the cluster."
+  })
+  private Long atMs;
 
   @Option(names = "--data", required = true, paramLabel = "FOLDER",
       description = "The new data folder: missing or empty, with space for all shards.")
@@ -51,25 +61,41 @@ final class RestoreCommand implements Callable<Integer> {
   public Integer call() throws IOException, CommandException {
     String name = checkedName();
     BackupInfo backup;
+    Chain.Route route;
     Ring ring;
     try (BackupTarget target = choice.open()) {
-      Manifest manifest = target.manifest(choice.in(target));
-      backup = manifest.info();
-      LongConsumer progress = new ProgressLines(console).adding("restoring " + backup.id(), backup.bytes());
-      ring = new Restore(target, manifest, progress).into(data, name == null ? backup.clusterName() : name);
+      route = route(target);
+      backup = route.base().info();
+      ProgressLines lines = new ProgressLines(console);
+      LongConsumer progress = route.moments().isEmpty() ? lines.adding("restoring " + backup.id(), backup.bytes())
+          : lines.adding("restoring " + backup.id() + " and its log");
+      ring = new Restore(target, route, progress).into(data, name == null ? backup.clusterName() : name);
     } catch (BoroughException e) {
       throw VerifyCommand.failure(e);
     } catch (IOException e) {
       throw new CommandException(ExitCodes.FAILED, "--data: " + data + " cannot be written: " + e, e);
     }
     JsonObject json = JsonObject.of("backup", backup.toJson(), "clusterName", ring.clusterName(),
-        "clusterId", ring.clusterId(), "nodeId", ring.nodes().get(0).nodeId().text());
+        "clusterId", ring.clusterId(), "nodeId", ring.nodes().get(0).nodeId().text(),
+        "time", TimeFlag.text(route.timeMs()), "moments", route.moments().size());
     console.print(output == ClientCommand.Output.JSON ? json.encode() + "\n"
         : "backup " + backup.id() + " of " + backup.time() + " is restored as the new cluster "
             + TextTable.cell(ring.clusterName()) + " (" + ring.clusterId() + ")\n"
+            + "it has every write that was acknowledged by " + TimeFlag.text(route.timeMs())
+            + (route.moments().isEmpty() ? "" : ", from the backup and its log") + "\n"
             + "start its first node from " + TextTable.cell(data) + ", and let empty nodes join it\n"
             + "timers, messages and tasks rest until 'borough resume'\n");
     return ExitCodes.DONE;
+  }
+
+  private Chain.Route route(BackupTarget target) {
+    BackupId id = choice.in(target);
+    if (atMs == null && choice.isNamed()) {
+      Manifest backup = target.manifest(id);
+      return new Chain.Route(backup, List.of(), backup.timeMs());
+    }
+    Chain chain = target.log().chain(id);
+    return atMs == null ? chain.toNewest() : chain.toMoment(atMs);
   }
 
   private String checkedName() throws CommandException {

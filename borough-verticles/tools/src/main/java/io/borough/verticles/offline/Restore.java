@@ -1,7 +1,6 @@
 package io.borough.verticles.offline;
 
 import io.borough.error.ErrorCode;
-import io.borough.impl.message.BackupMessages.BackupFile;
 import io.borough.impl.topology.FeatureLevel;
 import io.borough.impl.topology.NodeId;
 import io.borough.impl.topology.Ring;
@@ -10,8 +9,9 @@ import io.borough.impl.topology.RingNode;
 import io.borough.impl.topology.RingShard;
 import io.borough.impl.topology.ShardId;
 import io.borough.verticles.backup.store.BackupTarget;
+import io.borough.verticles.backup.store.Chain;
 import io.borough.verticles.backup.store.Manifest;
-import io.borough.verticles.io.DurableFiles;
+import io.borough.verticles.backup.store.Moment;
 import io.borough.verticles.raft.offline.GroupSeed;
 import io.borough.verticles.ring.RestoredFolder;
 import io.borough.verticles.storage.StoreSeed;
@@ -24,7 +24,7 @@ import java.util.UUID;
 import java.util.function.LongConsumer;
 
 /**
- * Makes the data folder of the first node of a new cluster from a backup. One thread; blocks.
+ * Makes the data folder of the first node of a new cluster from a backup and its log. One thread; blocks.
  *
  * <p>The cluster and its groups have new ids, so that nodes and clients of the former cluster cannot take part in it.
  * Revisions leap ({@link StoreSeed#leap}), so that none is given twice. The ring's epoch lies above that of every arc
@@ -34,17 +34,24 @@ public final class Restore {
   private static final long SPARE_BYTES = 64 << 20; // for the logs and the system shard
 
   private final BackupTarget target;
+  private final Chain.Route route;
   private final Manifest backup;
   private final LongConsumer progress;
 
+  /** Prepares the restore of a backup without its log. */
+  public Restore(BackupTarget target, Manifest backup, LongConsumer progress) {
+    this(target, new Chain.Route(backup, List.of(), backup.timeMs()), progress);
+  }
+
   /**
-   * Prepares a restore.
+   * Prepares a restore to the end of a route.
    *
    * @param progress is told the size of each file that has arrived
    */
-  public Restore(BackupTarget target, Manifest backup, LongConsumer progress) {
+  public Restore(BackupTarget target, Chain.Route route, LongConsumer progress) {
     this.target = target;
-    this.backup = backup;
+    this.route = route;
+    this.backup = route.base();
     this.progress = progress;
   }
 
@@ -56,10 +63,18 @@ public final class Restore {
    */
   public Ring into(Path data, String clusterName) throws IOException {
     requireReadable(backup);
+    int level = backup.featureLevel();
+    long epoch = backup.ringEpoch();
+    if (!route.moments().isEmpty()) {
+      Moment last = target.log().moment(route.moments().get(route.moments().size() - 1));
+      requireReadable("moment " + last.id(), last.featureLevel());
+      level = last.featureLevel();
+      epoch = last.ringEpoch();
+    }
     try (RestoredFolder folder = RestoredFolder.open(data, clusterName)) {
       try {
         requireSpace(folder.shards());
-        Ring ring = ring(clusterName, folder.row(backup.featureLevel()));
+        Ring ring = ring(clusterName, folder.row(level), level, epoch);
         for (Manifest.Shard shard : backup.shards()) {
           seed(shard, new GroupSeed(folder.shards(), ring.shard(shard.shard()).groupId()));
         }
@@ -75,8 +90,12 @@ public final class Restore {
 
   /** Throws {@code FORMAT_TOO_NEW} unless this version reads the stores of a backup. */
   static void requireReadable(Manifest backup) {
-    if (backup.featureLevel() > FeatureLevel.NEWEST) {
-      throw ErrorCode.FORMAT_TOO_NEW.failure("backup " + backup.id() + " has feature level " + backup.featureLevel()
+    requireReadable("backup " + backup.id(), backup.featureLevel());
+  }
+
+  static void requireReadable(String what, int level) {
+    if (level > FeatureLevel.NEWEST) {
+      throw ErrorCode.FORMAT_TOO_NEW.failure(what + " has feature level " + level
           + ", and this version reads levels up to " + FeatureLevel.NEWEST);
     }
   }
@@ -89,34 +108,25 @@ public final class Restore {
     }
   }
 
-  private Ring ring(String clusterName, RingNode node) {
+  private Ring ring(String clusterName, RingNode node, int level, long epoch) {
     List<NodeId> replicas = List.of(node.nodeId());
     List<RingShard> rows = new ArrayList<>();
     rows.add(new RingShard(ShardId.SYSTEM, 0, UUID.randomUUID(), 1, node.nodeId(), replicas, null));
     backup.shards().forEach(shard ->
         rows.add(new RingShard(shard.shard(), shard.arcStart(), UUID.randomUUID(), 1, node.nodeId(), replicas, null)));
-    return new Ring(clusterName, UUID.randomUUID().toString(), backup.ringEpoch() + Recovery.LEAP, List.of(), rows,
-        List.of()).withFeatureLevel(backup.featureLevel(), List.of(node)).withRedundancy(backup.redundancy())
-        .withBackups(RingBackups.RESTORED);
+    return new Ring(clusterName, UUID.randomUUID().toString(), epoch + Recovery.LEAP, List.of(), rows, List.of())
+        .withFeatureLevel(level, List.of(node)).withRedundancy(backup.redundancy()).withBackups(RingBackups.RESTORED);
   }
 
   private void seed(Manifest.Shard shard, GroupSeed group) throws IOException {
-    Path checkpoint = Files.createDirectories(group.folder().resolve("download"));
-    for (BackupFile file : shard.files()) {
-      target.download(backup.id(), file, checkpoint.resolve(file.name()));
-      progress.accept(file.bytes());
-    }
     long term;
-    try (StoreSeed store = StoreSeed.make(shard.shard(), group.folder(), checkpoint)) {
-      if (store.index() < shard.applied().index()) {
-        throw ErrorCode.CORRUPT_DATA.failure("the checkpoint of shard " + shard.shard() + " has entry " + store.index()
-            + ", and the manifest says " + shard.applied().index());
-      }
+    try (ShardReplay replay = new ShardReplay(target, route, shard, group.folder(), progress)) {
+      replay.advance(Replay.END);
+      StoreSeed store = replay.store();
       store.leap(System.currentTimeMillis());
       term = store.term();
       store.snapshot(group.snapshot(term, store.index()));
     }
-    DurableFiles.delete(checkpoint);
     group.finish(term + Recovery.LEAP);
     group.publish();
   }

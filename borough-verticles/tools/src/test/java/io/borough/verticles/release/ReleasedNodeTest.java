@@ -76,6 +76,18 @@ class ReleasedNodeTest {
     }
   }
 
+  @ParameterizedTest
+  @MethodSource("releasesWithBackups")
+  void aPartitionIsExportedFromABackupAsTheReleaseHasExportedIt(Release release) throws Exception {
+    Path files = Zips.unpack(release.file("files.zip"), folder.resolve("files"));
+    Path export = folder.resolve("export.jsonl");
+
+    CommandRunner.IN_PROCESS.run(Map.of(),
+        List.of("export", "counter/exported", export.toString(), "--from", files.resolve("backups").toString()));
+
+    assertThat(export).hasSameBinaryContentAs(files.resolve("export.jsonl"));
+  }
+
   /** Returns what was seen of the subjects that lack a recorded fact. */
   private static List<String> differences(Facts recorded, Facts seen) {
     return recorded.subjects().stream().filter(subject -> !seen.of(subject).containsAll(recorded.of(subject)))

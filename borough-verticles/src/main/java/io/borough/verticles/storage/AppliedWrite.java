@@ -1,0 +1,21 @@
+package io.borough.verticles.storage;
+
+import io.borough.impl.command.CommandView;
+import io.borough.verticles.storage.feed.FeedRecord;
+import java.util.List;
+
+/**
+ * A write to a partition that has taken effect in a replayed log: a command, or an expiry.
+ *
+ * @param timeMs the time of day, by the clock of timers
+ * @param logTimeMs the log's clock, by which entries expire
+ * @param command null for an expiry
+ * @param expired the partition's keys that an expiry has removed; none for a command
+ */
+public record AppliedWrite(long timeMs, long logTimeMs, long revision, CommandView command,
+    List<FeedRecord.Expired> expired) {
+  /** Returns this write with another time of day. */
+  public AppliedWrite at(long otherMs) {
+    return new AppliedWrite(otherMs, logTimeMs, revision, command, expired);
+  }
+}

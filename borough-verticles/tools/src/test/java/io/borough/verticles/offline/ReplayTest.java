@@ -1,0 +1,160 @@
+package io.borough.verticles.offline;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.borough.impl.client.export.ExportLine;
+import io.borough.impl.command.Command;
+import io.borough.impl.command.Command.Mutation;
+import io.borough.impl.command.LogEntry;
+import io.borough.impl.command.WriteId;
+import io.borough.testing.UnitTest;
+import io.borough.verticles.backup.store.LogFile;
+import io.borough.verticles.backup.store.Moment;
+import io.borough.verticles.storage.AppliedWrite;
+import io.borough.verticles.storage.feed.FeedRecord;
+import io.vertx.core.buffer.Buffer;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Replays logs whose times are exact. */
+@UnitTest
+class ReplayTest {
+  private static final long START_MS = 1_000;
+
+  @TempDir
+  private Path folder;
+
+  @TempDir
+  private Path scratch;
+
+  private ScriptedLog log;
+
+  @BeforeEach
+  void begin() throws IOException {
+    log = new ScriptedLog(folder);
+    log.backup(START_MS);
+  }
+
+  @AfterEach
+  void leavesNoScratchFiles() {
+    log.close();
+    assertThat(scratch).isEmptyDirectory();
+  }
+
+  private static Command put(String partition, String key, String value) {
+    return Command.of(partition, new Mutation.Put(Buffer.buffer(key), Buffer.buffer(value)));
+  }
+
+  private Replay open(long timeMs) throws IOException {
+    return Replay.open(log.target(), log.id(), "p", timeMs, scratch, bytes -> { });
+  }
+
+  private static Map<String, String> stateOf(Replay replay) {
+    Map<String, String> state = new HashMap<>();
+    replay.export(line -> {
+      if (line instanceof ExportLine.Entry entry) {
+        state.put(entry.key().toString(), entry.value().toString());
+      }
+    });
+    return state;
+  }
+
+  private Map<String, String> stateAt(long timeMs) throws IOException {
+    try (Replay replay = open(timeMs)) {
+      return stateOf(replay);
+    }
+  }
+
+  private List<AppliedWrite> history() throws IOException {
+    List<AppliedWrite> writes = new ArrayList<>();
+    try (Replay replay = open(START_MS)) {
+      replay.advance(Replay.END, writes::add);
+    }
+    return writes;
+  }
+
+  @Test
+  void aTimeHasAllWritesOfItsMillisecondAlsoBeyondACutAndNoLaterOne() throws IOException {
+    log.write(2_000, put("p", "a", "1"), put("p", "b", "1"));
+    log.backup(2_000);
+    log.write(2_000, put("p", "c", "1"));
+    log.moment(2_000);
+    log.append(null);
+    log.write(2_000, put("p", "a", "2"));
+    log.write(2_001, put("p", "a", "3"));
+    log.moment(3_000);
+    log.moment(9_000); // of an idle shard
+
+    assertThat(stateAt(1_999)).isEmpty();
+    try (Replay replay = open(2_000)) {
+      assertThat(stateOf(replay)).isEqualTo(Map.of("a", "2", "b", "1", "c", "1"));
+      replay.advance(8_000, write -> { });
+      assertThat(stateOf(replay)).containsEntry("a", "3");
+      assertThat(replay.timeMs()).isEqualTo(8_000);
+    }
+  }
+
+  @Test
+  void onlyThePartitionsWritesThatTookEffectAreTold() throws IOException {
+    UUID session = UUID.randomUUID();
+    log.append(ScriptedLog.entry(2_000, WriteId.registering(session), new Command.Builder("p").build()));
+    byte[] repeated = ScriptedLog.entry(2_000, new WriteId(session, 1, 1), put("p", "a", "1"));
+    log.append(repeated);
+    log.append(repeated);
+    Mutation brief = new Mutation.PutExpiring(Buffer.buffer("brief"), Buffer.buffer(), 10);
+    log.write(3_000, put("p", "a", "refused").with(new Command.Condition(Buffer.buffer("a"), 77)),
+        Command.of("other", brief), Command.of("p", brief));
+    log.append(LogEntry.expire(ScriptedLog.LEVEL, 4_000, 10));
+    log.moment(5_000);
+
+    assertThat(history()).map(write -> write.revision() + " at " + write.timeMs() + " "
+            + write.expired().stream().map(FeedRecord.Expired::key).toList())
+        .containsExactly("1 at 2000 []", "3 at 3000 []", "4 at 4000 [brief]");
+  }
+
+  @Test
+  void timesAreThoseOfTimersAndAWriteIsFoundAtItsTimeAlthoughTheLagHasFallen() throws IOException {
+    log.append(LogEntry.setClockLag(ScriptedLog.LEVEL, 2_000, 50_000));
+    log.write(2_000, put("p", "a", "1"));
+    log.append(LogEntry.setClockLag(ScriptedLog.LEVEL, 2_100, 49_000));
+    log.write(2_200, put("p", "a", "2"));
+    log.moment(60_000);
+
+    assertThat(history()).map(AppliedWrite::timeMs).containsExactly(52_000L, 52_000L);
+    assertThat(stateAt(51_999)).isEmpty();
+    assertThat(stateAt(52_000)).containsEntry("a", "2");
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {2, 3})
+  void missingEntriesAreNamed(int missing) throws IOException {
+    log.write(2_000, put("p", "a", "1"));
+    log.write(2_000, put("p", "a", "2"));
+    log.pending().subList(0, missing).clear();
+    Moment moment = log.moment(3_000);
+
+    assertThatThrownBy(() -> stateAt(3_000))
+        .hasMessageContainingAll(moment.id().manifest(), "entries 3 to " + (missing + 1) + " are missing");
+  }
+
+  @Test
+  void anIntactLogThatLeadsToAnotherStateIsRefused() throws IOException {
+    log.write(2_000, put("p", "a", "1"));
+    log.pending().set(1, new LogFile.Entry(1, 3, ScriptedLog.entry(2_000, null, put("p", "a", "2"))));
+    Moment moment = log.moment(3_000);
+
+    assertThatThrownBy(() -> stateAt(3_000)).hasMessageContainingAll(moment.id().manifest(), "another digest");
+  }
+}

@@ -1,0 +1,126 @@
+package io.borough.verticles.offline;
+
+import io.borough.impl.command.Command;
+import io.borough.impl.command.CommandBatch;
+import io.borough.impl.command.WriteId;
+import io.borough.impl.message.BackupMessages.BackupFile;
+import io.borough.impl.message.BackupMessages.Checkpointed;
+import io.borough.impl.stream.Digests;
+import io.borough.impl.topology.FeatureLevel;
+import io.borough.impl.topology.NodeId;
+import io.borough.impl.topology.ShardId;
+import io.borough.verticles.backup.store.BackupId;
+import io.borough.verticles.backup.store.BackupStores;
+import io.borough.verticles.backup.store.BackupTarget;
+import io.borough.verticles.backup.store.LogFile;
+import io.borough.verticles.backup.store.Manifest;
+import io.borough.verticles.backup.store.Moment;
+import io.borough.verticles.io.DurableFiles;
+import io.borough.verticles.storage.StoreSeed;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.UUID;
+import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
+
+/** Fills a target from a real store of one shard, with entries whose times and contents a test chooses. */
+final class ScriptedLog implements AutoCloseable {
+  static final int LEVEL = FeatureLevel.NEWEST;
+
+  private static final ShardId SHARD = ShardId.of(0);
+  private static final NodeId NODE = new NodeId("n1");
+
+  private final UUID cluster = UUID.randomUUID();
+  private final Path folder;
+  private final BackupTarget target;
+  private final StoreSeed store;
+  private final List<LogFile.Entry> pending = new ArrayList<>();
+  private long number;
+
+  ScriptedLog(Path folder) throws IOException {
+    this.folder = folder;
+    target = new BackupTarget(BackupStores.open("--from", folder.resolve("target").toString()));
+    store = StoreSeed.make(SHARD, folder.resolve("store"), null);
+    store.apply(1, 1, null);
+  }
+
+  BackupTarget target() {
+    return target;
+  }
+
+  /** Returns the id of the last backup or moment. */
+  BackupId id() {
+    return BackupId.of(cluster.toString(), number);
+  }
+
+  /** Returns the entries that the next moment uploads, which a test may change. */
+  List<LogFile.Entry> pending() {
+    return pending;
+  }
+
+  static byte[] entry(long timeMs, WriteId id, Command... commands) {
+    return new CommandBatch(timeMs, Stream.of(commands).map(each -> new CommandBatch.Item(id, each.toBytes())).toList())
+        .toBytes(LEVEL);
+  }
+
+  /** Applies commands as one entry, and returns the shard's revision. */
+  long write(long timeMs, Command... commands) {
+    append(entry(timeMs, null, commands));
+    return store.revision();
+  }
+
+  /** Applies an entry; null for one of Raft's own. */
+  void append(byte[] entry) {
+    pending.add(new LogFile.Entry(1, store.index() + 1, entry));
+    store.apply(1, store.index() + 1, entry);
+  }
+
+  Moment moment(long timeMs) throws IOException {
+    number++;
+    ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+    LogFile.Writer writer = new LogFile.Writer(bytes, SHARD);
+    for (LogFile.Entry entry : pending) {
+      writer.append(entry.term(), entry.index(), entry.commands());
+    }
+    writer.finish();
+    BackupFile file = pending.isEmpty() ? null : upload(LogFile.NAME, bytes.toByteArray(), id()::logFile);
+    pending.clear();
+    Moment moment = new Moment(cluster.toString(), number, number - 1, timeMs, LEVEL, number, List.of(
+        new Moment.Cut(SHARD, cluster, NODE, 1, store.index(), store.revision(), store.digest(), timeMs, file)));
+    target.log().complete(moment);
+    return moment;
+  }
+
+  /** Makes a full backup. As in a cluster, its checkpoint has an entry more than its moment. */
+  void backup(long timeMs) throws IOException {
+    moment(timeMs);
+    append(null);
+    Path checkpoint = folder.resolve("checkpoint-" + number);
+    store.snapshot(checkpoint);
+    List<BackupFile> files = new ArrayList<>();
+    for (Path file : DurableFiles.list(checkpoint)) {
+      files.add(upload(file.getFileName().toString(), Files.readAllBytes(file), id()::file));
+    }
+    target.complete(new Manifest("borough", cluster.toString(), number, timeMs, LEVEL, number, 1, 0,
+        List.of(new Manifest.Shard(SHARD, 0, NODE, new Checkpointed(1, store.index(), store.revision()), files))));
+  }
+
+  private BackupFile upload(String name, byte[] bytes, UnaryOperator<String> objectOf) {
+    String sha256 = HexFormat.of().formatHex(Digests.sha256().digest(bytes));
+    BackupFile file = new BackupFile(SHARD, name, objectOf.apply(sha256), bytes.length, sha256);
+    target.upload(file, () -> new ByteArrayInputStream(bytes));
+    return file;
+  }
+
+  @Override
+  public void close() {
+    store.close();
+    target.close();
+  }
+}

@@ -1,0 +1,50 @@
+package io.borough.impl.client.export;
+
+import io.borough.impl.client.request.StoredTimer;
+import io.borough.impl.message.ExportItem;
+import io.borough.impl.message.StorageMessages.ScanEntry;
+import io.borough.info.ExportInfo;
+import io.vertx.core.buffer.Buffer;
+
+/** Turns the {@link ExportItem}s of one snapshot into the lines of its export, and counts them. One thread. */
+public final class ExportItems {
+  private final String partition;
+  private ExportLine.Header header;
+  private long clockLagMs;
+  private long entries;
+  private long timers;
+
+  public ExportItems(String partition) {
+    this.partition = partition;
+  }
+
+  /** Returns the line of the next item. */
+  public ExportLine lineOf(ScanEntry item) {
+    ExportItem kind = ExportItem.of(item);
+    Buffer key = ExportItem.keyOf(item);
+    if (kind == ExportItem.SUMMARY) {
+      ExportItem.Summary summary = ExportItem.Summary.of(item);
+      clockLagMs = summary.clockLagMs();
+      header = new ExportLine.Header(partition, summary.messages(), summary.tasks());
+      return header;
+    } else if (kind == ExportItem.TIMER) {
+      timers++;
+      StoredTimer timer = StoredTimer.of(item.value());
+      return new ExportLine.Timer(key.toString(), timer.dueMs(item.expiresMs()), timer.everyMs(), timer.payload());
+    }
+    entries++;
+    long expiresMs = item.expiresMs() == 0 ? 0 : item.expiresMs() + clockLagMs;
+    return kind == ExportItem.LEASE ? new ExportLine.Lease(key, expiresMs)
+        : new ExportLine.Entry(key, item.value(), expiresMs);
+  }
+
+  /** Returns the line that follows the last item. */
+  public ExportLine end() {
+    return new ExportLine.End(entries + timers);
+  }
+
+  /** Describes the export, after its last item. */
+  public ExportInfo info() {
+    return header.toInfo(entries, timers);
+  }
+}
