@@ -144,7 +144,8 @@ public final class Chain {
     Manifest base = target.manifest(backup);
     List<MomentId> later = runs.stream().filter(run -> link != null && run.get(0).number() == link.first())
         .flatMap(List::stream).filter(moment -> moment.number() > backup.number()).toList();
-    return new Route(base, later, later.isEmpty() ? base.timeMs() : last(later).timeMs());
+    MomentId end = later.isEmpty() ? moments.get(backup.number()) : last(later);
+    return new Route(base, later, end == null ? base.timeMs() : end.timeMs());
   }
 
   /**

@@ -4,6 +4,8 @@ import static io.borough.testing.Futures.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.borough.Borough;
+import io.borough.info.BackupInfo;
+import io.borough.info.BackupSpan;
 import io.borough.options.BackupOptions;
 import io.borough.testing.ProcessTest;
 import io.borough.verticles.kit.HttpApi;
@@ -15,6 +17,8 @@ import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.time.Instant;
 import java.util.List;
 import java.util.Random;
 import java.util.stream.Stream;
@@ -22,6 +26,8 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A node is backed up to S3Proxy, and restored from it, by the commands. */
 @ProcessTest
@@ -84,6 +90,53 @@ class S3BackupCommandTest {
     }
   }
 
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void theLogIsListedPrunedVerifiedAndRestoredInS3AsInAFolder(boolean inS3) throws IOException {
+    Path stored = Files.createDirectory(inS3 ? SERVER.bucket("logged") : folder.resolve("target")).resolve("shop");
+    String target = inS3 ? SERVER.uri("logged/shop") : stored.toString();
+    BackupInfo oldest;
+    BackupInfo newest;
+    Instant between;
+
+    try (LocalCluster cluster = new LocalCluster(folder.resolve("old")).withShards(1)) {
+      Borough node = cluster.add(cluster.options(0).setHttpPort(0)
+          .setBackup(new BackupOptions().setTo(target).setKeep(2).setLogEveryMs(3_600_000)));
+      cluster.awaitSettled();
+      String url = "http://127.0.0.1:" + await(node.ring()).nodes().get(0).httpPort();
+      Instant pruned = await(node.admin().backupLog());
+      oldest = await(node.admin().backup());
+      await(node.partition("p").put(LATER, LATER));
+      between = await(node.admin().backupLog());
+      await(node.partition("p").put(LATER, LARGE));
+      newest = await(node.admin().backup());
+
+      List<BackupSpan> spans = await(node.admin().backupSpans());
+      assertThat(spans).map(BackupSpan::backup).containsExactly(oldest.id());
+      assertThat(between).isBetween(spans.get(0).from(), spans.get(0).to());
+      assertThat(List.of(Run.patient().run("backups", "--url", url), Run.of("backups", "--from", target))).allSatisfy(
+          run -> assertThat(run.out()).containsSubsequence("REACHES FROM", spans.get(0).to().toString()));
+      assertFails(restoreAt(target, pruned), "before the oldest backup");
+    }
+
+    assertThat(Run.of("backup", "verify", "--from", target).out()).contains(" moments, 0 problems");
+    Path log = filesIn(stored.resolve("logs/" + newest.id().replace('-', '/'))).get(0);
+    Files.write(log, new byte[] {9}, StandardOpenOption.WRITE);
+    Run damaged = Run.of("backup", "verify", "--from", target);
+    assertThat(damaged.exitCode()).isEqualTo(ExitCodes.DAMAGED);
+    assertThat(damaged.out()).contains(log.getFileName() + " (log of shard 1) is damaged");
+    Files.delete(log);
+    assertThat(Run.of("backup", "verify", "--from", target, "--backup", oldest.id()).out())
+        .contains(log.getFileName() + " (log of shard 1) is missing");
+    assertThat(Run.of("backup", "verify", "--from", target, "--backup", newest.id()).exitCode()).isZero();
+
+    Run restored = restoreAt(target, between);
+    assertThat(restored.out()).as(restored.err()).contains(oldest.id());
+    try (LocalCluster cluster = new LocalCluster(folder.resolve("new"))) {
+      assertThat(await(cluster.add(cluster.options(0)).partition("p").get(LATER))).isEqualTo(LATER);
+    }
+  }
+
   @Test
   void aBucketWithObjectLockTakesABackup() throws IOException {
     Files.createDirectory(SERVER.bucket("locked"));
@@ -139,6 +192,11 @@ class S3BackupCommandTest {
 
   private Run restore(String from) {
     return Run.of("restore", "--from", from, "--data", folder.resolve("new/node-0").toString());
+  }
+
+  private Run restoreAt(String from, Instant time) {
+    return Run.of("restore", "--from", from, "--at", time.toString(),
+        "--data", folder.resolve("new/node-0").toString());
   }
 
   private static void assertFails(Run run, String cause) {
