@@ -13,6 +13,8 @@ import io.borough.impl.message.OutboxListMessages.OutboxRequest;
 import io.borough.impl.message.OutboxListMessages.OutboxesRequest;
 import io.borough.impl.message.OutboxMessages.ReleaseDue;
 import io.borough.impl.message.PendingMessages.PendingRequest;
+import io.borough.impl.message.PurgeMessages.PurgeRequest;
+import io.borough.impl.message.PurgeMessages.WantEntry;
 import io.borough.impl.message.RaftMessages.BeginTurn;
 import io.borough.impl.message.RaftMessages.ChangeGroup;
 import io.borough.impl.message.RaftMessages.CloseGroup;
@@ -61,6 +63,7 @@ import io.borough.verticles.raft.monitor.HangingLogs;
 import io.borough.verticles.raft.monitor.IsolatedLeaders;
 import io.borough.verticles.raft.monitor.LogKeeper;
 import io.borough.verticles.raft.monitor.PeerReconnector;
+import io.borough.verticles.raft.monitor.ReplicaPurges;
 import io.borough.verticles.raft.monitor.SpaceReclaimer;
 import io.borough.verticles.raft.monitor.StepDownOnStall;
 import io.borough.verticles.raft.monitor.StepDownOnStop;
@@ -342,6 +345,8 @@ public final class RaftVerticle extends VerticleBase implements MetricSource {
     private final CheckpointHandler checkpoints = new CheckpointHandler(vertx, groups, setup.features(), checkpointing);
     private final DeadLeaders deadLeaders =
         new DeadLeaders(vertx, messenger, peers, groups::all, groups::of, server.elections(), eventLoop, workers);
+    private final ReplicaPurges purges =
+        new ReplicaPurges(vertx, setup, messenger, peers, groups, server.folders(), checkpointing, eventLoop);
     private final List<GroupMonitor> monitors = monitors(options.getElectionTimeoutMs());
 
     MessageDispatcher dispatcher() {
@@ -377,6 +382,8 @@ public final class RaftVerticle extends VerticleBase implements MetricSource {
           .on(ReplicaRequest.class, replicas::describeReplica)
           .on(InfoRequest.class, replicas::describeShard)
           .on(DigestsRequest.class, replicas::digests)
+          .on(PurgeRequest.class, purges::report)
+          .on(WantEntry.class, purges::logEntry)
           .on(ReplicaDiverged.class, replicas::replicaDiverged)
           .on(SnapshotPartsRequest.class, replicas::prepareSnapshotParts)
           .on(HoldMessages.class, checkpoints::hold)
@@ -420,6 +427,7 @@ public final class RaftVerticle extends VerticleBase implements MetricSource {
           new StuckReplicas(vertx, messenger, peers, server.elections(), workers, reads.barrier()::hasReads,
               electionTimeoutMs),
           new LogKeeper(routes::ring, setup.keptLogBytes(), space::isNearlyFull, checkpointing),
+          purges,
           new SpaceReclaimer(vertx, eventLoop, workers, space, group -> fullDisks.includesFull(group.quorum()),
               options.getReclaimMs(), setup.ticker()));
     }

@@ -12,6 +12,7 @@ import io.borough.verticles.io.DurableFiles;
 import io.borough.verticles.io.GuardedFile;
 import io.borough.verticles.io.PrivateFiles;
 import io.borough.verticles.logging.EscapingLogger;
+import io.borough.verticles.statemachine.ShardStores;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
@@ -265,12 +266,12 @@ public final class DataFolder implements AutoCloseable {
 
   /** Returns the folder for the checkpoints of a running backup, which may not exist. */
   public Path checkpoints() {
-    return shards().resolve(".backup");
+    return shards().resolve(ShardStores.BACKUP_FOLDER);
   }
 
   /** Returns the folder for the logs of a running moment, which are hard links to the replicas' files. */
   public Path momentLogs() {
-    return shards().resolve(".moment");
+    return shards().resolve(ShardStores.MOMENT_FOLDER);
   }
 
   /** Returns whether there is a replica of a Raft group. */

@@ -8,7 +8,9 @@ import io.borough.impl.message.OutboxMessages.QueueName;
 import io.borough.impl.message.RaftMessages.Digest;
 import io.borough.impl.message.TaskMessages.TaskPosition;
 import io.borough.impl.topology.Arc;
+import java.io.IOException;
 import java.nio.file.Path;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
@@ -34,6 +36,12 @@ public interface ShardStore {
     COMPACTED,
     /** Nothing is left to do for now. */
     NOTHING
+  }
+
+  /** The removal of erased bytes from files, which may have to wait for others who use these files. */
+  interface Purge {
+    /** Goes on as far as it can. Returns null when it is done, and otherwise what it waits for, as a clause. */
+    String advance() throws IOException;
   }
 
   /**
@@ -149,6 +157,12 @@ public interface ShardStore {
    * @param urgent whether a disk is full, so that smaller gains are worth the work
    */
   Reclaimed reclaim(long roomBytes, boolean urgent);
+
+  /**
+   * Begins to free the store's files of all that some partitions have removed or overwritten so far. The purge changes
+   * nothing that can be read, runs beside all other methods, and fails when the store is closed or replaced.
+   */
+  Purge purge(Collection<String> partitions) throws IOException;
 
   /** Returns the sizes of the store's tables, by the names that they have in a checkpoint. Any thread. */
   Map<String, Long> tableBytes();

@@ -5,6 +5,11 @@ import java.nio.file.Path;
 
 /** Opens the stores of this node's shards. Any thread. */
 public interface ShardStores {
+  /** The folder beside those of the groups in which a running backup keeps its checkpoints. */
+  String BACKUP_FOLDER = ".backup";
+  /** The folder beside those of the groups in which a running moment keeps its logs. */
+  String MOMENT_FOLDER = ".moment";
+
   /**
    * Opens a shard's store, or creates it when the folder has none.
    *

@@ -29,8 +29,8 @@ import io.borough.verticles.storage.apply.EntryApplier;
 import io.borough.verticles.storage.apply.ExpiryIndex;
 import io.borough.verticles.storage.apply.ReplyTable;
 import io.borough.verticles.storage.apply.SessionTable;
-import io.borough.verticles.storage.compaction.CompactionPlan;
 import io.borough.verticles.storage.compaction.StoreCompactor;
+import io.borough.verticles.storage.compaction.TablePurge;
 import io.borough.verticles.storage.feed.FeedRecord;
 import io.borough.verticles.storage.feed.FeedWindow;
 import io.borough.verticles.storage.feed.FeedWindows;
@@ -46,6 +46,7 @@ import io.borough.verticles.storage.rocks.StoreRecovery;
 import io.vertx.core.buffer.Buffer;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
@@ -369,22 +370,33 @@ final class RocksStore implements ShardStore {
       return Reclaimed.NOTHING;
     }
     database.resumeCompactionsIfRoom(settings);
-    return compactor.step(roomBytes, urgent, this::rewrite);
+    return compactor.step(roomBytes, urgent, table -> rewrite(table.first(), table.last()));
+  }
+
+  @Override
+  public Purge purge(Collection<String> partitions) throws IOException {
+    synchronized (this) {
+      checkUsable();
+      folder.clean(); // what a failed installation has left
+    }
+    TablePurge tables = new TablePurge(database, settings, partitions, this::rewrite);
+    history.scrub(); // after the flush, or a restart would record the erased entries again
+    return tables::advance;
   }
 
   /**
-   * Compacts the key range of a table. A database that has met a full disk refuses every compaction without space for
+   * Compacts a range of stored keys. A database that has met a full disk refuses every compaction without space for
    * twice its input, however little of that is live, until it is opened again.
    */
-  private void rewrite(CompactionPlan.Table table) {
+  private void rewrite(byte[] first, byte[] last) {
     try {
-      database.rewrite(table.first(), table.last());
+      database.rewrite(first, last);
     } catch (StorageException e) {
       if (!RocksFailures.isCompactionTooLarge(e)) {
         throw e;
       }
       LOG.info("shard {}: the store has met a full disk, and is opened again to be compacted", shard);
-      reopenPaused().rewrite(table.first(), table.last()); // paused, or the compaction that did not fit comes first
+      reopenPaused().rewrite(first, last); // paused, or the compaction that did not fit comes first
     }
   }
 

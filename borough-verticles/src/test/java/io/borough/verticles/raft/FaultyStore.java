@@ -13,7 +13,9 @@ import io.borough.verticles.statemachine.OutboxTotals;
 import io.borough.verticles.statemachine.ShardStore;
 import io.borough.verticles.statemachine.ShardStore.Reclaimed;
 import io.borough.verticles.statemachine.TaskTotals;
+import java.io.IOException;
 import java.nio.file.Path;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BooleanSupplier;
@@ -43,6 +45,11 @@ public record FaultyStore(ShardStore store, BooleanSupplier failing, UnaryOperat
   @Override
   public List<OpenErasure> erasures() {
     return store.erasures();
+  }
+
+  @Override
+  public Purge purge(Collection<String> partitions) throws IOException {
+    return store.purge(partitions);
   }
 
   @Override

@@ -69,6 +69,9 @@ import io.borough.impl.message.OutboxMessages.ReleaseDue;
 import io.borough.impl.message.PendingMessages.PendingPage;
 import io.borough.impl.message.PendingMessages.PendingRequest;
 import io.borough.impl.message.PlacementMessages.PrepareReplica;
+import io.borough.impl.message.PurgeMessages.PurgeRequest;
+import io.borough.impl.message.PurgeMessages.PurgeState;
+import io.borough.impl.message.PurgeMessages.WantEntry;
 import io.borough.impl.message.RaftMessages.BeginTurn;
 import io.borough.impl.message.RaftMessages.ChangeGroup;
 import io.borough.impl.message.RaftMessages.CloseGroup;
@@ -204,6 +207,9 @@ public enum MessageType {
   HANDLER_REPLY(61, HandlerReply.class, HandlerReply::readFrom, null, Sender.NODE),
   PAUSE_REQUESTS(62, PauseRequests.class, Service.HANDLER, Sender.SELF),
   PRE_VOTE_REQUEST(63, PreVoteRequest.class, Service.RAFT, Sender.NODE),
+  PURGE_REQUEST(220, PurgeRequest.class, Service.RAFT, Sender.NODE),
+  PURGE_STATE(221, PurgeState.class, null, Sender.NODE),
+  WANT_ENTRY(222, WantEntry.class, Service.RAFT, Sender.NODE),
   DISK_FULL(64, DiskFull.class, Service.RAFT, Sender.NODE),
   BEGIN_TURN(65, BeginTurn.class, Service.RAFT, Sender.SELF),
   TURN_BEGUN(66, TurnBegun.class, null, Sender.SELF),

@@ -44,6 +44,11 @@ final class PendingDeletions {
     }
   }
 
+  /** Returns whether the deletion of a group's folder has begun and not ended. */
+  boolean has(String group) {
+    return Files.exists(folder.resolve(PREFIX + group));
+  }
+
   private void empty() throws IOException {
     for (Path path : DurableFiles.list(folder)) {
       if (path.getFileName().toString().startsWith(PREFIX)) {

@@ -6,9 +6,12 @@ import io.borough.verticles.io.DurableFiles;
 import io.borough.verticles.io.FileProblem;
 import io.borough.verticles.raft.log.LogRepair;
 import io.borough.verticles.raft.snapshot.SnapshotStore;
+import io.borough.verticles.statemachine.ShardStores;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.UUID;
 
 /**
@@ -17,6 +20,9 @@ import java.util.UUID;
  * <p>Thread: any that may block, one at a time for each group.
  */
 public final class ReplicaFolders {
+  /** What the name of a replica's folder begins with when a recovery has taken it out of use. */
+  public static final String FORMER = ".former-";
+
   private final Path folder;
   private final PendingDeletions trash;
   private final ReplicaMarkers held;
@@ -78,6 +84,32 @@ public final class ReplicaFolders {
     } catch (IOException e) {
       throw ErrorCode.STORAGE_FAILED.failure("the disk takes no writes: " + e, e);
     }
+  }
+
+  /** Returns whether the disk has a folder of the group, also one that is being deleted. */
+  public boolean has(UUID group) {
+    return !Files.notExists(folder.resolve(group.toString())) || trash.has(group.toString());
+  }
+
+  /** Returns the folders from which backups upload checkpoints and logs. */
+  public List<Path> uploads() throws IOException {
+    List<Path> uploads = new ArrayList<>(DurableFiles.listIfPresent(folder.resolve(ShardStores.BACKUP_FOLDER)));
+    uploads.addAll(DurableFiles.listIfPresent(folder.resolve(ShardStores.MOMENT_FOLDER)));
+    return uploads;
+  }
+
+  /**
+   * Returns which copy outside the replicas' folders may hold erased bytes, as a clause; null when none does.
+   *
+   * @param uploads those that count, unless they are gone
+   */
+  public String pinOfCopies(List<Path> uploads) throws IOException {
+    if (!uploads.stream().allMatch(Files::notExists)) {
+      return "a backup is being uploaded";
+    }
+    return DurableFiles.list(folder).stream().map(path -> path.getFileName().toString())
+        .filter(name -> name.startsWith(FORMER)).findFirst()
+        .map(name -> "a recovery has left shards/" + name + ", which an operator must delete").orElse(null);
   }
 
   /** Records that this node has a replica of the group, whose folder must not be missing later. */

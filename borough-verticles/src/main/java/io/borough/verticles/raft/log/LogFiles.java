@@ -72,6 +72,11 @@ public record LogFiles(List<Segment> segments) {
     return segments.stream().filter(segment -> segment.last() > index).mapToLong(Segment::bytes).sum();
   }
 
+  /** Returns where the last file with an entry up to an index ends, as {@link Segment#last} does; -1 for no file. */
+  public long endOfFilesUpTo(long index) {
+    return segments.stream().filter(segment -> segment.first() <= index).mapToLong(Segment::last).max().orElse(-1);
+  }
+
   /** Returns whether the log has not been purged beyond the entry before an index. */
   public boolean reachesBackTo(long index) {
     return !segments.isEmpty() && segments.get(0).first() <= Math.max(0, index - 1);

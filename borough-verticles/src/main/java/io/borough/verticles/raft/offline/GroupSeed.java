@@ -1,6 +1,7 @@
 package io.borough.verticles.raft.offline;
 
 import io.borough.verticles.io.DurableFiles;
+import io.borough.verticles.raft.folder.ReplicaFolders;
 import io.borough.verticles.raft.folder.ReplicaMarkers;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -70,7 +71,7 @@ public final class GroupSeed {
 
   /** Takes the folder of a former group out of use, and keeps it under another name, which is returned. */
   public static Path retire(Path shards, UUID former) throws IOException {
-    Path kept = shards.resolve(".former-" + former);
+    Path kept = shards.resolve(ReplicaFolders.FORMER + former);
     new ReplicaMarkers(shards).remove(former);
     if (Files.exists(shards.resolve(former.toString()))) {
       DurableFiles.move(shards.resolve(former.toString()), kept);

@@ -1,14 +1,20 @@
 package io.borough.verticles.raft.server;
 
 import io.borough.verticles.logging.EscapingLogger;
+import java.io.IOException;
 import java.lang.Thread.UncaughtExceptionHandler;
+import java.lang.reflect.AccessibleObject;
 import java.lang.reflect.Field;
+import java.lang.reflect.Method;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.logging.Level;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.raftlog.RaftLog;
+import org.apache.ratis.server.raftlog.segmented.LogSegment;
+import org.apache.ratis.server.raftlog.segmented.SegmentedRaftLog;
+import org.apache.ratis.util.AutoCloseableLock;
 import org.apache.ratis.util.AwaitToRun;
 import org.apache.ratis.util.ExitUtils;
 import org.apache.ratis.util.MemoizedSupplier;
@@ -16,7 +22,7 @@ import org.slf4j.Logger;
 
 /**
  * Changes what Ratis has no setting for: keeps it from acting on the whole JVM, which belongs to the application, and
- * reaches three of its private fields by reflection. Thread: any.
+ * reaches some of its private members by reflection. Thread: any.
  *
  * @see "docs/internals/ratis.md"
  */
@@ -105,6 +111,37 @@ final class RatisPatches {
     } catch (ReflectiveOperationException | RuntimeException e) {
       LOG.warn("This version of Ratis evicts its cache in another way, and closing a log may hang: {}", e.toString());
     }
+  }
+
+  /**
+   * Ends the open file of a log if it has an entry up to an index, so that the next entry begins a new file. Ratis
+   * takes the same two steps when it installs a snapshot, and leaves a truncated log without an open file too. Blocks.
+   */
+  static void endSegment(RaftServer.Division replica, long index) throws IOException {
+    SegmentedRaftLog log = (SegmentedRaftLog) replica.getRaftLog();
+    synchronized (replica) { // Ratis installs a snapshot under this lock alone
+      AutoCloseableLock lock = log.writeLock();
+      try (lock) {
+        Object cache = open(SegmentedRaftLog.class.getDeclaredField("cache")).get(log);
+        Object worker = open(SegmentedRaftLog.class.getDeclaredField("fileLogWorker")).get(log);
+        Method closeFile = open(worker.getClass().getDeclaredMethod("closeLogSegment", LogSegment.class));
+        Method closeCached = open(cache.getClass().getDeclaredMethod("rollOpenSegment", boolean.class));
+        Object segment = open(cache.getClass().getDeclaredMethod("getOpenSegment")).invoke(cache);
+        if (log.isOpened() && segment != null
+            && (boolean) open(LogSegment.class.getDeclaredMethod("hasEntries")).invoke(segment)
+            && (long) open(LogSegment.class.getDeclaredMethod("getStartIndex")).invoke(segment) <= index) {
+          closeFile.invoke(worker, segment);
+          closeCached.invoke(cache, false);
+        }
+      } catch (ReflectiveOperationException e) {
+        throw new IOException("Ratis has not ended the open file of the log: " + e, e);
+      }
+    }
+  }
+
+  private static <T extends AccessibleObject> T open(T member) {
+    member.setAccessible(true);
+    return member;
   }
 
   /** Returns whether a replica is still starting, which it is for a while after it reports its role and RUNNING. */

@@ -75,6 +75,7 @@ public final class ShardStateMachine extends GroupStateMachine {
   private volatile ShardStore store; // null before it is opened; changed under the lock
   private long passed = -1; // the last index that Ratis has passed to this instance
   private long pausedNanos; // when this state machine was paused, if it is
+  private volatile long installs; // changed under the lock
   private boolean snapshotAsked;
   private boolean closed;
   private Path logFolder;
@@ -266,10 +267,23 @@ public final class ShardStateMachine extends GroupStateMachine {
         && store.appliedIndex() <= passed;
   }
 
-  private void snapshot() throws IOException {
-    snapshots.add(storeIndex(), folder -> checkpoint(folder));
+  private boolean snapshot() throws IOException {
+    boolean taken = snapshots.add(storeIndex(), folder -> checkpoint(folder));
     schedule.reset();
     snapshotNanos = ticker.nanos();
+    return taken;
+  }
+
+  /** Takes a snapshot, even of the same entry as the last one. Returns its index, or -1 when none can be taken now. */
+  long renewSnapshot() throws IOException {
+    synchronized (lock) {
+      return isSteady() && snapshot() ? snapshots.newestIndex() : -1;
+    }
+  }
+
+  /** Returns a number that changes when the installation of a snapshot begins, and when it ends. Any thread. */
+  public long installs() {
+    return installs;
   }
 
   /**
@@ -305,7 +319,7 @@ public final class ShardStateMachine extends GroupStateMachine {
   }
 
   /** Deletes old snapshots, and files of the log that the newest one holds: the store has flushed their entries. */
-  private void purge() throws IOException {
+  void purge() throws IOException {
     long snapshotIndex;
     synchronized (lock) {
       if (!isSteady()) {
@@ -352,6 +366,7 @@ public final class ShardStateMachine extends GroupStateMachine {
       }
       getLifeCycle().transition(LifeCycle.State.PAUSING);
       getLifeCycle().transition(LifeCycle.State.PAUSED);
+      installs++;
       pausedNanos = ticker.nanos();
     }
   }
@@ -377,6 +392,7 @@ public final class ShardStateMachine extends GroupStateMachine {
             + store.appliedIndex());
       }
       clock.heard(store.timeMs(), false);
+      installs++;
       snapshots.received().forget(true);
       passed = store.appliedIndex();
       schedule.reset();

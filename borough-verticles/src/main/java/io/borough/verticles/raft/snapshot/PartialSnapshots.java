@@ -126,6 +126,11 @@ public final class PartialSnapshots {
     }
   }
 
+  /** Returns whether the disk has no attempt. */
+  public synchronized boolean isEmpty() throws IOException {
+    return newestFirst().isEmpty();
+  }
+
   private static boolean isOld(Path attempt) throws IOException {
     return modifiedMs(attempt) < System.currentTimeMillis() - KEEP_MS;
   }

@@ -174,10 +174,12 @@ public final class SnapshotStore implements StateMachineStorage {
   /**
    * Writes a snapshot and makes it the newest. After a failure nothing of the snapshot is left. A snapshot of the same
    * entry is renewed, so that it releases tables which the store has compacted since; not while it is being sent.
+   *
+   * @return whether the snapshot was written
    */
-  public synchronized void add(TermIndex at, Writer writer) throws IOException {
+  public synchronized boolean add(TermIndex at, Writer writer) throws IOException {
     if (isBeingSent(at)) {
-      return;
+      return false;
     }
     Path done = path(at);
     Path unfinished = done.resolveSibling(UNFINISHED + done.getFileName());
@@ -189,6 +191,7 @@ public final class SnapshotStore implements StateMachineStorage {
       }
       DurableFiles.move(unfinished, done);
       newest = info(done);
+      return true;
     } catch (IOException | RuntimeException e) {
       DurableFiles.delete(unfinished);
       throw e;
@@ -241,6 +244,13 @@ public final class SnapshotStore implements StateMachineStorage {
       }
     }
     received.forget(false);
+  }
+
+  /** Returns whether the disk has files of a snapshot before an entry, or of one whose deletion has failed. */
+  public synchronized boolean hasAnyBefore(long index) throws IOException {
+    return DurableFiles.list(folder.toPath()).stream()
+        .anyMatch(child -> child.getFileName().toString().startsWith(UNFINISHED))
+        || newestFirst().stream().anyMatch(snapshot -> termIndex(snapshot).getIndex() < index);
   }
 
   private Path path(TermIndex at) {

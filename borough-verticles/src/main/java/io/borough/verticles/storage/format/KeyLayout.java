@@ -244,6 +244,17 @@ public final class KeyLayout {
     return List.of(prefix, amongTimers(prefix));
   }
 
+  /** Returns the spaces in which a partition's prefix is followed by what users have written. */
+  public static byte[] contentSpaces() {
+    return new byte[] {ENTRY, REPLY, TIMER, OutboxLayout.MESSAGE, OutboxLayout.DEAD_LETTER, DELAYED_MESSAGE,
+        OutboxLayout.QUEUE, TaskLayout.TASK, TaskLayout.CONTENT};
+  }
+
+  /** Returns the first key behind the spaces of pointers. */
+  public static byte[] afterPointers() {
+    return new byte[] {TaskLayout.TOTALS};
+  }
+
   /** Returns the key before the entries of every partition whose hash is a point or comes after it. */
   public static byte[] from(long point) {
     byte[] first = new byte[1 + Long.BYTES];

@@ -18,6 +18,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
 import org.rocksdb.CompactRangeOptions;
 import org.rocksdb.CompactRangeOptions.BottommostLevelCompaction;
+import org.rocksdb.FlushOptions;
 import org.rocksdb.LiveFileMetaData;
 import org.rocksdb.Options;
 import org.rocksdb.Range;
@@ -295,6 +296,21 @@ public final class GuardedRocksDb {
     }
   }
 
+  /** Writes the write buffer to a table, and waits for that. */
+  public void flush() {
+    use("flush " + folder, rocks -> {
+      try (FlushOptions options = new FlushOptions().setWaitForFlush(true)) {
+        rocks.flush(options);
+      }
+      return null;
+    });
+  }
+
+  /** Returns whether the disk has room for a compaction of the usual size. */
+  public boolean hasCompactionRoom(RocksSettings settings) {
+    return settings.room().existsFor(folder);
+  }
+
   /** Compacts a range and returns after the compaction. {@link #cancelCompactions} and {@link #close} end it early. */
   public void compact(byte[] from, byte[] to) {
     compact(from, to, BottommostLevelCompaction.kIfHaveCompactionFilter);
@@ -342,7 +358,7 @@ public final class GuardedRocksDb {
 
   /** Lets a paused database compact by itself if the disk has room. After a failure the next call tries again. */
   public void resumeCompactionsIfRoom(RocksSettings settings) {
-    if (!paused || !settings.room().existsFor(folder)) {
+    if (!paused || !hasCompactionRoom(settings)) {
       return;
     }
     try {

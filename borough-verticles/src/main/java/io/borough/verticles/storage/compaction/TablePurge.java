@@ -1,0 +1,111 @@
+package io.borough.verticles.storage.compaction;
+
+import io.borough.verticles.io.DurableFiles;
+import io.borough.verticles.storage.format.KeyLayout;
+import io.borough.verticles.storage.format.OutboxLayout;
+import io.borough.verticles.storage.rocks.GuardedRocksDb;
+import io.borough.verticles.storage.rocks.ManifestRenewal;
+import io.borough.verticles.storage.rocks.RocksSettings;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayDeque;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.Deque;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.BiConsumer;
+import java.util.stream.Collectors;
+import org.rocksdb.LiveFileMetaData;
+import org.rocksdb.RocksDB;
+
+/**
+ * Frees the files of one database of the keys and values that some partitions have removed or overwritten so far.
+ *
+ * <p>Thread: one at a time, beside those that apply and read; blocks on the disk.
+ */
+public final class TablePurge {
+  private final GuardedRocksDb database;
+  private final RocksSettings settings;
+  private final BiConsumer<byte[], byte[]> compaction;
+  private final long sequence; // of the last write before this purge
+  private final Deque<Range> ranges = new ArrayDeque<>(); // that are still to be compacted
+  private Set<String> compacting; // the inputs of compactions that began beside older scans; null while there are scans
+  private Set<Path> replaced; // the files that RocksDB is still to delete; null before the manifest is renewed
+
+  private record Range(byte[] first, byte[] last) {}
+
+  /**
+   * Begins a purge, and writes the write buffer to a table.
+   *
+   * @param compaction rewrites the tables from a key to another
+   */
+  public TablePurge(GuardedRocksDb database, RocksSettings settings, Collection<String> partitions,
+      BiConsumer<byte[], byte[]> compaction) {
+    this.database = database;
+    this.settings = settings;
+    this.compaction = compaction;
+    this.sequence = database.use("read the last sequence", RocksDB::getLatestSequenceNumber);
+    database.flush();
+    ranges.add(new Range(KeyLayout.replySessions(), KeyLayout.afterPointers())); // not in the order of partitions
+    List<byte[]> prefixes = partitions.stream().map(KeyLayout::prefix).sorted(Arrays::compareUnsigned).toList();
+    List<LiveFileMetaData> tables = tables();
+    for (byte space : KeyLayout.contentSpaces()) {
+      if (prefixes.size() > Math.max(1, tables.stream().filter(table -> table.smallestKey()[0] == space).count())) {
+        add(space, prefixes.get(0), prefixes.get(prefixes.size() - 1)); // or tables would be rewritten many times
+      } else {
+        prefixes.forEach(prefix -> add(space, prefix, prefix));
+      }
+    }
+  }
+
+  private void add(byte space, byte[] firstPrefix, byte[] lastPrefix) {
+    ranges.add(new Range(
+        OutboxLayout.inSpace(space, firstPrefix), KeyLayout.afterAll(OutboxLayout.inSpace(space, lastPrefix))));
+  }
+
+  /** Goes on as {@link io.borough.verticles.statemachine.ShardStore.Purge#advance} says. */
+  public String advance() throws IOException {
+    if (compacting == null) {
+      long oldest = database.use("find the oldest scan", db -> db.getLongProperty("rocksdb.oldest-snapshot-sequence"));
+      if (oldest != 0 && oldest < sequence) {
+        return "an older scan, export or snapshot of a feed is open";
+      }
+      compacting = compactionInputs();
+    }
+    compacting.retainAll(compactionInputs());
+    if (!compacting.isEmpty()) { // it may keep what a scan has read, in a table that a rewrite would skip as new
+      return "an older compaction is running";
+    }
+    for (; !ranges.isEmpty(); ranges.remove()) {
+      if (!database.hasCompactionRoom(settings)) {
+        return "the disk has no room to compact the tables";
+      }
+      compaction.accept(ranges.element().first(), ranges.element().last());
+    }
+    if (replaced == null) {
+      ManifestRenewal.renew(database, settings);
+      replaced = new HashSet<>(DurableFiles.list(database.folder()));
+      replaced.removeIf(file -> !file.getFileName().toString().matches("\\d+\\.sst|MANIFEST-\\d+"));
+    }
+    replaced.removeAll(database.tables()); // at each call, since a table may have been unfinished
+    replaced.remove(ManifestRenewal.current(database));
+    replaced.removeIf(Files::notExists);
+    if (!replaced.isEmpty()) {
+      return "replaced tables are not deleted yet";
+    }
+    DurableFiles.sync(database.folder());
+    return null;
+  }
+
+  private Set<String> compactionInputs() {
+    return tables().stream().filter(LiveFileMetaData::beingCompacted).map(GuardedRocksDb::nameOf)
+        .collect(Collectors.toCollection(HashSet::new));
+  }
+
+  private List<LiveFileMetaData> tables() {
+    return database.use("list the tables", RocksDB::getLiveFilesMetaData);
+  }
+}
