@@ -3,6 +3,7 @@ package io.borough;
 import io.borough.info.BackupInfo;
 import io.borough.info.BackupSpan;
 import io.borough.info.BackupStatus;
+import io.borough.info.ErasureInfo;
 import io.borough.info.MigrationReport;
 import io.borough.info.PendingWork;
 import io.borough.options.SweepOptions;
@@ -12,8 +13,8 @@ import java.util.List;
 import java.util.function.Predicate;
 
 /**
- * Makes and lists the backups of a cluster, resumes one that was restored, and finds out which code its stored state
- * still needs. From {@link Borough#admin}.
+ * Makes and lists the backups of a cluster, resumes one that was restored, finds out which code its stored state still
+ * needs, and erases partitions. From {@link Borough#admin}.
  *
  * <p>The target is the data nodes' option {@link io.borough.options.BackupOptions#setTo backup.to}; without it the
  * calls for backups fail with {@code INVALID_OPTION}. They need feature level 10, and fail with {@code UNSUPPORTED}
@@ -124,5 +125,51 @@ public interface Admin {
    */
   default Future<MigrationReport> migrate(String pattern, SweepOptions options, Predicate<MigrationReport> progress) {
     return Unimplemented.future(this, "migrate");
+  }
+
+  /**
+   * Erases a partition, and waits until no replica's file, stored reply, feed or view has its data. No restore or
+   * rewind brings the data back.
+   *
+   * <p>The partition is dropped at once, and its actor gets no turn. Messages that it has sent are still delivered, its
+   * name may stay in files, and what is written to it afterwards is kept. The wait takes up to some minutes, and as
+   * long as a replica is down. The cluster goes on with the erasure when this call fails after its write.
+   *
+   * @param partition the name
+   * @return the complete erasure, with the backups that still hold bytes. Fails as {@link #startErasure} does, as a
+   *     read does when the shard has no leader for a minute, and with {@code STOPPED}
+   */
+  default Future<ErasureInfo> erase(String partition) {
+    return Unimplemented.future(this, "erase");
+  }
+
+  /**
+   * Begins an erasure as {@link #erase} does, without waiting for its completion.
+   *
+   * @param partition the name
+   * @return the erasure's revision. Fails as a write does, with {@code NAME_INVALID}, with {@code UNSUPPORTED} below
+   *     feature level 11, and with {@code OVERLOADED} while the shard has 1,000 erasures that are not complete
+   */
+  default Future<Long> startErasure(String partition) {
+    return Unimplemented.future(this, "startErasure");
+  }
+
+  /**
+   * Lists the erasures that are not complete, and the last 100 complete ones of each shard.
+   *
+   * @return the erasures, the oldest first. Fails as a read does, and with {@code UNSUPPORTED} below feature level 11
+   */
+  default Future<List<ErasureInfo>> erasures() {
+    return Unimplemented.future(this, "erasures");
+  }
+
+  /**
+   * Lists the erasures of one partition, as {@link #erasures()} does. A shard remembers its last 10,000 complete ones.
+   *
+   * @param partition the name
+   * @return the erasures, the oldest first
+   */
+  default Future<List<ErasureInfo>> erasures(String partition) {
+    return Unimplemented.future(this, "erasures");
   }
 }

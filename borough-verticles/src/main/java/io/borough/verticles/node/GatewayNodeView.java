@@ -11,6 +11,7 @@ import io.borough.error.ErrorCode;
 import io.borough.impl.async.CallerContext;
 import io.borough.impl.async.Ticker;
 import io.borough.impl.client.ClusterClient;
+import io.borough.impl.client.ErasureClient;
 import io.borough.impl.client.PartitionSearch;
 import io.borough.impl.client.SweepClient;
 import io.borough.impl.client.routing.RoutingTable;
@@ -234,6 +235,11 @@ final class GatewayNodeView implements GatewayNode {
   @Override
   public Admin admin(long timeoutMs) {
     return cluster.admin(timeoutMs);
+  }
+
+  @Override
+  public ErasureClient erasures(long timeoutMs) {
+    return cluster.erasures(timeoutMs);
   }
 
   @Override

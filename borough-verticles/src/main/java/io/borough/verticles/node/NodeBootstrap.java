@@ -19,7 +19,10 @@ import io.borough.options.BoroughOptions;
 import io.borough.options.Transport;
 import io.borough.verticles.access.PortGuards;
 import io.borough.verticles.backup.BackupVerticle;
+import io.borough.verticles.backup.ErasureLedger;
 import io.borough.verticles.bus.SeparateEventLoops;
+import io.borough.verticles.erasure.ErasureHost;
+import io.borough.verticles.erasure.ErasureVerticle;
 import io.borough.verticles.gateway.GatewayVerticle;
 import io.borough.verticles.gateway.route.HealthProbes;
 import io.borough.verticles.handler.DeploymentRegistry;
@@ -272,19 +275,23 @@ public final class NodeBootstrap implements NodeLifecycle.Run {
     return SeparateEventLoops.forHandlers(() -> CallerContext.ofNode(vertx));
   }
 
-  /** Deploys the request handlers and the gateway. */
+  /** Deploys the request handlers, the erasures and the gateway. */
   private Future<Front> deployFront(Data data) {
     NodeId nodeId = data.home().nodeId();
     RequestDispatcherVerticle dispatcher = new RequestDispatcherVerticle(client.handlerHost(), client.membership(),
         client.routes(), nodeId, application.handlers(), application.registry(), options.getMaxRequestsInFlight(),
         () -> functionContext(data.network().vertx()));
     application.registry().onChange(client.membership()::setPatterns);
+    ErasureVerticle erasures = new ErasureVerticle(new ErasureHost(nodeId, client.messenger(), client.routes(),
+        client.membership(), client.cluster(), client.views(), client.clock(), data.stores()::erasures,
+        data.stores()::isSweepDue), new ErasureLedger(data.network().vertx(), nodeId, data.home().backups()));
     return data.parts().deploy(dispatcher)
+        .compose(deployed -> data.parts().deploy(erasures))
         .compose(deployed -> data.parts().deploy(new EventBusBridgeVerticle(options.getClusterName(), client::request,
             client.membership(), client.routes()::featureLevel, client.budget(), client.refusals())))
         .compose(deployed -> {
           NodeGauges gauges = new NodeGauges(
-              List.of(data.raft(), data.stores(), data.backups(), dispatcher, guards, openFailures,
+              List.of(data.raft(), data.stores(), data.backups(), erasures, dispatcher, guards, openFailures,
                   new ViewMetrics(client.views())),
               client.routes()::featureLevel, client.budget(), client.streams(), data.home().certificates());
           resources.add(gauges.publish(given, nodeId));

@@ -6,6 +6,8 @@ import io.borough.impl.client.routing.RoutingTable;
 import io.borough.impl.message.BackupMessages.CheckpointRequest;
 import io.borough.impl.message.BackupMessages.HoldMessages;
 import io.borough.impl.message.DeadlockMessages.HeldWriteRequest;
+import io.borough.impl.message.ErasureMessages.LogErasureStep;
+import io.borough.impl.message.ErasureMessages.StoredErasuresRequest;
 import io.borough.impl.message.FeedMessages.FeedHeadRequest;
 import io.borough.impl.message.FeedMessages.FeedSnapshotOpen;
 import io.borough.impl.message.OutboxListMessages.DeadLettersRequest;
@@ -368,6 +370,8 @@ public final class RaftVerticle extends VerticleBase implements MetricSource {
           .on(ReleaseDue.class, due -> outboxes.releaseDue(due, groups.led(due, due.message().shard())))
           .on(OutboxRequest.class, list -> reads.listOutbox(list, list.message().shard()))
           .on(DeadLettersRequest.class, list -> reads.listOutbox(list, list.message().shard()))
+          .on(StoredErasuresRequest.class, reads::listErasures)
+          .on(LogErasureStep.class, writes::logErasureStep)
           .on(PendingRequest.class, reads::countPending)
           .on(OutboxesRequest.class, list -> reads.listOutbox(list, list.message().shard()))
           .on(TasksRequest.class, request -> tasks.list(request, groups))

@@ -2,6 +2,7 @@ package io.borough.verticles.raft;
 
 import io.borough.error.ErrorCode;
 import io.borough.impl.async.NodeClock;
+import io.borough.impl.message.ErasureMessages.StoredErasuresRequest;
 import io.borough.impl.message.PendingMessages.PendingRequest;
 import io.borough.impl.message.RaftMessages.ConfirmReads;
 import io.borough.impl.message.RaftMessages.ConfirmTerms;
@@ -79,6 +80,10 @@ final class ReadHandler {
 
   void listPartitions(Inbound<PartitionsRequest> message) {
     read(message, message.message().shard(), false);
+  }
+
+  void listErasures(Inbound<StoredErasuresRequest> message) {
+    read(message, message.message().request().shard(), false);
   }
 
   void countPending(Inbound<PendingRequest> message) {

@@ -3,7 +3,9 @@ package io.borough.verticles.raft;
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.impl.command.LogEntry;
+import io.borough.impl.message.Ack;
 import io.borough.impl.message.DeadlockMessages.HeldWriteRequest;
+import io.borough.impl.message.ErasureMessages.LogErasureStep;
 import io.borough.impl.message.RaftMessages.BeginTurn;
 import io.borough.impl.message.RaftMessages.EndTurn;
 import io.borough.impl.message.RaftMessages.TurnOutcomeRequest;
@@ -155,6 +157,18 @@ final class WriteHandler {
     HostedGroup group = groups.held(message, message.message().shard());
     if (group != null) {
       group.batcher().outcome(message);
+    }
+  }
+
+  /** Logs a step of the shard's erasures. Its sender has checked the feature level. */
+  void logErasureStep(Inbound<LogErasureStep> message) {
+    HostedGroup group = groups.led(message, message.message().shard());
+    if (group != null && !group.mayPropose()) {
+      group.refuse(message);
+    } else if (group != null) {
+      int level = config.features().level();
+      group.propose(timeMs -> LogEntry.erasure(level, timeMs, message.message().step()),
+          () -> message.reply(new Ack()));
     }
   }
 

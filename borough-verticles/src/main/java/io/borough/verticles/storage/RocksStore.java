@@ -272,6 +272,10 @@ final class RocksStore implements ShardStore {
     return entries.erasures().open();
   }
 
+  boolean isSweepDue() {
+    return entries.erasures().isSweepDue();
+  }
+
   @Override
   public long nextMessageMs() {
     return delayedMessages().nextMs();

@@ -2,6 +2,7 @@ package io.borough.verticles.storage;
 
 import io.borough.error.ErrorCode;
 import io.borough.impl.async.Ticker;
+import io.borough.impl.command.OpenErasure;
 import io.borough.impl.memory.MemoryPlan;
 import io.borough.impl.topology.ShardId;
 import io.borough.options.FeedOptions;
@@ -106,6 +107,18 @@ public final class RocksStores implements ShardStores, AutoCloseable, MetricSour
   /** Returns a shard's store, or null when it is not open. */
   RocksStore find(ShardId shard) {
     return stores.get(shard);
+  }
+
+  /** Returns the open erasures of a shard; none when its store is not open. */
+  public List<OpenErasure> erasures(ShardId shard) {
+    RocksStore store = find(shard);
+    return store == null ? List.of() : store.erasures();
+  }
+
+  /** Returns whether a step of the sweep would advance the erasures of a shard. */
+  public boolean isSweepDue(ShardId shard) {
+    RocksStore store = find(shard);
+    return store != null && store.isSweepDue();
   }
 
   /** Returns the open stores. */

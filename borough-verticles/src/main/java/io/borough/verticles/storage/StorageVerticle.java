@@ -4,6 +4,7 @@ import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.error.Failures;
 import io.borough.impl.message.Ack;
+import io.borough.impl.message.ErasureMessages.StoredErasuresRequest;
 import io.borough.impl.message.FeedMessages.FeedHeadRequest;
 import io.borough.impl.message.FeedMessages.FeedPoll;
 import io.borough.impl.message.FeedMessages.FeedSnapshotOpen;
@@ -137,6 +138,7 @@ public final class StorageVerticle extends VerticleBase {
         .onForwarded(OutboxRequest.class, byScanner(requests::outbox))
         .onForwarded(DeadLettersRequest.class, byScanner(requests::deadLetters))
         .onForwarded(OutboxesRequest.class, byScanner(requests::outboxes))
+        .onForwarded(StoredErasuresRequest.class, byScanner(requests::erasures))
         .onForwarded(PendingRequest.class, byScanner(requests::pending))
         .onForwarded(FeedSnapshotOpen.class, byScanner(requests::openFeedSnapshot))
         .onForwarded(FeedHeadRequest.class, requests::feedHead)

@@ -6,6 +6,7 @@ import io.borough.error.Failures;
 import io.borough.error.UnavailableException;
 import io.borough.impl.memory.ByteBudget;
 import io.borough.impl.message.Ack;
+import io.borough.impl.message.ErasureMessages.StoredErasuresRequest;
 import io.borough.impl.message.FeedMessages.FeedHead;
 import io.borough.impl.message.FeedMessages.FeedHeadRequest;
 import io.borough.impl.message.FeedMessages.FeedScope;
@@ -227,6 +228,10 @@ final class StoreQueries {
 
   void outboxes(Inbound<OutboxesRequest> inbound) {
     answer(inbound, request -> OutboxSummaries.list(store(request.shard()), request, inbound.ticker()));
+  }
+
+  void erasures(Inbound<StoredErasuresRequest> inbound) {
+    answer(inbound, asked -> ErasureQuery.list(store(asked.request().shard()), asked.request()));
   }
 
   void pending(Inbound<PendingRequest> inbound) {

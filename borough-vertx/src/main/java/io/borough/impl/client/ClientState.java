@@ -5,6 +5,7 @@ import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.error.Failures;
 import io.borough.impl.async.CallerContext;
+import io.borough.impl.async.Contexts;
 import io.borough.impl.async.NodeClock;
 import io.borough.impl.async.Ticker;
 import io.borough.impl.client.feed.FeedRequest;
@@ -109,5 +110,12 @@ final class ClientState {
     Parts now = parts;
     BoroughException received = Failures.received(failure);
     return now == null ? Future.failedFuture(received) : CallerContext.failed(now.vertx(), received);
+  }
+
+  /** Fails when the node stops or the calling verticle is undeployed, which cancels only the timers set before. */
+  Future<Void> pause(long ms) {
+    return Future.succeededFuture(this).map(node -> CallerContext.of(node.parts().vertx()))
+        .compose(caller -> Contexts.isClosed(caller) ? Future.<Void>failedFuture("closed") : Contexts.timer(caller, ms))
+        .recover(cause -> failed(ErrorCode.STOPPED.failure("the node or the calling verticle has stopped")));
   }
 }

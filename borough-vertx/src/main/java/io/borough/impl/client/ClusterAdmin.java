@@ -4,6 +4,7 @@ import io.borough.Admin;
 import io.borough.info.BackupInfo;
 import io.borough.info.BackupSpan;
 import io.borough.info.BackupStatus;
+import io.borough.info.ErasureInfo;
 import io.borough.info.MigrationReport;
 import io.borough.info.PendingWork;
 import io.borough.options.SweepOptions;
@@ -13,7 +14,7 @@ import java.util.List;
 import java.util.function.Predicate;
 
 /** Passes each call of {@link Admin} to the client that sends it. Thread: any. */
-record ClusterAdmin(BackupClient ofBackups, SweepClient sweeps) implements Admin {
+record ClusterAdmin(BackupClient ofBackups, SweepClient sweeps, ErasureClient ofErasures) implements Admin {
 
   private static final long PAGE_TIMEOUT_MS = 60_000; // a long count outlasts elections
 
@@ -60,5 +61,25 @@ record ClusterAdmin(BackupClient ofBackups, SweepClient sweeps) implements Admin
   @Override
   public Future<MigrationReport> migrate(String pattern, SweepOptions options, Predicate<MigrationReport> progress) {
     return sweeps.migrate(pattern, options, progress);
+  }
+
+  @Override
+  public Future<ErasureInfo> erase(String partition) {
+    return ofErasures.erase(partition);
+  }
+
+  @Override
+  public Future<Long> startErasure(String partition) {
+    return ofErasures.start(partition);
+  }
+
+  @Override
+  public Future<List<ErasureInfo>> erasures() {
+    return ofErasures.list();
+  }
+
+  @Override
+  public Future<List<ErasureInfo>> erasures(String partition) {
+    return ofErasures.list(partition);
   }
 }

@@ -182,7 +182,12 @@ public final class ClusterClient {
 
   /** Returns the calls for operators, with this deadline for each but a whole backup and the sweeps. */
   public Admin admin(long timeoutMs) {
-    return new ClusterAdmin(new BackupClient(state, timeoutMs), sweeps());
+    return new ClusterAdmin(new BackupClient(state, timeoutMs), sweeps(), erasures(timeoutMs));
+  }
+
+  /** Returns the calls for erasures, with this deadline for each. */
+  public ErasureClient erasures(long timeoutMs) {
+    return new ErasureClient(state, timeoutMs);
   }
 
   /** Returns the walks that count pending work and migrate partitions. */

@@ -5,7 +5,6 @@ import io.borough.ScanOptions;
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.impl.async.CallerContext;
-import io.borough.impl.async.Contexts;
 import io.borough.impl.async.Deadline;
 import io.borough.impl.client.request.SizeLimits;
 import io.borough.impl.client.request.StoredVersion;
@@ -88,7 +87,7 @@ public final class SweepClient {
       List<String> all = Stream.concat(patterns.stream(), parts.membership().patterns().stream()).distinct().toList();
       return new PendingWalk((point, from) -> wanted.getAsBoolean() ? page(point, from, pattern, all, timeoutMs)
           : state.failed(ErrorCode.STOPPED.failure("nobody waits for the count")),
-          this::pause, CallerContext.promise(parts.vertx())).run();
+          state::pause, CallerContext.promise(parts.vertx())).run();
     } catch (BoroughException e) {
       return state.failed(e);
     }
@@ -159,10 +158,10 @@ public final class SweepClient {
     }
     PacedVisits visits = new PacedVisits(ofActors(pattern, found.names()),
         name -> options.isCountOnly() ? storedVersion(name, deadline) : migratedVersion(name, deadline),
-        options.getRate(), Deadline.after(state.ticker(), Math.min(STEP_MS, deadline.remainingMs() / 2)), this::pause);
+        options.getRate(), Deadline.after(state.ticker(), Math.min(STEP_MS, deadline.remainingMs() / 2)), state::pause);
     // A search that finds few names is followed by few visits, and must not keep a shard busy either.
     long searchedMs = options.getTimeoutMs() - deadline.remainingMs();
-    return Future.all(pause(1 + Math.min(SEARCH_MS, searchedMs)), visits.run()).map(ended -> {
+    return Future.all(state.pause(1 + Math.min(SEARCH_MS, searchedMs)), visits.run()).map(ended -> {
       String last = visits.cutAfter();
       return last == null ? new Step(visits.report(found.searched()), found.cursor())
           : new Step(visits.report(PartitionSearch.partBefore(PartitionHash.of(last))),
@@ -196,12 +195,5 @@ public final class SweepClient {
     return state.parts().router().<MigrateReply>call(name, (shard, busId) -> new MigrateRequest(shard, name),
             RetryPolicy.LONG_READ, null, Math.max(1, deadline.remainingMs()))
         .map(answer -> answer.reply().version() == MigrateReply.EMPTY ? null : answer.reply().version());
-  }
-
-  /** Fails when the node stops or the calling verticle is undeployed, which cancels only the timers set before. */
-  private Future<Void> pause(long ms) {
-    return Future.succeededFuture(state).map(node -> CallerContext.of(node.parts().vertx()))
-        .compose(caller -> Contexts.isClosed(caller) ? Future.<Void>failedFuture("closed") : Contexts.timer(caller, ms))
-        .recover(cause -> state.failed(ErrorCode.STOPPED.failure("the node or the calling verticle has stopped")));
   }
 }

@@ -29,6 +29,11 @@ import io.borough.impl.message.DeadlockMessages.HeldWriteRequest;
 import io.borough.impl.message.DeadlockMessages.WaitProbe;
 import io.borough.impl.message.DeadlockMessages.WaitReport;
 import io.borough.impl.message.DeadlockMessages.WithdrawCalls;
+import io.borough.impl.message.ErasureMessages.ErasureList;
+import io.borough.impl.message.ErasureMessages.ErasuresRequest;
+import io.borough.impl.message.ErasureMessages.LogErasureStep;
+import io.borough.impl.message.ErasureMessages.StoredErasures;
+import io.borough.impl.message.ErasureMessages.StoredErasuresRequest;
 import io.borough.impl.message.FeedMessages.FeedHead;
 import io.borough.impl.message.FeedMessages.FeedHeadRequest;
 import io.borough.impl.message.FeedMessages.FeedPage;
@@ -300,6 +305,12 @@ public enum MessageType {
   BEGIN_MOMENT(226, BeginMoment.class, Service.RING, Sender.SELF),
   END_MOMENT(227, EndMoment.class, Service.RING, Sender.SELF),
   EXPORT_OPEN(170, ExportOpen.class, Service.RAFT, Sender.CLUSTER),
+
+  ERASURES_REQUEST(171, ErasuresRequest.class, Service.ERASURE, Sender.CLUSTER),
+  ERASURE_LIST(172, ErasureList.class, null, Sender.NODE),
+  STORED_ERASURES_REQUEST(173, StoredErasuresRequest.class, Service.RAFT, Sender.SELF),
+  STORED_ERASURES(174, StoredErasures.class, null, Sender.SELF),
+  LOG_ERASURE_STEP(175, LogErasureStep.class, Service.RAFT, Sender.SELF),
 
   FEED_POLL(180, FeedPoll.class, Service.STORAGE, Sender.CLUSTER),
   FEED_PAGE(181, FeedPage.class, null, Sender.NODE),

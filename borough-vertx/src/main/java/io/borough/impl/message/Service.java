@@ -21,5 +21,7 @@ public enum Service {
   /** The backups. */
   BACKUP,
   /** The figures of a data node, which gateways gather. */
-  STATUS
+  STATUS,
+  /** The erasures of the shards that a data node leads. */
+  ERASURE
 }

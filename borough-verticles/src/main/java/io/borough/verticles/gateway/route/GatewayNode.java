@@ -9,6 +9,7 @@ import io.borough.Partition;
 import io.borough.Payload;
 import io.borough.error.ErrorCode;
 import io.borough.impl.async.Ticker;
+import io.borough.impl.client.ErasureClient;
 import io.borough.impl.client.PartitionSearch;
 import io.borough.impl.client.SweepClient;
 import io.borough.impl.memory.ByteBudget;
@@ -269,6 +270,11 @@ public interface GatewayNode {
   /** Returns the walks that count pending work and migrate partitions. */
   default SweepClient sweeps() {
     throw ErrorCode.UNSUPPORTED.failure("this node runs no sweeps");
+  }
+
+  /** Returns the calls for erasures, with this deadline for each. */
+  default ErasureClient erasures(long timeoutMs) {
+    throw ErrorCode.UNSUPPORTED.failure("this node erases nothing");
   }
 
   /** Returns the way to the cluster's views. */

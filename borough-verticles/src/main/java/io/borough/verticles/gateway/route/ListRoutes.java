@@ -31,6 +31,10 @@ public final class ListRoutes {
     return new PatternRoutes(node);
   }
 
+  ErasureRoutes erasures() {
+    return new ErasureRoutes(node);
+  }
+
   void partitions(HttpExchange exchange, PartitionRoutes.Target target) {
     long searchMs = target.parameters().searchMs();
     if (searchMs > 0) {

@@ -51,6 +51,8 @@ public final class PartitionRoutes {
   private final Route<Target> pending;
   private final Route<Target> versions;
   private final Route<Target> migrate;
+  private final Route<Target> erasures;
+  private final Route<Target> allErasures;
 
   public PartitionRoutes(BodyReader bodies, EntryRoutes entries, ScanRoute scans, BatchRoute batches,
       MultiGetRoute manyReads, RequestRoute handlers, ListRoutes lists, OutboxRoutes messages, BlobRoutes blobs,
@@ -105,6 +107,10 @@ public final class PartitionRoutes {
         .on(HttpMethod.GET, Permission.INSPECT, Heeds.reading(), patterns::versions);
     migrate = route("/patterns/{pattern}/migrate")
         .on(HttpMethod.POST, Permission.OPERATE, Heeds.writing(), patterns::migrate);
+    erasures = route("/partitions/{p}/erasures")
+        .onGet(Permission.INSPECT, Heeds.reading(), lists.erasures()::ofPartition)
+        .on(HttpMethod.POST, Permission.OPERATE, Heeds.writing(), lists.erasures()::start);
+    allErasures = route("/erasures").onGet(Permission.INSPECT, Heeds.reading(), lists.erasures()::ofPrefix);
   }
 
   private Route<Target> route(String pattern) {
@@ -154,7 +160,8 @@ public final class PartitionRoutes {
     } else if (path.is(0, "patterns")) {
       return patternRouteOf(path);
     } else if (path.size() == PARTITION) {
-      return path.is(0, "outboxes") ? outboxes : path.is(0, "changes") ? allChanges : all;
+      return path.is(0, "outboxes") ? outboxes : path.is(0, "changes") ? allChanges
+          : path.is(0, "erasures") ? allErasures : all;
     } else if (path.size() == PARTITION + 1) {
       return info;
     } else if (path.is(KIND, "outbox") && path.size() == KIND + 1) {
@@ -170,7 +177,7 @@ public final class PartitionRoutes {
         : path.is(KIND, "reads") ? reads : path.is(KIND, "requests") ? requests
         : path.is(KIND, "timers") ? timers : path.is(KIND, "export") ? exports
         : path.is(KIND, "import") ? imports : path.is(KIND, "changes") ? changes
-        : path.is(KIND, "service") ? service : null;
+        : path.is(KIND, "service") ? service : path.is(KIND, "erasures") ? erasures : null;
     if (kind != null && path.size() == KIND + 1) {
       return kind;
     }

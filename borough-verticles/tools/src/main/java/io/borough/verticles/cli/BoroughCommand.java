@@ -99,6 +99,8 @@ public final class BoroughCommand {
         .addSubcommand(new ListCommands.AllPartitions())
         .addSubcommand(new OutboxCommand())
         .addSubcommand(new ListCommands.Drop())
+        .addSubcommand(new ErasureCommands.Erase())
+        .addSubcommand(new ErasureCommands.Erasures())
         .addSubcommand(new ExportCommands.Export())
         .addSubcommand(new ExportCommands.Import())
         .addSubcommand(new ClusterCommands.Ring())

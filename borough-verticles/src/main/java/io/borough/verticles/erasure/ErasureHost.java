@@ -1,0 +1,27 @@
+package io.borough.verticles.erasure;
+
+import io.borough.impl.async.NodeClock;
+import io.borough.impl.client.ClusterClient;
+import io.borough.impl.client.routing.RoutingTable;
+import io.borough.impl.command.OpenErasure;
+import io.borough.impl.membership.LiveNodes;
+import io.borough.impl.topology.NodeId;
+import io.borough.impl.topology.ShardId;
+import io.borough.impl.transport.Messenger;
+import io.borough.impl.view.Views;
+import java.util.List;
+import java.util.function.Function;
+import java.util.function.Predicate;
+
+/**
+ * What erasures need of their node.
+ *
+ * @param open returns the open erasures of this node's replica of a shard, on any thread and without blocking
+ * @param sweepDue returns likewise whether a step of the sweep would advance them
+ */
+public record ErasureHost(NodeId nodeId, Messenger messenger, RoutingTable routes, LiveNodes nodes,
+    ClusterClient cluster, Views views, NodeClock clock, Function<ShardId, List<OpenErasure>> open,
+    Predicate<ShardId> sweepDue) {
+  /** The deadline of each call. One that fails is repeated for as long as its erasure is open. */
+  static final long CALL_MS = 5_000;
+}

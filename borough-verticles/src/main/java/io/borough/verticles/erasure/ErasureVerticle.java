@@ -1,0 +1,103 @@
+package io.borough.verticles.erasure;
+
+import io.borough.error.Failures;
+import io.borough.impl.command.CompleteErasure;
+import io.borough.impl.message.ErasureMessages.ErasureList;
+import io.borough.impl.message.ErasureMessages.ErasureProgress;
+import io.borough.impl.message.ErasureMessages.ErasureResult;
+import io.borough.impl.message.ErasureMessages.ErasuresRequest;
+import io.borough.impl.message.ErasureMessages.StoredErasures;
+import io.borough.impl.message.ErasureMessages.StoredErasuresRequest;
+import io.borough.impl.message.MembershipMessages.LeaderHint;
+import io.borough.impl.message.Service;
+import io.borough.impl.topology.Feature;
+import io.borough.impl.topology.ShardId;
+import io.borough.impl.transport.Inbound;
+import io.borough.impl.transport.MessageDispatcher;
+import io.borough.verticles.backup.ErasureLedger;
+import io.borough.verticles.metrics.MetricRegistrar;
+import io.borough.verticles.metrics.MetricSource;
+import io.vertx.core.Future;
+import io.vertx.core.VerticleBase;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+
+/**
+ * Keeps {@link ShardErasures} for each shard with open erasures that this node leads, and tells how far they are.
+ *
+ * <p>Thread: one event loop, which never blocks; the metrics may be read from any.
+ */
+public final class ErasureVerticle extends VerticleBase implements MetricSource {
+  private static final long POLL_MS = 250;
+
+  private final ErasureHost host;
+  private final ErasureLedger ledger;
+  private final Map<ShardId, ShardErasures> byShard = new HashMap<>();
+  private long timer = -1; // no timer: the ids of Vert.x begin at 0
+
+  /** Creates the verticle, which closes the ledger when it stops. */
+  public ErasureVerticle(ErasureHost host, ErasureLedger ledger) {
+    this.host = host;
+    this.ledger = ledger;
+  }
+
+  @Override
+  public Future<?> start() {
+    return host.messenger().handle(new MessageDispatcher(Service.ERASURE).on(ErasuresRequest.class, this::list))
+        .onSuccess(served -> timer = vertx.setPeriodic(POLL_MS, tick -> poll()));
+  }
+
+  private void poll() {
+    List<ShardId> busy = led().filter(shard -> !host.open().apply(shard).isEmpty()).toList();
+    byShard.keySet().retainAll(busy);
+    if (Feature.ERASURES.isAvailable(host.routes().featureLevel())) { // a restore may erase before the level rises
+      busy.forEach(shard -> erasuresOf(shard).poll());
+    }
+  }
+
+  private Stream<ShardId> led() {
+    return host.routes().ledBy(host.nodeId()).stream().map(LeaderHint::shard);
+  }
+
+  private ShardErasures erasuresOf(ShardId shard) {
+    return byShard.computeIfAbsent(shard, absent -> new ShardErasures(vertx, host, ledger, shard));
+  }
+
+  private void list(Inbound<ErasuresRequest> inbound) {
+    ShardId shard = inbound.message().shard();
+    host.messenger().<StoredErasures>request(host.messenger().busId(), new StoredErasuresRequest(inbound.message()),
+            Math.max(1, inbound.remainingMs()))
+        .compose(stored -> withBackups(stored.complete(), 1 + inbound.remainingMs() / 2).map(complete ->
+            new ErasureList(shard, stored.open().stream()
+                .map(each -> new ErasureProgress(each, erasuresOf(shard).describe(each))).toList(), complete)))
+        .onSuccess(inbound::reply).onFailure(cause -> inbound.fail(Failures.of(cause)));
+  }
+
+  /** A target that fails leaves the backups unknown, so that the list can still show what erasures wait for. */
+  private Future<List<ErasureResult>> withBackups(List<CompleteErasure> complete, long timeoutMs) {
+    if (complete.isEmpty()) {
+      return Future.succeededFuture(List.of());
+    }
+    return ledger.holders(host.routes().ring()).timeout(timeoutMs, TimeUnit.MILLISECONDS).transform(holders ->
+        Future.succeededFuture(complete.stream().map(each ->
+            new ErasureResult(each, holders.failed() ? null : holders.result().apply(each.lastBackup()))).toList()));
+  }
+
+  @Override
+  public void registerMetrics(MetricRegistrar metrics) {
+    metrics.register("borough.erasure.age.seconds",
+        "Seconds since the oldest open erasure began, in the shards that the node leads; 0 when there is none",
+        () -> led().flatMap(shard -> host.open().apply(shard).stream())
+            .mapToLong(each -> Math.max(0, host.clock().wallMs() - each.timeMs()) / 1_000).max().orElse(0));
+  }
+
+  @Override
+  public Future<?> stop() {
+    vertx.cancelTimer(timer);
+    ledger.close();
+    return Future.succeededFuture();
+  }
+}

@@ -1,0 +1,66 @@
+package io.borough.verticles.erasure;
+
+import io.borough.error.Failures;
+import io.borough.impl.command.OpenErasure;
+import io.borough.impl.message.MembershipMessages.NodeAnnouncement;
+import io.borough.impl.message.PurgeMessages.PurgeRequest;
+import io.borough.impl.message.PurgeMessages.PurgeState;
+import io.borough.impl.topology.NodeId;
+import io.borough.impl.topology.Ring;
+import io.borough.impl.topology.RingShard;
+import io.borough.impl.topology.ShardId;
+import io.vertx.core.Future;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.UUID;
+
+/**
+ * What all nodes that may have files of a shard have said of their purges, in one round. Rounds are never combined,
+ * because a replica that installs a snapshot has to purge again.
+ *
+ * @param row the shard when the round began
+ */
+record ReplicaSurvey(RingShard row, Map<NodeId, PurgeState> states) {
+  /** Asks the shard's replicas, and the members that have not deleted a former one. Never fails. */
+  static Future<ReplicaSurvey> of(ErasureHost host, ShardId shard) {
+    Ring ring = host.routes().ring();
+    RingShard row = ring.shard(shard);
+    Map<NodeId, UUID> groups = new HashMap<>();
+    ring.tombstones().stream().filter(each -> each.shard().equals(shard) && ring.node(each.nodeId()) != null)
+        .forEach(each -> groups.put(each.nodeId(), each.groupId()));
+    row.replicas().forEach(node -> groups.put(node, row.groupId()));
+    Map<NodeId, PurgeState> states = new TreeMap<>(Comparator.comparing(NodeId::text));
+    return Future.join(groups.keySet().stream()
+        .map(node -> ask(host, node, groups.get(node)).map(state -> states.put(node, state))).toList())
+        .map(answered -> new ReplicaSurvey(row, states));
+  }
+
+  private static Future<PurgeState> ask(ErasureHost host, NodeId node, UUID group) {
+    NodeAnnouncement live = host.nodes().byNodeId(node);
+    return live == null ? Future.succeededFuture(new PurgeState(-1, "it is down; start it, or remove it for good"))
+        : host.messenger().<PurgeState>request(live.busId(), new PurgeRequest(group), ErasureHost.CALL_MS)
+            .otherwise(cause -> new PurgeState(-1, "it does not answer: " + Failures.messageOf(cause)));
+  }
+
+  /** Returns where bytes of an erasure that is swept may be left; nothing when all replicas have purged them. */
+  List<String> remaining(OpenErasure erasure, Ring now) {
+    List<String> left = new ArrayList<>();
+    states.forEach((node, state) -> {
+      if (state.purgedIndex() < erasure.purgeIndex()) {
+        left.add("node " + node + " has not purged its files" + (state.pin().isEmpty() ? "" : ": " + state.pin()));
+      }
+    });
+    if (row.move() != null || !row.equals(now.shard(row.shard()))) {
+      left.add("a replica of shard " + row.shard() + " is being moved");
+    }
+    return left;
+  }
+
+  boolean waitsForBackup() {
+    return states.values().stream().anyMatch(state -> state.pin().equals(PurgeState.KEPT_FOR_BACKUP));
+  }
+}

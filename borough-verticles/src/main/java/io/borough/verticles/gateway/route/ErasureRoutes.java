@@ -1,0 +1,61 @@
+package io.borough.verticles.gateway.route;
+
+import io.borough.error.ErrorCode;
+import io.borough.impl.client.ErasureClient;
+import io.borough.info.ErasureInfo;
+import io.borough.verticles.access.Permission;
+import io.borough.verticles.gateway.exchange.HttpExchange;
+import io.borough.verticles.gateway.exchange.HttpResponses;
+import io.vertx.core.Future;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.json.JsonArray;
+import io.vertx.core.json.JsonObject;
+import java.util.List;
+import java.util.Objects;
+
+/** Begins and lists erasures. */
+final class ErasureRoutes {
+  private final GatewayNode node;
+
+  ErasureRoutes(GatewayNode node) {
+    this.node = node;
+  }
+
+  /** Needs two roles: a writer alone must not put data beyond a restore, and an operator alone must not remove any. */
+  void start(HttpExchange exchange, PartitionRoutes.Target target) {
+    if (!exchange.allows(Permission.WRITE)) {
+      throw ErrorCode.FORBIDDEN.failure("an erasure needs the roles operator and writer for its partition");
+    }
+    target.parameters().end();
+    exchange.mayWrite();
+    respond(exchange, 202, node.erasures(exchange.remainingMs()).start(target.partition())
+        .map(revision -> JsonObject.of("revision", revision).toBuffer()));
+  }
+
+  void ofPartition(HttpExchange exchange, PartitionRoutes.Target target) {
+    Long revision = target.parameters().revision();
+    target.parameters().end();
+    ErasureClient erasures = node.erasures(exchange.remainingMs());
+    list(exchange, revision == null ? erasures.list(target.partition())
+        : erasures.find(target.partition(), revision).map(List::of));
+  }
+
+  /** A complete erasure has no name, so only the empty prefix has it. */
+  void ofPrefix(HttpExchange exchange, PartitionRoutes.Target target) {
+    target.parameters().end();
+    list(exchange, node.erasures(exchange.remainingMs()).list().map(all -> all.stream()
+        .filter(each -> Objects.toString(each.partition(), "").startsWith(target.partition())).toList()));
+  }
+
+  private static void list(HttpExchange exchange, Future<List<ErasureInfo>> found) {
+    respond(exchange, 200, found.map(all -> new JsonArray(all.stream().map(ErasureInfo::toJson).toList()).toBuffer()));
+  }
+
+  private static void respond(HttpExchange exchange, int status, Future<Buffer> result) {
+    result.onSuccess(json -> {
+      if (exchange.isOpen()) {
+        HttpResponses.json(exchange.request(), status, json);
+      }
+    }).onFailure(exchange::fail);
+  }
+}

@@ -1,0 +1,41 @@
+package io.borough.impl.message;
+
+import io.borough.impl.command.CompleteErasure;
+import io.borough.impl.command.ErasureStep;
+import io.borough.impl.command.OpenErasure;
+import io.borough.impl.topology.ShardId;
+import io.borough.impl.wire.RecordCodec.Nullable;
+import io.borough.impl.wire.RecordMessage;
+import java.util.List;
+
+/** The messages that advance and show erasures; since feature level 11. An erasure begins with an ordinary write. */
+public sealed interface ErasureMessages extends RecordMessage {
+  /**
+   * Asks a shard's leader for its open erasures and its latest complete ones; answered with {@link ErasureList}.
+   *
+   * @param partition null for all
+   * @param revision of the only erasure that is wanted, or 0
+   * @param drops see {@link OpenErasure#drops}
+   */
+  record ErasuresRequest(ShardId shard, @Nullable String partition, long revision, boolean drops)
+      implements ErasureMessages {}
+
+  /** An open erasure, and what is still left where. */
+  record ErasureProgress(OpenErasure erasure, List<String> remaining) {}
+
+  /** A complete erasure, and the backups that may hold its bytes; null when the target cannot be read. */
+  record ErasureResult(CompleteErasure erasure, @Nullable List<String> backups) {}
+
+  /** The erasures of one shard. */
+  record ErasureList(ShardId shard, List<ErasureProgress> open, List<ErasureResult> complete)
+      implements ErasureMessages {}
+
+  /** Reads the leader's store for a request; answered with {@link StoredErasures}. */
+  record StoredErasuresRequest(ErasuresRequest request) implements ErasureMessages {}
+
+  /** The records that a request has asked for. */
+  record StoredErasures(List<OpenErasure> open, List<CompleteErasure> complete) implements ErasureMessages {}
+
+  /** Has a leader log a step; answered with {@link Ack} when the entry was applied or has failed. */
+  record LogErasureStep(ShardId shard, ErasureStep step) implements ErasureMessages {}
+}
