@@ -1,5 +1,6 @@
 // Starts the console: asks what the credentials open, and then shows the page that the address names.
 import { backupsPage } from './cluster/backups.js';
+import { erasuresPage } from './cluster/erasures.js';
 import { nodesPage } from './cluster/nodes.js';
 import { outboxesPage } from './cluster/outboxes.js';
 import { overviewPage } from './cluster/overview.js';
@@ -25,6 +26,7 @@ const PAGES = new Map([
   ['outboxes', { label: 'Outboxes', show: outboxesPage }],
   ['views', { label: 'Views', show: viewsPage }],
   ['backups', { label: 'Backups', show: backupsPage }],
+  ['erasures', { label: 'Erasures', show: erasuresPage }],
 ]);
 
 const root = document.getElementById('console');

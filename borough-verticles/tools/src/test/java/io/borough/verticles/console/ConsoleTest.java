@@ -338,6 +338,22 @@ class ConsoleTest {
   }
 
   @Test
+  void aPartitionIsErasedAndItsErasureShows() {
+    String partition = "desk/forgotten";
+    cluster.put(partition, "k", "v");
+    erase(partition);
+    assertThat(cluster.get(partition, "k").status()).isEqualTo(404);
+    assertThat(cluster.list(partition, "erasures")).hasSize(1);
+  }
+
+  private static void erase(String partition) {
+    user.visit(part(partition, "erasures"));
+    browser.click("#erase");
+    user.confirm(partition);
+    browser.awaitText("[aria-label=Erasures]", partition);
+  }
+
+  @Test
   void aBackupIsStartedAndItsAgeShows() {
     user.visit("backups");
     browser.click("#back-up");
@@ -395,9 +411,11 @@ class ConsoleTest {
     cluster.clutter(partition, "call the bank");
     cluster.put(partition, "order", "{\"product\":\"tea\",\"count\":2,\"note\":\"" + "long".repeat(40) + "\"}");
     cluster.put(partition, "raw", "\0\1\2 bytes that are no text");
+    erase("desk/erased");
     Map<String, String> pages = new LinkedHashMap<>(Map.of("cluster", "", "entry", entry(partition, "order"),
         "hex", entry(partition, "raw"), "new", part(partition, "entries?new=true"), "unknown", "nowhere"));
-    List.of("nodes", "shards", "partitions", "outboxes", "views", "backups").forEach(page -> pages.put(page, page));
+    List.of("nodes", "shards", "partitions", "outboxes", "views", "backups", "erasures")
+        .forEach(page -> pages.put(page, page));
     List.of("entries", "timers", "messages", "tasks", "feed", "call")
         .forEach(page -> pages.put(page, part(partition, page)));
     List<String> flaws = new ArrayList<>();

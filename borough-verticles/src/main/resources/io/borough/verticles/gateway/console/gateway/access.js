@@ -18,6 +18,9 @@ export async function identify() {
 
 /** Returns why the user lacks a permission, or null. */
 export function lack(permission) {
+  if (permission === 'erase') {
+    return lack('write') ?? lack('operate');
+  }
   const roles = ROLES[permission];
   return roles.some(role => access.roles.includes(role)) ? null : `This needs the role ${roles.join(' or ')}.`;
 }

@@ -1,4 +1,5 @@
-// The page of one partition: where it lives, its parts, and the action that drops it.
+// The page of one partition: where it lives, its parts, and the actions that drop and erase it.
+import { erasuresPart } from '../cluster/erasures.js';
 import { shardName } from '../cluster/replicas.js';
 import { json, request } from '../gateway/api.js';
 import { nameText, visible } from '../text/bytes.js';
@@ -21,6 +22,7 @@ const PARTS = new Map([
   ['tasks', ['Tasks', 'read', tasksPart]],
   ['feed', ['Live feed', 'read', feedPart]],
   ['call', ['Call', 'call', callPart]],
+  ['erasures', ['Erasures', 'inspect', erasuresPart]],
 ]);
 
 export function partitionPage(visited) {
@@ -30,7 +32,9 @@ export function partitionPage(visited) {
   return [
     h('div', { class: 'title' },
       h('div', {}, heading(name(partition)), placement(page)),
-      actionButton('Drop partition', 'write', () => drop(page), { id: 'drop', class: 'danger' })),
+      h('div', { class: 'actions' },
+        actionButton('Drop partition', 'write', () => drop(page), { id: 'drop', class: 'danger' }),
+        actionButton('Erase partition', 'erase', () => erase(page), { id: 'erase', class: 'danger' }))),
     tabs('Parts of the partition', [...PARTS].map(([part, [label]]) =>
       [label, address(['partitions', partition, part]), part === shown])),
     h('div', {},
@@ -57,6 +61,21 @@ function drop(page) {
       await request('DELETE', ['partitions', page.partition]);
       announce('Partition ', name(page.partition), ' was dropped.');
       leave(page, address(['partitions']));
+    },
+  });
+}
+
+function erase(page) {
+  confirmByName(page, {
+    title: 'Erase this partition?',
+    effect: 'It is dropped, and its data leaves every replica, stored reply, feed and view. No restore brings it back. '
+      + 'Its actor gets no turn to release what it holds. Messages that it has sent are still delivered.',
+    target: nameText(page.partition),
+    verb: 'Erase partition',
+    change: async () => {
+      await request('POST', ['partitions', page.partition, 'erasures']);
+      announce('The erasure of ', name(page.partition), ' has begun.');
+      leave(page, address(['partitions', page.partition, 'erasures']));
     },
   });
 }
