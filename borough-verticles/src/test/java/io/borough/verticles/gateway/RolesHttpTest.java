@@ -89,6 +89,8 @@ class RolesHttpTest {
       "GET, /patterns/p*/pending, reader writer operator",
       "GET, /patterns/p*/versions, reader writer operator",
       "POST, /patterns/p*/migrate, operator",
+      "GET, /erasures, reader writer operator",
+      "GET, /partitions/p/erasures, reader writer operator",
       "GET, /outboxes, reader writer operator",
       "GET, /partitions/p/outbox, reader writer operator",
       "GET, /partitions/p/dead-letters, reader writer operator",
@@ -110,6 +112,11 @@ class RolesHttpTest {
     assertThat(TOKENS.keySet().stream().filter(role -> status(method, path, TOKENS.get(role)) != 403))
         .map(AccessRole::toString).containsExactlyInAnyOrder(roles.split(" "));
     assertThat(status(method, path, "borough_another")).isEqualTo(401);
+  }
+
+  @Test
+  void noSingleRoleErases() {
+    assertThat(TOKENS.values()).map(token -> status("POST", "/partitions/p/erasures", token)).containsOnly(403);
   }
 
   @Test

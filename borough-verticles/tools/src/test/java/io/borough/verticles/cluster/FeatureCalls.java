@@ -7,11 +7,15 @@ import io.borough.Borough;
 import io.borough.Change;
 import io.borough.ChangeOptions;
 import io.borough.ChangeStream;
+import io.borough.Partition;
 import io.borough.Payload;
 import io.borough.error.BoroughException;
+import io.borough.error.ErrorCode;
+import io.borough.error.RejectedException;
 import io.borough.impl.topology.Feature;
 import io.borough.impl.topology.FeatureLevel;
 import io.borough.info.BackupInfo;
+import io.borough.info.ErasureInfo;
 import io.borough.info.PendingWork;
 import io.borough.options.RequestOptions;
 import io.borough.verticles.kit.ForkedCluster;
@@ -19,6 +23,7 @@ import io.borough.verticles.kit.ForkedNode;
 import io.borough.verticles.kit.HttpApi;
 import io.borough.verticles.kit.HttpApi.Answer;
 import io.vertx.core.Future;
+import io.vertx.core.buffer.Buffer;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -83,6 +88,7 @@ final class FeatureCalls {
     if (Feature.PENDING_WORK.isAvailable(await(client.ring()).featureLevel())) {
       sweep(names);
     }
+    erase();
     previousNames = names;
     previousErrands = errands;
   }
@@ -159,6 +165,22 @@ final class FeatureCalls {
     long count = names.size();
     assertThat(await(client.admin().pending(pattern)).rows()).map(PendingWork.Row::count).containsExactly(count);
     assertThat(await(client.admin().migrate(pattern)).versions()).isEqualTo(Map.of(0, count));
+  }
+
+  /** Begins an erasure, which a cluster below its level refuses. Its purge may take a minute, and is not awaited. */
+  private void erase() {
+    Partition partition = client.partition("erased-" + round);
+    Buffer key = Buffer.buffer("k");
+    await(partition.put(key, key));
+    boolean available = Feature.ERASURES.isAvailable(await(client.ring()).featureLevel());
+    try {
+      long revision = await(client.admin().startErasure(partition.name()));
+      assertThat(await(partition.get(key))).isNull();
+      assertThat(await(client.admin().erasures(partition.name()))).map(ErasureInfo::revision).containsExactly(revision);
+    } catch (RejectedException e) {
+      assertThat(!available && e.code() == ErrorCode.UNSUPPORTED).as(e.toString()).isTrue();
+      assertThat(await(partition.get(key))).isEqualTo(key);
+    }
   }
 
   private static ConditionFactory patiently() {
