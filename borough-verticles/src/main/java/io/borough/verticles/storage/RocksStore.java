@@ -99,7 +99,7 @@ final class RocksStore implements ShardStore {
     this.database = database;
     this.entries = load(database);
     this.compactor = new StoreCompactor(database, settings, entries::rangeDeletions);
-    this.history = windows.open(shard, folder.root(), revision(), this::arc);
+    this.history = windows.open(shard, folder.root(), revision(), this::arc, erasures());
   }
 
   private EntryApplier load(GuardedRocksDb from) {

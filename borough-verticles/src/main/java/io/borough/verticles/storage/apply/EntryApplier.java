@@ -279,7 +279,9 @@ public final class EntryApplier {
     digests.applied(applied, next);
     applied = next;
     passedOver = false;
-    erasures.written();
+    if (erasures.written()) {
+      history.hide(erasures.open());
+    }
     if (recorded != null && next.revision() > before) {
       history.append(recorded.build(entry, next, LogEntry.timersMs(timeMs, clockLagMs)));
     }

@@ -1,5 +1,6 @@
 package io.borough.verticles.storage.feed;
 
+import io.borough.impl.command.OpenErasure;
 import io.borough.impl.topology.Arc;
 import io.borough.impl.topology.ShardId;
 import io.borough.verticles.storage.history.FeedLog;
@@ -106,6 +107,11 @@ public final class FeedWindow {
    */
   public synchronized void hide(String partition, long revision) {
     erased.add(partition, revision);
+  }
+
+  /** Hides the changes before each of the erasures that drop. */
+  public void hide(List<OpenErasure> erasures) {
+    erasures.stream().filter(OpenErasure::drops).forEach(each -> hide(each.partition(), each.revision()));
   }
 
   /**

@@ -1,5 +1,6 @@
 package io.borough.verticles.storage.feed;
 
+import io.borough.impl.command.OpenErasure;
 import io.borough.impl.topology.Arc;
 import io.borough.impl.topology.ShardId;
 import io.borough.verticles.storage.history.FeedLog;
@@ -53,8 +54,14 @@ public final class FeedWindows {
    * @param arc returns the partitions that the shard holds, or null, on any thread
    */
   public FeedWindow open(ShardId shard, Path root, long revision, Supplier<Arc> arc) {
+    return open(shard, root, revision, arc, List.of());
+  }
+
+  /** Opens a window as above, which hides the store's open erasures before any poll can find it. */
+  public FeedWindow open(ShardId shard, Path root, long revision, Supplier<Arc> arc, List<OpenErasure> erasures) {
     FeedLog files = shard.equals(ShardId.SYSTEM) ? null : logs.open(shard, root, revision); // no feed reads the ring
     FeedWindow window = new FeedWindow(this, shard, revision, arc, files);
+    window.hide(erasures);
     windows.put(shard, window);
     return window;
   }

@@ -130,7 +130,7 @@ class ErasureCommandsTest {
   void theCommandLeavesNoByteInTheFoldersAndARepeatedRequestNeitherRunsNorReturnsTheData() {
     String name = markers.of("name");
     assertThat(call("1", name).body()).isEqualTo(name);
-    await(node.view("names", 1, "customer/*", (partition, entry) -> List.of(ViewRow.of(entry.value(), entry.value())))
+    await(node.view("names", 1, "customer/*", (partition, entry) -> List.of(new ViewRow(entry.value(), entry.value())))
         .awaitCurrent(Duration.ofSeconds(60)));
     String before = backUp();
     assertThat(markers.in(folder.resolve("cluster"))).containsKey("name");
