@@ -21,7 +21,7 @@ import java.util.stream.Stream;
 public final class MessageSamples {
   private static final List<Class<?>> FILES = List.of(DeadlockMessages.class, HandlerMessages.class,
       MembershipMessages.class, PlacementMessages.class, RaftMessages.class, RingMessages.class, StorageMessages.class,
-      PurgeMessages.class,
+      PurgeMessages.class, ErasureMessages.class,
       StreamMessages.class, TaskMessages.class, OutboxListMessages.class, OutboxMessages.class, BackupMessages.class,
       FeedMessages.class, StatusMessages.class, PendingMessages.class);
 
