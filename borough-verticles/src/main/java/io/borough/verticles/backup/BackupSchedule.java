@@ -7,6 +7,7 @@ import io.borough.impl.async.Backoff;
 import io.borough.impl.topology.Ring;
 import io.borough.impl.topology.RingBackups;
 import io.borough.impl.topology.RingMoments;
+import io.borough.impl.topology.RingShard;
 
 /** Decides when a backup or a moment is due, and whether a failed attempt is repeated. Pure. */
 final class BackupSchedule {
@@ -35,6 +36,15 @@ final class BackupSchedule {
   static boolean isMomentDue(RingMoments moments, long everyMs, long nowMs) {
     return moments.hasChain()
         && isOlder(moments.ended(), moments.ended().hasFailed() ? Math.min(everyMs, RETRY_MS) : everyMs, nowMs);
+  }
+
+  /**
+   * Returns whether moves have left a shard at most one of the replicas that it had at the last moment. New replicas
+   * begin with a snapshot, so one more move would take the entries since that moment away.
+   */
+  static boolean isMovingAway(RingShard before, RingShard now) {
+    long left = now == null ? 0 : before.replicas().stream().filter(now.replicas()::contains).count();
+    return left <= 1 && left < before.replicas().size();
   }
 
   private static boolean mayBegin(RingBackups backups, long everyMs, long nowMs) {

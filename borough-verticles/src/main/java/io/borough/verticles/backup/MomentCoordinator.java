@@ -58,6 +58,7 @@ final class MomentCoordinator {
   private final List<Inbound<MomentRequest>> served = new ArrayList<>(); // came before the last attempt began
   private MomentId last; // which this node has completed; null for none
   private NodeUploads uploads; // of the last attempt; null for none
+  private List<RingShard> rows = List.of(); // at the last moment that has ended
   private int attempts; // since the last moment ended
   private boolean busy;
   private Deadline pause; // before the next attempt; null for none
@@ -115,7 +116,9 @@ final class MomentCoordinator {
       refuse(request -> true, () -> ErrorCode.BACKUP_FAILED.failure("the log needs a full backup, which has failed: "
           + backups.ended().failure()));
     }
-    if (hasBase && !served.isEmpty() || BackupSchedule.isMomentDue(ring.moments(), everyMs(ring), nowMs)) {
+    boolean isMovingAway = rows.stream().anyMatch(row -> BackupSchedule.isMovingAway(row, ring.shard(row.shard())));
+    if (hasBase && (isMovingAway || !served.isEmpty())
+        || BackupSchedule.isMomentDue(ring.moments(), everyMs(ring), nowMs)) {
       busy = true;
       attempts++;
       BackupCoordinator.changeRing(messenger, new BeginMoment())
@@ -202,7 +205,7 @@ final class MomentCoordinator {
       }
     }).compose(moment -> {
       last = moment.id();
-      return end(new EndMoment(Outcome.complete(moment.number(), timeMs),
+      return end(ring, new EndMoment(Outcome.complete(moment.number(), timeMs),
           moment.previous() == 0 ? moment.number() : ring.moments().first(),
           moment.cuts().stream().map(cut -> new RingMoments.Mark(cut.groupId(), cut.index())).toList()));
     });
@@ -217,7 +220,7 @@ final class MomentCoordinator {
     }
     boolean isGap = MomentAttempt.isGap(failure) || failure.code() == ErrorCode.CORRUPT_DATA;
     BoroughException lasting = ErrorCode.BACKUP_FAILED.failure(why);
-    return end(new EndMoment(Outcome.failed(ring.lastAttempt(), setup.clock().wallMs(), lasting),
+    return end(ring, new EndMoment(Outcome.failed(ring.lastAttempt(), setup.clock().wallMs(), lasting),
         isGap ? ring.lastAttempt() + 1 : ring.moments().first(), List.of())).map(ended -> {
           if (isGap) {
             logGap(why);
@@ -234,10 +237,11 @@ final class MomentCoordinator {
     LOG.warn("The backup of the log has a gap, and begins anew with a full backup: {}", why);
   }
 
-  private Future<Ring> end(EndMoment end) {
+  private Future<Ring> end(Ring begun, EndMoment end) {
     return BackupCoordinator.changeRing(messenger, end).andThen(ended -> {
       attempts = 0;
       failures.clear();
+      rows = begun.shards();
     });
   }
 

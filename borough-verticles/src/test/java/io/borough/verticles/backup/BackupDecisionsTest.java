@@ -23,6 +23,8 @@ import java.util.Map;
 import java.util.UUID;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** When a backup is made, whether it is repeated, which replicas give it, and how fast. */
 @UnitTest
@@ -96,5 +98,16 @@ class BackupDecisionsTest {
     options.getBackup().setTo("backups").setEveryMs(HOUR);
     assertThat(UnusedOptions.onAnyTransport(options)).singleElement().asString()
         .contains("backup.everyMs, backup.to: not used", "every data node");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"a b c, a b d, false", "a b c, a d e, true", "a b, b c, true", "a, a b, false"})
+  void aMomentIsDueBeforeTheLastReplicaWithItsEntriesMoves(String before, String now, boolean isDue) {
+    assertThat(BackupSchedule.isMovingAway(rowOn(before), rowOn(now))).isEqualTo(isDue);
+  }
+
+  private static RingShard rowOn(String nodes) {
+    List<NodeId> replicas = Stream.of(nodes.split(" ")).map(NodeId::new).toList();
+    return new RingShard(ShardId.of(1), 0, new UUID(0, 1), 1, replicas.get(0), replicas, null);
   }
 }

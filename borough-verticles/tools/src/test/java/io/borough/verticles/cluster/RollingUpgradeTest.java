@@ -115,6 +115,26 @@ class RollingUpgradeTest {
 
   @Test
   @Timeout(value = 20, unit = TimeUnit.MINUTES)
+  void theLogIsBackedUpOnceTheLevelRises() {
+    UnaryOperator<ForkedNode> logging = node -> node.running(null).given(Map.of("BOROUGH_BACKUP_LOG_EVERY", "1s"));
+    try (ForkedCluster cluster = new ForkedCluster(folder, "--backup-to", backups.toString())) {
+      List<ForkedNode> nodes = start(cluster, node -> node.running(PreviousBuild.RELEASE.classPath()));
+      Borough client = cluster.client(new BoroughOptions());
+      try (SteadyLoad load = SteadyLoad.ofEntries(client)) {
+        for (int upgraded = 0; upgraded < nodes.size(); upgraded++) {
+          await(client.admin().backup());
+          assertThat(Futures.failure(client.admin().backupLog())).hasMessageContaining("needs feature level 11");
+          restart(cluster, upgraded, logging, load);
+        }
+        awaitNewestLevel(nodes);
+        new FeatureCalls(cluster, client).backUpLog();
+        assertServedWithoutDamage(load, nodes);
+      }
+    }
+  }
+
+  @Test
+  @Timeout(value = 20, unit = TimeUnit.MINUTES)
   void aClusterRisesThroughEveryLevelWhenItsLastNodeIsUpgraded() {
     UnaryOperator<ForkedNode> previous = node -> node.running(PreviousBuild.WITHOUT_LEVELS.classPath()).withMain(null);
     try (ForkedCluster cluster = new ForkedCluster(folder)) {
