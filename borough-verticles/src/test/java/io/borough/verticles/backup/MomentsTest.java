@@ -157,7 +157,7 @@ class MomentsTest {
 
   private void start(int index) {
     BoroughOptions options = cluster.options(index).setBackup(backup);
-    options.getRaft().setSegmentBytes(1 << 20).setSnapshotLogBytes(1 << 20).setPreserveLogEntries(0);
+    options.getRaft().setSnapshotLogBytes(1 << 20).setPreserveLogEntries(0);
     cluster.add(options);
   }
 
