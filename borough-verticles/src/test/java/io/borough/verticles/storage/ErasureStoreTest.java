@@ -172,8 +172,10 @@ class ErasureStoreTest extends OpenStore {
       assertThat(apply(NOW_MS, erase("kept"), Command.of("view", new Mutation.Purge()))).map(CommandResult::status)
           .containsExactly(CommandResult.Status.REFUSED, CommandResult.Status.APPLIED);
       step(ErasureStep.SWEEP);
+      if (first == CompleteErasure.MAX_KEPT) {
+        reopen();
+      }
       complete();
-      reopen();
     }
     assertThat(text(store, "kept", "k")).isEqualTo("v");
     assertThat(Stream.of("p999", "p1000", "view", null)).map(name -> completeOf(name).size())

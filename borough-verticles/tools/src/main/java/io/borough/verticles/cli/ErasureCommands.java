@@ -68,7 +68,7 @@ final class ErasureCommands {
 
     @Override
     int run(GatewayClient gateway) throws IOException, CommandException {
-      for (String partition : partitions) { // a bad or forbidden name fails here, before anything is erased
+      for (String partition : partitions) { // an invalid name fails here, before anything is erased
         JsonArray outbox = send(gateway,
             GatewayRequest.get(withTimeout(uri(partition, "outbox")).parameter("limit", 1))).orFail().array();
         if (!outbox.isEmpty()) {

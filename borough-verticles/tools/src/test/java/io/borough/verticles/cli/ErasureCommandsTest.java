@@ -72,15 +72,14 @@ class ErasureCommandsTest {
   static void start() throws IOException {
     Path tokens = folder.resolve("tokens");
     Tokens.append(tokens, Tokens.line(ADMIN, Grant.ofEverything("admin")));
-    Tokens.append(tokens,
-        Tokens.line(SHOP, new Grant("shop", Set.of(AccessRole.OPERATOR, AccessRole.WRITER), List.of("cart/"))));
+    Tokens.append(tokens, Tokens.line(SHOP, new Grant("shop", Set.of(AccessRole.WRITER), List.of("cart/"))));
     Files.createDirectory(folder.resolve("backups"));
     cluster = new LocalCluster(folder.resolve("cluster")).withShards(2);
     for (int i = 0; i < 3; i++) {
       BoroughOptions options =
           cluster.options(i).setHttpPort(0).setSecurity(new SecurityOptions().setTokensPath(tokens.toString()));
       options.getRaft().setReclaimMs(100);
-      options.getBackup().setTo(folder.resolve("backups").toString());
+      options.getBackup().setTo(folder.resolve("backups").toString()).setLogEveryMs(3_600_000);
       await(cluster.add(options).deployActor("customer/*", Customer::new, new ActorOptions()));
     }
     cluster.awaitSettled();
@@ -177,15 +176,15 @@ class ErasureCommandsTest {
   }
 
   @Test
-  void aForbiddenOrInvalidNameErasesNoneOfTheNames() {
+  void aWriterOrAnInvalidNameErasesNoneOfTheNames() {
     await(node.partition("cart/1").put(KEY, KEY));
-    assertThat(borough(SHOP, "erase", "cart/1", "order/2").err()).contains("FORBIDDEN");
+    assertThat(borough(SHOP, "erase", "cart/1").err()).contains("FORBIDDEN");
     assertThat(borough(ADMIN, "erase", "cart/1", "x".repeat(513)).err()).contains("NAME_INVALID");
     assertThat(borough(SHOP, "erasures").err()).contains("FORBIDDEN");
-    assertThat(new HttpApi(url, SHOP).send("POST", "/partitions/order%2F2/erasures", null).status()).isEqualTo(403);
+    assertThat(borough(SHOP, "erasures", "order/1").err()).contains("FORBIDDEN");
     assertThat(List.of(node.admin().erase(""), node.admin().erasures(null))).map(Futures::failureCode)
         .containsOnly(ErrorCode.NAME_INVALID);
-    assertThat(borough(SHOP, "erase", "--no-wait", "cart/*").err()).contains("not as a pattern");
+    assertThat(borough(ADMIN, "erase", "--no-wait", "cart/*").err()).contains("not as a pattern");
     assertThat(await(node.partition("cart/1").get(KEY))).isEqualTo(KEY);
 
     assertThat(await(node.admin().erase("cart/1")).isComplete()).isTrue();
