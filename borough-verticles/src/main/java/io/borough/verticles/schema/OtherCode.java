@@ -1,11 +1,7 @@
 package io.borough.verticles.schema;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import io.borough.Payload;
 import io.borough.ServiceActor;
-import io.borough.codec.JsonValues;
 import io.borough.impl.message.FeedMessages.FeedScope;
 import io.borough.impl.schema.ActorSchema;
 import io.borough.impl.schema.CallFit;
@@ -14,11 +10,10 @@ import io.borough.impl.topology.Feature;
 import io.borough.options.Consistency;
 import io.borough.verticles.handler.Deployment.Actors;
 import io.vertx.core.Future;
-import java.lang.reflect.Type;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
 
 /**
  * Finds whether a call that this node's actors cannot take is meant for another version of them. It asks the schemas
@@ -45,22 +40,9 @@ final class OtherCode {
     if (method == null || !Feature.SCHEMAS.isAvailable(host.routes().featureLevel())) {
       return Future.succeededFuture(false);
     }
-    JsonNode arguments = argumentsOf(call.rawBody());
-    return arguments == null || CallFit.takes(actors.schema(), method, arguments) ? Future.succeededFuture(false)
-        : schemasOf(actors.pattern()).map(all -> all.stream().anyMatch(each -> CallFit.takes(each, method, arguments)));
-  }
-
-  /** Returns an array, or null for a body that no service reads. */
-  private static JsonNode argumentsOf(Object body) {
-    Type[] types = new Type[Math.max(0, JsonValues.count(body))];
-    Arrays.fill(types, JsonNode.class);
-    ArrayNode arguments = JsonNodeFactory.instance.arrayNode();
-    try {
-      Arrays.stream(JsonValues.fromBody(body, types)).map(JsonNode.class::cast).forEach(arguments::add);
-      return arguments;
-    } catch (IllegalArgumentException e) {
-      return null;
-    }
+    Predicate<ActorSchema> fits = CallFit.of(method, call);
+    return fits == null || fits.test(actors.schema()) ? Future.succeededFuture(false)
+        : schemasOf(actors.pattern()).map(all -> all.stream().anyMatch(fits));
   }
 
   /** Reads the history each time: new code may have been accepted just before it sent the call. */

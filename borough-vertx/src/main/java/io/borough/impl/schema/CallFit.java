@@ -1,7 +1,11 @@
 package io.borough.impl.schema;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.TextNode;
+import io.borough.Payload;
+import io.borough.codec.JsonValues;
 import io.borough.impl.schema.Shape.Cases;
 import io.borough.impl.schema.Shape.Constants;
 import io.borough.impl.schema.Shape.Container;
@@ -9,11 +13,14 @@ import io.borough.impl.schema.Shape.Fields;
 import io.borough.impl.schema.Shape.MapOf;
 import io.borough.impl.schema.Shape.Simple;
 import io.borough.impl.schema.Shape.Tuple;
+import java.lang.reflect.Type;
 import java.math.BigInteger;
+import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
@@ -36,8 +43,21 @@ public final class CallFit {
     this.schema = schema;
   }
 
+  /** Returns the test whether a schema takes a call of a method, or null for a body that no service reads. */
+  public static Predicate<ActorSchema> of(String method, Payload call) {
+    Type[] types = new Type[Math.max(0, JsonValues.count(call.rawBody()))];
+    Arrays.fill(types, JsonNode.class);
+    ArrayNode arguments = JsonNodeFactory.instance.arrayNode();
+    try {
+      Arrays.stream(JsonValues.fromBody(call.rawBody(), types)).map(JsonNode.class::cast).forEach(arguments::add);
+    } catch (IllegalArgumentException e) {
+      return null;
+    }
+    return schema -> takes(schema, method, arguments);
+  }
+
   /** Returns whether a schema has a method of a stored name for an array of arguments. */
-  public static boolean takes(ActorSchema schema, String method, JsonNode arguments) {
+  static boolean takes(ActorSchema schema, String method, JsonNode arguments) {
     return schema.methods().getOrDefault(method, List.of()).stream().anyMatch(each ->
         each.arguments().size() == arguments.size() && new CallFit(schema).fitsEach(each.arguments(), arguments));
   }
