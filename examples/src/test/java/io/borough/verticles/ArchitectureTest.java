@@ -86,7 +86,7 @@ class ArchitectureTest {
   void onlyClassesThatLeaveTheEventLoopReadTheLog() {
     noClasses().that().haveNameNotMatching(
             ".*\\.(LastLogEntry|Elections|VoterElection|SerializedRequests|ReplicaContinuity|StoreRecovery"
-                + "|ShardStateMachine|ReplicaHealth|SharedAppender\\$Period)")
+                + "|ShardStateMachine|RatisPatches|ReplicaHealth|SharedAppender\\$Period)")
         .should().callMethodWhere(target(owner(assignableTo("org.apache.ratis.server.raftlog.RaftLog")))
             .and(target(nameMatching("getLastCommittedIndex|getFlushIndex|getClass")).negate())) // these have no lock
         .check(classes);

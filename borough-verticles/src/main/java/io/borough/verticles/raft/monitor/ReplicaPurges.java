@@ -45,7 +45,8 @@ public final class ReplicaPurges implements GroupMonitor {
   private static final long MAX_INTERVAL_MS = 60_000;
   private static final int RECLAIMS_PER_INTERVAL = 6;
   private static final long ENTRY_TIMEOUT_MS = 1_000;
-  private static final String WORKING = "the tables are being compacted";
+  private static final long LOOK_MS = 1_000; // a step that takes longer has got past its pin
+  private static final String WORKING = "its files are being rewritten";
 
   private final Vertx vertx;
   private final RaftConfig setup;
@@ -58,7 +59,8 @@ public final class ReplicaPurges implements GroupMonitor {
   private final Map<HostedGroup, Progress> replicas = new HashMap<>();
   private final Set<Progress> waiting = new LinkedHashSet<>();
   private final Set<HostedGroup> proposing = new HashSet<>();
-  private boolean busy;
+  private Progress advancing; // null while no step runs
+  private Deadline look; // of that step
 
   /** What a replica has purged since it was opened or has installed a snapshot. */
   private static final class Progress {
@@ -127,11 +129,12 @@ public final class ReplicaPurges implements GroupMonitor {
 
   private void next() {
     waiting.removeIf(Progress::isVoid);
-    if (!busy && !waiting.isEmpty()) {
+    if (advancing == null && !waiting.isEmpty()) {
       Progress progress = waiting.iterator().next();
-      busy = true;
+      advancing = progress;
+      look = Deadline.after(setup.ticker(), LOOK_MS);
       workers.call(vertx, progress.purge::advance).onComplete(pin -> eventLoop.execute(() -> {
-        busy = false;
+        advancing = null;
         waiting.remove(progress);
         advanced(progress, pin);
         next();
@@ -186,7 +189,8 @@ public final class ReplicaPurges implements GroupMonitor {
     UUID groupId = inbound.message().groupId();
     Progress progress = replicas.get(groups.of(groupId));
     if (progress != null && !progress.isVoid()) {
-      inbound.reply(new PurgeState(progress.purgedIndex, progress.pin));
+      boolean working = progress == advancing && look.hasPassed();
+      inbound.reply(new PurgeState(progress.purgedIndex, working ? WORKING : progress.pin));
       return;
     }
     workers.call(vertx, () -> folders.has(groupId) ? "the replica is not open" : folders.pinOfCopies(folders.uploads()))

@@ -104,8 +104,7 @@ public final class ReplicaPurge {
     } else if (!patience.hasPassed() && snapshots.followers().firstIndex() <= last) {
       return "the log is kept for a follower that is catching up";
     } else if (last < snapshotIndex) {
-      stateMachine.keptLog().keep(last);
-      replica.getRaftLog().purge(last);
+      stateMachine.purgeLog(last);
     }
     return "files of the log are not deleted yet";
   }

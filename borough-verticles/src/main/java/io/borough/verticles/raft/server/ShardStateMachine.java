@@ -332,10 +332,15 @@ public final class ShardStateMachine extends GroupStateMachine {
     if (log != null && log.isOpened()) {
       long index = purgeIndex(LogFiles.read(logFolder), snapshotIndex, log.getNextIndex(), snapshots.newestBytes());
       if (index >= 0) {
-        kept.keep(index);
-        log.purge(index);
+        purgeLog(index);
       }
     }
+  }
+
+  /** Begins to delete the log's files up to an entry before the newest snapshot's last. Not under the lock. */
+  void purgeLog(long index) {
+    kept.keep(index);
+    log().purge(index);
   }
 
   private long purgeIndex(LogFiles files, long snapshotIndex, long nextIndex, long snapshotBytes) {

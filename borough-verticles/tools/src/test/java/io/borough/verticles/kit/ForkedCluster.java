@@ -63,6 +63,12 @@ public final class ForkedCluster implements AutoCloseable {
     return this;
   }
 
+  /** Sets a group of the nodes' options, as in their file. */
+  public ForkedCluster with(String group, JsonObject options) {
+    common.put(group, options);
+    return this;
+  }
+
   /** Sets the nodes' election timeout. */
   public ForkedCluster withElectionTimeoutMs(long timeoutMs) {
     common.put("raft", JsonObject.of("electionTimeoutMs", timeoutMs));
