@@ -166,6 +166,17 @@ final class RocksStore implements ShardStore {
     }
   }
 
+  /** See {@link io.borough.verticles.storage.apply.ErasureTable#liftBound}. */
+  synchronized void liftErasureBound() {
+    entries.erasures().liftBound();
+  }
+
+  /** Rewrites all tables, and their list, which names keys. Only for a store that nothing else uses. */
+  synchronized void rewriteAll() {
+    reopenPaused().rewrite(new byte[1], new byte[] {-1}); // paused, since it would skip another compaction's tables
+    reopenPaused();
+  }
+
   long appliedDigest() {
     return entries.applied().digest();
   }

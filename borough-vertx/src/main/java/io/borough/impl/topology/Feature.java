@@ -34,6 +34,11 @@ public enum Feature {
     this.description = description;
   }
 
+  /** Returns the first level that has the feature. */
+  public int level() {
+    return firstLevel;
+  }
+
   /** Returns whether a cluster of this level has the feature. */
   public boolean isAvailable(int level) {
     return level >= firstLevel;

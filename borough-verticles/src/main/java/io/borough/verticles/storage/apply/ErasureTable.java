@@ -29,6 +29,7 @@ public final class ErasureTable {
   private final Map<Long, OpenErasure> byRevision = new TreeMap<>();
   private final NavigableSet<Long> complete = new TreeSet<>(); // revisions
   private volatile List<OpenErasure> open; // as far as it is written
+  private int maxOpen = OpenErasure.MAX_OPEN;
   private boolean changed;
   private ErasureLayout.Sweep sweep; // null while none runs
   private long index; // of the entry that is being applied
@@ -88,7 +89,12 @@ public final class ErasureTable {
 
   /** Returns whether another erasure may begin. Each kind has its own bound, since one waits for the other. */
   boolean hasRoom(boolean drops) {
-    return byRevision.values().stream().filter(each -> each.drops() == drops).count() < OpenErasure.MAX_OPEN;
+    return byRevision.values().stream().filter(each -> each.drops() == drops).count() < maxOpen;
+  }
+
+  /** Admits any number of erasures. Only for a store that is the first copy of a new group: no log says it. */
+  public void liftBound() {
+    maxOpen = Integer.MAX_VALUE;
   }
 
   void add(RawWriteBatch batch, String partition, boolean drops, long revision) {

@@ -62,6 +62,7 @@ final class RestoreCommand implements Callable<Integer> {
     String name = checkedName();
     BackupInfo backup;
     Chain.Route route;
+    Restore restore;
     Ring ring;
     try (BackupTarget target = choice.open()) {
       route = route(target);
@@ -69,7 +70,8 @@ final class RestoreCommand implements Callable<Integer> {
       ProgressLines lines = new ProgressLines(console);
       LongConsumer progress = route.moments().isEmpty() ? lines.adding("restoring " + backup.id(), backup.bytes())
           : lines.adding("restoring " + backup.id() + " and its log");
-      ring = new Restore(target, route, progress).into(data, name == null ? backup.clusterName() : name);
+      restore = new Restore(target, route, progress);
+      ring = restore.into(data, name == null ? backup.clusterName() : name);
     } catch (BoroughException e) {
       throw VerifyCommand.failure(e);
     } catch (IOException e) {
@@ -77,12 +79,13 @@ final class RestoreCommand implements Callable<Integer> {
     }
     JsonObject json = JsonObject.of("backup", backup.toJson(), "clusterName", ring.clusterName(),
         "clusterId", ring.clusterId(), "nodeId", ring.nodes().get(0).nodeId().text(),
-        "time", TimeFlag.text(route.timeMs()), "moments", route.moments().size());
+        "time", TimeFlag.text(route.timeMs()), "moments", route.moments().size(), "erased", restore.erased());
     console.print(output == ClientCommand.Output.JSON ? json.encode() + "\n"
         : "backup " + backup.id() + " of " + backup.time() + " is restored as the new cluster "
             + TextTable.cell(ring.clusterName()) + " (" + ring.clusterId() + ")\n"
             + "it has every write that was acknowledged by " + TimeFlag.text(route.timeMs())
             + (route.moments().isEmpty() ? "" : ", from the backup and its log") + "\n"
+            + (restore.erased() == 0 ? "" : "partitions left out because they were erased: " + restore.erased() + "\n")
             + "start its first node from " + TextTable.cell(data) + ", and let empty nodes join it\n"
             + "timers, messages and tasks rest until 'borough resume'\n");
     return ExitCodes.DONE;

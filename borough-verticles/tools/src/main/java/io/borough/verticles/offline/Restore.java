@@ -37,6 +37,7 @@ public final class Restore {
   private final Chain.Route route;
   private final Manifest backup;
   private final LongConsumer progress;
+  private int erased;
 
   /** Prepares the restore of a backup without its log. */
   public Restore(BackupTarget target, Manifest backup, LongConsumer progress) {
@@ -71,12 +72,14 @@ public final class Restore {
       level = last.featureLevel();
       epoch = last.ringEpoch();
     }
+    LaterErasures erasures = new LaterErasures(target, backup);
+    level = Math.max(level, erasures.level());
     try (RestoredFolder folder = RestoredFolder.open(data, clusterName)) {
       try {
-        requireSpace(folder.shards());
+        requireSpace(folder.shards(), backup.info().bytes() + erasures.spareBytes() + SPARE_BYTES);
         Ring ring = ring(clusterName, folder.row(level), level, epoch);
         for (Manifest.Shard shard : backup.shards()) {
-          seed(shard, new GroupSeed(folder.shards(), ring.shard(shard.shard()).groupId()));
+          seed(shard, erasures, new GroupSeed(folder.shards(), ring.shard(shard.shard()).groupId()));
         }
         seedSystem(ring, new GroupSeed(folder.shards(), ring.shard(ShardId.SYSTEM).groupId()));
         folder.finish(ring);
@@ -86,6 +89,11 @@ public final class Restore {
         throw e;
       }
     }
+  }
+
+  /** Returns how many partitions the restore has left out, because they were erased after its moment. */
+  public int erased() {
+    return erased;
   }
 
   /** Throws {@code FORMAT_TOO_NEW} unless this version reads the stores of a backup. */
@@ -100,9 +108,8 @@ public final class Restore {
     }
   }
 
-  private void requireSpace(Path folder) throws IOException {
+  private static void requireSpace(Path folder, long needed) throws IOException {
     long free = Files.getFileStore(folder).getUsableSpace();
-    long needed = backup.info().bytes() + SPARE_BYTES;
     if (free < needed) {
       throw ErrorCode.DISK_FULL.failure("--data: the restore needs " + needed + " bytes, and the disk has " + free);
     }
@@ -118,12 +125,14 @@ public final class Restore {
         .withFeatureLevel(level, List.of(node)).withRedundancy(backup.redundancy()).withBackups(RingBackups.RESTORED);
   }
 
-  private void seed(Manifest.Shard shard, GroupSeed group) throws IOException {
+  private void seed(Manifest.Shard shard, LaterErasures erasures, GroupSeed group) throws IOException {
     long term;
     try (ShardReplay replay = new ShardReplay(target, route, shard, group.folder(), progress)) {
       replay.advance(Replay.END);
       StoreSeed store = replay.store();
+      long revision = store.revision();
       store.leap(System.currentTimeMillis());
+      erased += erasures.applyTo(shard, store, revision);
       term = store.term();
       store.snapshot(group.snapshot(term, store.index()));
     }

@@ -7,10 +7,14 @@ import io.borough.impl.client.export.ExportLine;
 import io.borough.impl.command.Command;
 import io.borough.impl.command.Command.Mutation;
 import io.borough.impl.command.LogEntry;
+import io.borough.impl.command.OpenErasure;
 import io.borough.impl.command.WriteId;
+import io.borough.impl.topology.PartitionHash;
 import io.borough.testing.UnitTest;
+import io.borough.verticles.backup.store.ErasureRecord;
 import io.borough.verticles.backup.store.LogFile;
 import io.borough.verticles.backup.store.Moment;
+import io.borough.verticles.kit.RandomMarkers;
 import io.borough.verticles.storage.AppliedWrite;
 import io.borough.verticles.storage.feed.FeedRecord;
 import io.vertx.core.buffer.Buffer;
@@ -21,6 +25,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -135,6 +140,46 @@ class ReplayTest {
     assertThat(history()).map(AppliedWrite::timeMs).containsExactly(52_000L, 52_000L);
     assertThat(stateAt(51_999)).isEmpty();
     assertThat(stateAt(52_000)).containsEntry("a", "2");
+  }
+
+  private void recordErasure(String partition, long revision) {
+    log.target().erasures().add(log.id(), new ErasureRecord(PartitionHash.of(partition),
+        ErasureRecord.hashOf(partition), revision, 3_000, ErasureRecord.PURGING));
+  }
+
+  private int restore(long timeMs) throws IOException {
+    Restore restore = new Restore(log.target(), log.target().log().chain(log.id()).toMoment(timeMs), bytes -> { });
+    restore.into(folder.resolve("data"), "borough");
+    return restore.erased();
+  }
+
+  @Test
+  void onlyWhatWasWrittenAfterAnErasureIsReadOrRestored() throws IOException {
+    RandomMarkers markers = new RandomMarkers();
+    log.write(2_000, put("p", markers.of("key"), markers.of("value")));
+    log.backup(2_500);
+    recordErasure("p", log.write(3_000, Command.of("p", new Mutation.Erase())));
+    log.write(4_000, put("p", "a", markers.of("later")));
+    log.moment(5_000);
+
+    assertThatThrownBy(() -> stateAt(2_999)).hasMessageContaining("was erased at 1970-01-01T00:00:03Z");
+    assertThat(stateAt(4_000)).containsOnlyKeys("a");
+    assertThat(history()).map(AppliedWrite::timeMs).containsExactly(3_000L, 4_000L);
+    assertThat(restore(5_000)).isZero();
+    assertThat(markers.in(folder.resolve("target/files"))).containsOnlyKeys("key", "value");
+    assertThat(markers.in(folder.resolve("data"))).containsOnlyKeys("later");
+  }
+
+  @Test
+  void aRestoreErasesAPartitionThatHasOnlyAStalePointerAndMoreThanAShardAdmitsAtOnce() throws IOException {
+    List<String> names = IntStream.range(0, OpenErasure.MAX_OPEN).mapToObj(i -> "open/" + i).toList();
+    log.write(2_000, names.stream().map(name -> Command.of(name, new Mutation.Erase())).toArray(Command[]::new));
+    log.write(2_000, Command.of("p", new Mutation.PutExpiring(Buffer.buffer("a"), Buffer.buffer(), 60_000)));
+    long revision = log.write(2_000, Command.of("p", new Mutation.Drop()), put("q", "a", "1"), put("kept", "a", "1"));
+    log.moment(2_500);
+    List.of("p", "q", "absent").forEach(name -> recordErasure(name, revision + 1));
+
+    assertThat(restore(2_500)).isEqualTo(2);
   }
 
   @ParameterizedTest

@@ -33,7 +33,7 @@ import java.util.stream.Stream;
 final class ScriptedLog implements AutoCloseable {
   static final int LEVEL = FeatureLevel.NEWEST;
 
-  private static final ShardId SHARD = ShardId.of(0);
+  private static final ShardId SHARD = ShardId.of(1);
   private static final NodeId NODE = new NodeId("n1");
 
   private final UUID cluster = UUID.randomUUID();
