@@ -185,13 +185,14 @@ class BackupsUnderFaultsTest {
     }
   }
 
-  private static void audit(Path restored, int size, Bank bank, Set<Payment> required) {
+  /** Starts a cluster on a restored folder, audits it, deletes it, and returns its payments. */
+  static Set<Payment> audit(Path restored, int size, Bank bank, Set<Payment> required) {
     try (LocalCluster next = new LocalCluster(restored).start(size)) {
       next.nodes().forEach(node -> await(deploy(node)));
       Borough node = next.node(size - 1);
       await(node.admin().resume());
       SagasUnderFaultsTest.awaitEmptyOutboxes(node, bank.accounts());
-      bank.in(node).audit(required);
+      return bank.in(node).audit(required);
     }
   }
 

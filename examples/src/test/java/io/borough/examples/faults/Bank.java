@@ -10,6 +10,7 @@ import io.borough.examples.faults.Ledger.Effect;
 import io.borough.examples.faults.Ledger.Line;
 import io.borough.examples.faults.Ledger.Payment;
 import io.vertx.core.Future;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -36,7 +37,8 @@ final class Bank {
   private final String prefix;
   private final List<String> accounts;
   private final AtomicLong ids = new AtomicLong();
-  private final Set<Payment> acknowledged = ConcurrentHashMap.newKeySet();
+  private final Map<Payment, Instant> begun = new ConcurrentHashMap<>();
+  private final Map<Payment, Instant> acknowledged = new ConcurrentHashMap<>();
   private final List<Line> lines = new ArrayList<>(); // those of one account in their order
   private long sum;
 
@@ -76,8 +78,9 @@ final class Bank {
   }
 
   private Future<Void> pay(Payment payment) {
-    return ledger(payment.from()).pay(payment).onSuccess(sent -> acknowledged.add(payment)).recover(failure ->
-        failure instanceof HandlerException refusal && refusal.reason().equals(LedgerActor.FROZEN)
+    begun.put(payment, Instant.now());
+    return ledger(payment.from()).pay(payment).onSuccess(sent -> acknowledged.put(payment, Instant.now()))
+        .recover(failure -> failure instanceof HandlerException refusal && refusal.reason().equals(LedgerActor.FROZEN)
             ? Future.succeededFuture() : Future.failedFuture(failure));
   }
 
@@ -99,23 +102,31 @@ final class Bank {
 
   /** Returns the payments that were acknowledged so far. Any thread. */
   Set<Payment> acknowledged() {
-    return Set.copyOf(acknowledged);
+    return Set.copyOf(acknowledged.keySet());
+  }
+
+  Set<Payment> acknowledgedBefore(Instant time) {
+    return acknowledged().stream().filter(each -> acknowledged.get(each).isBefore(time)).collect(Collectors.toSet());
+  }
+
+  Instant beginOf(Payment payment) {
+    return begun.get(payment);
   }
 
   /** Returns this bank as another cluster has it, for an audit. No account may have been dropped. */
   Bank in(Borough restored) {
     Bank copy = new Bank(restored, prefix, accounts.size());
-    copy.acknowledged.addAll(acknowledged);
+    copy.acknowledged.putAll(acknowledged);
     return copy;
   }
 
   /** Checks the journals when no message is on its way any more. */
   void audit() {
-    audit(acknowledged);
+    audit(acknowledged());
   }
 
-  /** Checks the journals, which must have these payments and may have others that were acknowledged. */
-  void audit(Set<Payment> required) {
+  /** Checks the journals, which must have these payments and may have others that were acknowledged. Returns all. */
+  Set<Payment> audit(Set<Payment> required) {
     accounts.forEach(this::copy);
     Map<Payment, List<Effect>> effects = new HashMap<>();
     lines.forEach(line -> effects.computeIfAbsent(line.payment(), first -> new ArrayList<>()).add(line.effect()));
@@ -125,11 +136,12 @@ final class Bank {
     effects.forEach((payment, found) -> assertThat(found).as("the effects of %s", payment)
         .containsExactlyInAnyOrder(Effect.SENT, payment.refused() ? Effect.UNDONE : Effect.CREDITED));
     assertThat(required.stream().filter(payment -> !effects.containsKey(payment))).as("lost").isEmpty();
-    assertThat(effects.keySet().stream().filter(payment -> !acknowledged.contains(payment))).as("unasked").isEmpty();
+    assertThat(effects.keySet().stream().filter(payment -> !acknowledged.containsKey(payment))).as("unasked").isEmpty();
     assertThat(sum).as("the sum of the balances").isZero();
     Map<Pair, List<Long>> ended = orders(effect -> effect != Effect.SENT);
     orders(effect -> effect == Effect.SENT).forEach((pair, sent) ->
         assertThat(ended.get(pair)).as("the order of %s", pair).isEqualTo(sent));
+    return effects.keySet();
   }
 
   /** Returns for each pair the ids of its undelayed payments, in the order in which a journal has these effects. */

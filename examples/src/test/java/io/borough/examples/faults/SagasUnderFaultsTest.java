@@ -207,16 +207,19 @@ class SagasUnderFaultsTest {
           ReplyLoss.lose(losses, HandlerReply.class);
         }
       }
-      default -> {
-        Pace.duringStart(() -> {
-          cluster.launch(node()).awaitReady();
-          return cluster.awaitSettled();
-        });
-        leader.api().send("POST", "/nodes/" + leader.nodeId() + "/leave", null);
-        Awaitility.await().atMost(LIMIT).until(() -> !leader.isAlive());
-        cluster.nodes().remove(leader);
-      }
+      default -> replace(cluster, leader, node());
     }
+  }
+
+  /** Has one node join, and then another leave. */
+  static void replace(ForkedCluster nodes, ForkedNode leaving, ForkedNode joining) {
+    Pace.duringStart(() -> {
+      nodes.launch(joining).awaitReady();
+      return nodes.awaitSettled();
+    });
+    leaving.api().send("POST", "/nodes/" + leaving.nodeId() + "/leave", null);
+    Awaitility.await().atMost(LIMIT).until(() -> !leaving.isAlive());
+    nodes.nodes().remove(leaving);
   }
 
   private static int shardOf(String partition) {
