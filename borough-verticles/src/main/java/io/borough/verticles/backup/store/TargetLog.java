@@ -33,10 +33,21 @@ public final class TargetLog {
     return new Chain(target, any, target.idsLike(any), moments);
   }
 
-  /** Lists all moments and returns the newest, or null when there is none or it is damaged. */
+  /**
+   * Lists all moments and returns the newest, or null unless it can be continued. It may be damaged, or its manifest
+   * may have arrived after its files were discarded. A later backup that has no moment ends the log too, because a
+   * restore begins with the newest backup.
+   */
   public Moment newest(BackupId any) {
+    long backup = target.idsLike(any).stream().mapToLong(BackupId::number).max().orElse(0);
     List<MomentId> ids = ids(any);
-    return ids.isEmpty() ? null : intactMoment(ids.get(ids.size() - 1));
+    Moment newest = ids.isEmpty() ? null : intactMoment(ids.get(ids.size() - 1));
+    if (newest == null || newest.number() < backup) {
+      return null;
+    }
+    Map<String, Long> stored = target.list(newest.id().attempt().logFile(""));
+    boolean hasFiles = newest.files().stream().allMatch(file -> BackupTarget.isIn(stored, file));
+    return hasFiles || newest.number() == backup ? newest : null;
   }
 
   /** Returns a moment, or null when its manifest is damaged or gone. */

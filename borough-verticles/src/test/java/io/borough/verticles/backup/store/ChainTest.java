@@ -162,6 +162,26 @@ class ChainTest {
   }
 
   @Test
+  void aMomentWhoseManifestArrivesAfterItsFilesWereDiscardedIsNotContinued() throws IOException {
+    Moment ofBackup = stored.moments(2, 1, 2).get(1);
+    target.prune(stored.id(2), 1);
+    assertThat(target.log().newest(stored.id(1))).as("the oldest backup needs no log").isEqualTo(ofBackup);
+    Moment late = stored.moment(3, 2);
+    Files.delete(folder.resolve(late.id().manifest()));
+    target.log().discard(stored.id(3));
+    target.put(late.id().manifest(), late.toBytes());
+
+    assertThat(target.log().newest(stored.id(1))).isNull();
+  }
+
+  @Test
+  void noMomentIsContinuedPastABackupThatWasMadeWithoutTheLog() throws IOException {
+    stored.moments(2, 1, 3);
+
+    assertThat(target.log().newest(stored.id(1))).isNull();
+  }
+
+  @Test
   void theVerifierNamesEveryDamagedFileOnce() throws IOException {
     List<Moment> moments = stored.moments(5, 5);
     Path base = folder.resolve(stored.backup(1).object());
