@@ -29,7 +29,20 @@ record LogUpload(Path folder, List<CutShard> cuts, LogEntries logs, CheckpointUp
     return files;
   }
 
+  /** A long backlog must not fill the disk of the replicas. */
+  private static void requireSpace(Path linked) throws IOException {
+    long bytes = 0;
+    for (Path file : DurableFiles.list(linked)) {
+      bytes += Files.size(file);
+    }
+    long free = Files.getFileStore(linked).getUsableSpace();
+    if (bytes > free / 2) {
+      throw new IOException("it may take " + bytes + " bytes, more than half of the disk's " + free + " free bytes");
+    }
+  }
+
   private Path copy(CutShard cut, Path linked) throws IOException {
+    requireSpace(linked);
     Path copy = linked.resolve(LogFile.NAME);
     try (OutputStream out = Files.newOutputStream(copy)) {
       LogFile.Writer writer = new LogFile.Writer(out, cut.shard());
