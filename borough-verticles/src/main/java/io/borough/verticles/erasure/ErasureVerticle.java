@@ -83,7 +83,7 @@ public final class ErasureVerticle extends VerticleBase implements MetricSource 
     }
     return ledger.holders(host.routes().ring()).timeout(timeoutMs, TimeUnit.MILLISECONDS).transform(holders ->
         Future.succeededFuture(complete.stream().map(each ->
-            new ErasureResult(each, holders.failed() ? null : holders.result().apply(each.lastBackup()))).toList()));
+            new ErasureResult(each, holders.failed() ? null : holders.result().apply(each))).toList()));
   }
 
   @Override

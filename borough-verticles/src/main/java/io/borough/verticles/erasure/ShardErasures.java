@@ -84,8 +84,8 @@ final class ShardErasures {
     List<OpenErasure> purged = host.open().apply(shard).stream().filter(each -> remaining(each).isEmpty()).toList();
     if (!purged.isEmpty()) {
       Ring ring = host.routes().ring();
-      completing.run(() -> ledger.purged(ring, dropping(purged)).compose(done ->
-          log(new ErasureStep(purged.stream().map(OpenErasure::revision).toList(), ring.lastAttempt()))));
+      completing.run(() -> ledger.purged(ring, dropping(purged)).compose(lastAttempt ->
+          log(new ErasureStep(purged.stream().map(OpenErasure::revision).toList(), lastAttempt))));
     }
   }
 

@@ -25,6 +25,7 @@ import java.util.regex.Pattern;
 public final class TargetErasures {
   private static final int FORMAT = 1;
   private static final String PURGING = "purging";
+  private static final long BY_RELATIVE = 999_999_999_999_999_999L; // a revision after all that a cluster has written
   private static final Pattern ANY_FORMAT = Pattern.compile("v([0-9]{1,9})-.*");
   private static final Pattern NAME = Pattern.compile(
       "v1-([0-9a-f]{16})-([0-9a-f]{64})-([0-9]{1,18})-([0-9]{1,18})-([0-9]{1,18}|" + PURGING + ")");
@@ -45,14 +46,37 @@ public final class TargetErasures {
     target.put(prefixLike(any) + name, new byte[0]);
   }
 
+  /** Records a cluster's erasures for its {@link Lineage relatives}, whose backups may outlive its own. */
+  public void addForRelatives(String clusterId, List<ErasureRecord> erasures) {
+    Map<String, BackupId> newest = new HashMap<>();
+    Lineage.backupsOfRelatives(target, clusterId).forEach(its -> newest.put(its.clusterId(), BackupId.parse(its.id())));
+    for (BackupId backup : newest.values()) {
+      Set<String> inherited = merged(stored(backup)).keySet(); // a restore finds some erasures open
+      erasures.stream().filter(each -> !inherited.contains(keyOf(each))).forEach(each ->
+          add(backup, new ErasureRecord(each.point(), each.nameHash(), BY_RELATIVE, each.timeMs(), backup.number())));
+    }
+  }
+
   /**
-   * Returns each erasure once, the oldest first.
+   * Returns each erasure once, the oldest first. A relative's counts only if this cluster has no backup or moment from
+   * that time on. Otherwise it has gone on beside the relative, and its restore must not lack data that it still had.
    *
    * @throws BoroughException also {@code CORRUPT_DATA} or {@code FORMAT_TOO_NEW}: no record is passed over
    */
   public List<ErasureRecord> list(BackupId any) {
-    return merged(stored(any)).values().stream()
+    Map<String, ErasureRecord> stored = stored(any);
+    if (stored.values().stream().anyMatch(each -> each.revision() == BY_RELATIVE)) {
+      long lastMs = lastBackedUpMs(any);
+      stored.values().removeIf(each -> each.revision() == BY_RELATIVE && each.timeMs() <= lastMs);
+    }
+    return merged(stored).values().stream()
         .sorted(Comparator.comparingLong(ErasureRecord::timeMs).thenComparingLong(ErasureRecord::revision)).toList();
+  }
+
+  private long lastBackedUpMs(BackupId any) {
+    Manifest newest = target.newestBefore(new BackupId(any.cluster(), Long.MAX_VALUE));
+    return target.log().ids(any).stream().mapToLong(MomentId::untilMs)
+        .reduce(newest == null ? 0 : newest.timeMs(), Math::max);
   }
 
   /**

@@ -10,6 +10,7 @@ import io.borough.impl.topology.RingShard;
 import io.borough.impl.topology.ShardId;
 import io.borough.verticles.backup.store.BackupTarget;
 import io.borough.verticles.backup.store.Chain;
+import io.borough.verticles.backup.store.Lineage;
 import io.borough.verticles.backup.store.Manifest;
 import io.borough.verticles.backup.store.Moment;
 import io.borough.verticles.raft.offline.GroupSeed;
@@ -121,7 +122,8 @@ public final class Restore {
     rows.add(new RingShard(ShardId.SYSTEM, 0, UUID.randomUUID(), 1, node.nodeId(), replicas, null));
     backup.shards().forEach(shard ->
         rows.add(new RingShard(shard.shard(), shard.arcStart(), UUID.randomUUID(), 1, node.nodeId(), replicas, null)));
-    return new Ring(clusterName, UUID.randomUUID().toString(), epoch + Recovery.LEAP, List.of(), rows, List.of())
+    String clusterId = Lineage.successorOf(backup.clusterId());
+    return new Ring(clusterName, clusterId, epoch + Recovery.LEAP, List.of(), rows, List.of())
         .withFeatureLevel(level, List.of(node)).withRedundancy(backup.redundancy()).withBackups(RingBackups.RESTORED);
   }
 

@@ -1,0 +1,107 @@
+package io.borough.verticles.offline;
+
+import static io.borough.testing.Futures.await;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.borough.impl.command.Command;
+import io.borough.impl.command.Command.Mutation;
+import io.borough.impl.command.CompleteErasure;
+import io.borough.impl.command.OpenErasure;
+import io.borough.impl.topology.NodeId;
+import io.borough.impl.topology.Ring;
+import io.borough.testing.UnitTest;
+import io.borough.verticles.backup.ErasureLedger;
+import io.borough.verticles.kit.RandomMarkers;
+import io.vertx.core.Vertx;
+import io.vertx.core.buffer.Buffer;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Set;
+import java.util.UUID;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Which backups an erasure reaches when its cluster was restored or recovered. */
+@UnitTest
+class RecordedErasuresTest {
+  private final Vertx vertx = Vertx.vertx();
+  private final RandomMarkers markers = new RandomMarkers();
+
+  @TempDir
+  private Path folder;
+
+  private ScriptedLog log;
+  private ErasureLedger ledger;
+  private Ring successor;
+
+  @BeforeEach
+  void restoreACluster() throws IOException {
+    log = new ScriptedLog(folder);
+    ledger = new ErasureLedger(vertx, new NodeId("n1"), log.target());
+    for (String name : List.of("p", "q")) {
+      log.write(1_000, Command.of(name, new Mutation.Put(Buffer.buffer("k"), Buffer.buffer(markers.of(name)))));
+    }
+    log.backup(2_000);
+    successor = restore("successor");
+  }
+
+  @AfterEach
+  void close() {
+    ledger.close();
+    log.close();
+    await(vertx.close());
+  }
+
+  private Ring restore(String name) throws IOException {
+    return new Restore(log.target(), log.target().log().chain(log.id()).toNewest(), bytes -> { })
+        .into(folder.resolve(name), name);
+  }
+
+  private Set<String> restoredPartitions() throws IOException {
+    restore("again");
+    return markers.in(folder.resolve("again")).keySet();
+  }
+
+  private Ring ringOf(String clusterId) {
+    return new Ring("borough", clusterId, 1, successor.nodes(), successor.shards(), List.of());
+  }
+
+  private void erase(Ring in, String partition, long timeMs) {
+    List<OpenErasure> erasures = List.of(new OpenErasure(partition, true, 1L << 41, 9, timeMs, 0));
+    await(ledger.begun(in, erasures));
+    await(ledger.purged(in, erasures));
+  }
+
+  @Test
+  void whatASuccessorHasErasedDoesNotComeBackAndAStrangerErasesNothing() throws IOException {
+    erase(successor, "p", 3_000);
+    erase(ringOf(UUID.randomUUID().toString()), "q", 3_000);
+
+    assertThat(restoredPartitions()).containsExactly("q");
+    assertThat(await(ledger.holders(successor)).apply(new CompleteErasure("", 0, 0, 3_000, 3_500, 0)))
+        .containsExactly(log.id().toString());
+    try (Replay replay = Replay.open(log.target(), log.id(), "p", Replay.END, folder, bytes -> { })) {
+      assertThatThrownBy(() -> replay.export(line -> { })).hasMessageContaining("was erased at");
+    }
+  }
+
+  @Test
+  void aClusterThatGoesOnKeepsWhatItsCopyHasErased() throws IOException {
+    erase(successor, "p", 3_000);
+    log.moment(4_000);
+
+    assertThat(restoredPartitions()).containsExactlyInAnyOrder("p", "q");
+  }
+
+  @Test
+  void anErasureReachesTheBackupsThatARecoveredRingHasForgotten() throws IOException {
+    erase(ringOf(log.target().manifest(log.id()).clusterId()), "p", 3_000);
+    log.target().prune(log.id(), 1);
+
+    assertThat(restoredPartitions()).containsExactly("q");
+  }
+}
