@@ -142,8 +142,8 @@ class TablePurgeTest extends OpenStore {
     }
     long loadNanos = System.nanoTime();
     fill(0, partitions);
-    System.out.printf("filled in %,d ms, %,.0f bytes written%n",
-        (System.nanoTime() - loadNanos) / 1_000_000, written());
+    System.out.printf("filled in %,d ms, %,.0f bytes written, %d tables%n",
+        (System.nanoTime() - loadNanos) / 1_000_000, written(), store.tableBytes().size());
     assertThat(markers.in(root, TABLES)).containsOnlyKeys(markers.names());
     for (int round = 0; round < rounds; round++) {
       long bytes = store.tableBytes().values().stream().mapToLong(Long::longValue).sum();
