@@ -23,6 +23,7 @@ import io.borough.impl.topology.NodeId;
 import io.borough.impl.topology.Ring;
 import io.borough.impl.transport.Messenger;
 import io.borough.impl.view.Views;
+import io.borough.info.ExportInfo;
 import io.borough.info.NodeState;
 import io.borough.info.RingInfo;
 import io.borough.options.RequestOptions;
@@ -40,6 +41,7 @@ import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonObject;
+import io.vertx.core.streams.ReadStream;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
@@ -100,6 +102,11 @@ final class GatewayNodeView implements GatewayNode {
   @Override
   public Partition partition(String name, long timeoutMs) {
     return cluster.partition(name, timeoutMs);
+  }
+
+  @Override
+  public Future<ExportInfo> replace(String name, byte[] sha256, ReadStream<Buffer> in, long timeoutMs) {
+    return cluster.replace(name, sha256, in, timeoutMs);
   }
 
   @Override

@@ -19,6 +19,8 @@ import io.borough.Turn;
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.impl.command.ImportMark;
+import io.borough.impl.node.AbstractNode;
+import io.borough.impl.stream.Digests;
 import io.borough.impl.stream.PullStream;
 import io.borough.info.ExportInfo;
 import io.borough.options.ActorOptions;
@@ -56,6 +58,8 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Exports and imports by the Java API and by HTTP. The node's batches are small, so that little data needs many. */
 @NodeTest
@@ -442,5 +446,23 @@ class ExportTest {
             "Sec-Fetch-Site: same-origin", "Content-Type: " + type).read().status();
       }
     })).containsExactly(415, 200);
+  }
+
+  /** The import asks for its first part when it has compared the export, so only its condition sees this write. */
+  @ParameterizedTest
+  @ValueSource(ints = {1, 300})
+  void aWriteAfterTheComparisonStopsAnImportThatReplacesAnExport(int count) {
+    String name = "replaced/" + count;
+    await(node.partition(name).put(KEY, Buffer.buffer("exported")));
+    byte[] sha256 = Digests.sha256().digest(Buffer.buffer(export(name)).getBytes());
+    Feed feed = new Feed(HEADER);
+    Future<ExportInfo> imported = ((AbstractNode) client).cluster().replace(name, sha256, feed, 60_000);
+    Awaitility.await().atMost(Duration.ofMinutes(1)).until(feed.parts::isEmpty);
+
+    await(node.partition(name).put(KEY, Buffer.buffer("later")));
+    feed.end(entries(count) + end(count));
+
+    assertThat(failure(imported)).hasMessageContaining("has changed since the export");
+    assertThat(scan(name)).extracting(entry -> entry.value().toString()).containsExactly("later");
   }
 }

@@ -21,10 +21,12 @@ import io.borough.impl.intercept.PayloadCopies;
 import io.borough.impl.intercept.SentRequest;
 import io.borough.impl.message.MembershipMessages.LeaderHint;
 import io.borough.impl.topology.Ring;
+import io.borough.info.ExportInfo;
 import io.borough.info.RingInfo;
 import io.borough.options.RequestOptions;
 import io.vertx.core.Future;
 import io.vertx.core.MultiMap;
+import io.vertx.core.buffer.Buffer;
 import io.vertx.core.streams.ReadStream;
 import java.util.List;
 import java.util.Objects;
@@ -56,6 +58,16 @@ public final class ClusterClient {
   /** Returns a partition whose operations have this deadline. */
   public Partition partition(String name, long timeoutMs) {
     return new PartitionClient(new PartitionCalls(state, limits, name, null, timeoutMs));
+  }
+
+  /** Imports an export of any size in place of a partition, if the partition's own export has this SHA-256. */
+  public Future<ExportInfo> replace(String name, byte[] sha256, ReadStream<Buffer> in, long timeoutMs) {
+    PartitionCalls calls = new PartitionCalls(state, limits, name, null, timeoutMs);
+    try {
+      return new PartitionImport(calls, CallerContext.of(calls.vertx()), in).start(sha256);
+    } catch (BoroughException e) { // not started, or stopped
+      return calls.failed(e);
+    }
   }
 
   /** Returns a partition whose writes are the calls of a turn. */

@@ -44,8 +44,10 @@ final class ImportWrites {
   private final Queue<Waiting> waiting = new ArrayDeque<>(); // of the last line
   private EncodedMutations batch = new EncodedMutations();
   private long batchBytes;
+  private Command.Condition unchanged; // of an ImportGuard; null without one
   private Waiting timerWithMarksId; // of the export; null for none
   private long markRevision; // 0 until the first of several commands is written
+  private boolean several; // the export needs more than one command
   private boolean inDoubt; // the outcome of the last command is unknown
   private long batchLine; // the last line that is in a batch
   private long writtenLine;
@@ -70,6 +72,14 @@ final class ImportWrites {
       }
       ExportItem.Summary summary = ExportItem.Summary.of(page.entries().get(0));
       return new ImportWrites(partition, context, summary.clockLagMs(), page.last() && summary.tasks() == 0);
+    });
+  }
+
+  /** Lets an import of any size replace the partition, if the partition's export has this SHA-256. */
+  Future<ImportWrites> replacing(byte[] sha256) {
+    return ImportGuard.check(partition, context, sha256).map(condition -> {
+      unchanged = condition;
+      return this;
     });
   }
 
@@ -129,23 +139,26 @@ final class ImportWrites {
 
   /** Writes a batch that is not the last. */
   Future<Void> writeBatch() {
+    several = true;
     if (markRevision != 0) {
       return write(List.of(ImportMark.hasRevision(markRevision)), List.of()).mapEmpty();
-    } else if (!wasEmpty) {
+    } else if (!wasEmpty && unchanged == null) {
       return Future.failedFuture(notEmpty());
     }
     Mutation mark =
         new Mutation.SetTimer(Buffer.buffer(ImportMark.ID), StoredTimer.of(null, 0).toBuffer(), ImportMark.AT_MS);
-    return write(List.of(new RangeCondition(Buffer.buffer(), null, 0, 0).toCondition(), ImportMark.hasRevision(0)),
-        List.of(mark)).map(revision -> {
-          markRevision = revision;
-          return null;
-        });
+    Future<Long> first = unchanged != null ? write(List.of(unchanged), List.of(new Mutation.Drop(), mark))
+        : write(List.of(new RangeCondition(Buffer.buffer(), null, 0, 0).toCondition(), ImportMark.hasRevision(0)),
+            List.of(mark));
+    return first.map(revision -> {
+      markRevision = revision;
+      return null;
+    });
   }
 
   /** Writes the last batch, when the whole export was read and checked. */
   Future<Void> writeLast() {
-    return (markRevision == 0 ? write(List.of(), List.of(new Mutation.Drop()))
+    return (markRevision == 0 ? write(unchanged == null ? List.of() : List.of(unchanged), List.of(new Mutation.Drop()))
         : write(List.of(ImportMark.hasRevision(markRevision)),
             List.of(new Mutation.RemoveTimer(Buffer.buffer(ImportMark.ID), 0)))).mapEmpty();
   }
@@ -154,10 +167,10 @@ final class ImportWrites {
     Command command = new Command(partition.name(), 0, conditions, first);
     return send(command, partition.deadlineAfter(partition.timeoutMs()), 1).transform(written -> {
       if (written.failed()) {
-        inDoubt = !conditions.isEmpty() && written.cause() instanceof UnknownOutcomeException;
+        inDoubt = several && written.cause() instanceof UnknownOutcomeException;
         return Future.failedFuture(Failures.of(written.cause()).code() != ErrorCode.REVISION_MISMATCH ? written.cause()
-            : markRevision == 0 ? notEmpty()
-            : ErrorCode.REVISION_MISMATCH.failure("the partition was dropped or replaced meanwhile"));
+            : markRevision != 0 ? ErrorCode.REVISION_MISMATCH.failure("the partition was dropped or replaced meanwhile")
+            : unchanged == null ? notEmpty() : ImportGuard.changed(partition.name()));
       }
       writtenLine = batchLine;
       batch = new EncodedMutations();

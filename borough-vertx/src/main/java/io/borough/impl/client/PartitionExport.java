@@ -28,7 +28,7 @@ import java.util.Queue;
  * <p>Thread: the caller's context; the stream may call back on any.
  */
 final class PartitionExport {
-  private static final int PAGE_ITEMS = 2_000; // the store's bound in bytes ends a page of larger items
+  static final int PAGE_ITEMS = 2_000; // the store's bound in bytes ends a page of larger items
   private static final int CHUNK_BYTES = 64 * 1_024; // many lines share a write
 
   private final ExportItems items;

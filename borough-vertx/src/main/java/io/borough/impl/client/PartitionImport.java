@@ -41,6 +41,11 @@ final class PartitionImport {
   }
 
   Future<ExportInfo> start() {
+    return start(null);
+  }
+
+  /** Starts an import that replaces only the export with this SHA-256; null for an ordinary one. */
+  Future<ExportInfo> start(byte[] replaced) {
     try {
       in.pause();
       in.exceptionHandler(cause -> step(() -> fail(cause)));
@@ -53,7 +58,9 @@ final class PartitionImport {
       result.fail(e);
       return result.future();
     }
-    await(ImportWrites.open(partition, context), opened -> writes = opened);
+    Future<ImportWrites> opening = ImportWrites.open(partition, context);
+    await(replaced == null ? opening : opening.compose(opened -> opened.replacing(replaced)),
+        opened -> writes = opened);
     return result.future();
   }
 

@@ -16,6 +16,7 @@ import io.borough.ViewFunction;
 import io.borough.codec.ValueWarnings;
 import io.borough.impl.async.CallerContext;
 import io.borough.impl.client.ClientRuntime;
+import io.borough.impl.client.ClusterClient;
 import io.borough.impl.client.request.FollowingStream;
 import io.borough.impl.client.routing.RequestRouter;
 import io.borough.impl.intercept.Interceptors;
@@ -153,6 +154,11 @@ public abstract class AbstractNode implements Borough {
   /** Returns the router of the running node, for the test kit. */
   public final RequestRouter router() {
     return client.router();
+  }
+
+  /** Returns the calls of partitions, with those that the API lacks. */
+  public final ClusterClient cluster() {
+    return client.cluster();
   }
 
   @Override

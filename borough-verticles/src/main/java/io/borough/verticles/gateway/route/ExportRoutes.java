@@ -64,6 +64,7 @@ public final class ExportRoutes {
   }
 
   void importBody(HttpExchange exchange, PartitionRoutes.Target target) {
+    byte[] replaced = target.parameters().replaces();
     target.parameters().end();
     checkContentType(exchange.request());
     RequestBodyStream body = bodies.stream(vertx.getOrCreateContext(), exchange, Buffer.buffer());
@@ -81,7 +82,9 @@ public final class ExportRoutes {
               : ErrorCode.READ_TIMEOUT.failure("no part of the body has come within the request's timeoutMs"));
         }
       });
-      Future<ExportInfo> imported = node.partition(target.partition(), exchange.remainingMs()).importFrom(body);
+      Future<ExportInfo> imported = replaced == null
+          ? node.partition(target.partition(), exchange.remainingMs()).importFrom(body)
+          : node.replace(target.partition(), replaced, body, exchange.remainingMs());
       exchange.onEnd(() -> {
         body.abandon();
         imported.onComplete(ended -> room.release()); // a batch may still be on its way to the log

@@ -15,6 +15,7 @@ import io.borough.impl.client.SweepClient;
 import io.borough.impl.memory.ByteBudget;
 import io.borough.impl.topology.FeatureLevel;
 import io.borough.impl.view.Views;
+import io.borough.info.ExportInfo;
 import io.borough.info.RingInfo;
 import io.borough.options.RequestOptions;
 import io.borough.verticles.metrics.HttpLoad;
@@ -24,6 +25,7 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonObject;
+import io.vertx.core.streams.ReadStream;
 import java.util.List;
 
 /**
@@ -44,6 +46,11 @@ public interface GatewayNode {
    * @return a partition; no I/O
    */
   Partition partition(String name, long timeoutMs);
+
+  /** Imports as {@link io.borough.impl.client.ClusterClient#replace} does; {@code UNSUPPORTED} by default. */
+  default Future<ExportInfo> replace(String name, byte[] sha256, ReadStream<Buffer> in, long timeoutMs) {
+    return Future.failedFuture(ErrorCode.UNSUPPORTED.failure("this node does not compare exports"));
+  }
 
   /**
    * Lists partitions in the order of their names' hashes.

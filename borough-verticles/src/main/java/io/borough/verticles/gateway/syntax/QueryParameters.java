@@ -17,6 +17,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.HexFormat;
 import java.util.Map;
 import java.util.Set;
 
@@ -250,6 +251,15 @@ public final class QueryParameters {
       return false;
     }
     throw bad(name, "must be true, false or bare");
+  }
+
+  /** Returns the SHA-256 in {@code replaces}; null when it is not given. */
+  public byte[] replaces() {
+    String digits = text("replaces");
+    if (digits != null && !digits.matches("\\p{XDigit}{64}")) {
+      throw bad("replaces", "must be the SHA-256 of an export, as 64 hexadecimal digits");
+    }
+    return digits == null ? null : HexFormat.of().parseHex(digits);
   }
 
   /** Returns the text of a parameter; null when it is not given. */

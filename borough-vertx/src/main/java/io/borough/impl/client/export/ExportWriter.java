@@ -19,6 +19,13 @@ public final class ExportWriter {
 
   private ExportWriter() {}
 
+  /** Returns a line with its line feed. */
+  public static byte[] bytesOf(ExportLine line) {
+    Buffer text = Buffer.buffer();
+    append(text, line);
+    return text.getBytes();
+  }
+
   /** Appends a line with its line feed. */
   public static void append(Buffer out, ExportLine line) {
     if (line instanceof ExportLine.Entry entry) {
@@ -78,7 +85,7 @@ public final class ExportWriter {
   }
 
   /** Returns bytes as the text that they are, or null when they are long, binary or no UTF-8. */
-  private static String textOf(byte[] bytes) {
+  public static String textOf(byte[] bytes) {
     if (bytes.length > MAX_TEXT_BYTES) {
       return null;
     }
