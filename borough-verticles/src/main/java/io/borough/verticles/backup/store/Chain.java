@@ -91,6 +91,11 @@ public final class Chain {
     return !moments.isEmpty() && links.containsKey(moments.lastKey());
   }
 
+  /** Returns whether a moment ends at a time or later, whether or not a backup leads to that moment. */
+  public boolean hasMomentFrom(long timeMs) {
+    return moments.values().stream().anyMatch(moment -> moment.untilMs() >= timeMs);
+  }
+
   /** Returns the times that can be reached, the oldest first. */
   public List<BackupSpan> spans() {
     return runs.stream().map(run -> new BackupSpan(run.get(0).toString(), run.get(0).untilMs(),
@@ -199,9 +204,19 @@ public final class Chain {
       return "that is before the oldest backup that has a log";
     }
     Long next = moments.higherKey(end.number());
-    return next == null ? "that is after the log's last moment" : "the log has a gap there, because "
-        + losses().getOrDefault(next, "the cluster began it anew with moment " + moments.get(next)
-            + (backups.contains(next) ? "" : ", whose backup is not complete"));
+    return next == null ? "that is after the log's last moment" : "the log has a gap there, because " + whyGap(next);
+  }
+
+  /** Returns a clause that names the gap at which a route ends, or null when the route ends with the log. */
+  public String gapAfter(Route route) {
+    Long next = moments.higherKey(route.moments().isEmpty() ? route.base().number() : last(route.moments()).number());
+    return next == null ? null
+        : "the log has a gap after " + Instant.ofEpochMilli(route.timeMs()) + ": " + whyGap(next);
+  }
+
+  private String whyGap(long next) {
+    return losses().getOrDefault(next, "the cluster began it anew with moment " + moments.get(next)
+        + (backups.contains(next) ? "" : ", whose backup is not complete"));
   }
 
   private String reach() {

@@ -103,6 +103,8 @@ public final class BoroughCommand {
         .addSubcommand(new ErasureCommands.Erasures())
         .addSubcommand(new ExportCommands.Export())
         .addSubcommand(new ExportCommands.Import())
+        .addSubcommand(new HistoryCommand())
+        .addSubcommand(new RewindCommand())
         .addSubcommand(new ClusterCommands.Ring())
         .addSubcommand(new ClusterCommands.Nodes())
         .addSubcommand(new ClusterCommands.Shards())

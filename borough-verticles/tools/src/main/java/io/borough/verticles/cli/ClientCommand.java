@@ -76,6 +76,10 @@ abstract class ClientCommand implements Callable<Integer> {
     return false;
   }
 
+  final boolean hasUrl() {
+    return url != null;
+  }
+
   /** Sends the command's requests, prints the result and returns the exit code. */
   abstract int run(GatewayClient gateway) throws IOException, CommandException;
 

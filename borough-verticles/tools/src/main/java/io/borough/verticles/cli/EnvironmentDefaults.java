@@ -56,7 +56,8 @@ record EnvironmentDefaults(Map<String, String> environment) implements IDefaultV
 
   private static boolean hasVariable(OptionSpec option) {
     String flag = option.longestName();
-    return option.arity().max() > 0 && !Set.of("--retry", "--drop", "--backup", "--at").contains(flag)
+    return option.arity().max() > 0
+        && !Set.of("--retry", "--drop", "--backup", "--at", "--before", "--since", "--until").contains(flag)
         && !(flag.equals("--from") && option.command().userObject() instanceof ExportCommands.Export);
   }
 

@@ -12,7 +12,6 @@ import io.borough.verticles.backup.store.Chain;
 import io.borough.verticles.backup.store.ErasureRecord;
 import io.borough.verticles.backup.store.Manifest;
 import io.borough.verticles.storage.AppliedWrite;
-import io.vertx.core.buffer.Buffer;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -34,11 +33,11 @@ public final class Replay implements AutoCloseable {
   /** The time that stands for the end of the unbroken log. */
   public static final long END = Long.MAX_VALUE;
 
-  private final Chain.Route route;
   private final String partition;
   private final ErasureRecord erasure; // the partition's last; null for none
   private final ScratchFolder folder;
   private final ShardReplay shard;
+  private Chain.Route route;
   private long timeMs;
 
   /**
@@ -114,6 +113,13 @@ public final class Replay implements AutoCloseable {
     reach(untilMs);
   }
 
+  /** Lets the replay advance into the moments that the target has got since, and returns its new route. */
+  public Chain.Route extend(Chain chain) {
+    route = chain.from(route.base().id());
+    shard.extend(route);
+    return route;
+  }
+
   private void reach(long untilMs) {
     timeMs = Math.max(shard.timeMs(), Math.min(untilMs, route.timeMs()));
   }
@@ -148,10 +154,8 @@ public final class Replay implements AutoCloseable {
   }
 
   private static void write(ExportLine line, OutputStream out) {
-    Buffer text = Buffer.buffer();
-    ExportWriter.append(text, line);
     try {
-      out.write(text.getBytes());
+      out.write(ExportWriter.bytesOf(line));
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

@@ -16,6 +16,7 @@ import io.borough.verticles.storage.format.AppliedDigestChain;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
@@ -45,7 +46,7 @@ final class ShardReplay implements AutoCloseable {
       throws IOException {
     this.target = target;
     this.shard = shard.shard();
-    this.moments = route.moments();
+    this.moments = new ArrayList<>(route.moments());
     this.progress = progress;
     Path checkpoint = Files.createDirectories(folder.resolve("download"));
     for (BackupFile file : shard.files()) {
@@ -71,6 +72,12 @@ final class ShardReplay implements AutoCloseable {
     return backup.shards().stream().filter(shard -> Long.compareUnsigned(shard.arcStart(), point) <= 0)
         .max((one, other) -> Long.compareUnsigned(one.arcStart(), other.arcStart()))
         .orElseThrow(() -> ErrorCode.CORRUPT_DATA.failure("backup " + backup.id() + " lacks its first shard"));
+  }
+
+  /** Adds the moments of a later route from the same backup. */
+  void extend(Chain.Route later) {
+    long last = moments.isEmpty() ? 0 : moments.get(moments.size() - 1).number();
+    later.moments().stream().filter(moment -> moment.number() > last).forEach(moments::add);
   }
 
   StoreSeed store() {

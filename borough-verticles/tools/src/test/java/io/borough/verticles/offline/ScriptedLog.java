@@ -30,7 +30,7 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 /** Fills a target from a real store of one shard, with entries whose times and contents a test chooses. */
-final class ScriptedLog implements AutoCloseable {
+public final class ScriptedLog implements AutoCloseable {
   static final int LEVEL = FeatureLevel.NEWEST;
 
   private static final ShardId SHARD = ShardId.of(1);
@@ -43,7 +43,7 @@ final class ScriptedLog implements AutoCloseable {
   private final List<LogFile.Entry> pending = new ArrayList<>();
   private long number;
 
-  ScriptedLog(Path folder) throws IOException {
+  public ScriptedLog(Path folder) throws IOException {
     this.folder = folder;
     target = new BackupTarget(BackupStores.open("--from", folder.resolve("target").toString()));
     store = StoreSeed.make(SHARD, folder.resolve("store"), null);
@@ -70,18 +70,18 @@ final class ScriptedLog implements AutoCloseable {
   }
 
   /** Applies commands as one entry, and returns the shard's revision. */
-  long write(long timeMs, Command... commands) {
+  public long write(long timeMs, Command... commands) {
     append(entry(timeMs, null, commands));
     return store.revision();
   }
 
   /** Applies an entry; null for one of Raft's own. */
-  void append(byte[] entry) {
+  public void append(byte[] entry) {
     pending.add(new LogFile.Entry(1, store.index() + 1, entry));
     store.apply(1, store.index() + 1, entry);
   }
 
-  Moment moment(long timeMs) throws IOException {
+  public Moment moment(long timeMs) throws IOException {
     number++;
     ByteArrayOutputStream bytes = new ByteArrayOutputStream();
     LogFile.Writer writer = new LogFile.Writer(bytes, SHARD);
@@ -98,7 +98,7 @@ final class ScriptedLog implements AutoCloseable {
   }
 
   /** Makes a full backup. As in a cluster, its checkpoint has an entry more than its moment. */
-  void backup(long timeMs) throws IOException {
+  public void backup(long timeMs) throws IOException {
     moment(timeMs);
     append(null);
     Path checkpoint = folder.resolve("checkpoint-" + number);

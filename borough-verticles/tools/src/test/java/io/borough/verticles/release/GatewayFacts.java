@@ -55,6 +55,11 @@ final class GatewayFacts {
     this.placeholders = placeholders;
   }
 
+  /** Returns the variables by which commands reach the gateway. */
+  Map<String, String> environment() {
+    return Map.of("BOROUGH_URL", url, "BOROUGH_TIMEOUT_MS", DEADLINE_MS);
+  }
+
   /** Sends each request, in order. A call is {@code METHOD PATH [Header:value]... [< BODY | < @FILE]}. */
   Facts responses(List<String> requests) throws IOException, InterruptedException {
     Facts facts = new Facts();
@@ -79,7 +84,7 @@ final class GatewayFacts {
     Facts facts = new Facts();
     for (String line : commands) {
       ScriptLine script = ScriptLine.parse(line);
-      CommandRunner.Result run = runner.run(Map.of("BOROUGH_URL", url, "BOROUGH_TIMEOUT_MS", DEADLINE_MS),
+      CommandRunner.Result run = runner.run(environment(),
           Stream.of(script.call().split(" ")).map(word -> ScriptLine.fill(word, placeholders)).toList());
       facts.add(line, "exit code " + run.exitCode());
       if (script.describesBody() && (line.contains("-o json") || line.matches(COMMANDS_FOR_SCRIPTS))) {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.SoftAssertions.assertSoftly;
 
 import io.borough.testing.NodeTest;
 import io.borough.testing.SmokeTest;
+import io.borough.verticles.io.DurableFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -86,6 +87,26 @@ class ReleasedNodeTest {
         List.of("export", "counter/exported", export.toString(), "--from", files.resolve("backups").toString()));
 
     assertThat(export).hasSameBinaryContentAs(files.resolve("export.jsonl"));
+  }
+
+  @ParameterizedTest
+  @MethodSource("releasesWithBackups")
+  void aDroppedPartitionIsRewoundToTheReleasesBackup(Release release) throws Exception {
+    Path files = Zips.unpack(release.file("files.zip"), folder.resolve("rewound"));
+    String backup = DurableFiles.list(files.resolve("backups/backups")).get(0).getFileName().toString();
+    try (ReleasedProgram program = new ReleasedProgram(release.file("program.jar"))) {
+      program.start(release.unpack(folder));
+      Map<String, String> environment = program.gateway().environment();
+      CommandRunner.IN_PROCESS.run(environment, List.of("drop", "counter/exported"));
+
+      assertThat(CommandRunner.IN_PROCESS.run(environment, List.of("rewind", "counter/exported", "--force",
+          "--from", files.resolve("backups").toString(), "--backup", backup.replace(".json", ""),
+          "--undo", folder.resolve("undo.jsonl").toString())).out()).contains("rewound;");
+
+      String expiry = "\"expires\":\"[^\"]+"; // it moves when the started node records the lag of its log's clock
+      assertThat(CommandRunner.IN_PROCESS.run(environment, List.of("export", "counter/exported")).out()
+          .replaceAll(expiry, "")).isEqualTo(Files.readString(files.resolve("export.jsonl")).replaceAll(expiry, ""));
+    }
   }
 
   /** Returns what was seen of the subjects that lack a recorded fact. */

@@ -73,7 +73,7 @@ public final class TaskRules {
     return new PayloadStreams(null, null, 0).receive(partsOfInput(stored));
   }
 
-  static PayloadParts partsOfInput(Buffer stored) {
+  public static PayloadParts partsOfInput(Buffer stored) {
     WireReader wire = new WireReader(stored);
     wire.version(INPUT_VERSION);
     return PayloadParts.readFrom(wire);

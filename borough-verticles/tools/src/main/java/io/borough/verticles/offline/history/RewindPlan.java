@@ -1,0 +1,164 @@
+package io.borough.verticles.offline.history;
+
+import io.borough.KeyRange;
+import io.borough.error.ErrorCode;
+import io.borough.impl.client.export.ExportLine;
+import io.borough.impl.client.export.ExportWriter;
+import io.borough.impl.command.ImportMark;
+import io.borough.verticles.offline.history.Event.Kind;
+import io.borough.verticles.storage.AppliedWrite;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.json.JsonObject;
+import java.io.BufferedOutputStream;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.Comparator;
+
+/** What a rewind would change, leave out, and fail to undo. Its memory does not grow with the partition or the log. */
+public final class RewindPlan {
+  private static final Comparator<ExportLine> EXPORT_ORDER = Comparator
+      .<ExportLine>comparingInt(line -> line instanceof ExportLine.End ? 2 : line instanceof ExportLine.Timer ? 1 : 0)
+      .thenComparing(line -> keyOf(line).getBytes(), Arrays::compareUnsigned);
+
+  private final EventList changes;
+  private final EventList omitted;
+  private final EventList notUndone;
+
+  /** Begins a plan that lists so many events of each kind. */
+  public RewindPlan(int limit) {
+    changes = new EventList(limit);
+    omitted = new EventList(limit);
+    notUndone = new EventList(limit);
+  }
+
+  /** Notes a write that the rewind takes back. */
+  public void add(AppliedWrite write) {
+    WriteEvents.of(write, event -> {
+      if (event.kind().reachesOutside()) {
+        notUndone.add(event.time("at", write.timeMs()));
+      }
+    });
+  }
+
+  /** Notes that later writes could not be read. */
+  public void addUnknown(long sinceMs, String cause) {
+    notUndone.add(new Event(Kind.UNKNOWN).say("messages and tasks").time("since", sinceMs).say("because")
+        .text("cause", cause));
+  }
+
+  /**
+   * Writes the export that the rewind imports: the past state without what has expired since.
+   *
+   * @param timers whether it has the timers
+   * @throws io.borough.error.RejectedException when the past state is a part of an import
+   */
+  public void select(Path past, Path selected, boolean timers, long nowMs) throws IOException {
+    try (ExportFile in = new ExportFile(past);
+        OutputStream out = new BufferedOutputStream(Files.newOutputStream(selected))) {
+      out.write(ExportWriter.bytesOf(in.next()));
+      long count = 0;
+      KeyRange leased = null; // by the last lease that has expired
+      for (ExportLine line = in.next(); !(line instanceof ExportLine.End); line = in.next()) {
+        if (line instanceof ExportLine.Timer timer) {
+          requireNoImport(timer);
+          if (!timers) {
+            omitted.add(new Event(Kind.OMITTED_TIMER).timer(timer));
+            continue;
+          }
+        } else if (leased != null && leased.contains(keyOf(line))) {
+          continue;
+        } else if (expiryOf(line) != 0 && expiryOf(line) <= nowMs) {
+          omitted.add(new Event(Kind.EXPIRED_ENTRY).key("key", keyOf(line)).time("at", expiryOf(line)));
+          leased = line instanceof ExportLine.Lease ? KeyRange.prefix(keyOf(line)) : null;
+          continue;
+        }
+        out.write(ExportWriter.bytesOf(line));
+        count++;
+      }
+      out.write(ExportWriter.bytesOf(new ExportLine.End(count)));
+    }
+  }
+
+  private static void requireNoImport(ExportLine.Timer timer) {
+    if (timer.id().equals(ImportMark.ID) && timer.dueMs() == ImportMark.AT_MS) {
+      throw ErrorCode.INVALID_ARGUMENT.failure("at that time the partition had only a part of an import or a rewind");
+    }
+  }
+
+  /** Notes how the selected export differs from the present one, and its tasks and overdue timers. */
+  public void compare(Path selected, Path present, long nowMs) throws IOException {
+    try (ExportFile wanted = new ExportFile(selected); ExportFile found = new ExportFile(present)) {
+      addTasks(Kind.LOST_TASKS, wanted.next(), "open at that time, which would not run again");
+      addTasks(Kind.OPEN_TASKS, found.next(), "open now, which would be cancelled; 'borough tasks' lists them");
+      ExportLine then = wanted.next();
+      ExportLine now = found.next();
+      while (!(then instanceof ExportLine.End && now instanceof ExportLine.End)) {
+        int order = EXPORT_ORDER.compare(then, now);
+        if (order > 0) {
+          changes.add(now instanceof ExportLine.Timer timer ? new Event(Kind.CANCEL_TIMER).timer(timer)
+              : withPresent(new Event(Kind.DELETE).key("key", keyOf(now)), now));
+        } else {
+          addWanted(then, order == 0 ? now : null, nowMs);
+        }
+        then = order <= 0 ? wanted.next() : then;
+        now = order >= 0 ? found.next() : now;
+      }
+    }
+  }
+
+  private void addTasks(Kind kind, ExportLine first, String fate) {
+    if (first instanceof ExportLine.Header header && header.omittedTasks() > 0) {
+      notUndone.add(new Event(kind).number("count", header.omittedTasks()).say(fate));
+    }
+  }
+
+  private void addWanted(ExportLine then, ExportLine now, long nowMs) {
+    if (then instanceof ExportLine.Timer timer && timer.dueMs() <= nowMs) {
+      notUndone.add(new Event(Kind.OVERDUE_TIMER).timer(timer).say("would run at once"));
+    }
+    if (!then.equals(now)) {
+      changes.add(then instanceof ExportLine.Timer timer ? new Event(Kind.SET_TIMER).timer(timer)
+          : withPresent(new Event(Kind.PUT).key("key", keyOf(then)).say("=").text("value", valueOf(then))
+              .time("expires", expiryOf(then)), now));
+    }
+  }
+
+  private static Event withPresent(Event event, ExportLine now) {
+    return now == null ? event : event.say("which is now").text("now", valueOf(now));
+  }
+
+  private static Buffer keyOf(ExportLine line) {
+    return line instanceof ExportLine.Entry entry ? entry.key() : line instanceof ExportLine.Lease lease ? lease.key()
+        : Buffer.buffer(line instanceof ExportLine.Timer timer ? timer.id() : "");
+  }
+
+  /** Returns the shortened value, since the plan holds many. */
+  private static String valueOf(ExportLine line) {
+    return ShownBytes.value(line instanceof ExportLine.Entry entry ? entry.value() : Buffer.buffer());
+  }
+
+  private static long expiryOf(ExportLine line) {
+    return line instanceof ExportLine.Entry entry ? entry.expiresMs()
+        : line instanceof ExportLine.Lease lease ? lease.expiresMs() : 0;
+  }
+
+  public boolean hasChanges() {
+    return !changes.isEmpty();
+  }
+
+  public boolean needsForce() {
+    return !notUndone.isEmpty();
+  }
+
+  public JsonObject toJson() {
+    return JsonObject.of("changes", changes.toJson(), "omitted", omitted.toJson(), "notUndone", notUndone.toJson());
+  }
+
+  /** Returns the lines for people. */
+  public String toText() {
+    return changes.toText("changes") + omitted.toText("leaves out") + notUndone.toText("cannot undo");
+  }
+}

@@ -1,0 +1,61 @@
+package io.borough.verticles.offline.history;
+
+import static io.vertx.core.buffer.Buffer.buffer;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.borough.Payload;
+import io.borough.impl.client.export.ExportLine;
+import io.borough.impl.client.export.ExportWriter;
+import io.borough.impl.client.request.StoredMessage;
+import io.borough.testing.UnitTest;
+import io.vertx.core.buffer.Buffer;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+@UnitTest
+class RewindPlanTest {
+  @TempDir
+  private Path folder;
+
+  private Path export(String name, ExportLine... lines) throws IOException {
+    Buffer text = buffer(ExportWriter.bytesOf(new ExportLine.Header("p", 0, 0)));
+    Stream.of(lines).forEach(line -> ExportWriter.append(text, line));
+    ExportWriter.append(text, new ExportLine.End(lines.length));
+    return Files.write(folder.resolve(name), text.getBytes());
+  }
+
+  private static ExportLine entry(String key, long expiresMs) {
+    return new ExportLine.Entry(buffer(key), buffer("v"), expiresMs);
+  }
+
+  private static ExportLine timer(String id) {
+    return new ExportLine.Timer(id, 9_000, 0, StoredMessage.encode(Payload.of("x")));
+  }
+
+  @Test
+  void whatHasExpiredIsLeftOutAndWhatIsEqualIsNoChange() throws IOException {
+    Path past = export("past", entry("a", 1_000), new ExportLine.Lease(buffer("b"), 2_000), entry("b1", 0),
+        entry("c", 9_000), entry("ä", 0), timer("a"));
+    Path selected = folder.resolve("selected");
+    RewindPlan plan = new RewindPlan(20);
+
+    plan.select(past, selected, true, 5_000);
+    plan.compare(selected, export("present", entry("c", 0), entry("z", 0), entry("ä", 0), timer("a"), timer("b")),
+        5_000);
+
+    assertThat(selected).hasSameBinaryContentAs(export("wanted", entry("c", 9_000), entry("ä", 0), timer("a")));
+    assertThat(plan.toText().replace("1970-01-01T00:00:", "")).isEqualTo("""
+        changes:
+          put c = v expires 09Z which is now v
+          delete z which is now v
+          cancel-timer b due 09Z with x
+        leaves out:
+          expired-entry a at 01Z
+          expired-entry b at 02Z
+        """);
+  }
+}
