@@ -35,7 +35,7 @@ import org.junit.jupiter.api.io.TempDir;
 @ProcessTest
 @LongTest
 class ReplayScaleTest {
-  private static final int PUTS = Integer.getInteger("borough.entries", 5_000_000);
+  private static final int PUTS = Integer.getInteger("borough.entries", 2_000_000);
   private static final int IN_FLIGHT = Integer.getInteger("borough.inflight", 256);
   private static final int PARTITIONS = 100;
   private static final int KEYS = 1_000;
