@@ -167,7 +167,7 @@ class RepairRecipeTest {
 
   private void run(Map<String, String> environment, String command, String shown) {
     InProcessCommand run = InProcessCommand.run(environment,
-        Stream.of(command.split(" ")).map(word -> actual.getOrDefault(word, word)).toList());
+        Stream.of(command.replace("'", "").split(" ")).map(word -> actual.getOrDefault(word, word)).toList());
     String expected = shown.replaceAll("(?m)^borough rewind: .*\n", ""); // that line goes to stderr
     String out = run.out().replace(actual.get("wrong.jsonl"), "wrong.jsonl");
 
