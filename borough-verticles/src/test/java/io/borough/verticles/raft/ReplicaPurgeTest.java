@@ -113,12 +113,15 @@ class ReplicaPurgeTest extends ThreeNodes {
     });
     b.open(GROUP);
     Future<WireMessage> added = a.answer(
-        new ChangeGroup(TestNode.SHARD, List.of(a.nodeId()), List.of(a.row(), b.row())), PATIENCE.toMillis());
+        new ChangeGroup(TestNode.SHARD, List.of(a.nodeId()), List.of(a.row(), b.row())), 5 * PATIENCE.toMillis());
     long index;
     try {
       await().atMost(PATIENCE).until(taken::isDone);
       index = erase();
-      awaitPin(a, "a follower that is catching up");
+      await().atMost(PATIENCE).until(() -> stateOf(a).pin().matches(".*(follower|older snapshot).*"));
+      bus.skip(Duration.ofSeconds(100));
+      await().atMost(PATIENCE).during(Duration.ofSeconds(1)).until(() -> stateOf(a).pin().contains("older snapshot"));
+      assertThat(a.division().getRaftLog().getStartIndex()).as("the log behind that snapshot").isLessThan(index);
     } finally {
       mayGoOn.complete(null);
     }

@@ -37,8 +37,8 @@ public final class ReplicaPurge {
   private final long index;
   private final Ticker ticker;
   private final Deque<ShardStore.Purge> stages = new ArrayDeque<>(List.of(
-      this::endLogFile, this::purgeStore, this::renewSnapshot, this::purgeLog, this::purgeKeptLog,
-      this::awaitSnapshots, this::awaitCopies));
+      this::endLogFile, this::purgeStore, this::renewSnapshot, this::awaitOlderSnapshots, this::purgeLog,
+      this::purgeKeptLog, this::awaitReceivedParts, this::awaitCopies));
   private ShardStore.Purge store;
   private long snapshotIndex; // of the first snapshot of the purged store
   private Deadline patience;
@@ -91,8 +91,14 @@ public final class ReplicaPurge {
 
   private String renewSnapshot() throws IOException {
     snapshotIndex = stateMachine.renewSnapshot();
-    patience = Deadline.after(ticker, PATIENCE_MS);
     return snapshotIndex >= 0 ? null : "a snapshot is being sent or installed";
+  }
+
+  /** The log stays meanwhile, or the receiver of such a snapshot would need another one as soon as it has it. */
+  private String awaitOlderSnapshots() throws IOException {
+    stateMachine.purge();
+    patience = Deadline.after(ticker, PATIENCE_MS);
+    return snapshots.hasAnyBefore(snapshotIndex) ? "an older snapshot is being sent" : null;
   }
 
   private String purgeLog() throws IOException {
@@ -116,11 +122,8 @@ public final class ReplicaPurge {
     return stateMachine.keptLog().has(index) ? PurgeState.KEPT_FOR_BACKUP : null;
   }
 
-  private String awaitSnapshots() throws IOException {
+  private String awaitReceivedParts() throws IOException {
     stateMachine.purge();
-    if (snapshots.hasAnyBefore(snapshotIndex)) {
-      return "an older snapshot is being sent";
-    }
     return snapshots.received().isEmpty() ? null : "received parts of a snapshot are kept for ten minutes";
   }
 
