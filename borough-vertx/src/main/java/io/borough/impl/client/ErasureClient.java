@@ -13,6 +13,7 @@ import io.borough.impl.command.CompleteErasure;
 import io.borough.impl.command.OpenErasure;
 import io.borough.impl.message.ErasureMessages.ErasureList;
 import io.borough.impl.message.ErasureMessages.ErasuresRequest;
+import io.borough.impl.message.FeedMessages.FeedScope;
 import io.borough.impl.topology.Feature;
 import io.borough.impl.topology.ShardId;
 import io.borough.info.ErasureInfo;
@@ -61,7 +62,15 @@ public final class ErasureClient {
 
   /** Begins an erasure, and returns its revision. */
   public Future<Long> start(String partition) {
-    return write(partition, new Mutation.Erase());
+    String refusal = refusalOf(partition);
+    return refusal != null ? state.failed(ErrorCode.NAME_INVALID.failure(refusal))
+        : write(partition, new Mutation.Erase());
+  }
+
+  /** Returns why a partition must stay, or null. Without the list of views, later erasures would miss their rows. */
+  public static String refusalOf(String partition) {
+    return FeedScope.VIEW_PREFIX.equals(partition) || FeedScope.SCHEMA_PARTITION.equals(partition)
+        ? "the partition " + partition + " is the cluster's own, and cannot be erased" : null;
   }
 
   /** Begins to purge what a partition has deleted, and returns the revision by which {@link #purges} shows that. */

@@ -2,7 +2,9 @@ package io.borough.verticles.cli;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
+import io.borough.error.ErrorCode;
 import io.borough.impl.async.Backoff;
+import io.borough.impl.client.ErasureClient;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
@@ -69,6 +71,10 @@ final class ErasureCommands {
     @Override
     int run(GatewayClient gateway) throws IOException, CommandException {
       for (String partition : partitions) { // an invalid name fails here, before anything is erased
+        String refusal = ErasureClient.refusalOf(partition);
+        if (refusal != null) {
+          throw new CommandException(ExitCodes.FAILED, ErrorCode.NAME_INVALID + ": " + refusal);
+        }
         JsonArray outbox = send(gateway,
             GatewayRequest.get(withTimeout(uri(partition, "outbox")).parameter("limit", 1))).orFail().array();
         if (!outbox.isEmpty()) {

@@ -180,6 +180,10 @@ class ErasureCommandsTest {
     await(node.partition("cart/1").put(KEY, KEY));
     assertThat(borough(SHOP, "erase", "cart/1").err()).contains("FORBIDDEN");
     assertThat(borough(ADMIN, "erase", "cart/1", "x".repeat(513)).err()).contains("NAME_INVALID");
+    for (String own : List.of(".view/", ".schema/")) {
+      assertThat(failureCode(node.admin().startErasure(own))).isEqualTo(ErrorCode.NAME_INVALID);
+      assertThat(borough(ADMIN, "erase", "cart/1", own).err()).contains("cannot be erased");
+    }
     assertThat(borough(SHOP, "erasures").err()).contains("FORBIDDEN");
     assertThat(borough(SHOP, "erasures", "order/1").err()).contains("FORBIDDEN");
     assertThat(List.of(node.admin().erase(""), node.admin().erasures(null))).map(Futures::failureCode)
