@@ -22,6 +22,8 @@ import java.util.UUID;
 public final class ReplicaFolders {
   /** What the name of a replica's folder begins with when a recovery has taken it out of use. */
   public static final String FORMER = ".former-";
+  /** What it begins with while a recovery makes it, and after that recovery was interrupted. */
+  public static final String RECOVERING = ".recovering-";
 
   private final Path folder;
   private final PendingDeletions trash;
@@ -108,7 +110,7 @@ public final class ReplicaFolders {
       return "a backup is being uploaded";
     }
     return DurableFiles.list(folder).stream().map(path -> path.getFileName().toString())
-        .filter(name -> name.startsWith(FORMER)).findFirst()
+        .filter(name -> name.startsWith(FORMER) || name.startsWith(RECOVERING)).findFirst()
         .map(name -> "a recovery has left shards/" + name + ", which an operator must delete").orElse(null);
   }
 

@@ -18,8 +18,6 @@ import java.util.UUID;
  * and which it does not send the snapshot of.
  */
 public final class GroupSeed {
-  private static final String PREFIX = ".recovering-";
-
   private final Path shards;
   private final UUID group;
 
@@ -31,13 +29,13 @@ public final class GroupSeed {
 
   /** Returns the folder in which the group is made before it has its name. */
   public Path folder() {
-    return shards.resolve(PREFIX + group);
+    return shards.resolve(ReplicaFolders.RECOVERING + group);
   }
 
   /** Deletes what an attempt that was interrupted has left in a folder of groups. */
   public static void clean(Path shards) throws IOException {
     for (Path path : DurableFiles.listIfPresent(shards)) {
-      if (path.getFileName().toString().startsWith(PREFIX)) {
+      if (path.getFileName().toString().startsWith(ReplicaFolders.RECOVERING)) {
         DurableFiles.delete(path);
       }
     }
