@@ -4,6 +4,7 @@ import io.borough.error.ErrorCode;
 import io.borough.impl.client.export.ExportLine;
 import io.borough.impl.client.export.ExportWriter;
 import io.borough.impl.client.request.SizeLimits;
+import io.borough.impl.message.FeedMessages.FeedScope;
 import io.borough.impl.topology.PartitionHash;
 import io.borough.info.ExportInfo;
 import io.borough.verticles.backup.store.BackupId;
@@ -19,6 +20,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.Comparator;
+import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 
@@ -53,7 +55,9 @@ public final class Replay implements AutoCloseable {
     this.route = route;
     this.partition = partition;
     String hash = ErasureRecord.hashOf(partition);
-    erasure = target.erasures().list(route.base().id()).stream().filter(each -> each.nameHash().equals(hash))
+    List<ErasureRecord> erasures = target.erasures().list(route.base().id());
+    requireNoErasedRows(erasures);
+    erasure = erasures.stream().filter(each -> each.nameHash().equals(hash))
         .max(Comparator.comparingLong(ErasureRecord::revision)).orElse(null);
     folder = new ScratchFolder(scratch);
     try {
@@ -98,6 +102,15 @@ public final class Replay implements AutoCloseable {
       SizeLimits.name(partition);
     } catch (IllegalArgumentException e) {
       throw ErrorCode.NAME_INVALID.failure(e.getMessage(), e);
+    }
+  }
+
+  /** A view copies the data of other partitions, and a record does not say which views its erasure has reached. */
+  private void requireNoErasedRows(List<ErasureRecord> erasures) {
+    if (partition.startsWith(FeedScope.VIEW_PREFIX)
+        && erasures.stream().anyMatch(each -> each.lastAttempt() >= route.base().number())) {
+      throw ErrorCode.NOT_FOUND.failure("backup " + route.base().id() + " or its log may have rows of an erased"
+          + " partition in " + partition + "; read the view's partitions instead");
     }
   }
 

@@ -154,6 +154,22 @@ class ReplayTest {
   }
 
   @Test
+  void aViewIsNotReadFromABackupThatMayHaveErasedRows() throws IOException {
+    log.write(2_000, put(".view/names", "p", "secret"));
+    log.backup(2_500);
+    log.target().erasures().add(log.id(),
+        new ErasureRecord(PartitionHash.of("p"), ErasureRecord.hashOf("p"), 2, 3_000, log.id().number()));
+    log.write(3_000, put(".view/names", "p", ""));
+    log.backup(4_000);
+
+    assertThatThrownBy(() -> Replay.open(log.target(), log.id(), ".view/names", 2_600, folder, bytes -> { }).close())
+        .hasMessageContaining("rows of an erased partition");
+    try (Replay later = Replay.open(log.target(), log.id(), ".view/names", Replay.END, folder, bytes -> { })) {
+      assertThat(later.export(line -> { }).entries()).isOne();
+    }
+  }
+
+  @Test
   void onlyWhatWasWrittenAfterAnErasureIsReadOrRestored() throws IOException {
     RandomMarkers markers = new RandomMarkers();
     log.write(2_000, put("p", markers.of("key"), markers.of("value")));
