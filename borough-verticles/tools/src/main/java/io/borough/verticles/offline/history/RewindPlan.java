@@ -5,6 +5,7 @@ import io.borough.error.ErrorCode;
 import io.borough.impl.client.export.ExportLine;
 import io.borough.impl.client.export.ExportWriter;
 import io.borough.impl.command.ImportMark;
+import io.borough.options.BoroughOptions;
 import io.borough.verticles.offline.history.Event.Kind;
 import io.borough.verticles.storage.AppliedWrite;
 import io.vertx.core.buffer.Buffer;
@@ -90,6 +91,10 @@ public final class RewindPlan {
 
   /** Notes how the selected export differs from the present one, and its tasks and overdue timers. */
   public void compare(Path selected, Path present, long nowMs) throws IOException {
+    if (Files.size(selected) > BoroughOptions.DEFAULT_MAX_BATCH_BYTES) { // no route tells the node's own limit
+      notUndone.add(new Event(Kind.NOT_ATOMIC).number("bytes", Files.size(selected))
+          .say("bytes may take several writes, between which requests and messages would meet a part of the state"));
+    }
     try (ExportFile wanted = new ExportFile(selected); ExportFile found = new ExportFile(present)) {
       addTasks(Kind.LOST_TASKS, wanted.next(), "open at that time, which would not run again");
       addTasks(Kind.OPEN_TASKS, found.next(), "open now, which would be cancelled; 'borough tasks' lists them");
@@ -99,7 +104,7 @@ public final class RewindPlan {
         int order = EXPORT_ORDER.compare(then, now);
         if (order > 0) {
           changes.add(now instanceof ExportLine.Timer timer ? new Event(Kind.CANCEL_TIMER).timer(timer)
-              : withPresent(new Event(Kind.DELETE).key("key", keyOf(now)), now));
+              : withPresent(new Event(Kind.DELETE).key("key", keyOf(now)), now, null));
         } else {
           addWanted(then, order == 0 ? now : null, nowMs);
         }
@@ -121,13 +126,13 @@ public final class RewindPlan {
     }
     if (!then.equals(now)) {
       changes.add(then instanceof ExportLine.Timer timer ? new Event(Kind.SET_TIMER).timer(timer)
-          : withPresent(new Event(Kind.PUT).key("key", keyOf(then)).say("=").text("value", valueOf(then))
-              .time("expires", expiryOf(then)), now));
+          : withPresent(new Event(Kind.PUT).key("key", keyOf(then)).say("=").text("value", shown(then, now))
+              .time("expires", expiryOf(then)), now, then));
     }
   }
 
-  private static Event withPresent(Event event, ExportLine now) {
-    return now == null ? event : event.say("which is now").text("now", valueOf(now));
+  private static Event withPresent(Event event, ExportLine now, ExportLine then) {
+    return now == null ? event : event.say("which is now").text("now", shown(now, then));
   }
 
   private static Buffer keyOf(ExportLine line) {
@@ -135,9 +140,13 @@ public final class RewindPlan {
         : Buffer.buffer(line instanceof ExportLine.Timer timer ? timer.id() : "");
   }
 
-  /** Returns the shortened value, since the plan holds many. */
-  private static String valueOf(ExportLine line) {
-    return ShownBytes.value(line instanceof ExportLine.Entry entry ? entry.value() : Buffer.buffer());
+  /** Returns the shortened value, since the plan holds many. The line that it is compared with may be null. */
+  private static String shown(ExportLine line, ExportLine other) {
+    return ShownBytes.value(valueOf(line), valueOf(other));
+  }
+
+  private static Buffer valueOf(ExportLine line) {
+    return line instanceof ExportLine.Entry entry ? entry.value() : Buffer.buffer();
   }
 
   private static long expiryOf(ExportLine line) {

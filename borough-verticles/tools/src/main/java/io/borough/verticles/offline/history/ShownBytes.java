@@ -4,6 +4,7 @@ import io.borough.impl.client.export.ExportWriter;
 import io.vertx.core.buffer.Buffer;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.UUID;
 import java.util.regex.Matcher;
@@ -14,6 +15,7 @@ import java.util.stream.Stream;
 /** Shows keys and values to people. The log has no types, so the parts of a table's key are told by their form. */
 final class ShownBytes {
   private static final int MAX_CHARS = 200;
+  private static final int CONTEXT_CHARS = 40;
   private static final Pattern ROW = Pattern.compile("(?s)(:[^/\\x00]+/)(.+)");
   private static final Pattern NUMBERS = Pattern.compile("(?s)((\\x80\\x00|\\x7f\\xff).{6}){1,2}");
   private static final String END_OF_COMPONENT = "\0\0";
@@ -22,11 +24,25 @@ final class ShownBytes {
 
   /** Returns the beginning of a text, and the size of anything else. */
   static String value(Buffer value) {
+    return value(value, 0);
+  }
+
+  /** Returns a value likewise, but from shortly before it differs from another text, if that is far from its start. */
+  static String value(Buffer value, Buffer other) {
+    String text = ExportWriter.textOf(value.getBytes());
+    String otherText = ExportWriter.textOf(other.getBytes());
+    int same = text == null || otherText == null ? 0
+        : Arrays.mismatch(text.codePoints().toArray(), otherText.codePoints().toArray());
+    return same <= MAX_CHARS - CONTEXT_CHARS ? value(value) : "..." + value(value, same - CONTEXT_CHARS);
+  }
+
+  private static String value(Buffer value, int skippedChars) {
     String text = ExportWriter.textOf(value.getBytes());
     String size = "(" + value.length() + " bytes)";
     if (text == null || text.isEmpty()) {
       return size;
     }
+    text = text.substring(text.offsetByCodePoints(0, skippedChars));
     return text.codePointCount(0, text.length()) <= MAX_CHARS ? text
         : text.substring(0, text.offsetByCodePoints(0, MAX_CHARS)) + "... " + size;
   }

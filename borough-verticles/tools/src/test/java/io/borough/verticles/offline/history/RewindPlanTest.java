@@ -36,6 +36,31 @@ class RewindPlanTest {
     return new ExportLine.Timer(id, 9_000, 0, StoredMessage.encode(Payload.of("x")));
   }
 
+  private RewindPlan plan(String then, String now) throws IOException {
+    RewindPlan plan = new RewindPlan(20);
+    plan.compare(export("then", new ExportLine.Entry(buffer("k"), buffer(then), 0)),
+        export("now", new ExportLine.Entry(buffer("k"), buffer(now), 0)), 5_000);
+    return plan;
+  }
+
+  @Test
+  void longValuesAreShownWhereTheyDiffer() throws IOException {
+    String same = "😀".repeat(300) + "cents:";
+    String shown = "..." + "😀".repeat(31) + "cents:";
+
+    assertThat(plan(same + "450", same + "4500").toText())
+        .contains("put k = " + shown + "450 which is now " + shown + "4500\n");
+  }
+
+  @Test
+  void aRewindThatMayTakeSeveralWritesNeedsForce() throws IOException {
+    RewindPlan large = plan("x".repeat(4 << 20), "small");
+
+    assertThat(large.toText()).contains("not-atomic");
+    assertThat(large.needsForce()).isTrue();
+    assertThat(plan("small", "x".repeat(4 << 20)).needsForce()).isFalse();
+  }
+
   @Test
   void whatHasExpiredIsLeftOutAndWhatIsEqualIsNoChange() throws IOException {
     Path past = export("past", entry("a", 1_000), new ExportLine.Lease(buffer("b"), 2_000), entry("b1", 0),
