@@ -32,7 +32,7 @@ import picocli.CommandLine.ParseResult;
       "", "'borough COMMAND --help' describes a command.",
       "A flag that has a value may be set in the environment too: --http-port as BOROUGH_HTTP_PORT.",
       "So may every option of a node: raft.auditMs as BOROUGH_RAFT_AUDIT_MS.",
-      "The flags --retry, --drop and --backup have no variable."
+      "But --retry, --drop, --backup, --at, --before, --since, --until and the --from of export have no variable."
     })
 public final class BoroughCommand {
   private final Console console;

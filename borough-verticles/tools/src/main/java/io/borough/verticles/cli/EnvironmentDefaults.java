@@ -19,7 +19,7 @@ import picocli.CommandLine.ParameterException;
  *
  * <p>Flags without a value, such as {@code --yes}, have no variable: what confirms a step must be typed for that step.
  * Nor have those that turn a list into a write, that choose a backup or a time, or that turn an export of the
- * present into one of the past.
+ * present into one of the past. {@code --cancel} keeps its variable, because a release has it.
  *
  * @param environment the environment variables
  */

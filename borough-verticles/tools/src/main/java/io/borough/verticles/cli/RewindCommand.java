@@ -83,8 +83,23 @@ final class RewindCommand extends PartitionCommand {
   }
 
   @Override
-  int run(GatewayClient gateway) throws IOException, CommandException {
+  boolean runWithoutNode() throws CommandException {
+    requireTyped("--dry-run", dryRun);
+    requireTyped("--no-timers", noTimers);
     checkFlags();
+    return false;
+  }
+
+  /** Such a flag has no variable, and the usual warning would not stop what its user wants to prevent. */
+  private void requireTyped(String flag, boolean typed) throws CommandException {
+    String variable = EnvironmentDefaults.variableOf(flag);
+    if (!typed && new EnvironmentDefaults(console().environment()).valueOf(variable) != null) {
+      throw failure(variable + " has no effect, so nothing was changed: give " + flag + ", or unset the variable");
+    }
+  }
+
+  @Override
+  int run(GatewayClient gateway) throws IOException, CommandException {
     cluster = new ServingCluster(this, gateway);
     BackupChoice choice = new BackupChoice(from, backup);
     try (BackupTarget target = choice.open(); ScratchFolder folder = scratchFolder();

@@ -6,7 +6,9 @@ import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
 
 /** Lists the durable tasks of a partition, or cancels one. */
 @Command(name = "tasks", description = {
@@ -24,6 +26,18 @@ final class TasksCommand extends PartitionCommand {
 
   @Option(names = "--cancel", paramLabel = "KEY", description = "Cancels this task instead. Its result runs no turn.")
   private String cancel;
+
+  @Spec
+  private CommandSpec command;
+
+  @Override
+  boolean runWithoutNode() {
+    if (cancel != null && !command.commandLine().getParseResult().hasMatchedOption("--cancel")) {
+      console().warn("borough tasks", "BOROUGH_CANCEL is deprecated, and makes this command cancel the task " + cancel
+          + "; give --cancel, or unset the variable for a list");
+    }
+    return false;
+  }
 
   @Override
   int run(GatewayClient gateway) throws IOException, CommandException {
