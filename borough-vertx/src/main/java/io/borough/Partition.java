@@ -337,7 +337,8 @@ public interface Partition {
    * {@link #cancelTask cancelled}. The cost grows only with the tasks. The partition may be used again at once.
    *
    * <p>The stored replies of its turns stay until they expire, mostly after ten minutes: a request that is sent again
-   * gets its reply, and does not bring the partition back.
+   * gets its reply, and does not bring the partition back. Its bytes also stay in files and feeds, from which {@link
+   * Admin#erase} removes them.
    *
    * <p>Fails also with {@link io.borough.error.RejectedException} {@code UNSUPPORTED} while a node of an earlier
    * version is in the cluster.
