@@ -1,6 +1,7 @@
 package io.borough.verticles.storage;
 
 import io.borough.error.BoroughException;
+import io.borough.error.StorageException;
 import io.borough.verticles.logging.EscapingLogger;
 import io.borough.verticles.storage.rocks.GuardedRocksDb;
 import java.nio.file.Path;
@@ -59,10 +60,19 @@ final class StoreScrubber {
 
   private long verify(Table table) {
     try {
-      return table.store().onCurrent(current -> current.verify(table.file(), stores.tables()));
+      return table.store().onCurrent(current -> verify(current, table.file()));
     } catch (BoroughException e) {
-      LOG.error("{} is damaged: {}", table.file(), e.getMessage());
+      LOG.debug("A table is not verified: {}", e.getMessage()); // its store was closed, or has failed
       return 0;
+    }
+  }
+
+  private long verify(GuardedRocksDb database, Path file) {
+    try {
+      return database.verify(file, stores.tables());
+    } catch (StorageException e) {
+      LOG.error("{} is damaged: {}", file, e.getMessage());
+      throw e; // which stops the replica
     }
   }
 }

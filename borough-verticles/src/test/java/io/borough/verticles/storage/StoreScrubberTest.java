@@ -9,6 +9,7 @@ import io.borough.error.ErrorCode;
 import io.borough.impl.command.Command;
 import io.borough.impl.topology.ShardId;
 import io.borough.testing.UnitTest;
+import io.borough.verticles.kit.CapturedLog;
 import io.vertx.core.buffer.Buffer;
 import java.io.IOException;
 import java.io.RandomAccessFile;
@@ -22,9 +23,11 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
 
 /** Files that rot on the disk, found before anybody reads them. */
 @UnitTest
+@Isolated("captures the log")
 class StoreScrubberTest {
   private static final long PAUSE_BETWEEN_PASSES_MS = 3_600_000;
 
@@ -84,12 +87,27 @@ class StoreScrubberTest {
     assertThat(valueOf(stores, "borough.storage.verified.bytes.total")).isGreaterThan(2 * 30 * 5_000);
 
     spoil(root.resolve("shard-1/c")); // the same file, by another name
-    pass(scrubber);
+    try (CapturedLog log = new CapturedLog()) {
+      pass(scrubber);
+      assertThat(log.text()).contains(".sst is damaged");
+    }
     assertThat(failures).containsExactly("1: CORRUPT_DATA");
     assertThat(valueOf(stores, "borough.storage.damaged.total")).isOne();
     assertCode(ErrorCode.NOT_LEADER, () -> one.property("rocksdb.stats"));
     assertThat(stores.find(ShardId.of(2)).property("rocksdb.stats")).isNotNull();
     assertThat(pass(scrubber)).isEqualTo(1);
+  }
+
+  @Test
+  void aStoreThatClosesDuringAPassIsNotCalledDamaged() {
+    List<RocksStore> both = List.of(filled(ShardId.of(1)), filled(ShardId.of(2)));
+    StoreScrubber scrubber = new StoreScrubber(stores, 1 << 20);
+    scrubber.next();
+    both.forEach(RocksStore::close);
+    try (CapturedLog log = new CapturedLog()) {
+      pass(scrubber);
+      assertThat(log.text()).doesNotContain(root.toString());
+    }
   }
 
   /** Calls until the pass ends; returns the calls. */
