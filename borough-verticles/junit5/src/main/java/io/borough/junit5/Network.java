@@ -33,6 +33,8 @@ import java.util.function.Supplier;
 final class Network {
   static final String HOST = "127.0.0.1";
   private static final int TAIL_CHARACTERS = 64; // of the bytes read so far: a name may be split between two reads
+  private static final int REBIND_ATTEMPTS = 20;
+  private static final long REBIND_PAUSE_MS = 10;
 
   private final Vertx vertx = plainVertx();
   private final Context context = vertx.getOrCreateContext();
@@ -138,10 +140,16 @@ final class Network {
     }
 
     Future<?> listen() {
-      return listenAt(advertised).recover(taken -> listenAt(0)).onSuccess(listening -> {
+      return listenAgain(REBIND_ATTEMPTS).onSuccess(listening -> {
         server = listening;
         advertised = listening.actualPort();
       });
+    }
+
+    /** Java releases a closed port only at the next turn of its selector, so a port that is taken may soon be free. */
+    private Future<NetServer> listenAgain(int attempts) {
+      return listenAt(advertised).recover(taken -> attempts == 1 ? listenAt(0)
+          : vertx.timer(REBIND_PAUSE_MS).compose(later -> listenAgain(attempts - 1)));
     }
 
     private Future<NetServer> listenAt(int port) {
