@@ -113,6 +113,7 @@ class NodeSettingsTest {
       Object value = switch (name) {
         case "role" -> initial;
         case "transport" -> "SOCKETS";
+        case "schemaCheck" -> "WARN";
         case "base", "httpHosts", "nodeNames" -> List.of("a:1", "b:2");
         case "httpCors" -> List.of("https://a", "https://b");
         default -> initial instanceof Number number ? (Object) (number.longValue() + 1)
