@@ -1,9 +1,7 @@
 package io.borough.verticles.storage.rocks;
 
-import com.sun.management.UnixOperatingSystemMXBean;
 import io.borough.impl.async.Ticker;
 import io.borough.options.StorageOptions;
-import java.lang.management.ManagementFactory;
 import java.util.List;
 import java.util.Properties;
 import org.rocksdb.BlockBasedTableConfig;
@@ -48,10 +46,6 @@ public final class RocksSettings implements AutoCloseable {
   /** What memory is taken in. RocksDB's own size is megabytes, for each idle shard. */
   private static final long ALLOCATION_BYTES = 64 * 1024;
   private static final int KEY_SPACE_BYTES = 1; // the byte by which KeyLayout tells kinds of records apart
-  /** Small tables need a process that may open so many files. */
-  private static final long FILES_FOR_SMALL_TABLES = 16_384;
-  private static final long SMALL_TABLE_BYTES = 3 * MIB / 2; // in the first two levels
-  private static final int TABLE_GROWTH = 3; // in each further level, so that a large store has no more files
 
   private final Cache cache;
   private final WriteBufferManager writeBuffers;
@@ -116,10 +110,6 @@ public final class RocksSettings implements AutoCloseable {
             .setPartitionFilters(true)
             .setPinTopLevelIndexAndFilter(true));
     existing.setTablePropertiesCollectorFactory(List.of(removals));
-    if (mayOpenManyFiles()) { // an erasure rewrites the first level, and some tables of each other one
-      existing.setMaxBytesForLevelBase(Math.max(16 * MIB, 2 * bufferBytes))
-          .setTargetFileSizeBase(SMALL_TABLE_BYTES).setTargetFileSizeMultiplier(TABLE_GROWTH);
-    }
     fresh = new Options(existing).setCreateIfMissing(true).setErrorIfExists(true);
     paused = new Options(existing).setDisableAutoCompactions(true);
     writes = new WriteOptions().setDisableWAL(true);
@@ -127,11 +117,6 @@ public final class RocksSettings implements AutoCloseable {
     tables = new TableVerifier(ticker);
     room = new CompactionRoom(options.getMinFreeBytes());
     this.ticker = ticker;
-  }
-
-  private static boolean mayOpenManyFiles() {
-    return !(ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean system)
-        || system.getMaxFileDescriptorCount() >= FILES_FOR_SMALL_TABLES;
   }
 
   /** Returns options with the one setting that has no method in Java. */
