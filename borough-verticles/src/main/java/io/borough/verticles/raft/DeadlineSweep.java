@@ -1,6 +1,6 @@
 package io.borough.verticles.raft;
 
-import io.borough.verticles.raft.read.ReadIndexBarrier;
+import io.borough.verticles.shard.read.ReadIndexBarrier;
 import io.vertx.core.Vertx;
 
 /** Fails writes and reads at their deadlines. Has a timer only while one of them waits. Thread: the event loop. */

@@ -21,7 +21,7 @@ import io.borough.impl.transport.Messenger;
 import io.borough.verticles.raft.group.HostedGroup;
 import io.borough.verticles.raft.group.HostedGroups;
 import io.borough.verticles.raft.peer.PeerDirectory;
-import io.borough.verticles.raft.read.ReadIndexBarrier;
+import io.borough.verticles.shard.read.ReadIndexBarrier;
 import java.util.ArrayList;
 import java.util.List;
 

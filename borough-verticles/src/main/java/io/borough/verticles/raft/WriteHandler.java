@@ -17,7 +17,7 @@ import io.borough.verticles.raft.group.FullDisks;
 import io.borough.verticles.raft.group.HostedGroup;
 import io.borough.verticles.raft.group.HostedGroups;
 import io.borough.verticles.raft.server.RaftConfig;
-import io.borough.verticles.raft.write.RemovalCheck;
+import io.borough.verticles.shard.write.RemovalCheck;
 import java.util.ArrayList;
 import java.util.List;
 

@@ -2,7 +2,7 @@ package io.borough.verticles.raft;
 
 import io.borough.impl.command.LogEntry;
 import io.borough.impl.topology.ShardId;
-import io.borough.verticles.raft.time.LedShard;
+import io.borough.verticles.shard.time.LedShard;
 import io.borough.verticles.statemachine.ShardStore;
 import java.util.ArrayList;
 import java.util.List;

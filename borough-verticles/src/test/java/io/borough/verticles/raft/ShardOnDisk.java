@@ -7,7 +7,7 @@ import io.borough.impl.topology.ShardId;
 import io.borough.options.RaftOptions;
 import io.borough.verticles.io.DurableFiles;
 import io.borough.verticles.raft.server.ShardStateMachine;
-import io.borough.verticles.raft.time.ReplicaClock;
+import io.borough.verticles.shard.time.ReplicaClock;
 import io.borough.verticles.statemachine.ShardStores;
 import io.borough.verticles.storage.ReferenceLog;
 import java.io.File;

@@ -1,7 +1,7 @@
 package io.borough.verticles.raft;
 
-import io.borough.verticles.raft.write.InFlightEntry;
-import io.borough.verticles.raft.write.SimulatedReplica;
+import io.borough.verticles.shard.write.InFlightEntry;
+import io.borough.verticles.shard.write.SimulatedReplica;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;

@@ -50,7 +50,7 @@ import io.borough.verticles.access.MessageRefusals;
 import io.borough.verticles.raft.peer.PeerAddressRegistry;
 import io.borough.verticles.raft.peer.PeerDirectory;
 import io.borough.verticles.raft.server.RaftConfig;
-import io.borough.verticles.raft.task.TaskFunctions;
+import io.borough.verticles.shard.task.TaskFunctions;
 import io.borough.verticles.statemachine.ShardStore;
 import io.borough.verticles.statemachine.ShardStores;
 import io.borough.verticles.storage.RocksStores;

@@ -2,7 +2,7 @@ package io.borough.verticles.raft;
 
 import static io.borough.verticles.raft.TurnsWalkTest.KEY;
 import static io.borough.verticles.raft.TurnsWalkTest.numberOf;
-import static io.borough.verticles.raft.write.SimulatedReplica.SHARD;
+import static io.borough.verticles.shard.write.SimulatedReplica.SHARD;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.borough.Payload;
@@ -30,7 +30,7 @@ import io.borough.impl.message.StorageMessages.ReadRequest;
 import io.borough.impl.message.StorageMessages.ReadResult;
 import io.borough.impl.topology.BusId;
 import io.borough.impl.wire.WireMessage;
-import io.borough.verticles.raft.write.SimulatedReplica;
+import io.borough.verticles.shard.write.SimulatedReplica;
 import io.vertx.core.AsyncResult;
 import io.vertx.core.buffer.Buffer;
 import java.util.ArrayList;

@@ -13,7 +13,7 @@ import io.borough.options.ActorOptions;
 import io.borough.testing.LongTest;
 import io.borough.testing.Trials;
 import io.borough.testing.UnitTest;
-import io.borough.verticles.raft.write.SimulatedReplica;
+import io.borough.verticles.shard.write.SimulatedReplica;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;

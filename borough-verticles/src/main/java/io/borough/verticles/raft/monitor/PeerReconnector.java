@@ -5,7 +5,7 @@ import io.borough.impl.topology.BusId;
 import io.borough.verticles.logging.EscapingLogger;
 import io.borough.verticles.raft.group.HostedGroup;
 import io.borough.verticles.raft.peer.PeerDirectory;
-import io.borough.verticles.raft.read.Quorum;
+import io.borough.verticles.shard.read.Quorum;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;

@@ -1,6 +1,6 @@
 package io.borough.verticles.raft.monitor;
 
-import io.borough.verticles.raft.read.Quorum;
+import io.borough.verticles.shard.read.Quorum;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

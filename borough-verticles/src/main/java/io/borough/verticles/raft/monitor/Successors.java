@@ -2,7 +2,7 @@ package io.borough.verticles.raft.monitor;
 
 import io.borough.impl.message.RaftMessages.GroupState;
 import io.borough.impl.message.RaftRole;
-import io.borough.verticles.raft.read.Quorum;
+import io.borough.verticles.shard.read.Quorum;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;

@@ -17,7 +17,7 @@ import io.borough.verticles.raft.peer.WatchedNegotiator;
 import io.borough.verticles.raft.snapshot.SnapshotRateLimiter;
 import io.borough.verticles.raft.snapshot.SnapshotResumer;
 import io.borough.verticles.raft.snapshot.ThrottledGrpc;
-import io.borough.verticles.raft.write.InFlightEntry;
+import io.borough.verticles.shard.write.InFlightEntry;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.borough.testing.UnitTest;
 import io.borough.verticles.raft.monitor.ReplicaSymptom.Kind;
-import io.borough.verticles.raft.read.Quorum;
+import io.borough.verticles.shard.read.Quorum;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;

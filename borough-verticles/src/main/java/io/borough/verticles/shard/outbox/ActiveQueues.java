@@ -1,0 +1,280 @@
+package io.borough.verticles.shard.outbox;
+
+import io.borough.impl.message.OutboxMessages.Batch;
+import io.borough.impl.message.OutboxMessages.Delivered;
+import io.borough.impl.message.OutboxMessages.DeliveryFailure;
+import io.borough.impl.message.OutboxMessages.QueueCursor;
+import io.borough.impl.message.OutboxMessages.QueueName;
+import io.borough.impl.message.OutboxMessages.QueuedMessage;
+import io.borough.impl.message.OutboxMessages.ReceiverCursors;
+import io.borough.impl.topology.Ring;
+import io.borough.impl.topology.ShardId;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.Iterator;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+/**
+ * The queues of one shard whose messages are being delivered, by receiver, and the receivers by their shard. It holds
+ * no message. A queue leaves when it is empty or paused, and the store knows what has become of its messages.
+ *
+ * <p>Each receiver and each of their shards has a bound of its own. So neither a slow receiver nor a shard without a
+ * leader takes the places of others.
+ *
+ * <p>Thread: the event loop.
+ */
+final class ActiveQueues {
+  /** The most queues of one receiver. */
+  static final int RECEIVER_QUEUES = 2_048;
+
+  /** The most queues, which the shards of the receivers share equally. */
+  static final int ALL_QUEUES = 24_576;
+
+  /** The most receivers that are being read or delivered to, which their shards share equally. */
+  static final int ALL_OPEN = 1_536;
+
+  private static final int LEAST_OPEN = 64; // of a shard
+
+  private final Supplier<Ring> ring;
+  private final Map<String, Receiver> receivers = new HashMap<>();
+  private final Map<ShardId, Destination> destinations = new HashMap<>();
+  private long left; // how many queues have left
+
+  ActiveQueues(Supplier<Ring> ring) {
+    this.ring = ring;
+  }
+
+  /** The receivers of one shard. */
+  private static final class Destination {
+    private final ArrayDeque<Receiver> ready = new ArrayDeque<>();
+    private int queues;
+    private int open;
+  }
+
+  private enum State { IDLE, READY, OPEN, PAUSED }
+
+  /** The messages of one sender to one receiver. */
+  static final class Queue {
+    private final Receiver receiver;
+    private final String sender;
+    private long arrived; // the number of the last message that is known to have arrived
+    private long removed; // the number up to which the store has removed them
+    private DeliveryFailure failure; // of the next message, until the store has it
+
+    private Queue(Receiver receiver, String sender) {
+      this.receiver = receiver;
+      this.sender = sender;
+    }
+
+    QueueName name() {
+      return new QueueName(sender, receiver.name);
+    }
+
+    long arrived() {
+      return arrived;
+    }
+
+    /** Returns whether the store has messages that have arrived. */
+    boolean hasArrived() {
+      return removed < arrived;
+    }
+
+    /** Returns the failure that the store does not have yet, or null. */
+    DeliveryFailure failure() {
+      return failure;
+    }
+  }
+
+  /** A partition with its queues. */
+  static final class Receiver {
+    private final String name;
+    private final Destination destination;
+    private final Map<String, Queue> queues = new HashMap<>();
+    private final Set<Queue> unread = new LinkedHashSet<>(); // that may have further messages, in the order of service
+    private List<Queue> open = List.of(); // that are being read or delivered
+    private State state = State.IDLE;
+    private int pauses; // in a row
+
+    private Receiver(String name, Destination destination) {
+      this.name = name;
+      this.destination = destination;
+    }
+
+    String name() {
+      return name;
+    }
+
+    /** Returns where the next queues are to be read. A queue that grows from now on is unread again. */
+    ReceiverCursors beginRead(int maxQueues) {
+      open = new ArrayList<>();
+      for (Iterator<Queue> each = unread.iterator(); each.hasNext() && open.size() < maxQueues; each.remove()) {
+        open.add(each.next());
+      }
+      return new ReceiverCursors(name, open.stream().map(each -> new QueueCursor(each.sender, each.arrived)).toList());
+    }
+
+    /** Notes which queues have more than was read: first those that were not reached, so that all have their turn. */
+    void endRead(Batch batch) {
+      int pages = batch.queues().size();
+      unread.addAll(open.subList(pages, open.size()));
+      for (int i = 0; i < pages; i++) {
+        if (batch.queues().get(i).more()) {
+          unread.add(open.get(i));
+        }
+      }
+    }
+
+    /**
+     * Notes the outcomes of a delivery, and returns whether it has any.
+     *
+     * @param changed takes each queue with an outcome that is to be stored
+     */
+    boolean endDelivery(List<QueuedMessage> messages, Delivered outcome, Consumer<Queue> changed) {
+      Map<Long, DeliveryFailure> failures = new HashMap<>();
+      outcome.failures().forEach(failure -> failures.put(failure.number(), failure));
+      boolean any = false;
+      for (int i = 0; i < messages.size(); i++) {
+        QueuedMessage message = messages.get(i);
+        Queue queue = queues.get(message.sender());
+        if (i < outcome.arrived().size() && outcome.arrived().get(i)) {
+          queue.arrived = message.number(); // the receiver's mark has passed the messages before it too
+        } else if (failures.containsKey(message.number())) {
+          queue.failure = failures.get(message.number());
+          unread.remove(queue);
+        } else {
+          noteUnread(queue);
+          continue;
+        }
+        any = true;
+        changed.accept(queue);
+      }
+      pauses = any ? 0 : pauses;
+      return any;
+    }
+
+    /** A queue is read again when the store has its failure, and so its pause. */
+    private void noteUnread(Queue queue) {
+      if (queue.failure == null) {
+        unread.add(queue);
+      }
+    }
+  }
+
+  /** Notes that a queue may have messages that were not read. Returns false when there is no capacity for it. */
+  boolean add(QueueName name) {
+    Receiver receiver = receivers.get(name.receiver());
+    Queue queue = receiver == null ? null : receiver.queues.get(name.sender());
+    if (queue == null) {
+      Ring now = ring.get();
+      if (now == null) {
+        return false;
+      }
+      Destination destination = receiver != null ? receiver.destination
+          : destinations.computeIfAbsent(now.shardOf(name.receiver()).shard(), shard -> new Destination());
+      if (destination.queues >= ALL_QUEUES / dataShards()
+          || receiver != null && receiver.queues.size() >= RECEIVER_QUEUES) {
+        return false;
+      }
+      receiver = receivers.computeIfAbsent(name.receiver(), partition -> new Receiver(partition, destination));
+      queue = new Queue(receiver, name.sender());
+      receiver.queues.put(name.sender(), queue);
+      destination.queues++;
+    }
+    receiver.noteUnread(queue);
+    schedule(receiver);
+    return true;
+  }
+
+  private int dataShards() {
+    return Math.max(1, ring.get().shards().size() - 1);
+  }
+
+  private void schedule(Receiver receiver) {
+    if (receiver.state == State.IDLE && !receiver.unread.isEmpty()) {
+      receiver.state = State.READY;
+      receiver.destination.ready.add(receiver);
+    }
+  }
+
+  /** Returns receivers with unread queues, which count as open until they are released or paused. */
+  List<Receiver> takeReady(int most) {
+    List<Receiver> taken = new ArrayList<>();
+    for (Destination destination : destinations.values()) {
+      int maxOpen = Math.min(Math.max(LEAST_OPEN, ALL_OPEN / dataShards()),
+          destination.open + Math.max(1, most / destinations.size()));
+      while (destination.open < maxOpen && !destination.ready.isEmpty()) {
+        Receiver receiver = destination.ready.poll();
+        receiver.state = State.OPEN;
+        destination.open++;
+        taken.add(receiver);
+      }
+    }
+    return taken;
+  }
+
+  /** Ends the read or the delivery of an open receiver. */
+  void release(Receiver receiver) {
+    close(receiver, State.IDLE);
+    schedule(receiver);
+  }
+
+  /** Releases an open receiver until {@link #resume}. Returns how many pauses in a row it had before. */
+  int pause(Receiver receiver) {
+    close(receiver, State.PAUSED);
+    return receiver.pauses++;
+  }
+
+  void resume(Receiver receiver) {
+    receiver.state = State.IDLE;
+    schedule(receiver);
+  }
+
+  private void close(Receiver receiver, State next) {
+    List<Queue> former = receiver.open;
+    receiver.open = List.of();
+    receiver.state = next;
+    receiver.destination.open--;
+    former.forEach(this::removeIfDone);
+  }
+
+  /**
+   * Notes that the store has the outcomes of a queue.
+   *
+   * @param upTo the number up to which it has removed the messages
+   * @param failure the one that it has stored, or null
+   */
+  void stored(Queue queue, long upTo, DeliveryFailure failure) {
+    queue.removed = upTo;
+    if (failure != null) {
+      queue.failure = null;
+      queue.receiver.noteUnread(queue);
+      schedule(queue.receiver);
+    }
+    if (!queue.receiver.open.contains(queue)) {
+      removeIfDone(queue);
+    }
+  }
+
+  private void removeIfDone(Queue queue) {
+    Receiver receiver = queue.receiver;
+    if (!queue.hasArrived() && queue.failure == null && !receiver.unread.contains(queue)
+        && receiver.queues.remove(queue.sender, queue)) {
+      receiver.destination.queues--;
+      left++;
+      if (receiver.queues.isEmpty()) {
+        receivers.remove(receiver.name);
+      }
+    }
+  }
+
+  /** Returns how many queues have left so far, each of which has made room for another. */
+  long left() {
+    return left;
+  }
+}

@@ -1,0 +1,93 @@
+package io.borough.verticles.shard.outbox;
+
+import io.borough.impl.command.Command;
+import io.borough.impl.command.OutboxChange;
+import io.borough.impl.message.OutboxMessages.DueMessage;
+import io.borough.impl.message.OutboxMessages.DueMessages;
+import io.borough.impl.message.OutboxMessages.DueMessagesRequest;
+import io.borough.verticles.statemachine.ShardStore;
+import io.vertx.core.Future;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Moves the delayed messages of a shard into their queues when they are due, the oldest first. Their time is that of
+ * timers. No actor is called for this, so a busy sender delays none of them.
+ *
+ * <p>Thread: the event loop. Bounds: one round of writes.
+ */
+final class DelayedMessages {
+  private static final int ROUND = 128; // the replicas copy each message
+  private static final long LOOK_AHEAD_MS = 1_000; // for a sender's next message
+
+  private final LedOutbox led;
+  private final long pollMs;
+  private long plannedMs = ShardStore.NEVER; // the time of the last timer that was set
+  private boolean releasing;
+
+  /**
+   * Creates the delayed messages of a term.
+   *
+   * @param pollMs the longest time between two calls of {@link #poll}
+   */
+  DelayedMessages(LedOutbox led, long pollMs) {
+    this.led = led;
+    this.pollMs = pollMs;
+  }
+
+  /** Releases the messages that are due, or sets a timer for those that are due before the next call. */
+  void poll() {
+    long nextMs = led.store().nextMessageMs();
+    if (releasing || nextMs == ShardStore.NEVER) {
+      return;
+    }
+    long nowMs = led.nowMs();
+    if (nextMs <= nowMs) {
+      release(nowMs);
+    } else if (nextMs - nowMs <= pollMs && nextMs != plannedMs) {
+      plannedMs = nextMs;
+      led.after(nextMs - nowMs + 1, this::poll);
+    }
+  }
+
+  private void release(long nowMs) {
+    releasing = true;
+    led.<DueMessages>ask(new DueMessagesRequest(led.shard(), nowMs, ROUND, null))
+        .compose(due -> Future.join(release(due.messages())).map(due.messages()))
+        .onComplete(done -> {
+          releasing = false;
+          if (done.succeeded() && !done.result().isEmpty()) { // otherwise at the next poll
+            poll();
+          }
+        });
+  }
+
+  /**
+   * Releases all messages of one sender that are due at a time. A round of {@link #poll} may run meanwhile: both
+   * release the oldest first, and a second release of a message does nothing.
+   *
+   * @return for how many milliseconds after that time no other message of the sender is due
+   */
+  Future<Long> releaseOf(String sender, long nowMs) {
+    long nextMs = led.store().nextMessageMs();
+    if (nextMs > nowMs + LOOK_AHEAD_MS) {
+      return Future.succeededFuture(LOOK_AHEAD_MS);
+    }
+    return led.<DueMessages>ask(new DueMessagesRequest(led.shard(), nowMs + LOOK_AHEAD_MS, ROUND, sender))
+        .map(DueMessages::messages).compose(next -> {
+          List<DueMessage> due = next.stream().filter(each -> each.dueMs() <= nowMs).toList();
+          return due.isEmpty() ? Future.succeededFuture(next.isEmpty() ? LOOK_AHEAD_MS : next.get(0).dueMs() - nowMs)
+              : Future.all(release(due)).compose(released -> releaseOf(sender, nowMs));
+        });
+  }
+
+  /** A sender's messages share one write: a later one must not pass one whose own write was refused. */
+  private List<Future<Void>> release(List<DueMessage> due) {
+    Map<String, List<Command.Mutation>> bySender = new LinkedHashMap<>();
+    due.forEach(each -> bySender.computeIfAbsent(each.queue().sender(), sender -> new ArrayList<>())
+        .add(new OutboxChange.Release(each.queue().receiver(), each.number(), each.dueMs())));
+    return bySender.entrySet().stream().map(sender -> led.write(sender.getKey(), sender.getValue())).toList();
+  }
+}

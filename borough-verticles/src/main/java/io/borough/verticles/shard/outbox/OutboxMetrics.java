@@ -1,0 +1,51 @@
+package io.borough.verticles.shard.outbox;
+
+import io.borough.impl.message.OutboxListMessages.QueueAges;
+import io.borough.impl.message.OutboxMessages.Delivered;
+import io.borough.impl.message.StatusMessages.Affected;
+import io.borough.verticles.metrics.MetricRegistrar;
+import io.borough.verticles.metrics.MetricSource;
+import io.borough.verticles.statemachine.OutboxTotals;
+import java.util.List;
+
+/** What is known of the messages of the shards that a node leads. Thread: the event loop writes; any may read. */
+final class OutboxMetrics implements MetricSource {
+  private volatile OutboxTotals totals = OutboxTotals.NONE;
+  private volatile QueueAges ages = QueueAges.NONE;
+  private volatile long arrived;
+  private volatile long failures;
+
+  @Override
+  public void registerMetrics(MetricRegistrar metrics) {
+    metrics.register("borough.messages.queued", "Messages that wait in outboxes", () -> totals.queued());
+    metrics.register("borough.messages.delayed", "Messages whose delay has not passed", () -> totals.delayed());
+    metrics.register("borough.messages.dead", "Dead letters, which wait for an operator", () -> totals.dead());
+    metrics.register("borough.messages.stuck", "Queues whose first message is stuck", () -> ages.stuck());
+    metrics.register("borough.messages.oldest.seconds", "Age of the oldest queued message",
+        () -> ages.oldestAgeMs() / 1_000);
+    metrics.register("borough.messages.arrived.total", "Messages that their receivers have taken", () -> arrived);
+    metrics.register("borough.messages.failures.total", "Turns of messages that have failed", () -> failures);
+  }
+
+  void set(OutboxTotals now) {
+    totals = now;
+  }
+
+  void setAges(List<QueueAges> ofShards) {
+    ages = ofShards.stream().filter(each -> !each.equals(QueueAges.NONE)).reduce(QueueAges.NONE, QueueAges::plus);
+  }
+
+  Affected stuckQueues() {
+    QueueAges now = ages;
+    return Affected.of(now.stuck(), now.withStuck().stream());
+  }
+
+  Affected deadLetters() {
+    return Affected.of(totals.dead(), ages.withDeadLetters().stream());
+  }
+
+  void delivered(Delivered outcome) {
+    arrived = arrived + outcome.arrived().stream().filter(each -> each).count();
+    failures = failures + outcome.failures().size();
+  }
+}

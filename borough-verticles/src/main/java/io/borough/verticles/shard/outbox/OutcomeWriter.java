@@ -1,0 +1,88 @@
+package io.borough.verticles.shard.outbox;
+
+import io.borough.impl.client.request.StoredTimer;
+import io.borough.impl.command.Command;
+import io.borough.impl.command.OutboxChange;
+import io.borough.impl.message.OutboxMessages.DeliveryFailure;
+import io.borough.impl.message.OutboxMessages.QueueName;
+import io.borough.verticles.shard.outbox.ActiveQueues.Queue;
+import io.vertx.core.Future;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+
+/**
+ * Stores what has become of delivered messages: removes those that have arrived, and notes failures with their pauses.
+ * It gathers outcomes for a moment, so that they share entries of the log, and no lone turn waits behind one of them.
+ *
+ * <p>Thread: the event loop. Bounds: the active queues, and one round of writes.
+ */
+final class OutcomeWriter {
+  private static final long GATHER_MS = 20;
+  private static final long AGAIN_MS = 250; // after a write has failed
+  private static final int ROUND_WRITES = 1_024;
+
+  private final LedOutbox led;
+  private final ActiveQueues active;
+  private final Runnable written;
+  private final Set<Queue> waiting = new LinkedHashSet<>();
+  private boolean busy; // a round is planned or under way
+
+  /**
+   * Creates a writer.
+   *
+   * @param written called after each round
+   */
+  OutcomeWriter(LedOutbox led, ActiveQueues active, Runnable written) {
+    this.led = led;
+    this.active = active;
+    this.written = written;
+  }
+
+  void add(Queue queue) {
+    waiting.add(queue);
+    plan(GATHER_MS);
+  }
+
+  private void plan(long delayMs) {
+    if (!busy && !waiting.isEmpty()) {
+      busy = true;
+      led.after(delayMs, this::writeRound);
+    }
+  }
+
+  private void writeRound() {
+    List<Queue> round = new ArrayList<>();
+    for (Iterator<Queue> each = waiting.iterator(); each.hasNext() && round.size() < ROUND_WRITES; each.remove()) {
+      round.add(each.next());
+    }
+    Future.join(round.stream().map(this::write).toList()).onComplete(done -> {
+      busy = false;
+      plan(done.failed() ? AGAIN_MS : waiting.size() >= ROUND_WRITES ? 1 : GATHER_MS);
+      written.run();
+    });
+  }
+
+  private Future<Void> write(Queue queue) {
+    QueueName name = queue.name();
+    long upTo = queue.arrived();
+    DeliveryFailure failure = queue.failure();
+    List<Command.Mutation> changes = new ArrayList<>(2);
+    if (queue.hasArrived()) {
+      changes.add(new OutboxChange.RemoveArrived(name.receiver(), upTo));
+    }
+    if (failure != null) {
+      long pauseMs = failure.refusal() != null ? 0 : StoredTimer.pauseMs(failure.failures() - 1);
+      changes.add(new OutboxChange.NoteFailure(name.receiver(), failure.number(), failure.toBuffer(), pauseMs));
+    }
+    return led.write(name.sender(), changes).andThen(done -> {
+      if (done.succeeded()) {
+        active.stored(queue, upTo, failure);
+      } else {
+        waiting.add(queue); // both changes may be applied twice
+      }
+    });
+  }
+}

@@ -1,0 +1,86 @@
+package io.borough.verticles.shard.outbox;
+
+import io.borough.impl.message.OutboxMessages.QueueName;
+import io.borough.impl.message.OutboxMessages.Queues;
+import io.borough.impl.message.OutboxMessages.QueuesRequest;
+import io.borough.impl.message.OutboxMessages.WaitingQueue;
+import io.borough.verticles.statemachine.ShardStore;
+import java.util.List;
+
+/**
+ * Finds the queues that have messages and are not active: those of former terms, those whose pause has ended, and those
+ * for which there was no capacity. So a backlog of any size costs no memory.
+ *
+ * <p>Thread: the event loop. Bounds: one read.
+ */
+final class QueueSweep {
+  private static final int PAGE = 1_024;
+  private static final long REST_MS = 10; // between pages, so that a backlog is read at a few percent of a core
+  private static final long AGAIN_MS = 250; // after a read has failed
+
+  private final LedOutbox led;
+  private final ActiveQueues active;
+  private final Runnable found;
+  private long dueMs = Long.MIN_VALUE; // when the next pause ends, by the time of timers
+  private boolean missed; // a queue has found no capacity
+  private long leftAtBegin;
+  private boolean first = true; // the first sweep of a term does not rest, because every queue waits for it
+  private boolean sweeping;
+
+  /**
+   * Creates a sweep that is due.
+   *
+   * @param found called when queues may have become active
+   */
+  QueueSweep(LedOutbox led, ActiveQueues active, Runnable found) {
+    this.led = led;
+    this.active = active;
+    this.found = found;
+  }
+
+  /** Makes a queue active: now, or in a sweep when there is capacity. */
+  void add(QueueName queue) {
+    missed |= !active.add(queue);
+  }
+
+  /** Plans a sweep for the end of a pause. */
+  void at(long pausedUntilMs) {
+    dueMs = Math.min(dueMs, pausedUntilMs);
+  }
+
+  /** Begins a sweep if one may find something. */
+  void poll() {
+    if (sweeping || led.ring() == null || led.nowMs() < dueMs && !(missed && active.left() > leftAtBegin)) {
+      return;
+    }
+    dueMs = ShardStore.NEVER;
+    missed = false;
+    leftAtBegin = active.left();
+    sweeping = true;
+    read(null);
+  }
+
+  private void read(QueueName after) {
+    led.<Queues>ask(new QueuesRequest(led.shard(), after, PAGE))
+        .onSuccess(page -> take(page.queues()))
+        .onFailure(cause -> led.after(AGAIN_MS, () -> read(after)));
+  }
+
+  private void take(List<WaitingQueue> page) {
+    long nowMs = led.nowMs();
+    for (WaitingQueue queue : page) {
+      if (queue.pausedUntilMs() > nowMs) {
+        at(queue.pausedUntilMs());
+      } else {
+        add(queue.name());
+      }
+    }
+    if (page.size() < PAGE) {
+      sweeping = false;
+      first = false;
+    } else {
+      led.after(first ? 1 : REST_MS, () -> read(page.get(PAGE - 1).name()));
+    }
+    found.run();
+  }
+}

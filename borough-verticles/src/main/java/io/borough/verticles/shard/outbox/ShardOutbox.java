@@ -1,0 +1,140 @@
+package io.borough.verticles.shard.outbox;
+
+import io.borough.impl.async.Backoff;
+import io.borough.impl.memory.MemoryPlan;
+import io.borough.impl.message.OutboxListMessages.QueueAges;
+import io.borough.impl.message.OutboxMessages.Batch;
+import io.borough.impl.message.OutboxMessages.Batches;
+import io.borough.impl.message.OutboxMessages.BatchesRequest;
+import io.borough.impl.message.OutboxMessages.Delivered;
+import io.borough.impl.message.OutboxMessages.QueueName;
+import io.borough.impl.message.OutboxMessages.QueuedMessage;
+import io.borough.verticles.shard.outbox.ActiveQueues.Receiver;
+import java.util.List;
+import java.util.concurrent.Executor;
+
+/**
+ * Delivers the messages of one shard during one term. The store reports each queue that grows, and a {@link QueueSweep}
+ * finds the others.
+ *
+ * <p>A receiver has one delivery open, with the next messages of all its queues in this shard. So a slow receiver takes
+ * one place however many messages wait for it, and a busy one gets large batches, whose turns are pipelined.
+ *
+ * <p>Thread: the event loop. Bounds: those of {@link ActiveQueues}, one read, and the bytes of the open deliveries.
+ */
+final class ShardOutbox {
+  private static final int BATCH_MESSAGES = 256;
+  private static final long BATCH_BYTES = 256 << 10;
+  private static final int READ_RECEIVERS = 256;
+  private static final long READ_BYTES = 1 << 20;
+  private static final int BATCH_SHARE = 16; // of the free bytes, so that slow receivers leave some to the others
+  private static final Backoff AGAIN = new Backoff(20, 1_000); // after a delivery without any outcome
+
+  private final LedOutbox led;
+  private final OutboxMetrics metrics;
+  private final ActiveQueues active;
+  private final QueueSweep sweep;
+  private final OutcomeWriter outcomes;
+  private final DelayedMessages delayed;
+  private final QueueSurvey survey;
+  private long freeBytes = MemoryPlan.ofJvm().deliveryBytes();
+  private boolean reading;
+
+  ShardOutbox(LedOutbox led, OutboxMetrics metrics, Executor eventLoop, long pollMs) {
+    this.led = led;
+    this.metrics = metrics;
+    this.active = new ActiveQueues(led::ring);
+    this.sweep = new QueueSweep(led, active, this::proceed);
+    this.outcomes = new OutcomeWriter(led, active, this::poll);
+    this.delayed = new DelayedMessages(led, pollMs);
+    this.survey = new QueueSurvey(led);
+    led.store().onMessages(grown -> eventLoop.execute(() -> added(grown))); // before the first sweep reads
+  }
+
+  long term() {
+    return led.term();
+  }
+
+  /** Returns how long the queues have waited, as of some seconds ago. */
+  QueueAges ages() {
+    return survey.measure();
+  }
+
+  void end() {
+    led.end();
+    led.store().onMessages(null);
+  }
+
+  /** Does what has become due. */
+  void poll() {
+    sweep.poll();
+    delayed.poll();
+    proceed();
+  }
+
+  private void added(List<QueueName> grown) {
+    if (!led.hasEnded()) {
+      grown.forEach(sweep::add);
+      delayed.poll();
+      proceed();
+    }
+  }
+
+  /** Reads the batches of the receivers that are ready, and delivers them. */
+  private void proceed() {
+    if (reading || freeBytes <= 0 || led.isResting()) {
+      return;
+    }
+    List<Receiver> receivers = active.takeReady(READ_RECEIVERS);
+    if (receivers.isEmpty()) {
+      return;
+    }
+    reading = true;
+    BatchesRequest request = new BatchesRequest(led.shard(),
+        receivers.stream().map(each -> each.beginRead(BATCH_MESSAGES)).toList(), led.nowMs(), BATCH_MESSAGES,
+        Math.max(1, Math.min(BATCH_BYTES, freeBytes / BATCH_SHARE)), Math.min(READ_BYTES, freeBytes));
+    led.<Batches>ask(request).onComplete(read -> {
+      for (int i = 0; i < receivers.size(); i++) {
+        if (read.succeeded()) {
+          deliver(receivers.get(i), read.result().batches().get(i));
+        } else {
+          receivers.get(i).endRead(new Batch(List.of()));
+          pause(receivers.get(i));
+        }
+      }
+      reading = false;
+      proceed();
+    });
+  }
+
+  private void deliver(Receiver receiver, Batch batch) {
+    receiver.endRead(batch);
+    batch.queues().stream().filter(page -> page.pausedUntilMs() != 0).forEach(page -> sweep.at(page.pausedUntilMs()));
+    List<QueuedMessage> messages = batch.queues().stream().flatMap(page -> page.messages().stream()).toList();
+    if (messages.isEmpty()) {
+      active.release(receiver);
+      return;
+    }
+    long bytes = messages.stream().mapToLong(QueuedMessage::bytes).sum();
+    freeBytes -= bytes;
+    led.deliver(receiver.name(), messages).onComplete(done -> {
+      freeBytes += bytes;
+      Delivered outcome = done.succeeded() ? done.result() : new Delivered(List.of(), List.of());
+      metrics.delivered(outcome);
+      if (receiver.endDelivery(messages, outcome, outcomes::add)) {
+        active.release(receiver);
+      } else {
+        pause(receiver);
+      }
+      proceed();
+    });
+  }
+
+  /** Has a receiver wait, without its place among the open ones. */
+  private void pause(Receiver receiver) {
+    led.after(AGAIN.delayMs(active.pause(receiver)), () -> {
+      active.resume(receiver);
+      proceed();
+    });
+  }
+}

@@ -1,0 +1,81 @@
+package io.borough.verticles.shard.task;
+
+import io.borough.impl.message.TaskMessages.DueTask;
+import io.borough.impl.message.TaskMessages.DueTasks;
+import io.borough.impl.message.TaskMessages.DueTasksRequest;
+import io.borough.impl.message.TaskMessages.TaskPosition;
+import java.util.List;
+import java.util.function.Consumer;
+
+/**
+ * Passes each task of one queue once. It knows the position of the first task that it has not read: each page tells
+ * the next one, and the store reports those that are added before it. So an idle queue costs no reads.
+ *
+ * <p>Thread: the event loop. Bound: one read.
+ */
+final class QueueCursor {
+  private final LedTasks led;
+  private final String queue;
+  private final long pollMs;
+  private final Runnable onDue;
+  private TaskPosition next = TaskPosition.FIRST;
+  private long plannedMs; // the time of the last timer that was set
+  private boolean reading;
+
+  /**
+   * Creates a cursor before the first task.
+   *
+   * @param pollMs the longest time between two calls of {@link #isDue}
+   * @param onDue called when a task becomes due before the next of these calls
+   */
+  QueueCursor(LedTasks led, String queue, long pollMs, Runnable onDue) {
+    this.led = led;
+    this.queue = queue;
+    this.pollMs = pollMs;
+    this.onDue = onDue;
+  }
+
+  /** Has the queue read from a position on, if the cursor has passed it. */
+  void include(TaskPosition position) {
+    next = next.min(position);
+  }
+
+  boolean isReading() {
+    return reading;
+  }
+
+  /** Returns for how long the first unread task has been due, or 0 when that is not known or it is not due. */
+  long lateMs() {
+    return next.equals(TaskPosition.FIRST) ? 0 : Math.max(0, led.nowMs() - next.atMs());
+  }
+
+  /** Returns whether a page should be read now. */
+  boolean isDue() {
+    if (reading || next.equals(TaskPosition.END) || !led.mayBegin()) {
+      return false;
+    }
+    long waitMs = next.atMs() - led.nowMs();
+    if (waitMs > 0 && waitMs <= pollMs && plannedMs != next.atMs()) {
+      plannedMs = next.atMs();
+      led.after(waitMs + 1, onDue);
+    }
+    return waitMs <= 0;
+  }
+
+  /**
+   * Reads the next due tasks.
+   *
+   * @param page called once: with the tasks, which may begin now; or with null, and then they are read again
+   */
+  void read(int limit, Consumer<List<DueTask>> page) {
+    TaskPosition from = next;
+    next = TaskPosition.END;
+    reading = true;
+    led.<DueTasks>ask(new DueTasksRequest(led.shard(), queue, from, led.nowMs(), limit)).onComplete(read -> {
+      boolean usable = read.succeeded() && led.mayBegin();
+      reading = false;
+      include(usable ? read.result().next() : from);
+      page.accept(usable ? read.result().tasks() : null);
+    });
+  }
+}

@@ -1,0 +1,104 @@
+package io.borough.verticles.shard.task;
+
+import io.borough.TaskInfo;
+import io.borough.impl.message.TaskMessages;
+import io.borough.impl.message.TaskMessages.StoredTask;
+import io.borough.impl.message.TaskMessages.TaskPosition;
+import io.borough.verticles.statemachine.TaskTotals;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.Executor;
+import java.util.function.Function;
+
+/**
+ * Runs the tasks of one shard during one term: the attempts of each name that this node has a function for, and the
+ * turns of their outcomes. The tasks of other names wait.
+ *
+ * <p>Thread: the event loop.
+ */
+final class ShardTasks {
+  private final LedTasks led;
+  private final TaskFunctions functions;
+  private final Function<String, TaskSlots> slots;
+  private final TaskMetrics metrics;
+  private final long pollMs;
+  private final OutcomeTurns outcomes;
+  private final Map<String, TaskAttempts> names = new HashMap<>();
+
+  /**
+   * Begins a term.
+   *
+   * @param slots returns the node's slots of a name that has a function
+   * @param pollMs the longest time between two calls of {@link #poll}
+   */
+  ShardTasks(LedTasks led, TaskFunctions functions, Function<String, TaskSlots> slots, TaskMetrics metrics,
+      Executor eventLoop, long pollMs) {
+    this.led = led;
+    this.functions = functions;
+    this.slots = slots;
+    this.metrics = metrics;
+    this.pollMs = pollMs;
+    this.outcomes = new OutcomeTurns(led, metrics, pollMs);
+    led.store().onTasks(added -> eventLoop.execute(() -> added.forEach(this::added))); // before the first read
+  }
+
+  long term() {
+    return led.term();
+  }
+
+  void end() {
+    led.end();
+    led.store().onTasks(null);
+    names.values().forEach(TaskAttempts::end);
+    outcomes.end();
+  }
+
+  /** Does what has become due. */
+  void poll() {
+    Map<String, TaskTotals> totals = led.store().taskTotals();
+    totals.keySet().stream().map(this::attemptsOf).filter(Objects::nonNull).forEach(TaskAttempts::proceed);
+    if (!totals.isEmpty() || !names.isEmpty()) { // a shard that has had no task is not read
+      outcomes.poll();
+    }
+  }
+
+  private void added(String queue, TaskPosition first) {
+    TaskAttempts attempts = attemptsOf(queue);
+    if (attempts != null) {
+      attempts.cursor().include(first);
+      attempts.proceed();
+    } else if (queue.equals(TaskMessages.OUTCOMES)) {
+      outcomes.cursor().include(first);
+      outcomes.proceed();
+    }
+  }
+
+  /** Returns the attempts of a queue, or null when this node has no function for it. */
+  private TaskAttempts attemptsOf(String queue) {
+    return functions.options().apply(queue) == null ? null : names.computeIfAbsent(queue,
+        name -> new TaskAttempts(led, name, functions, slots.apply(name), outcomes, metrics, pollMs));
+  }
+
+  TaskInfo.State stateOf(StoredTask task) {
+    TaskAttempts attempts = attemptsOf(task.queue());
+    return task.ended() ? TaskInfo.State.ENDED : attempts == null ? TaskInfo.State.NO_FUNCTION
+        : attempts.isRunning(task) ? TaskInfo.State.RUNNING : TaskInfo.State.WAITING;
+  }
+
+  TaskMetrics.Gauges measure() {
+    TaskMetrics.Gauges sum = TaskMetrics.Gauges.NONE;
+    for (Map.Entry<String, TaskTotals> queue : led.store().taskTotals().entrySet()) {
+      TaskAttempts attempts = attemptsOf(queue.getKey());
+      long tasks = queue.getValue().tasks();
+      long stuck = queue.getValue().stuck();
+      if (attempts == null && tasks > 0 && !queue.getKey().equals(TaskMessages.OUTCOMES)) {
+        metrics.lacksFunction(queue.getKey());
+      }
+      sum = sum.plus(attempts != null
+          ? new TaskMetrics.Gauges(Math.max(0, tasks - attempts.running()), stuck, 0, attempts.cursor().lateMs())
+          : new TaskMetrics.Gauges(tasks, stuck, queue.getKey().equals(TaskMessages.OUTCOMES) ? 0 : tasks, 0));
+    }
+    return sum;
+  }
+}

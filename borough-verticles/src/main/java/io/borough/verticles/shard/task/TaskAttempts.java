@@ -1,0 +1,125 @@
+package io.borough.verticles.shard.task;
+
+import io.borough.TaskResult;
+import io.borough.error.Failures;
+import io.borough.impl.async.Backoff;
+import io.borough.impl.client.request.StoredTimer;
+import io.borough.impl.client.request.TaskOutcome;
+import io.borough.impl.command.TaskChange;
+import io.borough.impl.message.TaskMessages.DueTask;
+import io.borough.impl.message.TaskMessages.StoredTask;
+import io.borough.impl.message.TaskMessages.TaskPosition;
+import io.borough.options.TaskOptions;
+import io.borough.verticles.logging.EscapingLogger;
+import io.vertx.core.Future;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import org.slf4j.Logger;
+import org.slf4j.event.Level;
+
+/**
+ * Makes the attempts of one shard's tasks of one name, in the order in which they are due. An attempt keeps its slot
+ * until what has come of it is in the log.
+ *
+ * <p>Thread: the event loop. Bounds: the slots of the name, and one read.
+ */
+final class TaskAttempts implements TaskSlots.Taker {
+  private static final Logger LOG = EscapingLogger.of(TaskAttempts.class);
+
+  private final LedTasks led;
+  private final TaskOptions options;
+  private final TaskFunctions functions;
+  private final TaskSlots slots;
+  private final OutcomeTurns outcomes;
+  private final TaskMetrics metrics;
+  private final QueueCursor cursor;
+  private final Set<TaskPosition> open = new HashSet<>(); // they stay in the queue, where the cursor may pass again
+  private final Set<TaskPosition> endedWhileReading = new HashSet<>(); // the page may still have them
+
+  TaskAttempts(LedTasks led, String name, TaskFunctions functions, TaskSlots slots, OutcomeTurns outcomes,
+      TaskMetrics metrics, long pollMs) {
+    this.led = led;
+    this.options = functions.options().apply(name);
+    this.functions = functions;
+    this.slots = slots;
+    this.outcomes = outcomes;
+    this.metrics = metrics;
+    this.cursor = new QueueCursor(led, name, pollMs, this::proceed);
+  }
+
+  QueueCursor cursor() {
+    return cursor;
+  }
+
+  boolean isRunning(StoredTask task) {
+    return open.contains(task.position());
+  }
+
+  int running() {
+    return open.size();
+  }
+
+  /** Asks for slots if tasks are due. */
+  void proceed() {
+    if (cursor.isDue()) {
+      slots.await(this);
+    }
+  }
+
+  void end() {
+    slots.forget(this);
+  }
+
+  @Override
+  public boolean take(int count) {
+    if (!cursor.isDue()) {
+      return false;
+    }
+    cursor.read(count, page -> {
+      List<DueTask> due = page == null ? List.of() : page.stream()
+          .filter(each -> !isRunning(each.task()) && !endedWhileReading.contains(each.task().position())).toList();
+      endedWhileReading.clear();
+      due.forEach(this::attempt);
+      slots.release(count - due.size());
+      if (page != null) { // otherwise at the next poll
+        proceed();
+      }
+    });
+    return true;
+  }
+
+  private void attempt(DueTask due) {
+    StoredTask task = due.task();
+    open.add(task.position());
+    metrics.attemptBegun();
+    functions.caller().apply(due, led::isCurrent).transform(done -> {
+      metrics.attemptEnded();
+      return !led.isCurrent() ? Future.succeededFuture()
+          : done.succeeded() ? outcomes.add(task, done.result()) : failed(due, done.cause());
+    }).onComplete(stored -> {
+      open.remove(task.position());
+      if (cursor.isReading()) {
+        endedWhileReading.add(task.position());
+      }
+      slots.release(1);
+    });
+  }
+
+  private Future<Void> failed(DueTask due, Throwable cause) {
+    StoredTask task = due.task();
+    int failures = task.failures() + 1;
+    metrics.note(task, failures);
+    String text = StoredTimer.shortened(Failures.messageOf(cause));
+    LOG.atLevel(metrics.attemptFailed() ? Level.WARN : Level.DEBUG).setCause(cause)
+        .log("attempt {} of task {} ({}) of partition {} failed", failures, task.key(), task.name(), task.partition());
+    if (failures >= options.getMaxAttempts()) {
+      return outcomes.add(task,
+          TaskOutcome.ofFailure(failures, TaskResult.TOO_MANY_FAILURES, text).inheriting(due.input()).toBuffer());
+    }
+    long pauseMs =
+        StoredTimer.pauseMs(new Backoff(options.getFirstPauseMs(), TaskOptions.MAX_PAUSE_MS), task.failures());
+    return led.write(task.partition(),
+        List.of(new TaskChange.NoteFailure(task.key(), task.started(), false, failures, text, pauseMs)));
+  }
+}

@@ -1,0 +1,20 @@
+package io.borough.verticles.shard.task;
+
+import io.borough.impl.message.TaskMessages.DueTask;
+import io.borough.options.TaskOptions;
+import io.vertx.core.Future;
+import io.vertx.core.buffer.Buffer;
+import java.util.function.BiFunction;
+import java.util.function.BooleanSupplier;
+import java.util.function.Function;
+
+/**
+ * The application's functions for tasks.
+ *
+ * @param options returns the options of a name, or null while this node has no function of that name
+ * @param caller makes an attempt unless its second argument says that the leadership has ended. Its future completes
+ *     on the caller's context within the name's time limit, with the encoded outcome or the attempt's failure
+ * @param held whether the application's code must not run yet
+ */
+public record TaskFunctions(Function<String, TaskOptions> options,
+    BiFunction<DueTask, BooleanSupplier, Future<Buffer>> caller, BooleanSupplier held) {}

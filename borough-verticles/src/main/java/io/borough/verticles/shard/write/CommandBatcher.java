@@ -1,0 +1,441 @@
+package io.borough.verticles.shard.write;
+
+import io.borough.error.BoroughException;
+import io.borough.error.ErrorCode;
+import io.borough.impl.async.Ticker;
+import io.borough.impl.command.CommandBatch;
+import io.borough.impl.command.CommandView;
+import io.borough.impl.command.WriteId;
+import io.borough.impl.memory.MemoryPlan;
+import io.borough.impl.message.DeadlockMessages.HeldWriteRequest;
+import io.borough.impl.message.RaftMessages.BeginTurn;
+import io.borough.impl.message.RaftMessages.EndTurn;
+import io.borough.impl.message.RaftMessages.TurnOutcomeRequest;
+import io.borough.impl.message.RaftMessages.WriteRequest;
+import io.borough.impl.topology.Feature;
+import io.borough.impl.topology.FeatureLevel;
+import io.borough.impl.transport.Inbound;
+import io.borough.options.RaftOptions;
+import io.borough.verticles.shard.read.RaftReplica;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.IntPredicate;
+import java.util.function.LongFunction;
+import java.util.function.LongSupplier;
+
+/**
+ * Combines one shard's writes into log entries.
+ *
+ * <p>Ratis costs time per entry. So writes that arrive while an entry is in flight wait for the next entry, unless they
+ * are large together: then further entries are sent beside it, up to the allowed number. When no entry is in flight, a
+ * write is sent at once, unless the node is busy and more writes are about to come: see {@link EntryGathering}. Writes
+ * keep their order. Every write to a shard's log passes through here and is checked, so that only what replicas can
+ * apply is proposed. Thread: the event loop. Bounds: waiting commands and bytes, commands and bytes of an entry,
+ * entries in flight.
+ *
+ * <p>One partition may take all the capacity for waiting writes while no other needs any. When there is none, a write
+ * takes the place of the last write of a partition that has more: see {@link WriteShares}.
+ *
+ * @see "docs/internals/decisions/0003-group-commit.md"
+ */
+public final class CommandBatcher {
+  private static final long LARGE_ENTRY_BYTES = 256 * 1024;
+  /** A write that is this close to its deadline does not wait for others. */
+  private static final long URGENT_MS = 500;
+  /** How many times larger than the largest entry the store's write batch of an entry may be. */
+  private static final int MAX_GROWTH = 8;
+  private static final int READ_ENTRY_BYTES = 64; // so that an entry of the log has some 65,000 of them read at most
+  /** The bytes of a change in the store's batch besides the partition's name, the key and the value. */
+  private static final int STORED_CHANGE_BYTES = 32;
+
+  private final int maxEntryBytes;
+  private final int maxEntryCommands;
+  private final int maxQueuedCommands;
+  private final long maxQueuedBytes;
+  private final int maxEntriesInFlight;
+  private final FeatureLevel features;
+  private final IntPredicate clockAllows;
+  private final Consumer<InFlightEntry> proposer;
+  private final EntryGathering gathering;
+  private final Ticker ticker;
+  private final ArrayDeque<Waiting> queue = new ArrayDeque<>();
+  private final Set<InFlightEntry> openEntries = new HashSet<>();
+  private final WriteShares shares;
+  private final PartitionGates gates;
+  private final TurnOutcomes outcomes = new TurnOutcomes();
+  private int allowedLevel = FeatureLevel.BASE; // by the clock, which is asked once for the writes of one flush
+  private long queuedBytes;
+  private long queuedWrites; // so far: the number of the last write
+  private boolean hurried;
+
+  /** Makes a batcher without writes, whose entries never wait for more writes. */
+  public CommandBatcher(RaftOptions options, FeatureLevel features, IntPredicate clockAllows,
+      Consumer<InFlightEntry> proposer, Ticker ticker) {
+    this(options, features, clockAllows, proposer, EntryGathering.never(ticker), ticker);
+  }
+
+  /**
+   * Makes a batcher without writes.
+   *
+   * @param features tells which formats the entries may have
+   * @param clockAllows tells whether commands of a feature level may be applied now: not while the time by which what
+   *     they set will end is about to jump ahead
+   * @param proposer submits an entry and then calls {@link #applied} or {@link #failed} on the event loop, once
+   */
+  public CommandBatcher(RaftOptions options, FeatureLevel features, IntPredicate clockAllows,
+      Consumer<InFlightEntry> proposer, EntryGathering gathering, Ticker ticker) {
+    this.gathering = gathering;
+    this.ticker = ticker;
+    maxEntryBytes = options.getMaxEntryBytes();
+    maxEntryCommands = options.getMaxEntryCommands();
+    maxQueuedCommands = options.getMaxQueuedCommands();
+    maxQueuedBytes = Math.min(options.getMaxQueuedBytes(),
+        Math.max(options.getMaxEntryBytes(), MemoryPlan.ofJvm().queuedWriteBytes()));
+    maxEntriesInFlight = options.getMaxEntriesInFlight();
+    shares = new WriteShares(maxQueuedCommands, maxQueuedBytes);
+    gates = new PartitionGates(shares, ticker);
+    this.features = features;
+    this.clockAllows = clockAllows;
+    this.proposer = proposer;
+  }
+
+  /**
+   * Queues a write for the next {@link #flush}, or fails it. A write that is no readable command, or that replicas
+   * could not apply, fails as {@link CommandView#checked} says. A direct write to a partition with an open turn waits
+   * for the turn's end.
+   */
+  public void add(Inbound<WriteRequest> write) {
+    try {
+      WriteId id = write.message().id();
+      byte[] command = write.message().command();
+      boolean direct = write.message().turn() == 0;
+      checkSize(CommandBatch.lengthOf(id, command.length)); // first, because reading the command costs more
+      CommandView checked = CommandView.checked(command);
+      int bytes = sizeOf(checked, id, command.length);
+      checkSize(bytes);
+      if (direct) {
+        DirectWriteCheck.check(checked, maxEntryBytes);
+      }
+      String partition = checked.partition();
+      if (!makeRoom(partition, bytes, direct)) {
+        throw overloaded();
+      }
+      if (write.message().isOfLeader()) {
+        enqueue(write, partition, bytes);
+      } else if (gates.admits(write, checked)) {
+        enqueue(write, partition, bytes);
+        gates.queued(checked, queuedWrites, direct);
+        if (!direct) {
+          gates.written(partition, write.message().nextMs()).forEach(this::add);
+        }
+      }
+    } catch (BoroughException e) {
+      write.fail(e);
+    }
+  }
+
+  private void enqueue(Inbound<WriteRequest> write, String partition, int bytes) {
+    Waiting waiting = new Waiting(write, partition, bytes, ++queuedWrites);
+    queue.add(waiting);
+    count(waiting, 1);
+    if (gathering.isOpen() && waiting.isUrgent()) {
+      gathering.end();
+    }
+  }
+
+  private int sizeOf(CommandView checked, WriteId id, int length) {
+    Feature.requireForWrite(checked.level(), features.level());
+    if (checked.level() > allowedLevel) {
+      if (!clockAllows.test(checked.level())) {
+        throw ErrorCode.UNAVAILABLE.failure("the shard's new leader does not know the time of a majority yet");
+      }
+      allowedLevel = checked.level();
+    }
+    return CommandBatch.lengthOf(id, bytesOf(checked, length));
+  }
+
+  /**
+   * Begins a turn: direct writes to its partition wait from now on, and the turn for those that came before. The
+   * shard's time and revision are read when the turn has waited.
+   */
+  public void begin(Inbound<BeginTurn> turn, LongSupplier nowMs, LongSupplier revision) {
+    if (!makeRoom(turn.message().partition(), 0, false)) {
+      turn.fail(overloaded());
+      return;
+    }
+    gates.begin(turn, oldestWrite(), nowMs, revision);
+  }
+
+  /**
+   * Ends a turn that has written nothing.
+   *
+   * @param term the term in which this node leads
+   */
+  public void end(Inbound<EndTurn> turn, long term) {
+    gates.end(turn, term).forEach(this::add);
+  }
+
+  /** Refuses to begin turns that take messages for some time; 0 ends the pause. */
+  public void pauseMessages(long forMs) {
+    gates.pauseMessages(forMs);
+  }
+
+  /** Returns whether the turn of a message may be open, or its write is not applied. */
+  public boolean hasMessageTurns() {
+    return gates.hasMessageTurns(oldestWrite());
+  }
+
+  /** Tells whether a direct write waits for a turn, and fails it when the request withdraws it. */
+  public void findHeld(Inbound<HeldWriteRequest> request) {
+    gates.find(request);
+  }
+
+  /** Answers when this replica has applied a turn's write that had failed with an unknown outcome. */
+  public void outcome(Inbound<TurnOutcomeRequest> question) {
+    if (!outcomes.has(question.message())) { // its deadline may have passed in an entry that is still in flight
+      long turn = question.message().turn();
+      openEntries.forEach(flight -> flight.noteTurns(write -> write.message().turn() == turn, outcomes));
+    }
+    outcomes.answer(question);
+  }
+
+  /** Returns the number of the last direct write to each partition that was queued, as {@link PartitionGates} does. */
+  public List<Long> directWrites(List<String> partitions) {
+    return partitions.stream().map(gates::directWrite).toList();
+  }
+
+  /** Ends every turn, and passes on the writes that waited for them. */
+  public void endTurns(Consumer<Inbound<WriteRequest>> refusal) {
+    gates.clear().forEach(refusal);
+  }
+
+  /** Returns the number of the oldest write that is not applied; {@link Long#MAX_VALUE} when all are. */
+  private long oldestWrite() {
+    long oldest = queue.isEmpty() ? Long.MAX_VALUE : queue.peek().number();
+    for (InFlightEntry flight : openEntries) {
+      oldest = Math.min(oldest, flight.firstWrite());
+    }
+    return oldest;
+  }
+
+  /**
+   * Returns the size that a command counts as in an entry: its own bytes or, if that is more, its share of the store's
+   * batch. In the batch each key follows the partition's name, so many small changes of a partition with a long name
+   * are large. Each entry that the replicas read counts too, except the only one of a compare-and-put.
+   */
+  private static int bytesOf(CommandView command, int length) {
+    int changes = command.level() == FeatureLevel.BASE ? 1 : 2; // what expires is found by its time too
+    long stored = length + (long) changes * command.mutations() * (command.nameLength() + STORED_CHANGE_BYTES);
+    long read = (Math.max(1L, command.conditions().size()) - 1 + command.rangeEntries()) * READ_ENTRY_BYTES;
+    return (int) Math.min(Integer.MAX_VALUE / 2, Math.max(length, stored / MAX_GROWTH) + read);
+  }
+
+  private void checkSize(int bytes) {
+    if (CommandBatch.HEADER_BYTES + bytes > maxEntryBytes) {
+      throw ErrorCode.BATCH_TOO_LARGE.failure(
+          "a write that counts as " + bytes + " bytes does not fit into a log entry of " + maxEntryBytes);
+    }
+  }
+
+  /**
+   * Returns whether a write finds capacity, if need be in place of the writes of partitions that have more. What waits
+   * for a turn takes no capacity from the write of a turn.
+   */
+  private boolean makeRoom(String partition, int bytes, boolean direct) {
+    while (queue.size() + (direct ? gates.held() : 0) >= maxQueuedCommands
+        || queuedBytes + (direct ? gates.heldBytes() : 0) + bytes > maxQueuedBytes) {
+      String larger = shares.largerThan(partition);
+      if (larger == null) {
+        return false;
+      }
+      Inbound<WriteRequest> held = gates.evictLast(larger);
+      (held != null ? held : evictLast(larger)).fail(overloaded());
+    }
+    return true;
+  }
+
+  /** Removes the last queued write of a partition that has one. */
+  private Inbound<WriteRequest> evictLast(String partition) {
+    Iterator<Waiting> newestFirst = queue.descendingIterator();
+    Waiting last = newestFirst.next();
+    while (!last.partition().equals(partition)) {
+      last = newestFirst.next();
+    }
+    newestFirst.remove();
+    count(last, -1);
+    return last.write();
+  }
+
+  private void count(Waiting write, int change) {
+    queuedBytes += (long) change * write.bytes();
+    shares.count(write.partition(), change, write.bytes());
+  }
+
+  private BoroughException overloaded() {
+    return ErrorCode.OVERLOADED.failure(
+        waiting() + " writes of " + (queuedBytes + gates.heldBytes()) + " bytes are waiting already");
+  }
+
+  /** Proposes the queued writes, as far as entries may be in flight. */
+  public void flush() {
+    allowedLevel = FeatureLevel.BASE;
+    while (!queue.isEmpty() && mayBegin()) {
+      gathering.end();
+      long first = queue.peek().number();
+      List<Inbound<WriteRequest>> writes = nextEntry();
+      if (!writes.isEmpty()) {
+        InFlightEntry flight = new InFlightEntry(writes, first, features.level(), ticker.nanos());
+        openEntries.add(flight);
+        proposer.accept(flight);
+      }
+    }
+  }
+
+  /** Notes whether the leadership is being handed over. Meanwhile no entry waits for more writes. */
+  public void setHurried(boolean next) {
+    hurried = next;
+    flush();
+  }
+
+  /**
+   * Proposes an entry of the leader's own beside the writes.
+   *
+   * @param encoder returns the entry with the given clock
+   * @param ended called once, when the entry was applied or has failed
+   */
+  public void propose(LongFunction<byte[]> encoder, Runnable ended) {
+    InFlightEntry flight = new InFlightEntry(encoder, ended, ticker.nanos());
+    openEntries.add(flight);
+    proposer.accept(flight);
+  }
+
+  /**
+   * Returns whether another entry may be sent. Beside an entry in flight, only a large one is: small writes wait and
+   * share an entry.
+   */
+  private boolean mayBegin() {
+    return openEntries.isEmpty() ? hurried || !gathering.waits(queue.size()) || isFullEnough()
+        : openEntries.size() < maxEntriesInFlight && queuedBytes >= LARGE_ENTRY_BYTES;
+  }
+
+  /** Returns whether the queued writes make a large entry, or come near the bounds of an entry or of the queue. */
+  private boolean isFullEnough() {
+    return queue.size() >= Math.min(maxEntryCommands, maxQueuedCommands / 2)
+        || queuedBytes >= Math.min(LARGE_ENTRY_BYTES, maxEntryBytes / 2);
+  }
+
+  private List<Inbound<WriteRequest>> nextEntry() {
+    List<Inbound<WriteRequest>> writes = new ArrayList<>(Math.min(queue.size(), maxEntryCommands));
+    long bytes = CommandBatch.HEADER_BYTES;
+    while (!queue.isEmpty() && writes.size() < maxEntryCommands) {
+      int size = queue.peek().bytes();
+      if (bytes + size > maxEntryBytes) {
+        break;
+      }
+      count(queue.peek(), -1);
+      Inbound<WriteRequest> write = queue.poll().write();
+      if (write.expiresWithin(RaftReplica.REPLY_MARGIN_MS)) {
+        write.fail(waitedTooLong());
+      } else {
+        bytes += size;
+        writes.add(write);
+      }
+    }
+    return writes;
+  }
+
+  /** Replies to every write of an applied entry, and proposes the writes that wait. */
+  public void applied(InFlightEntry flight) {
+    openEntries.remove(flight);
+    flight.noteTurns(write -> write.expiresWithin(RaftReplica.REPLY_MARGIN_MS), outcomes);
+    if (flight.writeCount() > 0) {
+      gather(flight);
+    }
+    flight.reply();
+    flush();
+    gates.poll(oldestWrite());
+  }
+
+  private void gather(InFlightEntry applied) {
+    gathering.applied(applied.writeCount(), applied.sentNanos(), queue.size(), this::flush);
+    if (gathering.waits(queue.size()) && queue.stream().anyMatch(Waiting::isUrgent)) {
+      gathering.end();
+    }
+  }
+
+  /** Fails an entry that, as far as is known, was not applied, and proposes the writes that wait. */
+  public void failed(InFlightEntry flight, BoroughException failure) {
+    openEntries.remove(flight);
+    flight.noteTurns(write -> flight.isAppended(), outcomes);
+    flight.fail(failure);
+    flush();
+    gates.poll(oldestWrite());
+  }
+
+  /** Fails every write that was not proposed yet, and ends the open turns. */
+  public void failQueued(Consumer<Inbound<WriteRequest>> refusal) {
+    endTurns(refusal);
+    List<Waiting> waiting = new ArrayList<>(queue);
+    queue.clear();
+    queuedBytes = 0;
+    shares.clear();
+    waiting.forEach(each -> refusal.accept(each.write()));
+  }
+
+  /** Fails every entry in flight, because this node will not know whether it is applied. */
+  public void abandon(BoroughException failure) {
+    openEntries.forEach(flight -> flight.fail(failure));
+    openEntries.clear();
+  }
+
+  /** Fails the writes whose deadline has passed. */
+  public void expire() {
+    for (Iterator<Waiting> all = queue.iterator(); all.hasNext();) {
+      Waiting next = all.next();
+      if (next.write().expiresWithin(RaftReplica.REPLY_MARGIN_MS)) {
+        all.remove();
+        count(next, -1);
+        next.write().fail(waitedTooLong());
+      }
+    }
+    gates.expire(RaftReplica.REPLY_MARGIN_MS, write -> write.fail(waitedTooLong())).forEach(this::add);
+    openEntries.forEach(InFlightEntry::expire);
+    flush();
+    gates.poll(oldestWrite());
+  }
+
+  private static BoroughException waitedTooLong() {
+    return ErrorCode.NO_QUORUM.failure("the write was not proposed before its deadline");
+  }
+
+  /** Returns how many writes wait for a place in the log, or for a turn of their partition. */
+  public int waiting() {
+    return queue.size() + gates.held();
+  }
+
+  /** Returns whether no write waits for an answer. */
+  public boolean isIdle() {
+    return queue.isEmpty() && openEntries.isEmpty() && gates.isEmpty();
+  }
+
+  /** Returns when the oldest entry in flight was sent, by the ticker; the present when there is none. */
+  public long oldestFlightNanos() {
+    long oldest = ticker.nanos();
+    for (InFlightEntry flight : openEntries) {
+      oldest = Math.min(oldest, flight.sentNanos());
+    }
+    return oldest;
+  }
+
+  /** A waiting write, the size that it counts as in an entry, and its place in the order of all writes. */
+  private record Waiting(Inbound<WriteRequest> write, String partition, int bytes, long number) {
+    boolean isUrgent() {
+      return write.expiresWithin(URGENT_MS);
+    }
+  }
+}

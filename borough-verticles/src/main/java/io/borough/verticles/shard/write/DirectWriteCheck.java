@@ -1,0 +1,89 @@
+package io.borough.verticles.shard.write;
+
+import io.borough.error.ErrorCode;
+import io.borough.impl.client.request.StoredTimer;
+import io.borough.impl.command.CommandView;
+import io.borough.impl.command.LeaseKeys;
+import io.borough.impl.command.OutboxChange;
+import io.borough.impl.command.TaskChange;
+import io.borough.impl.topology.FeatureLevel;
+import io.vertx.core.buffer.Buffer;
+
+/**
+ * Refuses what no caller's write contains, unless the caller is hostile: a stored reply or a message, which only turns
+ * write, a timer that could neither run nor be removed, and a lease of keys that actors cache. Thread: any.
+ */
+record DirectWriteCheck(byte[] bytes, int maxTimerBytes) implements CommandView.Visitor<RuntimeException> {
+  private static final int MAX_TIMER_BYTES = 1 << 20; // more than the largest body and headers, with their lengths
+  private static final int FAILURE_BYTES = 8 * 1024; // space in an entry for writing the timer again with its failure
+
+  /**
+   * Checks a write that no turn has made.
+   *
+   * @throws io.borough.error.RejectedException {@code FORBIDDEN} or {@code INVALID_ARGUMENT}
+   */
+  static void check(CommandView command, int maxEntryBytes) {
+    if (command.level() >= FeatureLevel.TURNS) {
+      command.forEach(new DirectWriteCheck(command.bytes(), Math.min(MAX_TIMER_BYTES, maxEntryBytes - FAILURE_BYTES)));
+    }
+  }
+
+  @Override
+  public void storeReply(int requestId, int requestIdLength, int reply, int replyLength, long keepMs) {
+    throw ErrorCode.FORBIDDEN.failure("only a turn stores a reply");
+  }
+
+  @Override
+  public void outbox(OutboxChange change) {
+    if (!(change instanceof OutboxChange.EndDeadLetter)) {
+      throw ErrorCode.FORBIDDEN.failure("only turns and leaders write messages and their marks");
+    }
+  }
+
+  @Override
+  public void task(TaskChange change) {
+    if (!(change instanceof TaskChange.Cancel)) {
+      throw ErrorCode.FORBIDDEN.failure("only turns start tasks, and only leaders store their outcomes");
+    }
+  }
+
+  @Override
+  public void setTimer(int id, int idLength, int timer, int timerLength, long atMs) {
+    if (atMs == 0 || idLength < 1 || idLength > StoredTimer.MAX_ID_BYTES || timerLength > maxTimerBytes
+        || !StoredTimer.isNew(Buffer.buffer(timerLength).appendBytes(bytes, timer, timerLength))) {
+      throw ErrorCode.INVALID_ARGUMENT.failure("the write sets a timer that is malformed or too large");
+    }
+  }
+
+  @Override
+  public void putLease(int key, int keyLength, int value, int valueLength, long ttlMs) {
+    if (!LeaseKeys.mayBeLeased(Buffer.buffer(keyLength).appendBytes(bytes, key, keyLength))) {
+      throw ErrorCode.INVALID_ARGUMENT.failure("the write has a lease whose key is not that of a blob's chunks");
+    }
+  }
+
+  @Override
+  public void putUntil(int key, int keyLength, int value, int valueLength, long expiresMs, boolean isLease) {
+    if (isLease) {
+      putLease(key, keyLength, value, valueLength, 0);
+    }
+  }
+
+  @Override
+  public void put(int key, int keyLength, int value, int valueLength) {}
+
+  @Override
+  public void putExpiring(int key, int keyLength, int value, int valueLength, long ttlMs) {}
+
+  @Override
+  public void removeTimer(int id, int idLength, long atMs) {}
+
+  @Override
+  public void drop() {}
+
+  @Override
+  public void delete(int key, int keyLength) {}
+
+  @Override
+  public void clear(int from, int fromLength, int to, int toLength) {}
+}

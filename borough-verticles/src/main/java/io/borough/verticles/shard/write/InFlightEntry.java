@@ -1,0 +1,195 @@
+package io.borough.verticles.shard.write;
+
+import io.borough.error.BoroughException;
+import io.borough.error.ErrorCode;
+import io.borough.impl.command.CommandBatch;
+import io.borough.impl.command.CommandResult;
+import io.borough.impl.message.RaftMessages.WriteReply;
+import io.borough.impl.message.RaftMessages.WriteRequest;
+import io.borough.impl.transport.Inbound;
+import io.borough.verticles.shard.read.RaftReplica;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.LongFunction;
+import java.util.function.Predicate;
+import org.apache.ratis.protocol.Message;
+import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
+import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
+
+/**
+ * One log entry that is proposed to Ratis: the writes that share it, its bytes, and their results.
+ *
+ * <p>Whether Ratis began to append the entry decides what a later failure means: before that the writes have not
+ * happened, afterwards their outcome is unknown. The results stay in this process, so Ratis's reply has no content.
+ *
+ * <p>Threads: the event loop makes and ends an entry, the group's executor encodes it, and Ratis's threads append and
+ * apply it in between.
+ */
+public final class InFlightEntry implements Message {
+  private final List<Inbound<WriteRequest>> writes;
+  private final LongFunction<byte[]> encoder;
+  private Runnable ended; // called once, on the event loop
+  private final long firstWrite;
+  private final long sentNanos;
+  private final CompletableFuture<List<CommandResult>> results = new CompletableFuture<>();
+  private ByteString content;
+  private volatile boolean appended;
+
+  /**
+   * Makes an entry of writes.
+   *
+   * @param firstWrite see {@link #firstWrite()}
+   * @param level the feature level that every node of the cluster can read
+   */
+  InFlightEntry(List<Inbound<WriteRequest>> writes, long firstWrite, int level, long sentNanos) {
+    this.writes = writes;
+    this.firstWrite = firstWrite;
+    this.sentNanos = sentNanos;
+    this.encoder = timeMs -> encode(writes, timeMs, level);
+    this.ended = () -> { };
+  }
+
+  /**
+   * Makes an entry of the leader's own.
+   *
+   * @param encoder returns the entry with the given clock
+   * @param ended called once, when the entry was applied or has failed
+   */
+  InFlightEntry(LongFunction<byte[]> encoder, Runnable ended, long sentNanos) {
+    this.sentNanos = sentNanos;
+    this.writes = List.of();
+    this.firstWrite = Long.MAX_VALUE;
+    this.encoder = encoder;
+    this.ended = ended;
+  }
+
+  private static byte[] encode(List<Inbound<WriteRequest>> writes, long timeMs, int level) {
+    List<CommandBatch.Item> commands = new ArrayList<>(writes.size());
+    for (Inbound<WriteRequest> write : writes) {
+      commands.add(new CommandBatch.Item(write.message().id(), write.message().command()));
+    }
+    return new CommandBatch(timeMs, commands).toBytes(level);
+  }
+
+  /**
+   * Encodes the entry and returns its bytes, which must not be changed. To be called once, before Ratis has it.
+   *
+   * @param timeMs the log's clock
+   */
+  public byte[] encode(long timeMs) {
+    byte[] entry = encoder.apply(timeMs);
+    content = UnsafeByteOperations.unsafeWrap(entry);
+    return entry;
+  }
+
+  @Override
+  public ByteString getContent() {
+    return content;
+  }
+
+  /** Notes that Ratis is about to append this entry. */
+  public void markAppended() {
+    appended = true;
+  }
+
+  /**
+   * Returns whether Ratis began to append the entry. After a failure, false means that it is not and never will be in
+   * the log.
+   */
+  public boolean isAppended() {
+    return appended;
+  }
+
+  /** Notes the results of the writes, in their order; none when this replica will not apply the entry. */
+  void setResults(List<CommandResult> outcomes) {
+    results.complete(outcomes);
+  }
+
+  /** Adds the writes of turns that match a condition to those whose outcomes may be asked for. */
+  void noteTurns(Predicate<Inbound<WriteRequest>> which, TurnOutcomes outcomes) {
+    int count = writes.size();
+    for (int i = 0; i < count; i++) {
+      int index = i;
+      if (writes.get(i).message().turn() > 0 && which.test(writes.get(i))) {
+        outcomes.add(writes.get(i).message(), results.thenApply(all -> all.size() == count ? all.get(index) : null));
+      }
+    }
+  }
+
+  /** Returns the place of the first write in the order of all writes; {@link Long#MAX_VALUE} without writes. */
+  long firstWrite() {
+    return firstWrite;
+  }
+
+  /** Returns the number of writes; 0 for an entry of the leader's own. */
+  int writeCount() {
+    return writes.size();
+  }
+
+  /** Returns when the entry was made, by the ticker. */
+  long sentNanos() {
+    return sentNanos;
+  }
+
+  /** Replies to every write of the applied entry. */
+  void reply() {
+    end();
+    List<CommandResult> outcomes = results.getNow(List.of());
+    if (!writes.isEmpty() && outcomes.size() != writes.size()) {
+      boolean refusedAsAWhole = outcomes.size() == 1 && outcomes.get(0).status() == CommandResult.Status.MALFORMED;
+      fail(refusedAsAWhole ? malformed()
+          : ErrorCode.LEADERSHIP_LOST.failure("the entry was applied, but not while this replica led"));
+      return;
+    }
+    for (int i = 0; i < writes.size(); i++) {
+      reply(writes.get(i), outcomes.get(i));
+    }
+  }
+
+  private static void reply(Inbound<WriteRequest> write, CommandResult outcome) {
+    switch (outcome.status()) {
+      case APPLIED, REPEATED -> write.reply(new WriteReply(outcome.revision()));
+      case REFUSED -> write.fail(ErrorCode.mismatch(
+          outcome.revision(), "the key is at revision " + outcome.revision() + ", not as expected"));
+      case FENCED -> write.fail(ErrorCode.LEADERSHIP_LOST.failure("the term in which the write was begun has passed"));
+      case EXPIRED -> write.fail(ErrorCode.SESSION_EXPIRED.failure(
+          "the shard does not know the write's session any more"));
+      case MOVED -> write.fail(ErrorCode.PARTITION_MOVED.failure(
+          "the partition does not belong to shard " + write.message().shard()));
+      case UNSUPPORTED -> write.fail(ErrorCode.UNSUPPORTED.failure(
+          "the cluster's feature level has no such change as the write contains"));
+      case MALFORMED -> write.fail(malformed());
+      case OUTBOX_FULL -> write.fail(ErrorCode.OVERLOADED.failure("the partition's outbox is full of messages that"
+          + " have not arrived, or of dead letters (maxOutbox); nothing was written"));
+      case TASKS_FULL -> write.fail(ErrorCode.OVERLOADED.failure(
+          "the partition would have too many tasks (maxTasks); nothing was written"));
+      default -> write.fail(ErrorCode.INTERNAL.failure("a result of status " + outcome.status()));
+    }
+  }
+
+  private static BoroughException malformed() {
+    return ErrorCode.INVALID_ARGUMENT.failure("no replica can read the write in the shard's log; nothing was written");
+  }
+
+  /** Fails every write. */
+  void fail(BoroughException failure) {
+    end();
+    writes.forEach(write -> write.fail(failure));
+  }
+
+  private void end() {
+    Runnable first = ended;
+    ended = () -> { };
+    first.run();
+  }
+
+  /** Fails the writes whose deadline has passed. */
+  void expire() {
+    for (Inbound<WriteRequest> write : writes) {
+      if (write.expiresWithin(RaftReplica.REPLY_MARGIN_MS)) {
+        write.fail(ErrorCode.TIMEOUT.failure("the write was proposed, but not committed before its deadline"));
+      }
+    }
+  }
+}

@@ -1,0 +1,330 @@
+package io.borough.verticles.shard.write;
+
+import io.borough.error.ErrorCode;
+import io.borough.impl.async.Deadline;
+import io.borough.impl.async.Ticker;
+import io.borough.impl.command.CommandView;
+import io.borough.impl.message.Ack;
+import io.borough.impl.message.DeadlockMessages.HeldWriteReply;
+import io.borough.impl.message.DeadlockMessages.HeldWriteRequest;
+import io.borough.impl.message.RaftMessages.BeginTurn;
+import io.borough.impl.message.RaftMessages.EndTurn;
+import io.borough.impl.message.RaftMessages.TurnBegun;
+import io.borough.impl.message.RaftMessages.WriteRequest;
+import io.borough.impl.topology.PartitionHash;
+import io.borough.impl.transport.Inbound;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+
+/**
+ * Makes the turns of a partition and the direct writes to it happen one after the other, on the leader of their shard.
+ *
+ * <p>A turn begins when every write to its partition that came before is applied, so that it reads the current state.
+ * From then on direct writes to the partition are held back until the turn has ended. A turn that writes ends when its
+ * write is queued: what comes after it follows it in the log. The partition may then be kept for the next turn, which
+ * builds on that write before it is applied. This is sound because every write of a Raft term passes
+ * here, and a turn's write counts only in the term in which the turn began.
+ *
+ * <p>Thread: the event loop. Bounds: one open turn for each partition, {@value #MAX_HELD} writes
+ * held back for it, and the owner's bound for all of them.
+ */
+final class PartitionGates {
+  /** Partitions share slots by a hash, so that a turn may also wait for a write to another partition. */
+  private static final int SLOTS = 4_096;
+  /** The most writes that wait for the turn of one partition. */
+  private static final int MAX_HELD = 1_000;
+
+  private final long[] lastWrites = new long[SLOTS]; // the number of the last write to a partition of the slot
+  private final DirectWrites directWrites = new DirectWrites(); // those among them that no turn has made
+  private final Map<String, Gate> gates = new HashMap<>();
+  private final WriteShares shares;
+  private final Ticker ticker;
+  private long turns;
+  private int held;
+  private long heldBytes;
+  private long lastMessageWrite; // the number of the last write of a message's turn
+  private Deadline messagePause; // until which no turn begins that takes messages; null for none
+
+  /** One partition with a turn that is open or about to begin. */
+  private static final class Gate {
+    private final String partition;
+    private final long turn;
+    private final long term;
+    private final boolean takesMessages;
+    private long deadlineNanos;
+    private final long after; // the last write that must be applied before the turn begins
+    private final long directWrite;
+    private final LongSupplier nowMs;
+    private final LongSupplier revision;
+    private final ArrayDeque<Inbound<WriteRequest>> writes = new ArrayDeque<>(0); // held back; mostly none
+    private Inbound<BeginTurn> begin; // null when the turn has begun
+
+    Gate(long turn, Inbound<BeginTurn> begin, long after, long directWrite, LongSupplier nowMs,
+        LongSupplier revision) {
+      this.nowMs = nowMs;
+      this.revision = revision;
+      this.directWrite = directWrite;
+      this.partition = begin.message().partition();
+      this.turn = turn;
+      this.term = begin.message().term();
+      this.takesMessages = begin.message().takesMessages();
+      this.deadlineNanos = begin.deadlineNanos();
+      this.after = after;
+      this.begin = begin;
+    }
+
+    void beginIfApplied(long oldest) {
+      Inbound<BeginTurn> waiting = begin;
+      if (waiting != null && after < oldest && !waiting.expiresWithin(0)) { // expire() removes a late one
+        begin = null;
+        deadlineNanos = waiting.ticker().nanos() + TimeUnit.MILLISECONDS.toNanos(waiting.message().openMs());
+        waiting.reply(new TurnBegun(turn, directWrite, nowMs.getAsLong(), revision.getAsLong()));
+      }
+    }
+  }
+
+  /**
+   * Creates the gates of a shard without turns.
+   *
+   * @param shares counts the writes that are held back
+   */
+  PartitionGates(WriteShares shares, Ticker ticker) {
+    this.shares = shares;
+    this.ticker = ticker;
+  }
+
+  /** Returns the number of writes that are held back. */
+  int held() {
+    return held;
+  }
+
+  /** Returns the bytes of the commands that are held back. */
+  long heldBytes() {
+    return heldBytes;
+  }
+
+  boolean isEmpty() {
+    return gates.isEmpty();
+  }
+
+  /**
+   * Returns whether a write may be queued now. If not, the write is held back, or it belongs to a turn that is over and
+   * has failed.
+   */
+  boolean admits(Inbound<WriteRequest> write, CommandView command) {
+    long turn = write.message().turn();
+    if (turn == 0 && (gates.isEmpty() || command.mutations() == 0)) {
+      return true; // a command that changes nothing, such as a session's registration, waits for no turn
+    }
+    Gate gate = gates.get(command.partition());
+    if (turn != 0) {
+      boolean open = gate != null && gate.turn == turn && gate.begin == null;
+      if (!open) {
+        write.fail(ErrorCode.NOT_LEADER.failure("the turn of partition " + command.partition() + " is over"));
+      }
+      return open;
+    }
+    if (gate == null) {
+      return true;
+    } else if (gate.writes.size() >= MAX_HELD) {
+      write.fail(ErrorCode.OVERLOADED.failure(
+          MAX_HELD + " writes wait for a turn of partition " + command.partition()));
+    } else {
+      gate.writes.add(write);
+      count(gate, write, 1);
+    }
+    return false;
+  }
+
+  /** Removes the last write that is held back for a partition, or returns null. */
+  Inbound<WriteRequest> evictLast(String partition) {
+    Gate gate = gates.get(partition);
+    Inbound<WriteRequest> write = gate == null ? null : gate.writes.pollLast();
+    if (write != null) {
+      count(gate, write, -1);
+    }
+    return write;
+  }
+
+  /** Tells whether a write is held back, and fails it when the request withdraws it. */
+  void find(Inbound<HeldWriteRequest> inbound) {
+    HeldWriteRequest request = inbound.message();
+    Gate gate = gates.get(request.partition());
+    List<Inbound<WriteRequest>> copies = gate == null ? List.of()
+        : gate.writes.stream().filter(write -> request.id().isSameWrite(write.message().id())).toList();
+    if (request.withdrawal() != null) {
+      for (Inbound<WriteRequest> write : copies) {
+        gate.writes.remove(write);
+        count(gate, write, -1);
+        write.fail(ErrorCode.WOULD_DEADLOCK.failure(request.withdrawal()));
+      }
+    }
+    inbound.reply(new HeldWriteReply(!copies.isEmpty()));
+  }
+
+  private void count(Gate gate, Inbound<WriteRequest> write, int change) {
+    shares.count(gate.partition, change, write.message().command().length);
+    held += change;
+    heldBytes += (long) change * write.message().command().length;
+  }
+
+  /**
+   * Notes the number of a write that was queued; numbers ascend.
+   *
+   * @param direct whether no turn has made it
+   */
+  void queued(CommandView command, long number, boolean direct) {
+    int nameAt = command.nameAt();
+    long hash = PartitionHash.of(Arrays.copyOfRange(command.bytes(), nameAt, nameAt + command.nameLength()));
+    lastWrites[slot(hash)] = number;
+    if (command.setsMark()) {
+      lastMessageWrite = number;
+    }
+    if (direct && command.mutations() > 0) { // others have only compared
+      directWrites.add(hash, number);
+    }
+  }
+
+  private static int slot(long hash) {
+    return (int) hash & SLOTS - 1;
+  }
+
+  /** Returns the number of the last direct write to a partition, as {@link DirectWrites#of} does. */
+  long directWrite(String partition) {
+    return directWrites.of(PartitionHash.of(partition));
+  }
+
+  /**
+   * Begins a turn when the writes before it are applied: now, or in {@link #poll}.
+   *
+   * @param oldest the number of the oldest write that is not applied yet
+   */
+  void begin(Inbound<BeginTurn> begin, long oldest, LongSupplier nowMs, LongSupplier revision) {
+    String partition = begin.message().partition();
+    if (gates.containsKey(partition)) {
+      begin.fail(ErrorCode.UNAVAILABLE.failure("another turn of partition " + partition + " has not ended"));
+      return;
+    } else if (begin.message().takesMessages() && messagePause != null && !messagePause.hasPassed()) {
+      begin.fail(ErrorCode.UNAVAILABLE.failure("a backup is about to hold the messages of partition " + partition));
+      return;
+    }
+    long hash = PartitionHash.of(partition);
+    Gate gate = new Gate(++turns, begin, lastWrites[slot(hash)], directWrites.of(hash),
+        nowMs, revision);
+    gates.put(partition, gate);
+    gate.beginIfApplied(oldest);
+  }
+
+  void pauseMessages(long forMs) {
+    messagePause = Deadline.after(ticker, forMs);
+  }
+
+  /**
+   * Returns whether the turn of a message may be open, or its write is not applied.
+   *
+   * @param oldest the number of the oldest write that is not applied yet
+   */
+  boolean hasMessageTurns(long oldest) {
+    return lastMessageWrite >= oldest || gates.values().stream().anyMatch(gate -> gate.takesMessages);
+  }
+
+  /**
+   * Begins the turns whose former writes are applied.
+   *
+   * @param oldest the number of the oldest write that is not applied yet
+   */
+  void poll(long oldest) {
+    gates.values().forEach(gate -> gate.beginIfApplied(oldest));
+  }
+
+  /**
+   * Ends the turn whose own write was queued, or keeps the partition for the next turn.
+   *
+   * @return the writes held back that are to be queued behind it
+   */
+  List<Inbound<WriteRequest>> written(String partition, long nextMs) {
+    if (nextMs == 0) {
+      return release(gates.remove(partition));
+    }
+    gates.get(partition).deadlineNanos = ticker.nanos() + TimeUnit.MILLISECONDS.toNanos(nextMs);
+    return List.of();
+  }
+
+  /**
+   * Ends a turn that has written nothing.
+   *
+   * @param term the term in which this node leads now
+   * @return the writes that were held back
+   */
+  List<Inbound<WriteRequest>> end(Inbound<EndTurn> end, long term) {
+    EndTurn message = end.message();
+    Gate gate = gates.get(message.partition());
+    if (gate == null || gate.turn != message.turn()) {
+      end.fail(ErrorCode.NOT_LEADER.failure("the turn of partition " + message.partition() + " is over"));
+      return List.of();
+    }
+    gates.remove(message.partition());
+    if (gate.term == term) {
+      end.reply(new Ack());
+    } else {
+      end.fail(ErrorCode.NOT_LEADER.failure("the term in which the turn began has passed"));
+    }
+    return release(gate);
+  }
+
+  private List<Inbound<WriteRequest>> release(Gate gate) {
+    if (gate == null) {
+      return List.of();
+    }
+    gate.writes.forEach(write -> count(gate, write, -1));
+    return new ArrayList<>(gate.writes);
+  }
+
+  /**
+   * Ends the turns whose deadline has passed, and fails the writes held back for too long.
+   *
+   * @param late fails a write
+   * @return writes that need wait no longer
+   */
+  List<Inbound<WriteRequest>> expire(long marginMs, Consumer<Inbound<WriteRequest>> late) {
+    List<Inbound<WriteRequest>> free = new ArrayList<>();
+    long now = ticker.nanos();
+    gates.values().removeIf(gate -> {
+      boolean over = gate.deadlineNanos - now <= 0;
+      if (over) {
+        free.addAll(release(gate));
+      } else {
+        gate.writes.removeIf(write -> {
+          boolean expired = write.expiresWithin(marginMs);
+          if (expired) {
+            count(gate, write, -1);
+            late.accept(write);
+          }
+          return expired;
+        });
+      }
+      return over;
+    });
+    return free;
+  }
+
+  /** Ends every turn, because this node does not lead the shard any more. Returns the writes that were held back. */
+  List<Inbound<WriteRequest>> clear() {
+    List<Inbound<WriteRequest>> all = new ArrayList<>();
+    gates.values().forEach(gate -> {
+      if (gate.begin != null) {
+        gate.begin.fail(ErrorCode.NOT_LEADER.failure("this node does not lead the partition's shard any more"));
+      }
+      all.addAll(release(gate));
+    });
+    gates.clear();
+    return all;
+  }
+}

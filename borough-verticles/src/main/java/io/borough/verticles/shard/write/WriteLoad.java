@@ -1,0 +1,74 @@
+package io.borough.verticles.shard.write;
+
+import com.sun.management.OperatingSystemMXBean;
+import io.borough.impl.async.Ticker;
+import java.lang.management.ManagementFactory;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.function.DoubleSupplier;
+
+/**
+ * Tells whether a node is busy with writes: many of them are in flight, and its machine has no idle processor.
+ *
+ * <p>Neither sign is enough alone. A slow disk keeps many writes in flight while the processors idle, and a moderate
+ * rate keeps the processors busy with small entries, because an entry leaves as soon as the last one is applied.
+ *
+ * <p>Thread: the event loop. The processors' load is read on a worker, and only while many writes are in flight.
+ */
+public final class WriteLoad {
+  static final long PERIOD_NANOS = 250_000_000;
+  /** The writes in the entries of all shards that the node leads, as the mean of a period. */
+  static final int BUSY_WRITES = 32;
+  static final double BUSY_PROCESSORS = 0.8;
+
+  private final DoubleSupplier processors;
+  private final Executor workers;
+  private final Ticker ticker;
+  private long periodStartNanos;
+  private long writeNanos; // the sum of the times for which the period's writes were in flight
+  private boolean manyWrites; // in the last period
+  private volatile boolean busyProcessors;
+
+  /**
+   * Creates the load of an idle node.
+   *
+   * @param processors returns the share of the processors' time that was used since the last call, or less than 0
+   */
+  public WriteLoad(DoubleSupplier processors, Executor workers, Ticker ticker) {
+    this.processors = processors;
+    this.workers = workers;
+    this.ticker = ticker;
+    this.periodStartNanos = ticker.nanos();
+  }
+
+  /** Returns the recent load of this machine or container from 0 to 1, or less than 0 when it is unknown. Blocks. */
+  public static double ofProcessors() {
+    return ManagementFactory.getOperatingSystemMXBean() instanceof OperatingSystemMXBean system
+        ? system.getCpuLoad() : -1;
+  }
+
+  /** Counts an applied entry, and returns whether the node is busy. */
+  boolean applied(int writes, long tookNanos) {
+    writeNanos += writes * tookNanos;
+    long elapsedNanos = ticker.nanos() - periodStartNanos;
+    if (elapsedNanos >= PERIOD_NANOS) {
+      manyWrites = writeNanos / elapsedNanos >= BUSY_WRITES;
+      periodStartNanos += elapsedNanos;
+      writeNanos = 0;
+      if (manyWrites) {
+        readProcessors();
+      } else {
+        busyProcessors = false;
+      }
+    }
+    return manyWrites && busyProcessors;
+  }
+
+  private void readProcessors() {
+    try {
+      workers.execute(() -> busyProcessors = processors.getAsDouble() >= BUSY_PROCESSORS);
+    } catch (RejectedExecutionException e) { // the node is stopping
+      busyProcessors = false;
+    }
+  }
+}
