@@ -2,19 +2,13 @@ package io.borough.verticles.raft;
 
 import io.borough.error.ErrorCode;
 import io.borough.impl.async.NodeClock;
-import io.borough.impl.message.ErasureMessages.StoredErasuresRequest;
-import io.borough.impl.message.PendingMessages.PendingRequest;
 import io.borough.impl.message.RaftMessages.ConfirmReads;
 import io.borough.impl.message.RaftMessages.ConfirmTerms;
 import io.borough.impl.message.RaftMessages.LeadershipClaim;
 import io.borough.impl.message.RaftMessages.ReadsConfirmed;
 import io.borough.impl.message.RaftMessages.TermsConfirmed;
 import io.borough.impl.message.Service;
-import io.borough.impl.message.StorageMessages.ExportOpen;
-import io.borough.impl.message.StorageMessages.PartitionsRequest;
-import io.borough.impl.message.StorageMessages.ReadRequest;
-import io.borough.impl.message.StorageMessages.ScanOpen;
-import io.borough.impl.message.StorageMessages.TimersRequest;
+import io.borough.impl.message.ShardRead;
 import io.borough.impl.topology.ShardId;
 import io.borough.impl.transport.Inbound;
 import io.borough.impl.transport.Messenger;
@@ -59,57 +53,13 @@ final class ReadHandler {
     return barrier;
   }
 
-  void read(Inbound<ReadRequest> message) {
-    ReadRequest read = message.message();
-    read(message, read.shard(), read.local());
-  }
-
-  void openScan(Inbound<ScanOpen> message) {
-    ScanOpen scan = message.message();
-    read(message, scan.shard(), scan.local());
-  }
-
-  void openExport(Inbound<ExportOpen> message) {
-    read(message, message.message().shard(), false);
-  }
-
-  /** Confirms reads of actors, which have read already. */
-  void confirm(Inbound<ConfirmReads> message) {
-    read(message, message.message().shard(), false);
-  }
-
-  void listPartitions(Inbound<PartitionsRequest> message) {
-    read(message, message.message().shard(), false);
-  }
-
-  void listErasures(Inbound<StoredErasuresRequest> message) {
-    read(message, message.message().request().shard(), false);
-  }
-
-  void countPending(Inbound<PendingRequest> message) {
-    read(message, message.message().shard(), false);
-  }
-
-  void listTimers(Inbound<TimersRequest> message) {
-    read(message, message.message().shard(), false);
-  }
-
-  /** Passes on a read with which a feed begins. */
-  void beginFeed(Inbound<?> message, ShardId shard) {
-    read(message, shard, false);
-  }
-
-  /** Passes on a read of a shard's outboxes. */
-  void listOutbox(Inbound<?> message, ShardId shard) {
-    read(message, shard, false);
-  }
-
-  private void read(Inbound<?> message, ShardId shard, boolean local) {
+  void read(Inbound<? extends ShardRead> message) {
+    ShardId shard = message.message().shard();
     HostedGroup group = groups.held(message, shard); // the barrier asks once for many reads whether this node leads
     if (group == null) {
       return;
     }
-    if (!local) {
+    if (!message.message().local()) {
       barrier.add(group, message);
     } else if (group.isClosed()) {
       message.fail(ErrorCode.UNAVAILABLE.failure("this node's replica of shard " + shard + " has stopped"));

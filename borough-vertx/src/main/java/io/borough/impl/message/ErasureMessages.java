@@ -31,7 +31,12 @@ public sealed interface ErasureMessages extends RecordMessage {
       implements ErasureMessages {}
 
   /** Reads the leader's store for a request; answered with {@link StoredErasures}. */
-  record StoredErasuresRequest(ErasuresRequest request) implements ErasureMessages {}
+  record StoredErasuresRequest(ErasuresRequest request) implements ErasureMessages, ShardRead {
+    @Override
+    public ShardId shard() {
+      return request.shard();
+    }
+  }
 
   /** The records that a request has asked for. */
   record StoredErasures(List<OpenErasure> open, List<CompleteErasure> complete) implements ErasureMessages {}

@@ -92,7 +92,7 @@ public sealed interface FeedMessages extends RecordMessage {
   }
 
   /** Asks the leader for the shard's last revision, linearizably; answered with {@link FeedHead}. */
-  record FeedHeadRequest(ShardId shard) implements FeedMessages {}
+  record FeedHeadRequest(ShardId shard) implements FeedMessages, ShardRead {}
 
   /** A shard's last revision. */
   record FeedHead(long revision) implements FeedMessages {}
@@ -103,5 +103,10 @@ public sealed interface FeedMessages extends RecordMessage {
    * name of a partition as its value, and the entries of that partition follow it. The scan cannot seek: a {@link
    * StorageMessages.ScanNext} with a key gets an empty page, and only keeps the scan open.
    */
-  record FeedSnapshotOpen(FeedScope scope) implements FeedMessages {}
+  record FeedSnapshotOpen(FeedScope scope) implements FeedMessages, ShardRead {
+    @Override
+    public ShardId shard() {
+      return scope.shard();
+    }
+  }
 }

@@ -36,7 +36,7 @@ public sealed interface OutboxListMessages extends RecordMessage {
    * @param after null for the first ones
    */
   record OutboxRequest(ShardId shard, String partition, @Nullable OutboxPlace after, int limit)
-      implements OutboxListMessages {}
+      implements OutboxListMessages, ShardRead {}
 
   /**
    * A message of an outbox.
@@ -58,7 +58,8 @@ public sealed interface OutboxListMessages extends RecordMessage {
   }
 
   /** Asks for a partition's dead letters with numbers above one; answered with {@link DeadLettersPage}. */
-  record DeadLettersRequest(ShardId shard, String partition, long after, int limit) implements OutboxListMessages {}
+  record DeadLettersRequest(ShardId shard, String partition, long after, int limit)
+      implements OutboxListMessages, ShardRead {}
 
   /**
    * A dead letter.
@@ -87,7 +88,7 @@ public sealed interface OutboxListMessages extends RecordMessage {
    * @param nowMs by which the ages of messages are measured
    */
   record OutboxesRequest(ShardId shard, long point, @Nullable String after, String prefix, boolean all, long nowMs,
-      int limit) implements OutboxListMessages {}
+      int limit) implements OutboxListMessages, ShardRead {}
 
   /** The figures of an {@link io.borough.OutboxSummary}. */
   record ListedOutbox(String partition, long size, int deadLetters, int stuckQueues, long oldestAgeMs) {}

@@ -19,7 +19,7 @@ public sealed interface PendingMessages extends RecordMessage {
    * @param patterns those by which the counts are grouped
    */
   record PendingRequest(ShardId shard, long point, @Nullable Buffer from, String pattern, List<String> patterns)
-      implements PendingMessages {}
+      implements PendingMessages, ShardRead {}
 
   /** What the items of one row have in common. */
   record PendingGroup(String pattern, Kind kind, @Nullable String name) {}

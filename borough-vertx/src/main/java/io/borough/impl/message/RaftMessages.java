@@ -119,7 +119,7 @@ public sealed interface RaftMessages extends RecordMessage {
    * Asks whether what was read from partitions without a turn is current; answered with {@link ReadsConfirmed} when
    * this node was found to lead the shard in the term, later than the question came.
    */
-  record ConfirmReads(ShardId shard, long term, List<String> partitions) implements RaftMessages {}
+  record ConfirmReads(ShardId shard, long term, List<String> partitions) implements RaftMessages, ShardRead {}
 
   /**
    * Tells that a node leads a shard.

@@ -30,7 +30,8 @@ public sealed interface StorageMessages extends RecordMessage {
    *
    * @param local true reads this replica as it is; false proves leadership first
    */
-  record ReadRequest(ShardId shard, boolean local, String partition, List<Buffer> keys) implements StorageMessages {
+  record ReadRequest(ShardId shard, boolean local, String partition, List<Buffer> keys)
+      implements StorageMessages, ShardRead {
     public ReadRequest {
       keys = List.copyOf(keys);
     }
@@ -168,7 +169,7 @@ public sealed interface StorageMessages extends RecordMessage {
       boolean keys,
       boolean values,
       int pageEntries,
-      boolean hold) implements StorageMessages {}
+      boolean hold) implements StorageMessages, ShardRead {}
 
   /**
    * Asks for a scan's next page.
@@ -244,7 +245,7 @@ public sealed interface StorageMessages extends RecordMessage {
    *
    * @param pageEntries most items of a page
    */
-  record ExportOpen(ShardId shard, String partition, int pageEntries) implements StorageMessages {}
+  record ExportOpen(ShardId shard, String partition, int pageEntries) implements StorageMessages, ShardRead {}
 
   /** Closes a scan that its client no longer reads. */
   record ScanClose(long scanId) implements StorageMessages {}
@@ -274,7 +275,8 @@ public sealed interface StorageMessages extends RecordMessage {
    *
    * @param after the id behind which to begin; empty for the first ones
    */
-  record TimersRequest(ShardId shard, String partition, Buffer after, int limit) implements StorageMessages {}
+  record TimersRequest(ShardId shard, String partition, Buffer after, int limit)
+      implements StorageMessages, ShardRead {}
 
   /**
    * Asks for a page of the timers that are due, in their order; answered with {@link DueTimers}.
@@ -356,7 +358,7 @@ public sealed interface StorageMessages extends RecordMessage {
    * @param searchMs for how long the shard searches at most; 0 for its own limit, which an earlier build always uses
    */
   record PartitionsRequest(ShardId shard, long point, @Nullable String after, String prefix, int limit,
-      @Added long searchMs) implements StorageMessages {
+      @Added long searchMs) implements StorageMessages, ShardRead {
     public PartitionsRequest(ShardId shard, long point, String after, String prefix, int limit) {
       this(shard, point, after, prefix, limit, 0);
     }
