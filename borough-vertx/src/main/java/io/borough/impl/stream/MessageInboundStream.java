@@ -87,8 +87,7 @@ final class MessageInboundStream extends PullStream<Buffer, InboundStream> imple
 
   /** Abandons the stream and reports the failure to both ends. */
   void giveUp(BoroughException cause) {
-    if (over()) {
-      reset(cause);
+    if (reset(cause)) {
       go(() -> fail(cause));
     }
   }
@@ -147,7 +146,7 @@ final class MessageInboundStream extends PullStream<Buffer, InboundStream> imple
   /** Delivers later and not at once, because a caller that sets one handler is about to set the others. */
   @Override
   protected void scheduleDelivery() {
-    if (!deliverLater() && over()) {
+    if (!deliverLater()) {
       reset(streams.contextGone());
     }
   }
@@ -155,7 +154,7 @@ final class MessageInboundStream extends PullStream<Buffer, InboundStream> imple
   @Override
   public void abandon() {
     abandoned = true;
-    if (over()) {
+    if (!over.get()) {
       reset(ErrorCode.STREAM_RESET.failure("the reader gave the stream up"));
     }
     go(this::drop);
@@ -163,9 +162,7 @@ final class MessageInboundStream extends PullStream<Buffer, InboundStream> imple
 
   @Override
   public void abandon(BoroughException cause) {
-    if (over()) {
-      reset(cause);
-    }
+    reset(cause);
     go(() -> {
       if (!isDone()) { // it may have failed before, and then the reader gets that failure
         dropUnread();
@@ -257,9 +254,7 @@ final class MessageInboundStream extends PullStream<Buffer, InboundStream> imple
 
   @Override
   protected void aborted(BoroughException cause) {
-    if (over()) {
-      reset(ErrorCode.STREAM_RESET.failure("the reader's handler has failed"));
-    }
+    reset(ErrorCode.STREAM_RESET.failure("the reader's handler has failed"));
     dropUnread();
   }
 
@@ -306,13 +301,20 @@ final class MessageInboundStream extends PullStream<Buffer, InboundStream> imple
   }
 
   private void go(Runnable task) {
-    if (!run(task) && over()) {
+    if (!run(task)) {
       reset(streams.contextGone());
     }
   }
 
-  private void reset(BoroughException cause) {
-    streams.sendMessage(peer, new StreamReset(streamId, false, cause.code().number(), cause.getMessage()));
+  /** Ends the stream and tells the writer why. Returns false if the stream had ended. */
+  private boolean reset(BoroughException cause) {
+    if (!over.compareAndSet(false, true)) {
+      return false;
+    }
+    streams.removeAndReset(() -> streams.remove(this), peer,
+        new StreamReset(streamId, false, cause.code().number(), cause.getMessage()));
+    Contexts.removeCloseHook(context, this);
+    return true;
   }
 
   /** Returns whether this call ended the stream, so that the other end needs no further message. */

@@ -257,11 +257,16 @@ final class MessageOutboundStream implements OutboundStream, Closeable {
     if (failure.code() == ErrorCode.OVERLOADED && state.get() == State.WAITING) {
       streams.refuse(this);
     }
-    if (over()) {
-      streams.sendMessage(peer, new StreamReset(streamId, true, failure.code().number(),
-          failure instanceof HandlerException answer ? answer.toJson().encode() : failure.getMessage()));
+    if (state.getAndSet(State.OVER) != State.OVER) {
+      reset(failure);
       end(failure);
     }
+  }
+
+  private void reset(BoroughException cause) {
+    streams.removeAndReset(() -> streams.remove(this), peer, new StreamReset(streamId, true, cause.code().number(),
+        cause instanceof HandlerException answer ? answer.toJson().encode() : cause.getMessage()));
+    Contexts.removeCloseHook(context, this);
   }
 
   private void end(BoroughException failure) {
@@ -281,9 +286,8 @@ final class MessageOutboundStream implements OutboundStream, Closeable {
       giveUp(withdrawn);
       return false;
     }
-    leave();
     letGo(); // at once, because the source may be sent again next
-    streams.sendMessage(peer, new StreamReset(streamId, true, withdrawn.code().number(), withdrawn.getMessage()));
+    reset(withdrawn);
     ended.fail(withdrawn);
     return !sourceEnded; // a source calls its end handler only once
   }
@@ -300,13 +304,9 @@ final class MessageOutboundStream implements OutboundStream, Closeable {
     if (state.getAndSet(State.OVER) == State.OVER) {
       return false;
     }
-    leave();
-    return true;
-  }
-
-  private void leave() {
     streams.remove(this);
     Contexts.removeCloseHook(context, this);
+    return true;
   }
 
   private void release() {

@@ -170,6 +170,15 @@ public final class MessageStreams implements StreamTransport {
     }
   }
 
+  /**
+   * Removes a stream and tells its other end why. The lock makes that one step, because {@link #answerUnknown} would
+   * otherwise overtake the cause.
+   */
+  synchronized void removeAndReset(Runnable removal, BusId peer, StreamReset reset) {
+    removal.run();
+    sendMessage(peer, reset);
+  }
+
   /** Keeps a stream that has ended by a failure for as long as it has unread bytes, unless nobody reads them. */
   void keep(MessageInboundStream stream) {
     broken.add(stream);
@@ -236,7 +245,7 @@ public final class MessageStreams implements StreamTransport {
     if (reader != null) {
       action.accept(reader);
     } else { // abandoned here, and the writer may not know it
-      sendMessage(from, unknown(streamId, false));
+      answerUnknown(from, streamId, false);
     }
   }
 
@@ -251,12 +260,13 @@ public final class MessageStreams implements StreamTransport {
       sendMessage(from, new StreamReset(credit.streamId(), true, ErrorCode.OVERLOADED.number(),
           "its sender has too many streams"));
     } else {
-      sendMessage(from, unknown(credit.streamId(), true));
+      answerUnknown(from, credit.streamId(), true);
     }
   }
 
-  private static StreamReset unknown(long streamId, boolean fromWriter) {
-    return new StreamReset(streamId, fromWriter, ErrorCode.STREAM_RESET.number(), "the stream has ended there");
+  private synchronized void answerUnknown(BusId peer, long streamId, boolean fromWriter) {
+    sendMessage(peer,
+        new StreamReset(streamId, fromWriter, ErrorCode.STREAM_RESET.number(), "the stream has ended there"));
   }
 
   private static BoroughException failure(StreamReset reset) {

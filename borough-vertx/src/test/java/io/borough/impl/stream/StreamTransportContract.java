@@ -21,12 +21,14 @@ import io.vertx.core.ThreadingModel;
 import io.vertx.core.VerticleBase;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
+import io.vertx.core.internal.ContextInternal;
 import io.vertx.core.internal.VertxInternal;
 import io.vertx.core.json.JsonObject;
 import io.vertx.core.streams.ReadStream;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
@@ -173,6 +175,28 @@ abstract class StreamTransportContract {
     assertThat(reader.failure()).hasMessageContaining("disk on fire");
     assertThat(reader.bytes()).isEqualTo(100_000);
     assertThat(failure(stream.ended()).code()).isEqualTo(ErrorCode.STREAM_RESET);
+    assertNothingIsOpen();
+  }
+
+  /** Credit for a stream that has ended is answered too, and that answer knows no cause. */
+  @Test
+  void theCauseReachesTheReaderAlthoughTheWritersThreadStallsWhileItEnds() {
+    Promise<Context> deployed = Promise.promise();
+    String id = await(writer().vertx().deployVerticle(context -> Future.succeededFuture(context).andThen(deployed)));
+    ContextInternal writing = (ContextInternal) await(deployed.future());
+    TestSource source = source(Long.MAX_VALUE, FRAME);
+    OutboundStream stream = on(writing, () -> writer().transport().send(reader().busId(), source));
+    Context reading = TestSource.context(reader().vertx());
+    InboundStream inbound = receive(stream.streamId(), reading);
+    await().until(() -> reader().transport().stats().receivedBytes() > WINDOW / 2);
+    synchronized (writing.closeFuture()) { // stalls the thread that removes the stream's close hook
+      CompletableFuture.runAsync(() -> stream.giveUp(ErrorCode.STREAM_RESET.failure("disk on fire")));
+      await().until(() -> writer().transport().stats().sending() == 0);
+      TestReader reader = on(reading, () -> new TestReader(inbound));
+      assertFailed(reader, ErrorCode.STREAM_RESET);
+      assertThat(reader.failure()).hasMessageContaining("disk on fire");
+    }
+    await(writer().vertx().undeploy(id));
     assertNothingIsOpen();
   }
 
