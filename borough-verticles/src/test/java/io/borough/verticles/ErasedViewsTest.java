@@ -19,7 +19,7 @@ import io.borough.testing.NodeTest;
 import io.borough.verticles.kit.FeedRecorder;
 import io.borough.verticles.kit.LocalCluster;
 import io.borough.verticles.kit.RandomMarkers;
-import io.borough.verticles.kit.ViewWorkload;
+import io.borough.verticles.kit.history.ViewWorkload;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import java.nio.file.Path;

@@ -40,7 +40,7 @@ import io.borough.testing.NodeTest;
 import io.borough.testing.Seeds;
 import io.borough.verticles.kit.HttpApi;
 import io.borough.verticles.kit.LocalCluster;
-import io.borough.verticles.kit.ViewWorkload;
+import io.borough.verticles.kit.history.ViewWorkload;
 import io.vertx.core.DeploymentOptions;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;

@@ -14,6 +14,7 @@ import io.borough.ScanOptions;
 import io.borough.error.ErrorCode;
 import io.borough.error.Failures;
 import io.borough.verticles.kit.Pace;
+import io.borough.verticles.kit.history.Mirror;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import java.time.Duration;

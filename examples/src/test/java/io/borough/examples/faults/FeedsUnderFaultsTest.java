@@ -24,7 +24,7 @@ import io.borough.options.BoroughOptions;
 import io.borough.testing.NodeTest;
 import io.borough.verticles.kit.FeedRecorder;
 import io.borough.verticles.kit.FeedRecorder.Item;
-import io.borough.verticles.kit.ViewWorkload;
+import io.borough.verticles.kit.history.ViewWorkload;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import java.time.Duration;

@@ -5,7 +5,6 @@ import static io.borough.testing.Futures.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.borough.Borough;
-import io.borough.examples.faults.Ledger.Payment;
 import io.borough.options.BoroughOptions;
 import io.borough.testing.LongTest;
 import io.borough.testing.ProcessTest;
@@ -14,6 +13,9 @@ import io.borough.verticles.cli.InProcessCommand;
 import io.borough.verticles.kit.ForkedCluster;
 import io.borough.verticles.kit.ForkedNode;
 import io.borough.verticles.kit.Pace;
+import io.borough.verticles.kit.history.Bank;
+import io.borough.verticles.kit.history.Ledger.Payment;
+import io.borough.verticles.kit.history.LedgerActor;
 import io.vertx.core.json.JsonObject;
 import java.nio.file.Path;
 import java.time.Instant;

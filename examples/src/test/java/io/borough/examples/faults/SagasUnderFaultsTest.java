@@ -20,6 +20,8 @@ import io.borough.testing.Seeds;
 import io.borough.verticles.kit.ForkedCluster;
 import io.borough.verticles.kit.ForkedNode;
 import io.borough.verticles.kit.Pace;
+import io.borough.verticles.kit.history.Bank;
+import io.borough.verticles.kit.history.LedgerActor;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import java.io.IOException;

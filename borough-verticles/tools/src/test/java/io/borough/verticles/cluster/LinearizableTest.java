@@ -16,8 +16,8 @@ import io.borough.verticles.kit.history.Counters;
 import io.borough.verticles.kit.history.Linearizability;
 import io.borough.verticles.kit.history.Linearizability.Verdict;
 import io.borough.verticles.kit.history.RegisterActor;
+import io.borough.verticles.kit.history.Registers;
 import io.borough.verticles.kit.history.TurnCounters;
-import io.borough.verticles.kit.history.Workload;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -181,8 +181,8 @@ class LinearizableTest {
   }
 
   private void check(String what, long pauseMs, IntPredicate more, Fault fault) throws Exception {
-    Workload made = new Workload(client, seed, pauseMs);
-    Workload workload = (hasActors ? made.withActors() : made).start(CLIENTS);
+    Registers made = new Registers(client, seed, pauseMs);
+    Registers workload = (hasActors ? made.withActors() : made).start(CLIENTS);
     int faults = 0;
     while (more.test(faults)) {
       int before = workload.ended();

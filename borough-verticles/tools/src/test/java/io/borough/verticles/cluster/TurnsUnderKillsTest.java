@@ -21,9 +21,9 @@ import io.borough.verticles.kit.history.Diary.Page;
 import io.borough.verticles.kit.history.Linearizability;
 import io.borough.verticles.kit.history.Linearizability.Verdict;
 import io.borough.verticles.kit.history.RegisterActor;
+import io.borough.verticles.kit.history.Registers;
 import io.borough.verticles.kit.history.TimedCounter;
 import io.borough.verticles.kit.history.TurnCounters;
-import io.borough.verticles.kit.history.Workload;
 import io.vertx.core.Future;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -138,7 +138,7 @@ class TurnsUnderKillsTest {
   @Timeout(value = 30, unit = TimeUnit.MINUTES)
   void turnsReadsAndDirectWritesAreLinearizableTogether() {
     run(RegisterActor.PATTERN, RegisterActor.class, (cluster, client, random) -> {
-      Workload workload = new Workload(client, random.nextLong(), 40).withActors().start(24);
+      Registers workload = new Registers(client, random.nextLong(), 40).withActors().start(24);
       disturb(cluster, random, () -> 1 + random.nextInt(3), () -> {
         int before = workload.ended();
         Awaitility.await().atMost(60, TimeUnit.SECONDS).until(() -> workload.ended() > before + 300);

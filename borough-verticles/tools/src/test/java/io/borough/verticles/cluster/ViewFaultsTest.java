@@ -11,7 +11,7 @@ import io.borough.testing.Seeds;
 import io.borough.verticles.kit.ForkedCluster;
 import io.borough.verticles.kit.ForkedNode;
 import io.borough.verticles.kit.PowerCutDisk;
-import io.borough.verticles.kit.ViewWorkload;
+import io.borough.verticles.kit.history.ViewWorkload;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;

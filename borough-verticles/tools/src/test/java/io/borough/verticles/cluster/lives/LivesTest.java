@@ -4,6 +4,7 @@ import io.borough.options.Transport;
 import io.borough.testing.LongTest;
 import io.borough.testing.ProcessTest;
 import io.borough.testing.Seeds;
+import io.borough.verticles.kit.history.Shrinker;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;

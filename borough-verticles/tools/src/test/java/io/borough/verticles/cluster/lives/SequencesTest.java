@@ -3,6 +3,7 @@ package io.borough.verticles.cluster.lives;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.borough.testing.UnitTest;
+import io.borough.verticles.kit.history.Shrinker;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;

@@ -1,4 +1,4 @@
-package io.borough.examples.faults;
+package io.borough.verticles.kit.history;
 
 import static io.borough.testing.Futures.await;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -6,9 +6,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.borough.Borough;
 import io.borough.Page;
 import io.borough.error.HandlerException;
-import io.borough.examples.faults.Ledger.Effect;
-import io.borough.examples.faults.Ledger.Line;
-import io.borough.examples.faults.Ledger.Payment;
+import io.borough.options.RequestOptions;
+import io.borough.verticles.kit.history.Ledger.Effect;
+import io.borough.verticles.kit.history.Ledger.Line;
+import io.borough.verticles.kit.history.Ledger.Payment;
 import io.vertx.core.Future;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -29,8 +30,9 @@ import java.util.stream.IntStream;
  *
  * <p>Thread: the test's; {@link #pay} any.
  */
-final class Bank {
+public final class Bank {
   private static final int ACCOUNTS = 100;
+  private static final long PATIENCE_MS = 80_000;
   private static final int BUSY = 4; // half of the payments cross among so few that their turns are pipelined
 
   private final Borough client;
@@ -44,32 +46,32 @@ final class Bank {
 
   private record Pair(String from, String to, boolean refused) {}
 
-  Bank(Borough client, String prefix) {
+  public Bank(Borough client, String prefix) {
     this(client, prefix, ACCOUNTS);
   }
 
   /** Creates a bank with another number of ledgers, each of which an audit asks several times. */
-  Bank(Borough client, String prefix, int ledgers) {
+  public Bank(Borough client, String prefix, int ledgers) {
     this.client = client;
     this.prefix = prefix;
     this.accounts = IntStream.range(0, ledgers).mapToObj(number -> prefix + number).toList();
   }
 
-  List<String> accounts() {
+  public List<String> accounts() {
     return accounts;
   }
 
-  String busyAccount(Random random) {
+  public String busyAccount(Random random) {
     return accounts.get(random.nextInt(BUSY));
   }
 
   /** Makes some payments from one account to another at once. A fifth of them is refused, and a tenth is delayed. */
-  Future<?> pay(Random random) {
+  public Future<?> pay(Random random) {
     return pay(random, random.nextBoolean() ? accounts.subList(0, BUSY) : accounts);
   }
 
   /** Does the same among some accounts. */
-  Future<?> pay(Random random, List<String> among) {
+  public Future<?> pay(Random random, List<String> among) {
     String from = among.get(random.nextInt(among.size()));
     String to = among.get(random.nextInt(among.size()));
     return Future.join(IntStream.rangeClosed(0, random.nextInt(3)).mapToObj(each -> pay(new Payment(
@@ -85,7 +87,7 @@ final class Bank {
   }
 
   /** Drops an account, whatever is in its outbox or on its way to it. */
-  void drop(String account) {
+  public void drop(String account) {
     await(ledger(account).freeze());
     copy(account);
     await(client.partition(account).drop());
@@ -101,32 +103,32 @@ final class Bank {
   }
 
   /** Returns the payments that were acknowledged so far. Any thread. */
-  Set<Payment> acknowledged() {
+  public Set<Payment> acknowledged() {
     return Set.copyOf(acknowledged.keySet());
   }
 
-  Set<Payment> acknowledgedBefore(Instant time) {
+  public Set<Payment> acknowledgedBefore(Instant time) {
     return acknowledged().stream().filter(each -> acknowledged.get(each).isBefore(time)).collect(Collectors.toSet());
   }
 
-  Instant beginOf(Payment payment) {
+  public Instant beginOf(Payment payment) {
     return begun.get(payment);
   }
 
   /** Returns this bank as another cluster has it, for an audit. No account may have been dropped. */
-  Bank in(Borough restored) {
+  public Bank in(Borough restored) {
     Bank copy = new Bank(restored, prefix, accounts.size());
     copy.acknowledged.putAll(acknowledged);
     return copy;
   }
 
   /** Checks the journals when no message is on its way any more. */
-  void audit() {
+  public void audit() {
     audit(acknowledged());
   }
 
   /** Checks the journals, which must have these payments and may have others that were acknowledged. Returns all. */
-  Set<Payment> audit(Set<Payment> required) {
+  public Set<Payment> audit(Set<Payment> required) {
     accounts.forEach(this::copy);
     Map<Payment, List<Effect>> effects = new HashMap<>();
     lines.forEach(line -> effects.computeIfAbsent(line.payment(), first -> new ArrayList<>()).add(line.effect()));
@@ -153,6 +155,6 @@ final class Bank {
   }
 
   private Ledger ledger(String account) {
-    return client.service(Ledger.class, account, SagasUnderFaultsTest.patient());
+    return client.service(Ledger.class, account, new RequestOptions().setTimeoutMs(PATIENCE_MS));
   }
 }

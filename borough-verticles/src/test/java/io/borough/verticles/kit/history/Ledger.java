@@ -1,4 +1,4 @@
-package io.borough.examples.faults;
+package io.borough.verticles.kit.history;
 
 import io.borough.Page;
 import io.borough.Shared;

@@ -1,4 +1,4 @@
-package io.borough.verticles.kit;
+package io.borough.verticles.kit.history;
 
 import static io.borough.testing.Futures.await;
 import static org.assertj.core.api.Assertions.assertThat;

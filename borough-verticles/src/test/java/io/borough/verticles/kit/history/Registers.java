@@ -29,7 +29,7 @@ import org.awaitility.Awaitility;
  * <p>Every value is new. Half of the operations go to a few keys, so that they meet. What surely did not happen is left
  * out; of what may have, the outcome is recorded as unknown. Thread: started and stopped by one.
  */
-public final class Workload {
+public final class Registers {
   private static final int KEYS = 210;
   private static final int HOT_KEYS = 10;
   private static final int PARTITIONS = 7;
@@ -52,20 +52,20 @@ public final class Workload {
    * @param seed decides what they do; each workload has its own empty partitions, whatever its seed
    * @param pauseMs how long a client waits before its next operation; 0 when not at all
    */
-  public Workload(Borough borough, long seed, long pauseMs) {
+  public Registers(Borough borough, long seed, long pauseMs) {
     this.borough = borough;
     this.seed = seed;
     this.pauseMs = pauseMs;
   }
 
   /** Has three of four operations go to the nodes' {@link RegisterActor}, as turns and reads. */
-  public Workload withActors() {
+  public Registers withActors() {
     actors = true;
     return this;
   }
 
   /** Begins so many clients. */
-  public Workload start(int clients) {
+  public Registers start(int clients) {
     running.set(clients);
     for (int i = 0; i < clients; i++) {
       next(new Random(seed + i));

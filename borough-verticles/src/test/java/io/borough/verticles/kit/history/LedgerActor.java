@@ -1,10 +1,13 @@
-package io.borough.examples.faults;
+package io.borough.verticles.kit.history;
 
 import io.borough.Page;
 import io.borough.ServiceActor;
 import io.borough.Table;
 import io.borough.Value;
 import io.borough.error.HandlerException;
+import io.borough.verticles.kit.history.Ledger.Effect;
+import io.borough.verticles.kit.history.Ledger.Line;
+import io.borough.verticles.kit.history.Ledger.Payment;
 import io.vertx.core.Future;
 import java.time.Duration;
 

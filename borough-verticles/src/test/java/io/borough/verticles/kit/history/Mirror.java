@@ -1,4 +1,4 @@
-package io.borough.examples.faults;
+package io.borough.verticles.kit.history;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -16,7 +16,7 @@ import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 
 /** Keeps a copy of the entries that a feed describes, and notes what a feed must never deliver. Thread: any. */
-final class Mirror implements AutoCloseable {
+public final class Mirror implements AutoCloseable {
   private final ChangeStream stream;
   private final Map<String, Map<Buffer, Entry>> entries;
   private final Map<String, Long> revisions = new HashMap<>(); // of each partition's last whole write
@@ -33,10 +33,10 @@ final class Mirror implements AutoCloseable {
    * @param snapshots how many snapshots had begun
    * @param changes how many changes had followed the last one
    */
-  record Position(String cursor, Map<String, Map<Buffer, Entry>> entries, int snapshots, int changes) {}
+  public record Position(String cursor, Map<String, Map<Buffer, Entry>> entries, int snapshots, int changes) {}
 
   /** Begins to read a feed that continues from these entries. */
-  Mirror(ChangeStream stream, Map<String, Map<Buffer, Entry>> entries) {
+  public Mirror(ChangeStream stream, Map<String, Map<Buffer, Entry>> entries) {
     this.stream = stream;
     this.entries = copy(entries);
     stream.exceptionHandler(this::failed);
@@ -92,34 +92,34 @@ final class Mirror implements AutoCloseable {
   }
 
   /** Copies the partitions that have entries. */
-  static Map<String, Map<Buffer, Entry>> copy(Map<String, Map<Buffer, Entry>> partitions) {
+  public static Map<String, Map<Buffer, Entry>> copy(Map<String, Map<Buffer, Entry>> partitions) {
     return partitions.entrySet().stream().filter(each -> !each.getValue().isEmpty())
         .collect(Collectors.toMap(Map.Entry::getKey, each -> new HashMap<>(each.getValue())));
   }
 
-  synchronized Map<String, Map<Buffer, Entry>> entries() {
+  public synchronized Map<String, Map<Buffer, Entry>> entries() {
     return copy(entries);
   }
 
-  synchronized List<Change> changes() {
+  public synchronized List<Change> changes() {
     return List.copyOf(changes);
   }
 
   /** Returns the position after each write. */
-  synchronized List<Position> positions() {
+  public synchronized List<Position> positions() {
     return List.copyOf(positions);
   }
 
-  synchronized boolean hasSnapshot() {
+  public synchronized boolean hasSnapshot() {
     return snapshots > 0 && !inSnapshot;
   }
 
-  synchronized int snapshots() {
+  public synchronized int snapshots() {
     return snapshots;
   }
 
   /** Waits until the copy equals these entries or the feed has failed. Returns the failure, or null. */
-  Throwable awaitEqual(Map<String, Map<Buffer, Entry>> scanned) {
+  public Throwable awaitEqual(Map<String, Map<Buffer, Entry>> scanned) {
     Awaitility.await().atMost(90, TimeUnit.SECONDS).untilAsserted(() -> {
       synchronized (this) {
         assertThat(failure == null ? entries() : scanned).isEqualTo(scanned);

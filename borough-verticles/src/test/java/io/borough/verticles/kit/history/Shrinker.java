@@ -1,11 +1,11 @@
-package io.borough.verticles.cluster.lives;
+package io.borough.verticles.kit.history;
 
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
 
 /** Leaves out what a failing sequence does not need to fail: first halves, then ever smaller parts. */
-final class Shrinker {
+public final class Shrinker {
   private Shrinker() {}
 
   /**
@@ -15,7 +15,7 @@ final class Shrinker {
    * @param fails tries a sequence
    * @param maxTries how many sequences are tried
    */
-  static <T> List<T> shrink(List<T> failing, Predicate<List<T>> fails, int maxTries) {
+  public static <T> List<T> shrink(List<T> failing, Predicate<List<T>> fails, int maxTries) {
     List<T> shortest = failing;
     int tries = 0;
     for (int part = Math.max(1, failing.size() / 2); part > 0; part /= 2) {
