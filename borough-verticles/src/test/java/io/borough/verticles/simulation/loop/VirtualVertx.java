@@ -1,0 +1,52 @@
+package io.borough.verticles.simulation.loop;
+
+import io.netty.channel.EventLoopGroup;
+import io.vertx.core.Vertx;
+import io.vertx.core.VertxOptions;
+import io.vertx.core.file.FileSystemOptions;
+import io.vertx.core.impl.VertxThread;
+import io.vertx.core.impl.transports.NioTransport;
+import io.vertx.core.internal.VertxBootstrap;
+import io.vertx.core.internal.VertxInternal;
+import io.vertx.core.spi.VertxThreadFactory;
+import java.util.List;
+import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.TimeUnit;
+
+/** Makes the real Vert.x of a life, whose event loops, workers and other threads are tasks of the world. */
+final class VirtualVertx extends NioTransport implements VertxThreadFactory {
+  private final Life life;
+
+  private VirtualVertx(Life life) {
+    this.life = life;
+  }
+
+  static Vertx of(Life life) {
+    VirtualVertx threads = new VirtualVertx(life);
+    Vertx vertx = VertxBootstrap.create()
+        .options(new VertxOptions().setDisableTCCL(true).setFileSystemOptions(
+            new FileSystemOptions().setClassPathResolvingEnabled(false).setFileCachingEnabled(false)))
+        .serviceProviders(List.of()).verticleFactories(List.of())
+        .transport(threads).threadFactory(threads)
+        .executorServiceFactory((factory, size, maxSize) -> new VirtualWorkers(life, maxSize == 1))
+        .init().vertx();
+    ((VertxInternal) vertx).blockedThreadChecker().close(); // a real thread, which has nothing to watch
+    return vertx;
+  }
+
+  @Override
+  public EventLoopGroup eventLoopGroup(int type, int threads, ThreadFactory factory, int ioRatio) {
+    return new VirtualLoop(life);
+  }
+
+  /** Returns a thread that is only a task. Vert.x starts one to report that it has closed. */
+  @Override
+  public VertxThread newVertxThread(Runnable work, String name, boolean worker, long maxTime, TimeUnit unit) {
+    return new VertxThread(work, name, worker, maxTime, unit) {
+      @Override
+      public void start() {
+        life.execute(work);
+      }
+    };
+  }
+}

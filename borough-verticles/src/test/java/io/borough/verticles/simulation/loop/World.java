@@ -1,0 +1,184 @@
+package io.borough.verticles.simulation.loop;
+
+import io.vertx.core.Future;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.PriorityQueue;
+import java.util.SplittableRandom;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BooleanSupplier;
+import java.util.random.RandomGenerator;
+
+/**
+ * The time, the randomness and the tasks of one simulated run. Time passes only within {@link #runFor},
+ * {@link #runUntil} and {@link #await}, which throw an {@link AssertionError} once the run has {@link #fail failed}.
+ *
+ * <p>Thread: the one that creates it. A task from any other thread fails the run.
+ */
+public final class World implements AutoCloseable {
+  /** More tasks than this at one instant are taken to be a loop without an end. */
+  private static final int MAX_TASKS_AT_ONCE = 1_000_000;
+
+  private final Thread owner = Thread.currentThread();
+  private final long seed;
+  private final SplittableRandom random;
+  private final Trace trace = new Trace(this::nanos);
+  private final PriorityQueue<Task> tasks = new PriorityQueue<>();
+  private final List<Life> lives = new ArrayList<>();
+  private final AtomicReference<Throwable> failure = new AtomicReference<>();
+  private long nanos;
+  private long taskCount;
+  private int tasksAtOnce;
+  private Task running;
+
+  /** Work that is due at a time. The life is null for work of the world, and the loop for work of no event loop. */
+  record Task(long dueNanos, long number, Life life, VirtualLoop loop, Runnable work) implements Comparable<Task> {
+    @Override
+    public int compareTo(Task other) {
+      return dueNanos != other.dueNanos ? Long.compare(dueNanos, other.dueNanos) : Long.compare(number, other.number);
+    }
+  }
+
+  /** Creates a world without lives, at the time 0. */
+  public World(long seed) {
+    this.seed = seed;
+    this.random = new SplittableRandom(seed);
+  }
+
+  public long seed() {
+    return seed;
+  }
+
+  public RandomGenerator random() {
+    return random;
+  }
+
+  /** Returns a new source of random numbers, whose use does not change the numbers that others draw. */
+  public RandomGenerator fork() {
+    return random.split();
+  }
+
+  /** Returns the nanoseconds since the run began. */
+  public long nanos() {
+    return nanos;
+  }
+
+  /** Returns the milliseconds since the run began. */
+  public long nowMs() {
+    return nanos / 1_000_000;
+  }
+
+  public Trace trace() {
+    return trace;
+  }
+
+  /** Starts a process, which has a Vert.x of its own. */
+  public Life start(String name) {
+    Life life = new Life(this, name);
+    lives.add(life);
+    return life;
+  }
+
+  /** Returns the life whose task runs on the calling thread now, or null. */
+  public Life current() {
+    return running == null || Thread.currentThread() != owner ? null : running.life();
+  }
+
+  /** Runs work of no life after a delay. Work that is due at the same time runs in the order of the calls. */
+  public void after(long delayNanos, Runnable work) {
+    schedule(nanos + delayNanos, null, null, work);
+  }
+
+  /** Lets time pass. */
+  public void runFor(Duration time) {
+    runUntil(() -> false, time);
+  }
+
+  /** Runs tasks until a condition holds, which is checked after each task. Returns false at the limit. */
+  public boolean runUntil(BooleanSupplier condition, Duration limit) {
+    if (running != null) {
+      throw new IllegalStateException("a task cannot wait for other tasks");
+    }
+    long endNanos = nanos + limit.toNanos();
+    while (failure.get() == null) {
+      if (condition.getAsBoolean()) {
+        return true;
+      }
+      if (tasks.isEmpty() || tasks.peek().dueNanos() > endNanos) {
+        nanos = endNanos;
+        return false;
+      }
+      run(tasks.poll());
+    }
+    throw new AssertionError("seed " + seed + " failed at " + nowMs() + " ms: " + failure.get(), failure.get());
+  }
+
+  /** Runs tasks until a future is complete, and returns its result or throws its cause. */
+  public <T> T await(Future<T> future, Duration limit) {
+    if (!runUntil(future::isComplete, limit)) {
+      throw new AssertionError("seed " + seed + ": no result within " + limit.toMillis() + " ms of virtual time");
+    }
+    if (future.cause() instanceof RuntimeException unchecked) {
+      throw unchecked;
+    }
+    if (future.failed()) {
+      throw new AssertionError(future.cause());
+    }
+    return future.result();
+  }
+
+  /** Fails the run: no further task runs. Only the first cause is kept. Thread: any. */
+  public void fail(Throwable cause) {
+    failure.compareAndSet(null, cause);
+  }
+
+  /** Kills all lives. The trace stays readable. */
+  @Override
+  public void close() {
+    lives.forEach(Life::kill);
+    lives.clear();
+    tasks.clear();
+  }
+
+  void schedule(long dueNanos, Life life, VirtualLoop loop, Runnable work) {
+    if (life != null && !life.isAlive()) {
+      return;
+    }
+    if (Thread.currentThread() != owner) {
+      fail(new IllegalStateException("the thread " + Thread.currentThread().getName() + " has handed in a task"));
+    } else {
+      tasks.add(new Task(dueNanos, taskCount++, life, loop, work));
+    }
+  }
+
+  /** Takes back the tasks that a paused life has held. They are overdue, and so keep their order. */
+  void release(List<Task> held) {
+    tasks.addAll(held);
+  }
+
+  boolean runs(VirtualLoop loop, Thread thread) {
+    return thread == owner && running != null && running.loop() == loop;
+  }
+
+  private void run(Task task) {
+    if (task.life() != null && !task.life().admits(task)) {
+      return;
+    }
+    if (task.dueNanos() > nanos) {
+      nanos = task.dueNanos();
+      tasksAtOnce = 0;
+    } else if (++tasksAtOnce > MAX_TASKS_AT_ONCE) {
+      fail(new IllegalStateException("time stands still: " + task.work()));
+    }
+    trace.mix(nanos);
+    running = task;
+    try {
+      task.work().run();
+    } catch (Throwable thrown) { // also a failed assertion
+      fail(thrown);
+    } finally {
+      running = null;
+    }
+  }
+}
