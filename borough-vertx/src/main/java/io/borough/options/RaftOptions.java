@@ -57,6 +57,9 @@ public final class RaftOptions extends AbstractOptions<RaftOptions> {
   /** 10,000 ms: space returns within a minute, and a check that finds nothing costs next to nothing. */
   public static final long DEFAULT_RECLAIM_MS = 10_000;
 
+  /** 250 ms: a timer is late by no more than that, and idle shards cost next to nothing. */
+  public static final long DEFAULT_POLL_MS = 250;
+
   private static final OptionSchema SCHEMA = new OptionSchema();
   private static final Option<Long> ELECTION_TIMEOUT_MS =
       SCHEMA.int64("electionTimeoutMs", DEFAULT_ELECTION_TIMEOUT_MS, 50, 60_000);
@@ -81,6 +84,7 @@ public final class RaftOptions extends AbstractOptions<RaftOptions> {
       SCHEMA.int64("catchUpTimeoutMs", DEFAULT_CATCH_UP_TIMEOUT_MS, 1_000, 3_600_000);
   private static final Option<Long> AUDIT_MS = SCHEMA.int64("auditMs", DEFAULT_AUDIT_MS, 100, 86_400_000);
   private static final Option<Long> RECLAIM_MS = SCHEMA.int64("reclaimMs", DEFAULT_RECLAIM_MS, 100, 86_400_000);
+  private static final Option<Long> POLL_MS = SCHEMA.int64("pollMs", DEFAULT_POLL_MS, 10, 250);
 
   /** Makes the default options. */
   public RaftOptions() {
@@ -342,5 +346,22 @@ public final class RaftOptions extends AbstractOptions<RaftOptions> {
    */
   public RaftOptions setReclaimMs(long reclaimMs) {
     return set(RECLAIM_MS, reclaimMs);
+  }
+
+  /** {@return the longest time between two polls of a shard for due work; milliseconds, 10 to 250} */
+  public long getPollMs() {
+    return get(POLL_MS);
+  }
+
+  /**
+   * Sets the longest time between two polls in which a shard's leader looks for due timers, expiries, messages and
+   * tasks. A timer or a time to live that is shorter than this may be late by up to this time.
+   *
+   * @param pollMs milliseconds, 10 to 250; 250 by default. A shorter time costs an idle node more processor time
+   * @return this
+   * @throws IllegalArgumentException when out of that range
+   */
+  public RaftOptions setPollMs(long pollMs) {
+    return set(POLL_MS, pollMs);
   }
 }

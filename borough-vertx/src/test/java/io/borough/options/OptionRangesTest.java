@@ -53,6 +53,7 @@ class OptionRangesTest {
         arguments("maxEntryBytes", raft, 64 * KIB, 20 * MIB), arguments("maxEntryCommands", raft, 1, 65_536),
         arguments("maxQueuedCommands", raft, 1, 1_048_576), arguments("maxQueuedBytes", raft, 64 * KIB, GIB),
         arguments("snapshotLogBytes", raft, MIB, 64 * GIB), arguments("segmentBytes", raft, MIB, GIB),
+        arguments("pollMs", raft, 10, 250),
         arguments("reclaimMs", raft, 100, 86_400_000),
         arguments("preserveLogEntries", raft, 0, 10_000_000), arguments("catchUpTimeoutMs", raft, 1_000, 3_600_000),
         arguments("auditMs", raft, 100, 86_400_000),

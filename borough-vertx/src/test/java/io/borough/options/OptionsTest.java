@@ -23,14 +23,12 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** Options of every class: none may be lost on the way to JSON and back, or in a copy. */
 @UnitTest
 class OptionsTest {
-  /** What a text, a list or an object becomes when it is not its default; numbers and flags need no help. */
-  private static final Map<String, Object> OTHER_VALUES = Map.of(
-      "clusterName", "other", "base", new JsonArray().add("10.0.0.1:5701").add("[::1]:5702"), "role", "CLIENT",
-      "transport", "SOCKETS",
-      "schemaCheck", "WARN",
-      "httpHosts", new JsonArray().add("node-1.example").add("proxy:443").add("*"),
-      "httpCors", new JsonArray().add("https://app.example"), "nodeNames", new JsonArray().add("node-*"),
-      "consistency", "LOCAL", "headers", new JsonObject().put("X-Trace", new JsonArray().add("1").add("2")));
+  /** What an option becomes when it is not its default; flags, and numbers that may grow, need no help. */
+  private static final JsonObject OTHER_VALUES = new JsonObject("""
+      {"clusterName": "other", "base": ["10.0.0.1:5701", "[::1]:5702"], "role": "CLIENT", "transport": "SOCKETS",
+       "schemaCheck": "WARN", "httpHosts": ["node-1.example", "proxy:443", "*"], "httpCors": ["https://app.example"],
+       "nodeNames": ["node-*"], "consistency": "LOCAL", "headers": {"X-Trace": ["1", "2"]}, "pollMs": 50}
+      """);
 
   static Stream<Class<?>> classes() {
     return Stream.of(BoroughOptions.class, RaftOptions.class, StorageOptions.class, StreamOptions.class,
@@ -153,7 +151,7 @@ class OptionsTest {
 
   private static Object changed(String name, Object value) {
     if (OTHER_VALUES.containsKey(name)) {
-      return OTHER_VALUES.get(name);
+      return OTHER_VALUES.getValue(name);
     }
     if (value instanceof JsonObject object) {
       return changed(object);

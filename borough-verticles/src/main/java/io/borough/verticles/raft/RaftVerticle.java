@@ -81,6 +81,7 @@ import io.borough.verticles.shard.outbox.OutboxDriver;
 import io.borough.verticles.shard.task.TaskDriver;
 import io.borough.verticles.shard.task.TaskFunctions;
 import io.borough.verticles.shard.time.ClockLagProposer;
+import io.borough.verticles.shard.time.DueAlarm;
 import io.borough.verticles.shard.time.ExpiryDriver;
 import io.borough.verticles.shard.time.TimerDriver;
 import io.borough.verticles.statemachine.ShardStores;
@@ -107,8 +108,6 @@ import org.slf4j.Logger;
  */
 public final class RaftVerticle extends VerticleBase implements MetricSource {
   private static final Logger LOG = EscapingLogger.of(RaftVerticle.class);
-  private static final long MIN_WATCH_MS = 50;
-  private static final long MAX_WATCH_MS = 250; // timers, expiry, messages and tasks are found by these polls
   private static final long SPACE_MS = 1_000;
   private static final long SNAPSHOT_TIMEOUT_MS = 60_000;
   private static final long STOP_TIMEOUT_MS = 30_000; // committed entries are applied before the server closes
@@ -218,9 +217,9 @@ public final class RaftVerticle extends VerticleBase implements MetricSource {
     return disk.getUsableSpace();
   }
 
-  /** Returns the time between two polls of the groups: four polls in each election timeout, within the two bounds. */
+  /** Returns the time between two polls of the groups. */
   private long watchMs() {
-    return Math.min(MAX_WATCH_MS, Math.max(MIN_WATCH_MS, options.getElectionTimeoutMs() / 4));
+    return DueAlarm.pollMs(options);
   }
 
   private void streamEnded(String peerId) {

@@ -70,7 +70,7 @@ class StatusHttpTest {
         .setPort(0).setHttpPort(0).setDataDir(folder.resolve("node").toString())
         .setSecurity(new SecurityOptions().setHttpToken(ALL.substring(ALL.lastIndexOf(' ') + 1))
             .setTokensPath(folder.resolve("tokens").toString()));
-    options.getRaft().setFsync(false).setElectionTimeoutMs(200); // timers are polled at a quarter of it
+    options.getRaft().setFsync(false).setPollMs(50);
     node = NodeProvider.dataNode(vertx, options, Ticker.SYSTEM, new NodeClock() {
       @Override
       public long wallMs() {

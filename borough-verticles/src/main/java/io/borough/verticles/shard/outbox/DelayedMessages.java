@@ -5,6 +5,9 @@ import io.borough.impl.command.OutboxChange;
 import io.borough.impl.message.OutboxMessages.DueMessage;
 import io.borough.impl.message.OutboxMessages.DueMessages;
 import io.borough.impl.message.OutboxMessages.DueMessagesRequest;
+import io.borough.impl.topology.ShardId;
+import io.borough.verticles.shard.term.LedTerm;
+import io.borough.verticles.shard.time.DueAlarm;
 import io.borough.verticles.statemachine.ShardStore;
 import io.vertx.core.Future;
 import java.util.ArrayList;
@@ -22,19 +25,13 @@ final class DelayedMessages {
   private static final int ROUND = 128; // the replicas copy each message
   private static final long LOOK_AHEAD_MS = 1_000; // for a sender's next message
 
-  private final LedOutbox led;
-  private final long pollMs;
-  private long plannedMs = ShardStore.NEVER; // the time of the last timer that was set
+  private final LedTerm led;
+  private final DueAlarm<ShardId> alarm;
   private boolean releasing;
 
-  /**
-   * Creates the delayed messages of a term.
-   *
-   * @param pollMs the longest time between two calls of {@link #poll}
-   */
-  DelayedMessages(LedOutbox led, long pollMs) {
+  DelayedMessages(LedTerm led) {
     this.led = led;
-    this.pollMs = pollMs;
+    this.alarm = led.newAlarm();
   }
 
   /** Releases the messages that are due, or sets a timer for those that are due before the next call. */
@@ -43,12 +40,9 @@ final class DelayedMessages {
     if (releasing || nextMs == ShardStore.NEVER) {
       return;
     }
-    long nowMs = led.nowMs();
-    if (nextMs <= nowMs) {
+    long nowMs = led.timersMs();
+    if (alarm.isDue(led.shard(), nextMs, nowMs, this::poll)) {
       release(nowMs);
-    } else if (nextMs - nowMs <= pollMs && nextMs != plannedMs) {
-      plannedMs = nextMs;
-      led.after(nextMs - nowMs + 1, this::poll);
     }
   }
 

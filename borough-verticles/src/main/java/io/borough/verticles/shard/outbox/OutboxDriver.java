@@ -12,10 +12,11 @@ import io.borough.impl.transport.Messenger;
 import io.borough.verticles.metrics.MetricRegistrar;
 import io.borough.verticles.metrics.MetricSource;
 import io.borough.verticles.raft.group.HostedGroup;
+import io.borough.verticles.shard.term.LedTerm;
+import io.borough.verticles.shard.term.LedTerm.LateResults;
+import io.borough.verticles.shard.term.TermDriver;
 import io.borough.verticles.statemachine.OutboxTotals;
 import io.borough.verticles.statemachine.ShardStore;
-import java.util.HashMap;
-import java.util.Map;
 import java.util.concurrent.Executor;
 
 /**
@@ -23,41 +24,23 @@ import java.util.concurrent.Executor;
  *
  * <p>Thread: the event loop; the metrics may be read from any.
  */
-public final class OutboxDriver implements MetricSource {
-  private final Messenger messenger;
+public final class OutboxDriver extends TermDriver<ShardOutbox> implements MetricSource {
   private final RoutingTable routes;
   private final Courier courier;
-  private final Scheduler scheduler;
   private final Executor eventLoop;
-  private final long pollMs;
-  private final Map<HostedGroup, ShardOutbox> shards = new HashMap<>();
   private final OutboxMetrics metrics = new OutboxMetrics();
 
-  /**
-   * Creates a driver.
-   *
-   * @param pollMs the time between two calls of {@link #poll}
-   */
   public OutboxDriver(Messenger messenger, RoutingTable routes, Courier courier, Scheduler scheduler,
       Executor eventLoop, long pollMs) {
-    this.messenger = messenger;
+    super(messenger, scheduler, pollMs);
     this.routes = routes;
     this.courier = courier;
-    this.scheduler = scheduler;
     this.eventLoop = eventLoop;
-    this.pollMs = pollMs;
   }
 
-  /** Begins or ends the delivery of a group's messages, as its leadership is now, and does what is due. */
-  public void poll(HostedGroup group) {
-    long term = group.isClosed() || group.shard().isSystem() ? HostedGroup.NO_TERM : group.servingTerm();
-    if (shards.containsKey(group) && shards.get(group).term() != term) {
-      remove(group);
-    }
-    if (term != HostedGroup.NO_TERM) {
-      shards.computeIfAbsent(group, led -> new ShardOutbox(
-          new LedOutbox(led, term, messenger, routes, courier, scheduler), metrics, eventLoop, pollMs)).poll();
-    }
+  @Override
+  protected ShardOutbox begin(HostedGroup group, long term) {
+    return new ShardOutbox(ledTerm(group, term, LateResults.DROPPED), routes, courier, metrics, eventLoop);
   }
 
   /**
@@ -77,30 +60,16 @@ public final class OutboxDriver implements MetricSource {
       request.fail(ErrorCode.UNAVAILABLE.failure("the shard's new leader does not know the time of a majority yet"));
       return;
     }
-    LedOutbox led = new LedOutbox(group, term, messenger, routes, courier, scheduler); // answers after its term too
-    new DelayedMessages(led, pollMs).releaseOf(request.message().sender(), led.nowMs())
+    LedTerm led = ledTerm(group, term, LateResults.DELIVERED);
+    new DelayedMessages(led).releaseOf(request.message().sender(), led.timersMs())
         .onComplete(ms -> request.reply(new DueReleased(ms)), cause -> request.fail(Failures.of(cause)));
-  }
-
-  /** Ends the delivery of a group's messages. */
-  public void remove(HostedGroup group) {
-    ShardOutbox former = shards.remove(group);
-    if (former != null) {
-      former.end();
-    }
-  }
-
-  /** Ends all deliveries. */
-  public void stop() {
-    shards.values().forEach(ShardOutbox::end);
-    shards.clear();
   }
 
   /** Measures what the outboxes of the shards that this node leads hold. */
   public void measure() {
-    metrics.set(shards.keySet().stream().map(group -> group.stateMachine().store().outboxTotals())
+    metrics.set(allWork().stream().map(outbox -> outbox.led().store().outboxTotals())
         .reduce(OutboxTotals.NONE, OutboxTotals::plus));
-    metrics.setAges(shards.values().stream().map(ShardOutbox::ages).toList());
+    metrics.setAges(allWork().stream().map(ShardOutbox::ages).toList());
   }
 
   /** Returns the queues whose first message is stuck. Any thread. */

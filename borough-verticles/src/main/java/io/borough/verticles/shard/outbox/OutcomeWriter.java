@@ -6,6 +6,7 @@ import io.borough.impl.command.OutboxChange;
 import io.borough.impl.message.OutboxMessages.DeliveryFailure;
 import io.borough.impl.message.OutboxMessages.QueueName;
 import io.borough.verticles.shard.outbox.ActiveQueues.Queue;
+import io.borough.verticles.shard.term.LedTerm;
 import io.vertx.core.Future;
 import java.util.ArrayList;
 import java.util.Iterator;
@@ -24,7 +25,7 @@ final class OutcomeWriter {
   private static final long AGAIN_MS = 250; // after a write has failed
   private static final int ROUND_WRITES = 1_024;
 
-  private final LedOutbox led;
+  private final LedTerm led;
   private final ActiveQueues active;
   private final Runnable written;
   private final Set<Queue> waiting = new LinkedHashSet<>();
@@ -35,7 +36,7 @@ final class OutcomeWriter {
    *
    * @param written called after each round
    */
-  OutcomeWriter(LedOutbox led, ActiveQueues active, Runnable written) {
+  OutcomeWriter(LedTerm led, ActiveQueues active, Runnable written) {
     this.led = led;
     this.active = active;
     this.written = written;

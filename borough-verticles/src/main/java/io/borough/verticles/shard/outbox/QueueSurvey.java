@@ -2,6 +2,7 @@ package io.borough.verticles.shard.outbox;
 
 import io.borough.impl.message.OutboxListMessages.QueueAges;
 import io.borough.impl.message.OutboxListMessages.QueueAgesRequest;
+import io.borough.verticles.shard.term.LedTerm;
 import io.borough.verticles.statemachine.OutboxTotals;
 import java.util.List;
 
@@ -17,14 +18,14 @@ final class QueueSurvey {
   private static final long REST_MS = 50; // between pages, so that a backlog is read at a few percent of a core
   private static final long EVERY_MS = 5_000;
 
-  private final LedOutbox led;
+  private final LedTerm led;
   private QueueAges ages = QueueAges.NONE; // of the last complete round
   private long rounds; // that have begun
   private boolean reading;
   private boolean pausing; // after a round
   private boolean hadDeadLetters; // when the last round began
 
-  QueueSurvey(LedOutbox led) {
+  QueueSurvey(LedTerm led) {
     this.led = led;
   }
 
@@ -44,7 +45,7 @@ final class QueueSurvey {
   }
 
   private void read(long round, QueueAges before) {
-    led.<QueueAges>ask(new QueueAgesRequest(led.shard(), before.last(), led.nowMs(), PAGE))
+    led.<QueueAges>ask(new QueueAgesRequest(led.shard(), before.last(), led.timersMs(), PAGE))
         .map(before::plus)
         .onComplete(sum -> {
           if (sum.succeeded() && sum.result().last() != null) {

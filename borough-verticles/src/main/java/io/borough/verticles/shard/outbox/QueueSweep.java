@@ -4,6 +4,7 @@ import io.borough.impl.message.OutboxMessages.QueueName;
 import io.borough.impl.message.OutboxMessages.Queues;
 import io.borough.impl.message.OutboxMessages.QueuesRequest;
 import io.borough.impl.message.OutboxMessages.WaitingQueue;
+import io.borough.verticles.shard.term.LedTerm;
 import io.borough.verticles.statemachine.ShardStore;
 import java.util.List;
 
@@ -18,7 +19,7 @@ final class QueueSweep {
   private static final long REST_MS = 10; // between pages, so that a backlog is read at a few percent of a core
   private static final long AGAIN_MS = 250; // after a read has failed
 
-  private final LedOutbox led;
+  private final LedTerm led;
   private final ActiveQueues active;
   private final Runnable found;
   private long dueMs = Long.MIN_VALUE; // when the next pause ends, by the time of timers
@@ -32,7 +33,7 @@ final class QueueSweep {
    *
    * @param found called when queues may have become active
    */
-  QueueSweep(LedOutbox led, ActiveQueues active, Runnable found) {
+  QueueSweep(LedTerm led, ActiveQueues active, Runnable found) {
     this.led = led;
     this.active = active;
     this.found = found;
@@ -50,7 +51,7 @@ final class QueueSweep {
 
   /** Begins a sweep if one may find something. */
   void poll() {
-    if (sweeping || led.ring() == null || led.nowMs() < dueMs && !(missed && active.left() > leftAtBegin)) {
+    if (sweeping || led.timersMs() < dueMs && !(missed && active.left() > leftAtBegin)) {
       return;
     }
     dueMs = ShardStore.NEVER;
@@ -67,7 +68,7 @@ final class QueueSweep {
   }
 
   private void take(List<WaitingQueue> page) {
-    long nowMs = led.nowMs();
+    long nowMs = led.timersMs();
     for (WaitingQueue queue : page) {
       if (queue.pausedUntilMs() > nowMs) {
         at(queue.pausedUntilMs());

@@ -1,6 +1,7 @@
 package io.borough.verticles.shard.outbox;
 
 import io.borough.impl.async.Backoff;
+import io.borough.impl.client.routing.RoutingTable;
 import io.borough.impl.memory.MemoryPlan;
 import io.borough.impl.message.OutboxListMessages.QueueAges;
 import io.borough.impl.message.OutboxMessages.Batch;
@@ -10,6 +11,8 @@ import io.borough.impl.message.OutboxMessages.Delivered;
 import io.borough.impl.message.OutboxMessages.QueueName;
 import io.borough.impl.message.OutboxMessages.QueuedMessage;
 import io.borough.verticles.shard.outbox.ActiveQueues.Receiver;
+import io.borough.verticles.shard.term.LedTerm;
+import io.borough.verticles.shard.term.TermDriver;
 import java.util.List;
 import java.util.concurrent.Executor;
 
@@ -22,7 +25,7 @@ import java.util.concurrent.Executor;
  *
  * <p>Thread: the event loop. Bounds: those of {@link ActiveQueues}, one read, and the bytes of the open deliveries.
  */
-final class ShardOutbox {
+final class ShardOutbox implements TermDriver.Work {
   private static final int BATCH_MESSAGES = 256;
   private static final long BATCH_BYTES = 256 << 10;
   private static final int READ_RECEIVERS = 256;
@@ -30,7 +33,9 @@ final class ShardOutbox {
   private static final int BATCH_SHARE = 16; // of the free bytes, so that slow receivers leave some to the others
   private static final Backoff AGAIN = new Backoff(20, 1_000); // after a delivery without any outcome
 
-  private final LedOutbox led;
+  private final LedTerm led;
+  private final RoutingTable routes;
+  private final Courier courier;
   private final OutboxMetrics metrics;
   private final ActiveQueues active;
   private final QueueSweep sweep;
@@ -40,19 +45,22 @@ final class ShardOutbox {
   private long freeBytes = MemoryPlan.ofJvm().deliveryBytes();
   private boolean reading;
 
-  ShardOutbox(LedOutbox led, OutboxMetrics metrics, Executor eventLoop, long pollMs) {
+  ShardOutbox(LedTerm led, RoutingTable routes, Courier courier, OutboxMetrics metrics, Executor eventLoop) {
     this.led = led;
+    this.routes = routes;
+    this.courier = courier;
     this.metrics = metrics;
-    this.active = new ActiveQueues(led::ring);
+    this.active = new ActiveQueues(routes::ring);
     this.sweep = new QueueSweep(led, active, this::proceed);
     this.outcomes = new OutcomeWriter(led, active, this::poll);
-    this.delayed = new DelayedMessages(led, pollMs);
+    this.delayed = new DelayedMessages(led);
     this.survey = new QueueSurvey(led);
     led.store().onMessages(grown -> eventLoop.execute(() -> added(grown))); // before the first sweep reads
   }
 
-  long term() {
-    return led.term();
+  @Override
+  public LedTerm led() {
+    return led;
   }
 
   /** Returns how long the queues have waited, as of some seconds ago. */
@@ -60,20 +68,22 @@ final class ShardOutbox {
     return survey.measure();
   }
 
-  void end() {
-    led.end();
+  @Override
+  public void end() {
     led.store().onMessages(null);
   }
 
-  /** Does what has become due. */
-  void poll() {
-    sweep.poll();
+  @Override
+  public void poll() {
+    if (routes.ring() != null) {
+      sweep.poll();
+    }
     delayed.poll();
     proceed();
   }
 
   private void added(List<QueueName> grown) {
-    if (!led.hasEnded()) {
+    if (led.isCurrent()) {
       grown.forEach(sweep::add);
       delayed.poll();
       proceed();
@@ -82,7 +92,7 @@ final class ShardOutbox {
 
   /** Reads the batches of the receivers that are ready, and delivers them. */
   private void proceed() {
-    if (reading || freeBytes <= 0 || led.isResting()) {
+    if (reading || freeBytes <= 0 || routes.isResting()) {
       return;
     }
     List<Receiver> receivers = active.takeReady(READ_RECEIVERS);
@@ -91,7 +101,7 @@ final class ShardOutbox {
     }
     reading = true;
     BatchesRequest request = new BatchesRequest(led.shard(),
-        receivers.stream().map(each -> each.beginRead(BATCH_MESSAGES)).toList(), led.nowMs(), BATCH_MESSAGES,
+        receivers.stream().map(each -> each.beginRead(BATCH_MESSAGES)).toList(), led.timersMs(), BATCH_MESSAGES,
         Math.max(1, Math.min(BATCH_BYTES, freeBytes / BATCH_SHARE)), Math.min(READ_BYTES, freeBytes));
     led.<Batches>ask(request).onComplete(read -> {
       for (int i = 0; i < receivers.size(); i++) {
@@ -117,7 +127,7 @@ final class ShardOutbox {
     }
     long bytes = messages.stream().mapToLong(QueuedMessage::bytes).sum();
     freeBytes -= bytes;
-    led.deliver(receiver.name(), messages).onComplete(done -> {
+    led.resultOf(courier.deliver(receiver.name(), messages)).onComplete(done -> {
       freeBytes += bytes;
       Delivered outcome = done.succeeded() ? done.result() : new Delivered(List.of(), List.of());
       metrics.delivered(outcome);

@@ -8,6 +8,7 @@ import io.borough.impl.message.TaskMessages.EndTask;
 import io.borough.impl.message.TaskMessages.StoredTask;
 import io.borough.impl.message.TaskMessages.TaskPosition;
 import io.borough.impl.message.TaskMessages.TaskTurnEnded;
+import io.borough.verticles.shard.term.LedTerm;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.buffer.Buffer;
@@ -40,7 +41,7 @@ final class OutcomeTurns {
   private static final long TURN_MS = 60_000; // to wait for other turns of the partition, and to run for 30 s
   private static final Backoff AGAIN = new Backoff(20, 1_000); // after a turn could not begin, or had no outcome
 
-  private final LedTasks led;
+  private final LedTerm led;
   private final TaskMetrics metrics;
   private final QueueCursor cursor;
   private final Map<String, Backlog> backlogs = new HashMap<>();
@@ -72,10 +73,10 @@ final class OutcomeTurns {
     }
   }
 
-  OutcomeTurns(LedTasks led, TaskMetrics metrics, long pollMs) {
+  OutcomeTurns(LedTerm led, TaskMetrics metrics) {
     this.led = led;
     this.metrics = metrics;
-    this.cursor = new QueueCursor(led, TaskMessages.OUTCOMES, pollMs, this::proceed);
+    this.cursor = new QueueCursor(led, TaskMessages.OUTCOMES, this::proceed);
   }
 
   QueueCursor cursor() {
@@ -185,7 +186,7 @@ final class OutcomeTurns {
     metrics.turnFailed();
     metrics.note(task, before + 1);
     unstored.remove(outcome);
-    return led.write(task.partition(),
+    return led.writeUntilApplied(task.partition(),
         outcome.encoded == null ? List.of(failure) : List.of(storing(outcome), failure));
   }
 
@@ -196,7 +197,7 @@ final class OutcomeTurns {
     if (waited) { // the partition has open turns, whose end looks at its backlog again
       backlog.starts.remove(outcome.task.started());
     }
-    led.write(outcome.task.partition(), List.of(storing(outcome))).onComplete(written -> {
+    led.writeUntilApplied(outcome.task.partition(), List.of(storing(outcome))).onComplete(written -> {
       outcome.encoded = null;
       outcome.safe.tryComplete();
     });

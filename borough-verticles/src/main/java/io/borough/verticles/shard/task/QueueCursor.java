@@ -4,6 +4,8 @@ import io.borough.impl.message.TaskMessages.DueTask;
 import io.borough.impl.message.TaskMessages.DueTasks;
 import io.borough.impl.message.TaskMessages.DueTasksRequest;
 import io.borough.impl.message.TaskMessages.TaskPosition;
+import io.borough.verticles.shard.term.LedTerm;
+import io.borough.verticles.shard.time.DueAlarm;
 import java.util.List;
 import java.util.function.Consumer;
 
@@ -14,24 +16,22 @@ import java.util.function.Consumer;
  * <p>Thread: the event loop. Bound: one read.
  */
 final class QueueCursor {
-  private final LedTasks led;
+  private final LedTerm led;
   private final String queue;
-  private final long pollMs;
+  private final DueAlarm<String> alarm;
   private final Runnable onDue;
   private TaskPosition next = TaskPosition.FIRST;
-  private long plannedMs; // the time of the last timer that was set
   private boolean reading;
 
   /**
    * Creates a cursor before the first task.
    *
-   * @param pollMs the longest time between two calls of {@link #isDue}
-   * @param onDue called when a task becomes due before the next of these calls
+   * @param onDue called when a task becomes due before the next poll
    */
-  QueueCursor(LedTasks led, String queue, long pollMs, Runnable onDue) {
+  QueueCursor(LedTerm led, String queue, Runnable onDue) {
     this.led = led;
     this.queue = queue;
-    this.pollMs = pollMs;
+    this.alarm = led.newAlarm();
     this.onDue = onDue;
   }
 
@@ -46,20 +46,13 @@ final class QueueCursor {
 
   /** Returns for how long the first unread task has been due, or 0 when that is not known or it is not due. */
   long lateMs() {
-    return next.equals(TaskPosition.FIRST) ? 0 : Math.max(0, led.nowMs() - next.atMs());
+    return next.equals(TaskPosition.FIRST) ? 0 : Math.max(0, led.tasksMs() - next.atMs());
   }
 
   /** Returns whether a page should be read now. */
   boolean isDue() {
-    if (reading || next.equals(TaskPosition.END) || !led.mayBegin()) {
-      return false;
-    }
-    long waitMs = next.atMs() - led.nowMs();
-    if (waitMs > 0 && waitMs <= pollMs && plannedMs != next.atMs()) {
-      plannedMs = next.atMs();
-      led.after(waitMs + 1, onDue);
-    }
-    return waitMs <= 0;
+    return !reading && !next.equals(TaskPosition.END) && led.mayBegin()
+        && alarm.isDue(queue, next.atMs(), led.tasksMs(), onDue);
   }
 
   /**
@@ -71,7 +64,7 @@ final class QueueCursor {
     TaskPosition from = next;
     next = TaskPosition.END;
     reading = true;
-    led.<DueTasks>ask(new DueTasksRequest(led.shard(), queue, from, led.nowMs(), limit)).onComplete(read -> {
+    led.<DueTasks>ask(new DueTasksRequest(led.shard(), queue, from, led.tasksMs(), limit)).onComplete(read -> {
       boolean usable = read.succeeded() && led.mayBegin();
       reading = false;
       include(usable ? read.result().next() : from);

@@ -4,6 +4,8 @@ import io.borough.TaskInfo;
 import io.borough.impl.message.TaskMessages;
 import io.borough.impl.message.TaskMessages.StoredTask;
 import io.borough.impl.message.TaskMessages.TaskPosition;
+import io.borough.verticles.shard.term.LedTerm;
+import io.borough.verticles.shard.term.TermDriver;
 import io.borough.verticles.statemachine.TaskTotals;
 import java.util.HashMap;
 import java.util.Map;
@@ -17,12 +19,11 @@ import java.util.function.Function;
  *
  * <p>Thread: the event loop.
  */
-final class ShardTasks {
-  private final LedTasks led;
+final class ShardTasks implements TermDriver.Work {
+  private final LedTerm led;
   private final TaskFunctions functions;
   private final Function<String, TaskSlots> slots;
   private final TaskMetrics metrics;
-  private final long pollMs;
   private final OutcomeTurns outcomes;
   private final Map<String, TaskAttempts> names = new HashMap<>();
 
@@ -30,32 +31,31 @@ final class ShardTasks {
    * Begins a term.
    *
    * @param slots returns the node's slots of a name that has a function
-   * @param pollMs the longest time between two calls of {@link #poll}
    */
-  ShardTasks(LedTasks led, TaskFunctions functions, Function<String, TaskSlots> slots, TaskMetrics metrics,
-      Executor eventLoop, long pollMs) {
+  ShardTasks(LedTerm led, TaskFunctions functions, Function<String, TaskSlots> slots, TaskMetrics metrics,
+      Executor eventLoop) {
     this.led = led;
     this.functions = functions;
     this.slots = slots;
     this.metrics = metrics;
-    this.pollMs = pollMs;
-    this.outcomes = new OutcomeTurns(led, metrics, pollMs);
+    this.outcomes = new OutcomeTurns(led, metrics);
     led.store().onTasks(added -> eventLoop.execute(() -> added.forEach(this::added))); // before the first read
   }
 
-  long term() {
-    return led.term();
+  @Override
+  public LedTerm led() {
+    return led;
   }
 
-  void end() {
-    led.end();
+  @Override
+  public void end() {
     led.store().onTasks(null);
     names.values().forEach(TaskAttempts::end);
     outcomes.end();
   }
 
-  /** Does what has become due. */
-  void poll() {
+  @Override
+  public void poll() {
     Map<String, TaskTotals> totals = led.store().taskTotals();
     totals.keySet().stream().map(this::attemptsOf).filter(Objects::nonNull).forEach(TaskAttempts::proceed);
     if (!totals.isEmpty() || !names.isEmpty()) { // a shard that has had no task is not read
@@ -77,7 +77,7 @@ final class ShardTasks {
   /** Returns the attempts of a queue, or null when this node has no function for it. */
   private TaskAttempts attemptsOf(String queue) {
     return functions.options().apply(queue) == null ? null : names.computeIfAbsent(queue,
-        name -> new TaskAttempts(led, name, functions, slots.apply(name), outcomes, metrics, pollMs));
+        name -> new TaskAttempts(led, name, functions, slots.apply(name), outcomes, metrics));
   }
 
   TaskInfo.State stateOf(StoredTask task) {

@@ -11,6 +11,7 @@ import io.borough.impl.message.TaskMessages.StoredTask;
 import io.borough.impl.message.TaskMessages.TaskPosition;
 import io.borough.options.TaskOptions;
 import io.borough.verticles.logging.EscapingLogger;
+import io.borough.verticles.shard.term.LedTerm;
 import io.vertx.core.Future;
 import java.util.HashSet;
 import java.util.List;
@@ -27,7 +28,7 @@ import org.slf4j.event.Level;
 final class TaskAttempts implements TaskSlots.Taker {
   private static final Logger LOG = EscapingLogger.of(TaskAttempts.class);
 
-  private final LedTasks led;
+  private final LedTerm led;
   private final TaskOptions options;
   private final TaskFunctions functions;
   private final TaskSlots slots;
@@ -37,15 +38,15 @@ final class TaskAttempts implements TaskSlots.Taker {
   private final Set<TaskPosition> open = new HashSet<>(); // they stay in the queue, where the cursor may pass again
   private final Set<TaskPosition> endedWhileReading = new HashSet<>(); // the page may still have them
 
-  TaskAttempts(LedTasks led, String name, TaskFunctions functions, TaskSlots slots, OutcomeTurns outcomes,
-      TaskMetrics metrics, long pollMs) {
+  TaskAttempts(LedTerm led, String name, TaskFunctions functions, TaskSlots slots, OutcomeTurns outcomes,
+      TaskMetrics metrics) {
     this.led = led;
     this.options = functions.options().apply(name);
     this.functions = functions;
     this.slots = slots;
     this.outcomes = outcomes;
     this.metrics = metrics;
-    this.cursor = new QueueCursor(led, name, pollMs, this::proceed);
+    this.cursor = new QueueCursor(led, name, this::proceed);
   }
 
   QueueCursor cursor() {
@@ -119,7 +120,7 @@ final class TaskAttempts implements TaskSlots.Taker {
     }
     long pauseMs =
         StoredTimer.pauseMs(new Backoff(options.getFirstPauseMs(), TaskOptions.MAX_PAUSE_MS), task.failures());
-    return led.write(task.partition(),
+    return led.writeUntilApplied(task.partition(),
         List.of(new TaskChange.NoteFailure(task.key(), task.started(), false, failures, text, pauseMs)));
   }
 }

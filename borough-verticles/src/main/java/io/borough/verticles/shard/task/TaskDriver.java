@@ -19,9 +19,10 @@ import io.borough.verticles.metrics.MetricRegistrar;
 import io.borough.verticles.metrics.MetricSource;
 import io.borough.verticles.raft.group.HostedGroup;
 import io.borough.verticles.raft.group.HostedGroups;
+import io.borough.verticles.shard.term.LedTerm.LateResults;
+import io.borough.verticles.shard.term.TermDriver;
 import io.vertx.core.Future;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Executor;
 
@@ -30,58 +31,34 @@ import java.util.concurrent.Executor;
  *
  * <p>Thread: the event loop; the metrics may be read from any.
  */
-public final class TaskDriver implements MetricSource {
+public final class TaskDriver extends TermDriver<ShardTasks> implements MetricSource {
   private final Messenger messenger;
   private final TaskFunctions functions;
-  private final Scheduler scheduler;
   private final Executor eventLoop;
-  private final long pollMs;
   private final TaskMetrics metrics = new TaskMetrics();
-  private final Map<HostedGroup, ShardTasks> shards = new HashMap<>();
   private final Map<String, TaskSlots> slots = new HashMap<>();
 
-  /**
-   * Creates a driver.
-   *
-   * @param pollMs the time between two calls of {@link #poll}
-   */
   public TaskDriver(Messenger messenger, TaskFunctions functions, Scheduler scheduler, Executor eventLoop,
       long pollMs) {
+    super(messenger, scheduler, pollMs);
     this.messenger = messenger;
     this.functions = functions;
-    this.scheduler = scheduler;
     this.eventLoop = eventLoop;
-    this.pollMs = pollMs;
   }
 
-  /** Begins or ends running a group's tasks, as its leadership is now, and does what is due. */
-  public void poll(HostedGroup group) {
-    long term = group.isClosed() || group.shard().isSystem() || functions.held().getAsBoolean()
-        ? HostedGroup.NO_TERM : group.servingTerm();
-    if (shards.containsKey(group) && shards.get(group).term() != term) {
-      remove(group);
-    }
-    if (term != HostedGroup.NO_TERM) {
-      shards.computeIfAbsent(group, led -> new ShardTasks(new LedTasks(led, term, messenger, scheduler), functions,
-          this::slotsOf, metrics, eventLoop, pollMs)).poll();
-    }
+  /** Attempts that have begun go on after their term. Their outcomes are ignored, but they release their slots. */
+  @Override
+  protected ShardTasks begin(HostedGroup group, long term) {
+    return new ShardTasks(ledTerm(group, term, LateResults.DELIVERED), functions, this::slotsOf, metrics, eventLoop);
+  }
+
+  @Override
+  protected boolean isHeld() {
+    return functions.held().getAsBoolean();
   }
 
   private TaskSlots slotsOf(String name) {
     return slots.computeIfAbsent(name, any -> new TaskSlots(functions.options().apply(name).getMaxRunning()));
-  }
-
-  /** Ends running a group's tasks. Attempts that have begun go on, and their outcomes are ignored. */
-  public void remove(HostedGroup group) {
-    ShardTasks former = shards.remove(group);
-    if (former != null) {
-      former.end();
-    }
-  }
-
-  /** Ends running the tasks of all groups. */
-  public void stop() {
-    List.copyOf(shards.keySet()).forEach(this::remove);
   }
 
   /** Lists tasks of a partition. Only the leader answers, because it knows which run and which have a function. */
@@ -100,7 +77,7 @@ public final class TaskDriver implements MetricSource {
         .compose(current -> this.<StoredTasks>ask(inbound, new StoredTasksRequest(request)))
         .onFailure(cause -> inbound.fail(Failures.of(cause)))
         .onSuccess(page -> {
-          ShardTasks led = shards.get(group);
+          ShardTasks led = workOf(group);
           if (led == null) {
             group.refuse(inbound);
           } else {
@@ -116,7 +93,7 @@ public final class TaskDriver implements MetricSource {
 
   /** Measures the tasks of the shards that this node leads. */
   public void measure() {
-    metrics.set(shards.values().stream().map(ShardTasks::measure)
+    metrics.set(allWork().stream().map(ShardTasks::measure)
         .reduce(TaskMetrics.Gauges.NONE, TaskMetrics.Gauges::plus));
   }
 

@@ -2,7 +2,7 @@ package io.borough.verticles.shard.time;
 
 import io.borough.impl.command.LogEntry;
 import io.borough.impl.topology.FeatureLevel;
-import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.Set;
 
 /**
@@ -19,7 +19,7 @@ public final class ClockLagProposer {
   static final long MAX_ERROR_MS = 1_000;
 
   private final FeatureLevel features;
-  private final Set<LedShard> proposing = new HashSet<>();
+  private final Set<LedShard> proposing = new LinkedHashSet<>();
 
   public ClockLagProposer(FeatureLevel features) {
     this.features = features;

@@ -4,7 +4,7 @@ import io.borough.impl.async.Scheduler;
 import io.borough.impl.command.LogEntry;
 import io.borough.impl.topology.FeatureLevel;
 import io.borough.verticles.statemachine.ShardStore;
-import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.Set;
 
 /**
@@ -17,8 +17,8 @@ import java.util.Set;
  * removes at the fastest pace.
  *
  * <p>While anything expires, the log gets an entry at least once a minute. A replica that has come back learns the
- * log's clock from it, and can go on from there as the next leader. Thread: the event loop. Bound: one timer or one
- * entry in flight for each group.
+ * log's clock from it, and can go on from there as the next leader. Thread: the event loop. Bound: one entry in
+ * flight for each group.
  */
 public final class ExpiryDriver {
   static final int FIRST_LIMIT = 256;
@@ -40,54 +40,53 @@ public final class ExpiryDriver {
 
   private final Scheduler timer;
   private final FeatureLevel features;
-  private final long lookMs;
-  private final Set<LedShard> planned = new HashSet<>(); // with a timer or an entry in flight
+  private final DueAlarm<LedShard> alarm;
+  private final Set<LedShard> busy = new LinkedHashSet<>(); // with an entry in flight, or in the pause after it
 
   /**
    * Creates a driver.
    *
-   * @param lookMs the time between two calls of {@link #poll}
+   * @param pollMs the time between two calls of {@link #poll}
    */
-  public ExpiryDriver(Scheduler timer, FeatureLevel features, long lookMs) {
+  public ExpiryDriver(Scheduler timer, FeatureLevel features, long pollMs) {
     this.timer = timer;
     this.features = features;
-    this.lookMs = lookMs;
+    this.alarm = new DueAlarm<>(timer, pollMs);
   }
 
   /** Plans the removal of what expires before the next call. Entries that are written meanwhile wait for that call. */
   public void poll(LedShard shard) {
-    if (!planned.contains(shard)) {
-      plan(shard, Pace.FIRST, 0);
-    }
+    proceed(shard, Pace.FIRST);
   }
 
-  private void plan(LedShard shard, Pace pace, long pauseMs) {
+  /** Returns when the shard needs its next entry from this node. */
+  private static long dueMs(LedShard shard) {
     long nextMs = shard.nextExpiryMs();
-    if (nextMs == ShardStore.NEVER || !shard.mayPropose()) {
-      return;
-    }
-    long dueMs = Math.min(nextMs, shard.appliedMs() + MAX_SILENCE_MS);
-    long waitMs = Math.max(pauseMs, dueMs - shard.clockMs());
-    if (waitMs > Math.max(lookMs, pauseMs)) {
-      return;
-    }
-    planned.add(shard);
-    if (waitMs <= 0) {
+    return nextMs == ShardStore.NEVER || !shard.mayPropose() ? ShardStore.NEVER
+        : Math.min(nextMs, shard.appliedMs() + MAX_SILENCE_MS);
+  }
+
+  private void proceed(LedShard shard, Pace pace) {
+    long dueMs = busy.contains(shard) ? ShardStore.NEVER : dueMs(shard);
+    if (dueMs != ShardStore.NEVER && alarm.isDue(shard, dueMs, shard.clockMs(), () -> poll(shard))) {
       propose(shard, shard.isExpiring() ? Pace.FASTEST : pace);
-    } else {
-      timer.after(waitMs, () -> {
-        planned.remove(shard);
-        plan(shard, pace, 0);
-      });
     }
   }
 
   private void propose(LedShard shard, Pace pace) {
     int level = features.level();
+    busy.add(shard);
     shard.propose(timeMs -> LogEntry.expire(level, timeMs, pace.limit()), () -> {
-      planned.remove(shard);
-      boolean behind = shard.nextExpiryMs() <= shard.clockMs();
-      plan(shard, behind ? pace.faster() : Pace.FIRST, pace.pauseMs());
+      Pace next = shard.nextExpiryMs() <= shard.clockMs() ? pace.faster() : Pace.FIRST;
+      Runnable resume = () -> {
+        busy.remove(shard);
+        proceed(shard, next);
+      };
+      if (dueMs(shard) <= shard.clockMs() + pace.pauseMs()) {
+        timer.after(pace.pauseMs(), resume);
+      } else {
+        resume.run();
+      }
     });
   }
 }

@@ -14,7 +14,7 @@ import io.borough.verticles.statemachine.ShardStore;
 import io.vertx.core.Future;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
@@ -57,38 +57,28 @@ public final class TimerDriver {
 
   private final Scheduler timer;
   private final Services services;
-  private final long lookMs;
-  private final Map<LedShard, ShardTimers> shards = new HashMap<>(); // whose timers are due, or about to be
+  private final DueAlarm<LedShard> alarm;
+  private final Map<LedShard, ShardTimers> shards = new LinkedHashMap<>(); // whose timers are due
   private final TimerStats stats;
 
   /**
    * Creates a driver.
    *
-   * @param lookMs the time between two calls of {@link #poll}
+   * @param pollMs the time between two calls of {@link #poll}
    */
-  public TimerDriver(Scheduler timer, Services services, long lookMs, Ticker ticker) {
+  public TimerDriver(Scheduler timer, Services services, long pollMs, Ticker ticker) {
     this.timer = timer;
     this.services = services;
-    this.lookMs = lookMs;
+    this.alarm = new DueAlarm<>(timer, pollMs);
     this.stats = new TimerStats(ticker);
   }
 
   /** Plans the timers that are due before the next call. Those that are set meanwhile wait for that call. */
   public void poll(LedShard shard) {
     long nextMs = shard.nextTimerMs();
-    if (nextMs == ShardStore.NEVER || shards.containsKey(shard) || !shard.mayWrite()) {
-      return;
-    }
-    long waitMs = nextMs - shard.timersMs();
-    if (waitMs > lookMs) {
-      return;
-    }
-    ShardTimers timers = new ShardTimers(shard);
-    shards.put(shard, timers);
-    if (waitMs <= 0) {
-      timers.beginRound();
-    } else {
-      timer.after(waitMs, timers::beginRound);
+    if (nextMs != ShardStore.NEVER && !shards.containsKey(shard) && shard.mayWrite()
+        && alarm.isDue(shard, nextMs, shard.timersMs(), () -> poll(shard))) {
+      shards.computeIfAbsent(shard, ShardTimers::new).beginRound();
     }
   }
 

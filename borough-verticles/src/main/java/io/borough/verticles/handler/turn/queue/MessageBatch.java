@@ -9,26 +9,14 @@ import io.borough.impl.transport.Inbound;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 
-/**
- * The messages of one delivery, which share one slot of their runner and one reply. Each joins the partition's queue
- * when the turn before it has ended, so that the requests that have come meanwhile are answered first.
- *
- * <p>Thread: the runner's context.
- */
-public final class MessageBatch {
-  /** After this time no further message begins, so that each has its whole time before the batch's deadline. */
-  private static final long MAX_MS = TimeUnit.SECONDS.toMillis(1);
-
+/** The messages of one delivery. Thread: the runner's context. */
+public final class MessageBatch extends TurnBatch {
   private final Inbound<Deliver> inbound;
   private final List<QueuedMessage> messages;
   private final List<Boolean> arrived;
   private final List<DeliveryFailure> failures = new ArrayList<>(0);
   private long remainingAtBeginMs;
-  private int lastQueued; // an index
-  private int open = 1; // turns that are queued, run, or wait for the log
-  private boolean refused; // a turn has ended without an outcome
 
   /** One message of a batch. */
   public record Item(MessageBatch batch, int index) implements Trigger {
@@ -48,12 +36,12 @@ public final class MessageBatch {
 
     @Override
     public boolean refused(BoroughException failure) {
-      batch.refused = true;
-      return batch.turnEnded();
+      return batch.refused(failure);
     }
   }
 
   public MessageBatch(Inbound<Deliver> inbound) {
+    super(inbound.message().messages().size());
     this.inbound = inbound;
     this.messages = inbound.message().messages();
     this.arrived = new ArrayList<>(Collections.nCopies(messages.size(), false));
@@ -64,9 +52,9 @@ public final class MessageBatch {
     remainingAtBeginMs = Math.max(remainingAtBeginMs, inbound.remainingMs());
   }
 
-  /** Returns whether a turn has ended without an outcome, after which no further message runs. */
-  public boolean isRefused() {
-    return refused;
+  @Override
+  long elapsedMs() {
+    return remainingAtBeginMs - inbound.remainingMs();
   }
 
   private boolean sameSender(int one, int other) {
@@ -89,13 +77,7 @@ public final class MessageBatch {
    */
   public Item following(Item former, long passed) {
     int next = behind(former.index(), passed);
-    if (former.index() < lastQueued || next >= messages.size() || refused
-        || remainingAtBeginMs - inbound.remainingMs() > MAX_MS) {
-      return null;
-    }
-    lastQueued = next;
-    open++;
-    return new Item(this, next);
+    return former.index() >= lastQueued() && tryQueue(next) ? new Item(this, next) : null;
   }
 
   /** Ends a turn after which the receiver's mark is stored. Returns whether the batch has its reply now. */
@@ -111,11 +93,8 @@ public final class MessageBatch {
   }
 
   /** The reply is no failure even without any outcome: the sender delivers again, with a new deadline. */
-  private boolean turnEnded() {
-    if (--open > 0) {
-      return false;
-    }
+  @Override
+  void reply(BoroughException refusal) {
     inbound.reply(new Delivered(List.copyOf(arrived), List.copyOf(failures)));
-    return true;
   }
 }

@@ -10,22 +10,11 @@ import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/**
- * Due timers of one partition, which share one slot of their runner and one reply. Each joins the partition's queue
- * when the turn before it has ended, so that the requests that have come meanwhile are answered first.
- *
- * <p>Thread: the runner's context.
- */
-public final class TimerBatch {
-  /** After this time no further timer begins, so that each has its whole time before the batch's deadline. */
-  private static final long MAX_NANOS = TimeUnit.SECONDS.toNanos(1);
-
+/** Due timers of one partition. Thread: the runner's context. */
+public final class TimerBatch extends TurnBatch {
   private final Inbound<FireTimer> inbound;
   private final List<Integer> outcomes;
   private final long begunNanos;
-  private int lastQueued; // an index
-  private int open = 1; // turns that are queued, run, or wait for the log
-  private BoroughException refusal; // the first one
 
   /**
    * One timer of a batch.
@@ -49,6 +38,7 @@ public final class TimerBatch {
   }
 
   TimerBatch(Inbound<FireTimer> inbound) {
+    super(inbound.message().timers().size());
     this.inbound = inbound;
     this.begunNanos = inbound.ticker().nanos();
     this.outcomes = new ArrayList<>(Collections.nCopies(inbound.message().timers().size(), TimerFired.NOT_RUN));
@@ -61,23 +51,12 @@ public final class TimerBatch {
 
   /** Returns the time by which the shard's timers run. */
   public long nowMs() {
-    return inbound.message().nowMs() + TimeUnit.NANOSECONDS.toMillis(inbound.ticker().nanos() - begunNanos);
+    return inbound.message().nowMs() + elapsedMs();
   }
 
-  /** Returns whether a timer has ended without an outcome. It is fired again, and no later timer may pass it. */
-  public boolean isRefused() {
-    return refusal != null;
-  }
-
-  /** Returns whether the timer with an index is to be queued now, and then counts its turn as open. */
-  public boolean tryQueue(int index) {
-    if (index <= lastQueued || index >= outcomes.size() || isRefused()
-        || inbound.ticker().nanos() - begunNanos > MAX_NANOS) {
-      return false;
-    }
-    lastQueued = index;
-    open++;
-    return true;
+  @Override
+  long elapsedMs() {
+    return TimeUnit.NANOSECONDS.toMillis(inbound.ticker().nanos() - begunNanos);
   }
 
   /**
@@ -92,20 +71,12 @@ public final class TimerBatch {
     return turnEnded();
   }
 
-  private boolean refused(BoroughException failure) {
-    refusal = refusal == null ? failure : refusal;
-    return turnEnded();
-  }
-
-  private boolean turnEnded() {
-    if (--open > 0) {
-      return false;
-    }
+  @Override
+  void reply(BoroughException refusal) {
     if (outcomes.stream().allMatch(outcome -> outcome == TimerFired.NOT_RUN)) {
       inbound.fail(refusal);
     } else {
       inbound.reply(new TimerFired(outcomes));
     }
-    return true;
   }
 }
