@@ -31,8 +31,10 @@ import io.borough.verticles.handler.DeploymentRegistry;
 import io.borough.verticles.handler.HandlerPool;
 import io.borough.verticles.logging.EscapingLogger;
 import io.borough.verticles.net.HostResolver;
+import io.borough.verticles.node.Machine;
 import io.borough.verticles.node.NodeBootstrap;
 import io.borough.verticles.node.NodeEvents;
+import io.borough.verticles.node.RealMachine;
 import io.borough.verticles.schema.SchemaGate;
 import io.vertx.core.DeploymentOptions;
 import io.vertx.core.Future;
@@ -57,7 +59,7 @@ final class DataNode extends AbstractNode {
 
   private final BoroughOptions options;
   private final Vertx given; // null when the node makes its own
-  private final HostResolver names;
+  private final Machine machine;
   private final ClientRuntime client;
   private final HandlerPool handlers;
   private final DeploymentRegistry registry;
@@ -87,15 +89,19 @@ final class DataNode extends AbstractNode {
   }
 
   DataNode(Vertx given, BoroughOptions options, HostResolver names, Ticker ticker, NodeClock clock) {
-    this(given, options, names, new ClientRuntime(options, ticker, clock));
+    this(given, options, new RealMachine(options, given, names, ticker), ticker, clock);
   }
 
-  private DataNode(Vertx given, BoroughOptions options, HostResolver names, ClientRuntime client) {
+  DataNode(Vertx given, BoroughOptions options, Machine machine, Ticker ticker, NodeClock clock) {
+    this(given, options, machine, new ClientRuntime(options, ticker, clock));
+  }
+
+  private DataNode(Vertx given, BoroughOptions options, Machine machine, ClientRuntime client) {
     super(client);
     this.given = given;
     this.options = options;
     this.client = client;
-    this.names = names;
+    this.machine = machine;
     this.handlers = new HandlerPool(client.ticker());
     this.registry = new DeploymentRegistry(client.ticker());
     this.gate = new SchemaGate(options, registry);
@@ -105,7 +111,7 @@ final class DataNode extends AbstractNode {
   }
 
   private NodeBootstrap bootstrap(Supplier<Future<?>> deployments) {
-    parts = new NodeBootstrap(options, given, names, client,
+    parts = new NodeBootstrap(options, given, machine, client,
         new NodeBootstrap.Application(handlers, registry, gate, deployments),
         new NodeEvents(id -> nodeId = id, this::left, this::stop, this::report));
     return parts;

@@ -4,6 +4,7 @@ import io.borough.Borough;
 import io.borough.BoroughProvider;
 import io.borough.impl.async.NodeClock;
 import io.borough.impl.async.Ticker;
+import io.borough.impl.node.AbstractNode;
 import io.borough.impl.node.ClientNode;
 import io.borough.impl.transport.socket.SocketConfig;
 import io.borough.options.BoroughOptions;
@@ -11,6 +12,7 @@ import io.borough.options.Role;
 import io.borough.verticles.bus.HazelcastLibrary;
 import io.borough.verticles.bus.OwnVertx;
 import io.borough.verticles.net.HostResolver;
+import io.borough.verticles.node.Machine;
 import io.vertx.core.Vertx;
 
 /** Creates data nodes, and clients that create their own Vert.x. {@link java.util.ServiceLoader} finds this class. */
@@ -38,5 +40,11 @@ public final class NodeProvider implements BoroughProvider {
    */
   public static Borough dataNode(Vertx vertx, BoroughOptions options, Ticker ticker, NodeClock clock) {
     return new DataNode(vertx, new BoroughOptions(options).validate(), HostResolver.OF_MACHINE, ticker, clock);
+  }
+
+  /** Creates a data node that is also given its machine, for the simulation. */
+  public static AbstractNode dataNode(Vertx vertx, BoroughOptions options, Machine machine, Ticker ticker,
+      NodeClock clock) {
+    return new DataNode(vertx, new BoroughOptions(options).validate(), machine, ticker, clock);
   }
 }

@@ -13,6 +13,7 @@ import io.borough.impl.topology.FeatureLevel;
 import io.borough.impl.topology.HostAndPort;
 import io.borough.impl.topology.NodeId;
 import io.borough.impl.topology.RingNode;
+import io.borough.impl.transport.frame.Carrier;
 import io.borough.info.Health;
 import io.borough.info.NodeState;
 import io.borough.options.BoroughOptions;
@@ -31,9 +32,7 @@ import io.borough.verticles.handler.HandlerPool;
 import io.borough.verticles.handler.RequestDispatcherVerticle;
 import io.borough.verticles.handler.TaskCaller;
 import io.borough.verticles.handler.TaskRegistry;
-import io.borough.verticles.logging.LibraryLogs;
 import io.borough.verticles.metrics.ApplicationRegistry;
-import io.borough.verticles.net.DedicatedThread;
 import io.borough.verticles.net.FreePorts;
 import io.borough.verticles.net.HostResolver;
 import io.borough.verticles.net.SeedAddresses;
@@ -56,7 +55,6 @@ import io.borough.verticles.status.StatusVerticle;
 import io.borough.verticles.storage.RocksStores;
 import io.borough.verticles.storage.StorageVerticle;
 import io.borough.verticles.storage.rocks.ReadBounds;
-import io.netty.buffer.ByteBufAllocator;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -68,6 +66,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BiFunction;
 import java.util.function.Supplier;
 
 /**
@@ -83,7 +82,7 @@ public final class NodeBootstrap implements NodeLifecycle.Run {
 
   private final BoroughOptions options;
   private final Vertx given;
-  private final HostResolver names;
+  private final Machine machine;
   private final ClientRuntime client;
   private final Application application;
   private final NodeEvents events;
@@ -105,7 +104,7 @@ public final class NodeBootstrap implements NodeLifecycle.Run {
       Supplier<Future<?>> deployments) {}
 
   /** A node whose storage, Raft and backups are deployed. */
-  private record Data(NodeHome home, NodeNetwork.Opened network, PartDeployer parts, RocksStores stores,
+  private record Data(NodeHome home, Machine.Connected network, PartDeployer parts, RocksStores stores,
       RaftVerticle raft, BackupVerticle backups) {}
 
   /** A node that takes requests. Its gateway has bound {@code httpPort}, unless that is {@link #NO_GATEWAY}. */
@@ -125,13 +124,12 @@ public final class NodeBootstrap implements NodeLifecycle.Run {
    * Creates the bootstrap of a node; {@link #start} starts the parts.
    *
    * @param given the application's Vert.x, or null for one of the node's own
-   * @param names looks up the names in {@code host} and {@code base}
    */
-  public NodeBootstrap(BoroughOptions options, Vertx given, HostResolver names, ClientRuntime client,
+  public NodeBootstrap(BoroughOptions options, Vertx given, Machine machine, ClientRuntime client,
       Application application, NodeEvents events) {
     this.options = options;
     this.given = given;
-    this.names = names;
+    this.machine = machine;
     this.client = client;
     this.application = application;
     this.events = events;
@@ -146,7 +144,7 @@ public final class NodeBootstrap implements NodeLifecycle.Run {
     Promise<Void> started = Promise.promise();
     client.views().holdUntil(() -> started.future().compose(up -> application.gate().checked()));
     return resources.open(this::openCloseHook)
-        .compose(hooked -> resources.open(this::openHome))
+        .compose(hooked -> resources.open(() -> machine.run(() -> machine.openHome(resources))))
         .onSuccess(home -> events.identified().accept(home.nodeId()))
         .compose(home -> resources.open(() -> openNetwork(home))
             .compose(network -> resources.open(() -> deployData(home, network))))
@@ -193,23 +191,10 @@ public final class NodeBootstrap implements NodeLifecycle.Run {
     return closeHook == null ? Failures.of(cause) : closeHook.failure(cause);
   }
 
-  private Future<NodeHome> openHome() {
-    return DedicatedThread.run("start", () -> {
-      LibraryLogs.RATIS.quiet();
-      if (given == null) {
-        LibraryLogs.NETTY.quiet();
-      }
-      // Netty's first buffer loads the flight recorder's metadata, which would block an event loop of a busy machine.
-      ByteBufAllocator.DEFAULT.directBuffer(1).release();
-      return NodeHome.open(options, given, names, resources);
-    });
-  }
-
-  private Future<NodeNetwork.Opened> openNetwork(NodeHome home) {
-    NodeNetwork network = new NodeNetwork(options, given, names, home, guards, resources,
-        (vertx, carrier) -> client.open(vertx, carrier, home.folder().node().clusterId()), client::ringAddresses,
-        client.ticker());
-    return network.open().map(opened -> {
+  private Future<Machine.Connected> openNetwork(NodeHome home) {
+    BiFunction<Vertx, Carrier, Future<Void>> openMessenger =
+        (vertx, carrier) -> client.open(vertx, carrier, home.folder().node().clusterId());
+    return machine.connect(home, guards, resources, openMessenger, client::ringAddresses).map(opened -> {
       resources.add(client::close);
       String port = opened.ports().busPort() > 0 ? "busPort" : "port";
       client.refusals().onRefusal((sender, why) -> guards.messages().record(port, sender, why));
@@ -218,14 +203,11 @@ public final class NodeBootstrap implements NodeLifecycle.Run {
   }
 
   /** Deploys storage, Raft and backups. */
-  private Future<Data> deployData(NodeHome home, NodeNetwork.Opened network) {
+  private Future<Data> deployData(NodeHome home, Machine.Connected network) {
     PartDeployer parts = new PartDeployer(network.vertx(), client.messengerContext(), resources,
-        new EventLoopWatchdog(2 * options.getRaft().getElectionTimeoutMs(), this::stepDownOnStall));
+        machine.watchLoops(this::stepDownOnStall, resources));
     RocksStores stores = new RocksStores(options.getStorage(), options.getFeed(), client.ticker());
-    resources.add(() -> DedicatedThread.run("close", () -> {
-      stores.close();
-      return null;
-    }));
+    resources.add(machine.releasing(stores::close));
     PeerAddressUpdater.begin(home.nodeId(), client.membership(), client.routes());
     LivePeers peers = new LivePeers(client.membership(), client.routes());
     ReadBounds reads =
@@ -345,7 +327,7 @@ public final class NodeBootstrap implements NodeLifecycle.Run {
     NodeHome home = front.data().home();
     DataFolder folder = home.folder();
     NodeRecord.Ports ports = front.ports();
-    HostResolver others = names.ofNodesLike(home.host().ip());
+    HostResolver others = machine.names().ofNodesLike(home.host().ip());
     RingVerticle ring = new RingVerticle(options, rowOf(home, ports), folder, client.messenger(), client.membership(),
         client.routes(),
         new BaseNames(options, home.host().ipText(), base -> SeedAddresses.of(base, others).all(), client.ticker()),
@@ -353,7 +335,7 @@ public final class NodeBootstrap implements NodeLifecycle.Run {
     Member joining = new Member(front, ring, check);
     member = joining;
     ring.left().onSuccess(done -> events.left().run());
-    return DedicatedThread.run("start", () -> {
+    return machine.run(() -> {
       folder.save(folder.node().withPorts(ports));
       return null;
     })
@@ -403,8 +385,8 @@ public final class NodeBootstrap implements NodeLifecycle.Run {
     ready.onSuccess(first::tryComplete).onFailure(first::tryFail);
     InetAddress ip = data.home().host().ip();
     String own = new HostAndPort(ip, advertised(options.getAdvertisedPort(), data.network().ports().port())).toString();
-    SeedProbe.of(data.network().vertx(), options.getBase(), own, names.ofNodesLike(ip), ready, client.ticker())
-        .onFailure(first::tryFail);
+    SeedProbe.of(data.network().vertx(), options.getBase(), own, machine.names().ofNodesLike(ip), ready,
+        client.ticker()).onFailure(first::tryFail);
     return first.future();
   }
 

@@ -15,7 +15,6 @@ import io.borough.verticles.logging.EscapingLogger;
 import io.borough.verticles.net.DedicatedThread;
 import io.borough.verticles.net.FreePorts;
 import io.borough.verticles.net.HostAddress;
-import io.borough.verticles.net.HostResolver;
 import io.borough.verticles.raft.server.RatisVersion;
 import io.borough.verticles.ring.DataFolder;
 import io.borough.verticles.storage.rocks.RocksLibrary;
@@ -32,7 +31,7 @@ import org.slf4j.Logger;
  * @param certificates null without
  * @param backups null without the option {@code backup.to}
  */
-record NodeHome(DataFolder folder, HostAddress host, NodeCertificates certificates, TransportChoice transport,
+public record NodeHome(DataFolder folder, HostAddress host, NodeCertificates certificates, TransportChoice transport,
     BackupTarget backups) {
   private static final Logger LOG = EscapingLogger.of(NodeHome.class);
   private static final long TARGET_CHECK_SECONDS = 10;
@@ -44,19 +43,19 @@ record NodeHome(DataFolder folder, HostAddress host, NodeCertificates certificat
    * @param given the application's Vert.x, or null for one of the node's own
    * @param resources get what is to be closed when the node stops
    */
-  static NodeHome open(BoroughOptions options, Vertx given, HostResolver names, ResourceStack resources) {
+  static NodeHome open(BoroughOptions options, Vertx given, Machine machine, ResourceStack resources) {
     RatisVersion.check();
     MachineCheck.check(options.getStorage());
     NodeCertificates certificates = openCertificates(options, resources);
     AccessControl.check(options.getSecurity());
     RocksLibrary.prepare();
-    HostAddress host = HostAddress.of(options, names);
+    HostAddress host = HostAddress.of(options, machine.names());
     NodeCertificates.requireFor(host.bound(), options.getSecurity());
     if (options.getHttpPort() >= 0) {
       AccessControl.requireFor(host.bound(), options.getSecurity());
     }
     Path path = Path.of(options.getDataDir());
-    BackupTarget backups = openBackups(options.getBackup().getTo(), path, resources);
+    BackupTarget backups = openBackups(options.getBackup().getTo(), path, machine, resources);
     boolean isNew = !DataFolder.isKnown(path); // opening a known folder first shows whether another process uses it
     TransportChoice transport = TransportChoice.of(given, options, resources);
     warnOfUnused(options, given, transport);
@@ -65,10 +64,7 @@ record NodeHome(DataFolder folder, HostAddress host, NodeCertificates certificat
       checkPorts(options, given == null, transport, host);
     }
     DataFolder folder = DataFolder.open(path, options.getClusterName());
-    resources.add(() -> DedicatedThread.run("close", () -> {
-      folder.close();
-      return null;
-    }));
+    resources.add(machine.releasing(folder::close));
     if (!isNew) {
       checkPorts(options, given == null, transport, host);
     }
@@ -76,15 +72,12 @@ record NodeHome(DataFolder folder, HostAddress host, NodeCertificates certificat
   }
 
   /** Checks the option alone: a node starts and serves while its target cannot be reached. */
-  private static BackupTarget openBackups(String to, Path data, ResourceStack resources) {
+  private static BackupTarget openBackups(String to, Path data, Machine machine, ResourceStack resources) {
     if (to.isEmpty()) {
       return null;
     }
     BackupTarget target = new BackupTarget(BackupStores.open("backup.to", to));
-    resources.add(() -> DedicatedThread.run("close", () -> {
-      target.close();
-      return null;
-    }));
+    resources.add(machine.releasing(target::close));
     if (isWithinData(to, data)) {
       throw ErrorCode.INVALID_OPTION.failure("backup.to: " + target + " is within the data folder, and would be lost"
           + " with it");

@@ -24,6 +24,7 @@ import io.borough.verticles.net.FreePorts;
 import io.borough.verticles.net.HostAddress;
 import io.borough.verticles.net.HostResolver;
 import io.borough.verticles.net.SeedAddresses;
+import io.borough.verticles.node.Machine.Connected;
 import io.borough.verticles.ring.DataFolder;
 import io.borough.verticles.ring.NodeRecord;
 import io.vertx.core.Future;
@@ -58,13 +59,6 @@ final class NodeNetwork {
   private final Ticker ticker;
 
   /**
-   * An open network.
-   *
-   * @param ports those of the network as they are now, the others as they were before
-   */
-  record Opened(Vertx vertx, NodeRecord.Ports ports) {}
-
-  /**
    * Makes a network that is not open.
    *
    * @param given the application's Vert.x, or null for one of the node's own
@@ -91,7 +85,7 @@ final class NodeNetwork {
   }
 
   /** Opens the network. Completes when messages can be sent and received. */
-  Future<Opened> open() {
+  Future<Connected> open() {
     return usesSockets() ? openSockets() : openBus();
   }
 
@@ -114,7 +108,7 @@ final class NodeNetwork {
     return true;
   }
 
-  private Future<Opened> openBus() {
+  private Future<Connected> openBus() {
     NodeRecord.Ports before = folder.node().ports();
     if (given != null) {
       BusAddresses addresses = BusAddresses.of(given);
@@ -134,11 +128,12 @@ final class NodeNetwork {
     });
   }
 
-  private Future<Opened> openOnBus(Vertx vertx, NodeRecord.Ports ports) {
-    return openMessenger.apply(vertx, new BusCarrier(vertx, options.getClusterName())).map(new Opened(vertx, ports));
+  private Future<Connected> openOnBus(Vertx vertx, NodeRecord.Ports ports) {
+    return openMessenger.apply(vertx, new BusCarrier(vertx, options.getClusterName()))
+        .map(new Connected(vertx, ports));
   }
 
-  private Future<Opened> openSockets() {
+  private Future<Connected> openSockets() {
     NodeRecord.Ports before = folder.node().ports();
     int advertisedPort = given != null && transport.port() == 0 ? 0 : options.getAdvertisedPort(); // as in the ring
     OwnPlainVertx own = new OwnPlainVertx(new NodeTransport(guards)).withTracing(options.isTracing());
@@ -154,7 +149,7 @@ final class NodeNetwork {
           transport.listensAt(host.bound(), carrier.port());
           return carrier;
         });
-      }).map(carrier -> new Opened(vertx,
+      }).map(carrier -> new Connected(vertx,
           new NodeRecord.Ports(carrier.port(), 0, before.raftPort(), before.httpPort())));
     });
   }

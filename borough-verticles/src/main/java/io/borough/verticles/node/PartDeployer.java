@@ -17,30 +17,26 @@ final class PartDeployer {
 
   private final Vertx vertx;
   private final ResourceStack resources;
-  private final EventLoopWatchdog watchdog;
+  private final Machine.Watch watchdog;
 
   /**
    * Creates a deployer that has deployed nothing yet.
    *
    * @param messenger the context of the node's messenger, whose event loop is watched too
-   * @param resources close each part, and at last the watchdog
+   * @param resources close each part
    */
-  PartDeployer(Vertx vertx, Context messenger, ResourceStack resources, EventLoopWatchdog watchdog) {
+  PartDeployer(Vertx vertx, Context messenger, ResourceStack resources, Machine.Watch watchdog) {
     this.vertx = vertx;
     this.resources = resources;
     this.watchdog = watchdog;
-    watchdog.watch(messenger);
-    resources.add(() -> {
-      watchdog.close();
-      return Future.succeededFuture();
-    });
+    watchdog.add().accept(messenger);
   }
 
   Future<Void> deploy(Deployable part) {
     Deployable watched = new Deployable() {
       @Override
       public Future<?> deploy(Context context) throws Exception {
-        watchdog.watch(context);
+        watchdog.add().accept(context);
         return part.deploy(context);
       }
 
@@ -58,6 +54,6 @@ final class PartDeployer {
 
   /** Returns the name of the thread of a blocked event loop, or null when all respond. */
   String blockedLoop() {
-    return watchdog.blocked();
+    return watchdog.blocked().get();
   }
 }

@@ -37,6 +37,7 @@ import io.vertx.core.Handler;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
@@ -69,6 +70,11 @@ public final class ClientNode extends AbstractNode {
 
     /** Returns whether {@link #close} closes the Vert.x. */
     boolean isOwn();
+
+    /** Returns the carrier that comes with the Vert.x, as in a simulation; otherwise the options choose one. */
+    default Optional<Carrier> carrier() {
+      return Optional.empty();
+    }
 
     /** Returns the source of a Vert.x that the application made and closes. */
     static VertxSource given(Vertx vertx) {
@@ -165,7 +171,8 @@ public final class ClientNode extends AbstractNode {
     }
 
     private Future<Void> openClient(Vertx vertx) {
-      return openCarrier(vertx).compose(carrier -> client.open(vertx, carrier, "")).map(opened -> {
+      Future<Carrier> chosen = source.carrier().map(Future::succeededFuture).orElseGet(() -> openCarrier(vertx));
+      return chosen.compose(carrier -> client.open(vertx, carrier, "")).map(opened -> {
         closers.add(client::close);
         return null;
       });

@@ -1,0 +1,60 @@
+package io.borough.verticles.node;
+
+import io.borough.impl.node.ResourceStack;
+import io.borough.impl.transport.frame.Carrier;
+import io.borough.verticles.access.PortGuards;
+import io.borough.verticles.net.HostResolver;
+import io.borough.verticles.ring.NodeRecord;
+import io.vertx.core.Context;
+import io.vertx.core.Future;
+import io.vertx.core.Vertx;
+import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.function.BiFunction;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+/**
+ * What a data node takes from its machine besides time: names, threads, files and ports. A simulation gives it another
+ * one than the {@link RealMachine}. Thread: any.
+ */
+public interface Machine {
+  /** Returns what looks up the names in {@code host} and {@code base}. */
+  HostResolver names();
+
+  /** Runs a step of the start that blocks, and during which there may be no Vert.x. */
+  <T> Future<T> run(Callable<T> step);
+
+  /** Returns the step of the stop that releases locks or native memory, as the end of a process would. */
+  Supplier<Future<?>> releasing(Runnable close);
+
+  /** Opens the node's folder, and adds what is to be closed to the resources. Blocks. */
+  NodeHome openHome(ResourceStack resources);
+
+  /**
+   * Opens the node's Vert.x and its carrier. Completes when messages can be sent and received.
+   *
+   * @param openMessenger opens a carrier and the node's messenger over it; the caller closes them
+   * @param ringAddresses returns the addresses of the nodes in the known ring
+   */
+  Future<Connected> connect(NodeHome home, PortGuards guards, ResourceStack resources,
+      BiFunction<Vertx, Carrier, Future<Void>> openMessenger, Supplier<List<String>> ringAddresses);
+
+  /** Starts a watch that calls back while an event loop is blocked, until the resources close. */
+  Watch watchLoops(Runnable whenBlocked, ResourceStack resources);
+
+  /**
+   * An open network.
+   *
+   * @param ports those of the network as they are now, the others as they were before
+   */
+  record Connected(Vertx vertx, NodeRecord.Ports ports) {}
+
+  /**
+   * Notices blocked event loops.
+   *
+   * @param add watches the event loop of a context
+   * @param blocked returns the name of the thread of a blocked event loop, or null when all respond
+   */
+  record Watch(Consumer<Context> add, Supplier<String> blocked) {}
+}

@@ -1,0 +1,63 @@
+package io.borough.verticles.node;
+
+import io.borough.impl.async.Ticker;
+import io.borough.impl.node.ResourceStack;
+import io.borough.impl.transport.frame.Carrier;
+import io.borough.options.BoroughOptions;
+import io.borough.verticles.access.PortGuards;
+import io.borough.verticles.logging.LibraryLogs;
+import io.borough.verticles.net.DedicatedThread;
+import io.borough.verticles.net.HostResolver;
+import io.borough.verticles.node.Machine.Connected;
+import io.netty.buffer.ByteBufAllocator;
+import io.vertx.core.Future;
+import io.vertx.core.Vertx;
+import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.concurrent.Executors;
+import java.util.function.BiFunction;
+import java.util.function.Supplier;
+
+/**
+ * The machine that this process runs on.
+ *
+ * @param given the application's Vert.x, or null for one of the node's own
+ */
+public record RealMachine(BoroughOptions options, Vertx given, HostResolver names, Ticker ticker) implements Machine {
+  @Override
+  public <T> Future<T> run(Callable<T> step) {
+    return DedicatedThread.run("start", step);
+  }
+
+  @Override
+  public Supplier<Future<?>> releasing(Runnable close) {
+    return () -> DedicatedThread.run("close", Executors.callable(close));
+  }
+
+  @Override
+  public NodeHome openHome(ResourceStack resources) {
+    LibraryLogs.RATIS.quiet();
+    if (given == null) {
+      LibraryLogs.NETTY.quiet();
+    }
+    // Netty's first buffer loads the flight recorder's metadata, which would block an event loop of a busy machine.
+    ByteBufAllocator.DEFAULT.directBuffer(1).release();
+    return NodeHome.open(options, given, this, resources);
+  }
+
+  @Override
+  public Future<Connected> connect(NodeHome home, PortGuards guards, ResourceStack resources,
+      BiFunction<Vertx, Carrier, Future<Void>> openMessenger, Supplier<List<String>> ringAddresses) {
+    return new NodeNetwork(options, given, names, home, guards, resources, openMessenger, ringAddresses, ticker).open();
+  }
+
+  @Override
+  public Watch watchLoops(Runnable whenBlocked, ResourceStack resources) {
+    EventLoopWatchdog watchdog = new EventLoopWatchdog(2 * options.getRaft().getElectionTimeoutMs(), whenBlocked);
+    resources.add(() -> {
+      watchdog.close();
+      return Future.succeededFuture();
+    });
+    return new Watch(watchdog::watch, watchdog::blocked);
+  }
+}
