@@ -210,10 +210,11 @@ class ArchitectureTest {
 
   /** The API's own streams are package-private, so their base is no part of it. A cursor has a factory too. */
   @Test
-  void theApiImportsNoImplementationButItsFactoryAndTheBaseOfStreams() {
+  void theApiImportsNoImplementationButItsBridgesItsFactoryAndTheBaseOfStreams() {
     noClasses().that().resideInAnyPackage("io.borough", "io.borough.options", "io.borough.error", "io.borough.codec",
         "io.borough.info").and().haveNameNotMatching("io.borough.(Borough|ChangeCursor)")
-        .should().dependOnClassesThat(resideInAPackage("io.borough.impl..").and(not(equivalentTo(PullStream.class))))
+        .should().dependOnClassesThat(resideInAPackage("io.borough.impl..").and(not(equivalentTo(PullStream.class)))
+            .and(not(resideInAPackage("io.borough.impl.spi"))))
         .check(classes);
   }
 

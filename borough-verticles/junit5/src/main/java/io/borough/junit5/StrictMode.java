@@ -1,7 +1,7 @@
 package io.borough.junit5;
 
 import io.borough.PartitionActor;
-import io.borough.codec.ValueWarnings;
+import io.borough.impl.spi.ValueWarnings;
 import io.borough.impl.text.Escapes;
 import io.borough.impl.topology.NamePattern;
 import io.borough.impl.transport.Messenger;

@@ -1,4 +1,4 @@
-package io.borough.codec;
+package io.borough.impl.spi;
 
 import java.util.List;
 import java.util.Set;
@@ -7,8 +7,8 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 
 /**
- * Reports values that are not read as they were written. For nodes and the test kit, not for applications. A warning
- * names classes and fields, and never has their content.
+ * Reports values that are not read as they were written. A warning names classes and fields, and never has their
+ * content.
  *
  * <p>Thread: any.
  */
@@ -19,7 +19,7 @@ public final class ValueWarnings {
   private static volatile Consumer<String> log;
 
   /** Chooses the values of a type to check: the first ones, a share of the rest, and all for a watcher. */
-  static final class Sample {
+  public static final class Sample {
     private static final int FIRST_BYTES = 4 << 20;
     private static final int MIN_BYTES = 256;
     private static final int ONE_IN = 31; // a prime, so that values which alternate are all seen
@@ -27,7 +27,8 @@ public final class ValueWarnings {
     private long count; // threads may lose a count, which only shifts the sample
     private long seenBytes;
 
-    boolean takesNext(int bytes) {
+    /** Returns whether to check the next value, which has that size. */
+    public boolean takesNext(int bytes) {
       long earlier = seenBytes;
       seenBytes = earlier + Math.max(bytes, MIN_BYTES);
       return earlier < FIRST_BYTES || ++count % ONE_IN == 0 || !WATCHERS.isEmpty();
@@ -56,7 +57,8 @@ public final class ValueWarnings {
     return () -> WATCHERS.remove(watcher);
   }
 
-  static void report(String difference) {
+  /** Passes a warning to the watchers, and to the log unless the log has had it. */
+  public static void report(String difference) {
     String warning = "A value is not read as it was written: " + difference;
     WATCHERS.forEach(watcher -> watcher.accept(warning));
     if (log != null && LOGGED.size() < MAX_LOGGED && LOGGED.add(difference)) {
