@@ -15,6 +15,8 @@ import java.util.stream.Stream;
 /**
  * Calls actors so that their {@link Value values} and {@link Table tables} find the call. For nodes, not for
  * applications.
+ *
+ * @hidden
  */
 public final class ActorCalls {
   private ActorCalls() {}

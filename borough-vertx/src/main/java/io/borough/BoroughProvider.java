@@ -7,6 +7,8 @@ import io.vertx.core.Vertx;
  * Makes nodes that hold data. {@link java.util.ServiceLoader} finds the implementation, which is in borough-verticles.
  *
  * <p>Not for applications: they call {@link Borough#create(Vertx, BoroughOptions)}.
+ *
+ * @hidden
  */
 public interface BoroughProvider {
   /**

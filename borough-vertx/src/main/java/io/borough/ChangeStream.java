@@ -39,8 +39,8 @@ import io.vertx.core.streams.ReadStream;
  *   <li>{@code NOT_STARTED} or {@code STOPPED}: this node does not run. After its next start a new feed can resume.
  * </ul>
  *
- * <p>A handler that throws fails the feed at once, with what {@link io.borough.error.Failures#of} makes of the
- * throwable. The {@linkplain #cursor() cursor} is then before the write of that change.
+ * <p>A handler that throws fails the feed at once, with a {@link io.borough.error.BoroughException} made from
+ * the throwable. The {@linkplain #cursor() cursor} is then before the write of that change.
  */
 public interface ChangeStream extends ReadStream<Change> {
   @Override

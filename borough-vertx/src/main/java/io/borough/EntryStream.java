@@ -25,7 +25,7 @@ import java.util.function.Function;
  *   <li>{@link #close()} is called.
  * </ul>
  *
- * <p>A handler that throws fails the scan, with what {@link io.borough.error.Failures#of} makes of the throwable.
+ * <p>A handler that throws fails the scan, with a {@link io.borough.error.BoroughException} made from the throwable.
  */
 public interface EntryStream extends ReadStream<Entry> {
   @Override

@@ -73,8 +73,7 @@ public interface Payload {
   /**
    * Returns the body as it travels. For nodes, not for applications.
    *
-   * @return a {@link io.borough.codec.JsonText} for received JSON that {@link #body()} has not decoded, and otherwise
-   *     the body
+   * @return a {@code JsonText} for received JSON that {@link #body()} has not decoded, and otherwise the body
    */
   default Object rawBody() {
     return body();

@@ -12,6 +12,8 @@ import io.vertx.core.json.JsonObject;
  * use {@link io.borough.Payload}.
  *
  * <p>The kinds are part of the wire format and never change.
+ *
+ * @hidden
  */
 public final class BodyCodec {
   /** No body; no bytes. */

@@ -15,6 +15,8 @@ import java.io.IOException;
  * a tree of doubles would round its numbers. For nodes, not for applications. Needs no jackson-databind.
  *
  * <p>Thread: any.
+ *
+ * @hidden
  */
 public final class JsonText {
   private final Buffer bytes;

@@ -14,6 +14,8 @@ import java.util.List;
  * services; applications use {@link Codec#of(Class)}.
  *
  * <p>The methods throw {@link IllegalStateException} when jackson-databind is needed and is not on the class path.
+ *
+ * @hidden
  */
 public final class JsonValues {
   private static final byte[] NULL = {'n', 'u', 'l', 'l'};

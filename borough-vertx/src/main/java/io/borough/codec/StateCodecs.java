@@ -9,6 +9,8 @@ import java.util.function.Function;
 /**
  * The JSON codecs of declared state, which refuse at once what they could write and never read. For actors'
  * declarations; applications use {@link Codec#of(Class)}.
+ *
+ * @hidden
  */
 public final class StateCodecs {
   /** The classes that have passed the check. Every actor declares its state, and the check is slow. */

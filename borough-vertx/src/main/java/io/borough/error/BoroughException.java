@@ -24,8 +24,9 @@ import java.util.Objects;
  *   <tr><td>{@link HandlerException}</td><td>500</td><td colspan="2">what the application's handler says</td></tr>
  * </table>
  *
- * <p>{@link ErrorCode#failure(String)} makes one; {@link Failures#of(Throwable)} makes one from any other throwable. It
- * has no stack trace and takes no suppressed exceptions, so it is immutable.
+ * <p>{@link ErrorCode#failure(String)} makes one. It has no stack trace and takes no suppressed exceptions, so it is
+ * immutable. One that is made from another throwable has {@link ErrorCode#INVALID_ARGUMENT} for an {@link
+ * IllegalArgumentException}, and {@link ErrorCode#INTERNAL} for anything unforeseen.
  */
 public abstract sealed class BoroughException extends VertxException
     permits RejectedException, UnavailableException, UnknownOutcomeException, StorageException, HandlerException {

@@ -4,7 +4,11 @@ import io.vertx.core.eventbus.ReplyException;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
 
-/** Makes a {@link BoroughException} from any throwable: the one place where failures of other libraries get a code. */
+/**
+ * Makes a {@link BoroughException} from any throwable: the one place where failures of other libraries get a code.
+ *
+ * @hidden
+ */
 public final class Failures {
   private Failures() {}
 

@@ -17,8 +17,8 @@ import java.util.Objects;
  * }</pre>
  *
  * <p>Over HTTP the response has the status, and code, message and body as JSON. On the plain event bus the caller gets
- * a {@code ReplyException} with the number of {@link ErrorCode#HANDLER_REFUSED} and this JSON as its message: see
- * {@link Failures#of(Throwable)}. A caller of an earlier version gets {@code HANDLER_FAILED} or {@code TURN_FAILED}.
+ * a {@code ReplyException} with the number of {@link ErrorCode#HANDLER_REFUSED} and this JSON as its message.
+ * A caller of an earlier version gets {@code HANDLER_FAILED} or {@code TURN_FAILED}.
  *
  * <p>What the failure means, and whether the request may be sent again, is said by the application. Borough itself does
  * not send the request again. A turn that fails has written nothing; what a request handler wrote before stays.

@@ -175,7 +175,7 @@ public final class BoroughOptions extends AbstractOptions<BoroughOptions> implem
    * Reads options from JSON; a field that is left out or null keeps its default.
    *
    * <p>A nested field may be written with a dot ({@code "raft.fsync"}), a constant in any case, a number or a flag as
-   * text, and a time or a size {@linkplain OptionValues with its unit}: {@code "30s"}, {@code "64MiB"}.
+   * text, and a time or a size with its unit: {@code "30s"}, {@code "64MiB"}.
    *
    * @param json an object as {@link #toJson()} makes
    * @throws IllegalArgumentException when a field is unknown, of another type or out of range; the message names it,

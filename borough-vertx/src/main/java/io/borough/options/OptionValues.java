@@ -11,6 +11,8 @@ import java.util.regex.Pattern;
  * Reads times, sizes and paths as options have them in JSON, in flags and in environment variables.
  *
  * <p>Each method refuses a text with an {@link IllegalArgumentException} whose message begins with the given name.
+ *
+ * @hidden
  */
 public final class OptionValues {
   private static final Pattern AMOUNT = Pattern.compile("([0-9]{1,30}(?:\\.[0-9]{1,30})?)\\s*([a-z]+)\\s*");

@@ -208,6 +208,15 @@ class ArchitectureTest {
         .should().dependOnClassesThat().resideInAPackage("io.borough.web").check(classes);
   }
 
+  /** The records of releases and {@code ApiGrowthTest} would not see the types of a further package. */
+  @Test
+  void theApiHasNoOtherPackages() {
+    classes().that().resideOutsideOfPackages("io.borough.impl..", "io.borough.verticles..")
+        .should().resideInAnyPackage("io.borough", "io.borough.options", "io.borough.error", "io.borough.codec",
+            "io.borough.info", "io.borough.web", "io.borough.junit5")
+        .check(classes);
+  }
+
   /** The API's own streams are package-private, so their base is no part of it. A cursor has a factory too. */
   @Test
   void theApiImportsNoImplementationButItsBridgesItsFactoryAndTheBaseOfStreams() {
