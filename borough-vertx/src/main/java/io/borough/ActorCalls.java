@@ -33,19 +33,6 @@ public final class ActorCalls {
     Buffer loaded(Buffer key);
   }
 
-  /** A turn that reads and writes a key as one operation. */
-  public interface Updates {
-    /**
-     * Reads a value and calls a function, before any operation takes effect that is called after this method.
-     *
-     * @param key the key
-     * @param change gets the value, or null when the key is absent, and writes by the turn
-     * @param <T> the function's result
-     * @return that result
-     */
-    <T> Future<T> update(Buffer key, Function<Buffer, T> change);
-  }
-
   /** A turn, or one of its messages, which is told of bad input that was found before it reached the turn. */
   public interface TurnWrites {
     /**

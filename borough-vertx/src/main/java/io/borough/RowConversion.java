@@ -1,5 +1,6 @@
 package io.borough;
 
+import io.borough.impl.spi.KeyUpdates;
 import io.vertx.core.buffer.Buffer;
 import java.time.Duration;
 
@@ -48,7 +49,7 @@ final class RowConversion {
       throw Declaration.invalid("a row of " + table + " expires, and its migration puts a row that does not into "
           + lasting + ": call timeToLive(), and pass it to put if the new row is to expire", null);
     }
-    if (!expirySet && turn instanceof ActorCalls.Updates updates) {
+    if (!expirySet && turn instanceof KeyUpdates updates) {
       updates.update(key, value -> value == null ? turn : turn.put(key, value, left));
     }
   }

@@ -1,6 +1,7 @@
 package io.borough;
 
 import io.borough.codec.Codec;
+import io.borough.impl.spi.KeyUpdates;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import java.time.Duration;
@@ -84,7 +85,7 @@ public final class Table<K, V> extends TableRange<K, V> {
       turn.put(storedKey, encoded(next));
       return next;
     };
-    return turn instanceof ActorCalls.Updates updates ? updates.update(storedKey, write)
+    return turn instanceof KeyUpdates updates ? updates.update(storedKey, write)
         : turn.get(storedKey).map(write);
   }
 

@@ -19,6 +19,7 @@ import com.fasterxml.jackson.databind.deser.std.ReferenceTypeDeserializer;
 import com.fasterxml.jackson.databind.jsontype.TypeDeserializer;
 import com.fasterxml.jackson.databind.jsontype.impl.TypeNameIdResolver;
 import com.fasterxml.jackson.databind.ser.std.BeanSerializerBase;
+import io.borough.impl.spi.JsonMappers;
 import java.lang.reflect.Type;
 import java.util.HashSet;
 import java.util.Iterator;

@@ -9,6 +9,7 @@ import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.databind.BeanDescription;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.introspect.AnnotatedField;
+import io.borough.impl.spi.JsonMappers;
 import java.lang.reflect.Field;
 import java.util.ArrayList;
 import java.util.HashSet;

@@ -1,6 +1,5 @@
 package io.borough.verticles.handler.turn.view;
 
-import io.borough.ActorCalls;
 import io.borough.ActorCalls.TurnWrites;
 import io.borough.DeadLetter;
 import io.borough.Invocation.Kind;
@@ -29,6 +28,7 @@ import io.borough.impl.command.TaskChange;
 import io.borough.impl.memory.ByteBudget;
 import io.borough.impl.message.HandlerMessages.HandlerRequest;
 import io.borough.impl.message.MembershipMessages.LeaderHint;
+import io.borough.impl.spi.KeyUpdates;
 import io.borough.impl.topology.Feature;
 import io.borough.impl.topology.FeatureLevel;
 import io.borough.impl.transport.Inbound;
@@ -56,7 +56,7 @@ import java.util.stream.LongStream;
  *
  * <p>Thread: the actor's context.
  */
-public final class TurnView extends ReadView implements Turn, TurnWrites, ActorCalls.Updates {
+public final class TurnView extends ReadView implements Turn, TurnWrites, KeyUpdates {
   private static final int MAX_WAITING_OPERATIONS = 1_000_000;
 
   private final BatchClient batch;

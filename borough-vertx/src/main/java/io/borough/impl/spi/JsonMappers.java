@@ -1,4 +1,4 @@
-package io.borough.codec;
+package io.borough.impl.spi;
 
 import com.fasterxml.jackson.databind.DeserializationConfig;
 import com.fasterxml.jackson.databind.DeserializationContext;
@@ -14,7 +14,7 @@ import io.vertx.core.json.jackson.DatabindCodec;
 
 /**
  * Derives Borough's mapper from that of Vert.x, which belongs to the application and is never changed. The derived
- * mapper has the application's modules and settings, and follows when they change. For nodes, not for applications.
+ * mapper has the application's modules and settings, and follows when they change.
  *
  * <p>Thread: any.
  */
@@ -33,7 +33,7 @@ public final class JsonMappers {
   private JsonMappers() {}
 
   /** Returns the mapper for the present settings of Vert.x's. */
-  static ObjectMapper current() {
+  public static ObjectMapper current() {
     ObjectMapper source = DatabindCodec.mapper();
     Derived derived = latest;
     if (derived == null || !derived.isOf(source)) {
@@ -54,7 +54,7 @@ public final class JsonMappers {
   }
 
   /** Returns a new mapper. Unlike a copy, it shares its source's mix-ins and subtypes, also later ones. */
-  static ObjectMapper derive(ObjectMapper source) {
+  public static ObjectMapper derive(ObjectMapper source) {
     ObjectMapper mapper = new ObjectMapper(source.getFactory().copy(),
         ((DefaultSerializerProvider) source.getSerializerProvider()).copy(),
         new DefaultDeserializationContext.Impl(source.getDeserializationContext().getFactory()));

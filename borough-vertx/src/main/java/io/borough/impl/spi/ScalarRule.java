@@ -1,4 +1,4 @@
-package io.borough.codec;
+package io.borough.impl.spi;
 
 import com.fasterxml.jackson.core.JsonToken;
 import java.math.BigDecimal;

@@ -1,4 +1,4 @@
-package io.borough.codec;
+package io.borough.impl.spi;
 
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.JsonParser;
@@ -35,7 +35,7 @@ import java.util.function.Function;
  * {@link Optional} and its primitive kinds as their value, or as null when they are empty, where the application has no
  * module for them. Jackson's own module writes the same JSON.
  */
-final class OptionalTypes extends SimpleModule {
+public final class OptionalTypes extends SimpleModule {
   private static final long serialVersionUID = 1L;
 
   private final boolean addsOptional;
@@ -50,7 +50,7 @@ final class OptionalTypes extends SimpleModule {
   }
 
   /** Returns whether null means an empty value of a class. */
-  static boolean includes(Class<?> type) {
+  public static boolean includes(Class<?> type) {
     return type == Optional.class || type == OptionalInt.class || type == OptionalLong.class
         || type == OptionalDouble.class;
   }

@@ -1,4 +1,4 @@
-package io.borough.codec;
+package io.borough.impl.spi;
 
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.databind.BeanDescription;
@@ -21,11 +21,11 @@ import java.math.BigDecimal;
  * versions would round a number. A decimal that is declared as an {@code Object} stays a number, because its reader
  * would keep the text. Stored values have numbers.
  */
-final class DecimalsAsText extends BeanSerializerModifier {
+public final class DecimalsAsText extends BeanSerializerModifier {
   private static final long serialVersionUID = 1L;
 
   /** Returns a writer that sends the decimals within a value of this declared type as text. */
-  static ObjectWriter enable(ObjectWriter writer, JavaType declared) {
+  public static ObjectWriter enable(ObjectWriter writer, JavaType declared) {
     return isUntyped(declared) ? writer : writer.withAttribute(DecimalsAsText.class, true);
   }
 

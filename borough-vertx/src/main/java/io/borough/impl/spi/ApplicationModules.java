@@ -1,4 +1,4 @@
-package io.borough.codec;
+package io.borough.impl.spi;
 
 import com.fasterxml.jackson.databind.BeanDescription;
 import com.fasterxml.jackson.databind.JavaType;

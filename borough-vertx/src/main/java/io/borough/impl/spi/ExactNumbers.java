@@ -1,4 +1,4 @@
-package io.borough.codec;
+package io.borough.impl.spi;
 
 import com.fasterxml.jackson.core.JsonParseException;
 import com.fasterxml.jackson.core.JsonParser;
@@ -11,15 +11,15 @@ import java.math.BigDecimal;
  * A parser for values without a declared type. A number with a fraction is a double as usual, unless the double would
  * be written as another number: then it is a {@link BigDecimal}.
  */
-final class ExactNumbers extends JsonParserDelegate {
+public final class ExactNumbers extends JsonParserDelegate {
   private static final int DOUBLE_DIGITS = 15; // a double keeps every decimal number of so many digits
 
-  ExactNumbers(JsonParser parser) {
+  public ExactNumbers(JsonParser parser) {
     super(parser);
   }
 
   /** Returns the parser's current number if a double would change it, and otherwise null. */
-  static BigDecimal inexact(JsonParser parser) throws IOException {
+  public static BigDecimal inexact(JsonParser parser) throws IOException {
     if (!parser.hasToken(JsonToken.VALUE_NUMBER_FLOAT)) {
       return null;
     }

@@ -1,4 +1,4 @@
-package io.borough.codec;
+package io.borough.impl.spi;
 
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
@@ -35,7 +35,7 @@ import java.util.List;
  * <p>Jackson's own switches are too coarse: they also refuse a missing field, which a record of an older version lacks,
  * and the text that decimals are sent as.
  */
-final class StrictScalars extends BeanDeserializerModifier {
+public final class StrictScalars extends BeanDeserializerModifier {
   private static final long serialVersionUID = 1L;
 
   /** Adds the checks to a module. */
@@ -48,7 +48,7 @@ final class StrictScalars extends BeanDeserializerModifier {
    * Returns a reader that refuses only a fraction for an integer. The sender of a refused value can correct it; the
    * refusal of a stored one locks an application out of its data.
    */
-  static ObjectReader forStored(ObjectReader reader) {
+  public static ObjectReader forStored(ObjectReader reader) {
     return reader.withAttribute(StrictScalars.class, true);
   }
 
