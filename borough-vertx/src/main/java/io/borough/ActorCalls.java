@@ -21,7 +21,11 @@ import java.util.stream.Stream;
 public final class ActorCalls {
   private ActorCalls() {}
 
-  /** A turn or read that has its actor's values in memory. */
+  /**
+   * A turn or read that has its actor's values in memory.
+   *
+   * @hidden
+   */
   public interface LoadedValues {
     /**
      * Returns a value as the call sees it.
@@ -33,7 +37,11 @@ public final class ActorCalls {
     Buffer loaded(Buffer key);
   }
 
-  /** A turn, or one of its messages, which is told of bad input that was found before it reached the turn. */
+  /**
+   * A turn, or one of its messages, which is told of bad input that was found before it reached the turn.
+   *
+   * @hidden
+   */
   public interface TurnWrites {
     /**
      * Has the turn fail and write nothing, even if the actor catches the exception.
@@ -69,6 +77,7 @@ public final class ActorCalls {
    * @param name as it was declared
    * @param keys null for a value
    * @param values the codec of the value, or of the rows
+   * @hidden
    */
   public record DeclaredState(String name, Codec<?> keys, Codec<?> values) {}
 
@@ -89,6 +98,7 @@ public final class ActorCalls {
    * @param arguments their types, without variables and wildcards
    * @param result the type without its future; {@code Void} for none
    * @param declaration the method of the interface
+   * @hidden
    */
   public record ServedMethod(String name, List<Type> arguments, Type result, Method declaration) {}
 

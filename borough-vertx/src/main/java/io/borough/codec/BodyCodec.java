@@ -47,6 +47,7 @@ public final class BodyCodec {
    * @param kind one of the kinds above
    * @param typeName the class's name for {@link #KIND_TYPED}, else empty; never null
    * @param bytes never null; for a buffer the body itself, not a copy
+   * @hidden
    */
   public record Encoded(byte kind, String typeName, Buffer bytes) {}
 

@@ -140,7 +140,7 @@ public interface Codec<T> {
    *
    * <p>Objects must be of exactly this class, not of a subclass. The class's name is sent with the bytes: a receiver
    * that has registered a class of the same name gets the object, another one a {@link Buffer}. Registering a class
-   * again replaces its codec. At most {@value BodyCodec#MAX_TYPES} classes can be registered.
+   * again replaces its codec. At most 1,024 classes can be registered.
    *
    * @param type a class whose name has at most 512 characters; not one that a payload takes by itself
    * @param codec its codec

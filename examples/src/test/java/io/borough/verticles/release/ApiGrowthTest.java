@@ -15,9 +15,10 @@ import org.junit.jupiter.api.Test;
 class ApiGrowthTest {
   /** The types that the next release adds, within {@code io.borough}. Its record empties this list. */
   private static final List<String> INTENDED = List.of(
+      "ActorCalls$DeclaredState", "ActorCalls$ServedMethod", // hidden; ActorCalls reads them from the API's package
       "AddedParameter", "MethodName", "Migration",
-      "info.BackupSpan", "info.ErasureInfo", "info.MigrationReport", "info.MigrationReport$Failure",
-      "info.PendingWork", "info.PendingWork$Kind", "info.PendingWork$Row",
+      "info.BackupSpan", "info.BackupStatus$Log", "info.ErasureInfo", "info.MigrationReport",
+      "info.MigrationReport$Failure", "info.PendingWork", "info.PendingWork$Kind", "info.PendingWork$Row",
       "junit5.BoroughSchema", "options.SchemaCheck", "options.SweepOptions");
 
   @Test
