@@ -6,7 +6,7 @@ import io.borough.impl.message.MembershipMessages.NodeAnnouncement;
 import io.borough.impl.topology.BusId;
 import io.borough.impl.topology.Ring;
 import io.borough.impl.topology.RingNode;
-import io.borough.verticles.raft.peer.PeerDirectory;
+import io.borough.verticles.shard.replica.PeerDirectory;
 import java.util.Set;
 import java.util.stream.Collectors;
 

@@ -9,6 +9,7 @@ import io.borough.impl.message.HandlerMessages.PauseRequests;
 import io.borough.impl.message.RaftMessages.TransferLeader;
 import io.borough.impl.wire.WireMessage;
 import io.borough.testing.NodeTest;
+import io.borough.verticles.shard.MembershipChanges;
 import io.vertx.core.Future;
 import java.time.Duration;
 import java.util.List;

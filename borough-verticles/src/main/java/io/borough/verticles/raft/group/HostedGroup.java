@@ -8,7 +8,6 @@ import io.borough.impl.topology.FeatureLevel;
 import io.borough.impl.topology.ShardId;
 import io.borough.impl.transport.Inbound;
 import io.borough.verticles.raft.peer.RaftPeers;
-import io.borough.verticles.raft.server.RaftConfig;
 import io.borough.verticles.raft.server.RaftFailures;
 import io.borough.verticles.raft.server.RatisServer;
 import io.borough.verticles.raft.server.ReplicaHealth;
@@ -16,6 +15,10 @@ import io.borough.verticles.raft.server.SerialExecutor;
 import io.borough.verticles.raft.server.ShardStateMachine;
 import io.borough.verticles.shard.read.Quorum;
 import io.borough.verticles.shard.read.RaftReplica;
+import io.borough.verticles.shard.replica.LeadershipTracker;
+import io.borough.verticles.shard.replica.RaftConfig;
+import io.borough.verticles.shard.replica.RoleSnapshot;
+import io.borough.verticles.shard.replica.VoterClocks;
 import io.borough.verticles.shard.time.ClockLagProposer;
 import io.borough.verticles.shard.time.InitialExpiry;
 import io.borough.verticles.shard.time.LedShard;
@@ -250,7 +253,7 @@ public class HostedGroup implements RaftReplica, LedShard {
   }
 
   /** Notes whether a transfer of leadership is under way, during which no writes are taken. */
-  void setRetiring(boolean next) {
+  public void setRetiring(boolean next) {
     retiring = next;
   }
 

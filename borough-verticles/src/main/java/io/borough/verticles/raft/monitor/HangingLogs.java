@@ -5,6 +5,8 @@ import io.borough.verticles.logging.EscapingLogger;
 import io.borough.verticles.raft.group.HostedGroup;
 import io.borough.verticles.raft.server.Elections;
 import io.borough.verticles.raft.server.RatisThreads;
+import io.borough.verticles.shard.monitor.StallTimer;
+import io.borough.verticles.shard.monitor.Successors;
 import io.vertx.core.Vertx;
 import java.util.Collection;
 import java.util.HashMap;

@@ -4,6 +4,7 @@ import io.borough.verticles.logging.EscapingLogger;
 import io.borough.verticles.raft.server.RatisServer;
 import io.borough.verticles.raft.server.RatisThreads;
 import io.borough.verticles.raft.server.VoterElection;
+import io.borough.verticles.shard.monitor.Successors;
 import java.util.List;
 import java.util.concurrent.RejectedExecutionException;
 import org.apache.ratis.protocol.RaftPeer;

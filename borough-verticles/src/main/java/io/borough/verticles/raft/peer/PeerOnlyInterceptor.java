@@ -5,6 +5,7 @@ import io.borough.impl.text.LogLimiter;
 import io.borough.verticles.access.MessageRefusals;
 import io.borough.verticles.logging.EscapingLogger;
 import io.borough.verticles.raft.folder.RemovalFloors;
+import io.borough.verticles.shard.replica.PeerDirectory;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Set;

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.borough.testing.UnitTest;
 import io.borough.verticles.raft.monitor.ReplicaSymptom.Kind;
+import io.borough.verticles.shard.monitor.StallTimer;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;

@@ -1,7 +1,7 @@
 package io.borough.verticles.shard.time;
 
 import io.borough.impl.async.NodeClock;
-import io.borough.verticles.raft.group.VoterClocks;
+import io.borough.verticles.shard.replica.VoterClocks;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;

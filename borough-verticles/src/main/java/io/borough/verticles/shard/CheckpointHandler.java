@@ -1,0 +1,116 @@
+package io.borough.verticles.shard;
+
+import io.borough.error.BoroughException;
+import io.borough.error.ErrorCode;
+import io.borough.error.Failures;
+import io.borough.impl.async.Deadline;
+import io.borough.impl.command.LogEntry;
+import io.borough.impl.command.MessageHold;
+import io.borough.impl.message.BackupMessages.CheckpointRequest;
+import io.borough.impl.message.BackupMessages.Checkpointed;
+import io.borough.impl.message.BackupMessages.CutShard;
+import io.borough.impl.message.BackupMessages.HoldMessages;
+import io.borough.impl.message.BackupMessages.MessagesHeld;
+import io.borough.impl.topology.Feature;
+import io.borough.impl.topology.FeatureLevel;
+import io.borough.impl.transport.Inbound;
+import io.borough.verticles.raft.group.HostedGroup;
+import io.borough.verticles.raft.group.HostedGroups;
+import io.borough.verticles.raft.server.RatisThreads;
+import io.borough.verticles.shard.read.RaftReplica;
+import io.borough.verticles.statemachine.ShardStore;
+import io.vertx.core.Vertx;
+import java.nio.file.Path;
+
+/**
+ * Does a shard's part of a backup: its leader logs the steps of the hold of messages, and a replica makes a checkpoint.
+ *
+ * <p>Thread: the event loop; checkpoints are made by the workers.
+ */
+public final class CheckpointHandler {
+  private static final long POLL_MS = 5;
+
+  private final Vertx vertx;
+  private final HostedGroups groups;
+  private final FeatureLevel features;
+  private final RatisThreads workers;
+
+  public CheckpointHandler(Vertx vertx, HostedGroups groups, FeatureLevel features, RatisThreads workers) {
+    this.vertx = vertx;
+    this.groups = groups;
+    this.features = features;
+    this.workers = workers;
+  }
+
+  /**
+   * Logs a step of a hold. The first step waits for the open turns of messages, for up to half of the request's time:
+   * the hold would refuse their writes, which deactivates their actors.
+   */
+  public void hold(Inbound<HoldMessages> inbound) {
+    hold(inbound, Deadline.after(inbound.ticker(), inbound.remainingMs() / 2));
+  }
+
+  private void hold(Inbound<HoldMessages> inbound, Deadline drain) {
+    HostedGroup group = groups.led(inbound, inbound.message().shard());
+    if (group == null) {
+      return;
+    }
+    int level = features.level();
+    if (!group.mayPropose() || !Feature.BACKUPS.isAvailable(level)) { // this node's ring may be about to arrive
+      inbound.fail(notYet(group));
+      return;
+    }
+    MessageHold hold = inbound.message().hold();
+    if (hold.step() == 0) {
+      group.batcher().pauseMessages(inbound.remainingMs());
+      if (group.batcher().hasMessageTurns() && !drain.hasPassed()) {
+        vertx.setTimer(POLL_MS, timer -> hold(inbound, drain));
+        return;
+      }
+    }
+    group.propose(timeMs -> LogEntry.hold(level, timeMs, hold), () -> {
+      group.batcher().pauseMessages(0); // a store that is held lets no turn of a message begin
+      ShardStore store = group.stateMachine().store();
+      MessageHold.State state = store.hold();
+      if (state.isOf(hold)) {
+        MessageHold.Position at = store.heldAt();
+        inbound.reply(new MessagesHeld(state.index(), at != null && at.index() == state.index() ? at : null));
+      } else if (state.admits(hold, store.timeMs())) { // so the entry was not applied
+        inbound.fail(notYet(group));
+      } else {
+        inbound.reply(new MessagesHeld(-1, null));
+      }
+    });
+  }
+
+  private static BoroughException notYet(HostedGroup group) {
+    return ErrorCode.NOT_LEADER.failure("shard " + group.shard() + " has not logged the hold of its messages");
+  }
+
+  /** Makes a checkpoint, or links the log, as soon as this node's replica has applied the entry of the cut. */
+  public void checkpoint(Inbound<CheckpointRequest> inbound) {
+    CutShard cut = inbound.message().cut();
+    HostedGroup group = groups.of(cut.groupId());
+    if (group == null || group.isClosed()) {
+      inbound.fail(ErrorCode.UNAVAILABLE.failure("the node has no running replica of shard " + cut.shard()));
+      return;
+    }
+    ShardStore store = group.stateMachine().store();
+    if (store.appliedIndex() >= cut.index()) {
+      workers.call(vertx, () -> {
+        Checkpointed applied = new Checkpointed(store.appliedTerm(), store.appliedIndex(), store.revision());
+        Path folder = Path.of(inbound.message().folder());
+        if (cut.first() == 0) {
+          store.checkpoint(folder);
+        } else if (!group.stateMachine().keptLog().link(cut.first(), cut.index(), folder)) {
+          throw ErrorCode.COMPACTED.failure("the replica of shard " + cut.shard() + " lacks entries of its log");
+        }
+        return applied;
+      }).onSuccess(inbound::reply).onFailure(cause -> inbound.fail(Failures.of(cause)));
+    } else if (inbound.expiresWithin(RaftReplica.REPLY_MARGIN_MS + POLL_MS)) {
+      inbound.fail(ErrorCode.UNAVAILABLE.failure("the replica of shard " + cut.shard() + " is behind its leader"));
+    } else {
+      vertx.setTimer(POLL_MS, timer -> checkpoint(inbound));
+    }
+  }
+}

@@ -1,0 +1,65 @@
+package io.borough.verticles.shard;
+
+import io.borough.verticles.metrics.MetricRegistrar;
+import io.borough.verticles.metrics.MetricSource;
+import io.borough.verticles.raft.group.HostedGroup;
+import java.util.Collection;
+import java.util.concurrent.atomic.LongAdder;
+
+/** What a node's Raft part counts. Written by the event loop; any thread may read. */
+public final class RaftMetrics implements MetricSource {
+  private final LongAdder failedReplicas = new LongAdder();
+  private final LongAdder writes = new LongAdder();
+  private final LongAdder reads = new LongAdder();
+  private final LongAdder readRounds = new LongAdder();
+  private volatile int led;
+  private volatile int held;
+  private volatile int waitingWrites;
+  private volatile long diskBytes;
+
+  public void replicaFailed() {
+    failedReplicas.increment();
+  }
+
+  /** Notes the size of the data folder's disk. Any thread. */
+  public void setDiskBytes(long bytes) {
+    diskBytes = bytes;
+  }
+
+  public void wrote() {
+    writes.increment();
+  }
+
+  public void readAfterRound(int count) {
+    reads.add(count);
+    readRounds.increment();
+  }
+
+  /** Counts the groups and what waits in them, so that these metrics are at most a second old. */
+  public void poll(Collection<HostedGroup> groups) {
+    int leading = 0;
+    int waiting = 0;
+    for (HostedGroup group : groups) {
+      leading += group.role().ready() ? 1 : 0;
+      waiting += group.batcher().waiting();
+    }
+    held = groups.size();
+    led = leading;
+    waitingWrites = waiting;
+  }
+
+  @Override
+  public void registerMetrics(MetricRegistrar metrics) {
+    metrics.register("borough.disk.total.bytes", "Size of the disk of the data folder", () -> diskBytes);
+    metrics.register("borough.shards.held", "Shards that the node has a replica of", () -> held);
+    metrics.register("borough.shards.led", "Shards that the node leads", () -> led);
+    metrics.register("borough.raft.writes.total", "Writes that the node was asked for as a leader", writes::sum);
+    metrics.register("borough.raft.writes.waiting", "Writes that wait for a place in the log, or for a turn",
+        () -> waitingWrites);
+    metrics.register("borough.raft.reads.total", "Reads and scans that a majority has let the node answer", reads::sum);
+    metrics.register("borough.raft.read.rounds.total",
+        "Times that a majority was asked for the reads that had gathered", readRounds::sum);
+    metrics.register("borough.replicas.failed.total", "Replicas of this node that stopped because of a failure",
+        failedReplicas::sum);
+  }
+}

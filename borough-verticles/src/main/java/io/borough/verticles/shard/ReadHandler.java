@@ -1,0 +1,107 @@
+package io.borough.verticles.shard;
+
+import io.borough.error.ErrorCode;
+import io.borough.impl.async.NodeClock;
+import io.borough.impl.message.RaftMessages.ConfirmReads;
+import io.borough.impl.message.RaftMessages.ConfirmTerms;
+import io.borough.impl.message.RaftMessages.LeadershipClaim;
+import io.borough.impl.message.RaftMessages.ReadsConfirmed;
+import io.borough.impl.message.RaftMessages.TermsConfirmed;
+import io.borough.impl.message.Service;
+import io.borough.impl.message.ShardRead;
+import io.borough.impl.topology.ShardId;
+import io.borough.impl.transport.Inbound;
+import io.borough.impl.transport.Messenger;
+import io.borough.verticles.raft.group.HostedGroup;
+import io.borough.verticles.raft.group.HostedGroups;
+import io.borough.verticles.shard.read.ReadIndexBarrier;
+import io.borough.verticles.shard.replica.PeerDirectory;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Passes reads to the storage: local ones at once, the others when this node is confirmed as the shard's leader.
+ * Confirms the terms of other nodes' leaders as a voter.
+ *
+ * <p>Thread: the event loop.
+ */
+public final class ReadHandler {
+  private final Messenger messenger;
+  private final HostedGroups groups;
+  private final NodeClock clock;
+  private final RaftMetrics metrics;
+  private final ReadIndexBarrier barrier;
+
+  /**
+   * Creates a handler.
+   *
+   * @param clock is told to other nodes
+   * @param maxReads how many reads of one shard may wait for the barrier
+   * @param callTimeoutMs how long a voter's reply is awaited
+   */
+  public ReadHandler(Messenger messenger, PeerDirectory peers, HostedGroups groups, NodeClock clock,
+      RaftMetrics metrics, int maxReads, long callTimeoutMs) {
+    this.messenger = messenger;
+    this.groups = groups;
+    this.clock = clock;
+    this.metrics = metrics;
+    this.barrier = new ReadIndexBarrier(messenger, peers::busIdOf, maxReads, callTimeoutMs, this::serve);
+  }
+
+  /** Returns the barrier, in which reads that are not local wait. */
+  public ReadIndexBarrier barrier() {
+    return barrier;
+  }
+
+  public void read(Inbound<? extends ShardRead> message) {
+    ShardId shard = message.message().shard();
+    HostedGroup group = groups.held(message, shard); // the barrier asks once for many reads whether this node leads
+    if (group == null) {
+      return;
+    }
+    if (!message.message().local()) {
+      barrier.add(group, message);
+    } else if (group.isClosed()) {
+      message.fail(ErrorCode.UNAVAILABLE.failure("this node's replica of shard " + shard + " has stopped"));
+    } else {
+      messenger.forward(Service.STORAGE, List.of(message));
+    }
+  }
+
+  /** Takes the reads that have passed the barrier. */
+  private void serve(List<Inbound<?>> reads) {
+    metrics.readAfterRound(reads.size());
+    reads.removeIf(this::isConfirmation);
+    if (!reads.isEmpty()) {
+      messenger.forward(Service.STORAGE, reads);
+    }
+  }
+
+  /** Returns whether a read asked for no more than the barrier, and was answered. */
+  private boolean isConfirmation(Inbound<?> read) {
+    if (!(read.message() instanceof ConfirmReads confirm)) {
+      return false;
+    }
+    HostedGroup group = groups.led(read, confirm.shard());
+    if (group != null && group.role().term() != confirm.term()) {
+      group.refuse(read);
+    } else if (group != null) {
+      read.reply(new ReadsConfirmed(group.batcher().directWrites(confirm.partitions())));
+    }
+    return true;
+  }
+
+  /**
+   * Answers as a voter, and tells this node's clock. Confirms a claim only when its group is open here, has this node
+   * as a member and is in exactly that term.
+   */
+  public void confirmTerms(Inbound<ConfirmTerms> message) {
+    List<LeadershipClaim> claims = message.message().claims();
+    List<Boolean> confirmed = new ArrayList<>(claims.size());
+    for (LeadershipClaim claim : claims) {
+      HostedGroup group = groups.of(claim.groupId());
+      confirmed.add(group != null && group.isMember() && group.role().term() == claim.term());
+    }
+    message.reply(new TermsConfirmed(confirmed, clock.wallMs()));
+  }
+}

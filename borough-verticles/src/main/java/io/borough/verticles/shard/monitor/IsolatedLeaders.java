@@ -1,0 +1,137 @@
+package io.borough.verticles.shard.monitor;
+
+import io.borough.impl.message.RaftMessages.ConfirmTerms;
+import io.borough.impl.message.RaftMessages.TermsConfirmed;
+import io.borough.impl.topology.BusId;
+import io.borough.impl.transport.Messenger;
+import io.borough.verticles.logging.EscapingLogger;
+import io.borough.verticles.raft.group.HostedGroup;
+import io.borough.verticles.raft.monitor.GroupMonitor;
+import io.borough.verticles.shard.replica.LeadershipTransfer;
+import io.borough.verticles.shard.replica.PeerDirectory;
+import io.vertx.core.Future;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import org.apache.ratis.protocol.RaftPeer;
+import org.apache.ratis.protocol.RaftPeerId;
+import org.slf4j.Logger;
+
+/**
+ * Transfers leaderships away from this node when Raft reaches the other voters and the event bus does not: Raft keeps
+ * such a leader, but callers do not reach it, and it can confirm no read.
+ *
+ * <p>While this node leads, it asks each voter of its shards for a reply over the bus, with one small message for all
+ * shards. A shard is transferred when no majority has replied for two election timeouts, to the first voter that takes
+ * it over. A shard with two voters stays: neither of them is reached better than the other.
+ *
+ * <p>Thread: the event loop. Bounds: one open question for each voter.
+ */
+public final class IsolatedLeaders implements GroupMonitor {
+  private static final Logger LOG = EscapingLogger.of(IsolatedLeaders.class);
+  private static final long TRANSFER_MS = 2_000;
+  /** 10 s: when the bus has failed between all nodes, no transfer helps. */
+  private static final long PAUSE_NANOS = TimeUnit.SECONDS.toNanos(10);
+
+  private final Messenger messenger;
+  private final PeerDirectory peers;
+  private final LeadershipTransfer transfers;
+  private final long electionTimeoutMs;
+  private final StallTimer<String> silences; // by peer id; since the voter replied last
+  private final Set<String> asked = new HashSet<>(); // peer ids of voters that have not replied yet
+  private final Map<HostedGroup, Attempts> attempts = new HashMap<>();
+  private long askedNanos;
+
+  public IsolatedLeaders(Messenger messenger, PeerDirectory peers, LeadershipTransfer transfers,
+      long electionTimeoutMs) {
+    this.messenger = messenger;
+    this.peers = peers;
+    this.transfers = transfers;
+    this.electionTimeoutMs = electionTimeoutMs;
+    this.silences = new StallTimer<>(electionTimeoutMs, 2);
+    this.askedNanos = messenger.ticker().nanos();
+  }
+
+  /** Asks the voters, and transfers the shards of which too few have replied. */
+  @Override
+  public void poll(Collection<HostedGroup> open) {
+    long now = messenger.ticker().nanos();
+    List<HostedGroup> led = open.stream().filter(group -> group.role().ready() && group.isMember()).toList();
+    attempts.keySet().retainAll(open);
+    Set<String> voters = new HashSet<>();
+    led.forEach(group -> group.peers().stream().filter(peer -> !peer.getId().equals(group.self()))
+        .forEach(peer -> voters.add(peer.getId().toString())));
+    silences.begin(voters, now);
+    if (now - askedNanos >= TimeUnit.MILLISECONDS.toNanos(electionTimeoutMs) / 2) {
+      askedNanos = now;
+      voters.forEach(this::ask);
+    }
+    led.stream().filter(group -> isIsolated(group, now)).forEach(group -> transfer(group, now));
+  }
+
+  private void ask(String voter) {
+    BusId busId = peers.busIdOf(voter);
+    if (busId != null && asked.add(voter)) {
+      messenger.<TermsConfirmed>request(busId, new ConfirmTerms(List.of()), electionTimeoutMs)
+          .onSuccess(reply -> silences.restart(voter, messenger.ticker().nanos()))
+          .onComplete(ended -> asked.remove(voter));
+    }
+  }
+
+  private boolean isIsolated(HostedGroup group, long now) {
+    Attempts before = attempts.get(group);
+    return group.peers().size() > 2 && !group.isRetiring() && (before == null || before.haveEndedFor(PAUSE_NANOS, now))
+        && !reachesMajority(group, now);
+  }
+
+  private boolean reachesMajority(HostedGroup group, long now) {
+    return group.quorum().isMajority(peer -> peer.equals(group.self()) || hasReplied(peer, now));
+  }
+
+  private boolean hasReplied(RaftPeerId voter, long now) {
+    return !silences.hasExpired(voter.toString(), now);
+  }
+
+  private void transfer(HostedGroup group, long now) {
+    List<RaftPeer> reached = Successors.withMajority(group.division(), electionTimeoutMs);
+    if (reached.isEmpty()) {
+      return; // the others elect a leader by themselves, or could neither elect one nor commit
+    }
+    Attempts own = attempts.computeIfAbsent(group, first -> new Attempts());
+    own.open = true;
+    LeadershipTransfer.toFirstOf(Successors.inTurn(reached, peer -> hasReplied(peer.getId(), now), own.last),
+            transferee -> transfer(group, transferee, own))
+        .onFailure(failure -> LOG.warn("Shard {}: this node stays the leader: {}", group.shard(), failure.toString()))
+        .onComplete(ended -> {
+          own.open = false;
+          own.endedNanos = messenger.ticker().nanos();
+        });
+  }
+
+  private Future<Void> transfer(HostedGroup group, RaftPeer transferee, Attempts own) {
+    if (!group.role().ready() || reachesMajority(group, messenger.ticker().nanos())) {
+      return Future.succeededFuture(); // another voter leads after all, or the bus is back
+    }
+    own.last = transferee.getId().toString();
+    LOG.warn("Shard {}: only Raft reaches a majority of the voters, and this node transfers the leadership to {}",
+        group.shard(), own.last);
+    return transfers.to(group, transferee, TRANSFER_MS).onFailure(failure ->
+        LOG.warn("Shard {}: {} does not take the leadership over: {}", group.shard(), transferee.getId(),
+            failure.toString()));
+  }
+
+  /** The attempts to transfer one shard. */
+  private static final class Attempts {
+    private String last = ""; // the peer id of the voter that was tried last
+    private boolean open;
+    private long endedNanos;
+
+    boolean haveEndedFor(long nanos, long now) {
+      return !open && now - endedNanos > nanos;
+    }
+  }
+}

@@ -1,0 +1,201 @@
+package io.borough.verticles.shard.monitor;
+
+import io.borough.error.Failures;
+import io.borough.impl.async.Deadline;
+import io.borough.impl.command.CommandBatch;
+import io.borough.impl.command.OpenErasure;
+import io.borough.impl.message.Ack;
+import io.borough.impl.message.PurgeMessages.PurgeRequest;
+import io.borough.impl.message.PurgeMessages.PurgeState;
+import io.borough.impl.message.PurgeMessages.WantEntry;
+import io.borough.impl.topology.BusId;
+import io.borough.impl.transport.Inbound;
+import io.borough.impl.transport.Messenger;
+import io.borough.verticles.logging.EscapingLogger;
+import io.borough.verticles.raft.folder.ReplicaFolders;
+import io.borough.verticles.raft.group.HostedGroup;
+import io.borough.verticles.raft.group.HostedGroups;
+import io.borough.verticles.raft.monitor.GroupMonitor;
+import io.borough.verticles.raft.server.RatisThreads;
+import io.borough.verticles.raft.server.ReplicaPurge;
+import io.borough.verticles.shard.replica.PeerDirectory;
+import io.borough.verticles.shard.replica.RaftConfig;
+import io.vertx.core.AsyncResult;
+import io.vertx.core.Vertx;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.Executor;
+import org.apache.ratis.protocol.RaftPeerId;
+import org.slf4j.Logger;
+
+/**
+ * Has each replica of this node purge the open erasures of its store, and tells how far it has come. The erasures that
+ * are due together share a purge. Nothing of it is stored: a replica that is opened purges all open erasures again.
+ *
+ * <p>Thread: the event loop; purges advance on a worker. Bounds: one replica advances at a time, and each begins at
+ * most one purge in an interval.
+ */
+public final class ReplicaPurges implements GroupMonitor {
+  private static final Logger LOG = EscapingLogger.of(ReplicaPurges.class);
+  private static final long MAX_INTERVAL_MS = 60_000;
+  private static final int RECLAIMS_PER_INTERVAL = 6;
+  private static final long ENTRY_TIMEOUT_MS = 1_000;
+  private static final long LOOK_MS = 1_000; // a step that takes longer has got past its pin
+  private static final String WORKING = "its files are being rewritten";
+
+  private final Vertx vertx;
+  private final RaftConfig setup;
+  private final Messenger messenger;
+  private final PeerDirectory peers;
+  private final HostedGroups groups;
+  private final ReplicaFolders folders;
+  private final RatisThreads workers;
+  private final Executor eventLoop;
+  private final Map<HostedGroup, Progress> replicas = new HashMap<>();
+  private final Set<Progress> waiting = new LinkedHashSet<>();
+  private final Set<HostedGroup> proposing = new HashSet<>();
+  private Progress advancing; // null while no step runs
+  private Deadline look; // of that step
+
+  /** What a replica has purged since it was opened or has installed a snapshot. */
+  private static final class Progress {
+    private final HostedGroup group;
+    private final long installs;
+    private long purgedIndex = -1;
+    private String pin = "";
+    private ReplicaPurge purge; // null between purges
+    private Deadline rest; // null before the first purge
+
+    Progress(HostedGroup group) {
+      this.group = group;
+      this.installs = group.stateMachine().installs();
+    }
+
+    boolean isVoid() {
+      return group.isClosed() || installs != group.stateMachine().installs();
+    }
+  }
+
+  public ReplicaPurges(Vertx vertx, RaftConfig setup, Messenger messenger, PeerDirectory peers, HostedGroups groups,
+      ReplicaFolders folders, RatisThreads workers, Executor eventLoop) {
+    this.vertx = vertx;
+    this.setup = setup;
+    this.messenger = messenger;
+    this.peers = peers;
+    this.groups = groups;
+    this.folders = folders;
+    this.workers = workers;
+    this.eventLoop = eventLoop;
+  }
+
+  @Override
+  public void poll(Collection<HostedGroup> open) {
+    replicas.values().removeIf(Progress::isVoid);
+    for (HostedGroup group : open) {
+      if (!group.isClosed()) {
+        Progress progress = replicas.computeIfAbsent(group, Progress::new);
+        if (progress.purge != null || begin(progress)) {
+          waiting.add(progress);
+        }
+      }
+    }
+    next();
+  }
+
+  /** Begins a purge if one is due, and returns whether it did. */
+  private boolean begin(Progress progress) {
+    long applied = progress.group.appliedIndex();
+    List<OpenErasure> due = progress.group.stateMachine().store().erasures().stream()
+        .filter(each -> each.purgeIndex() > Math.max(0, progress.purgedIndex) && each.purgeIndex() <= applied).toList();
+    if (due.isEmpty()) {
+      return false;
+    } else if (progress.rest != null && !progress.rest.hasPassed()) {
+      progress.pin = progress.pin.isEmpty() ? "the shard's next purge begins within a minute" : progress.pin;
+      return false;
+    }
+    progress.rest = Deadline.after(
+        setup.ticker(), Math.min(MAX_INTERVAL_MS, RECLAIMS_PER_INTERVAL * setup.options().getReclaimMs()));
+    progress.pin = WORKING;
+    progress.purge = new ReplicaPurge(progress.group.division(), folders,
+        due.stream().map(OpenErasure::partition).distinct().toList(),
+        due.stream().mapToLong(OpenErasure::purgeIndex).max().orElseThrow(), setup.ticker());
+    return true;
+  }
+
+  private void next() {
+    waiting.removeIf(Progress::isVoid);
+    if (advancing == null && !waiting.isEmpty()) {
+      Progress progress = waiting.iterator().next();
+      advancing = progress;
+      look = Deadline.after(setup.ticker(), LOOK_MS);
+      workers.call(vertx, progress.purge::advance).onComplete(pin -> eventLoop.execute(() -> {
+        advancing = null;
+        waiting.remove(progress);
+        advanced(progress, pin);
+        next();
+      }));
+    }
+  }
+
+  private void advanced(Progress progress, AsyncResult<String> pin) {
+    if (progress.isVoid()) {
+      return;
+    }
+    if (pin.failed()) {
+      progress.purge = null;
+      progress.pin = "the purge has failed, and begins again: " + Failures.messageOf(pin.cause());
+      LOG.warn("shard {}: {}", progress.group.shard(), progress.pin);
+    } else if (pin.result() == null) {
+      progress.purgedIndex = progress.purge.index();
+      progress.purge = null;
+      progress.pin = "";
+    } else {
+      progress.pin = pin.result();
+      if (progress.pin.equals(ReplicaPurge.NEEDS_ENTRY)) {
+        wantEntry(progress);
+      }
+    }
+  }
+
+  /** A request that fails is sent again after the next poll. */
+  private void wantEntry(Progress progress) {
+    RaftPeerId leader = progress.group.role().leader();
+    BusId node = leader == null ? null : peers.busIdOf(leader.toString());
+    if (node != null) {
+      messenger.request(node, new WantEntry(progress.group.shard()), ENTRY_TIMEOUT_MS);
+    }
+  }
+
+  /** Logs an entry without commands, unless one is in flight. */
+  public void logEntry(Inbound<WantEntry> inbound) {
+    HostedGroup group = groups.led(inbound, inbound.message().shard());
+    if (group == null) {
+      return;
+    }
+    if (group.mayPropose() && proposing.add(group)) {
+      int level = setup.features().level();
+      group.propose(timeMs -> new CommandBatch(timeMs, List.of()).toBytes(level), () -> proposing.remove(group));
+    }
+    inbound.reply(new Ack());
+  }
+
+  /** Replies with how far this node has purged a group, also when it has no replica of it. */
+  public void report(Inbound<PurgeRequest> inbound) {
+    UUID groupId = inbound.message().groupId();
+    Progress progress = replicas.get(groups.of(groupId));
+    if (progress != null && !progress.isVoid()) {
+      boolean working = progress == advancing && look.hasPassed();
+      inbound.reply(new PurgeState(progress.purgedIndex, working ? WORKING : progress.pin));
+      return;
+    }
+    workers.call(vertx, () -> folders.has(groupId) ? "the replica is not open" : folders.pinOfCopies(folders.uploads()))
+        .onSuccess(pin -> inbound.reply(pin == null ? new PurgeState(Long.MAX_VALUE, "") : new PurgeState(-1, pin)))
+        .onFailure(cause -> inbound.fail(Failures.of(cause)));
+  }
+}

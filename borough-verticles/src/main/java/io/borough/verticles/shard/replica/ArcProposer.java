@@ -1,0 +1,45 @@
+package io.borough.verticles.shard.replica;
+
+import io.borough.impl.client.routing.RoutingTable;
+import io.borough.impl.command.LogEntry;
+import io.borough.impl.topology.Arc;
+import io.borough.impl.topology.FeatureLevel;
+import io.borough.impl.topology.Ring;
+import io.borough.impl.topology.RingShard;
+import io.borough.verticles.raft.group.HostedGroup;
+import java.util.HashSet;
+import java.util.Set;
+
+/**
+ * Writes into a shard's log which partitions the shard holds, so that its replicas refuse all others by themselves.
+ *
+ * <p>The leader does it once it finds a store that does not know: of a new group, or one that a former version wrote.
+ * That the log says it, and no replica reads it from its own copy of the ring, makes all replicas refuse the same
+ * writes. Thread: the event loop.
+ */
+public final class ArcProposer {
+  private final RoutingTable routes;
+  private final FeatureLevel features;
+  private final Set<HostedGroup> proposing = new HashSet<>(); // groups with an arc in flight
+
+  public ArcProposer(RoutingTable routes, FeatureLevel features) {
+    this.routes = routes;
+    this.features = features;
+  }
+
+  /** Proposes the arc of a group that this node leads, if the group's store does not have it. */
+  public void poll(HostedGroup group) {
+    Ring ring = routes.ring();
+    int level = features.level();
+    if (ring == null || level < FeatureLevel.ENTRY_KINDS || proposing.contains(group) || group.isRetiring()
+        || !group.role().ready() || group.stateMachine().store().arc() != null) {
+      return;
+    }
+    RingShard row = ring.shard(group.shard());
+    if (row != null && row.groupId().equals(group.groupId())) {
+      Arc arc = ring.arcOf(group.shard());
+      proposing.add(group);
+      group.batcher().propose(timeMs -> LogEntry.setArc(level, timeMs, arc), () -> proposing.remove(group));
+    }
+  }
+}

@@ -1,0 +1,169 @@
+package io.borough.verticles.shard.replica;
+
+import io.borough.error.ErrorCode;
+import io.borough.error.Failures;
+import io.borough.impl.async.Backoff;
+import io.borough.impl.message.Ack;
+import io.borough.impl.message.HandlerMessages.PauseRequests;
+import io.borough.impl.transport.Messenger;
+import io.borough.verticles.raft.group.HostedGroup;
+import io.borough.verticles.raft.server.Elections;
+import io.borough.verticles.raft.server.VoterElection;
+import io.borough.verticles.shard.read.Quorum;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import io.vertx.core.Vertx;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.WeakHashMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.apache.ratis.protocol.RaftPeer;
+
+/**
+ * Transfers a leadership so that no write has an unknown outcome: refuses new requests and writes, which callers may
+ * safely send again, waits until the open ones have ended, and then transfers the leadership.
+ *
+ * <p>Thread: the event loop.
+ */
+public final class LeadershipTransfer {
+  private static final long PAUSE_MS = 14_000; // open requests get half: their default deadline, and the grace period
+  private static final Backoff PAUSES = new Backoff(PAUSE_MS, 16 * PAUSE_MS);
+  private static final long DRAIN_MS = 2_000;
+  private static final long LOOK_MS = 5;
+
+  private final Vertx vertx;
+  private final Messenger messenger;
+  private final Elections elections;
+  private final Executor workers;
+  private final Executor eventLoop;
+  private final Runnable hurry;
+  private final Consumer<HostedGroup> changed;
+  /** How many transfers in a row open requests have prevented. Weak, so that a record ends with its group. */
+  private final Map<HostedGroup, Integer> failedPauses = new WeakHashMap<>();
+  /** The end of each open transfer. A group has one at a time, because the end of a transfer ends the shard's pause. */
+  private final Map<HostedGroup, Future<Void>> open = new HashMap<>();
+
+  /**
+   * Creates the transfers of a node.
+   *
+   * @param hurry ends the batching of entries to followers for a moment, since the transferee needs every entry
+   * @param changed called for each group after its transfer
+   */
+  public LeadershipTransfer(Vertx vertx, Messenger messenger, Elections elections, Executor workers, Executor eventLoop,
+      Runnable hurry, Consumer<HostedGroup> changed) {
+    this.vertx = vertx;
+    this.messenger = messenger;
+    this.elections = elections;
+    this.workers = workers;
+    this.eventLoop = eventLoop;
+    this.hurry = hurry;
+    this.changed = changed;
+  }
+
+  /**
+   * Transfers a group's leadership. The future completes when the transferee leads.
+   *
+   * <p>It fails with {@code UNAVAILABLE} at once when another transfer of the group is open or Raft does not reach the
+   * transferee, and later when requests or writes do not end in time, or the transferee does not take over in time.
+   * This node then stays the leader.
+   */
+  public Future<Void> to(HostedGroup group, RaftPeer transferee, long timeoutMs) {
+    if (open.containsKey(group)) {
+      return Future.failedFuture(ErrorCode.UNAVAILABLE.failure("shard " + group.shard() + " is being handed over"));
+    }
+    if (!Quorum.hasReplied(group.division(), transferee.getId(), group.division().properties().minRpcTimeoutMs())) {
+      return Future.failedFuture(ErrorCode.UNAVAILABLE.failure(
+          transferee.getId() + " does not reply to the leader of shard " + group.shard()));
+    }
+    Promise<Void> ended = Promise.promise();
+    open.put(group, ended.future());
+    group.batcher().setHurried(true);
+    return pause(group, pauseMs(failedPauses.getOrDefault(group, 0)))
+        .onSuccess(idle -> failedPauses.remove(group))
+        .onFailure(busy -> failedPauses.merge(group, 1, Integer::sum))
+        .compose(paused -> drain(group))
+        .compose(idle -> transfer(group, transferee, timeoutMs))
+        .andThen(done -> {
+          changed.accept(group); // before the pause ends: a request must not begin in a term that has passed
+          group.setRetiring(false);
+          group.batcher().setHurried(false);
+          pause(group, 0);
+          open.remove(group);
+          ended.complete();
+        });
+  }
+
+  /** Completes when the group's open transfer has ended, whatever its outcome; at once when it has none. */
+  public Future<Void> awaitOpen(HostedGroup group) {
+    return open.getOrDefault(group, Future.succeededFuture());
+  }
+
+  /**
+   * Returns for how long requests are paused before a transfer. The time doubles after each transfer that open requests
+   * have prevented, so that a shard whose requests always take long is transferred too.
+   *
+   * @param failures how many transfers in a row open requests have prevented
+   */
+  static long pauseMs(int failures) {
+    return PAUSES.delayMs(failures);
+  }
+
+  /**
+   * Transfers a leadership to the first voter that takes it over.
+   *
+   * @param transferees the voters in the order in which they are tried
+   * @param transfer transfers it to one of them; fails when that voter does not take over
+   * @return fails when no voter takes over
+   */
+  public static Future<Void> toFirstOf(List<RaftPeer> transferees, Function<RaftPeer, Future<Void>> transfer) {
+    if (transferees.isEmpty()) {
+      return Future.failedFuture(ErrorCode.UNAVAILABLE.failure("no voter takes the leadership over"));
+    }
+    return transfer.apply(transferees.get(0))
+        .recover(failure -> toFirstOf(transferees.subList(1, transferees.size()), transfer));
+  }
+
+  /**
+   * Pauses a shard's new requests for a time; 0 ends the pause. Fails only when requests are still open. A node without
+   * handlers has no requests.
+   */
+  private Future<Void> pause(HostedGroup group, long forMs) {
+    return messenger.<Ack>request(messenger.busId(), new PauseRequests(group.shard(), forMs),
+            Math.max(forMs, PAUSE_MS))
+        .<Void>mapEmpty()
+        .recover(cause -> Failures.of(cause).code() == ErrorCode.UNAVAILABLE
+            ? Future.failedFuture(cause) : Future.succeededFuture());
+  }
+
+  private Future<Void> drain(HostedGroup group) {
+    pause(group, PAUSE_MS); // again: open requests may have used the time that the writes and the election need
+    group.setRetiring(true);
+    hurry.run();
+    group.batcher().endTurns(group::refuse); // they have written nothing, and are sent to the next leader
+    Promise<Void> idle = Promise.promise();
+    awaitIdle(group, messenger.ticker().nanos() + TimeUnit.MILLISECONDS.toNanos(DRAIN_MS), idle);
+    return idle.future();
+  }
+
+  private void awaitIdle(HostedGroup group, long untilNanos, Promise<Void> idle) {
+    if (group.batcher().isIdle()) {
+      idle.complete();
+    } else if (messenger.ticker().nanos() - untilNanos >= 0) {
+      idle.fail(ErrorCode.UNAVAILABLE.failure("writes of shard " + group.shard() + " have not ended yet"));
+    } else {
+      vertx.setTimer(LOOK_MS, poll -> awaitIdle(group, untilNanos, idle));
+    }
+  }
+
+  private Future<Void> transfer(HostedGroup group, RaftPeer transferee, long timeoutMs) {
+    Promise<Void> passed = Promise.promise();
+    VoterElection.begin(elections, group.division(), transferee.getId(), timeoutMs, workers)
+        .whenComplete((leads, failure) -> eventLoop.execute(() -> passed.handle(
+            failure == null ? Future.succeededFuture() : Future.failedFuture(Failures.of(failure)))));
+    return passed.future();
+  }
+}

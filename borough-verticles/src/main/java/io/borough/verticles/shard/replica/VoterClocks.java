@@ -1,0 +1,107 @@
+package io.borough.verticles.shard.replica;
+
+import io.borough.impl.async.NodeClock;
+import io.borough.impl.message.RaftMessages.ConfirmTerms;
+import io.borough.impl.message.RaftMessages.TermsConfirmed;
+import io.borough.impl.topology.BusId;
+import io.borough.impl.transport.Messenger;
+import io.borough.verticles.raft.group.HostedGroup;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import org.apache.ratis.protocol.RaftPeer;
+import org.apache.ratis.protocol.RaftPeerId;
+
+/**
+ * What the clocks of the other voters said last, for all groups of this node. Asks before this node leads anything, so
+ * that a new leader can set its clock at once.
+ *
+ * <p>A clock is kept as its distance from this node's even clock, which stays right for as long as both run: also that
+ * of a voter that has died. Thread: the event loop asks, and any thread may get a {@link #median}. Bound: the peers of
+ * the open groups.
+ */
+public final class VoterClocks {
+  private static final long ASK_NANOS = TimeUnit.SECONDS.toNanos(10);
+  private static final long TIMEOUT_MS = 1_000; // the answer's way is an error of the clock
+  private static final long MS = 1_000_000;
+  private static final long MAX_DIFFERENCE_MS = 1_000; // healthy clocks differ by less
+
+  private final Messenger messenger;
+  private final PeerDirectory peers;
+  private final NodeClock node;
+  private final Map<RaftPeerId, Long> distances = new ConcurrentHashMap<>(); // in ms
+  private final Map<RaftPeerId, Long> askedNanos = new ConcurrentHashMap<>();
+
+  public VoterClocks(Messenger messenger, PeerDirectory peers, NodeClock node) {
+    this.messenger = messenger;
+    this.peers = peers;
+    this.node = node;
+  }
+
+  /** Asks the voters of these groups for their clocks, each once in a while. */
+  public void poll(Collection<HostedGroup> groups) {
+    Set<RaftPeerId> wanted = new HashSet<>();
+    for (HostedGroup group : groups) {
+      group.peers().forEach(peer -> wanted.add(peer.getId()));
+      wanted.remove(group.self());
+    }
+    distances.keySet().retainAll(wanted);
+    askedNanos.keySet().retainAll(wanted);
+    wanted.forEach(this::ask);
+  }
+
+  private void ask(RaftPeerId peer) {
+    long nanos = messenger.ticker().nanos();
+    Long last = askedNanos.get(peer);
+    BusId busId = peers.busIdOf(peer.toString());
+    if (busId == null || last != null && nanos - last < ASK_NANOS) {
+      return;
+    }
+    askedNanos.put(peer, nanos);
+    long sentMs = node.nanos() / MS;
+    messenger.<TermsConfirmed>request(busId, new ConfirmTerms(List.of()), TIMEOUT_MS).onComplete(reply -> {
+      long gotMs = node.nanos() / MS;
+      if (reply.failed() || gotMs - sentMs > TIMEOUT_MS) { // a pause, or a test that has advanced the clock
+        askedNanos.remove(peer, nanos);
+      } else if (reply.result().nowMs() > 0) { // nodes of the former version do not say it
+        distances.put(peer, reply.result().nowMs() - (sentMs + (gotMs - sentMs) / 2));
+      }
+    });
+  }
+
+  /**
+   * Returns the time of day by the voters' clocks, as {@link #medianOf} says.
+   *
+   * @param self this node's peer id
+   */
+  public Long median(Collection<RaftPeer> voters, RaftPeerId self) {
+    List<Long> known = new ArrayList<>(voters.size());
+    for (RaftPeer voter : voters) {
+      Long distance = distances.get(voter.getId());
+      if (voter.getId().equals(self)) {
+        known.add(node.wallMs());
+      } else if (distance != null) {
+        known.add(node.nanos() / MS + distance);
+      }
+    }
+    return medianOf(known, voters.size());
+  }
+
+  /**
+   * Returns the median of clocks, or null when less than a majority is known. Of an even number, the two in the middle
+   * must agree: when one of two clocks is wrong, nobody knows which.
+   */
+  public static Long medianOf(Collection<Long> known, int voters) {
+    if (known.isEmpty() || known.size() <= voters / 2) {
+      return null;
+    }
+    List<Long> sorted = known.stream().sorted().toList();
+    long lower = sorted.get((known.size() - 1) / 2);
+    return sorted.get(known.size() / 2) - lower > MAX_DIFFERENCE_MS ? null : lower;
+  }
+}

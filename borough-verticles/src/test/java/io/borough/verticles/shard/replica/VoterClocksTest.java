@@ -1,0 +1,36 @@
+package io.borough.verticles.shard.replica;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.borough.testing.UnitTest;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** Which time of day a majority of clocks tells. */
+@UnitTest
+class VoterClocksTest {
+  private static final long NOON = 1_700_000_000_000L;
+
+  @Test
+  void oneWrongClockOfThreeIsOutvoted() {
+    assertThat(VoterClocks.medianOf(List.of(NOON + 40, NOON, 1_000L), 3)).isEqualTo(NOON);
+    assertThat(VoterClocks.medianOf(List.of(NOON, 2 * NOON, NOON + 40), 3)).isEqualTo(NOON + 40);
+  }
+
+  /** While the third voter is down, the lower of two clocks may be the wrong one as well as the higher. */
+  @Test
+  void twoClocksThatDifferTellNothing() {
+    assertThat(VoterClocks.medianOf(List.of(NOON, 1_000L), 3)).isNull();
+    assertThat(VoterClocks.medianOf(List.of(NOON, NOON + 3_600_000), 2)).isNull();
+    assertThat(VoterClocks.medianOf(List.of(NOON + 900, NOON), 3)).isEqualTo(NOON);
+    assertThat(VoterClocks.medianOf(List.of(1_000L, NOON, NOON + 10, 2 * NOON), 5)).isEqualTo(NOON);
+  }
+
+  @Test
+  void aMinorityTellsNothing() {
+    assertThat(VoterClocks.medianOf(List.of(NOON), 3)).isNull();
+    assertThat(VoterClocks.medianOf(List.of(NOON), 2)).isNull();
+    assertThat(VoterClocks.medianOf(List.of(), 0)).isNull();
+    assertThat(VoterClocks.medianOf(List.of(NOON), 1)).isEqualTo(NOON);
+  }
+}
