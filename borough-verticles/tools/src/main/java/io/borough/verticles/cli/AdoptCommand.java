@@ -33,7 +33,7 @@ final class AdoptCommand implements Callable<Integer> {
   private boolean always;
 
   @Option(names = {"-o", "--output"}, paramLabel = "json|text", description = "The output format; text by default.")
-  private ClientCommand.Output output = ClientCommand.Output.TEXT;
+  private Output output = Output.TEXT;
 
   AdoptCommand(Console console) {
     this.console = console;
@@ -45,9 +45,9 @@ final class AdoptCommand implements Callable<Integer> {
     try (StoppedFolder folder = StoppedFolder.openToChange(data)) {
       record = folder.adopt(always);
     } catch (BoroughException e) {
-      throw VerifyCommand.failure(e);
+      throw CommandException.of(e);
     }
-    String text = output == ClientCommand.Output.JSON
+    String text = output == Output.JSON
         ? new JsonObject().put("nodeId", record.nodeId().text()).put("clusterName", record.clusterName())
             .put("always", always).encode()
         : "node " + record.nodeId() + " of cluster " + record.clusterName() + " may start from this folder"

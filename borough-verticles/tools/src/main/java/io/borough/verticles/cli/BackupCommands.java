@@ -150,7 +150,7 @@ final class BackupCommands {
           }
         }
       } catch (BoroughException e) {
-        throw VerifyCommand.failure(e);
+        throw CommandException.of(e);
       }
       print(JsonObject.of("backups", backups, "spans", spans), table(backups) + reach(spans));
       return true;

@@ -52,7 +52,7 @@ final class BackupVerifyCommand implements Callable<Integer> {
   private Path scratch = Path.of(System.getProperty("java.io.tmpdir"));
 
   @Option(names = {"-o", "--output"}, paramLabel = "json|text", description = "The output format; text by default.")
-  private ClientCommand.Output output = ClientCommand.Output.TEXT;
+  private Output output = Output.TEXT;
 
   BackupVerifyCommand(Console console) {
     this.console = console;
@@ -79,7 +79,7 @@ final class BackupVerifyCommand implements Callable<Integer> {
       return report(id, backup.info().bytes(), found,
           found.stream().flatMap(each -> each.problems().stream()).toList(), verifyLog(target, id));
     } catch (BoroughException e) {
-      throw VerifyCommand.failure(e);
+      throw CommandException.of(e);
     }
   }
 
@@ -111,7 +111,7 @@ final class BackupVerifyCommand implements Callable<Integer> {
     }
     JsonObject json = JsonObject.of("id", id.toString(), "bytes", bytes, "shards", shards, "problems", problems,
         "log", JsonObject.of("moments", log.moments(), "entries", log.entries(), "bytes", log.bytes(), "spans", spans));
-    console.print(output == ClientCommand.Output.JSON ? json.encode() + "\n"
+    console.print(output == Output.JSON ? json.encode() + "\n"
         : "backup " + id + "\n\n" + table + BackupCommands.reach(spans) + "\n\n"
             + problems.stream().map(each -> Escapes.line(each) + "\n").collect(Collectors.joining())
             + bytes + " bytes, "

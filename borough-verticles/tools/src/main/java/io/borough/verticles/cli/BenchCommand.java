@@ -116,7 +116,7 @@ final class BenchCommand implements Callable<Integer> {
   private Transport transport;
 
   @Option(names = {"-o", "--output"}, paramLabel = "json|text", description = "The output format; text by default.")
-  private ClientCommand.Output output = ClientCommand.Output.TEXT;
+  private Output output = Output.TEXT;
 
   /** The cluster to measure. */
   private static final class Where {
@@ -144,7 +144,7 @@ final class BenchCommand implements Callable<Integer> {
       progress("");
       console.err().print("\r");
     }
-    String text = output == ClientCommand.Output.JSON ? report.encode() : BenchTables.of(report);
+    String text = output == Output.JSON ? report.encode() : BenchTables.of(report);
     console.print(text + "\n");
     return ExitCodes.DONE;
   }

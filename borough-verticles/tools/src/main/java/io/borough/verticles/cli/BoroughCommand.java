@@ -11,6 +11,7 @@ import java.io.PrintStream;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.function.Supplier;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.IVersionProvider;
@@ -34,7 +35,7 @@ import picocli.CommandLine.ParseResult;
       "So may every option of a node: raft.auditMs as BOROUGH_RAFT_AUDIT_MS.",
       "But --retry, --drop, --backup, --at, --before, --since, --until and the --from of export have no variable."
     })
-public final class BoroughCommand {
+public final class BoroughCommand implements Supplier<Console> {
   private final Console console;
 
   private BoroughCommand(Console console) {
@@ -42,7 +43,8 @@ public final class BoroughCommand {
   }
 
   /** Returns the streams and the environment of this run of the command. */
-  Console console() {
+  @Override
+  public Console get() {
     return console;
   }
 

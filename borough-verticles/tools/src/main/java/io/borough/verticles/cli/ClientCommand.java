@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.util.concurrent.Callable;
+import java.util.function.Supplier;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -23,19 +24,11 @@ import picocli.CommandLine.ParentCommand;
       "  2  failed; one line on stderr gives the reason"
     })
 abstract class ClientCommand implements Callable<Integer> {
-  /** The format of the output. */
-  enum Output {
-    /** For people. */
-    TEXT,
-    /** For programs. */
-    JSON
-  }
-
   private static final String URL_VARIABLE = "BOROUGH_URL";
   private static final int CHUNK_BYTES = 64 * 1024;
 
   @ParentCommand
-  private BoroughCommand borough;
+  private Supplier<Console> borough;
 
   @Mixin
   private GatewayAccess access;
@@ -58,7 +51,7 @@ abstract class ClientCommand implements Callable<Integer> {
       throw new CommandException(ExitCodes.FAILED,
           "--timeout-ms: " + timeoutMs + " is not within 1 to " + RequestOptions.MAX_TIMEOUT_MS);
     }
-    Console console = borough.console();
+    Console console = console();
     if (runWithoutNode()) {
       return ExitCodes.DONE;
     } else if (url == null) {
@@ -109,24 +102,24 @@ abstract class ClientCommand implements Callable<Integer> {
 
   /** Says on stderr that the output has ended at the limit. */
   final void warnCut(String command, String message) {
-    borough.console().warn("borough " + command, message);
+    console().warn("borough " + command, message);
   }
 
   final Console console() {
-    return borough.console();
+    return borough.get();
   }
 
   final InputStream stdin() {
-    return borough.console().in();
+    return console().in();
   }
 
   /** Returns a stream to stdout, which the caller closes. */
   final OutputStream stdout() {
-    return borough.console().output();
+    return console().output();
   }
 
   final void print(String text) throws IOException {
-    borough.console().print(text);
+    console().print(text);
   }
 
   /** Prints an object as JSON, or its text form, as {@code --output} says. */

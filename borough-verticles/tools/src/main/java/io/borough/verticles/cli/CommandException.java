@@ -1,5 +1,8 @@
 package io.borough.verticles.cli;
 
+import io.borough.error.BoroughException;
+import io.borough.error.ErrorCode;
+
 /** A command failed; the message is the line that its user sees. */
 final class CommandException extends Exception {
   private static final long serialVersionUID = 1L;
@@ -17,5 +20,11 @@ final class CommandException extends Exception {
 
   int exitCode() {
     return exitCode;
+  }
+
+  /** Returns the failure of a command that needs a stopped node's folder or a backup. */
+  static CommandException of(BoroughException cause) {
+    return new CommandException(
+        cause.code() == ErrorCode.DATA_DIR_IN_USE ? ExitCodes.IN_USE : ExitCodes.FAILED, cause.getMessage(), cause);
   }
 }

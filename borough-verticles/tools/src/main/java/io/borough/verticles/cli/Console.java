@@ -24,6 +24,9 @@ record Console(InputStream in, OutputStream out, PrintStream err, Map<String, St
   /** An environment variable: with any value, failures are printed with their stack traces. */
   static final String DEBUG = "BOROUGH_DEBUG";
 
+  /** The environment variable with the token that commands send. */
+  static final String TOKEN_VARIABLE = "BOROUGH_TOKEN";
+
   /** Returns a stream to stdout, escaped for a terminal and unchanged otherwise. Closing it leaves stdout open. */
   OutputStream output() {
     return terminal ? new TerminalOutput(out) : new BufferedOutputStream(out) {

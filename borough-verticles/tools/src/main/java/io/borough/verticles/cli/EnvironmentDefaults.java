@@ -58,7 +58,7 @@ record EnvironmentDefaults(Map<String, String> environment) implements IDefaultV
     String flag = option.longestName();
     return option.arity().max() > 0
         && !Set.of("--retry", "--drop", "--backup", "--at", "--before", "--since", "--until").contains(flag)
-        && !(flag.equals("--from") && option.command().userObject() instanceof ExportCommands.Export);
+        && !(flag.equals("--from") && option.command().name().equals("export"));
   }
 
   /** Refuses a reference to what is not set, for which picocli would write "null", or leave the flag out. */
@@ -85,7 +85,7 @@ record EnvironmentDefaults(Map<String, String> environment) implements IDefaultV
 
   /** Returns the variables that seem to be meant for Borough, but belong to no option and no flag of any command. */
   List<String> unknown(CommandLine root) {
-    Set<String> known = new HashSet<>(List.of(Console.DEBUG, GatewayAccess.TOKEN_VARIABLE));
+    Set<String> known = new HashSet<>(List.of(Console.DEBUG, Console.TOKEN_VARIABLE));
     addVariablesOfFlags(root, known);
     return environment.keySet().stream()
         .filter(name -> name.regionMatches(true, 0, PREFIX, 0, PREFIX.length()) && !known.contains(name))

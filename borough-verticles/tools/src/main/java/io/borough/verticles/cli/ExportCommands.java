@@ -176,7 +176,7 @@ final class ExportCommands {
         export(replay::exportTo, JsonObject.of("time", time, "backup", replay.backup().id().toString()));
         console().err().println("this is the state at " + time);
       } catch (BoroughException e) {
-        throw VerifyCommand.failure(e);
+        throw CommandException.of(e);
       }
       return true;
     }

@@ -76,4 +76,9 @@ final class FlagValues {
       return FlagValues.convert(OptionValues::bytes, text);
     }
   }
+
+  /** Returns the elements of a list without blanks, and without empty ones: a start script may pass an empty list. */
+  static List<String> elements(List<String> values) {
+    return values.stream().map(String::strip).filter(value -> !value.isEmpty()).toList();
+  }
 }

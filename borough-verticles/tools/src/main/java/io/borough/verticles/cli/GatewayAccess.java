@@ -19,8 +19,6 @@ import picocli.CommandLine.Option;
  * <p>No flag takes a token: every user of the machine can see the flags of a process.
  */
 final class GatewayAccess {
-  static final String TOKEN_VARIABLE = "BOROUGH_TOKEN";
-
   @Option(names = "--ca", paramLabel = "FILE", description = {
     "PEM file of the certificates that sign the gateway's; by default BOROUGH_CA, or else those that Java trusts."
   })
@@ -36,14 +34,14 @@ final class GatewayAccess {
 
   @Option(names = "--token-file", paramLabel = "FILE", description = {
     "File that has the token and nothing else; by default BOROUGH_TOKEN_FILE. Without a file the token is in "
-        + TOKEN_VARIABLE + "."
+        + Console.TOKEN_VARIABLE + "."
   })
   private String tokenFile;
 
   /** Returns the token to send; null for none. */
   String token(Console console) throws CommandException {
     if (tokenFile == null) {
-      String token = console.environment().getOrDefault(TOKEN_VARIABLE, "").strip();
+      String token = console.environment().getOrDefault(Console.TOKEN_VARIABLE, "").strip();
       return token.isEmpty() ? null : token;
     }
     List<String> lines = TextFiles.decode(read("--token-file", tokenFile)).lines().map(String::strip)

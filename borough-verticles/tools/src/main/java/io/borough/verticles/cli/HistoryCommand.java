@@ -91,7 +91,7 @@ final class HistoryCommand extends PartitionCommand {
             + TimeFlag.text(replay.timeMs()) + ": " + listed);
       }
     } catch (BoroughException e) {
-      throw VerifyCommand.failure(e);
+      throw CommandException.of(e);
     } catch (IOException | UncheckedIOException e) {
       if (!SystemErrors.isBrokenPipe(e instanceof UncheckedIOException ? e.getCause() : e)) { // as after head
         throw e;

@@ -217,10 +217,10 @@ final class NodeFlags {
     set(advertisedBusPort, options::setAdvertisedBusPort);
     set(advertisedRaftPort, options::setAdvertisedRaftPort);
     set(advertisedHttpPort, options::setAdvertisedHttpPort);
-    set(httpHosts, hosts -> options.setHttpHosts(elements(hosts)));
+    set(httpHosts, hosts -> options.setHttpHosts(FlagValues.elements(hosts)));
     set(httpConsole, options::setHttpConsole);
     set(data, options::setDataDir);
-    set(base, addresses -> options.setBase(elements(addresses)));
+    set(base, addresses -> options.setBase(FlagValues.elements(addresses)));
     set(transport, options::setTransport);
     set(shards, options::setShards);
     set(redundancy, options::setRedundancy);
@@ -247,15 +247,10 @@ final class NodeFlags {
         console.warn(command.qualifiedName(), variable + " is empty, so the gateway asks for no token");
       }
     }
-    if (!console.environment().getOrDefault(GatewayAccess.TOKEN_VARIABLE, "").isEmpty()) {
-      console.warn(command.qualifiedName(), GatewayAccess.TOKEN_VARIABLE + " is the token that commands send. The "
+    if (!console.environment().getOrDefault(Console.TOKEN_VARIABLE, "").isEmpty()) {
+      console.warn(command.qualifiedName(), Console.TOKEN_VARIABLE + " is the token that commands send. The "
           + "gateway asks for no token; BOROUGH_HTTP_TOKEN gives it one");
     }
-  }
-
-  /** Returns the elements of a list without blanks, and without empty ones: a start script may pass an empty list. */
-  static List<String> elements(List<String> values) {
-    return values.stream().map(String::strip).filter(value -> !value.isEmpty()).toList();
   }
 
   /** Reads options from a file; a failure names the flag and the field. */

@@ -64,7 +64,7 @@ final class OptionVariables {
   private static Object read(String variable, String option, String text) throws CommandException {
     Object written = option.equals("dataDir") ? text : text.strip(); // a trimmed path would be another data folder
     if (DEFAULTS.get(option) instanceof JsonArray) {
-      written = new JsonArray(NodeFlags.elements(List.of(text.split(","))));
+      written = new JsonArray(FlagValues.elements(List.of(text.split(","))));
     }
     try {
       return flatten(new BoroughOptions(JsonObject.of(option, written)).toJson()).get(option);

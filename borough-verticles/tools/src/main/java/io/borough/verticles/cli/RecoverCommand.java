@@ -46,7 +46,7 @@ final class RecoverCommand implements Callable<Integer> {
   private boolean confirmed;
 
   @Option(names = {"-o", "--output"}, paramLabel = "json|text", description = "The output format; text by default.")
-  private ClientCommand.Output output = ClientCommand.Output.TEXT;
+  private Output output = Output.TEXT;
 
   RecoverCommand(Console console) {
     this.console = console;
@@ -61,11 +61,11 @@ final class RecoverCommand implements Callable<Integer> {
       }
       RecoveryPlan plan = Recovery.plan(folders, wanted());
       List<Path> kept = confirmed && !plan.chosen().isEmpty() ? Recovery.run(plan, folders) : List.of();
-      String text = output == ClientCommand.Output.JSON ? json(plan, kept).encode() : text(plan, kept);
+      String text = output == Output.JSON ? json(plan, kept).encode() : text(plan, kept);
       console.print(text + "\n");
       return ExitCodes.DONE;
     } catch (BoroughException e) {
-      throw VerifyCommand.failure(e);
+      throw CommandException.of(e);
     } finally {
       for (StoppedFolder folder : folders) {
         folder.close();

@@ -51,7 +51,7 @@ final class RestoreCommand implements Callable<Integer> {
   private String cluster;
 
   @Option(names = {"-o", "--output"}, paramLabel = "json|text", description = "The output format; text by default.")
-  private ClientCommand.Output output = ClientCommand.Output.TEXT;
+  private Output output = Output.TEXT;
 
   RestoreCommand(Console console) {
     this.console = console;
@@ -73,14 +73,14 @@ final class RestoreCommand implements Callable<Integer> {
       restore = new Restore(target, route, progress);
       ring = restore.into(data, name == null ? backup.clusterName() : name);
     } catch (BoroughException e) {
-      throw VerifyCommand.failure(e);
+      throw CommandException.of(e);
     } catch (IOException e) {
       throw new CommandException(ExitCodes.FAILED, "--data: " + data + " cannot be written: " + e, e);
     }
     JsonObject json = JsonObject.of("backup", backup.toJson(), "clusterName", ring.clusterName(),
         "clusterId", ring.clusterId(), "nodeId", ring.nodes().get(0).nodeId().text(),
         "time", TimeFlag.text(route.timeMs()), "moments", route.moments().size(), "erased", restore.erased());
-    console.print(output == ClientCommand.Output.JSON ? json.encode() + "\n"
+    console.print(output == Output.JSON ? json.encode() + "\n"
         : "backup " + backup.id() + " of " + backup.time() + " is restored as the new cluster "
             + TextTable.cell(ring.clusterName()) + " (" + ring.clusterId() + ")\n"
             + "it has every write that was acknowledged by " + TimeFlag.text(route.timeMs())

@@ -107,7 +107,7 @@ final class RewindCommand extends PartitionCommand {
       rewind(target, replay, folder.path());
       return ExitCodes.DONE;
     } catch (BoroughException e) {
-      throw VerifyCommand.failure(e);
+      throw CommandException.of(e);
     }
   }
 

@@ -1,7 +1,6 @@
 package io.borough.verticles.cli;
 
 import io.borough.error.BoroughException;
-import io.borough.error.ErrorCode;
 import io.borough.impl.text.Escapes;
 import io.borough.verticles.io.FileProblem;
 import io.borough.verticles.offline.FolderVerifier;
@@ -37,7 +36,7 @@ final class VerifyCommand implements Callable<Integer> {
   private Path data;
 
   @Option(names = {"-o", "--output"}, paramLabel = "json|text", description = "The output format; text by default.")
-  private ClientCommand.Output output = ClientCommand.Output.TEXT;
+  private Output output = Output.TEXT;
 
   VerifyCommand(Console console) {
     this.console = console;
@@ -49,17 +48,11 @@ final class VerifyCommand implements Callable<Integer> {
     try (StoppedFolder folder = StoppedFolder.open(data)) {
       found = FolderVerifier.verify(folder);
     } catch (BoroughException e) {
-      throw failure(e);
+      throw CommandException.of(e);
     }
-    String text = output == ClientCommand.Output.JSON ? json(found).encode() : text(found);
+    String text = output == Output.JSON ? json(found).encode() : text(found);
     console.print(text + "\n");
     return found.problems().isEmpty() ? ExitCodes.DONE : ExitCodes.DAMAGED;
-  }
-
-  /** Returns the failure of a command that needs a stopped node's folder. */
-  static CommandException failure(BoroughException cause) {
-    return new CommandException(
-        cause.code() == ErrorCode.DATA_DIR_IN_USE ? ExitCodes.IN_USE : ExitCodes.FAILED, cause.getMessage(), cause);
   }
 
   private static JsonObject json(Verification found) {
