@@ -1,7 +1,7 @@
 package io.borough;
 
 import io.borough.error.RejectedException;
-import io.borough.impl.client.ServiceSupplier;
+import io.borough.impl.client.service.ServiceSupplier;
 import io.borough.impl.node.BoroughFactory;
 import io.borough.impl.node.SharedNode;
 import io.borough.info.Health;

@@ -20,7 +20,7 @@ import io.borough.impl.async.CallerContext;
 import io.borough.impl.async.NodeClock;
 import io.borough.impl.async.Ticker;
 import io.borough.impl.client.ClientRuntime;
-import io.borough.impl.client.ServiceSupplier;
+import io.borough.impl.client.service.ServiceSupplier;
 import io.borough.impl.node.AbstractNode;
 import io.borough.impl.node.NodeLifecycle;
 import io.borough.impl.topology.NodeId;

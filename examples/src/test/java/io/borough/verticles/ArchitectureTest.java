@@ -266,8 +266,9 @@ class ArchitectureTest {
     assertOrder("verticles.storage", "", ".apply", ".feed", ".history", ".compaction", ".rocks", ".format");
     assertOrder("verticles.gateway", "", ".route", ".flow", ".exchange", ".syntax");
     assertOrder("verticles", "", ".node", ".bus", ".net", ".metrics");
-    assertOrder("impl", ".node", ".client", ".client.sweep", ".client.feed", ".client.scan", ".client.request",
-        ".client.routing");
+    assertOrder("impl", ".node", ".client", ".client.admin", ".client.sweep", ".client.partition", ".client.export",
+        ".client.call", ".client.feed", ".client.scan", ".client.request", ".client.routing", ".client.service");
+    assertOrder("verticles.cli", "", ".data", ".offline", ".operator", ".node", ".http", ".shell");
     assertOrder("impl", ".transport.peer", ".transport.bus", ".transport.socket", ".transport.frame", ".transport",
         ".memory", ".async");
   }

@@ -7,7 +7,7 @@ import io.borough.error.BoroughException;
 import io.borough.error.HandlerException;
 import io.borough.error.UnavailableException;
 import io.borough.error.UnknownOutcomeException;
-import io.borough.impl.client.Overlay;
+import io.borough.impl.client.partition.Overlay;
 import io.borough.impl.client.request.StoredMessage;
 import io.borough.impl.client.request.StoredTimer;
 import io.borough.impl.command.Command.Mutation;

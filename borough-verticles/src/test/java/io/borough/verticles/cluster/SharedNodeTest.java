@@ -1,6 +1,6 @@
 package io.borough.verticles.cluster;
 
-import io.borough.impl.client.BlobClientTest;
+import io.borough.impl.client.partition.BlobClientTest;
 import io.borough.testing.NodeTest;
 import io.borough.testing.SmokeTest;
 import io.borough.verticles.cluster.values.BlobLifetimesTest;

@@ -1,5 +1,6 @@
 package io.borough.impl.client;
 
+import io.borough.impl.client.call.ClientState;
 import io.borough.impl.client.request.PayloadStreams;
 import io.borough.impl.message.MembershipMessages.NodeAnnouncement;
 import io.borough.impl.topology.BusId;

@@ -6,6 +6,7 @@ import io.borough.error.ErrorCode;
 import io.borough.impl.async.Contexts;
 import io.borough.impl.async.NodeClock;
 import io.borough.impl.async.Ticker;
+import io.borough.impl.client.call.ClientState;
 import io.borough.impl.client.feed.Feeds;
 import io.borough.impl.client.request.RequestClient;
 import io.borough.impl.client.request.SizeLimits;

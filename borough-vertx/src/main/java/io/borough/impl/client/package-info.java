@@ -6,8 +6,8 @@
  * whatever the node's role. Other classes call through {@link io.borough.impl.client.ClusterClient}; start reading
  * there.
  *
- * <p>A put goes from {@code PartitionClient} through {@link io.borough.impl.client.BatchClient} and {@link
- * io.borough.impl.client.PartitionCalls} to {@link io.borough.impl.client.routing.RequestRouter}, which finds the
+ * <p>A put goes from {@code PartitionClient} through {@link io.borough.impl.client.partition.BatchClient} and {@link
+ * io.borough.impl.client.call.PartitionCalls} to {@link io.borough.impl.client.routing.RequestRouter}, which finds the
  * leader in {@link io.borough.impl.client.routing.RoutingTable}. Thread: any; futures complete on the caller's context.
  */
 package io.borough.impl.client;

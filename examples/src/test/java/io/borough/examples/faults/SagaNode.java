@@ -2,7 +2,7 @@ package io.borough.examples.faults;
 
 import io.borough.examples.shop.Payments;
 import io.borough.options.TaskOptions;
-import io.borough.verticles.cli.PreparedNode;
+import io.borough.verticles.cli.node.PreparedNode;
 import java.net.URI;
 
 /** A node that has the tasks of the shop and of {@link Steps}. Environment variables name their servers. */

@@ -1,6 +1,6 @@
 package io.borough.examples.shop;
 
-import io.borough.verticles.cli.PreparedNode;
+import io.borough.verticles.cli.node.PreparedNode;
 import io.vertx.core.Vertx;
 import java.net.URI;
 

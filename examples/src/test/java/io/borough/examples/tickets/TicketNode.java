@@ -1,7 +1,7 @@
 package io.borough.examples.tickets;
 
 import io.borough.examples.invoice.Payments;
-import io.borough.verticles.cli.PreparedNode;
+import io.borough.verticles.cli.node.PreparedNode;
 import io.borough.verticles.kit.ForkedNode;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;

@@ -1,7 +1,7 @@
 package io.borough.verticles.gateway.route;
 
 import io.borough.error.ErrorCode;
-import io.borough.impl.client.ErasureClient;
+import io.borough.impl.client.admin.ErasureClient;
 import io.borough.info.ErasureInfo;
 import io.borough.verticles.access.Permission;
 import io.borough.verticles.gateway.exchange.HttpExchange;

@@ -2,7 +2,7 @@ package io.borough.verticles.gateway.route;
 
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
-import io.borough.impl.client.SweepClient;
+import io.borough.impl.client.admin.SweepClient;
 import io.borough.impl.topology.PartitionHash;
 import io.borough.verticles.access.Permission;
 import io.borough.verticles.gateway.exchange.HttpExchange;

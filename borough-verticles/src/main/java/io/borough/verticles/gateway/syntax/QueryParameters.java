@@ -6,7 +6,7 @@ import io.borough.KeyRange;
 import io.borough.ScanOptions;
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
-import io.borough.impl.client.PartitionSearch;
+import io.borough.impl.client.admin.PartitionSearch;
 import io.borough.options.Consistency;
 import io.borough.options.RequestOptions;
 import io.borough.options.SweepOptions;

@@ -1,7 +1,7 @@
 package io.borough.verticles.handler.turn;
 
 import io.borough.PartitionActor;
-import io.borough.impl.client.Overlay;
+import io.borough.impl.client.partition.Overlay;
 import io.borough.verticles.handler.turn.view.ReadView;
 import io.vertx.core.Future;
 

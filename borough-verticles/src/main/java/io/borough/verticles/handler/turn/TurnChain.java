@@ -6,7 +6,7 @@ import io.borough.error.Failures;
 import io.borough.error.UnavailableException;
 import io.borough.error.UnknownOutcomeException;
 import io.borough.impl.async.Ticker;
-import io.borough.impl.client.Overlay;
+import io.borough.impl.client.partition.Overlay;
 import io.borough.impl.client.request.RequestIds;
 import io.borough.impl.command.Command;
 import io.borough.impl.command.Command.Condition;

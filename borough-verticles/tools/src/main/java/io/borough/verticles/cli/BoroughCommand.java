@@ -3,6 +3,34 @@ package io.borough.verticles.cli;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.borough.Borough;
+import io.borough.verticles.cli.data.EntryCommands;
+import io.borough.verticles.cli.data.ExportCommands;
+import io.borough.verticles.cli.data.HistoryCommand;
+import io.borough.verticles.cli.data.ListCommands;
+import io.borough.verticles.cli.data.OutboxCommand;
+import io.borough.verticles.cli.data.RequestCommand;
+import io.borough.verticles.cli.data.RewindCommand;
+import io.borough.verticles.cli.data.ScanCommand;
+import io.borough.verticles.cli.data.TasksCommand;
+import io.borough.verticles.cli.data.WatchCommand;
+import io.borough.verticles.cli.node.ArchiveCommand;
+import io.borough.verticles.cli.node.CaCommand;
+import io.borough.verticles.cli.node.NodeCommand;
+import io.borough.verticles.cli.node.TokenCommand;
+import io.borough.verticles.cli.offline.AdoptCommand;
+import io.borough.verticles.cli.offline.BackupVerifyCommand;
+import io.borough.verticles.cli.offline.RecoverCommand;
+import io.borough.verticles.cli.offline.RestoreCommand;
+import io.borough.verticles.cli.offline.VerifyCommand;
+import io.borough.verticles.cli.operator.BackupCommands;
+import io.borough.verticles.cli.operator.BenchCommand;
+import io.borough.verticles.cli.operator.ClusterCommands;
+import io.borough.verticles.cli.operator.ErasureCommands;
+import io.borough.verticles.cli.operator.PatternCommands;
+import io.borough.verticles.cli.shell.CommandException;
+import io.borough.verticles.cli.shell.Console;
+import io.borough.verticles.cli.shell.EnvironmentDefaults;
+import io.borough.verticles.cli.shell.FlagValues;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.OutputStream;
@@ -68,7 +96,7 @@ public final class BoroughCommand implements Supplier<Console> {
   }
 
   /** Runs the command with the given streams and returns its exit code. */
-  static int run(Console console, String... arguments) {
+  public static int run(Console console, String... arguments) {
     return execute(console, parser(console, arguments), arguments);
   }
 
@@ -126,7 +154,7 @@ public final class BoroughCommand implements Supplier<Console> {
   }
 
   /** Runs a command with the rules that all share: arguments are taken literally, and a failure is one line. */
-  static int execute(Console console, CommandLine command, String... arguments) {
+  public static int execute(Console console, CommandLine command, String... arguments) {
     EnvironmentDefaults environment = new EnvironmentDefaults(console.environment());
     return command
         .setDefaultValueProvider(environment)

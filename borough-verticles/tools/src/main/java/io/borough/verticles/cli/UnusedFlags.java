@@ -1,6 +1,7 @@
 package io.borough.verticles.cli;
 
 import io.borough.verticles.bench.Operation;
+import io.borough.verticles.cli.operator.BenchCommand;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

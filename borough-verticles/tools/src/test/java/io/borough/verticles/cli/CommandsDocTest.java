@@ -3,6 +3,7 @@ package io.borough.verticles.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.borough.testing.UnitTest;
+import io.borough.verticles.cli.shell.Console;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -3,6 +3,8 @@ package io.borough.verticles.cli;
 import static java.util.Comparator.comparing;
 import static java.util.stream.Collectors.joining;
 
+import io.borough.verticles.cli.http.ClientCommand;
+import io.borough.verticles.cli.http.GatewayAccess;
 import java.lang.reflect.Member;
 import java.util.ArrayList;
 import java.util.List;

@@ -21,10 +21,10 @@ import org.junit.jupiter.api.extension.ExtensionContext;
  * Plays a gateway: keeps what it was asked, as it was sent, and answers what the test says. Ends with the test when it
  * is in a field with {@code @RegisterExtension}.
  */
-final class GatewayStub implements AfterEachCallback, AutoCloseable {
+public final class GatewayStub implements AfterEachCallback, AutoCloseable {
   /** What came over the wire. */
-  record Asked(String method, String uri, MultiMap headers, Buffer body) {
-    String line() {
+  public record Asked(String method, String uri, MultiMap headers, Buffer body) {
+    public String line() {
       return method + " " + uri;
     }
   }
@@ -36,7 +36,7 @@ final class GatewayStub implements AfterEachCallback, AutoCloseable {
   private volatile Consumer<HttpServerResponse> answer = response -> response.end();
   private volatile Consumer<HttpServerRequest> handler = this::readWhole;
 
-  GatewayStub() {
+  public GatewayStub() {
     this("127.0.0.1");
   }
 
@@ -60,31 +60,31 @@ final class GatewayStub implements AfterEachCallback, AutoCloseable {
     server = vertx.createHttpServer(options).requestHandler(this::serve).listen(0, host).await();
   }
 
-  String url() {
+  public String url() {
     return origin + ":" + server.actualPort();
   }
 
   /** Answers everything so, once its body was read. */
-  GatewayStub answering(Consumer<HttpServerResponse> next) {
+  public GatewayStub answering(Consumer<HttpServerResponse> next) {
     answer = next;
     return this;
   }
 
-  GatewayStub answering(int status, String json) {
+  public GatewayStub answering(int status, String json) {
     return answering(response -> response.setStatusCode(status).end(json));
   }
 
   /** Takes every request from its head on. */
-  GatewayStub handling(Consumer<HttpServerRequest> next) {
+  public GatewayStub handling(Consumer<HttpServerRequest> next) {
     handler = next;
     return this;
   }
 
-  List<Asked> asked() {
+  public List<Asked> asked() {
     return asked;
   }
 
-  Asked last() {
+  public Asked last() {
     return asked.get(asked.size() - 1);
   }
 

@@ -5,7 +5,7 @@ import io.borough.ServiceActor;
 import io.borough.TaskResult;
 import io.borough.ViewRow;
 import io.borough.options.TaskOptions;
-import io.borough.verticles.cli.PreparedNode;
+import io.borough.verticles.cli.node.PreparedNode;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import java.time.Duration;

@@ -6,7 +6,7 @@ import io.borough.Shared;
 import io.borough.Value;
 import io.borough.error.HandlerException;
 import io.borough.options.TaskOptions;
-import io.borough.verticles.cli.PreparedNode;
+import io.borough.verticles.cli.node.PreparedNode;
 import io.vertx.core.Future;
 import java.time.Duration;
 

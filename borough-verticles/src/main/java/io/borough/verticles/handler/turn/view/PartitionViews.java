@@ -2,7 +2,7 @@ package io.borough.verticles.handler.turn.view;
 
 import io.borough.Payload;
 import io.borough.impl.client.HandlerHost;
-import io.borough.impl.client.Overlay;
+import io.borough.impl.client.partition.Overlay;
 import io.borough.impl.message.MembershipMessages.LeaderHint;
 import io.borough.impl.message.RaftMessages.TurnBegun;
 import io.borough.verticles.handler.turn.queue.TurnRequest;

@@ -2,7 +2,7 @@ package io.borough.verticles.handler.turn.view;
 
 import io.borough.impl.client.Callers;
 import io.borough.impl.client.ClusterClient;
-import io.borough.impl.client.PartitionCalls;
+import io.borough.impl.client.call.PartitionCalls;
 import io.borough.impl.memory.ByteBudget;
 import java.util.function.Supplier;
 

@@ -1,0 +1,142 @@
+package io.borough.verticles.cli.node;
+
+import io.borough.PartitionActor;
+import io.borough.ServiceActor;
+import io.borough.error.RejectedException;
+import io.borough.impl.client.service.DescribedActors;
+import io.borough.verticles.cli.shell.CommandException;
+import io.borough.verticles.cli.shell.ExitCodes;
+import io.vertx.core.DeploymentOptions;
+import io.vertx.core.ThreadingModel;
+import java.io.File;
+import java.lang.reflect.Constructor;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Modifier;
+import java.net.MalformedURLException;
+import java.net.URL;
+import java.net.URLClassLoader;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Supplier;
+
+/**
+ * A user's class, loaded by the name that a flag gives: a request verticle, an actor, or the function of a task.
+ *
+ * @param <T> what the class extends
+ */
+final class HandlerClass<T> implements Supplier<T>, DescribedActors {
+  private final Constructor<? extends T> constructor;
+  private final ThreadingModel threads;
+  private final Class<?> service; // null unless the class is a service's actor
+
+  private HandlerClass(Constructor<? extends T> constructor, ThreadingModel threads, Class<?> service) {
+    this.constructor = constructor;
+    this.threads = threads;
+    this.service = service;
+  }
+
+  @Override
+  public Class<?> service() {
+    return service;
+  }
+
+  /**
+   * Returns a loader of classes from the given jars and folders, and from the command's own class path. It stays open,
+   * because handlers load further classes while the process runs.
+   */
+  static ClassLoader loaderOf(String classPath) throws CommandException {
+    return new URLClassLoader("handlers", urls(classPath), HandlerClass.class.getClassLoader());
+  }
+
+  /** Returns the options of the class's deployment: the verticle's context uses its class loader. */
+  DeploymentOptions options() {
+    return new DeploymentOptions().setClassLoader(constructor.getDeclaringClass().getClassLoader())
+        .setThreadingModel(threads);
+  }
+
+  @Override
+  public T get() {
+    try {
+      return constructor.newInstance();
+    } catch (InvocationTargetException e) {
+      throw new IllegalStateException("its constructor failed: " + e.getCause(), e.getCause());
+    } catch (ReflectiveOperationException e) { // load() has checked the constructor
+      throw new IllegalStateException("its constructor cannot be called: " + e, e);
+    }
+  }
+
+  /**
+   * Loads a class.
+   *
+   * @param flag the flag with its value
+   * @param parent what the class must extend
+   * @param classPath of the loader, for the failure
+   */
+  static <T> HandlerClass<T> load(String flag, String name, Class<T> parent, ClassLoader loader, String classPath)
+      throws CommandException {
+    try {
+      Class<?> type = Class.forName(name, true, loader);
+      if (!parent.isAssignableFrom(type)) {
+        throw refused(flag, "is not a " + parent.getName());
+      }
+      if (!Modifier.isPublic(type.getModifiers()) || Modifier.isAbstract(type.getModifiers())) {
+        throw refused(flag, "must be public and not abstract");
+      }
+      return new HandlerClass<>(type.asSubclass(parent).getConstructor(), ThreadingModel.EVENT_LOOP, null);
+    } catch (ClassNotFoundException e) {
+      throw refused(flag, "is not found; --classpath is \"" + classPath + "\"");
+    } catch (NoSuchMethodException e) {
+      throw refused(flag, "has no public constructor without parameters");
+    } catch (LinkageError e) { // a missing class, or one compiled for a newer Java
+      throw refused(flag, "cannot be loaded by --classpath \"" + classPath + "\": " + e);
+    }
+  }
+
+  /**
+   * Loads a class of actors, as {@link #load} does. One of a service must be deployable without its interface, and runs
+   * on virtual threads if a method returns no future.
+   */
+  static HandlerClass<PartitionActor> loadActor(String flag, String name, ClassLoader loader, String classPath)
+      throws CommandException {
+    HandlerClass<PartitionActor> actor = load(flag, name, PartitionActor.class, loader, classPath);
+    Class<? extends PartitionActor> type = actor.constructor.getDeclaringClass();
+    if (ServiceActor.class.isAssignableFrom(type)) {
+      try {
+        Class<? extends ServiceActor> served = type.asSubclass(ServiceActor.class);
+        return new HandlerClass<>(
+            actor.constructor, ServiceActor.threadingModelOf(served), ServiceActor.serviceOf(served));
+      } catch (RejectedException e) {
+        throw refused(flag, e.getMessage());
+      }
+    }
+    return actor;
+  }
+
+  private static URL[] urls(String classPath) throws CommandException {
+    List<URL> urls = new ArrayList<>();
+    for (String entry : classPath.split(File.pathSeparator)) {
+      if (!entry.isEmpty()) {
+        urls.add(url(entry));
+      }
+    }
+    return urls.toArray(URL[]::new);
+  }
+
+  private static URL url(String entry) throws CommandException {
+    Path path = Path.of(entry);
+    if (!Files.isReadable(path)) {
+      throw new CommandException(ExitCodes.NODE_REFUSED, "--classpath: " + entry + " cannot be read");
+    }
+    try {
+      return path.toUri().toURL();
+    } catch (MalformedURLException e) { // files always have a URL
+      throw new CommandException(ExitCodes.NODE_REFUSED, "--classpath: " + entry + ": " + e.getMessage(), e);
+    }
+  }
+
+  private static CommandException refused(String flag, String why) {
+    return new CommandException(ExitCodes.NODE_REFUSED, flag + ": " + why);
+  }
+}

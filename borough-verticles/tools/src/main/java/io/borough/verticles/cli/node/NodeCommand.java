@@ -1,0 +1,125 @@
+package io.borough.verticles.cli.node;
+
+import io.borough.Borough;
+import io.borough.PartitionActor;
+import io.borough.RequestVerticle;
+import io.borough.TaskFunction;
+import io.borough.error.RejectedException;
+import io.borough.options.ActorOptions;
+import io.borough.options.BoroughOptions;
+import io.borough.verticles.cli.node.NodeProcess.Deployment;
+import io.borough.verticles.cli.shell.CommandException;
+import io.borough.verticles.cli.shell.Console;
+import io.borough.verticles.cli.shell.ExitCodes;
+import io.vertx.core.Future;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import java.util.function.Function;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** Runs a node until a signal stops it. */
+@Command(
+    name = "node",
+    mixinStandardHelpOptions = true,
+    exitCodeOnInvalidInput = ExitCodes.NODE_REFUSED,
+    exitCodeOnExecutionException = ExitCodes.NODE_REFUSED,
+    description = {
+      "Runs a node. It prints one line of JSON to stdout when it is ready, and logs to stderr.",
+      "SIGTERM and SIGINT stop it with exit code 0. Exit code 1 when it cannot start."
+    })
+public final class NodeCommand implements Callable<Integer> {
+  private final Console console;
+  private final Function<BoroughOptions, Borough> factory;
+
+  @Mixin
+  private NodeFlags flags;
+
+  @Option(names = "--handler", paramLabel = "[PARTITIONS=]CLASS", description = {
+    "A RequestVerticle to deploy; it needs a public constructor without parameters. May be repeated.",
+    "With a pattern it answers for these partitions only: 'img/*=com.shop.Images'."
+  })
+  private List<String> handlers = List.of();
+
+  @Option(names = "--actor", paramLabel = "PARTITIONS=CLASS", description = {
+    "A PartitionActor for the partitions of a name, or of names that begin so: 'cart/*=com.shop.Cart'. May be repeated."
+  })
+  private Map<String, String> actors = Map.of();
+
+  @Option(names = "--actor-version", paramLabel = "PARTITIONS=NUMBER", description = {
+    "The version of the state that an --actor stores, to which it migrates partitions: 'cart/*=2'. May be repeated."
+  })
+  private Map<String, Integer> versions = Map.of();
+
+  @Option(names = "--task", paramLabel = "NAME=CLASS", description = {
+    "A TaskFunction for the durable tasks of a name: 'charge=com.shop.Charge'. May be repeated."
+  })
+  private Map<String, String> tasks = Map.of();
+
+  @Option(names = "--classpath", paramLabel = "JARS", description = {
+    "The jars or folders that contain the handlers' classes, separated by ':'."
+  })
+  private String classPath = "";
+
+  public NodeCommand(Console console, Function<BoroughOptions, Borough> factory) {
+    this.console = console;
+    this.factory = factory;
+  }
+
+  @Override
+  public Integer call() throws CommandException {
+    BoroughOptions options = flags.toOptions(console);
+    ClassLoader loader = HandlerClass.loaderOf(classPath); // before a port is opened
+    List<Deployment> deployments = new ArrayList<>();
+    for (Map.Entry<String, String> each : tasks.entrySet()) { // before the actors that start them
+      String flag = "--task " + each.getKey() + "=" + each.getValue();
+      HandlerClass<TaskFunction> type = HandlerClass.load(flag, each.getValue(), TaskFunction.class, loader, classPath);
+      deployments.add(new Deployment(flag, node -> Future.succeededFuture().map(now -> {
+        TaskFunction function = type.get();
+        node.task(each.getKey(), function.options(), function);
+        return each.getKey();
+      })));
+    }
+    for (String name : handlers) {
+      String flag = "--handler " + name;
+      int split = name.lastIndexOf('='); // a pattern may have one too, a class cannot
+      HandlerClass<RequestVerticle> handler =
+          HandlerClass.load(flag, name.substring(split + 1), RequestVerticle.class, loader, classPath);
+      deployments.add(new Deployment(flag, node -> split < 0 ? node.deploy(handler, handler.options())
+          : node.deploy(name.substring(0, split), handler, handler.options())));
+    }
+    for (Map.Entry<String, String> each : actors.entrySet()) {
+      String flag = "--actor " + each.getKey() + "=" + each.getValue();
+      HandlerClass<PartitionActor> actor =
+          HandlerClass.loadActor(flag, each.getValue(), loader, classPath);
+      ActorOptions versioned = withVersion(each.getKey(), new ActorOptions(actor.options()));
+      versioned.setClassLoader(actor.options().getClassLoader()); // Vert.x does not copy it
+      deployments.add(new Deployment(flag, node -> node.deployActor(each.getKey(), actor, versioned)));
+    }
+    for (String pattern : versions.keySet()) {
+      if (!actors.containsKey(pattern)) {
+        throw new CommandException(ExitCodes.NODE_REFUSED, "--actor-version: no --actor has the pattern " + pattern);
+      }
+    }
+    return new NodeProcess(create(options), deployments, console).run();
+  }
+
+  private ActorOptions withVersion(String pattern, ActorOptions options) throws CommandException {
+    try {
+      return options.setVersion(versions.getOrDefault(pattern, 0));
+    } catch (RejectedException e) {
+      throw new CommandException(ExitCodes.NODE_REFUSED, "--actor-version " + pattern + ": " + e.getMessage(), e);
+    }
+  }
+
+  private Borough create(BoroughOptions options) throws CommandException {
+    try {
+      return factory.apply(options);
+    } catch (RuntimeException e) { // an IllegalArgumentException or a BoroughException
+      throw NodeFlags.startFailure(e);
+    }
+  }
+}

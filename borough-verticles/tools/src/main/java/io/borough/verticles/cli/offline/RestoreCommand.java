@@ -1,0 +1,118 @@
+package io.borough.verticles.cli.offline;
+
+import io.borough.error.BoroughException;
+import io.borough.impl.topology.Ring;
+import io.borough.info.BackupInfo;
+import io.borough.options.BoroughOptions;
+import io.borough.verticles.backup.store.BackupId;
+import io.borough.verticles.backup.store.BackupTarget;
+import io.borough.verticles.backup.store.Chain;
+import io.borough.verticles.backup.store.Manifest;
+import io.borough.verticles.cli.shell.CommandException;
+import io.borough.verticles.cli.shell.Console;
+import io.borough.verticles.cli.shell.ExitCodes;
+import io.borough.verticles.cli.shell.Output;
+import io.borough.verticles.cli.shell.ProgressLines;
+import io.borough.verticles.cli.shell.TextTable;
+import io.borough.verticles.cli.shell.TimeFlag;
+import io.borough.verticles.offline.Restore;
+import io.vertx.core.json.JsonObject;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.function.LongConsumer;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** Makes the first node of a new cluster from a backup. */
+@Command(
+    name = "restore",
+    mixinStandardHelpOptions = true,
+    exitCodeOnInvalidInput = ExitCodes.FAILED,
+    exitCodeOnExecutionException = ExitCodes.FAILED,
+    description = {
+      "Makes the data folder of the first node of a new cluster from a backup. Start that node without --base, and let",
+      "empty nodes join it. Timers, messages and tasks wait for 'borough resume'. Repeat it if interrupted.",
+      "If the target has a log, the cluster is that of its last moment, unless --at or --backup chooses another.",
+      "Exit code 0 when it is done; 2 when it is refused or has failed; 3 when a node uses the folder."
+    })
+public final class RestoreCommand implements Callable<Integer> {
+  private final Console console;
+
+  @Mixin
+  private BackupChoice choice;
+
+  @Option(names = "--at", paramLabel = "TIME", converter = TimeFlag.class, description = {
+    "Restores the log's last moment at or before this time, " + TimeFlag.FORMS + ".",
+    "--backup then only chooses the cluster."
+  })
+  private Long atMs;
+
+  @Option(names = "--data", required = true, paramLabel = "FOLDER",
+      description = "The new data folder: missing or empty, with space for all shards.")
+  private Path data;
+
+  @Option(names = "--cluster", paramLabel = "NAME", description = "The new cluster's name; the backup's by default.")
+  private String cluster;
+
+  @Option(names = {"-o", "--output"}, paramLabel = "json|text", description = "The output format; text by default.")
+  private Output output = Output.TEXT;
+
+  public RestoreCommand(Console console) {
+    this.console = console;
+  }
+
+  @Override
+  public Integer call() throws IOException, CommandException {
+    String name = checkedName();
+    BackupInfo backup;
+    Chain.Route route;
+    Restore restore;
+    Ring ring;
+    try (BackupTarget target = choice.open()) {
+      route = route(target);
+      backup = route.base().info();
+      ProgressLines lines = new ProgressLines(console);
+      LongConsumer progress = route.moments().isEmpty() ? lines.adding("restoring " + backup.id(), backup.bytes())
+          : lines.adding("restoring " + backup.id() + " and its log");
+      restore = new Restore(target, route, progress);
+      ring = restore.into(data, name == null ? backup.clusterName() : name);
+    } catch (BoroughException e) {
+      throw CommandException.of(e);
+    } catch (IOException e) {
+      throw new CommandException(ExitCodes.FAILED, "--data: " + data + " cannot be written: " + e, e);
+    }
+    JsonObject json = JsonObject.of("backup", backup.toJson(), "clusterName", ring.clusterName(),
+        "clusterId", ring.clusterId(), "nodeId", ring.nodes().get(0).nodeId().text(),
+        "time", TimeFlag.text(route.timeMs()), "moments", route.moments().size(), "erased", restore.erased());
+    console.print(output == Output.JSON ? json.encode() + "\n"
+        : "backup " + backup.id() + " of " + backup.time() + " is restored as the new cluster "
+            + TextTable.cell(ring.clusterName()) + " (" + ring.clusterId() + ")\n"
+            + "it has every write that was acknowledged by " + TimeFlag.text(route.timeMs())
+            + (route.moments().isEmpty() ? "" : ", from the backup and its log") + "\n"
+            + (restore.erased() == 0 ? "" : "partitions left out because they were erased: " + restore.erased() + "\n")
+            + "start its first node from " + TextTable.cell(data) + ", and let empty nodes join it\n"
+            + "timers, messages and tasks rest until 'borough resume'\n");
+    return ExitCodes.DONE;
+  }
+
+  private Chain.Route route(BackupTarget target) {
+    BackupId id = choice.in(target);
+    if (atMs == null && choice.isNamed()) {
+      Manifest backup = target.manifest(id);
+      return new Chain.Route(backup, List.of(), backup.timeMs());
+    }
+    Chain chain = target.log().chain(id);
+    return atMs == null ? chain.toNewest() : chain.toMoment(atMs);
+  }
+
+  private String checkedName() throws CommandException {
+    try {
+      return cluster == null ? null : new BoroughOptions().setClusterName(cluster.strip()).getClusterName();
+    } catch (IllegalArgumentException e) {
+      throw new CommandException(ExitCodes.FAILED, "--cluster: " + e.getMessage(), e);
+    }
+  }
+}

@@ -1,0 +1,234 @@
+package io.borough.verticles.cli.operator;
+
+import io.borough.options.BoroughOptions;
+import io.borough.options.Transport;
+import io.borough.verticles.bench.Bench;
+import io.borough.verticles.bench.BenchCounter;
+import io.borough.verticles.bench.Operation;
+import io.borough.verticles.bench.Workload;
+import io.borough.verticles.cli.http.GatewayAccess;
+import io.borough.verticles.cli.http.GatewayClient;
+import io.borough.verticles.cli.node.NodeFlags;
+import io.borough.verticles.cli.shell.CommandException;
+import io.borough.verticles.cli.shell.Console;
+import io.borough.verticles.cli.shell.ExitCodes;
+import io.borough.verticles.cli.shell.FlagValues;
+import io.borough.verticles.cli.shell.Output;
+import io.vertx.core.json.JsonObject;
+import java.io.IOException;
+import java.net.URI;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.concurrent.Callable;
+import java.util.function.Consumer;
+import picocli.CommandLine.ArgGroup;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** Measures a running cluster, or a cluster that it starts. */
+@Command(
+    name = "bench",
+    mixinStandardHelpOptions = true,
+    exitCodeOnInvalidInput = ExitCodes.FAILED,
+    exitCodeOnExecutionException = ExitCodes.FAILED,
+    description = {
+      "Measures a cluster with a closed loop: a fixed number of operations is in flight, and each completed one is",
+      "followed by another. With --embedded it starts nodes, uses them as a client node does, and removes them.",
+      "With --url it uses a running cluster over HTTP and leaves entries in the partitions bench-0, bench-1, and so on."
+    })
+public final class BenchCommand implements Callable<Integer> {
+  private static final int MAX_NODES = 16;
+  private static final int MAX_IN_FLIGHT = 10_000;
+  private static final int MAX_KEYS = 100_000_000;
+  private static final int MAX_VALUE_BYTES = 1024 * 1024;
+  private static final int MAX_BATCH = 10_000;
+  private static final int MAX_RATE = 1_000_000;
+  private static final double MAX_SECONDS = 3_600;
+  private static final int PROGRESS_WIDTH = 78;
+
+  private final Console console;
+
+  @ArgGroup(multiplicity = "1")
+  private Where where;
+
+  @Mixin
+  private GatewayAccess access;
+
+  @Option(names = "--op", split = FlagValues.COMMA, splitSynopsisLabel = ",", paramLabel = "OPERATION", description = {
+    "put, putttl (with a time to live), get, mixed (randomly put or get), batch, request (an echo), turn (a counter), "
+        + "viewturn (a turn while a view follows the counters), "
+        + "readturn (reads the counter), cas (a counter by compare-and-put), timer (set and run), send (a transfer by "
+        + "a message), fanin (transfers to one account), task (started, and ended by its result), stream, scan, "
+        + "localget (in the handler), catchup (a feed reads a put of each entry) or watch (feeds of one partition "
+        + "each, as many as --inflight, and puts at --rate); a list is separated by commas. put by default."
+  })
+  private List<Operation> operations = List.of(Operation.PUT);
+
+  @Option(names = "--inflight", split = FlagValues.COMMA, splitSynopsisLabel = ",", paramLabel = "COUNT",
+      description = "Operations in flight; the values of a list are measured one after the other. 64 by default.")
+  private List<Integer> inFlight = List.of(64);
+
+  @Option(names = "--value-bytes", paramLabel = "BYTES", converter = FlagValues.Bytes.class,
+      description = "The size of a value; 100 by default.")
+  private long valueBytes = 100;
+
+  @Option(names = "--keys", paramLabel = "COUNT",
+      description = "The number of entries in all partitions together; 100000 by default.")
+  private int keys = 100_000;
+
+  @Option(names = "--partitions", paramLabel = "COUNT",
+      description = "The number of partitions; 1 by default.")
+  private int partitions = 1;
+
+  @Option(names = "--batch", paramLabel = "COUNT", description = "The number of entries in a batch; 100 by default.")
+  private int batch = 100;
+
+  @Option(names = "--stream-bytes", paramLabel = "BYTES", converter = FlagValues.Bytes.class,
+      description = "The length of a stream; 64MiB by default.")
+  private long streamBytes = 64 * 1024 * 1024;
+
+  @Option(names = "--rate", paramLabel = "COUNT", description = "The puts a second of watch; 2000 by default.")
+  private int rate = 2_000;
+
+  @Option(names = "--seconds", paramLabel = "SECONDS", converter = FlagValues.Seconds.class,
+      description = "The length of a measurement; 10 by default.")
+  private double seconds = 10;
+
+  @Option(names = "--min-operations", paramLabel = "COUNT",
+      description = "Extends a measurement until so many operations have ended in it; 0 by default.")
+  private int minOperations;
+
+  @Option(names = "--warmup", paramLabel = "SECONDS", converter = FlagValues.Seconds.class,
+      description = "The warm-up before a measurement; 5 by default.")
+  private double warmUp = 5;
+
+  @Option(names = "--data", paramLabel = "FOLDER",
+      description = "The parent of the folder for the nodes of --embedded; the working directory by default.")
+  private Path data = Path.of("");
+
+  @Option(names = "--config", paramLabel = "FILE", description = "BoroughOptions as JSON, for the nodes of --embedded.")
+  private Path config;
+
+  @Option(names = "--shards", paramLabel = "COUNT",
+      description = "The number of shards of the cluster of --embedded; 3 by default.")
+  private Integer shards;
+
+  @Option(names = "--versioned", description = "Gives the actors of --op turn a version, in the nodes of --embedded.")
+  private boolean versioned;
+
+  @Option(names = "--transport", paramLabel = "auto|bus|sockets",
+      description = "What carries messages between the nodes of --embedded, and to them; auto by default.")
+  private Transport transport;
+
+  @Option(names = {"-o", "--output"}, paramLabel = "json|text", description = "The output format; text by default.")
+  private Output output = Output.TEXT;
+
+  /** The cluster to measure. */
+  private static final class Where {
+    @Option(names = "--url", paramLabel = "http[s]://HOST:PORT", description = "The gateway of any node of a cluster.")
+    private String url;
+
+    @Option(names = "--embedded", paramLabel = "NODES", description = "Starts this number of nodes as processes.")
+    private Integer nodes;
+  }
+
+  public BenchCommand(Console console) {
+    this.console = console;
+  }
+
+  @Override
+  public Integer call() throws IOException, CommandException {
+    check();
+    Bench.Settings settings = new Bench.Settings(operations, inFlight,
+        new Workload(partitions, keys, (int) valueBytes, batch, (int) streamBytes), warmUp, seconds, minOperations,
+        rate);
+    JsonObject report;
+    try (Bench bench = open(settings, this::progress)) {
+      report = bench.run();
+    } finally {
+      progress("");
+      console.err().print("\r");
+    }
+    String text = output == Output.JSON ? report.encode() : BenchTables.of(report);
+    console.print(text + "\n");
+    return ExitCodes.DONE;
+  }
+
+  private void check() throws CommandException {
+    for (int each : inFlight) {
+      within("--inflight", each, 1, MAX_IN_FLIGHT);
+    }
+    within("--keys", keys, 1, MAX_KEYS);
+    within("--partitions", partitions, 1, keys);
+    within("--value-bytes", valueBytes, 0, MAX_VALUE_BYTES);
+    within("--batch", batch, 1, MAX_BATCH);
+    within("--stream-bytes", streamBytes, 1, Integer.MAX_VALUE);
+    within("--rate", rate, 1, MAX_RATE);
+    within("--seconds", seconds, 0.1, MAX_SECONDS);
+    within("--min-operations", minOperations, 0, Integer.MAX_VALUE);
+    within("--warmup", warmUp, 0, MAX_SECONDS);
+    if (where.nodes != null) {
+      within("--embedded", where.nodes, 1, MAX_NODES);
+      return;
+    } else if (versioned) {
+      throw failed("--versioned needs --embedded");
+    }
+    for (Operation operation : operations) {
+      if (!operation.overHttp()) {
+        throw failed("--op: " + operation.name().toLowerCase(Locale.ROOT) + " is measured with --embedded only");
+      }
+    }
+  }
+
+  private static void within(String flag, double value, double least, double most) throws CommandException {
+    if (!(value >= least && value <= most)) {
+      throw failed(String.format(Locale.ROOT, "%s: %s is not within %s to %s", flag, plain(value), plain(least),
+          plain(most)));
+    }
+  }
+
+  private static String plain(double value) {
+    return value == Math.rint(value) ? Long.toString((long) value) : Double.toString(value);
+  }
+
+  private static CommandException failed(String why) {
+    return new CommandException(ExitCodes.FAILED, why);
+  }
+
+  private Bench open(Bench.Settings settings, Consumer<String> progress) throws IOException, CommandException {
+    if (where.url != null) {
+      GatewayClient.Address address = GatewayClient.Address.parse(where.url);
+      if (!address.prefix().isEmpty()) {
+        throw new CommandException(ExitCodes.FAILED, "--url: bench takes no path; give a node's own address");
+      }
+      return Bench.ofUrl(URI.create(address.toString()), access.clientOptions(address), access.token(console),
+          settings, progress);
+    }
+    List<String> flags = new ArrayList<>();
+    BoroughOptions common = new BoroughOptions();
+    if (config != null) {
+      flags.addAll(List.of("--config", config.toAbsolutePath().toString()));
+      common = NodeFlags.read(config);
+    }
+    if (transport != null) {
+      flags.addAll(List.of("--transport", transport.name()));
+      common.setTransport(transport);
+    }
+    if (versioned) {
+      flags.addAll(List.of("--actor-version", BenchCounter.PATTERN + "=1"));
+    }
+    if (shards != null) {
+      flags.addAll(List.of("--shards", shards.toString()));
+    }
+    return Bench.ofNodes(where.nodes, data, flags, common, settings, progress);
+  }
+
+  /** Replaces the progress line on stderr. */
+  private void progress(String text) {
+    console.err().print("\r" + text + " ".repeat(Math.max(0, PROGRESS_WIDTH - text.length())));
+    console.err().flush();
+  }
+}

@@ -1,0 +1,103 @@
+package io.borough.verticles.cli.data;
+
+import static io.vertx.core.buffer.Buffer.buffer;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.borough.Payload;
+import io.borough.impl.client.request.StoredMessage;
+import io.borough.impl.client.request.StoredTimer;
+import io.borough.impl.command.Command;
+import io.borough.impl.command.Command.Mutation;
+import io.borough.impl.command.LogEntry;
+import io.borough.impl.command.OutboxChange;
+import io.borough.impl.command.TaskChange;
+import io.borough.impl.message.HandlerMessages.HandlerRefusal;
+import io.borough.impl.topology.FeatureLevel;
+import io.borough.testing.UnitTest;
+import io.borough.verticles.backup.store.Moment;
+import io.borough.verticles.cli.Run;
+import io.borough.verticles.cli.shell.ExitCodes;
+import io.borough.verticles.offline.ScriptedLog;
+import io.vertx.core.buffer.Buffer;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The command history without a cluster, on a log whose times are exact. */
+@UnitTest
+class HistoryCommandTest {
+  private static final String MINUTE = "1970-01-01T00:00:";
+
+  @TempDir
+  private Path folder;
+
+  private Run history(String... flags) {
+    return Run.with().variable("BOROUGH_FROM", folder.resolve("target").toString())
+        .run(Stream.concat(Stream.of("history", "p"), Stream.of(flags)).toArray(String[]::new));
+  }
+
+  private static Command write(Mutation... mutations) {
+    return new Command("p", 0, List.of(), List.of(mutations));
+  }
+
+  @Test
+  void eachChangeIsOneLineAndEachWriteOneObject() throws IOException {
+    StoredMessage message = new StoredMessage(StoredMessage.encode(Payload.of("hi")), null, null);
+    Buffer refused = message.with(new StoredMessage.Refusal(1, new HandlerRefusal(409, "NO", "", null), null))
+        .toBuffer();
+    try (ScriptedLog log = new ScriptedLog(folder)) {
+      log.backup(1_000);
+      log.write(2_000, write(new Mutation.PutExpiring(buffer("a"), buffer("two\nlines"), 1_000),
+          new Mutation.SetTimer(buffer("t"), StoredTimer.of(null, 500).toBuffer(), -7_000)));
+      log.write(3_000, write(new Mutation.Put(buffer("b"), buffer(new byte[] {-1}))),
+          write(new OutboxChange.RemoveArrived("q", 1)), Command.of("q", new Mutation.Drop()));
+      log.append(LogEntry.expire(FeatureLevel.NEWEST, 4_000, 10));
+      log.write(5_000, write(new OutboxChange.Send("q", message.toBuffer(), 1_000),
+          new OutboxChange.Send("r", refused, 0), new Mutation.RemoveTimer(buffer("t"), 9_000),
+          new TaskChange.Cancel("k"), new Mutation.Clear(buffer("a"), null), new Mutation.Drop()));
+      log.moment(6_000);
+    }
+
+    assertThat(history().out().replace(MINUTE, "")).isEqualTo("""
+        02.000Z  1  put a = two\\nlines expires 03Z
+        02.000Z  1  set-timer t due 09Z every 500 ms
+        03.000Z  2  put b = (1 bytes)
+        04.000Z  5  expire a
+        05.000Z  6  send to q with hi due 06Z
+        05.000Z  6  return to r with hi refused as NO
+        05.000Z  6  end-timer t
+        05.000Z  6  cancel-task k
+        05.000Z  6  clear from a
+        05.000Z  6  drop
+        """);
+    Run part = history("--since", MINUTE + "02Z", "--until", MINUTE + "03Z", "-o", "json");
+    assertThat((part.out() + part.err()).replace(MINUTE, "").replaceAll("reading .*\n", "")).isEqualTo("""
+        {"time":"03.000Z","revision":2,"events":[{"kind":"put","key":"b","valueBase64":"/w=="}]}
+        writes after 02.000Z and up to 03.000Z: 1
+        """);
+  }
+
+  @Test
+  void aListThatWouldBeIncompleteFailsWithItsCause() throws IOException {
+    try (ScriptedLog log = new ScriptedLog(folder)) {
+      log.backup(1_000);
+      log.write(2_000, write(new Mutation.Drop()));
+      log.moment(3_000);
+      Moment lost = log.moment(4_000);
+      log.moment(5_000);
+      assertThat(history("--since", MINUTE + "00Z").err()).contains("before the oldest backup");
+      assertThat(history("--until", MINUTE + "06Z").err()).contains("after the log's last moment");
+      assertThat(history("--since", "1m", "--until", "2m").err()).contains("--until is before --since");
+      Files.delete(folder.resolve("target").resolve(lost.id().manifest()));
+    }
+
+    Run run = history();
+    assertThat(run.exitCode()).isEqualTo(ExitCodes.FAILED);
+    assertThat(run.err()).contains("a gap after " + MINUTE + "03Z", "is missing");
+    assertThat(history("--until", MINUTE + "03Z").out()).endsWith("drop\n");
+  }
+}

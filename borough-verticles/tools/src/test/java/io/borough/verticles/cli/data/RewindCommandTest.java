@@ -1,0 +1,352 @@
+package io.borough.verticles.cli.data;
+
+import static io.borough.testing.Futures.await;
+import static io.vertx.core.buffer.Buffer.buffer;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.borough.Borough;
+import io.borough.ChangeOptions;
+import io.borough.ChangeStream;
+import io.borough.Migration;
+import io.borough.Payload;
+import io.borough.ScanOptions;
+import io.borough.ServiceActor;
+import io.borough.Value;
+import io.borough.ViewRow;
+import io.borough.options.ActorOptions;
+import io.borough.options.BoroughOptions;
+import io.borough.options.TaskOptions;
+import io.borough.testing.NodeTest;
+import io.borough.verticles.cli.BoroughCommand;
+import io.borough.verticles.cli.Run;
+import io.borough.verticles.cli.shell.ExitCodes;
+import io.borough.verticles.kit.LocalCluster;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.json.JsonObject;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Rewinds partitions of a node whose batches are small, and which makes a moment only when it is asked to. */
+@NodeTest
+class RewindCommandTest {
+  private static final Duration PATIENCE = Duration.ofMinutes(1);
+  private static final Buffer KEY = buffer("k");
+
+  @TempDir
+  private static Path shared;
+
+  private static LocalCluster cluster;
+  private static Borough node;
+
+  @TempDir
+  private Path folder;
+
+  @TempDir
+  private Path scratch;
+
+  private Path target = shared.resolve("backups");
+  private Borough serving = node;
+  private Runnable afterPlan = () -> { };
+
+  /** A wallet that counts euros in version 0, and cents in version 1. */
+  public interface Wallet {
+    Future<Long> add(long amount);
+  }
+
+  private static final class WalletActor extends ServiceActor implements Wallet {
+    private final Value<Long> cents = declareValue("cents", Long.class, 0L);
+
+    @Override
+    protected Future<Boolean> migrateState(Migration migration) {
+      return migration.takeValue("euros", Long.class, euros -> cents.set(100 * euros));
+    }
+
+    @Override
+    public Future<Long> add(long amount) {
+      cents.set(cents.get() + amount);
+      return Future.succeededFuture(cents.get());
+    }
+  }
+
+  @BeforeAll
+  static void start() {
+    cluster = new LocalCluster(shared).withShards(2);
+    BoroughOptions options = cluster.options(0).setHttpPort(0).setMaxValueBytes(64 << 10).setMaxBatchBytes(128 << 10);
+    options.getBackup().setTo(shared.resolve("backups").toString()).setLogEveryMs(3_600_000);
+    node = cluster.add(options);
+    node.task("hangs", new TaskOptions(), task -> Promise.<Payload>promise().future());
+    node.turns("sink", turn -> Future.succeededFuture());
+    node.turns("busy/*", turn -> {
+      turn.send("sink", Payload.of("hi"));
+      turn.startTask(turn.payload().body(), "hangs", null);
+      return Future.succeededFuture();
+    });
+    node.view("values", 1, "seen/*", (partition, entry) -> List.of(ViewRow.of(entry.value(), "")));
+    await(node.deployService("wallet/*", Wallet.class, WalletActor::new, new ActorOptions().setVersion(1)));
+    await(node.admin().backup());
+  }
+
+  @AfterAll
+  static void stop() {
+    cluster.close();
+  }
+
+  @AfterEach
+  void leavesNoScratchFiles() {
+    assertThat(scratch).isEmptyDirectory();
+  }
+
+  private Path undo() {
+    return folder.resolve("undo.jsonl");
+  }
+
+  private Run run(String... arguments) {
+    ByteArrayOutputStream err = new ByteArrayOutputStream();
+    ByteArrayOutputStream out = new ByteArrayOutputStream() {
+      @Override
+      public void flush() {
+        Runnable once = afterPlan;
+        afterPlan = () -> { };
+        once.run();
+      }
+    };
+    int exitCode = BoroughCommand.run(Run.patient().variable("BOROUGH_FROM", target.toString())
+        .variable("BOROUGH_URL", "http://127.0.0.1:" + await(serving.ring()).nodes().get(0).httpPort())
+        .variable("BOROUGH_SCRATCH", scratch.toString()).variable("BOROUGH_UNDO", undo().toString())
+        .console(out, err), arguments);
+    return new Run(exitCode, out.toByteArray(), err.toString(StandardCharsets.UTF_8));
+  }
+
+  private String done(String... arguments) {
+    Run run = run(arguments);
+    assertThat(run.exitCode()).as(run.out() + run.err()).isZero();
+    return run.out();
+  }
+
+  private String failed(String... arguments) {
+    Run run = run(arguments);
+    assertThat(run.exitCode()).as(run.out() + run.err()).isEqualTo(ExitCodes.FAILED);
+    return run.out() + run.err();
+  }
+
+  /** Returns a time between the writes so far and those to come. */
+  private static String now() {
+    return await(node.admin().backupLog()).toString();
+  }
+
+  private void put(String partition, String value) {
+    await(serving.partition(partition).put(KEY, buffer(value)));
+  }
+
+  /** Writes "good" and then "bad", and returns a time between the two. */
+  private String spoil(String partition) {
+    put(partition, "good");
+    String time = now();
+    put(partition, "bad");
+    return time;
+  }
+
+  private void copyTarget() throws IOException {
+    Path copy = folder.resolve("copy");
+    try (Stream<Path> files = Files.walk(target)) {
+      for (Path file : files.toList()) {
+        Files.copy(file, copy.resolve(target.relativize(file)));
+      }
+    }
+    target = copy;
+  }
+
+  @Test
+  void feedsAndViewsSeeARewindAndItsUndoFileIsTheFormerExport() throws IOException {
+    String time = spoil("seen/1");
+    await(node.partition("seen/1").put(buffer("a"), buffer("added")));
+    String former = done("export", "seen/1");
+    List<String> changes = new CopyOnWriteArrayList<>();
+    ChangeStream feed = node.partition("seen/1").changes(new ChangeOptions())
+        .handler(change -> changes.add(change.kind() + " " + change.value()));
+    await(feed.started());
+
+    assertThat(done("rewind", "seen/1", "--at", time, "--dry-run"))
+        .endsWith("changes:\n  delete a which is now added\n  put k = good which is now bad\n");
+    assertThat(folder).isEmptyDirectory();
+    done("rewind", "seen/1", "--at", time);
+
+    Awaitility.await().atMost(PATIENCE).until(() -> changes.contains("PUT good"));
+    feed.close();
+    assertThat(changes).hasSize(2);
+    await(node.view("values").awaitCurrent(PATIENCE));
+    assertThat(await(node.view("values").list(new ScanOptions())).rows()).extracting(row -> row.key().toString())
+        .containsExactly("good");
+    assertThat(failed("rewind", "seen/1", "--at", time)).contains("no file is overwritten");
+    assertThat(undo()).hasContent(former);
+    assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(undo()))).isEqualTo("rw-------");
+    Files.delete(undo());
+    assertThat(done("rewind", "seen/1", "--at", time)).endsWith("changes nothing\n");
+    assertThat(folder).isEmptyDirectory();
+  }
+
+  @Test
+  void theActorSeesARewindAndMigratesItAgain() {
+    await(node.partition("wallet/1").put(buffer(":euros"), buffer("3")));
+    String time = now();
+    Wallet wallet = node.service(Wallet.class, "wallet/1");
+    assertThat(await(wallet.add(50))).isEqualTo(350);
+
+    assertThat(done("rewind", "wallet/1", "--at", time)).contains("delete :/version");
+
+    assertThat(await(wallet.add(1))).isEqualTo(301);
+  }
+
+  @Test
+  void messagesAndTasksAreNamedAndNeedForce() {
+    await(node.request("busy/1", Payload.of("a")));
+    String time = spoil("busy/1");
+    put("sink", "changed");
+    await(node.request("busy/1", Payload.of("b")));
+    await(node.request("busy/1", Payload.of("c")));
+    Awaitility.await().atMost(PATIENCE).until(() -> await(node.partition("busy/1").outbox(null, 1)).isEmpty());
+
+    assertThat(failed("rewind", "sink", "--at", time)).contains("receive from busy/1");
+    assertThat(failed("rewind", "busy/1", "--at", time, "--limit", "1")).contains("send to sink with hi",
+        "start-task b running hangs", "and 1 more of the kind send", "--force").doesNotContain("start-task c");
+    assertThat(done("get", "busy/1", "k")).isEqualTo("bad");
+    List<JsonObject> forced =
+        done("rewind", "busy/1", "--at", time, "--force", "-o", "json").lines().map(JsonObject::new).toList();
+
+    assertThat(forced.get(0).getJsonObject("notUndone").getJsonObject("counts"))
+        .isEqualTo(JsonObject.of("send", 2, "start-task", 2, "open-tasks", 1, "lost-tasks", 1));
+    assertThat(forced.get(1).getString("undo")).isEqualTo(undo().toString());
+    assertThat(done("get", "busy/1", "k")).isEqualTo("good");
+    assertThat(await(node.partition("busy/1").tasks(null, 1))).isEmpty();
+  }
+
+  @Test
+  void anOverdueTimerNeedsAFlag() {
+    await(node.partition("timed").setTimer("release", Instant.ofEpochSecond(1), null));
+    String time = spoil("timed");
+    await(node.partition("timed").cancelTimer("release"));
+
+    assertThat(failed("rewind", "timed", "--at", time)).contains("overdue-timer release due 1970-01-01T00:00:01Z");
+    assertThat(done("rewind", "timed", "--at", time, "--no-timers")).contains("omitted-timer release");
+
+    assertThat(done("export", "timed")).contains("good").doesNotContain("release");
+  }
+
+  @Test
+  void aWriteAfterThePlanStopsTheRewind() {
+    String time = spoil("raced");
+    afterPlan = () -> put("raced", "acknowledged");
+
+    assertThat(failed("rewind", "raced", "--at", time, "--force")).contains("was written meanwhile");
+
+    assertThat(done("get", "raced", "k")).isEqualTo("acknowledged");
+  }
+
+  @Test
+  void aWriteThatNoExportShowsIsReported() {
+    String time = spoil("rewritten");
+    afterPlan = () -> put("rewritten", "bad");
+
+    assertThat(failed("rewind", "rewritten", "--at", time)).contains("was rewound, but other writes (1)");
+  }
+
+  @Test
+  void aPartitionOfManyBatchesIsRewoundButNotIntoTheMiddleOfThat() throws IOException {
+    await(Future.all(IntStream.range(0, 1_500)
+        .mapToObj(i -> node.partition("large").put(buffer("a" + i), buffer("x".repeat(500)))).toList()));
+    String time = spoil("large");
+    String wanted = done("export", "large").replace("bad", "good");
+
+    done("rewind", "large", "--at", time);
+
+    assertThat(done("export", "large")).isEqualTo(wanted);
+    Files.delete(undo());
+    String begun = done("history", "large", "--since", time).lines().filter(line -> line.endsWith("  drop"))
+        .findFirst().orElseThrow().split(" ")[0];
+    assertThat(failed("rewind", "large", "--at", begun, "--force")).contains("only a part of an import");
+    done("rewind", "large", "--before", begun);
+    assertThat(done("get", "large", "k")).isEqualTo("bad");
+  }
+
+  @Test
+  void aClusterWithoutALogIsRewoundToItsOwnBackupByForce() {
+    try (LocalCluster other = new LocalCluster(folder.resolve("other")).withShards(1)) {
+      BoroughOptions options = other.options(0).setHttpPort(0);
+      options.getBackup().setTo(folder.resolve("backups").toString());
+      serving = other.add(options);
+      put("p", "good");
+      String backup = await(serving.admin().backup()).id();
+      put("p", "bad");
+      assertThat(failed("rewind", "p", "--at", now(), "--force")).contains("has no backup of cluster");
+      assertThat(failed("rewind", "p", "--backup", await(node.admin().backups()).get(0).id(), "--force"))
+          .contains("is no backup of cluster");
+      target = folder.resolve("backups");
+
+      assertThat(failed("rewind", "p", "--at", "1s")).contains("it has no log");
+      assertThat(failed("rewind", "p", "--backup", backup)).contains("unknown messages and tasks", "logEveryMs");
+      done("rewind", "p", "--backup", backup, "--force");
+
+      assertThat(done("get", "p", "k")).isEqualTo("good");
+    }
+  }
+
+  @Test
+  void noRewindOrHistoryPassesAnErasureOfWhichTheTargetDoesNotKnow() throws IOException {
+    try (LocalCluster other = new LocalCluster(folder.resolve("other")).withShards(1)) {
+      BoroughOptions options = other.options(0).setHttpPort(0);
+      target = folder.resolve("backups");
+      options.getBackup().setTo(target.toString()).setLogEveryMs(3_600_000);
+      serving = other.add(options);
+      await(serving.admin().backupLog());
+      put("p", "secret");
+      String time = await(serving.admin().backupLog()).toString();
+      copyTarget();
+      await(serving.partition("p").drop());
+      afterPlan = () -> await(serving.admin().startErasure("p"));
+
+      assertThat(failed("rewind", "p", "--at", time, "--force")).contains("it may be a copy", "was erased");
+      assertThat(failed("rewind", "p", "--at", time, "--dry-run")).contains("was erased").doesNotContain("secret");
+      assertThat(done("history", "p") + done("export", "p")).doesNotContain("secret");
+      assertThat(undo()).doesNotExist();
+    }
+  }
+
+  @Test
+  void badFlagsTimesAndFilesChangeNothing() throws IOException {
+    String time = spoil("kept");
+
+    assertThat(failed("rewind", "kept")).contains("exactly one of");
+    assertThat(failed("rewind", ".view/values", "--at", time)).contains("a view follows");
+    assertThat(failed("rewind", "kept", "--at", time, "--undo", folder + "/no/file")).contains("is missing");
+    assertThat(failed("rewind", "kept", "--at", "2020-01-01T00:00Z")).contains("before the oldest backup");
+    assertThat(failed("rewind", "kept", "--at", "2120-01-01T00:00Z")).contains("after the log's last moment");
+    copyTarget();
+    try (Stream<Path> files = Files.walk(target.resolve("logs"))) {
+      for (Path file : files.filter(Files::isRegularFile).toList()) {
+        Files.writeString(file, "damaged");
+      }
+    }
+    assertThat(failed("rewind", "kept", "--at", time, "--force")).contains("copy/logs/");
+
+    assertThat(done("get", "kept", "k")).isEqualTo("bad");
+    assertThat(undo()).doesNotExist();
+  }
+}

@@ -1,0 +1,344 @@
+package io.borough.verticles.cli.node;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.borough.Payload;
+import io.borough.Request;
+import io.borough.RequestVerticle;
+import io.borough.ServiceActor;
+import io.borough.error.ErrorCode;
+import io.borough.options.BoroughOptions;
+import io.borough.testing.UnitTest;
+import io.borough.verticles.cli.BoroughCommand;
+import io.borough.verticles.cli.Run;
+import io.borough.verticles.cli.shell.CommandException;
+import io.borough.verticles.cli.shell.Console;
+import io.vertx.core.Future;
+import io.vertx.core.ThreadingModel;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import javax.tools.ToolProvider;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledForJreRange;
+import org.junit.jupiter.api.condition.JRE;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import picocli.CommandLine;
+
+/** What the node command makes of its flags, and how it refuses. Every run here ends before it would wait. */
+@UnitTest
+class NodeCommandTest {
+  @TempDir
+  private Path folder;
+
+  private final FakeNode node = new FakeNode();
+  private BoroughOptions options;
+  private Map<String, String> environment = Map.of();
+
+  NodeCommandTest() {
+    node.started = Future.failedFuture(ErrorCode.NO_RING.failure("the end of this test"));
+  }
+
+  @Test
+  void everyFlagSetsItsOption() {
+    run("--cluster", "c", "--host", "127.0.0.2", "--port", "5701", "--bus-port", "1", "--raft-port", "2",
+        "--http-port", "0", "--http-hosts", "n1,n2:80", "--data", "d", "--base", "a:1,b:2", "--shards", "9",
+        "--redundancy", "1", "--zone", "z", "--advertised-host", "n", "--advertised-port", "3",
+        "--advertised-bus-port", "4", "--advertised-raft-port", "5", "--advertised-http-port", "6",
+        "--http-console", "false");
+
+    assertThat(options.toJson()).isEqualTo(new BoroughOptions().setClusterName("c").setHost("127.0.0.2").setPort(5701)
+        .setBusPort(1).setRaftPort(2).setHttpPort(0).setHttpHosts(List.of("n1", "n2:80")).setDataDir("d")
+        .setBase(List.of("a:1", "b:2")).setShards(9).setRedundancy(1).setZone("z")
+        .setAdvertisedHost("n").setAdvertisedPort(3).setAdvertisedBusPort(4).setAdvertisedRaftPort(5)
+        .setAdvertisedHttpPort(6).setHttpConsole(false).toJson());
+  }
+
+  @Test
+  void withoutFlagsTheDefaultsHold() {
+    run();
+
+    assertThat(options.toJson()).isEqualTo(new BoroughOptions().toJson());
+  }
+
+  /** Where containers are described, an environment is easier to fill in than a command line. */
+  @Test
+  void everyFlagHasAVariableWhichTheFlagOverrides() throws IOException {
+    environment = Map.of("BOROUGH_BASE", "a:1,b:2", "BOROUGH_SHARDS", "9", "BOROUGH_ZONE", "z",
+        "BOROUGH_ADVERTISED_HOST", "n", "BOROUGH_REDUNDANCY", "", "BOROUGH_CONFIG",
+        config("{\"shards\":5,\"weight\":2}").toString());
+    run("--zone", "y");
+
+    assertThat(options.toJson()).isEqualTo(new BoroughOptions().setBase(List.of("a:1", "b:2")).setShards(9)
+        .setZone("y").setAdvertisedHost("n").setWeight(2).toJson());
+  }
+
+  /** Kubernetes has such variables in each container that was started after a service with the name borough. */
+  @Test
+  void aVariableThatLinksToAServiceIsNoPort() {
+    environment = Map.of("BOROUGH_PORT", "tcp://10.96.0.7:8080", "BOROUGH_HTTP_PORT", "x");
+
+    assertThat(run().err()).startsWith("borough node: Invalid value for option '--http-port'");
+  }
+
+  /** A start script gives the first node of a cluster an empty list. */
+  @Test
+  void anEmptyBaseIsNone() {
+    run("--base", "");
+
+    assertThat(options.getBase()).isEmpty();
+  }
+
+  @Test
+  void flagsWinOverTheConfigFile() throws IOException {
+    Path config = config("{\"shards\":5,\"zone\":\"a\",\"raft\":{\"electionTimeoutMs\":2000}}");
+    run("--config", config.toString(), "--zone", "b");
+
+    assertThat(options.getShards()).isEqualTo(5);
+    assertThat(options.getZone()).isEqualTo("b");
+    assertThat(options.getRaft().toJson().getLong("electionTimeoutMs")).isEqualTo(2000);
+  }
+
+  /** An operator looks for the flag; a program that starts nodes for the exit code; nobody for a stack trace. */
+  @ParameterizedTest
+  @CsvSource(delimiter = '|', value = {
+    "--http-port 99999 | --http-port (httpPort): 99999 is not within",
+    "--http-hosts a,b/c | --http-hosts (httpHosts): \"b/c\" is not a host",
+    "--port x | '--port'",
+    "--base nonsense | --base (base): \"nonsense\" is not host:port",
+    "--shards 0 | --shards (shards): 0 is not within",
+    "--cluster a/b | --cluster (clusterName): ",
+    "--bogus 1 | '--bogus'",
+    "--config /no/such/file | --config /no/such/file: NoSuchFileException",
+    "--handler no.such.Class | --handler no.such.Class: is not found",
+    "--handler java.lang.String | --handler java.lang.String: is not a io.borough.RequestVerticle",
+    "--classpath /no/such.jar | --classpath: /no/such.jar cannot be read",
+    "extra | 'extra'",
+  })
+  void aFlagThatCannotBeUsedIsNamed(String line, String message) {
+    Run run = run(line.split(" "));
+
+    assertThat(run.exitCode()).isEqualTo(1);
+    assertThat(run.err().lines().findFirst().orElseThrow()).startsWith("borough node: ").contains(message);
+    assertThat(run.err()).doesNotContain("\tat ");
+    assertThat(run.bytes()).isEmpty();
+    assertThat(node.done).doesNotContain("start");
+  }
+
+  @ParameterizedTest
+  @CsvSource(delimiter = '|', value = {
+    "{\"shardz\":1} | shardz: there is no such option",
+    "{\"raft\":{\"fsynk\":true}} | raft.fsynk: there is no such option",
+    "{\"port\":\"x\"} | port: must be a whole number",
+    "{ | is not a JSON object",
+    "[] | is not a JSON object",
+    "null | is not a JSON object",
+    "{\"role\":\"CLIENT\"} | role: ",
+  })
+  void aConfigFileThatCannotBeUsedIsNamedWithItsField(String json, String message) throws IOException {
+    Path config = config(json);
+    Run run = run("--config", config.toString());
+
+    assertThat(run.exitCode()).isEqualTo(1);
+    assertThat(run.err()).contains("--config " + config + ": " + message).hasLineCount(1);
+    assertThat(run.bytes()).isEmpty();
+  }
+
+  @ParameterizedTest
+  @CsvSource(delimiter = '|', value = {
+    "ADDRESS_IN_USE | raftPort: 127.0.0.1:7 is taken | --raft-port (raftPort): 127.0.0.1:7 is taken",
+    "DATA_DIR_IN_USE | another process uses it | --data (dataDir): another process uses it",
+    "WRONG_CLUSTER | it is of x | --cluster (clusterName): it is of x",
+    "NODE_LEFT | dataDir: has left | --data (dataDir): has left",
+    "NO_RING | nobody answered | nobody answered",
+  })
+  void aNodeThatRefusesToStartIsExitCodeOneWithTheFlag(ErrorCode code, String message, String line) {
+    node.started = Future.failedFuture(code.failure(message));
+    Run run = run();
+
+    assertThat(run.exitCode()).isEqualTo(1);
+    assertThat(run.err().lines()).contains("borough node: " + line);
+    assertThat(run.bytes()).isEmpty();
+    assertThat(node.done).containsExactly("start", "stop");
+  }
+
+  /** The ready line says that the node serves, so its handlers must be there by then. */
+  @Test
+  void handlersAreDeployedInTheirOrderOnceTheNodeHasStarted() {
+    node.started = Future.succeededFuture();
+    Run run = run("--handler", First.class.getName(), "--handler", Broken.class.getName());
+
+    assertThat(node.done).containsExactly("start", "deploy First", "stop");
+    assertThat(run.exitCode()).isEqualTo(1);
+    assertThat(run.err()).contains("--handler " + Broken.class.getName() + ": its constructor failed: ", "why");
+    assertThat(run.bytes()).isEmpty();
+  }
+
+  @ParameterizedTest
+  @CsvSource(delimiter = '|', value = {
+    "NotPublic | must be public and not abstract",
+    "Abstract | must be public and not abstract",
+    "WithParameter | has no public constructor without parameters",
+  })
+  void aHandlerThatCannotBeMadeIsRefusedBeforeTheNodeStarts(String name, String message) {
+    Run run = run("--handler", NodeCommandTest.class.getName() + "$" + name);
+
+    assertThat(run.exitCode()).isEqualTo(1);
+    assertThat(run.err()).contains("$" + name + ": " + message).hasLineCount(1);
+    assertThat(node.done).isEmpty();
+  }
+
+  /** Implements no interface whose methods it could answer. */
+  public static final class Silent extends ServiceActor {}
+
+  /** It would fail every call. */
+  @Test
+  void anActorOfNoServiceIsRefusedBeforeTheNodeStarts() {
+    Run run = run("--actor", "room/*=" + Silent.class.getName());
+
+    assertThat(run.exitCode()).isEqualTo(1);
+    assertThat(run.err()).contains("--actor room/*=", "implements 0 interfaces").hasLineCount(1);
+    assertThat(node.done).isEmpty();
+  }
+
+  @Test
+  void aVersionNeedsItsActorAndItsRange() {
+    String actor = "room/*=" + CounterActor.class.getName();
+
+    assertThat(run("--actor", actor, "--actor-version", "rooms/*=2").err()).contains("no --actor has the pattern");
+    assertThat(run("--actor", actor, "--actor-version", "room/*=-1").err()).contains("room/*", "0 to 1000");
+    assertThat(node.done).isEmpty();
+  }
+
+  /** Is described by the gateway. */
+  public interface Counter {
+    Future<Long> add(long amount);
+  }
+
+  /** Is deployed by its class alone. */
+  public static final class CounterActor extends ServiceActor implements Counter {
+    @Override
+    public Future<Long> add(long amount) {
+      return Future.succeededFuture(amount);
+    }
+  }
+
+  @Test
+  void theActorOfAServiceNamesItsInterface() throws CommandException {
+    assertThat(HandlerClass.loadActor("--actor", CounterActor.class.getName(), getClass().getClassLoader(), "")
+        .service()).isEqualTo(Counter.class);
+  }
+
+  /** Returns no future. */
+  public interface Greeter {
+    String greet();
+  }
+
+  /** Needs virtual threads. */
+  public static final class GreeterActor extends ServiceActor implements Greeter {
+    @Override
+    public String greet() {
+      return "hello";
+    }
+  }
+
+  @Test
+  @EnabledForJreRange(max = JRE.JAVA_20)
+  void anActorWithPlainResultsIsRefusedWithoutVirtualThreads() {
+    Run run = run("--actor", "room/*=" + GreeterActor.class.getName());
+
+    assertThat(run.exitCode()).isEqualTo(1);
+    assertThat(run.err()).contains("--actor room/*=", "greet", "Java 21").hasLineCount(1);
+    assertThat(node.done).isEmpty();
+  }
+
+  @Test
+  @EnabledForJreRange(min = JRE.JAVA_21)
+  void anActorWithPlainResultsGetsVirtualThreads() throws CommandException {
+    assertThat(HandlerClass.loadActor("--actor", GreeterActor.class.getName(), getClass().getClassLoader(), "")
+        .options().getThreadingModel()).isEqualTo(ThreadingModel.VIRTUAL_THREAD);
+  }
+
+  /** A user's classes are in the user's jar, not beside the command. */
+  @Test
+  void aHandlerIsLoadedFromAFolderOfTheClassPath() throws Exception {
+    Path source = Files.writeString(folder.resolve("Mine.java"), """
+        public class Mine extends io.borough.RequestVerticle {
+          protected io.vertx.core.Future<io.borough.Payload> handle(io.borough.Request request) {
+            return null;
+          }
+        }
+        """);
+    Path classes = Files.createDirectory(folder.resolve("classes"));
+    assertThat(ToolProvider.getSystemJavaCompiler().run(null, null, System.err, "-proc:none",
+        "-cp", System.getProperty("java.class.path"), "-d", classes.toString(), source.toString())).isZero();
+    node.started = Future.succeededFuture();
+    run("--classpath", folder + ":" + classes, "--handler", "Mine", "--handler", Broken.class.getName());
+
+    assertThat(node.done).contains("deploy Mine");
+  }
+
+  private Run run(String... arguments) {
+    ByteArrayOutputStream out = new ByteArrayOutputStream();
+    ByteArrayOutputStream err = new ByteArrayOutputStream();
+    Run.Builder builder = Run.with();
+    environment.forEach(builder::variable);
+    Console console = builder.console(out, err);
+    String[] line = Stream.concat(Stream.of("node"), Stream.of(arguments)).toArray(String[]::new);
+    NodeCommand command = new NodeCommand(console, given -> {
+      options = given;
+      return node;
+    });
+    int exitCode = BoroughCommand.execute(console, new CommandLine(new Root()).addSubcommand(command), line);
+    return new Run(exitCode, out.toByteArray(), err.toString(UTF_8));
+  }
+
+  private Path config(String json) throws IOException {
+    return Files.writeString(folder.resolve("node.json"), json);
+  }
+
+  @CommandLine.Command(name = "borough")
+  private static final class Root { }
+
+  /** A handler that can be deployed. */
+  public static class First extends RequestVerticle {
+    @Override
+    protected Future<Payload> handle(Request request) {
+      return Future.succeededFuture();
+    }
+  }
+
+  /** A handler whose constructor fails. */
+  public static final class Broken extends First {
+    /** Fails. */
+    public Broken() {
+      throw new IllegalStateException("why");
+    }
+  }
+
+  /** A handler that cannot be made. */
+  public abstract static class Abstract extends First { }
+
+  /** A handler that nobody knows how to make. */
+  public static final class WithParameter extends First {
+    /** Wants more than there is. */
+    public WithParameter(String more) { }
+  }
+
+  static final class NotPublic extends First { }
+
+  @Test
+  void aHandlerMayHaveAPattern() {
+    node.started = Future.succeededFuture();
+    run("--handler", "kind=img/*=" + First.class.getName(), "--handler", Broken.class.getName());
+
+    assertThat(node.done).containsExactly("start", "for kind=img/*", "deploy First", "stop");
+  }
+}

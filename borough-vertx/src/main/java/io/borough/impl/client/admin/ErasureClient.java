@@ -1,0 +1,161 @@
+package io.borough.impl.client.admin;
+
+import io.borough.error.BoroughException;
+import io.borough.error.ErrorCode;
+import io.borough.error.Failures;
+import io.borough.impl.async.Backoff;
+import io.borough.impl.async.CallerContext;
+import io.borough.impl.client.call.ClientState;
+import io.borough.impl.client.call.NumberedWrite;
+import io.borough.impl.client.request.SizeLimits;
+import io.borough.impl.client.routing.RetryPolicy;
+import io.borough.impl.command.Command;
+import io.borough.impl.command.Command.Mutation;
+import io.borough.impl.command.CompleteErasure;
+import io.borough.impl.command.OpenErasure;
+import io.borough.impl.message.ErasureMessages.ErasureList;
+import io.borough.impl.message.ErasureMessages.ErasuresRequest;
+import io.borough.impl.message.FeedMessages.FeedScope;
+import io.borough.impl.topology.Feature;
+import io.borough.impl.topology.ShardId;
+import io.borough.info.ErasureInfo;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/** Begins erasures, and asks the shards' leaders how far they are. Thread: any. */
+public final class ErasureClient {
+  private static final long PATIENCE_MS = 60_000; // of each question while an erasure is awaited
+  private static final Backoff POLLS = new Backoff(50, 1_000);
+  private static final long LAST_HASH = -1; // hashes are unsigned
+
+  private final ClientState state;
+  private final long timeoutMs;
+
+  public ErasureClient(ClientState state, long timeoutMs) {
+    this.state = state;
+    this.timeoutMs = timeoutMs;
+  }
+
+  /** See {@link io.borough.Admin#erase}. */
+  Future<ErasureInfo> erase(String partition) {
+    ErasureClient patient = new ErasureClient(state, Math.max(timeoutMs, PATIENCE_MS));
+    return patient.start(partition).compose(revision -> {
+      Promise<ErasureInfo> ended = CallerContext.promise(state.parts().vertx());
+      patient.poll(partition, revision, 0, ended);
+      return ended.future();
+    });
+  }
+
+  private void poll(String partition, long revision, int polls, Promise<ErasureInfo> ended) {
+    state.pause(POLLS.delayMs(polls)).compose(due -> find(partition, revision)).onFailure(ended::fail)
+        .onSuccess(erasure -> {
+          if (erasure.isComplete()) {
+            ended.complete(erasure);
+          } else {
+            poll(partition, revision, polls + 1, ended);
+          }
+        });
+  }
+
+  /** Begins an erasure, and returns its revision. */
+  public Future<Long> start(String partition) {
+    String refusal = refusalOf(partition);
+    return refusal != null ? state.failed(ErrorCode.NAME_INVALID.failure(refusal))
+        : write(partition, new Mutation.Erase());
+  }
+
+  /** Returns why a partition must stay, or null. Without the list of views, later erasures would miss their rows. */
+  public static String refusalOf(String partition) {
+    return FeedScope.VIEW_PREFIX.equals(partition) || FeedScope.SCHEMA_PARTITION.equals(partition)
+        ? "the partition " + partition + " is the cluster's own, and cannot be erased" : null;
+  }
+
+  /** Begins to purge what a partition has deleted, and returns the revision by which {@link #purges} shows that. */
+  public Future<Long> startPurge(String partition) {
+    return write(partition, new Mutation.Purge());
+  }
+
+  private Future<Long> write(String partition, Mutation mutation) {
+    return guarded(() -> new NumberedWrite(state, checked(partition), Command.of(partition, mutation).toBytes(),
+        timeoutMs).send()).recover(cause -> Failures.of(cause).code() != ErrorCode.REVISION_MISMATCH
+            ? Future.failedFuture(cause) : state.failed(ErrorCode.OVERLOADED.failure("the partition's shard has "
+                + OpenErasure.MAX_OPEN + " erasures that are not complete; 'borough erasures' says why")));
+  }
+
+  /** Returns the purges of a partition that are not complete. */
+  public Future<List<ErasureInfo>> purges(String partition) {
+    return ask(partition, 0, false);
+  }
+
+  /** Returns one erasure, or fails with {@code NOT_FOUND}. */
+  public Future<ErasureInfo> find(String partition, long revision) {
+    return ask(partition, revision, true).map(found -> found.stream().filter(each -> each.revision() == revision)
+        .findAny().orElseThrow(() ->
+            ErrorCode.NOT_FOUND.failure("no erasure of the partition is recorded at revision " + revision)));
+  }
+
+  /** Returns the erasures of one partition, the oldest first. */
+  public Future<List<ErasureInfo>> list(String partition) {
+    return ask(partition, 0, true);
+  }
+
+  /** Returns the erasures of all shards, the oldest first. */
+  public Future<List<ErasureInfo>> list() {
+    return guarded(() -> listFrom(0, new ArrayList<>()));
+  }
+
+  private Future<List<ErasureInfo>> listFrom(long point, List<ErasureInfo> found) {
+    return state.parts().router().<ErasureList>callAt(point, (shard, busId) -> request(shard, null, 0, true),
+        RetryPolicy.LONG_READ, timeoutMs).compose(answer -> {
+          found.addAll(infosOf(answer.reply(), null));
+          long end = PartitionNames.endOf(answer.reply().shard(), state.parts().routes().ring());
+          return end != LAST_HASH ? listFrom(end + 1, found)
+              : Future.succeededFuture(found.stream().sorted(Comparator.comparingLong(ErasureInfo::timeMs)).toList());
+        });
+  }
+
+  private Future<List<ErasureInfo>> ask(String partition, long revision, boolean drops) {
+    return guarded(() -> state.parts().router().<ErasureList>call(checked(partition),
+        (shard, busId) -> request(shard, partition, revision, drops), RetryPolicy.LONG_READ, null, timeoutMs))
+        .map(answer -> infosOf(answer.reply(), partition));
+  }
+
+  private ErasuresRequest request(ShardId shard, String partition, long revision, boolean drops) {
+    Feature.ERASURES.require(state.parts().routes().featureLevel()); // the ring may have arrived since the call began
+    return new ErasuresRequest(shard, partition, revision, drops);
+  }
+
+  private static List<ErasureInfo> infosOf(ErasureList list, String partition) {
+    Stream<ErasureInfo> open = list.open().stream().map(each -> new ErasureInfo(each.erasure().partition(),
+        CompleteErasure.hashOf(each.erasure().partition()), each.erasure().revision(), each.erasure().timeMs(), 0,
+        each.remaining(), null));
+    Stream<ErasureInfo> complete = list.complete().stream().map(each -> new ErasureInfo(partition,
+        each.erasure().nameHash(), each.erasure().revision(), each.erasure().timeMs(), each.erasure().completedMs(),
+        List.of(), each.backups()));
+    return Stream.concat(open, complete).sorted(Comparator.comparingLong(ErasureInfo::revision)).toList();
+  }
+
+  private static String checked(String partition) {
+    try {
+      return SizeLimits.name(partition);
+    } catch (IllegalArgumentException e) {
+      throw ErrorCode.NAME_INVALID.failure(e.getMessage());
+    }
+  }
+
+  private <T> Future<T> guarded(Supplier<Future<T>> call) {
+    try {
+      if (state.parts().routes().ring() != null) {
+        Feature.ERASURES.require(state.parts().routes().featureLevel());
+      }
+      return call.get();
+    } catch (BoroughException e) {
+      return state.failed(e);
+    }
+  }
+}

@@ -1,0 +1,122 @@
+package io.borough.impl.client.call;
+
+import io.borough.error.BoroughException;
+import io.borough.error.ErrorCode;
+import io.borough.error.Failures;
+import io.borough.impl.async.CallerContext;
+import io.borough.impl.async.Contexts;
+import io.borough.impl.async.Deadline;
+import io.borough.impl.client.request.CallOrigin;
+import io.borough.impl.client.routing.ClientSessions;
+import io.borough.impl.client.routing.RequestRouter;
+import io.borough.impl.client.routing.RetryPolicy;
+import io.borough.impl.command.Command;
+import io.borough.impl.command.CommandView;
+import io.borough.impl.command.WriteId;
+import io.borough.impl.message.RaftMessages.WriteReply;
+import io.borough.impl.message.RaftMessages.WriteRequest;
+import io.borough.impl.topology.Feature;
+import io.borough.impl.topology.FeatureLevel;
+import io.borough.impl.topology.ShardId;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import java.util.List;
+
+/**
+ * One atomic write, which is sent until its outcome is known. Its id in a session of this node has it applied once.
+ *
+ * <p>Thread: any.
+ */
+public final class NumberedWrite {
+  private static final long REGISTRATION_MS = 5_000; // the next write registers again
+  private static final int MAX_SESSIONS = 3; // a write fails after three sessions were evicted in a row
+  private static final long NEWER_RING_MS = 50; // by then this node has the ring of the node that refused a partition
+
+  private final ClientState node;
+  private final String partition;
+  private final byte[] command;
+  private final Deadline deadline;
+  private volatile WriteId lastId; // null before the first attempt
+
+  /**
+   * A write that was not sent yet.
+   *
+   * @param command encoded, without a term
+   */
+  public NumberedWrite(ClientState node, String partition, byte[] command, long timeoutMs) {
+    this.node = node;
+    this.partition = partition;
+    this.command = command;
+    this.deadline = Deadline.after(node.ticker(), timeoutMs);
+  }
+
+  /** Sends the write. Completes on the caller's context with its revision. */
+  public Future<Long> send() {
+    return send(1);
+  }
+
+  /** Sends the write when its turn has cleared it. */
+  Future<Long> sendFrom(CallOrigin origin) {
+    Future<Long> revision = origin.awaitClearance(Math.max(1, deadline.remainingMs())).compose(cleared -> send());
+    origin.wrote(partition, () -> lastId, revision);
+    return revision;
+  }
+
+  /**
+   * Registers a new session when the shard evicted this node's. A shard that does not hold the partition never applies
+   * the write, so that it is a new one for the right shard.
+   */
+  private Future<Long> send(int session) {
+    ClientSessions.Write write;
+    RequestRouter router;
+    try {
+      write = node.parts().sessions().write(command, this::register);
+      router = node.parts().router();
+    } catch (BoroughException e) { // not started, or stopped
+      return node.failed(e);
+    }
+    long remainingMs = Math.max(1, deadline.remainingMs());
+    return router.<WriteReply>call(partition, (shard, busId) -> attempt(write, shard), RetryPolicy.WRITE, null,
+        remainingMs)
+        .map(answer -> answer.reply().revision())
+        .onComplete(done -> write.end())
+        .recover(cause -> {
+          ErrorCode code = Failures.of(cause).code();
+          if (code == ErrorCode.INVALID_ARGUMENT && node.parts().routes().featureLevel() == FeatureLevel.BASE) {
+            // A leader that knows no feature levels takes a newer kind of change for a malformed one.
+            Feature.requireForWrite(CommandView.checked(command).level(), FeatureLevel.BASE);
+          }
+          if (code == ErrorCode.PARTITION_MOVED && deadline.remainingMs() > NEWER_RING_MS) {
+            return newerRing().compose(waited -> // a late timer may have left no time for an answer
+                deadline.remainingMs() > NEWER_RING_MS ? send(session) : Future.failedFuture(cause));
+          } else if (code != ErrorCode.SESSION_EXPIRED || session >= MAX_SESSIONS) {
+            return Future.failedFuture(cause);
+          }
+          write.forgetSession();
+          return send(session + 1);
+        });
+  }
+
+  private WriteRequest attempt(ClientSessions.Write write, ShardId shard) {
+    WriteRequest attempt = write.attempt(shard);
+    lastId = attempt.id();
+    return attempt;
+  }
+
+  private Future<Void> newerRing() {
+    Promise<Void> waited = CallerContext.promise(node.parts().vertx());
+    Contexts.setTimer(CallerContext.ofNode(node.parts().vertx()), NEWER_RING_MS, timer -> waited.complete());
+    return waited.future();
+  }
+
+  /** Registers this node's session with the shard; may be repeated. */
+  private Future<?> register(ShardId shard, WriteId id) {
+    byte[] registration = new Command(partition, 0, List.of(), List.of()).toBytes();
+    return node.parts().router().<WriteReply>callForNode(partition, (now, busId) -> {
+      if (!now.equals(shard)) {
+        throw ErrorCode.STALE_EPOCH.failure("partition " + partition + " has come to shard " + now + " meanwhile");
+      }
+      return new WriteRequest(shard, id, registration);
+    }, RetryPolicy.WRITE, REGISTRATION_MS);
+  }
+}

@@ -1,0 +1,263 @@
+package io.borough.impl.client.call;
+
+import io.borough.ChangeOptions;
+import io.borough.Entry;
+import io.borough.EntryStream;
+import io.borough.Invocation.Kind;
+import io.borough.Payload;
+import io.borough.ScanOptions;
+import io.borough.error.BoroughException;
+import io.borough.error.ErrorCode;
+import io.borough.error.Failures;
+import io.borough.impl.async.Deadline;
+import io.borough.impl.async.NodeClock;
+import io.borough.impl.client.feed.FeedStream;
+import io.borough.impl.client.request.CallOrigin;
+import io.borough.impl.client.request.SizeLimits;
+import io.borough.impl.client.routing.RetryPolicy;
+import io.borough.impl.client.routing.RoutedReply;
+import io.borough.impl.client.scan.FailedScan;
+import io.borough.impl.client.scan.ScanPages;
+import io.borough.impl.client.scan.ScanStream;
+import io.borough.impl.command.Command;
+import io.borough.impl.command.EncodedMutations;
+import io.borough.impl.intercept.CallTarget;
+import io.borough.impl.message.MembershipMessages.LeaderHint;
+import io.borough.impl.message.RaftMessages.WriteReply;
+import io.borough.impl.message.RaftMessages.WriteRequest;
+import io.borough.impl.message.StorageMessages.ExportOpen;
+import io.borough.impl.message.StorageMessages.ReadReply;
+import io.borough.impl.message.StorageMessages.ReadRequest;
+import io.borough.impl.message.StorageMessages.ReadResult;
+import io.borough.impl.topology.BusId;
+import io.borough.impl.topology.Feature;
+import io.borough.impl.topology.Ring;
+import io.borough.impl.topology.ShardId;
+import io.borough.impl.transport.Messenger;
+import io.borough.impl.wire.WireMessage;
+import io.vertx.core.Future;
+import io.vertx.core.MultiMap;
+import io.vertx.core.Vertx;
+import io.vertx.core.buffer.Buffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.BiFunction;
+import java.util.function.LongSupplier;
+
+/**
+ * Sends the reads, scans and writes of one partition to its shard. Batches, transactions, blobs and turns build on it.
+ *
+ * <p>While the node does not run, a method that returns a future fails it with {@code NOT_STARTED} or {@code STOPPED},
+ * and one that needs the node for another result throws. Thread: any; futures complete on the caller's context.
+ */
+public final class PartitionCalls {
+  private final ClientState node;
+  private final SizeLimits limits;
+  private final String name;
+  private final LeaderHint fence;
+  private final LongSupplier timeoutMs; // of an operation that begins now
+  private final CallOrigin origin; // the turn that writes, or null
+
+  /**
+   * Creates the sender. Throws {@link IllegalArgumentException} when the name is invalid.
+   *
+   * @param fence the node's own leadership that writes must not outlive, or null
+   * @param timeoutMs the time limit of each operation
+   */
+  public PartitionCalls(ClientState node, SizeLimits limits, String name, LeaderHint fence, long timeoutMs) {
+    this(node, limits, SizeLimits.name(name), fence, () -> timeoutMs, null);
+  }
+
+  private PartitionCalls(ClientState node, SizeLimits limits, String name, LeaderHint fence, LongSupplier timeoutMs,
+      CallOrigin origin) {
+    this.node = node;
+    this.limits = limits;
+    this.name = name;
+    this.fence = fence;
+    this.timeoutMs = timeoutMs;
+    this.origin = origin;
+  }
+
+  /** Returns a sender whose writes are the calls of a turn. */
+  public PartitionCalls from(CallOrigin turn) {
+    return new PartitionCalls(node, limits, name, fence, timeoutMs, turn);
+  }
+
+  /** Returns a sender for the steps of one call: each of its operations gets the time that is left. */
+  public PartitionCalls until(Deadline deadline) {
+    return new PartitionCalls(node, limits, name, fence, deadline::remainingMs, origin);
+  }
+
+  public String name() {
+    return name;
+  }
+
+  public SizeLimits limits() {
+    return limits;
+  }
+
+  /** Returns the time limit of an operation that begins now. */
+  public long timeoutMs() {
+    return timeoutMs.getAsLong();
+  }
+
+  public Deadline deadlineAfter(long ms) {
+    return Deadline.after(node.ticker(), ms);
+  }
+
+  public NodeClock clock() {
+    return node.clock();
+  }
+
+  /** Returns the node's Vert.x. */
+  public Vertx vertx() {
+    return node.parts().vertx();
+  }
+
+  /** Returns the cluster's feature level. */
+  public int featureLevel() {
+    return node.parts().routes().featureLevel();
+  }
+
+  /** Returns the number of the partition's shard in the ring that this node knows, or -1 without a ring. */
+  public int shardNumber() {
+    Ring ring = node.parts().routes().ring();
+    return ring == null ? -1 : ring.shardOf(name).shard().number();
+  }
+
+  /** Reads the current entry of a key. Completes with null when there is none. */
+  public Future<Entry> getEntry(Buffer key) {
+    return getEntry(key, false, timeoutMs());
+  }
+
+  /** Reads the entry of a key; with {@code local} from a replica that may be behind its leader. */
+  public Future<Entry> getEntry(Buffer key, boolean local, long deadlineMs) {
+    BoroughException bad = limits.ofKey(key);
+    if (bad != null) {
+      return failed(bad);
+    }
+    Buffer asked = key.copy(); // the caller may change its own buffer
+    return read(List.of(asked), local, deadlineMs).map(reply -> entry(asked, reply.found().get(0)));
+  }
+
+  /** Reads the entries of several keys at one moment. The list has null for an absent key. */
+  public Future<List<Entry>> getEntries(List<Buffer> keys) {
+    BoroughException many = SizeLimits.ofReadKeys(keys.size());
+    if (many != null) {
+      return failed(many);
+    }
+    List<Buffer> asked = new ArrayList<>(keys.size());
+    long bytes = 0;
+    for (Buffer key : keys) {
+      BoroughException bad = limits.ofKey(key);
+      if (bad == null) {
+        bytes += key.length() + Integer.BYTES;
+        bad = limits.ofBatch(bytes);
+      }
+      if (bad != null) {
+        return failed(bad);
+      }
+      asked.add(key.copy());
+    }
+    return read(asked, false, timeoutMs()).map(reply -> {
+      List<Entry> entries = new ArrayList<>(asked.size());
+      for (int i = 0; i < asked.size(); i++) {
+        entries.add(entry(asked.get(i), reply.found().get(i)));
+      }
+      return entries;
+    });
+  }
+
+  private Future<ReadReply> read(List<Buffer> keys, boolean local, long deadlineMs) {
+    RetryPolicy kind = local ? RetryPolicy.LOCAL_READ : RetryPolicy.READ;
+    return call((shard, busId) -> new ReadRequest(shard, local, name, keys), kind, null, deadlineMs);
+  }
+
+  /** Reads keys from this node's replica as it is, without a read barrier. Throws while the node does not run. */
+  public Future<ReadReply> readOwnReplica(ShardId shard, List<Buffer> keys, long deadlineMs) {
+    Messenger messenger = node.parts().messenger();
+    return messenger.request(messenger.busId(), new ReadRequest(shard, true, name, keys), deadlineMs);
+  }
+
+  private static Entry entry(Buffer key, ReadResult found) {
+    return found.value() == null ? null
+        : new Entry(key, found.value(), found.revision(), ScanPages.instant(found.expiresMs()));
+  }
+
+  /** Returns a scan as a stream. A scan that cannot begin reports that to its exception handler. */
+  public EntryStream scan(ScanOptions options) {
+    try {
+      return new ScanStream(vertx(), pages(options, false));
+    } catch (BoroughException e) {
+      return new FailedScan(e);
+    }
+  }
+
+  /**
+   * Returns the pages of a scan that is not open yet.
+   *
+   * @param hold whether the snapshot is kept after the last page, until the scan is closed
+   */
+  public ScanPages pages(ScanOptions options, boolean hold) {
+    if (options == null) {
+      throw Failures.received(ErrorCode.INVALID_ARGUMENT.failure("the options are null"));
+    }
+    return new ScanPages(node.parts().vertx(), () -> node.parts().messenger(), () -> node.parts().router(), limits,
+        name, new ScanOptions(options), hold, timeoutMs, node.ticker());
+  }
+
+  /** Returns what a feed of the partition is opened with. */
+  public FeedStream.Opening feed(ChangeOptions options) {
+    return node.feed(name, false, options, limits);
+  }
+
+  /** Returns the pages of an export that is not open yet, with at most so many items each. */
+  public ScanPages exportPages(int pageEntries) {
+    return pages(new ScanOptions(), false).openedBy(shard -> {
+      Feature.EXPORTS.require(featureLevel()); // an earlier version does not know the message
+      return new ExportOpen(shard, name, pageEntries);
+    });
+  }
+
+  /** Sends one atomic write. Completes with its revision. */
+  public Future<Long> write(Command command) {
+    return write(command, null);
+  }
+
+  /** Sends one atomic write with further mutations, which may be null, behind the command's own. */
+  public Future<Long> write(Command command, EncodedMutations further) {
+    byte[] bytes = (fence == null ? command : command.withTerm(fence.term())).toBytes(further);
+    if (fence == null) {
+      NumberedWrite write = new NumberedWrite(node, name, bytes, timeoutMs());
+      return origin == null ? write.send() : write.sendFrom(origin);
+    }
+    return this.<WriteReply>call((shard, busId) -> new WriteRequest(shard, null, bytes), RetryPolicy.ONCE, fence,
+        timeoutMs())
+        .map(WriteReply::revision);
+  }
+
+  /** Sends the message that {@code request} creates to the shard's leader. */
+  public <R extends WireMessage> Future<R> call(BiFunction<ShardId, BusId, WireMessage> request, RetryPolicy kind) {
+    return call(request, kind, null, timeoutMs());
+  }
+
+  private <R extends WireMessage> Future<R> call(BiFunction<ShardId, BusId, WireMessage> request, RetryPolicy kind,
+      LeaderHint only, long deadlineMs) {
+    try {
+      return node.parts().router().<R>call(name, request, kind, only, deadlineMs).map(RoutedReply::reply);
+    } catch (BoroughException e) { // not started, or stopped
+      return failed(e);
+    }
+  }
+
+  /** Returns a failed future, which is on the caller's context while the node runs. */
+  public <T> Future<T> failed(BoroughException failure) {
+    return node.failed(failure);
+  }
+
+  /** Describes the later turn of a partition for which a payload, which may be null, is stored. */
+  public CallTarget targetOf(Kind kind, String receiver, Payload payload) {
+    return CallTarget.of(kind, receiver, node.patternOf(receiver),
+        payload == null ? MultiMap.caseInsensitiveMultiMap() : payload.headers());
+  }
+}

@@ -1,0 +1,209 @@
+package io.borough.impl.client.export;
+
+import io.borough.error.BoroughException;
+import io.borough.error.ErrorCode;
+import io.borough.error.Failures;
+import io.borough.error.UnknownOutcomeException;
+import io.borough.impl.async.Contexts;
+import io.borough.impl.async.Deadline;
+import io.borough.impl.client.call.PartitionCalls;
+import io.borough.impl.client.request.StoredTimer;
+import io.borough.impl.client.routing.RetryPolicy;
+import io.borough.impl.client.scan.ScanPages;
+import io.borough.impl.command.Command;
+import io.borough.impl.command.Command.Mutation;
+import io.borough.impl.command.EncodedMutations;
+import io.borough.impl.command.ImportMark;
+import io.borough.impl.command.RangeCondition;
+import io.borough.impl.message.ExportItem;
+import io.vertx.core.Context;
+import io.vertx.core.Future;
+import io.vertx.core.buffer.Buffer;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import java.util.Queue;
+
+/**
+ * Turns the lines of one import into commands. It collects up to {@code maxBatchBytes}: if the export ends by then, one
+ * command replaces the partition. Otherwise the commands follow each other under an {@link ImportMark}.
+ *
+ * <p>Thread: the importer's context. One command is open at a time, and no line is added meanwhile.
+ */
+final class ImportWrites {
+  private static final int LATER_BATCH_BYTES = 1 << 20; // the shard's other writes wait while a command is applied
+  private static final int MUTATION_BYTES = 18; // the most that a command has besides a mutation's key and value
+  private static final int STORED_CHANGE_BYTES = 32; // the leader counts this and the name twice, divided by eight
+
+  private final PartitionCalls partition;
+  private final Context context;
+  private final long clockLagMs;
+  private final boolean wasEmpty;
+  private final int nameBytes;
+  private final Deque<ExportLine.Lease> openLeases = new ArrayDeque<>(); // each key is a prefix of the one above it
+  private final Queue<Waiting> waiting = new ArrayDeque<>(); // of the last line
+  private EncodedMutations batch = new EncodedMutations();
+  private long batchBytes;
+  private Command.Condition unchanged; // of an ImportGuard; null without one
+  private Waiting timerWithMarksId; // of the export; null for none
+  private long markRevision; // 0 until the first of several commands is written
+  private boolean several; // the export needs more than one command
+  private boolean inDoubt; // the outcome of the last command is unknown
+  private long batchLine; // the last line that is in a batch
+  private long writtenLine;
+
+  /** A mutation, the bytes of its key and value, and the number of the line that has brought it. */
+  private record Waiting(Mutation mutation, int bytes, long line) {}
+
+  private ImportWrites(PartitionCalls partition, Context context, long clockLagMs, boolean wasEmpty) {
+    this.partition = partition;
+    this.context = context;
+    this.clockLagMs = clockLagMs;
+    this.wasEmpty = wasEmpty;
+    this.nameBytes = Buffer.buffer(partition.name()).length();
+  }
+
+  /** Asks whether the partition is empty, and for the lag of its shard's clock, which converts all times alike. */
+  static Future<ImportWrites> open(PartitionCalls partition, Context context) {
+    ScanPages pages = partition.exportPages(1);
+    return pages.next(null).map(page -> {
+      if (!page.last()) {
+        pages.close();
+      }
+      ExportItem.Summary summary = ExportItem.Summary.of(page.entries().get(0));
+      return new ImportWrites(partition, context, summary.clockLagMs(), page.last() && summary.tasks() == 0);
+    });
+  }
+
+  /** Lets an import of any size replace the partition, if the partition's export has this SHA-256. */
+  Future<ImportWrites> replacing(byte[] sha256) {
+    return ImportGuard.check(partition, context, sha256).map(condition -> {
+      unchanged = condition;
+      return this;
+    });
+  }
+
+  /** Takes a line. A lease is written after its keys, so that its expiry finds all of them. */
+  void add(ExportLine line, long number) {
+    Buffer key = line instanceof ExportLine.Entry entry ? entry.key()
+        : line instanceof ExportLine.Lease lease ? lease.key() : null;
+    while (!openLeases.isEmpty() && !begins(key, openLeases.peek().key())) {
+      ExportLine.Lease ended = openLeases.pop();
+      waiting.add(new Waiting(new Mutation.PutUntil(ended.key(), Buffer.buffer(), byLog(ended.expiresMs()), true),
+          ended.key().length(), number - 1));
+    }
+    if (line instanceof ExportLine.Entry entry) {
+      Mutation put = entry.expiresMs() == 0 ? new Mutation.Put(key, entry.value())
+          : new Mutation.PutUntil(key, entry.value(), byLog(entry.expiresMs()), false);
+      waiting.add(new Waiting(put, key.length() + entry.value().length(), number));
+    } else if (line instanceof ExportLine.Lease lease) {
+      openLeases.push(lease);
+    } else if (line instanceof ExportLine.Timer timer) {
+      Mutation.SetTimer set = new Mutation.SetTimer(Buffer.buffer(timer.id()),
+          new StoredTimer(0, timer.everyMs(), 0, null, timer.payload()).toBuffer(), timer.dueMs());
+      Waiting next = new Waiting(set, set.id().length() + set.timer().length(), number);
+      if (timer.id().equals(ImportMark.ID)) {
+        timerWithMarksId = next;
+      } else {
+        waiting.add(next);
+      }
+    } else if (line instanceof ExportLine.End && timerWithMarksId != null) { // the last command alone may set it
+      waiting.add(timerWithMarksId);
+    }
+  }
+
+  private static boolean begins(Buffer key, Buffer prefix) {
+    return key != null && key.length() >= prefix.length() && key.slice(0, prefix.length()).equals(prefix);
+  }
+
+  private long byLog(long timeOfDayMs) {
+    return Math.max(1, timeOfDayMs - clockLagMs);
+  }
+
+  /** Moves what was added into the batch, and returns false when {@link #writeBatch} must make space for the rest. */
+  boolean fits() {
+    int maxBytes = partition.limits().maxBatchBytes();
+    while (!waiting.isEmpty()) {
+      long bytes = waiting.peek().bytes() + MUTATION_BYTES;
+      bytes = Math.max(bytes, (bytes + 2L * (nameBytes + STORED_CHANGE_BYTES)) / 8 + 1);
+      if (batch.count() > 0
+          && batchBytes + bytes > (markRevision == 0 ? maxBytes : Math.min(maxBytes, LATER_BATCH_BYTES))) {
+        return false;
+      }
+      batchBytes += bytes;
+      batchLine = Math.max(batchLine, waiting.peek().line());
+      batch.add(waiting.remove().mutation());
+    }
+    return true;
+  }
+
+  /** Writes a batch that is not the last. */
+  Future<Void> writeBatch() {
+    several = true;
+    if (markRevision != 0) {
+      return write(List.of(ImportMark.hasRevision(markRevision)), List.of()).mapEmpty();
+    } else if (!wasEmpty && unchanged == null) {
+      return Future.failedFuture(notEmpty());
+    }
+    Mutation mark =
+        new Mutation.SetTimer(Buffer.buffer(ImportMark.ID), StoredTimer.of(null, 0).toBuffer(), ImportMark.AT_MS);
+    Future<Long> first = unchanged != null ? write(List.of(unchanged), List.of(new Mutation.Drop(), mark))
+        : write(List.of(new RangeCondition(Buffer.buffer(), null, 0, 0).toCondition(), ImportMark.hasRevision(0)),
+            List.of(mark));
+    return first.map(revision -> {
+      markRevision = revision;
+      return null;
+    });
+  }
+
+  /** Writes the last batch, when the whole export was read and checked. */
+  Future<Void> writeLast() {
+    return (markRevision == 0 ? write(unchanged == null ? List.of() : List.of(unchanged), List.of(new Mutation.Drop()))
+        : write(List.of(ImportMark.hasRevision(markRevision)),
+            List.of(new Mutation.RemoveTimer(Buffer.buffer(ImportMark.ID), 0)))).mapEmpty();
+  }
+
+  private Future<Long> write(List<Command.Condition> conditions, List<Mutation> first) {
+    Command command = new Command(partition.name(), 0, conditions, first);
+    return send(command, partition.deadlineAfter(partition.timeoutMs()), 1).transform(written -> {
+      if (written.failed()) {
+        inDoubt = several && written.cause() instanceof UnknownOutcomeException;
+        return Future.failedFuture(Failures.of(written.cause()).code() != ErrorCode.REVISION_MISMATCH ? written.cause()
+            : markRevision != 0 ? ErrorCode.REVISION_MISMATCH.failure("the partition was dropped or replaced meanwhile")
+            : unchanged == null ? notEmpty() : ImportGuard.changed(partition.name()));
+      }
+      writtenLine = batchLine;
+      batch = new EncodedMutations();
+      batchBytes = 0;
+      return Future.succeededFuture(written.result());
+    });
+  }
+
+  /** Waits for an overloaded node until the deadline, because the caller cannot send one batch again. */
+  private Future<Long> send(Command command, Deadline deadline, int attempt) {
+    return partition.until(deadline).write(command, batch).recover(cause -> {
+      ErrorCode code = Failures.of(cause).code();
+      long waitMs = RetryPolicy.waitMs(attempt, code, 1);
+      return code != ErrorCode.OVERLOADED || 2 * waitMs >= deadline.remainingMs() ? Future.failedFuture(cause)
+          : Contexts.timer(context, waitMs).compose(waited -> send(command, deadline, attempt + 1));
+    });
+  }
+
+  private BoroughException notEmpty() {
+    return ErrorCode.PARTITION_NOT_EMPTY.failure("the export has more than maxBatchBytes = "
+        + partition.limits().maxBatchBytes() + " and needs an empty partition, but " + partition.name()
+        + " has entries, timers or tasks; drop it first. Nothing was written");
+  }
+
+  /** Returns the failure of the import: its cause, unless the partition has a part of the import, or may have one. */
+  Throwable failureOf(Throwable cause) {
+    if (markRevision == 0 && !inDoubt) {
+      return cause;
+    }
+    String why = (cause instanceof BoroughException known ? known.code() + ": " : "") + Failures.messageOf(cause);
+    return ErrorCode.IMPORT_INCOMPLETE.failure("the import into " + partition.name() + " has stopped with "
+        + (writtenLine == 0 ? "no line" : "lines 1 to " + writtenLine) + " written"
+        + (inDoubt ? ", and perhaps those up to " + batchLine : "")
+        + "; drop the partition and import again. The cause: " + why, cause);
+  }
+}

@@ -1,0 +1,265 @@
+package io.borough.impl.client.partition;
+
+import io.borough.BlobStream;
+import io.borough.EntryIterator;
+import io.borough.KeyRange;
+import io.borough.Partition;
+import io.borough.ScanOptions;
+import io.borough.Transaction;
+import io.borough.WriteBatch;
+import io.borough.error.BoroughException;
+import io.borough.error.ErrorCode;
+import io.borough.error.Failures;
+import io.borough.error.UnknownOutcomeException;
+import io.borough.impl.async.NodeClock;
+import io.borough.impl.client.request.SizeLimits;
+import io.vertx.core.Context;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.streams.ReadStream;
+import java.time.Duration;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+
+/**
+ * A stream under a key of a partition.
+ *
+ * <p>The key's value is a head: the format (1 byte), the blob's id (16), its length (8) and the number of its chunks
+ * (4). The chunks are the values of the keys that follow it: the key, a zero byte, the id and the chunk's number (4).
+ * Until the head is written, the chunks have an {@link UploadLease}, so that they go when their writer has died. An id
+ * begins with the time at which it was made, so that chunks without a lease are found and removed too: by the next
+ * change of the same blob, a day later.
+ *
+ * <p>A blob with a time to live has a head that expires, and a lease with the same time under the key, a zero byte and
+ * the first 15 bytes of the id. Entries of one time expire in the order of their keys, so the head goes first. The key
+ * differs from that of the upload's lease, which a late renewal could shorten, and readers seek past it. {@code
+ * LeaseKeys} relies on the form of both keys.
+ *
+ * <p>Thread: the one that uses the stream, and the caller's context after its end.
+ */
+final class BlobClient {
+  static final int CHUNK_BYTES = 64 * 1024;
+
+  private static final int BATCH_BYTES = 16 * CHUNK_BYTES; // chunks that share an entry of the log
+  private static final int PAGE_CHUNKS = 4;
+  private static final byte FORMAT = 1;
+  private static final int HEAD_BYTES = 29;
+  private static final long ABANDONED_MS = TimeUnit.DAYS.toMillis(1);
+
+  private final Partition partition;
+  private final Function<Buffer, UploadLease> leases; // by the prefix of the chunks
+  private final Context context; // the caller's
+  private final SizeLimits limits;
+  private final Buffer key;
+  private final NodeClock clock;
+
+  BlobClient(Partition partition, Function<Buffer, UploadLease> leases, Context context, SizeLimits limits,
+      Buffer key, NodeClock clock) {
+    this.partition = partition;
+    this.leases = leases;
+    this.context = context;
+    this.limits = limits;
+    this.clock = clock;
+    this.key = key.copy();
+  }
+
+  /** Returns why a key cannot have a blob, or null. */
+  static BoroughException refusal(SizeLimits limits, Buffer key) {
+    BoroughException bad = limits.ofKey(key);
+    return bad != null ? bad : limits.ofKey(key.copy().appendBytes(new byte[21])); // the longest key of a chunk
+  }
+
+  private Buffer chunks(long atMs) {
+    return key.copy().appendByte((byte) 0).appendLong(atMs);
+  }
+
+  private static Buffer idOf(Buffer head) {
+    if (head.length() != HEAD_BYTES || head.getByte(0) != FORMAT) {
+      throw Failures.received(ErrorCode.INVALID_ARGUMENT.failure("the key has a value that is no blob"));
+    }
+    return head.getBuffer(1, 17);
+  }
+
+  private Buffer chunksOf(Buffer id) {
+    return key.copy().appendByte((byte) 0).appendBuffer(id);
+  }
+
+  /** Returns the key of the lease that removes the chunks of a blob with a time to live; a prefix of their keys. */
+  private Buffer expiryOf(Buffer id) {
+    return chunksOf(id.getBuffer(0, id.length() - 1));
+  }
+
+  /** Removes the chunks of the blob that the key has now, and those that nobody has finished. */
+  private void clearFormer(Transaction transaction, Buffer head, long nowMs) {
+    if (head != null && head.length() == HEAD_BYTES && head.getByte(0) == FORMAT) {
+      transaction.clear(KeyRange.prefix(expiryOf(idOf(head))));
+    }
+    transaction.clear(KeyRange.all().gte(chunks(0)).lt(chunks(nowMs - ABANDONED_MS)));
+  }
+
+  Future<Boolean> delete() {
+    return partition.transact(transaction -> transaction.get(key).map(head -> {
+      clearFormer(transaction, head, clock.wallMs());
+      transaction.delete(key);
+      return head != null;
+    }));
+  }
+
+  /** Returns the blob as it is now, or null when there is none. */
+  Future<BlobStream> get() {
+    KeyRange all = KeyRange.all().gte(key).lt(key.copy().appendByte((byte) 1));
+    EntryIterator entries = partition.iterator(new ScanOptions().setRange(all).setPageSize(PAGE_CHUNKS));
+    return entries.next().map(head -> { // the chunks are of the same moment
+      if (head == null || !head.key().equals(key)) {
+        entries.close();
+        return null;
+      }
+      try {
+        entries.seek(chunksOf(idOf(head.value())));
+      } catch (BoroughException e) {
+        entries.close();
+        throw e;
+      }
+      return new BlobReader(
+          context, entries, head.value().getInt(25), head.value().getLong(17), head.revision(), head.expiresAt());
+    });
+  }
+
+  /** Stores a stream, with a time to live unless that is null. */
+  Future<Long> put(ReadStream<Buffer> stream, Duration ttl) {
+    return new Writer(ttl).write(stream);
+  }
+
+  /** Writes one stream. */
+  private final class Writer {
+    private final long beganMs = clock.wallMs();
+    private final Buffer id = Buffer.buffer().appendLong(beganMs).appendLong(ThreadLocalRandom.current().nextLong());
+    private final UploadLease lease = leases.apply(chunksOf(id));
+    private final int chunkBytes = Math.min(CHUNK_BYTES, limits.maxValueBytes());
+    private final int batchBytes = Math.max(chunkBytes, Math.min(BATCH_BYTES, limits.maxBatchBytes() / 2));
+    private Buffer waiting = Buffer.buffer(); // a batch, and what the stream gives although it is paused
+    private final Queue<WriteBatch> unsent = new ConcurrentLinkedQueue<>(); // futures keep their functions
+    private Future<Long> written = Future.succeededFuture();
+    private int chunks;
+    private long bytes;
+    private final Duration ttl; // null for none
+
+    Writer(Duration ttl) {
+      this.ttl = ttl;
+    }
+
+    Future<Long> write(ReadStream<Buffer> stream) {
+      Promise<Void> read = Promise.promise();
+      call(read, () -> {
+        stream.exceptionHandler(read::tryFail);
+        stream.endHandler(ended -> read.tryComplete());
+        stream.handler(buffer -> call(read, () -> take(buffer, stream, read)));
+        stream.resume();
+      });
+      return read.future()
+          .compose(ended -> writeWaiting(1))
+          .andThen(ended -> lease.stop()) // it outlasts the transaction, which a renewal would make run again
+          .compose(revision -> partition.transact(this::publish))
+          .recover(cause -> {
+            call(read, stream::pause);
+            waiting = Buffer.buffer();
+            return chunks == 0 ? Future.failedFuture(cause) : written
+                .transform(done -> partition.transact(this::abandon)) // after the last chunk
+                .transform(done -> Future.failedFuture(cause));
+          });
+    }
+
+    private void take(Buffer buffer, ReadStream<Buffer> stream, Promise<Void> read) {
+      if (read.future().failed()) { // the stream could not be paused
+        return;
+      }
+      waiting.appendBuffer(buffer);
+      bytes += buffer.length();
+      if (waiting.length() >= batchBytes) {
+        stream.pause();
+        writeWaiting(chunkBytes).onSuccess(revision -> call(read, stream::resume)).onFailure(read::tryFail);
+      }
+    }
+
+    /** Calls the application's stream. What it throws fails the upload, unless that has failed before. */
+    private static void call(Promise<Void> read, Runnable use) {
+      try {
+        use.run();
+      } catch (Throwable e) {
+        read.tryFail(e);
+      }
+    }
+
+    /** Writes the waiting bytes in chunks of this size, and leaves the rest; the last chunk may be smaller. */
+    private Future<Long> writeWaiting(int leastBytes) {
+      int start = 0;
+      while (waiting.length() - start >= leastBytes) {
+        if (chunks == 0) {
+          written = lease.acquire().recover(Writer::partFailure);
+        }
+        WriteBatch batch = partition.batch();
+        int most = Math.min(start + batchBytes, waiting.length()); // the stream may give more than a batch at once
+        while (most - start >= Math.min(leastBytes, chunkBytes)) {
+          int end = Math.min(start + chunkBytes, most);
+          batch.put(chunksOf(id).appendInt(chunks++), waiting.getBuffer(start, end));
+          start = end;
+        }
+        unsent.add(batch);
+        written = written.compose(former -> lease.guard(unsent.remove()).write().recover(Writer::partFailure));
+      }
+      waiting = waiting.getBuffer(start, waiting.length());
+      return written;
+    }
+
+    /** Only the last write shows the blob: what became of a part before it is no unknown outcome for the caller. */
+    private static Future<Long> partFailure(Throwable cause) {
+      if (cause instanceof UnknownOutcomeException) {
+        return Future.failedFuture(ErrorCode.UNAVAILABLE.failure(
+            "a part of the blob was not written in time, and nothing has changed", cause));
+      }
+      return Future.failedFuture(Failures.of(cause).code() == ErrorCode.REVISION_MISMATCH ? partsRemoved() : cause);
+    }
+
+    private static BoroughException partsRemoved() {
+      return ErrorCode.UNAVAILABLE.failure("the first parts of the blob were removed, by a clear or because the upload "
+          + "could not write for too long; nothing has changed");
+    }
+
+    /**
+     * Removes the chunks, unless the blob was published after all: its writer may have missed the confirmation.
+     */
+    private Future<Void> abandon(Transaction transaction) {
+      return transaction.get(key).map(head -> {
+        if (head == null || head.length() != HEAD_BYTES || !idOf(head).equals(id)) {
+          transaction.clear(KeyRange.prefix(chunksOf(id)));
+        }
+        return null;
+      });
+    }
+
+    private Future<Long> publish(Transaction transaction) {
+      Buffer firstKey = lease.isAcquired() ? chunksOf(id) : chunksOf(id).appendInt(0);
+      return transaction.get(key).compose(former -> transaction.get(firstKey).map(first -> {
+        if (first == null && chunks > 0) {
+          throw partsRemoved();
+        }
+        if (lease.isAcquired()) {
+          transaction.delete(firstKey);
+        }
+        clearFormer(transaction, former, beganMs);
+        Buffer head = Buffer.buffer().appendByte(FORMAT).appendBuffer(id).appendLong(bytes).appendInt(chunks);
+        if (ttl == null) {
+          transaction.put(key, head);
+        } else {
+          transaction.put(key, head, ttl);
+          ((TransactionClient) transaction).putLease(expiryOf(id), SizeLimits.ttlMs(ttl));
+        }
+        return bytes;
+      }));
+    }
+  }
+}

@@ -1,0 +1,327 @@
+package io.borough.impl.client.partition;
+
+import io.borough.BlobStream;
+import io.borough.ChangeOptions;
+import io.borough.ChangeStream;
+import io.borough.DeadLetter;
+import io.borough.Entry;
+import io.borough.EntryIterator;
+import io.borough.EntryStream;
+import io.borough.KeyRange;
+import io.borough.OutboxMessage;
+import io.borough.Partition;
+import io.borough.Payload;
+import io.borough.ScanOptions;
+import io.borough.TaskInfo;
+import io.borough.Timer;
+import io.borough.Transaction;
+import io.borough.TypedPartition;
+import io.borough.WriteBatch;
+import io.borough.codec.Codec;
+import io.borough.error.BoroughException;
+import io.borough.error.ErrorCode;
+import io.borough.impl.async.CallerContext;
+import io.borough.impl.async.Deadline;
+import io.borough.impl.client.call.PartitionCalls;
+import io.borough.impl.client.export.PartitionExport;
+import io.borough.impl.client.export.PartitionImport;
+import io.borough.impl.client.feed.FeedStream;
+import io.borough.impl.client.request.SizeLimits;
+import io.borough.impl.client.scan.FailedScan;
+import io.borough.impl.client.scan.ScanIterator;
+import io.borough.impl.client.scan.ScanList;
+import io.borough.impl.topology.Feature;
+import io.borough.info.ExportInfo;
+import io.borough.info.PartitionInfo;
+import io.borough.options.Consistency;
+import io.borough.options.ReadOptions;
+import io.vertx.core.Future;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.streams.ReadStream;
+import io.vertx.core.streams.WriteStream;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+
+/** Implements a partition: passes each call to the class that checks its arguments and sends it. Thread: any. */
+public final class PartitionClient implements Partition {
+  private final PartitionCalls calls;
+
+  public PartitionClient(PartitionCalls calls) {
+    this.calls = calls;
+  }
+
+  @Override
+  public String name() {
+    return calls.name();
+  }
+
+  @Override
+  public Future<Buffer> get(Buffer key) {
+    return getEntry(key).map(PartitionClient::value);
+  }
+
+  @Override
+  public Future<Buffer> get(Buffer key, ReadOptions options) {
+    return getEntry(key, options).map(PartitionClient::value);
+  }
+
+  private static Buffer value(Entry entry) {
+    return entry == null ? null : entry.value();
+  }
+
+  @Override
+  public Future<Entry> getEntry(Buffer key) {
+    return calls.getEntry(key);
+  }
+
+  @Override
+  public Future<Entry> getEntry(Buffer key, ReadOptions options) {
+    return options == null ? isNull("options")
+        : calls.getEntry(key, options.getConsistency() == Consistency.LOCAL, options.getTimeoutMs());
+  }
+
+  @Override
+  public Future<List<Buffer>> getMany(List<Buffer> keys) {
+    return getEntries(keys).map(entries -> entries.stream().map(PartitionClient::value).collect(Collectors.toList()));
+  }
+
+  @Override
+  public Future<List<Entry>> getEntries(List<Buffer> keys) {
+    return keys == null ? isNull("keys") : calls.getEntries(keys);
+  }
+
+  @Override
+  public Future<Long> put(Buffer key, Buffer value) {
+    return new BatchClient(calls).put(key, value).write();
+  }
+
+  @Override
+  public Future<Long> put(Buffer key, Buffer value, Duration ttl) {
+    return new BatchClient(calls).put(key, value, ttl).write();
+  }
+
+  @Override
+  public Future<Long> delete(Buffer key) {
+    return new BatchClient(calls).delete(key).write();
+  }
+
+  @Override
+  public Future<Long> compareAndPut(Buffer key, Buffer value, long expectedRevision) {
+    return new BatchClient(calls).expect(key, expectedRevision).put(key, value).write();
+  }
+
+  @Override
+  public Future<Long> compareAndPut(Buffer key, Buffer value, long expectedRevision, Duration ttl) {
+    return new BatchClient(calls).expect(key, expectedRevision).put(key, value, ttl).write();
+  }
+
+  @Override
+  public Future<Long> compareAndDelete(Buffer key, long expectedRevision) {
+    return new BatchClient(calls).expect(key, expectedRevision).delete(key).write();
+  }
+
+  @Override
+  public WriteBatch batch() {
+    return new BatchClient(calls);
+  }
+
+  @Override
+  public Future<Long> putBlob(Buffer key, ReadStream<Buffer> stream) {
+    return stream == null ? isNull("contents of the blob") : blob(key, blob -> blob.put(stream, null));
+  }
+
+  @Override
+  public Future<Long> putBlob(Buffer key, ReadStream<Buffer> stream, Duration ttl) {
+    BoroughException bad = SizeLimits.ofTtl(ttl);
+    if (stream == null || bad != null) {
+      return stream == null ? isNull("contents of the blob") : calls.failed(bad);
+    }
+    return blob(key, blob -> {
+      Feature.EXPIRING_BLOBS.require(calls.featureLevel());
+      return blob.put(stream, ttl);
+    });
+  }
+
+  @Override
+  public Future<BlobStream> getBlob(Buffer key) {
+    return blob(key, BlobClient::get);
+  }
+
+  @Override
+  public Future<Boolean> deleteBlob(Buffer key) {
+    return blob(key, BlobClient::delete);
+  }
+
+  private <T> Future<T> blob(Buffer key, Function<BlobClient, Future<T>> use) {
+    BoroughException bad = BlobClient.refusal(calls.limits(), key);
+    try {
+      return bad != null ? calls.failed(bad)
+          : use.apply(new BlobClient(this, this::lease, CallerContext.of(calls.vertx()), calls.limits(), key,
+          calls.clock()));
+    } catch (BoroughException e) { // not started, or stopped
+      return calls.failed(e);
+    }
+  }
+
+  /** Returns a lease, not acquired yet, on the keys that begin with a prefix. */
+  UploadLease lease(Buffer prefix) {
+    return new UploadLease(calls, CallerContext.of(calls.vertx()), prefix, calls.timeoutMs());
+  }
+
+  @Override
+  public <T> Future<T> transact(Function<Transaction, Future<T>> work) {
+    if (work == null) {
+      return isNull("contents of the transaction");
+    }
+    try {
+      Deadline deadline = calls.deadlineAfter(calls.timeoutMs());
+      return new TransactionRun<>(calls.until(deadline), CallerContext.of(calls.vertx()), deadline, work).start();
+    } catch (BoroughException e) { // not started, or stopped
+      return calls.failed(e);
+    }
+  }
+
+  @Override
+  public Future<Long> clear(KeyRange range) {
+    return new BatchClient(calls).clear(range).write();
+  }
+
+  @Override
+  public Future<Long> drop() {
+    return new BatchClient(calls).drop().write();
+  }
+
+  @Override
+  public Future<Long> setTimer(String id, Instant due, Payload payload) {
+    return new TimerClient(calls).set(id, due, payload);
+  }
+
+  @Override
+  public Future<Long> setPeriodic(String id, Duration every, Payload payload) {
+    return new TimerClient(calls).setPeriodic(id, every, payload);
+  }
+
+  @Override
+  public Future<List<TaskInfo>> tasks(String after, int limit) {
+    return new TaskClient(calls).list(after, limit);
+  }
+
+  @Override
+  public Future<Long> cancelTask(String key) {
+    return new TaskClient(calls).cancel(key);
+  }
+
+  @Override
+  public Future<Long> cancelTimer(String id) {
+    return new TimerClient(calls).cancel(id);
+  }
+
+  @Override
+  public Future<List<Timer>> timers(String after, int limit) {
+    return new TimerClient(calls).list(after, limit);
+  }
+
+  @Override
+  public Future<List<OutboxMessage>> outbox(String after, int limit) {
+    return new OutboxClient(calls).messages(after, limit);
+  }
+
+  @Override
+  public Future<List<DeadLetter>> deadLetters(long after, int limit) {
+    return new OutboxClient(calls).deadLetters(after, limit);
+  }
+
+  @Override
+  public Future<Long> retryDeadLetter(long number) {
+    return new OutboxClient(calls).endDeadLetter(number, true);
+  }
+
+  @Override
+  public Future<Long> dropDeadLetter(long number) {
+    return new OutboxClient(calls).endDeadLetter(number, false);
+  }
+
+  private <T> Future<T> isNull(String what) {
+    return calls.failed(ErrorCode.INVALID_ARGUMENT.failure("the " + what + " are null"));
+  }
+
+  @Override
+  public EntryStream scan(ScanOptions options) {
+    return calls.scan(options);
+  }
+
+  @Override
+  public Future<List<Entry>> list(ScanOptions options) {
+    if (options == null) {
+      return isNull("options");
+    }
+    try {
+      return ScanList.of(CallerContext.promise(calls.vertx()),
+          calls.until(calls.deadlineAfter(calls.timeoutMs()))::scan, options, calls.limits());
+    } catch (BoroughException e) { // not started, or stopped
+      return calls.failed(e);
+    }
+  }
+
+  @Override
+  public EntryIterator iterator(ScanOptions options) {
+    try {
+      return new ScanIterator(calls.vertx(), calls.pages(options, true));
+    } catch (BoroughException e) {
+      return new FailedScan(e);
+    }
+  }
+
+  @Override
+  public ChangeStream changes(ChangeOptions options) {
+    return FeedStream.of(calls.feed(options));
+  }
+
+  @Override
+  public Future<ExportInfo> exportTo(WriteStream<Buffer> out) {
+    try {
+      return out == null ? calls.failed(ErrorCode.INVALID_ARGUMENT.failure("the stream is null"))
+          : new PartitionExport(calls, CallerContext.of(calls.vertx()), out).start();
+    } catch (BoroughException e) { // not started, or stopped
+      return calls.failed(e);
+    }
+  }
+
+  @Override
+  public Future<ExportInfo> importFrom(ReadStream<Buffer> in) {
+    try {
+      return in == null ? calls.failed(ErrorCode.INVALID_ARGUMENT.failure("the stream is null"))
+          : new PartitionImport(calls, CallerContext.of(calls.vertx()), in).start();
+    } catch (BoroughException e) { // not started, or stopped
+      return calls.failed(e);
+    }
+  }
+
+  @Override
+  public Future<Long> approximateSize(KeyRange range) {
+    return new AdminClient(calls).approximateSize(range);
+  }
+
+  @Override
+  public Future<String> property(String property) {
+    return new AdminClient(calls).property(property);
+  }
+
+  @Override
+  public Future<Void> compact(KeyRange range) {
+    return new AdminClient(calls).compact(range);
+  }
+
+  @Override
+  public Future<PartitionInfo> info() {
+    return new AdminClient(calls).info();
+  }
+
+  @Override
+  public <K, V> TypedPartition<K, V> as(Codec<K> keys, Codec<V> values) {
+    return new TypedPartitionClient<>(this, calls, keys, values);
+  }
+}

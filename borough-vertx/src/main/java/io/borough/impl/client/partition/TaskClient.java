@@ -1,0 +1,52 @@
+package io.borough.impl.client.partition;
+
+import io.borough.Listing;
+import io.borough.TaskInfo;
+import io.borough.error.BoroughException;
+import io.borough.impl.client.call.PartitionCalls;
+import io.borough.impl.client.request.TaskRules;
+import io.borough.impl.client.routing.RetryPolicy;
+import io.borough.impl.command.Command;
+import io.borough.impl.command.TaskChange;
+import io.borough.impl.message.TaskMessages.ListedTask;
+import io.borough.impl.message.TaskMessages.StoredTask;
+import io.borough.impl.message.TaskMessages.TasksPage;
+import io.borough.impl.message.TaskMessages.TasksRequest;
+import io.borough.impl.topology.Feature;
+import io.vertx.core.Future;
+import java.time.Instant;
+import java.util.List;
+
+/** Lists and cancels the tasks of one partition from outside its turns. Thread: any. */
+final class TaskClient {
+  private final PartitionCalls partition;
+
+  TaskClient(PartitionCalls partition) {
+    this.partition = partition;
+  }
+
+  Future<Long> cancel(String key) {
+    BoroughException bad = TaskRules.refusalOfKey(key);
+    return bad != null ? partition.failed(bad)
+        : partition.write(Command.of(partition.name(), new TaskChange.Cancel(key)));
+  }
+
+  /** Lists the tasks whose keys follow {@code after}, or the first ones when it is null. */
+  Future<List<TaskInfo>> list(String after, int limit) {
+    BoroughException bad = TaskRules.refusalOfList(after, limit);
+    if (bad != null) {
+      return partition.failed(bad);
+    }
+    return partition.<TasksPage>call((shard, busId) -> {
+      Feature.MESSAGES.require(partition.featureLevel()); // an earlier version does not know the message
+      return new TasksRequest(shard, partition.name(), after, limit);
+    }, RetryPolicy.READ).map(page -> new Listing<>(page.tasks().stream().map(this::infoOf).toList(), page.more()));
+  }
+
+  private TaskInfo infoOf(ListedTask listed) {
+    StoredTask task = listed.task();
+    return new TaskInfo(TaskRules.idOf(task), task.key(), task.name(), listed.state(),
+        Instant.ofEpochMilli(task.startedMs()), task.failures(), task.lastFailure(),
+        Instant.ofEpochMilli(task.position().atMs()));
+  }
+}
