@@ -71,7 +71,7 @@ final class BackupCoordinator {
     this.nodes = nodes;
     this.target = target;
     this.setup = setup;
-    this.worker = new BackupWorker(vertx, "backup");
+    this.worker = new BackupWorker(vertx, messenger.ticker(), "backup");
     this.moments = new MomentCoordinator(vertx, messenger, router, nodes, target, setup);
   }
 
@@ -229,7 +229,7 @@ final class BackupCoordinator {
 
   /** Waits for a cleanup and notes its outcome, also one that comes after the wait has ended. Never fails. */
   private Future<Void> cleanUp(Future<Void> cleanup) {
-    return BackupWorker.inTime(target,
+    return worker.inTime(target,
             cleanup.transform(done -> noteCleanup(done.failed() ? Failures.messageOf(done.cause()) : "")))
         .recover(late -> noteCleanup(Failures.messageOf(late)));
   }

@@ -1,16 +1,16 @@
 package io.borough.verticles.backup;
 
 import io.borough.error.ErrorCode;
+import io.borough.impl.async.Environment;
+import io.borough.impl.async.Ticker;
 import io.borough.verticles.backup.store.BackupTarget;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
-import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /**
@@ -21,15 +21,13 @@ final class BackupWorker {
   private static final int MAX_WAITING = 128;
 
   private final Vertx vertx;
-  private final ThreadPoolExecutor thread;
+  private final Environment environment;
+  private final ExecutorService thread;
 
-  BackupWorker(Vertx vertx, String name) {
+  BackupWorker(Vertx vertx, Ticker ticker, String name) {
     this.vertx = vertx;
-    thread = new ThreadPoolExecutor(0, 1, 5, TimeUnit.SECONDS, new LinkedBlockingQueue<>(MAX_WAITING), task -> {
-      Thread made = new Thread(task, "borough-" + name);
-      made.setDaemon(true);
-      return made;
-    });
+    this.environment = ticker.environment();
+    this.thread = environment.newPool(name, 1, MAX_WAITING);
   }
 
   <T> Future<T> call(Callable<T> work) {
@@ -54,8 +52,8 @@ final class BackupWorker {
     return inTime(target, call(call));
   }
 
-  static <T> Future<T> inTime(BackupTarget target, Future<T> answer) {
-    return answer.timeout(NodeUploads.STALL_MS, TimeUnit.MILLISECONDS).recover(cause ->
+  <T> Future<T> inTime(BackupTarget target, Future<T> answer) {
+    return environment.timeout(answer, NodeUploads.STALL_MS).recover(cause ->
         Future.failedFuture(cause instanceof TimeoutException ? ErrorCode.BACKUP_FAILED.failure(
             target + " is too slow: it has not answered within " + NodeUploads.STALL_MS / 1_000 + " s") : cause));
   }

@@ -1,6 +1,7 @@
 package io.borough.verticles.backup;
 
 import io.borough.error.ErrorCode;
+import io.borough.impl.async.Ticker;
 import io.borough.impl.command.CompleteErasure;
 import io.borough.impl.command.OpenErasure;
 import io.borough.impl.topology.NodeId;
@@ -37,10 +38,10 @@ public final class ErasureLedger {
   }
 
   /** Creates the ledger. The target is null when the node has none. */
-  public ErasureLedger(Vertx vertx, NodeId nodeId, BackupTarget target) {
+  public ErasureLedger(Vertx vertx, Ticker ticker, NodeId nodeId, BackupTarget target) {
     this.nodeId = nodeId;
     this.target = target;
-    this.worker = new BackupWorker(vertx, "erasures");
+    this.worker = new BackupWorker(vertx, ticker, "erasures");
   }
 
   /** Records erasures that have begun. */

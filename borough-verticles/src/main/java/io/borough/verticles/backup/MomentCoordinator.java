@@ -71,7 +71,7 @@ final class MomentCoordinator {
     this.nodes = nodes;
     this.target = target;
     this.setup = setup;
-    this.worker = new BackupWorker(vertx, "backup-log");
+    this.worker = new BackupWorker(vertx, messenger.ticker(), "backup-log");
   }
 
   /** Returns the time between moments; 0 without the option or below their feature level. */

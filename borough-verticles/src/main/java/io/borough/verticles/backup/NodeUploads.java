@@ -95,7 +95,7 @@ final class NodeUploads {
 
   /** Has nodes upload what they have cut, and returns the files. */
   Future<List<BackupFile>> upload(Collection<NodeId> sources) {
-    return Future.all(Set.copyOf(sources).stream().map(this::upload).toList())
+    return Future.all(sources.stream().distinct().map(this::upload).toList())
         .map(done -> uploads.values().stream().flatMap(state -> state.files().stream()).toList());
   }
 

@@ -3,7 +3,6 @@ package io.borough.verticles.backup;
 import io.borough.impl.async.Ticker;
 import java.io.InterruptedIOException;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 
 /** Limits how fast one thread reads files. Unused time is not saved up. */
@@ -38,7 +37,7 @@ final class ReadPace {
       if (left <= 0) {
         return;
       }
-      LockSupport.parkNanos(Math.min(left, MAX_SLEEP_NANOS));
+      ticker.environment().park(Math.min(left, MAX_SLEEP_NANOS));
     }
     throw new InterruptedIOException("the backup was abandoned");
   }

@@ -82,8 +82,8 @@ final class Uploader {
     this.ofLog = ofLog;
     this.root = ofLog ? setup.logFolder() : setup.folder();
     this.uploaded = uploaded;
-    this.uploads = new BackupWorker(vertx, "backup-upload");
-    this.disk = new BackupWorker(vertx, "backup-disk");
+    this.uploads = new BackupWorker(vertx, messenger.ticker(), "backup-upload");
+    this.disk = new BackupWorker(vertx, messenger.ticker(), "backup-disk");
   }
 
   void cut(Inbound<CutShard> inbound) {

@@ -21,7 +21,7 @@ final class OpenRequests {
   private final RequestGate gate;
   private final HandlerFailureLog failureLog;
   private final Ticker ticker;
-  private final Set<OpenRequest> open = ConcurrentHashMap.newKeySet();
+  private final Set<OpenRequest> open;
   private final Map<String, Integer> partitions = new ConcurrentHashMap<>(); // how many of them each has
   private boolean polling; // a timer is set
 
@@ -30,6 +30,7 @@ final class OpenRequests {
     this.gate = gate;
     this.failureLog = failureLog;
     this.ticker = ticker;
+    this.open = ticker.environment().newConcurrentSet();
   }
 
   /** Adds a request that its handler has counted already. */

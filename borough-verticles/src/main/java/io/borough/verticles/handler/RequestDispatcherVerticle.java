@@ -37,7 +37,7 @@ import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.VerticleBase;
 import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
+import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -65,7 +65,8 @@ public final class RequestDispatcherVerticle extends VerticleBase implements Met
   private final HandlerPool handlers;
   private final DeploymentRegistry registry;
   private final Ticker ticker;
-  private final Map<Functions, TurnRunner> functionRunners = new ConcurrentHashMap<>(); // also read by who deploys
+  private final Supplier<UUID> ids;
+  private final Map<Functions, TurnRunner> functionRunners; // also read by who deploys
   private final int maxOpen;
   private final Supplier<Context> functionContext;
   private final HandlerFailureLog failureLog = new HandlerFailureLog();
@@ -86,6 +87,8 @@ public final class RequestDispatcherVerticle extends VerticleBase implements Met
     this.host = host;
     this.messenger = host.messenger().get();
     this.ticker = messenger.ticker();
+    this.ids = ticker.environment()::uuid;
+    this.functionRunners = ticker.environment().newConcurrentMap();
     this.membership = membership;
     this.routes = routes;
     this.maxBodyBytes = host.callers().maxBodyBytes();
@@ -175,7 +178,7 @@ public final class RequestDispatcherVerticle extends VerticleBase implements Met
     String lacking = lacking(request.partition(), deployment);
     if (deployment != null && lacking == null && !(deployment instanceof Handlers)) {
       boolean overtaken = retries.mayContain(request.requestId());
-      runTurn(deployment, new TurnRequest(inbound, request.withId(), leader, false, overtaken));
+      runTurn(deployment, new TurnRequest(inbound, request.withId(ids), leader, false, overtaken));
       return;
     }
     HandlerPool pool = deployment instanceof Handlers own ? own.pool() : null;

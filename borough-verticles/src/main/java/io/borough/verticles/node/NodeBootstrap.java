@@ -61,9 +61,7 @@ import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import java.net.InetAddress;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiFunction;
@@ -89,7 +87,7 @@ public final class NodeBootstrap implements NodeLifecycle.Run {
   private final VertxCloseHook closeHook; // null when the node creates its own Vert.x
   private final OpenFailures openFailures;
   private final PortGuards guards;
-  private final ResourceStack resources = new ResourceStack();
+  private final ResourceStack resources;
   private final AtomicBoolean retiring = new AtomicBoolean();
   private volatile RaftVerticle leading; // for the watchdog, which starts before Raft; null until then
   private volatile Member member; // for a stop, a timeout and the gateway, which may come before it; null until then
@@ -131,6 +129,7 @@ public final class NodeBootstrap implements NodeLifecycle.Run {
     this.given = given;
     this.machine = machine;
     this.client = client;
+    this.resources = new ResourceStack(client.ticker().environment());
     this.application = application;
     this.events = events;
     this.guards = new PortGuards(client.ticker());
@@ -143,7 +142,7 @@ public final class NodeBootstrap implements NodeLifecycle.Run {
   public Future<Void> start() {
     Promise<Void> started = Promise.promise();
     client.views().holdUntil(() -> started.future().compose(up -> application.gate().checked()));
-    return resources.open(this::openCloseHook)
+    Future<Void> steps = resources.open(this::openCloseHook)
         .compose(hooked -> resources.open(() -> machine.run(() -> machine.openHome(resources))))
         .onSuccess(home -> events.identified().accept(home.nodeId()))
         .compose(home -> resources.open(() -> openNetwork(home))
@@ -154,8 +153,8 @@ public final class NodeBootstrap implements NodeLifecycle.Run {
             .compose(check -> resources.open(() -> deployRing(front, check))))
         .compose(joining -> resources.whileOpen(joining.ring().admitted()).map(joining))
         .compose(placing -> place(placing)
-            .onSuccess(ready -> placing.front().dispatcher().started()))
-        .timeout(options.getStartTimeoutMs(), TimeUnit.MILLISECONDS)
+            .onSuccess(ready -> placing.front().dispatcher().started()));
+    return client.ticker().environment().timeout(steps, options.getStartTimeoutMs())
         .recover(cause -> Future.failedFuture(cause instanceof TimeoutException ? lateness() : failure(cause)))
         .onSuccess(started::complete);
   }
@@ -266,7 +265,8 @@ public final class NodeBootstrap implements NodeLifecycle.Run {
     application.registry().onChange(client.membership()::setPatterns);
     ErasureVerticle erasures = new ErasureVerticle(new ErasureHost(nodeId, client.messenger(), client.routes(),
         client.membership(), client.cluster(), client.views(), client.clock(), data.stores()::erasures,
-        data.stores()::isSweepDue), new ErasureLedger(data.network().vertx(), nodeId, data.home().backups()));
+        data.stores()::isSweepDue),
+        new ErasureLedger(data.network().vertx(), client.ticker(), nodeId, data.home().backups()));
     return data.parts().deploy(dispatcher)
         .compose(deployed -> data.parts().deploy(erasures))
         .compose(deployed -> data.parts().deploy(new EventBusBridgeVerticle(options.getClusterName(), client::request,
@@ -444,16 +444,14 @@ public final class NodeBootstrap implements NodeLifecycle.Run {
   }
 
   /** Succeeds when a step of the stop has ended in any way, or when its time is up. */
-  private static Future<Void> within(long limitMs, Supplier<Future<Void>> step) {
-    Promise<Void> ended = Promise.promise();
-    CompletableFuture.delayedExecutor(limitMs, TimeUnit.MILLISECONDS)
-        .execute(ended::tryComplete); // also when the application undeployed a part, which then never replies
+  private Future<Void> within(long limitMs, Supplier<Future<Void>> step) {
+    Promise<Void> ended = Promise.promise(); // without a context, which may end before the time is up
     try {
-      step.get().onComplete(done -> ended.tryComplete());
+      step.get().onComplete(ended);
     } catch (RejectedExecutionException e) { // a part is closed already
       ended.tryComplete();
     }
-    return ended.future();
+    return client.ticker().environment().timeout(ended.future(), limitMs).otherwiseEmpty();
   }
 
   /** Returns the failure of a start that exceeded its time limit, with the step that is not finished. */

@@ -44,7 +44,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Function;
 import org.slf4j.Logger;
 
@@ -193,7 +192,7 @@ public final class PlacementVerticle extends VerticleBase {
     groups.forEach(state -> states.put(state.groupId(), state));
     Set<NodeId> live = replicas.live(ring);
     List<RingShard> rows = ring.shards();
-    int firstRow = ThreadLocalRandom.current().nextInt(rows.size()); // so that failing steps do not starve others
+    int firstRow = ticker.environment().random().nextInt(rows.size()); // so failing steps starve no others
     for (int i = 0; i < rows.size() && busy.size() < MAX_STEPS_AT_ONCE; i++) {
       RingShard row = rows.get((firstRow + i) % rows.size());
       if (!busy.contains(row.shard())) {
@@ -223,7 +222,7 @@ public final class PlacementVerticle extends VerticleBase {
     } else if (step instanceof ReconcileAction.Report report) {
       begin(row, "reporting " + report.replicas(), report(row, report.replicas(), false));
     } else if (step instanceof ReconcileAction.HandOver handOver) {
-      RingNode target = handOver.targets().get(ThreadLocalRandom.current().nextInt(handOver.targets().size()));
+      RingNode target = handOver.targets().get(ticker.environment().random().nextInt(handOver.targets().size()));
       boolean harms = row.move() == null && replicas.hasOlderActors(target.nodeId()); // only a move cannot wait
       if (!harms && transferBackoff.begin(target.nodeId(), ticker.nanos())) {
         begin(row, "transferring the leadership to " + target.nodeId(), handOver(row, target, handOver.commitIndex()));

@@ -8,7 +8,6 @@ import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 
 /**
  * Finds out whether all nodes on the bus have announced themselves, so that a starting node knows all that it can know.
@@ -61,7 +60,7 @@ final class AnnouncementCheck {
   /** Fails with {@code UNAVAILABLE} unless all nodes have announced themselves by now. */
   Future<?> requireAll() {
     Promise<List<String>> looked = Promise.promise();
-    liveNodes.absent().timeout(MEMBERS_TIMEOUT_MS, TimeUnit.MILLISECONDS)
+    ticker.environment().timeout(liveNodes.absent(), MEMBERS_TIMEOUT_MS)
         .recover(cause -> Future.failedFuture(ErrorCode.UNAVAILABLE.failure(
             "the cluster manager does not list the members of the bus: " + Failures.messageOf(cause), cause)))
         .onComplete(done -> context.runOnContext(now -> looked.handle(done)));

@@ -4,6 +4,7 @@ import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.error.Failures;
 import io.borough.error.RejectedException;
+import io.borough.impl.async.Environment;
 import io.borough.impl.message.Ack;
 import io.borough.impl.message.MembershipMessages.NodeAnnouncement;
 import io.borough.impl.message.RaftMessages.OpenGroup;
@@ -23,7 +24,6 @@ import io.vertx.core.Promise;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.UUID;
 import org.slf4j.Logger;
 
 /**
@@ -217,7 +217,8 @@ final class ClusterJoin {
             return Future.failedFuture(ErrorCode.UNAVAILABLE.failure(choice.why()));
           }
           LOG.info("Node {} founds cluster {}: {}", node.nodeId(), node.options().getClusterName(), choice.why());
-          return save(node.record().founderOf(UUID.randomUUID().toString(), UUID.randomUUID()));
+          Environment environment = node.ticker().environment();
+          return save(node.record().founderOf(environment.uuid().toString(), environment.uuid()));
         })
         .onComplete(ended -> founding = false));
   }

@@ -4,6 +4,7 @@ import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.error.RejectedException;
 import io.borough.error.StorageException;
+import io.borough.impl.async.Environment;
 import io.borough.impl.topology.FeatureLevel;
 import io.borough.impl.topology.Life;
 import io.borough.impl.topology.Ring;
@@ -22,11 +23,11 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.security.SecureRandom;
 import java.util.Arrays;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.UUID;
+import java.util.random.RandomGenerator;
 import org.slf4j.Logger;
 
 /**
@@ -65,11 +66,16 @@ public final class DataFolder implements AutoCloseable {
    *     locked and nothing in it was changed
    */
   public static DataFolder open(Path folder, String clusterName) {
+    return open(folder, clusterName, Environment.SYSTEM);
+  }
+
+  /** Opens a node's folder in the same way, and takes the random parts of its identity from an environment. */
+  public static DataFolder open(Path folder, String clusterName, Environment environment) {
     Path absolute = folder.toAbsolutePath().normalize();
     FileChannel lockFile = lock(absolute);
     try {
       DataFolder opened = new DataFolder(absolute, lockFile);
-      opened.load(clusterName);
+      opened.load(clusterName, environment.strongRandom());
       return opened;
     } catch (IOException e) {
       closeAfter(lockFile, e);
@@ -126,7 +132,7 @@ public final class DataFolder implements AutoCloseable {
     return ErrorCode.DATA_DIR_UNUSABLE.failure("dataDir: " + folder + " cannot be used: " + e, e);
   }
 
-  private void load(String clusterName) throws IOException {
+  private void load(String clusterName, RandomGenerator random) throws IOException {
     if (Files.exists(folder.resolve(RestoredFolder.MARKER))) {
       throw RestoredFolder.incomplete("dataDir", folder);
     }
@@ -157,7 +163,7 @@ public final class DataFolder implements AutoCloseable {
     }
     PrivateFiles.makeFolder(shards());
     makePrivate();
-    NodeRecord named = started(known != null ? node : NodeRecord.minted(clusterName, new SecureRandom()));
+    NodeRecord named = started(known != null ? node : NodeRecord.minted(clusterName, random), random);
     NodeRecord next = named.folder().equals(FolderIdentity.ANY) ? named : named.in(FolderIdentity.of(folder));
     DurableFiles.replace(ownerFile(), owner(next)); // before node.json, so that a folder with node.json has both
     DurableFiles.replace(nodeFile(), next.toBytes()); // also in a known folder: finds out whether it can be written
@@ -166,10 +172,10 @@ public final class DataFolder implements AutoCloseable {
   }
 
   /** Returns the record of this start: with the next {@link Life}, unless the ring has yet to record the last one. */
-  private NodeRecord started(NodeRecord last) {
+  private NodeRecord started(NodeRecord last, RandomGenerator random) {
     RingNode row = ring == null ? null : ring.node(last.nodeId());
     boolean isRecorded = last.life().equals(Life.NONE) || row != null && row.life().equals(last.life());
-    return isRecorded ? last.withLife(last.life().next(new SecureRandom())) : last;
+    return isRecorded ? last.withLife(last.life().next(random)) : last;
   }
 
   /** Makes everything in the folder private: folders of earlier versions, and existing ones, may be open to others. */

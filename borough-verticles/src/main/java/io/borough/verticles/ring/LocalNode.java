@@ -17,7 +17,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.ThreadLocalRandom;
 
 /**
  * This node: its options, its folder, what it knows of the ring, and which other nodes are live.
@@ -91,7 +90,7 @@ record LocalNode(BoroughOptions options, RingNode own, DataFolder folder, Messen
     if (coordinator != null || members.isEmpty()) {
       return coordinator;
     }
-    return members.get(ThreadLocalRandom.current().nextInt(members.size())).busId();
+    return members.get(ticker().environment().random().nextInt(members.size())).busId();
   }
 
   /** Returns the other live data nodes of a cluster; of no cluster when the id is empty. */

@@ -6,9 +6,9 @@ import io.borough.impl.topology.NodeId;
 import io.vertx.core.json.DecodeException;
 import io.vertx.core.json.JsonObject;
 import java.nio.charset.StandardCharsets;
-import java.security.SecureRandom;
 import java.util.HexFormat;
 import java.util.UUID;
+import java.util.random.RandomGenerator;
 import java.util.zip.CRC32C;
 
 /**
@@ -52,14 +52,14 @@ public record NodeRecord(
   private static final int NODE_ID_BYTES = 5;
   private static final int INCARNATION_BYTES = 4;
 
-  static NodeRecord minted(String clusterName, SecureRandom random) {
+  static NodeRecord minted(String clusterName, RandomGenerator random) {
     NodeId nodeId = new NodeId("n" + hex(random, NODE_ID_BYTES));
     String incarnation = hex(random, INCARNATION_BYTES);
     return new NodeRecord(1, clusterName, "", nodeId, incarnation, null, false, new Ports(0, 0, 0, -1), false, "",
         Life.NONE);
   }
 
-  private static String hex(SecureRandom random, int count) {
+  private static String hex(RandomGenerator random, int count) {
     byte[] bytes = new byte[count];
     random.nextBytes(bytes);
     return HexFormat.of().formatHex(bytes);

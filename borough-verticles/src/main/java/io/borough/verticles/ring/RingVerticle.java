@@ -22,10 +22,10 @@ import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.VerticleBase;
+import java.util.HashSet;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.UUID;
 import java.util.concurrent.Callable;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
@@ -106,7 +106,7 @@ public final class RingVerticle extends VerticleBase {
           loop.runOnContext(news -> step());
         }
       });
-      reachable = Set.copyOf(node.live());
+      reachable = new HashSet<>(node.live());
       node.liveNodes().onChange(changed -> {
         logLostNodes();
         step();
@@ -342,7 +342,7 @@ public final class RingVerticle extends VerticleBase {
   private Ring firstRing() {
     NodeRecord record = node.record();
     return !record.founding() ? null : Ring.founded(record.clusterName(), record.clusterId(), node.own(),
-        record.systemGroup(), node.options().getShards(), UUID::randomUUID)
+        record.systemGroup(), node.options().getShards(), node.ticker().environment()::uuid)
         .withRedundancy(node.options().getRedundancy());
   }
 
@@ -354,7 +354,7 @@ public final class RingVerticle extends VerticleBase {
   /** Takes the place of the libraries' lines about each connection to a lost node. */
   private void logLostNodes() {
     Set<NodeId> previous = reachable;
-    reachable = Set.copyOf(node.live());
+    reachable = new HashSet<>(node.live());
     if (!stopped) {
       previous.stream().filter(other -> !reachable.contains(other) && !other.equals(node.nodeId()))
           .forEach(other -> LOG.info("Node {} has stopped, or cannot be reached from this node", other));

@@ -15,12 +15,13 @@ import io.borough.options.BoroughOptions;
 import io.borough.options.Consistency;
 import io.borough.options.SchemaCheck;
 import io.borough.verticles.logging.EscapingLogger;
-import io.borough.verticles.net.DedicatedThread;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import org.slf4j.Logger;
 
@@ -60,7 +61,9 @@ final class Admission {
     noteLevel();
     host.resources().add(() -> {
       closed = true;
-      return DedicatedThread.run("close", Executors.callable(accepted::close));
+      ExecutorService thread = host.ticker().environment().newPool("close", 1, 1); // the Vert.x may be closed
+      return Future.fromCompletionStage(CompletableFuture.runAsync(accepted::close, thread))
+          .onComplete(done -> thread.shutdown());
     });
   }
 

@@ -17,6 +17,7 @@ import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -40,7 +41,7 @@ public final class SchemaGate {
   private final BoroughOptions options;
   private final DeploymentRegistry registry;
   // The schemas of the actors that wait for the next start. Guarded by this, as all below.
-  private final Map<Actors, Future<ActorSchema>> waiting = new HashMap<>();
+  private final Map<Actors, Future<ActorSchema>> waiting = new LinkedHashMap<>();
   private final Set<Class<?>> starters = new HashSet<>(); // instances of one verticle pass lambdas of one class
   private final Map<String, Future<Void>> later = new HashMap<>(); // open and refused checks, by their patterns
   private Outline atStart; // null unless the start has no deployments of its own
@@ -128,7 +129,7 @@ public final class SchemaGate {
     registry.setOtherCode((actors, call) -> next.otherCode().takes(actors, call));
     host.resources().add(this::end);
     waiting.keySet().removeIf(each -> !registry.has(each));
-    Map<Actors, Future<ActorSchema>> taken = Map.copyOf(waiting);
+    Map<Actors, Future<ActorSchema>> taken = new LinkedHashMap<>(waiting);
     Outline names = atStart != null ? atStart : names();
     Outline outline = whole && starters.size() <= 1 && !names.equals(Outline.EMPTY) ? names : null;
     if (options.getSchemaCheck() == SchemaCheck.OFF || taken.isEmpty() && outline == null) {

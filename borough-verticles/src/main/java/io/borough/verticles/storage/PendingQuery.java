@@ -24,7 +24,7 @@ import io.borough.verticles.storage.format.OutboxLayout.Letter;
 import io.borough.verticles.storage.format.TaskLayout;
 import io.borough.verticles.storage.rocks.RangeIterator;
 import io.vertx.core.buffer.Buffer;
-import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import org.rocksdb.RocksDB;
@@ -44,7 +44,7 @@ final class PendingQuery {
   private final PendingRequest request;
   private final Arc arc; // null while the store has none
   private final Deadline pageEnd;
-  private final Map<PendingGroup, PendingCount> counts = new HashMap<>();
+  private final Map<PendingGroup, PendingCount> counts = new LinkedHashMap<>();
 
   private PendingQuery(PendingRequest request, Arc arc, Ticker ticker) {
     this.request = request;

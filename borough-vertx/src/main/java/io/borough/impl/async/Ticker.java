@@ -14,4 +14,9 @@ public interface Ticker {
 
   /** Returns the nanoseconds since any origin. The value may overflow, so compare two values by their difference. */
   long nanos();
+
+  /** Returns the threads and the randomness that go with this time. */
+  default Environment environment() {
+    return Environment.SYSTEM;
+  }
 }

@@ -129,7 +129,8 @@ public final class ClientRuntime {
         options.getStream().getMaxPendingCalls());
     state.open(new ClientState.Parts(vertx, messenger, membership, routes, streams, router,
         new RequestClient(vertx, router, streams, limits.maxBatchBytes(),
-            partition -> membership.turnsOf(partition) != null, membership::describePatterns), new ClientSessions(),
+            partition -> membership.turnsOf(partition) != null, membership::describePatterns),
+            new ClientSessions(ticker().environment()),
         messenger.budget().account(MemoryPlan.TURN_WRITES_SHARE), new Feeds(messenger, membership, router,
             options.getRequestTimeoutMs(), options.getStream().getMaxPendingCalls())));
     views.open(vertx);

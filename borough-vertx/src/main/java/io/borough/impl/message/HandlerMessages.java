@@ -17,6 +17,7 @@ import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonObject;
 import java.util.List;
 import java.util.UUID;
+import java.util.function.Supplier;
 
 /** Requests to users' request verticles, replies, and the payloads of both. */
 public sealed interface HandlerMessages extends RecordMessage {
@@ -97,11 +98,11 @@ public sealed interface HandlerMessages extends RecordMessage {
     }
 
     /** Returns the request, with an id of its own when an earlier build has sent none. */
-    public HandlerRequest withId() {
+    public HandlerRequest withId(Supplier<UUID> ids) {
       if (requestId.length() > 0) {
         return this;
       }
-      UUID id = UUID.randomUUID();
+      UUID id = ids.get();
       Buffer made = Buffer.buffer(17).appendByte((byte) 0).appendLong(id.getMostSignificantBits())
           .appendLong(id.getLeastSignificantBits());
       return new HandlerRequest(shard, partition, payload, made, false, readsRefusals, chain, term);

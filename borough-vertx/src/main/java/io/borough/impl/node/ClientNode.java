@@ -39,8 +39,6 @@ import io.vertx.core.Vertx;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.UUID;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -58,7 +56,7 @@ public final class ClientNode extends AbstractNode {
   private final BoroughOptions options;
   private final ClientRuntime client;
   private final NodeLifecycle life;
-  private final NodeId nodeId = new NodeId("client-" + UUID.randomUUID().toString().substring(0, 10));
+  private final NodeId nodeId;
 
   /** Opens the Vert.x that a node runs on, and closes it when the node stops if it is the node's own. */
   public interface VertxSource {
@@ -113,6 +111,7 @@ public final class ClientNode extends AbstractNode {
 
   private ClientNode(VertxSource source, BoroughOptions options, ClientRuntime client) {
     super(client);
+    this.nodeId = new NodeId("client-" + client.ticker().environment().uuid().toString().substring(0, 10));
     this.source = source;
     this.options = options;
     this.client = client;
@@ -136,17 +135,17 @@ public final class ClientNode extends AbstractNode {
 
   /** The parts that run from a start to a stop. */
   private final class Following implements NodeLifecycle.Run {
-    private final ResourceStack closers = new ResourceStack();
+    private final ResourceStack closers = new ResourceStack(client.ticker().environment());
     private volatile VertxCloseHook closeHook; // null on a Vert.x of the node's own
     private volatile RingFollower follower;
 
     @Override
     public Future<Void> start() {
-      return closers.open(this::openVertx)
+      Future<Void> steps = closers.open(this::openVertx)
           .compose(vertx -> closers.open(() -> onOwnContext(vertx, () -> openClient(vertx)))
               .compose(opened -> closers.open(() -> onOwnContext(vertx, () -> follow(vertx)))))
-          .compose(following -> closers.whileOpen(following.ready()))
-          .timeout(options.getStartTimeoutMs(), TimeUnit.MILLISECONDS)
+          .compose(following -> closers.whileOpen(following.ready()));
+      return client.ticker().environment().timeout(steps, options.getStartTimeoutMs())
           .recover(cause -> Future.failedFuture(cause instanceof TimeoutException
               ? ErrorCode.NO_RING.failure("no data node of cluster " + options.getClusterName() + " answered within "
                   + options.getStartTimeoutMs() + " ms" + absent())

@@ -2,13 +2,13 @@ package io.borough.impl.node;
 
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
+import io.borough.impl.async.Environment;
 import io.borough.impl.text.EscapingLog;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import java.util.ArrayDeque;
 import java.util.Deque;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /**
@@ -18,12 +18,17 @@ import java.util.function.Supplier;
  */
 public final class ResourceStack {
   private static final EscapingLog LOG = new EscapingLog(ResourceStack.class);
-  private static final long OPENING_SECONDS = 15; // then the rest is closed although an opening hangs
+  private static final long OPENING_MS = 15_000; // then the rest is closed although an opening hangs
 
+  private final Environment environment;
   private final Deque<Supplier<Future<?>>> closers = new ArrayDeque<>(); // guarded by this; one for each part
   private final Promise<Void> closing = Promise.promise();
   private Future<?> opening = Future.succeededFuture(); // guarded by this
   private Future<Void> closed; // guarded by this; null until the closing begins
+
+  public ResourceStack(Environment environment) {
+    this.environment = environment;
+  }
 
   /**
    * Opens a part. The part calls {@link #add} when it has opened something.
@@ -98,7 +103,7 @@ public final class ResourceStack {
       last = opening;
     }
     closing.complete();
-    last.timeout(OPENING_SECONDS, TimeUnit.SECONDS).onComplete(ended -> closeNext(done));
+    environment.timeout(last, OPENING_MS).onComplete(ended -> closeNext(done));
     return done.future();
   }
 

@@ -25,9 +25,8 @@ import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.ThreadLocalRandom;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.random.RandomGenerator;
 
 /**
  * Finds a client's cluster, which stays the same until the client stops, and keeps its copy of the ring: receives new
@@ -128,7 +127,7 @@ final class RingFollower extends VerticleBase {
   /** Chooses the cluster before any request is sent, from all nodes on the bus and not from the first to reply. */
   private void choose() {
     lookUp();
-    Future<List<String>> search = membership.absent().timeout(ROLL_CALL_MS, TimeUnit.MILLISECONDS);
+    Future<List<String>> search = messenger.ticker().environment().timeout(membership.absent(), ROLL_CALL_MS);
     search.onComplete(looked -> context.runOnContext(now -> {
       if (stopped) {
         return;
@@ -189,7 +188,8 @@ final class RingFollower extends VerticleBase {
       ask(known == null ? FIRST_ASK_MS : ASK_MS);
       return;
     }
-    NodeAnnouncement one = dataNodes.get(ThreadLocalRandom.current().nextInt(dataNodes.size())); // to spread the load
+    RandomGenerator random = messenger.ticker().environment().random();
+    NodeAnnouncement one = dataNodes.get(random.nextInt(dataNodes.size())); // to spread the load
     messenger.<RingReply>request(one.busId(), new GetNewerRing(known == null ? 0 : known.epoch()), ASK_MS)
         .onComplete(answer -> {
           if (stopped) {

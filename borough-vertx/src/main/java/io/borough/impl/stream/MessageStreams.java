@@ -57,7 +57,7 @@ public final class MessageStreams implements StreamTransport {
   private final AtomicBoolean closed = new AtomicBoolean();
   private final Map<Key, MessageOutboundStream> sending = new ConcurrentHashMap<>();
   private final Map<Key, MessageInboundStream> receiving = new ConcurrentHashMap<>();
-  private final Set<MessageInboundStream> broken = ConcurrentHashMap.newKeySet(); // with bytes that are not read yet
+  private final Set<MessageInboundStream> broken; // with bytes that are not read yet
   private final Set<Key> refused = ConcurrentHashMap.newKeySet(); // at most maxStreams whose readers may not know it
   private final Map<BusId, Integer> receivingFrom = new ConcurrentHashMap<>(); // how many streams
   private final LongAdder receivedBytes = new LongAdder();
@@ -69,6 +69,7 @@ public final class MessageStreams implements StreamTransport {
   private MessageStreams(Vertx vertx, FrameMessenger messenger, StreamOptions options) {
     this.vertx = vertx;
     this.messenger = messenger;
+    this.broken = messenger.ticker().environment().newConcurrentSet();
     this.options = options;
     this.unread = messenger.budget().account(MemoryPlan.UNREAD_STREAMS_SHARE);
   }

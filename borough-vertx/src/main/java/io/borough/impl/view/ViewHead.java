@@ -48,8 +48,8 @@ record ViewHead(String id, int version, ViewScope scope, String node, Builds bui
     }
   }
 
-  static ViewHead first(ViewDeclaration declared, String node, long nowMs) {
-    return new ViewHead(UUID.randomUUID().toString(), declared.version(), declared.scope(), node,
+  static ViewHead first(UUID id, ViewDeclaration declared, String node, long nowMs) {
+    return new ViewHead(id.toString(), declared.version(), declared.scope(), node,
         new Builds(NONE, 0, NONE), null, nowMs, null, 0);
   }
 

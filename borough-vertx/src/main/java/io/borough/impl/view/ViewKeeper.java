@@ -138,7 +138,8 @@ final class ViewKeeper {
       stopFollowing();
       registered = false;
       return probe.present(host.requestDeadline()) // fails while the cluster has no feeds
-          .compose(present -> store.create(ViewHead.first(declared, node, host.clock().wallMs()))).map(true);
+          .compose(present -> store.create(
+              ViewHead.first(host.ticker().environment().uuid(), declared, node, host.clock().wallMs()))).map(true);
     }
     viewId = head.id();
     if (head.version() > declared.version()) {

@@ -2,6 +2,7 @@ package io.borough.impl.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.borough.impl.async.Environment;
 import io.borough.testing.UnitTest;
 import io.vertx.core.Future;
 import org.junit.jupiter.api.Test;
@@ -12,7 +13,7 @@ class ResourceStackTest {
   /** A native library or a class that is missing is an Error: a node that waited for that part never stopped. */
   @Test
   void anErrorWhileAPartOpensIsAFailureAndClosingGoesOn() {
-    ResourceStack closers = new ResourceStack();
+    ResourceStack closers = new ResourceStack(Environment.SYSTEM);
     Future<Void> opened = closers.open(() -> {
       throw new NoClassDefFoundError("missing");
     });

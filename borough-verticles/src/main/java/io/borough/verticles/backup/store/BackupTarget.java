@@ -3,6 +3,7 @@ package io.borough.verticles.backup.store;
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.error.Failures;
+import io.borough.impl.async.Environment;
 import io.borough.impl.message.BackupMessages.BackupFile;
 import io.borough.impl.topology.NodeId;
 import io.borough.verticles.io.SystemErrors;
@@ -26,7 +27,6 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -387,11 +387,8 @@ public final class BackupTarget implements AutoCloseable {
 
   /** Deletes several objects at a time, because a day of the log has thousands and each takes a round trip. */
   void deleteAll(Collection<String> names) {
-    ExecutorService threads = Executors.newFixedThreadPool(DELETIONS_AT_ONCE, task -> {
-      Thread made = new Thread(task, "borough-backup-cleanup");
-      made.setDaemon(true);
-      return made;
-    });
+    // The threads are real also in a simulation: the caller blocks until they have ended.
+    ExecutorService threads = Environment.SYSTEM.newPool("backup-cleanup", DELETIONS_AT_ONCE, Integer.MAX_VALUE);
     try {
       for (Future<String> deletion : names.stream().map(name -> threads.submit(() -> delete(name), name)).toList()) {
         deletion.get();

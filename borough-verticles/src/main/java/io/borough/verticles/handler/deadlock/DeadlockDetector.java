@@ -93,7 +93,7 @@ public final class DeadlockDetector {
 
   private Waiter waiterOf(CallingTurn turn) {
     return waiters.computeIfAbsent(turn.partition(), first -> new LinkedHashMap<>()).computeIfAbsent(turn, first -> {
-      Waiter waiter = new Waiter(turn);
+      Waiter waiter = new Waiter(turn, ticker.environment().random().nextLong());
       Deadline prompt = victims.get(turn.partition());
       searchLater(waiter, prompt != null && !prompt.hasPassed() ? PROMPT_SEARCH_MS : FIRST_SEARCH_MS);
       return waiter;

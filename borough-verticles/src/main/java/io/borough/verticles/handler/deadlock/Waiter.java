@@ -5,7 +5,6 @@ import io.borough.impl.message.DeadlockMessages.WaitingTurn;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Supplier;
 
 /**
@@ -15,13 +14,14 @@ import java.util.function.Supplier;
  */
 final class Waiter {
   private final CallingTurn turn;
-  private final long number = ThreadLocalRandom.current().nextLong();
+  private final long number;
   private final Map<Long, Supplier<OpenCall>> calls = new LinkedHashMap<>(); // by their places, the oldest first
   private long places;
   private long timer = -1; // of the next search
 
-  Waiter(CallingTurn turn) {
+  Waiter(CallingTurn turn, long number) {
     this.turn = turn;
+    this.number = number;
   }
 
   CallingTurn turn() {

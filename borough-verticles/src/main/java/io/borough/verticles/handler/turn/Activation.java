@@ -16,7 +16,7 @@ import io.vertx.core.Future;
 import io.vertx.core.ThreadingModel;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
-import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -40,7 +40,7 @@ final class Activation {
   private final LeaderHint leader;
   private final long directWrite;
   private final int maxStreams;
-  private final Set<OutboundStream> streams = new HashSet<>(0); // open ones
+  private final Set<OutboundStream> streams = new LinkedHashSet<>(0); // open ones
   private final ValueCache values;
   private final MessageOrder messageOrder = new MessageOrder();
   private ActorEnd end; // null while the actor may be called

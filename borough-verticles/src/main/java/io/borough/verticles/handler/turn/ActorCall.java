@@ -160,8 +160,8 @@ final class ActorCall {
     Payload payload = streams.receive(request.message().payload());
     List<Future<Boolean>> each = digests.stream()
         .map(digest -> StreamComparison.run(payload.stream(digest.name()), digest, Contexts.promise(context))).toList();
-    return Future.all(each).map(all -> each.stream().allMatch(Future::result))
-        .timeout(Math.max(1, request.inbound().remainingMs()), TimeUnit.MILLISECONDS);
+    Future<Boolean> same = Future.all(each).map(all -> each.stream().allMatch(Future::result));
+    return request.inbound().ticker().environment().timeout(same, Math.max(1, request.inbound().remainingMs()));
   }
 
   /** Releases the streams of a request that the actor is not called for. */

@@ -21,6 +21,7 @@ import io.borough.verticles.handler.turn.view.TurnOrigin;
 import io.borough.verticles.handler.turn.view.TurnView;
 import io.vertx.core.Future;
 import java.util.List;
+import java.util.random.RandomGenerator;
 
 /**
  * The turn of a timer that is due. Its write has the timer's removal, its next time, or its failure.
@@ -72,7 +73,8 @@ final class TimerTurn implements TriggeredTurn, TurnOrigin {
       stored = StoredTimer.of(found.get(0).value());
       if (batched.failure() != null) {
         outcome = stored.failures() + 1;
-        changes = Command.of(due.partition(), stored.failed(due.id(), due.atMs(), batched.failure()));
+        RandomGenerator random = call.request().inbound().ticker().environment().random();
+        changes = Command.of(due.partition(), stored.failed(due.id(), due.atMs(), batched.failure(), random));
       }
       return changes == null;
     });

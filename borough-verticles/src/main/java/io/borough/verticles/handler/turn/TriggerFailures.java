@@ -66,7 +66,8 @@ public final class TriggerFailures {
     }
     lasting.remove(id);
     if (failures < Timer.STUCK_FAILURES && needsOtherCode(failure, calledActor) && lasting.size() < MAX_KEPT) {
-      long keptMs = StoredTimer.pauseMs(failures) + GRACE_MS; // that pause is longer than the one which begins now
+      // This pause is longer than the one which begins now.
+      long keptMs = StoredTimer.pauseMs(failures, ticker.environment().random()) + GRACE_MS;
       lasting.put(id, ticker.nanos() + TimeUnit.MILLISECONDS.toNanos(keptMs));
     }
   }

@@ -59,10 +59,11 @@ record TurnContext(Context context, Supplier<? extends PartitionActor> actors, A
     int maxActorStreams = Math.max(1, host.maxStreams() / 2); // one partition leaves streams for the others
     DeadlockDetector deadlocks =
         new DeadlockDetector(context, host.ticker(), host.router(), replicas::findHeld, metrics.deadlocks());
-    TurnCalls.Outlet outlet = new TurnCalls.Outlet(replicas, deadlocks);
+    TurnCalls.Outlet outlet = new TurnCalls.Outlet(replicas, deadlocks, host.ticker().environment());
     return new TurnContext(context, actors, options, maxActorStreams, metrics, host.budget(),
         host.callers()::payloadStreams, name -> new PartitionViews(host, name, outlet, rules, options.getVersion()),
-        replicas, slots, new TakenRequests(slots, replies), replies, new ReadConfirmer(replicas, context),
+        replicas, slots, new TakenRequests(slots, replies, host.ticker().environment()), replies,
+        new ReadConfirmer(replicas, context),
         new CallDeadlines(), new FailedActivations(host.ticker()), new CurrentTerms(), deadlocks, host.ticker(),
         host.clock(), pattern, host.cluster().interceptors(), rules, serves,
         new SessionReplies(() -> host.router().get().routes().featureLevel(), host.ticker()),

@@ -75,7 +75,7 @@ final class OutcomeWriter {
       changes.add(new OutboxChange.RemoveArrived(name.receiver(), upTo));
     }
     if (failure != null) {
-      long pauseMs = failure.refusal() != null ? 0 : StoredTimer.pauseMs(failure.failures() - 1);
+      long pauseMs = failure.refusal() != null ? 0 : StoredTimer.pauseMs(failure.failures() - 1, led.random());
       changes.add(new OutboxChange.NoteFailure(name.receiver(), failure.number(), failure.toBuffer(), pauseMs));
     }
     return led.write(name.sender(), changes).andThen(done -> {

@@ -181,8 +181,8 @@ final class OutcomeTurns {
   private Future<Void> storeFailure(Outcome outcome, String text) {
     StoredTask task = outcome.task;
     int before = task.ended() ? task.failures() : 0;
-    TaskChange failure =
-        new TaskChange.NoteFailure(task.key(), task.started(), true, before + 1, text, StoredTimer.pauseMs(before));
+    TaskChange failure = new TaskChange.NoteFailure(task.key(), task.started(), true, before + 1, text,
+        StoredTimer.pauseMs(before, led.random()));
     metrics.turnFailed();
     metrics.note(task, before + 1);
     unstored.remove(outcome);

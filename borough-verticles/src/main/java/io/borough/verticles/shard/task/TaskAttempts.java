@@ -118,8 +118,8 @@ final class TaskAttempts implements TaskSlots.Taker {
       return outcomes.add(task,
           TaskOutcome.ofFailure(failures, TaskResult.TOO_MANY_FAILURES, text).inheriting(due.input()).toBuffer());
     }
-    long pauseMs =
-        StoredTimer.pauseMs(new Backoff(options.getFirstPauseMs(), TaskOptions.MAX_PAUSE_MS), task.failures());
+    long pauseMs = StoredTimer.pauseMs(
+        new Backoff(options.getFirstPauseMs(), TaskOptions.MAX_PAUSE_MS), task.failures(), led.random());
     return led.writeUntilApplied(task.partition(),
         List.of(new TaskChange.NoteFailure(task.key(), task.started(), false, failures, text, pauseMs)));
   }

@@ -14,6 +14,7 @@ import io.borough.verticles.statemachine.ShardStore;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.util.List;
+import java.util.random.RandomGenerator;
 
 /**
  * What a shard's leader works with during one term: the store, the log, and the time.
@@ -73,6 +74,10 @@ public final class LedTerm {
 
   public long nanos() {
     return messenger.ticker().nanos();
+  }
+
+  public RandomGenerator random() {
+    return messenger.ticker().environment().random();
   }
 
   void end() {

@@ -7,7 +7,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.concurrent.ThreadLocalRandom;
+import java.util.random.RandomGenerator;
 import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
@@ -48,8 +48,9 @@ final class TableSample {
       reader.open(table.toString());
       TableProperties properties = reader.getTableProperties();
       TableSample sample = new TableSample(properties.getRawKeySize() + properties.getRawValueSize());
+      RandomGenerator random = settings.ticker().environment().random();
       try (SstFileReaderIterator records = reader.newIterator(settings.uncached())) {
-        long hidden = sample.rawBytes - sample.draw(records); // deletion markers, and what they or later values hide
+        long hidden = sample.rawBytes - sample.draw(records, random); // deletion markers, and all hidden values
         sample.obsolete.add(new Obsolete(Math.max(0, hidden), db.getLatestSequenceNumber()));
       }
       return sample;
@@ -57,12 +58,12 @@ final class TableSample {
   }
 
   /** Draws the records, and returns the bytes of all that the iterator shows. */
-  private long draw(SstFileReaderIterator records) throws RocksDBException {
+  private long draw(SstFileReaderIterator records, RandomGenerator random) throws RocksDBException {
     long partBytes = Math.max(1, rawBytes / PARTS);
     ByteBuffer nothing = ByteBuffer.allocateDirect(1); // only lengths are needed of most records
     long passed = 0;
     long part = 0;
-    long nextByte = ThreadLocalRandom.current().nextLong(partBytes);
+    long nextByte = random.nextLong(partBytes);
     for (records.seekToFirst(); records.isValid(); records.next()) {
       int keyBytes = records.key(nothing.clear());
       int valueBytes = records.value(nothing.clear());
@@ -71,7 +72,7 @@ final class TableSample {
       passed += recordBytes;
       long firstPart = part;
       while (nextByte < passed) {
-        nextByte = ++part * partBytes + ThreadLocalRandom.current().nextLong(partBytes);
+        nextByte = ++part * partBytes + random.nextLong(partBytes);
       }
       if (part > firstPart) {
         byte[] key = new byte[keyBytes];

@@ -17,10 +17,8 @@ import io.borough.verticles.storage.history.FeedLogs;
 import io.vertx.core.buffer.Buffer;
 import java.util.List;
 import java.util.concurrent.Executor;
-import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ExecutorService;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
@@ -43,13 +41,12 @@ public final class FeedServer implements MetricSource {
   private static final long MAX_WAIT_MS = 10_000; // whatever a poll asks for
   private static final int POLLS_A_TASK = 64; // so that several workers serve the readers of one write
   private static final int WORKERS = 2; // readers leave the other cores to writers
-  private static final long IDLE_SECONDS = 10;
 
   private final FeedWindows windows;
   private final long maxPolls;
   private final FeedLogs logs;
-  private final ThreadPoolExecutor workers = pool("borough-feed");
-  private final ThreadPoolExecutor fileReaders = pool("borough-feed-files"); // a slow disk delays no poll of a window
+  private final ExecutorService workers;
+  private final ExecutorService fileReaders; // a slow disk delays no poll of a window
   private final AtomicInteger open = new AtomicInteger();
   private final LongAdder pages = new LongAdder();
   private final LongAdder pageBytes = new LongAdder();
@@ -71,23 +68,13 @@ public final class FeedServer implements MetricSource {
     logs = new FeedLogs(options.getHistoryBytes(), minFreeBytes, ticker);
     windows = new FeedWindows(windowBytes, logs, this::serveLater);
     maxPolls = memory.feedPolls();
+    workers = ticker.environment().newPool("feed", WORKERS, Integer.MAX_VALUE); // the open polls bound both queues
+    fileReaders = ticker.environment().newPool("feed-files", WORKERS, Integer.MAX_VALUE);
   }
 
   /** Returns a server without a history, for stores that no feed reads. */
   public static FeedServer withoutHistory(Ticker ticker) {
     return new FeedServer(new FeedOptions().setWindowBytes(0), MemoryPlan.ofJvm(), 0, ticker);
-  }
-
-  /** Returns workers whose queue is bounded by the open polls. */
-  private static ThreadPoolExecutor pool(String name) {
-    ThreadPoolExecutor pool =
-        new ThreadPoolExecutor(WORKERS, WORKERS, IDLE_SECONDS, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), task -> {
-          Thread thread = new Thread(task, name);
-          thread.setDaemon(true);
-          return thread;
-        });
-    pool.allowCoreThreadTimeOut(true);
-    return pool;
   }
 
   public FeedWindows windows() {

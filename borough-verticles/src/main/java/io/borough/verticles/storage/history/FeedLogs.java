@@ -11,7 +11,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import org.slf4j.Logger;
 
@@ -33,7 +32,7 @@ public final class FeedLogs implements MetricSource {
   private final long maxBytes;
   private final long minFreeBytes;
   private final Ticker ticker;
-  private final Set<FeedLog> open = ConcurrentHashMap.newKeySet();
+  private final Set<FeedLog> open;
   private final AtomicLong bytes = new AtomicLong();
   private final AtomicLong failures = new AtomicLong();
 
@@ -47,6 +46,7 @@ public final class FeedLogs implements MetricSource {
     this.maxBytes = maxBytes;
     this.minFreeBytes = minFreeBytes;
     this.ticker = ticker;
+    this.open = ticker.environment().newConcurrentSet();
   }
 
   /**

@@ -8,6 +8,7 @@ import io.borough.ScanOptions;
 import io.borough.WriteBatch;
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
+import io.borough.impl.async.Environment;
 import io.borough.impl.async.NodeClock;
 import io.borough.impl.client.request.SizeLimits;
 import io.borough.options.BoroughOptions;
@@ -51,7 +52,7 @@ public class BlobClientTest {
   private static BlobClient blobOf(Partition partition, Context context) {
     PartitionClient real = (PartitionClient) shared.borough().partition(partition.name());
     return new BlobClient(partition, real::lease, (ContextInternal) context, SizeLimits.of(new BoroughOptions()), KEY,
-        NodeClock.SYSTEM);
+        NodeClock.SYSTEM, Environment.SYSTEM);
   }
 
   /** Stores 100,000 bytes with a partition that loses replies, and returns the code of the failure. */

@@ -23,7 +23,8 @@ public final class Life {
   private final RandomGenerator delays;
   private final long originNanos; // the tickers of two processes cannot be compared
   private final List<World.Task> held = new ArrayList<>();
-  private final Executor workers = new VirtualWorkers(this, false);
+  private final Executor workers = new VirtualWorkers(this, false, Integer.MAX_VALUE);
+  private final Ticker ticker;
   private final Vertx vertx;
   private long skewMs;
   private boolean paused;
@@ -46,6 +47,7 @@ public final class Life {
     this.name = name;
     this.delays = world.fork();
     this.originNanos = delays.nextLong(1L << 40, 1L << 55);
+    this.ticker = new SeededEnvironment(this, world.fork());
     this.vertx = VirtualVertx.of(this).exceptionHandler(world::fail);
   }
 
@@ -58,7 +60,7 @@ public final class Life {
   }
 
   public Ticker ticker() {
-    return clock::nanos;
+    return ticker;
   }
 
   public NodeClock clock() {

@@ -12,20 +12,22 @@ final class VirtualWorkers extends AbstractExecutorService {
 
   private final Life life;
   private final boolean ordered;
+  private final int maxWaiting;
   private final List<Runnable> waiting = new ArrayList<>();
   private long lastDueNanos;
   private boolean shutDown;
 
   /** Creates a pool; an ordered one stands for a single thread. */
-  VirtualWorkers(Life life, boolean ordered) {
+  VirtualWorkers(Life life, boolean ordered, int maxWaiting) {
     this.life = life;
     this.ordered = ordered;
+    this.maxWaiting = maxWaiting;
   }
 
   @Override
   public void execute(Runnable work) {
-    if (shutDown) {
-      throw new RejectedExecutionException("the workers are shut down");
+    if (shutDown || waiting.size() > maxWaiting) {
+      throw new RejectedExecutionException("the workers are shut down, or their queue is full");
     }
     waiting.add(work);
     lastDueNanos = Math.max(life.world().nanos(), ordered ? lastDueNanos : 0) + life.delay(WORK_NANOS);

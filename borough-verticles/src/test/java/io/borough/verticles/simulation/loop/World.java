@@ -106,7 +106,7 @@ public final class World implements AutoCloseable {
         return true;
       }
       if (tasks.isEmpty() || tasks.peek().dueNanos() > endNanos) {
-        nanos = endNanos;
+        nanos = Math.max(nanos, endNanos);
         return false;
       }
       run(tasks.poll());
@@ -155,6 +155,11 @@ public final class World implements AutoCloseable {
   /** Takes back the tasks that a paused life has held. They are overdue, and so keep their order. */
   void release(List<Task> held) {
     tasks.addAll(held);
+  }
+
+  /** Lets time pass within a task. No other task runs meanwhile, as if all machines stalled. */
+  void stall(long stallNanos) {
+    nanos += stallNanos;
   }
 
   boolean runs(VirtualLoop loop, Thread thread) {

@@ -4,6 +4,7 @@ import static io.borough.testing.Futures.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.borough.impl.async.Ticker;
 import io.borough.impl.command.Command;
 import io.borough.impl.command.Command.Mutation;
 import io.borough.impl.command.CompleteErasure;
@@ -41,7 +42,7 @@ class RecordedErasuresTest {
   @BeforeEach
   void restoreACluster() throws IOException {
     log = new ScriptedLog(folder);
-    ledger = new ErasureLedger(vertx, new NodeId("n1"), log.target());
+    ledger = new ErasureLedger(vertx, Ticker.SYSTEM, new NodeId("n1"), log.target());
     for (String name : List.of("p", "q")) {
       log.write(1_000, Command.of(name, new Mutation.Put(Buffer.buffer("k"), Buffer.buffer(markers.of(name)))));
     }

@@ -12,7 +12,6 @@ import java.util.ArrayList;
 import java.util.Base64;
 import java.util.HexFormat;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 
 /**
  * Searches the names of partitions for a limited time, and returns a cursor at which another search continues.
@@ -117,7 +116,7 @@ public final class PartitionSearch {
     long leftMs = Math.max(MIN_PAGE_MS, searchEnd.remainingMs());
     Future<Page> page = pages.read(from, limit - names.size(), leftMs);
     return resumable == null ? page.compose(this::take)
-        : page.timeout(leftMs + LATE_PAGE_MS, TimeUnit.MILLISECONDS)
+        : searchEnd.ticker().environment().timeout(page, leftMs + LATE_PAGE_MS)
             .compose(this::take, failure -> Future.succeededFuture(found()));
   }
 

@@ -10,6 +10,7 @@ import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.error.Failures;
 import io.borough.impl.async.Deadline;
+import io.borough.impl.async.Environment;
 import io.borough.impl.async.NodeClock;
 import io.borough.impl.client.feed.FeedStream;
 import io.borough.impl.client.request.CallOrigin;
@@ -107,6 +108,10 @@ public final class PartitionCalls {
 
   public NodeClock clock() {
     return node.clock();
+  }
+
+  public Environment environment() {
+    return node.ticker().environment();
   }
 
   /** Returns the node's Vert.x. */

@@ -183,7 +183,7 @@ final class ImportWrites {
   private Future<Long> send(Command command, Deadline deadline, int attempt) {
     return partition.until(deadline).write(command, batch).recover(cause -> {
       ErrorCode code = Failures.of(cause).code();
-      long waitMs = RetryPolicy.waitMs(attempt, code, 1);
+      long waitMs = RetryPolicy.waitMs(attempt, code, 1, partition.environment().random());
       return code != ErrorCode.OVERLOADED || 2 * waitMs >= deadline.remainingMs() ? Future.failedFuture(cause)
           : Contexts.timer(context, waitMs).compose(waited -> send(command, deadline, attempt + 1));
     });

@@ -17,7 +17,6 @@ import io.borough.impl.transport.Messenger;
 import io.borough.impl.wire.WireMessage;
 import io.vertx.core.Future;
 import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
 
 /**
@@ -33,7 +32,7 @@ public final class Feeds {
   private final long timeoutMs;
   private final int maxShards;
   private final Semaphore shards;
-  private final Set<Listener> open = ConcurrentHashMap.newKeySet();
+  private final Set<Listener> open;
   private volatile boolean closed;
 
   /** An open feed. Its methods are called on any thread. */
@@ -53,6 +52,7 @@ public final class Feeds {
     this.messenger = messenger;
     this.membership = membership;
     this.router = router;
+    this.open = messenger.ticker().environment().newConcurrentSet();
     this.timeoutMs = timeoutMs;
     this.maxShards = maxCalls / 2;
     this.shards = new Semaphore(maxShards);

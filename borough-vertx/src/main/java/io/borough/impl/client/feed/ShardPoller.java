@@ -18,7 +18,6 @@ import io.vertx.core.Context;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.LongConsumer;
 
 /**
@@ -43,7 +42,7 @@ final class ShardPoller extends ShardSource {
   private final Permits largePages; // null when the feed has so few shards that each page may be large
   private final int smallPageBytes;
   private final ReplicaChoice replicas = new ReplicaChoice();
-  private final int spread = ThreadLocalRandom.current().nextInt(1 << 16); // feeds begin at different followers
+  private final int spread = random().nextInt(1 << 16); // feeds begin at different followers
   private long position;
   private boolean confirmed; // whether the shard is known to have reached the position
   private boolean tailing; // whether the last page has ended at its replica's last revision

@@ -12,7 +12,7 @@ import io.vertx.core.Context;
 import java.time.Duration;
 import java.util.Iterator;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.ThreadLocalRandom;
+import java.util.random.RandomGenerator;
 
 /** The part of a feed that reads from one shard, one page at a time. Thread: the feed's context. */
 abstract class ShardSource {
@@ -93,7 +93,7 @@ abstract class ShardSource {
           + ", and keeps trying: " + failure);
     }
     sink.stalled(arc);
-    after(context, 1 + ThreadLocalRandom.current().nextLong(BACKOFF.delayMs(failures++)), () -> {
+    after(context, 1 + random().nextLong(BACKOFF.delayMs(failures++)), () -> {
       if (!stopped) {
         task.run();
       }
@@ -107,5 +107,9 @@ abstract class ShardSource {
     } catch (RejectedExecutionException e) {
       return; // the Vert.x was closed, and no handler can be called any more
     }
+  }
+
+  final RandomGenerator random() {
+    return node.messenger().ticker().environment().random();
   }
 }

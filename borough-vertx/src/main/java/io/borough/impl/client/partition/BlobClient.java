@@ -11,6 +11,7 @@ import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.error.Failures;
 import io.borough.error.UnknownOutcomeException;
+import io.borough.impl.async.Environment;
 import io.borough.impl.async.NodeClock;
 import io.borough.impl.client.request.SizeLimits;
 import io.vertx.core.Context;
@@ -21,7 +22,6 @@ import io.vertx.core.streams.ReadStream;
 import java.time.Duration;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
@@ -56,14 +56,16 @@ final class BlobClient {
   private final SizeLimits limits;
   private final Buffer key;
   private final NodeClock clock;
+  private final Environment environment;
 
   BlobClient(Partition partition, Function<Buffer, UploadLease> leases, Context context, SizeLimits limits,
-      Buffer key, NodeClock clock) {
+      Buffer key, NodeClock clock, Environment environment) {
     this.partition = partition;
     this.leases = leases;
     this.context = context;
     this.limits = limits;
     this.clock = clock;
+    this.environment = environment;
     this.key = key.copy();
   }
 
@@ -137,7 +139,7 @@ final class BlobClient {
   /** Writes one stream. */
   private final class Writer {
     private final long beganMs = clock.wallMs();
-    private final Buffer id = Buffer.buffer().appendLong(beganMs).appendLong(ThreadLocalRandom.current().nextLong());
+    private final Buffer id = Buffer.buffer().appendLong(beganMs).appendLong(environment.random().nextLong());
     private final UploadLease lease = leases.apply(chunksOf(id));
     private final int chunkBytes = Math.min(CHUNK_BYTES, limits.maxValueBytes());
     private final int batchBytes = Math.max(chunkBytes, Math.min(BATCH_BYTES, limits.maxBatchBytes() / 2));

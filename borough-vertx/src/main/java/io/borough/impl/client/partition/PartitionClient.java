@@ -160,7 +160,7 @@ public final class PartitionClient implements Partition {
     try {
       return bad != null ? calls.failed(bad)
           : use.apply(new BlobClient(this, this::lease, CallerContext.of(calls.vertx()), calls.limits(), key,
-          calls.clock()));
+          calls.clock(), calls.environment()));
     } catch (BoroughException e) { // not started, or stopped
       return calls.failed(e);
     }

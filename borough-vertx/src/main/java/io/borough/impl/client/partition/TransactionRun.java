@@ -13,7 +13,6 @@ import io.vertx.core.AsyncResult;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Function;
 
 /**
@@ -118,7 +117,7 @@ final class TransactionRun<T> {
   /** Begins no run that is likely to be writing at the deadline, because its outcome would be unknown. */
   private void again() {
     long lastRunMs = remainingAtRunMs - deadline.remainingMs();
-    long waitMs = 1 + ThreadLocalRandom.current().nextLong(BACKOFF.delayMs(runs - 1));
+    long waitMs = 1 + partition.environment().random().nextLong(BACKOFF.delayMs(runs - 1));
     if (deadline.remainingMs() <= waitMs + lastRunMs + GRACE_MS) {
       promise.fail(ErrorCode.UNAVAILABLE.failure("partition " + partition.name() + " has changed during each of the "
           + runs + " runs of the transaction; nothing was written"));

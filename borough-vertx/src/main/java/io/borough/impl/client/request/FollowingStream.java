@@ -24,7 +24,6 @@ import io.vertx.core.Promise;
 import io.vertx.core.streams.ReadStream;
 import java.time.Duration;
 import java.util.Objects;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 
@@ -235,7 +234,7 @@ public final class FollowingStream<T, C extends Comparable<? super C>> extends P
     }
     long most = hasMore(loss) && gained ? 1 : BACKOFF.delayMs(losses++);
     busy = true;
-    scheduler.after(1 + ThreadLocalRandom.current().nextLong(most), () -> {
+    scheduler.after(1 + ticker.environment().random().nextLong(most), () -> {
       busy = false;
       deliver();
     });

@@ -46,7 +46,7 @@ public final class RequestClient {
   private final Predicate<String> hasTurns;
   private final Supplier<String> patterns;
   private final RequestSession turns;
-  private final UUID id = UUID.randomUUID(); // with a number it is the id of another request
+  private final UUID id; // with a number it is the id of another request
   private final AtomicLong requests = new AtomicLong();
 
   /**
@@ -63,6 +63,7 @@ public final class RequestClient {
     this.router = router;
     this.transport = transport;
     this.maxBodyBytes = maxBodyBytes;
+    this.id = router.ticker().environment().uuid();
     this.turns = new RequestSession(router.ticker());
   }
 

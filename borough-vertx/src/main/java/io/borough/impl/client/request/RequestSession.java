@@ -20,7 +20,7 @@ import java.util.UUID;
 public final class RequestSession {
   private static final long OVERDUE_MS = 1_000; // after its deadline; a caller's context may never end a request
 
-  private final UUID id = UUID.randomUUID();
+  private final UUID id;
   private final Ticker ticker;
   private final Map<Long, Deadline> open = new LinkedHashMap<>(); // by ascending number; guarded by this
   private long last;
@@ -34,6 +34,7 @@ public final class RequestSession {
 
   public RequestSession(Ticker ticker) {
     this.ticker = ticker;
+    this.id = ticker.environment().uuid();
   }
 
   /** Numbers a request, which is open until {@link #end} and at most a second longer than its timeout. */

@@ -14,7 +14,7 @@ import io.vertx.core.buffer.Buffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.concurrent.ThreadLocalRandom;
+import java.util.random.RandomGenerator;
 
 /**
  * A timer as the store keeps it beside its id and the time at which it runs next. Encoded: the format (1 byte), the
@@ -171,20 +171,20 @@ public record StoredTimer(long dueMs, long everyMs, int failures, String lastFai
   }
 
   /** Returns what becomes of the timer when its turn has failed: it runs again after a pause, which grows. */
-  public Mutation failed(Buffer id, long atMs, String failure) {
+  public Mutation failed(Buffer id, long atMs, String failure, RandomGenerator random) {
     StoredTimer next = new StoredTimer(dueMs(atMs), everyMs, failures + 1, shortened(failure), payload);
-    return new Mutation.SetTimer(id, next.toBuffer(), -pauseMs(failures));
+    return new Mutation.SetTimer(id, next.toBuffer(), -pauseMs(failures, random));
   }
 
   /** Returns the pause after a failed turn that had so many failures before it. */
-  public static long pauseMs(int failures) {
-    return pauseMs(BACKOFF, failures);
+  public static long pauseMs(int failures, RandomGenerator random) {
+    return pauseMs(BACKOFF, failures, random);
   }
 
   /** Returns such a pause of another backoff. It is shorter by chance, so that many do not come back at once. */
-  public static long pauseMs(Backoff backoff, int failures) {
+  public static long pauseMs(Backoff backoff, int failures, RandomGenerator random) {
     long pauseMs = backoff.delayMs(failures);
-    return pauseMs - ThreadLocalRandom.current().nextLong(Math.max(1, pauseMs / 4));
+    return pauseMs - random.nextLong(Math.max(1, pauseMs / 4));
   }
 
   /** Returns as much of a failure's message as is stored. */

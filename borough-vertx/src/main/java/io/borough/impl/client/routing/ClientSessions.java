@@ -3,6 +3,7 @@ package io.borough.impl.client.routing;
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.error.Failures;
+import io.borough.impl.async.Environment;
 import io.borough.impl.command.WriteId;
 import io.borough.impl.message.RaftMessages.WriteRequest;
 import io.borough.impl.topology.ShardId;
@@ -24,15 +25,24 @@ import java.util.function.BiFunction;
  */
 public final class ClientSessions {
   private final Map<ShardId, ShardSession> byShard = new HashMap<>(); // guarded by this
+  private final Environment environment;
+
+  public ClientSessions(Environment environment) {
+    this.environment = environment;
+  }
 
   /** The session with one shard. */
   private static final class ShardSession {
-    private final UUID id = UUID.randomUUID();
+    private final UUID id;
     private final TreeSet<Long> open = new TreeSet<>();
     private long next = 1;
     private boolean registered; // the shard knows the session
     private boolean ended; // the registration has succeeded or failed
     private BoroughException refused; // why the shard refused the session, when a retry cannot help
+
+    ShardSession(UUID id) {
+      this.id = id;
+    }
   }
 
   /**
@@ -118,7 +128,7 @@ public final class ClientSessions {
         byShard.remove(shard);
         throw session.refused;
       }
-      fresh = new ShardSession();
+      fresh = new ShardSession(environment.uuid());
       byShard.put(shard, fresh);
     }
     try {

@@ -17,7 +17,6 @@ import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiFunction;
@@ -36,7 +35,7 @@ public final class RequestRouter {
   final RetryScheduler retries;
   private final Membership membership;
   private final RoutingTable routes;
-  private final Set<RoutedCall<?>> asking = ConcurrentHashMap.newKeySet(); // calls that may be sent to another node
+  private final Set<RoutedCall<?>> asking; // calls that may be sent to another node
   private final RoutedCall.Shared shared;
   private final Vertx vertx;
   private final Ticker ticker;
@@ -56,6 +55,7 @@ public final class RequestRouter {
     this.routes = routes;
     this.maxWaiting = maxWaiting;
     this.ticker = messenger.ticker();
+    this.asking = ticker.environment().newConcurrentSet();
     this.waiting = new WaitingCalls(ticker);
     this.clock = CallerContext.ofNode(vertx);
     this.retries = new RetryScheduler(clock, waiting, maxWaiting);

@@ -6,7 +6,7 @@ import io.borough.error.RejectedException;
 import io.borough.error.UnavailableException;
 import io.borough.error.UnknownOutcomeException;
 import io.borough.impl.async.Backoff;
-import java.util.concurrent.ThreadLocalRandom;
+import java.util.random.RandomGenerator;
 
 /**
  * Decides which calls are retried: those that had no effect, and those that take effect once however often they are
@@ -80,8 +80,7 @@ public enum RetryPolicy {
    * @param code the failure of the last attempt
    * @param waiting how many calls wait for the shard
    */
-  public static long waitMs(int attempt, ErrorCode code, int waiting) {
-    ThreadLocalRandom random = ThreadLocalRandom.current();
+  public static long waitMs(int attempt, ErrorCode code, int waiting, RandomGenerator random) {
     long shared = Math.min(LAST_SHARED_WAIT_MS, waiting * SHARED_WAIT_MS);
     if (shared > BACKOFF.maxMs() && !isFull(code)) {
       return 1 + random.nextLong(2 * shared);

@@ -22,6 +22,7 @@ import io.vertx.core.Promise;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
+import java.util.random.RandomGenerator;
 
 /**
  * One call of a {@code RequestRouter}, with its attempts.
@@ -227,7 +228,8 @@ final class RoutedCall<R extends WireMessage> implements WaitingCalls.Waiter {
     }
     last = last != null && failure.code() == ErrorCode.TIMEOUT ? last : failure; // a time-out keeps the earlier cause
     int others = waitsForActors() ? shared.waiting().forActors() : shared.waiting().size(shard);
-    long waitMs = Math.min(RetryPolicy.waitMs(attempts, failure.code(), others), remainingMs());
+    RandomGenerator random = shared.messenger().ticker().environment().random();
+    long waitMs = Math.min(RetryPolicy.waitMs(attempts, failure.code(), others, random), remainingMs());
     if (waitMs <= 0 || waitsForActors() && !shared.retries().mayWaitForActors()) {
       end(kind.atDeadline(last));
       return;

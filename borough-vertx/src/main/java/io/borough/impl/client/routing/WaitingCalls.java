@@ -43,12 +43,13 @@ final class WaitingCalls {
   }
 
   private static final class Group {
-    private final Map<Waiter, AtomicInteger> calls = new ConcurrentHashMap<>(); // with the size that counts each
+    private final Map<Waiter, AtomicInteger> calls; // with the size that counts each
     private final AtomicInteger size = new AtomicInteger();
     private final AtomicLong wokenNanos;
 
-    Group(long nowNanos) {
-      wokenNanos = new AtomicLong(nowNanos - BETWEEN_WAKES_NANOS);
+    Group(Ticker ticker) {
+      calls = ticker.environment().newConcurrentMap();
+      wokenNanos = new AtomicLong(ticker.nanos() - BETWEEN_WAKES_NANOS);
     }
   }
 
@@ -57,7 +58,7 @@ final class WaitingCalls {
   }
 
   void add(ShardId shard, Waiter call) {
-    Group group = groups.computeIfAbsent(shard, first -> new Group(ticker.nanos()));
+    Group group = groups.computeIfAbsent(shard, first -> new Group(ticker));
     AtomicInteger counted = call.waitsForActors() ? forActors : group.size;
     if (group.calls.putIfAbsent(call, counted) == null) {
       counted.incrementAndGet();

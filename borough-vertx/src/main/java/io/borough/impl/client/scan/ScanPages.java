@@ -116,7 +116,7 @@ public final class ScanPages implements PageSource {
     return messenger.get().<ScanPage>request(busId, new ScanNext(scanId, seek), remainingMs)
         .recover(cause -> {
           BoroughException failure = Failures.of(cause);
-          long waitMs = RetryPolicy.waitMs(attempt, failure.code(), 1);
+          long waitMs = RetryPolicy.waitMs(attempt, failure.code(), 1, ticker.environment().random());
           if (failure.code() != ErrorCode.OVERLOADED || waitMs >= remainingMs || closed) {
             return Future.failedFuture(asRead(failure));
           }

@@ -23,11 +23,10 @@ import io.vertx.core.Future;
 import io.vertx.core.Handler;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
-import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.EnumMap;
-import java.util.HashSet;
 import java.util.HexFormat;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -44,7 +43,6 @@ import java.util.function.Predicate;
  */
 public final class FrameMessenger implements Messenger {
   private static final long MAX_TIMEOUT_MS = 86_400_000;
-  private static final SecureRandom RANDOM = new SecureRandom();
 
   private final Vertx vertx;
   private final BusId busId;
@@ -66,7 +64,7 @@ public final class FrameMessenger implements Messenger {
     this.ticker = ticker;
     cluster.join(clusterId);
     byte[] random = new byte[8];
-    RANDOM.nextBytes(random);
+    ticker.environment().strongRandom().nextBytes(random);
     busId = new BusId(carrier.instance() + "." + HexFormat.of().formatHex(random));
     pending = new PendingCalls(options.getMaxPendingCalls(), budget.account(MemoryPlan.OWN_CALLS_SHARE), ticker);
     connections = new PeerConnections(vertx, carrier, busId, cluster, pending, options, budget, this::deliverAll);
@@ -237,7 +235,7 @@ public final class FrameMessenger implements Messenger {
   }
 
   private void deliverAll(List<Inbound<?>> messages) {
-    Set<ServiceInbox> filled = new HashSet<>();
+    Set<ServiceInbox> filled = new LinkedHashSet<>();
     messages.forEach(inbound -> filled.add(add(inbound)));
     filled.remove(null);
     filled.forEach(ServiceInbox::announce);

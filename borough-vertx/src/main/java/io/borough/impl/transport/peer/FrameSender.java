@@ -22,7 +22,6 @@ import io.vertx.core.eventbus.ReplyFailure;
 import java.net.ConnectException;
 import java.net.NoRouteToHostException;
 import java.net.UnknownHostException;
-import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -48,7 +47,7 @@ final class FrameSender {
   private final long maxOneWayBytes;
   private final Ticker ticker;
   private final Set<PeerLane> filling = new LinkedHashSet<>(); // those with a frame that is not sent yet
-  private final Set<PeerLane> cutOff = new HashSet<>();
+  private final Set<PeerLane> cutOff = new LinkedHashSet<>();
 
   FrameSender(Context context, ConnectionTable table, ClientBacklog backlog, PendingCalls pending,
       ConnectionTable.Listeners events, StreamOptions options) {

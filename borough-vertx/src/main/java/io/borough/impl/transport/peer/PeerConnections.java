@@ -24,7 +24,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -149,7 +148,7 @@ final class PeerConnections {
         }
       }
       pending.failAll(call -> true, ErrorCode.CONNECTION_LOST.failure("this node stopped before the reply came"));
-      Future.join(goodbyes).timeout(GOODBYE_MS, TimeUnit.MILLISECONDS) // a peer that hangs does not delay the close
+      ticker.environment().timeout(Future.join(goodbyes), GOODBYE_MS) // a peer that hangs does not delay the close
           .transform(sent -> carrier.close())
           .onComplete(done);
     });

@@ -17,6 +17,7 @@ import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import java.lang.ref.WeakReference;
 import java.util.List;
+import java.util.Random;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
@@ -26,7 +27,7 @@ import org.junit.jupiter.api.Test;
 @UnitTest
 class WaitingCallsTest {
   private static LongStream waits(ErrorCode code, int waiting) {
-    return IntStream.range(0, 10_000).mapToLong(i -> RetryPolicy.waitMs(10, code, waiting));
+    return IntStream.range(0, 10_000).mapToLong(i -> RetryPolicy.waitMs(10, code, waiting, new Random()));
   }
 
   /** Thousands of writes that wait for a leader took a quarter of a processor. */

@@ -2,7 +2,6 @@ package io.borough.verticles.handler.turn.queue;
 
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
-import java.util.HashSet;
 import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -27,7 +26,7 @@ public final class RequestSlots {
   private final AtomicInteger taken = new AtomicInteger();
   private final AtomicInteger timers = new AtomicInteger(); // the slots among these that timers have
   private final AtomicInteger contenders = new AtomicInteger(); // on their way to the context without a slot
-  private final Set<Queue> crowded = new HashSet<>(); // whose queue is long, or has been
+  private final Set<Queue> crowded = new LinkedHashSet<>(); // whose queue is long, or has been
   private final Set<Queue> busy = new LinkedHashSet<>(); // that have a queue, or have had one
 
   /** The queue of one partition. */

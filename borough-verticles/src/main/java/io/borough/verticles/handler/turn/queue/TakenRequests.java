@@ -4,11 +4,11 @@ import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.error.HandlerException;
 import io.borough.error.RejectedException;
+import io.borough.impl.async.Environment;
 import io.borough.impl.message.HandlerMessages.HandlerRefusal;
 import io.borough.impl.transport.Inbound;
 import io.borough.verticles.handler.turn.reply.Refusals;
 import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * Ends the requests that one runner has taken: sends their failures, and frees their slots and their replies' memory.
@@ -18,12 +18,13 @@ import java.util.concurrent.ConcurrentHashMap;
 public final class TakenRequests {
   private final RequestSlots slots;
   private final ReplyMemory replies;
-  private final Set<Inbound<?>> batches = ConcurrentHashMap.newKeySet(); // of triggers, without an answer
+  private final Set<Inbound<?>> batches; // of triggers, without an answer
   private boolean stopped;
 
-  public TakenRequests(RequestSlots slots, ReplyMemory replies) {
+  public TakenRequests(RequestSlots slots, ReplyMemory replies, Environment environment) {
     this.slots = slots;
     this.replies = replies;
+    this.batches = environment.newConcurrentSet();
   }
 
   public static BoroughException undeployed() {

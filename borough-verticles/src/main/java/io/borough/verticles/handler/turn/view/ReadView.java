@@ -33,7 +33,7 @@ import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -443,7 +443,7 @@ public class ReadView extends ReceivedCall implements TurnCalls.Source, ActorCal
 
   private TurnPages pages(ScanOptions options, boolean hold) {
     if (scans == null) {
-      scans = new HashSet<>();
+      scans = new LinkedHashSet<>();
     }
     TurnPages pages = new TurnPages(partition, leader.shard(), new ScanOptions(options), hold,
         inOrder(this::writtenSoFar), operations, () -> hasEnded() ? isOver() : null, scans::remove);

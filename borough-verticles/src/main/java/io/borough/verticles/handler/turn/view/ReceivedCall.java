@@ -64,7 +64,8 @@ public class ReceivedCall implements Call {
 
   @Override
   public final Instant deadline() {
-    return inbound == null ? null : Instant.now().plusNanos(inbound.deadlineNanos() - inbound.ticker().nanos());
+    return inbound == null ? null
+        : inbound.ticker().environment().now().plusNanos(inbound.deadlineNanos() - inbound.ticker().nanos());
   }
 
   @Override

@@ -4,6 +4,7 @@ import io.borough.ReadTurn;
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.error.Failures;
+import io.borough.impl.async.Environment;
 import io.borough.impl.client.request.CallOrigin;
 import io.borough.impl.command.WriteId;
 import io.borough.impl.message.DeadlockMessages.OpenCall;
@@ -15,7 +16,6 @@ import io.borough.verticles.handler.deadlock.DeadlockDetector;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /**
@@ -26,7 +26,7 @@ import java.util.function.Supplier;
  */
 public record TurnCalls(Source view, Outlet outlet) implements CallOrigin, CallingTurn {
   /** What the calls of all turns of a runner use. */
-  public record Outlet(LocalReplicas replicas, DeadlockDetector deadlocks) {}
+  public record Outlet(LocalReplicas replicas, DeadlockDetector deadlocks, Environment environment) {}
 
   /** The view of the turn that calls. {@code ReadView} explains each method. */
   interface Source extends ReadTurn {
@@ -53,7 +53,7 @@ public record TurnCalls(Source view, Outlet outlet) implements CallOrigin, Calli
     try {
       return outlet.replicas().request(new ConfirmReads(leader.shard(), leader.term(), List.of()), timeoutMs)
           .compose(leads -> former.isComplete() ? former.<Void>mapEmpty()
-              : former.timeout(timeoutMs, TimeUnit.MILLISECONDS).<Void>mapEmpty())
+              : outlet.environment().timeout(former, timeoutMs).<Void>mapEmpty())
           .recover(cause -> Future.failedFuture(notSent(cause)));
     } catch (BoroughException e) { // the node has stopped
       return Future.failedFuture(e);

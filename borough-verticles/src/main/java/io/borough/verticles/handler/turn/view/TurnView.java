@@ -43,7 +43,6 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.IntSupplier;
@@ -109,7 +108,7 @@ public final class TurnView extends ReadView implements Turn, TurnWrites, KeyUpd
     this.featureLevel = partition.calls()::featureLevel;
     this.batch = new BatchClient(partition.calls());
     this.account = partition.turnWrites().get();
-    this.salt = ThreadLocalRandom.current().nextLong();
+    this.salt = partition.calls().environment().random().nextLong();
     this.formerBytes = before.bytes();
     if (formerBytes >= ByteBudget.COUNTED_BYTES) {
       reservedBytes = formerBytes;

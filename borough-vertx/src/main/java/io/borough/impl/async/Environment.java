@@ -1,0 +1,80 @@
+package io.borough.impl.async;
+
+import io.vertx.core.Future;
+import java.security.SecureRandom;
+import java.time.Instant;
+import java.util.Map;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.random.RandomGenerator;
+
+/**
+ * What would make two runs of a node differ although its ticker and its Vert.x behave alike: random numbers, threads
+ * of its own, and the order of identity hashes. The defaults are those of this JVM, and the simulation replaces them
+ * all. A part gets the environment from its {@link Ticker}.
+ *
+ * <p>Thread: any.
+ */
+public interface Environment {
+  /** The environment of this JVM. */
+  Environment SYSTEM = new Environment() {};
+
+  /** Returns fast random numbers for the calling thread alone, so the caller must not keep the result. */
+  default RandomGenerator random() {
+    return ThreadLocalRandom.current();
+  }
+
+  /** Returns random numbers for ids that must never repeat. Secrets use {@link SecureRandom} itself. */
+  default RandomGenerator strongRandom() {
+    return new SecureRandom();
+  }
+
+  /** Returns a new id, of strong random numbers. */
+  default UUID uuid() {
+    return UUID.randomUUID();
+  }
+
+  /** Returns the time of day as the application's code reads it. Unlike the {@link NodeClock}, no test advances it. */
+  default Instant now() {
+    return Instant.now();
+  }
+
+  /** Does what {@link Future#timeout} does, which uses a thread of Netty for a future without a context. */
+  default <T> Future<T> timeout(Future<T> future, long timeoutMs) {
+    return future.timeout(timeoutMs, TimeUnit.MILLISECONDS);
+  }
+
+  /** Blocks the calling worker for at most this time. */
+  default void park(long nanos) {
+    LockSupport.parkNanos(nanos);
+  }
+
+  /** Returns a pool of daemon threads that exist only while it has work. It rejects tasks when its queue is full. */
+  default ExecutorService newPool(String name, int threads, int maxWaiting) {
+    ThreadPoolExecutor pool =
+        new ThreadPoolExecutor(threads, threads, 5, TimeUnit.SECONDS, new LinkedBlockingQueue<>(maxWaiting), task -> {
+          Thread thread = new Thread(task, "borough-" + name);
+          thread.setDaemon(true);
+          return thread;
+        });
+    pool.allowCoreThreadTimeOut(true);
+    return pool;
+  }
+
+  /** Returns a concurrent map for keys that hash by identity, and whose order has effects. */
+  default <K, V> Map<K, V> newConcurrentMap() {
+    return new ConcurrentHashMap<>();
+  }
+
+  /** Returns a concurrent set for elements that hash by identity, and whose order has effects. */
+  default <E> Set<E> newConcurrentSet() {
+    return ConcurrentHashMap.newKeySet();
+  }
+}
