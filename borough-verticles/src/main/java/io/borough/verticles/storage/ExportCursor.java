@@ -11,12 +11,16 @@ import io.borough.impl.message.StorageMessages.ScanPage;
 import io.borough.impl.topology.BusId;
 import io.borough.verticles.storage.apply.ExpiryIndex;
 import io.borough.verticles.storage.format.KeyLayout;
+import io.borough.verticles.storage.format.KeySpace;
+import io.borough.verticles.storage.format.KeySpace.Trait;
 import io.borough.verticles.storage.format.OutboxLayout;
 import io.borough.verticles.storage.format.TaskLayout;
 import io.borough.verticles.storage.rocks.GuardedRocksDb;
 import io.borough.verticles.storage.rocks.RangeIterator;
 import io.vertx.core.buffer.Buffer;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.List;
 import java.util.function.Function;
 import org.rocksdb.ReadOptions;
@@ -26,11 +30,11 @@ import org.rocksdb.RocksIterator;
 
 /** One open export: gives the {@link ExportItem}s of a partition, all from one snapshot. It cannot seek. */
 final class ExportCursor extends SnapshotCursor {
+  private final Deque<KeySpace> spaces = new ArrayDeque<>(KeySpace.where(space -> space.is(Trait.EXPORTED))); // unread
   private final int pageEntries;
   private final int pageBytes;
   private boolean summarized;
-  private boolean amongTimers;
-  private byte[] from; // the next stored key, of an entry or of a timer
+  private byte[] from; // the next stored key, in the first of the unread spaces
 
   /** Opens an export of the current state of the database; the parameters are those of a {@link ScanCursor}. */
   ExportCursor(GuardedRocksDb database, ExportOpen request, int pageBytes, BusId owner,
@@ -57,12 +61,11 @@ final class ExportCursor extends SnapshotCursor {
         summarized = true;
         page.items.add(page.summary().toItem());
       }
-      if (!amongTimers && page.addRestOf(prefix())) {
-        amongTimers = true;
-        from = KeyLayout.amongTimers(prefix());
+      while (!spaces.isEmpty() && page.addRestOf(spaces.element())) {
+        spaces.remove();
+        from = prefix();
       }
-      boolean last = amongTimers && page.addRestOf(KeyLayout.amongTimers(prefix()));
-      return new ScanPage(id, page.items, last);
+      return new ScanPage(id, page.items, spaces.isEmpty());
     }
   }
 
@@ -86,12 +89,13 @@ final class ExportCursor extends SnapshotCursor {
     }
 
     /** Adds the next records of the partition in one key space, and returns whether the page had space for all. */
-    boolean addRestOf(byte[] space) throws RocksDBException {
-      try (RangeIterator range = new RangeIterator(db, from, KeyLayout.afterAll(space), snapshot())) {
+    boolean addRestOf(KeySpace space) throws RocksDBException {
+      byte[] end = KeyLayout.afterAll(space.key(prefix()));
+      try (RangeIterator range = new RangeIterator(db, space.key(from), end, snapshot())) {
         RocksIterator records = range.first();
         for (; records.isValid() && items.size() < pageEntries; records.next()) {
           byte[] key = records.key();
-          ScanEntry item = item(key, records.value());
+          ScanEntry item = item(space, key, records.value());
           if (bytes > 0 && bytes + bytes(item) > pageBytes) { // a page has at least one record, however large
             break;
           }
@@ -104,11 +108,14 @@ final class ExportCursor extends SnapshotCursor {
       }
     }
 
-    private ScanEntry item(byte[] key, byte[] stored) throws RocksDBException {
+    private ScanEntry item(KeySpace space, byte[] key, byte[] stored) throws RocksDBException {
       Buffer value = KeyLayout.userValue(stored);
       long atMs = KeyLayout.expiresMs(stored);
-      ExportItem kind = amongTimers ? ExportItem.TIMER
-          : atMs != 0 && value.length() == 0 && isLease(key, atMs) ? ExportItem.LEASE : ExportItem.ENTRY;
+      ExportItem kind = switch (space) {
+        case ENTRY -> atMs != 0 && value.length() == 0 && isLease(key, atMs) ? ExportItem.LEASE : ExportItem.ENTRY;
+        case TIMER -> ExportItem.TIMER;
+        default -> throw new IllegalStateException("an export has no item for the space " + space);
+      };
       return kind.item(KeyLayout.userKey(key), value, atMs);
     }
 

@@ -8,6 +8,7 @@ import io.borough.impl.message.StorageMessages.ScanPage;
 import io.borough.impl.topology.BusId;
 import io.borough.verticles.storage.format.AppliedState;
 import io.borough.verticles.storage.format.KeyLayout;
+import io.borough.verticles.storage.format.KeySpace;
 import io.borough.verticles.storage.rocks.GuardedRocksDb;
 import io.borough.verticles.storage.rocks.RangeIterator;
 import io.vertx.core.buffer.Buffer;
@@ -48,7 +49,7 @@ final class FeedSnapshotCursor extends SnapshotCursor {
 
   /** Returns what all keys of the scan begin with. */
   private byte[] start() {
-    return scope.byPrefix() ? KeyLayout.entries() : prefix();
+    return scope.byPrefix() ? KeySpace.ENTRY.prefix() : prefix();
   }
 
   @Override

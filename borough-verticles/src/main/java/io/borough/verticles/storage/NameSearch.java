@@ -2,7 +2,8 @@ package io.borough.verticles.storage;
 
 import io.borough.impl.topology.PartitionHash;
 import io.borough.verticles.storage.format.KeyLayout;
-import io.borough.verticles.storage.format.OutboxLayout;
+import io.borough.verticles.storage.format.KeySpace;
+import io.borough.verticles.storage.format.KeySpace.Trait;
 import io.borough.verticles.storage.rocks.RangeIterator;
 import java.util.Set;
 import java.util.TreeSet;
@@ -22,13 +23,16 @@ final class NameSearch {
   /** Returns the partitions at some points that have any content, or a pointer to content that was removed. */
   static Set<String> at(RocksDB db, Set<Long> points) throws RocksDBException {
     NameSearch search = new NameSearch(db);
-    for (byte space : KeyLayout.contentSpaces()) {
+    for (KeySpace space : KeySpace.where(each -> each.is(Trait.CONTENT) && each.isByPartition())) {
       for (long point : points) {
-        search.addKeys(OutboxLayout.inSpace(space, KeyLayout.from(point)));
+        search.addKeys(space.key(KeyLayout.from(point)));
       }
     }
-    search.addPointers(KeyLayout.Expiring.ENTRIES, points);
-    search.addPointers(KeyLayout.Expiring.TIMERS, points);
+    for (KeyLayout.Expiring kind : KeyLayout.Expiring.values()) {
+      if (kind.pointers().is(Trait.CONTENT)) {
+        search.addPointers(kind, points);
+      }
+    }
     return search.names;
   }
 
@@ -43,15 +47,11 @@ final class NameSearch {
   }
 
   private void addPointers(KeyLayout.Expiring kind, Set<Long> points) throws RocksDBException {
-    try (RangeIterator range = RangeIterator.toEndOfSpace(db, kind.pointersFrom(0))) {
-      RocksIterator pointers = range.first();
-      for (; pointers.isValid(); pointers.next()) {
-        String name = KeyLayout.partition(kind.pointedTo(pointers.key()));
-        if (points.contains(PartitionHash.of(name))) {
-          names.add(name);
-        }
+    RangeIterator.forEach(db, kind.pointers().prefix(), pointer -> {
+      String name = KeyLayout.partition(kind.pointedTo(pointer.key()));
+      if (points.contains(PartitionHash.of(name))) {
+        names.add(name);
       }
-      pointers.status();
-    }
+    });
   }
 }

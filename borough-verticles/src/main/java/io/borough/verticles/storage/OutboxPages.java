@@ -9,6 +9,7 @@ import io.borough.impl.message.OutboxListMessages.OutboxPlace;
 import io.borough.impl.message.OutboxListMessages.OutboxRequest;
 import io.borough.impl.message.OutboxMessages.DeliveryFailure;
 import io.borough.verticles.storage.format.KeyLayout;
+import io.borough.verticles.storage.format.KeySpace;
 import io.borough.verticles.storage.format.OutboxLayout;
 import io.borough.verticles.storage.format.OutboxLayout.Letter;
 import io.borough.verticles.storage.format.OutboxLayout.Queue;
@@ -72,14 +73,14 @@ final class OutboxPages {
 
   /** Goes from queue to queue, whose bounds keep the iterators off the records of removed messages. */
   private void addQueued(OutboxPlace after, Snapshot snapshot, List<ListedMessage> found) throws RocksDBException {
-    byte[] all = OutboxLayout.inSpace(OutboxLayout.QUEUE, prefix);
+    byte[] all = KeySpace.QUEUE.key(prefix);
     byte[] first = after == null ? all : OutboxLayout.queue(prefix, after.receiver());
     read(first, KeyLayout.afterAll(all), snapshot, (key, value) -> {
       Queue queue = Queue.of(value);
       byte[] from = after != null && Arrays.equals(key, first) && after.number() >= queue.first()
-          ? KeyLayout.after(OutboxLayout.message(OutboxLayout.MESSAGE, key, after.number()))
-          : OutboxLayout.message(OutboxLayout.MESSAGE, key, queue.first());
-      read(from, OutboxLayout.message(OutboxLayout.MESSAGE, key, queue.last() + 1), snapshot, (message, stored) -> {
+          ? KeyLayout.after(OutboxLayout.message(KeySpace.MESSAGE, key, after.number()))
+          : OutboxLayout.message(KeySpace.MESSAGE, key, queue.first());
+      read(from, OutboxLayout.message(KeySpace.MESSAGE, key, queue.last() + 1), snapshot, (message, stored) -> {
         DeliveryFailure failure = queue.failureOf(OutboxLayout.number(message));
         if (take(stored.length + (failure == null ? 0 : value.length) + key.length)) {
           found.add(listed(message, stored, failure, failure == null ? 0 : queue.pausedUntilMs()));
@@ -89,9 +90,9 @@ final class OutboxPages {
   }
 
   private void addDelayed(OutboxPlace after, Snapshot snapshot, List<ListedMessage> found) throws RocksDBException {
-    byte[] all = OutboxLayout.inSpace(OutboxLayout.DELAYED, prefix);
+    byte[] all = KeySpace.DELAYED.key(prefix);
     byte[] first = after == null ? all : KeyLayout.after(
-        OutboxLayout.message(OutboxLayout.DELAYED, OutboxLayout.queue(prefix, after.receiver()), after.number()));
+        OutboxLayout.message(KeySpace.DELAYED, OutboxLayout.queue(prefix, after.receiver()), after.number()));
     read(first, KeyLayout.afterAll(all), snapshot, (key, stored) -> {
       if (take(stored.length + key.length)) {
         found.add(listed(key, stored, null, 0));
@@ -100,14 +101,14 @@ final class OutboxPages {
   }
 
   private static ListedMessage listed(byte[] key, byte[] stored, DeliveryFailure failure, long pausedUntilMs) {
-    OutboxPlace place = new OutboxPlace(key[0] == OutboxLayout.DELAYED, OutboxLayout.queueName(key).receiver(),
+    OutboxPlace place = new OutboxPlace(key[0] == KeySpace.DELAYED.id(), OutboxLayout.queueName(key).receiver(),
         OutboxLayout.number(key));
     return new ListedMessage(place, KeyLayout.userValue(stored), KeyLayout.expiresMs(stored), failure, pausedUntilMs);
   }
 
   private DeadLettersPage deadLetters(long after) throws RocksDBException {
     List<ListedLetter> found = new ArrayList<>();
-    byte[] end = KeyLayout.afterAll(OutboxLayout.inSpace(OutboxLayout.DEAD_LETTER, prefix));
+    byte[] end = KeyLayout.afterAll(KeySpace.DEAD_LETTER.key(prefix));
     read(KeyLayout.after(OutboxLayout.deadLetter(prefix, after)), end, null, (key, stored) -> {
       if (take(stored.length)) {
         Letter letter = Letter.of(stored);

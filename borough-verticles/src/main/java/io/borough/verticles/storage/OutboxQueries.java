@@ -20,6 +20,7 @@ import io.borough.impl.message.OutboxMessages.ReceiverCursors;
 import io.borough.impl.message.OutboxMessages.WaitingQueue;
 import io.borough.verticles.storage.format.KeyLayout;
 import io.borough.verticles.storage.format.KeyLayout.Expiring;
+import io.borough.verticles.storage.format.KeySpace;
 import io.borough.verticles.storage.format.OutboxLayout;
 import io.borough.verticles.storage.format.OutboxLayout.Queue;
 import io.borough.verticles.storage.rocks.RangeIterator;
@@ -72,7 +73,7 @@ final class OutboxQueries {
 
   static Queues queues(RocksStore store, QueuesRequest request) {
     QueueName after = request.after();
-    byte[] first = after == null ? new byte[] {OutboxLayout.QUEUE}
+    byte[] first = after == null ? KeySpace.QUEUE.prefix()
         : KeyLayout.after(OutboxLayout.queue(KeyLayout.prefix(after.sender()), after.receiver()));
     return store.onCurrent(current -> current.use("read the queues of messages", db -> {
       List<WaitingQueue> found = new ArrayList<>();
@@ -113,7 +114,7 @@ final class OutboxQueries {
   }
 
   private static DueMessages dueOfSender(RocksDB db, DueMessagesRequest request) throws RocksDBException {
-    byte[] prefix = OutboxLayout.inSpace(OutboxLayout.DELAYED, KeyLayout.prefix(request.sender()));
+    byte[] prefix = KeySpace.DELAYED.key(KeyLayout.prefix(request.sender()));
     TreeSet<DueMessage> oldest =
         new TreeSet<>(Comparator.comparingLong(DueMessage::dueMs).thenComparingLong(DueMessage::number));
     try (RangeIterator range = new RangeIterator(db, prefix, KeyLayout.afterAll(prefix), null)) {
@@ -174,7 +175,7 @@ final class OutboxQueries {
       }
       DeliveryFailure failure = queue.failure().length() == 0 ? null : DeliveryFailure.of(queue.failure());
       long first = Math.max(queue.first(), cursor.after() + 1);
-      byte[] from = OutboxLayout.message(OutboxLayout.MESSAGE, key, first);
+      byte[] from = OutboxLayout.message(KeySpace.MESSAGE, key, first);
       List<QueuedMessage> found = new ArrayList<>();
       if (first == queue.last()) { // most queues have one message, for which an iterator costs too much
         byte[] only = db.get(from);
@@ -183,7 +184,7 @@ final class OutboxQueries {
         }
         return new QueuePage(found, false, 0);
       }
-      byte[] end = OutboxLayout.message(OutboxLayout.MESSAGE, key, queue.last() + 1);
+      byte[] end = OutboxLayout.message(KeySpace.MESSAGE, key, queue.last() + 1);
       try (RangeIterator range = new RangeIterator(db, from, end, null)) {
         RocksIterator each = range.first();
         for (; each.isValid() && found.size() < limit && !isFull(); each.next()) {

@@ -1,6 +1,6 @@
 package io.borough.verticles.storage;
 
-import static io.borough.verticles.storage.format.OutboxLayout.DEAD_LETTER;
+import static io.borough.verticles.storage.format.KeySpace.DEAD_LETTER;
 
 import io.borough.OutboxMessage;
 import io.borough.OutboxSummary;
@@ -15,6 +15,7 @@ import io.borough.impl.message.OutboxMessages.QueueName;
 import io.borough.impl.message.StatusMessages.Affected;
 import io.borough.impl.topology.Arc;
 import io.borough.verticles.storage.format.KeyLayout;
+import io.borough.verticles.storage.format.KeySpace;
 import io.borough.verticles.storage.format.OutboxLayout;
 import io.borough.verticles.storage.format.OutboxLayout.Queue;
 import io.borough.verticles.storage.rocks.RangeIterator;
@@ -46,8 +47,8 @@ final class OutboxSummaries {
     }
 
     void add(RocksDB db, byte[] key, Queue queue) throws RocksDBException {
-      try (RangeIterator range = new RangeIterator(db, OutboxLayout.message(OutboxLayout.MESSAGE, key, queue.first()),
-          OutboxLayout.message(OutboxLayout.MESSAGE, key, queue.last() + 1), null)) {
+      try (RangeIterator range = new RangeIterator(db, OutboxLayout.message(KeySpace.MESSAGE, key, queue.first()),
+          OutboxLayout.message(KeySpace.MESSAGE, key, queue.last() + 1), null)) {
         RocksIterator first = range.first();
         first.status(); // throws after a failure, which looks like the end
         if (first.isValid()) { // otherwise the queue's messages have arrived meanwhile
@@ -69,7 +70,7 @@ final class OutboxSummaries {
   /** Returns the ages of the next queues of any partitions. */
   static QueueAges ages(RocksStore store, QueueAgesRequest request) {
     QueueName after = request.after();
-    byte[] first = after == null ? new byte[] {OutboxLayout.QUEUE}
+    byte[] first = after == null ? KeySpace.QUEUE.prefix()
         : KeyLayout.after(OutboxLayout.queue(KeyLayout.prefix(after.sender()), after.receiver()));
     return store.onCurrent(current -> current.use("read the ages of messages", db -> {
       Ages ages = new Ages(request.nowMs());
@@ -92,12 +93,12 @@ final class OutboxSummaries {
   /** Returns the first few partitions that have dead letters, with one seek for each. */
   private static List<String> withDeadLetters(RocksDB db) throws RocksDBException {
     List<String> names = new ArrayList<>();
-    try (RangeIterator range = RangeIterator.toEndOfSpace(db, new byte[] {DEAD_LETTER})) {
+    try (RangeIterator range = RangeIterator.toEndOfSpace(db, DEAD_LETTER.prefix())) {
       RocksIterator letters = range.first();
       while (letters.isValid() && names.size() < Affected.MAX_NAMED) {
         String partition = KeyLayout.partition(letters.key());
         names.add(partition);
-        letters.seek(KeyLayout.afterAll(OutboxLayout.inSpace(DEAD_LETTER, KeyLayout.prefix(partition))));
+        letters.seek(KeyLayout.afterAll(DEAD_LETTER.key(KeyLayout.prefix(partition))));
       }
       letters.status();
     }
@@ -115,18 +116,12 @@ final class OutboxSummaries {
   private static OutboxesPage list(RocksDB db, Arc arc, OutboxesRequest request, BooleanSupplier isLate)
       throws RocksDBException {
     Long end = arc == null ? null : arc.last();
-    byte[] from = request.after() == null ? KeyLayout.from(request.point())
-        : KeyLayout.afterAll(KeyLayout.prefix(request.after()));
-    byte space = request.all() ? OutboxLayout.COUNT : OutboxLayout.QUEUE;
+    List<KeySpace> spaces = List.of(request.all() ? KeySpace.OUTBOX_COUNT : KeySpace.QUEUE, DEAD_LETTER);
     List<ListedOutbox> found = new ArrayList<>();
     String last;
-    try (RangeIterator ofMessages = RangeIterator.toEndOfSpace(db, OutboxLayout.inSpace(space, from));
-        RangeIterator ofLetters = RangeIterator.toEndOfSpace(db, OutboxLayout.inSpace(DEAD_LETTER, from))) {
-      RocksIterator messages = ofMessages.first();
-      RocksIterator letters = ofLetters.first();
+    try (PartitionWalk partitions = new PartitionWalk(db, spaces, request.point(), request.after())) {
       do {
-        byte[] next = PartitionQueries.first(PartitionQueries.next(messages, OutboxLayout.inSpace(space, from)),
-            PartitionQueries.next(letters, OutboxLayout.inSpace(DEAD_LETTER, from)));
+        byte[] next = partitions.next();
         if (next == null) {
           return new OutboxesPage(request.shard(), found, null, end);
         }
@@ -137,7 +132,6 @@ final class OutboxSummaries {
             found.add(outbox);
           }
         }
-        from = KeyLayout.afterAll(KeyLayout.prefix(last));
       } while (found.size() < Math.min(request.limit(), MAX_LISTED) && !isLate.getAsBoolean());
     }
     return new OutboxesPage(request.shard(), found, last, end);
@@ -147,13 +141,9 @@ final class OutboxSummaries {
     byte[] prefix = KeyLayout.prefix(partition);
     Ages ages = new Ages(nowMs);
     int dead = 0;
-    try (RangeIterator ofQueues = within(db, OutboxLayout.inSpace(OutboxLayout.QUEUE, prefix));
-        RangeIterator ofLetters = within(db, OutboxLayout.inSpace(DEAD_LETTER, prefix))) {
-      RocksIterator queues = ofQueues.first();
-      for (; queues.isValid(); queues.next()) {
-        ages.add(db, queues.key(), Queue.of(queues.value()));
-      }
-      queues.status();
+    RangeIterator.forEach(db, KeySpace.QUEUE.key(prefix), queue -> ages.add(db, queue.key(), Queue.of(queue.value())));
+    byte[] first = DEAD_LETTER.key(prefix);
+    try (RangeIterator ofLetters = new RangeIterator(db, first, KeyLayout.afterAll(first), null)) {
       RocksIterator letters = ofLetters.first();
       for (; letters.isValid() && dead < OutboxSummary.MAX_COUNTED; letters.next()) {
         dead++;
@@ -162,9 +152,5 @@ final class OutboxSummaries {
     }
     long size = OutboxLayout.numberOf(db.get(OutboxLayout.count(prefix)));
     return new ListedOutbox(partition, size, dead, ages.stuck, ages.oldestMs);
-  }
-
-  private static RangeIterator within(RocksDB db, byte[] prefix) {
-    return new RangeIterator(db, prefix, KeyLayout.afterAll(prefix), null);
   }
 }

@@ -1,5 +1,7 @@
 package io.borough.verticles.storage;
 
+import static io.borough.verticles.storage.StoreVerifier.require;
+
 import io.borough.error.ErrorCode;
 import io.borough.error.Failures;
 import io.borough.impl.client.request.StoredMessage;
@@ -7,15 +9,15 @@ import io.borough.impl.command.OutboxChange;
 import io.borough.verticles.statemachine.OutboxTotals;
 import io.borough.verticles.storage.format.KeyLayout;
 import io.borough.verticles.storage.format.KeyLayout.Expiring;
+import io.borough.verticles.storage.format.KeySpace;
 import io.borough.verticles.storage.format.OutboxLayout;
 import io.borough.verticles.storage.format.OutboxLayout.Letter;
 import io.borough.verticles.storage.format.OutboxLayout.Queue;
 import io.borough.verticles.storage.rocks.RangeIterator;
 import io.vertx.core.buffer.Buffer;
-import java.util.Arrays;
+import java.util.EnumSet;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
-import org.rocksdb.RocksIterator;
 
 /**
  * Checks the records of {@link OutboxLayout} in a database that nobody writes: that each can be read, that delivery
@@ -41,13 +43,10 @@ final class OutboxVerifier {
 
   /** Throws {@code CORRUPT_DATA} with the first problem. */
   void verify() throws RocksDBException {
-    try (RangeIterator range =
-        new RangeIterator(db, new byte[] {OutboxLayout.MESSAGE}, new byte[] {OutboxLayout.QUEUE + 1}, null)) {
-      RocksIterator records = range.first();
-      for (; records.isValid(); records.next()) {
-        verify(records.key(), records.value());
+    try {
+      for (KeySpace space : EnumSet.range(KeySpace.MESSAGE, KeySpace.QUEUE)) {
+        RangeIterator.forEach(db, space.prefix(), each -> verify(space, each.key(), each.value()));
       }
-      records.status(); // throws after a failure, which looks like the end
       OutboxTotals totals = OutboxLayout.totalsOf(db.get(OutboxLayout.TOTALS_KEY));
       OutboxTotals found = new OutboxTotals(queued, delayed, dead);
       require(totals.equals(found), "the shard counts " + totals + ", and has " + found);
@@ -57,13 +56,11 @@ final class OutboxVerifier {
     }
   }
 
-  private void verify(byte[] key, byte[] value) throws RocksDBException {
+  private void verify(KeySpace space, byte[] key, byte[] value) throws RocksDBException {
     String partition = KeyLayout.partition(key);
-    byte[] prefix = OutboxLayout.inSpace(key[0], KeyLayout.prefix(partition));
-    require(Arrays.equals(key, 0, prefix.length, prefix, 0, prefix.length), "a key of an outbox has a wrong hash");
-    require(KeyLayout.revision(value) <= revision, "an outbox has a record of a future revision: " + partition);
-    switch (key[0]) {
-      case OutboxLayout.MESSAGE -> {
+    byte[] prefix = KeyLayout.prefixOf(key);
+    switch (space) {
+      case MESSAGE -> {
         queued++;
         long number = message(key, KeyLayout.userValue(value));
         byte[] stored = db.get(OutboxLayout.queue(prefix, OutboxLayout.queueName(key).receiver()));
@@ -71,27 +68,27 @@ final class OutboxVerifier {
         require(queue != null && number >= queue.first() && number <= queue.last(),
             "message " + number + " is in no queue: " + partition);
       }
-      case OutboxLayout.DELAYED -> {
+      case DELAYED -> {
         delayed++;
         long number = message(key, KeyLayout.userValue(value));
         require(db.get(Expiring.MESSAGES.pointer(KeyLayout.expiresMs(value), key)) != null,
             "delayed message " + number + " would never be due: " + partition);
       }
-      case OutboxLayout.DEAD_LETTER -> {
+      case DEAD_LETTER -> {
         dead++;
         Letter letter = Letter.of(value);
         require(message(key, letter.message()) == StoredMessage.Refusal.of(letter.refusal()).number(),
             "a dead letter has two numbers: " + partition);
       }
-      case OutboxLayout.QUEUE -> {
+      case QUEUE -> {
         Queue queue = Queue.of(value);
         queue.failureOf(queue.first());
-        require(db.get(OutboxLayout.message(OutboxLayout.MESSAGE, key, queue.last())) != null,
+        require(db.get(OutboxLayout.message(KeySpace.MESSAGE, key, queue.last())) != null,
             "a queue lacks its last message: " + partition);
       }
-      case OutboxLayout.COUNT -> {
-        long records = count(OutboxLayout.MESSAGE, prefix) + count(OutboxLayout.DELAYED, prefix)
-            + count(OutboxLayout.DEAD_LETTER, prefix);
+      case OUTBOX_COUNT -> {
+        long records = count(KeySpace.MESSAGE, prefix) + count(KeySpace.DELAYED, prefix)
+            + count(KeySpace.DEAD_LETTER, prefix);
         require(records > 0 && records == OutboxLayout.numberOf(value),
             "an outbox counts " + OutboxLayout.numberOf(value) + " messages, and has " + records + ": " + partition);
         counted += records;
@@ -108,22 +105,7 @@ final class OutboxVerifier {
     return number;
   }
 
-  private long count(byte space, byte[] prefix) throws RocksDBException {
-    byte[] first = OutboxLayout.inSpace(space, prefix);
-    long count = 0;
-    try (RangeIterator range = new RangeIterator(db, first, KeyLayout.afterAll(first), null)) {
-      RocksIterator records = range.first();
-      for (; records.isValid(); records.next()) {
-        count++;
-      }
-      records.status();
-    }
-    return count;
-  }
-
-  private static void require(boolean holds, String problem) {
-    if (!holds) {
-      throw ErrorCode.CORRUPT_DATA.failure(problem);
-    }
+  private long count(KeySpace space, byte[] prefix) throws RocksDBException {
+    return RangeIterator.forEach(db, space.key(prefix), each -> { });
   }
 }

@@ -8,20 +8,19 @@ import io.borough.impl.message.StorageMessages.PartitionsRequest;
 import io.borough.impl.topology.Arc;
 import io.borough.impl.topology.ShardId;
 import io.borough.verticles.storage.format.KeyLayout;
-import io.borough.verticles.storage.format.TaskLayout;
-import io.borough.verticles.storage.rocks.RangeIterator;
+import io.borough.verticles.storage.format.KeySpace;
+import io.borough.verticles.storage.format.KeySpace.Trait;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
-import org.rocksdb.RocksIterator;
 
 /** Lists the partitions of a store that have an entry, a timer or a task, with a look-up for each. Any thread. */
 final class PartitionQueries {
   private static final int MAX_LOOKED_AT = 10_000; // for one page: some hundredths of a second when they are in memory
   private static final long MAX_NANOS = 100_000_000; // for one page from a slow disk: its caller waits 1.5 s at most
+  private static final List<KeySpace> LISTED = KeySpace.where(space -> space.is(Trait.LISTED));
 
   private PartitionQueries() {}
 
@@ -40,20 +39,12 @@ final class PartitionQueries {
   private static PartitionsPage list(RocksDB db, Arc arc, PartitionsRequest request, long untilNanos, Ticker ticker)
       throws RocksDBException {
     Long end = arc == null ? null : arc.last();
-    byte[] from = request.after() == null ? KeyLayout.from(request.point())
-        : KeyLayout.afterAll(KeyLayout.prefix(request.after()));
     List<String> names = new ArrayList<>();
     String last = null;
-    try (RangeIterator ofEntries = RangeIterator.toEndOfSpace(db, from);
-        RangeIterator ofTimers = RangeIterator.toEndOfSpace(db, KeyLayout.amongTimers(from));
-        RangeIterator ofTasks = RangeIterator.toEndOfSpace(db, TaskLayout.count(from))) {
-      RocksIterator entries = ofEntries.first();
-      RocksIterator timers = ofTimers.first();
-      RocksIterator tasks = ofTasks.first();
+    try (PartitionWalk partitions = new PartitionWalk(db, LISTED, request.point(), request.after())) {
       for (int looked = 0; looked < MAX_LOOKED_AT && names.size() < request.limit()
           && (looked == 0 || ticker.nanos() - untilNanos < 0); looked++) {
-        byte[] next = first(first(next(entries, from), next(timers, KeyLayout.amongTimers(from))),
-            next(tasks, TaskLayout.count(from)));
+        byte[] next = partitions.next();
         if (next == null) {
           return new PartitionsPage(request.shard(), names, null, end);
         }
@@ -61,7 +52,6 @@ final class PartitionQueries {
         if (FeedScope.isFoundBy(request.prefix(), last) && (arc == null || KeyLayout.isWithin(arc, next))) {
           names.add(last);
         }
-        from = KeyLayout.afterAll(KeyLayout.prefix(last));
       }
     }
     return new PartitionsPage(request.shard(), names, last, end);
@@ -74,22 +64,5 @@ final class PartitionQueries {
       throw ErrorCode.PARTITION_MOVED.failure("these partitions do not belong to shard " + shard);
     }
     return arc;
-  }
-
-  /** Returns the first key from one on in the same space, or null. */
-  static byte[] next(RocksIterator keys, byte[] from) throws RocksDBException {
-    if (keys.isValid() && Arrays.compareUnsigned(keys.key(), from) < 0) {
-      keys.seek(from);
-    }
-    keys.status(); // throws after a failure, which looks like the end
-    return keys.isValid() ? keys.key() : null;
-  }
-
-  /** Returns the key whose partition comes first. */
-  static byte[] first(byte[] entry, byte[] timer) {
-    if (entry == null || timer == null) {
-      return entry == null ? timer : entry;
-    }
-    return Arrays.compareUnsigned(entry, 1, entry.length, timer, 1, timer.length) <= 0 ? entry : timer;
   }
 }

@@ -19,6 +19,7 @@ import io.borough.impl.topology.Arc;
 import io.borough.impl.topology.NamePattern;
 import io.borough.info.PendingWork.Kind;
 import io.borough.verticles.storage.format.KeyLayout;
+import io.borough.verticles.storage.format.KeySpace;
 import io.borough.verticles.storage.format.OutboxLayout;
 import io.borough.verticles.storage.format.OutboxLayout.Letter;
 import io.borough.verticles.storage.format.TaskLayout;
@@ -35,8 +36,8 @@ import org.rocksdb.RocksIterator;
 final class PendingQuery {
 
   /** In the order in which a message moves through them, so that the count does not miss one that becomes due. */
-  private static final List<Byte> SPACES =
-      List.of(KeyLayout.TIMER, OutboxLayout.DELAYED, OutboxLayout.MESSAGE, OutboxLayout.DEAD_LETTER, TaskLayout.TASK);
+  private static final List<KeySpace> SPACES =
+      List.of(KeySpace.TIMER, KeySpace.DELAYED, KeySpace.MESSAGE, KeySpace.DEAD_LETTER, KeySpace.TASK);
 
   private static final long PAGE_MS = 10;
   private static final int PAGE_GROUPS = 100;
@@ -55,7 +56,7 @@ final class PendingQuery {
   /** Returns the counts of the next records, of which it reads at least one. */
   static PendingPage page(RocksStore store, PendingRequest request, Ticker ticker) {
     Buffer from = request.from();
-    if (from != null && (from.length() == 0 || !SPACES.contains(from.getByte(0)))) {
+    if (from != null && (from.length() == 0 || SPACES.stream().noneMatch(space -> space.id() == from.getByte(0)))) {
       throw ErrorCode.INVALID_ARGUMENT.failure("no page of pending work begins at this key");
     }
     Arc arc = PartitionQueries.arcWith(store, request.shard(), request.point());
@@ -65,13 +66,13 @@ final class PendingQuery {
 
   private PendingPage read(RocksDB db) throws RocksDBException {
     byte[] from = request.from() == null ? startOf(SPACES.get(0)) : request.from().getBytes();
-    for (byte space : SPACES.subList(SPACES.indexOf(from[0]), SPACES.size())) {
-      try (RangeIterator range = RangeIterator.toEndOfSpace(db, space == from[0] ? from : startOf(space))) {
+    for (KeySpace space : SPACES.stream().dropWhile(each -> each.id() != from[0]).toList()) {
+      try (RangeIterator range = RangeIterator.toEndOfSpace(db, space.id() == from[0] ? from : startOf(space))) {
         RocksIterator records = range.first();
         for (; records.isValid(); records.next()) {
           byte[] key = records.key();
           if (arc == null || KeyLayout.isWithin(arc, key)) {
-            addRecord(key, records.value());
+            addRecord(space, key, records.value());
           }
           if (counts.size() >= PAGE_GROUPS || pageEnd.hasPassed()) {
             return pageBefore(Buffer.buffer(KeyLayout.after(key)));
@@ -83,30 +84,30 @@ final class PendingQuery {
     return pageBefore(null);
   }
 
-  private byte[] startOf(byte space) {
-    return OutboxLayout.inSpace(space, KeyLayout.from(request.point()));
+  private byte[] startOf(KeySpace space) {
+    return space.key(KeyLayout.from(request.point()));
   }
 
   private PendingPage pageBefore(Buffer next) {
     return new PendingPage(request.shard(), List.copyOf(counts.values()), next, arc == null ? null : arc.last());
   }
 
-  private void addRecord(byte[] key, byte[] value) {
+  private void addRecord(KeySpace space, byte[] key, byte[] value) {
     String holder = KeyLayout.partition(key);
-    switch (key[0]) {
-      case KeyLayout.TIMER -> {
+    switch (space) {
+      case TIMER -> {
         if (KeyLayout.expiresMs(value) != ImportMark.AT_MS) {
           PayloadParts payload = StoredTimer.of(KeyLayout.userValue(value)).payload();
           add(Kind.TIMER, holder, header(payload, Timer.CALLS_METHOD) == null ? null : methodOf(payload), holder);
         }
       }
-      case TaskLayout.TASK -> {
+      case TASK -> {
         if (KeyLayout.userKey(key).length() > 0) { // the record without a key is the partition's number of tasks
           StoredTask task = TaskLayout.taskOf(key, value);
           add(task.ended() ? Kind.TASK_RESULT : Kind.TASK, holder, task.name(), holder);
         }
       }
-      case OutboxLayout.DEAD_LETTER -> {
+      case DEAD_LETTER -> {
         Letter letter = Letter.of(value);
         addMessage(Kind.DEAD_LETTER, holder, letter.receiver(), letter.message());
       }

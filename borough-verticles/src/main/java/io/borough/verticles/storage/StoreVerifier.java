@@ -1,6 +1,7 @@
 package io.borough.verticles.storage;
 
 import io.borough.error.BoroughException;
+import io.borough.error.ErrorCode;
 import io.borough.error.StorageException;
 import io.borough.impl.async.Ticker;
 import io.borough.verticles.io.FileProblem;
@@ -9,23 +10,22 @@ import io.borough.verticles.storage.apply.ErasureTable;
 import io.borough.verticles.storage.apply.ReplyTable;
 import io.borough.verticles.storage.format.AppliedState;
 import io.borough.verticles.storage.format.KeyLayout;
+import io.borough.verticles.storage.format.KeySpace;
+import io.borough.verticles.storage.rocks.RangeIterator;
 import io.borough.verticles.storage.rocks.RocksLibrary;
 import io.borough.verticles.storage.rocks.StoreFolder;
 import io.borough.verticles.storage.rocks.TableVerifier;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.rocksdb.LiveFileMetaData;
 import org.rocksdb.Options;
-import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
-import org.rocksdb.RocksIterator;
 
 /**
  * Reads a whole database or snapshot of a stopped node, and writes nothing: opens it read-only, verifies the checksum
@@ -33,8 +33,6 @@ import org.rocksdb.RocksIterator;
  */
 public final class StoreVerifier {
   private static final Pattern PLACE = Pattern.compile(" in (.+\\.sst) offset (\\d{1,18})"); // in RocksDB's messages
-  private static final int LENGTH_AT = 9;
-  private static final int NAME_AT = 11;
 
   private final FileProblem.Sink problems;
   private final Predicate<Path> isNew;
@@ -99,13 +97,18 @@ public final class StoreVerifier {
         applied = stored == null ? AppliedState.NOTHING : AppliedState.read(stored);
         format = formatOf(db.get(KeyLayout.FORMAT_KEY), folder);
         EntryApplier.holdOf(db.get(KeyLayout.HOLD_KEY));
-        entries = verifyEntries(db, folder, applied);
-        ErasureTable.load(db, ReplyTable.load(db));
-        new OutboxVerifier(db, applied.revision()).verify();
-        String ofTasks = TaskVerifier.problemOf(db);
-        if (ofTasks != null) {
-          problems.add(folder, ofTasks);
+        long revision = applied.revision();
+        for (KeySpace space : KeySpace.values()) {
+          long records = RangeIterator.forEach(db, space.prefix(), each -> {
+            if (space.isByPartition()) {
+              verifyRecord(each.key(), KeyLayout.revision(each.value()), revision);
+            }
+          });
+          entries += space == KeySpace.ENTRY ? records : 0;
         }
+        ErasureTable.load(db, ReplyTable.load(db));
+        new OutboxVerifier(db, revision).verify();
+        new TaskVerifier(db).verify();
       } catch (RocksDBException | BoroughException e) {
         add(folder, e);
       }
@@ -148,45 +151,20 @@ public final class StoreVerifier {
     return format;
   }
 
-  /** Reads each key and value, and returns how many keys are the users'. */
-  private long verifyEntries(RocksDB db, Path folder, AppliedState applied) throws RocksDBException {
-    long entries = 0;
-    byte[] prefix = {};
-    try (ReadOptions reading = new ReadOptions().setFillCache(false).setVerifyChecksums(true);
-        RocksIterator each = db.newIterator(reading)) {
-      for (each.seekToFirst(); each.isValid(); each.next()) {
-        byte[] key = each.key();
-        if (key.length == 0 || key[0] != 1) {
-          continue; // metadata and sessions
-        }
-        entries++;
-        if (prefix.length == 0 || !startsWith(key, prefix)) {
-          prefix = prefixOf(key);
-        }
-        long revision = KeyLayout.revision(each.value());
-        if (prefix.length == 0 || revision > applied.revision()) {
-          problems.add(folder, prefix.length == 0 ? "there is a key of " + key.length + " bytes that no version writes"
-              : "there is a value of revision " + revision + ", and the last revision is " + applied.revision());
-          return entries;
-        }
-      }
-      each.status();
+  private static void verifyRecord(byte[] key, long revision, long lastRevision) {
+    if (!KeyLayout.namesPartition(key)) {
+      throw ErrorCode.CORRUPT_DATA.failure("there is a key of " + key.length + " bytes that no version writes");
+    } else if (revision > lastRevision) {
+      throw ErrorCode.CORRUPT_DATA.failure(
+          "there is a value of revision " + revision + ", and the last revision is " + lastRevision);
     }
-    return entries;
   }
 
-  /** Returns the part of a stored key that names its partition; empty when it names none. */
-  private static byte[] prefixOf(byte[] key) {
-    int length = key.length < NAME_AT ? Integer.MAX_VALUE : (key[LENGTH_AT] & 0xff) << 8 | key[LENGTH_AT + 1] & 0xff;
-    if (length > key.length - NAME_AT) {
-      return new byte[0];
+  /** Throws {@code CORRUPT_DATA} unless a fact holds. */
+  static void require(boolean holds, String problem) {
+    if (!holds) {
+      throw ErrorCode.CORRUPT_DATA.failure(problem);
     }
-    byte[] prefix = KeyLayout.prefix(Arrays.copyOfRange(key, NAME_AT, NAME_AT + length));
-    return startsWith(key, prefix) ? prefix : new byte[0];
-  }
-
-  private static boolean startsWith(byte[] key, byte[] prefix) {
-    return key.length >= prefix.length && Arrays.mismatch(key, 0, prefix.length, prefix, 0, prefix.length) < 0;
   }
 
   private void add(Path file, Exception failure) {

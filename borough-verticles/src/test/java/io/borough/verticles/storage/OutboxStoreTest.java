@@ -19,7 +19,7 @@ import io.borough.impl.message.OutboxMessages.QueueName;
 import io.borough.impl.topology.PartitionHash;
 import io.borough.testing.UnitTest;
 import io.borough.verticles.io.FileProblem;
-import io.borough.verticles.storage.format.OutboxLayout;
+import io.borough.verticles.storage.format.KeySpace;
 import io.vertx.core.buffer.Buffer;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -139,7 +139,7 @@ class OutboxStoreTest extends OpenStore {
       for (Map.Entry<String, String> record : records.entrySet()) {
         byte[] key = HexFormat.of().parseHex(record.getKey());
         byte[] value = HexFormat.of().parseHex(record.getValue());
-        if (key[0] != OutboxLayout.MARK) {
+        if (key[0] != KeySpace.MARK.id()) {
           db.delete(key);
           assertThat(problemsOf(folder)).as("without " + record.getKey()).hasSize(1);
         }

@@ -2,6 +2,7 @@ package io.borough.verticles.storage;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.borough.error.StorageException;
 import io.borough.impl.client.request.TaskOutcome;
 import io.borough.impl.client.request.TaskRules;
 import io.borough.impl.command.Command;
@@ -18,13 +19,15 @@ import io.borough.impl.message.TaskMessages.StoredTask;
 import io.borough.testing.UnitTest;
 import io.borough.verticles.statemachine.TaskTotals;
 import io.borough.verticles.storage.format.KeyLayout;
-import io.borough.verticles.storage.format.TaskLayout;
+import io.borough.verticles.storage.format.KeySpace;
 import io.vertx.core.buffer.Buffer;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
+import org.rocksdb.RocksDB;
+import org.rocksdb.RocksDBException;
 import org.rocksdb.RocksIterator;
 
 /** The bytes of tasks in the log and in a store, and what their changes do. */
@@ -48,7 +51,7 @@ class TaskStoreTest extends OpenStore {
     return store.onCurrent(current -> current.use("read", db -> {
       List<String> found = new ArrayList<>();
       try (RocksIterator each = db.newIterator()) {
-        for (each.seek(new byte[] {TaskLayout.TASK}); each.isValid(); each.next()) {
+        for (each.seek(KeySpace.TASK.prefix()); each.isValid(); each.next()) {
           found.add((HEX.formatHex(each.key()) + "=" + HEX.formatHex(each.value())).replace(hash, "#"));
         }
       }
@@ -57,7 +60,16 @@ class TaskStoreTest extends OpenStore {
   }
 
   private String problem() {
-    return store.onCurrent(current -> current.use("verify", TaskVerifier::problemOf));
+    return store.onCurrent(current -> current.use("verify", TaskStoreTest::problemOf));
+  }
+
+  private static String problemOf(RocksDB db) throws RocksDBException {
+    try {
+      new TaskVerifier(db).verify();
+      return null;
+    } catch (StorageException e) {
+      return e.getMessage();
+    }
   }
 
   private StoredTask task() {
@@ -136,7 +148,7 @@ class TaskStoreTest extends OpenStore {
       assertThat(problem()).isNull();
       String found = store.onCurrent(current -> current.use("damage", db -> {
         db.delete(HEX.parseHex(parts[0]));
-        String seen = TaskVerifier.problemOf(db);
+        String seen = problemOf(db);
         db.put(HEX.parseHex(parts[0]), HEX.parseHex(parts[1]));
         return seen;
       }));

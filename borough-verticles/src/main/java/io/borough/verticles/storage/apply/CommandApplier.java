@@ -15,6 +15,8 @@ import io.borough.impl.topology.FeatureLevel;
 import io.borough.verticles.statemachine.TaskTotals;
 import io.borough.verticles.storage.feed.FeedRecord;
 import io.borough.verticles.storage.format.KeyLayout;
+import io.borough.verticles.storage.format.KeySpace;
+import io.borough.verticles.storage.format.KeySpace.Effect;
 import io.borough.verticles.storage.format.ReplyRecord;
 import io.vertx.core.buffer.Buffer;
 import java.nio.ByteBuffer;
@@ -39,6 +41,7 @@ final class CommandApplier implements CommandView.Visitor<RocksDBException> {
   static final long MAX_TTL_MS = KeyLayout.MAX_TTL_MS;
 
   private static final int METADATA_BYTES = 256;
+  private static final List<KeySpace> CLEARED_BY_DROP = KeySpace.where(space -> space.onDrop() == Effect.CLEARED);
 
   private final RocksDB db;
   private final long term;
@@ -448,7 +451,8 @@ final class CommandApplier implements CommandView.Visitor<RocksDBException> {
     if (tasks != null || !taskTotals.isEmpty()) {
       tasks().drop(prefix, revision);
     }
-    for (byte[] first : KeyLayout.dropped(prefix)) {
+    for (KeySpace space : CLEARED_BY_DROP) {
+      byte[] first = space.key(prefix);
       byte[] end = KeyLayout.afterAll(first);
       batch.deleteRange(first, end);
       watched.subMap(first, end).replaceAll((key, now) -> Condition.ABSENT);

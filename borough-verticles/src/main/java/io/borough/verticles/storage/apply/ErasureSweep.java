@@ -3,11 +3,14 @@ package io.borough.verticles.storage.apply;
 import io.borough.impl.command.OpenErasure;
 import io.borough.verticles.storage.format.KeyLayout;
 import io.borough.verticles.storage.format.KeyLayout.Expiring;
+import io.borough.verticles.storage.format.KeySpace.Effect;
 import io.borough.verticles.storage.rocks.RangeIterator;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.RocksIterator;
@@ -24,7 +27,9 @@ final class ErasureSweep {
   private static final int LOOKUP_WORK = 10;
   private static final int BYTES_PER_WORK = 256;
   private static final int GROUP_BYTES = 1 + 2 * Long.BYTES;
-  private static final List<Expiring> KINDS = List.of(Expiring.ENTRIES, Expiring.TIMERS, Expiring.REPLIES);
+  private static final List<Expiring> KINDS = Stream.of(Expiring.values())
+      .filter(kind -> kind.pointers().onErasure() == Effect.SWEPT || kind.records().onErasure() == Effect.EMPTIED)
+      .sorted(Comparator.comparing(Expiring::pointers)).toList();
 
   private final RocksDB db;
   private final RawWriteBatch batch;
@@ -91,14 +96,19 @@ final class ErasureSweep {
     if (length == RocksDB.NOT_FOUND || KeyLayout.expiresMs(header) != pointerMs) {
       indexOf(kind).removePointer(batch, key, pointerMs);
       changed = true;
-    } else if (kind == Expiring.REPLIES && length > header.length && KeyLayout.revision(header) < erasedAt) {
+    } else if (kind.records().onErasure() == Effect.EMPTIED && length > header.length
+        && KeyLayout.revision(header) < erasedAt) {
       batch.put(key, header);
       changed = true;
     }
   }
 
   private ExpiryIndex indexOf(Expiring kind) {
-    return kind == Expiring.ENTRIES ? indexes.entries()
-        : kind == Expiring.TIMERS ? indexes.timers() : indexes.replies();
+    return switch (kind) {
+      case ENTRIES -> indexes.entries();
+      case REPLIES -> indexes.replies();
+      case TIMERS -> indexes.timers();
+      case MESSAGES -> indexes.messages();
+    };
   }
 }

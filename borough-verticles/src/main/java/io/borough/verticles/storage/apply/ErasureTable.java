@@ -5,6 +5,7 @@ import io.borough.impl.command.ErasureStep;
 import io.borough.impl.command.OpenErasure;
 import io.borough.impl.topology.PartitionHash;
 import io.borough.verticles.storage.format.ErasureLayout;
+import io.borough.verticles.storage.format.KeySpace;
 import io.borough.verticles.storage.rocks.RangeIterator;
 import java.util.List;
 import java.util.Map;
@@ -14,7 +15,6 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
-import org.rocksdb.RocksIterator;
 
 /**
  * Keeps the records of a shard's erasures, and the open ones also in memory.
@@ -46,22 +46,16 @@ public final class ErasureTable {
    */
   public static ErasureTable load(RocksDB db, ReplyTable replies) throws RocksDBException {
     ErasureTable table = new ErasureTable(replies);
-    read(db, ErasureLayout.open(0), OpenErasure.class, each -> table.byRevision.put(each.revision(), each));
-    read(db, ErasureLayout.complete(0), CompleteErasure.class, each -> table.complete.add(each.revision()));
+    read(db, KeySpace.OPEN_ERASURE, OpenErasure.class, each -> table.byRevision.put(each.revision(), each));
+    read(db, KeySpace.COMPLETE_ERASURE, CompleteErasure.class, each -> table.complete.add(each.revision()));
     table.sweep = ErasureLayout.read(ErasureLayout.Sweep.class, db.get(ErasureLayout.SWEEP_KEY));
     table.open = List.copyOf(table.byRevision.values());
     return table;
   }
 
-  private static <R extends Record> void read(RocksDB db, byte[] first, Class<R> type, Consumer<R> reader)
+  private static <R extends Record> void read(RocksDB db, KeySpace space, Class<R> type, Consumer<R> reader)
       throws RocksDBException {
-    try (RangeIterator range = RangeIterator.toEndOfSpace(db, first)) {
-      RocksIterator each = range.first();
-      for (; each.isValid(); each.next()) {
-        reader.accept(ErasureLayout.read(type, each.value()));
-      }
-      each.status(); // throws after a failure, which looks like the end
-    }
+    RangeIterator.forEach(db, space.prefix(), each -> reader.accept(ErasureLayout.read(type, each.value())));
   }
 
   /** Returns the open erasures by ascending revision. */

@@ -6,6 +6,7 @@ import io.borough.impl.command.OutboxCondition;
 import io.borough.impl.message.OutboxMessages.QueueName;
 import io.borough.verticles.statemachine.OutboxTotals;
 import io.borough.verticles.storage.format.KeyLayout;
+import io.borough.verticles.storage.format.KeySpace;
 import io.borough.verticles.storage.format.OutboxLayout;
 import io.borough.verticles.storage.format.OutboxLayout.Letter;
 import io.borough.verticles.storage.format.OutboxLayout.Queue;
@@ -22,7 +23,6 @@ import java.util.Map;
 import java.util.Set;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
-import org.rocksdb.RocksIterator;
 
 /**
  * Applies the {@link OutboxChange}s of one log entry, and checks its {@link OutboxCondition}s. Each sees the changes
@@ -102,7 +102,7 @@ final class OutboxApplier {
       return;
     }
     long dueMs = after(send.delayMs());
-    byte[] key = OutboxLayout.message(OutboxLayout.DELAYED, OutboxLayout.queue(prefix, send.receiver()), nextNumber());
+    byte[] key = OutboxLayout.message(KeySpace.DELAYED, OutboxLayout.queue(prefix, send.receiver()), nextNumber());
     batch.put(key, OutboxLayout.value(revision, dueMs, send.message()));
     delayedIndex.add(batch, key, dueMs);
     delayed++;
@@ -111,7 +111,7 @@ final class OutboxApplier {
   private void enqueue(String receiver, Buffer message) throws RocksDBException {
     long number = nextNumber();
     byte[] key = OutboxLayout.queue(prefix, receiver);
-    batch.put(OutboxLayout.message(OutboxLayout.MESSAGE, key, number), OutboxLayout.value(revision, timersMs, message));
+    batch.put(OutboxLayout.message(KeySpace.MESSAGE, key, number), OutboxLayout.value(revision, timersMs, message));
     Queue former = queue(key);
     Queue longer = former == null ? new Queue(number, number, 0, NO_FAILURE)
         : new Queue(former.first(), number, former.pausedUntilMs(), former.failure());
@@ -135,22 +135,13 @@ final class OutboxApplier {
   }
 
   private int removeMessages(byte[] queue, long first, long last) throws RocksDBException {
-    byte[] from = OutboxLayout.message(OutboxLayout.MESSAGE, queue, first);
+    byte[] from = OutboxLayout.message(KeySpace.MESSAGE, queue, first);
     if (first == last) {
       batch.delete(from);
       return 1;
     }
-    int removed = 0;
-    byte[] end = OutboxLayout.message(OutboxLayout.MESSAGE, queue, last + 1);
-    try (RangeIterator range = new RangeIterator(db, from, end, null)) {
-      RocksIterator messages = range.first();
-      for (; messages.isValid(); messages.next()) {
-        batch.delete(messages.key());
-        removed++;
-      }
-      messages.status(); // throws after a failure, which looks like the end
-    }
-    return removed;
+    byte[] end = OutboxLayout.message(KeySpace.MESSAGE, queue, last + 1);
+    return (int) RangeIterator.forEach(db, from, end, message -> batch.delete(message.key()));
   }
 
   private void noteFailure(OutboxChange.NoteFailure failure) throws RocksDBException {
@@ -163,7 +154,7 @@ final class OutboxApplier {
 
   private void release(OutboxChange.Release release) throws RocksDBException {
     byte[] queue = OutboxLayout.queue(prefix, release.receiver());
-    byte[] key = OutboxLayout.message(OutboxLayout.DELAYED, queue, release.number());
+    byte[] key = OutboxLayout.message(KeySpace.DELAYED, queue, release.number());
     byte[] stored = get(key);
     delayedIndex.removePointer(batch, key, release.dueMs());
     if (stored != null) {
@@ -202,15 +193,9 @@ final class OutboxApplier {
   void erase(byte[] partition, long ofCommand) throws RocksDBException {
     prefix = partition;
     revision = ofCommand;
-    byte[] first = OutboxLayout.inSpace(OutboxLayout.DEAD_LETTER, prefix);
+    byte[] first = KeySpace.DEAD_LETTER.key(prefix);
     Set<ByteBuffer> letters = new HashSet<>();
-    try (RangeIterator range = new RangeIterator(db, first, KeyLayout.afterAll(first), null)) {
-      RocksIterator each = range.first();
-      for (; each.isValid(); each.next()) {
-        letters.add(ByteBuffer.wrap(each.key()));
-      }
-      each.status();
-    }
+    RangeIterator.forEach(db, first, each -> letters.add(ByteBuffer.wrap(each.key())));
     changed.forEach((key, value) -> {
       if (value == null) {
         letters.remove(key);

@@ -2,6 +2,7 @@ package io.borough.verticles.storage.apply;
 
 import io.borough.impl.command.GeneratedId;
 import io.borough.verticles.storage.format.KeyLayout;
+import io.borough.verticles.storage.format.KeySpace;
 import io.borough.verticles.storage.format.ReplyRecord;
 import io.borough.verticles.storage.rocks.RangeIterator;
 import java.util.ArrayList;
@@ -11,7 +12,6 @@ import java.util.Map;
 import java.util.UUID;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
-import org.rocksdb.RocksIterator;
 
 /**
  * Keeps the replies to requests with generated ids in their callers' sessions: one record for each session and log
@@ -61,13 +61,8 @@ public final class ReplyTable {
    */
   public static ReplyTable load(RocksDB db) throws RocksDBException {
     ReplyTable table = new ReplyTable();
-    try (RangeIterator range = RangeIterator.toEndOfSpace(db, KeyLayout.replySessions())) {
-      RocksIterator stored = range.first();
-      for (; stored.isValid(); stored.next()) {
-        table.restore(stored.key(), ReplyRecord.read(stored.value()));
-      }
-      stored.status();
-    }
+    RangeIterator.forEach(db, KeySpace.SESSION_REPLY.prefix(),
+        each -> table.restore(each.key(), ReplyRecord.read(each.value())));
     return table;
   }
 

@@ -3,6 +3,7 @@ package io.borough.verticles.storage.apply;
 import io.borough.impl.command.CommandResult;
 import io.borough.impl.command.WriteId;
 import io.borough.verticles.storage.format.KeyLayout;
+import io.borough.verticles.storage.format.KeySpace;
 import io.borough.verticles.storage.rocks.RangeIterator;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -14,7 +15,6 @@ import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
-import org.rocksdb.RocksIterator;
 
 /**
  * Makes sure that a write that is sent again happens once. Keeps the results of writes that may be sent again in memory
@@ -54,15 +54,9 @@ public final class SessionTable {
   /** Reads the sessions of a store. */
   static SessionTable load(RocksDB db, Bounds bounds) throws RocksDBException {
     SessionTable sessions = new SessionTable(bounds);
-    try (RangeIterator range = RangeIterator.toEndOfSpace(db, KeyLayout.sessions())) {
-      RocksIterator records = range.first();
-      for (; records.isValid(); records.next()) {
-        byte[] key = records.key();
-        sessions.byId.computeIfAbsent(KeyLayout.session(key), WriteSession::new)
-            .restore(KeyLayout.sessionIndex(key), records.value());
-      }
-      records.status();
-    }
+    RangeIterator.forEach(db, KeySpace.SESSION.prefix(), each ->
+        sessions.byId.computeIfAbsent(KeyLayout.session(each.key()), WriteSession::new)
+            .restore(KeyLayout.sessionIndex(each.key()), each.value()));
     sessions.byId.values().forEach(session -> {
       sessions.bySilence.add(session);
       sessions.answers += session.size();

@@ -7,11 +7,13 @@ import io.borough.impl.message.TaskMessages.StoredTask;
 import io.borough.impl.message.TaskMessages.TaskPosition;
 import io.borough.verticles.statemachine.TaskTotals;
 import io.borough.verticles.storage.format.KeyLayout;
+import io.borough.verticles.storage.format.KeySpace;
 import io.borough.verticles.storage.format.OutboxLayout;
 import io.borough.verticles.storage.format.TaskLayout;
 import io.borough.verticles.storage.rocks.RangeIterator;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -21,7 +23,6 @@ import java.util.Set;
 import java.util.TreeMap;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
-import org.rocksdb.RocksIterator;
 
 /**
  * Applies the {@link TaskChange}s of one log entry, and checks its {@link TaskCondition}s. Each sees the changes before
@@ -55,14 +56,9 @@ final class TaskApplier {
   /** Reads the totals of the queues that have tasks. */
   static Map<String, TaskTotals> readTotals(RocksDB db) throws RocksDBException {
     Map<String, TaskTotals> read = new HashMap<>();
-    try (RangeIterator range = RangeIterator.toEndOfSpace(db, new byte[] {TaskLayout.TOTALS})) {
-      RocksIterator each = range.first();
-      for (; each.isValid(); each.next()) {
-        read.put(TaskLayout.queueOf(each.key()), TaskLayout.totalsOf(each.value()));
-      }
-      each.status(); // throws after a failure, which looks like the end
-    }
-    return Map.copyOf(read);
+    RangeIterator.forEach(db, KeySpace.TASK_TOTALS.prefix(),
+        each -> read.put(TaskLayout.queueOf(each.key()), TaskLayout.totalsOf(each.value())));
+    return Collections.unmodifiableMap(read);
   }
 
   /** Returns the status of a command of a partition whose condition does not hold, or null when it holds. */
@@ -117,13 +113,7 @@ final class TaskApplier {
     byte[] first = KeyLayout.after(count);
     byte[] end = KeyLayout.afterAll(count);
     List<byte[]> keys = new ArrayList<>(changed.subMap(first, end).keySet());
-    try (RangeIterator range = new RangeIterator(db, first, end, null)) {
-      RocksIterator each = range.first();
-      for (; each.isValid(); each.next()) {
-        keys.add(each.key());
-      }
-      each.status();
-    }
+    RangeIterator.forEach(db, first, end, each -> keys.add(each.key()));
     for (byte[] key : keys) {
       StoredTask task = find(key);
       if (task != null) {
@@ -200,7 +190,7 @@ final class TaskApplier {
 
   /** Returns the totals by queue, after {@link #finish}. */
   Map<String, TaskTotals> totals() {
-    return Map.copyOf(totals);
+    return Collections.unmodifiableMap(totals);
   }
 
   /** Returns for each queue that has grown the first position that the entry has added. */

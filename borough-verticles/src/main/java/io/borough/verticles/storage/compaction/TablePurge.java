@@ -2,7 +2,8 @@ package io.borough.verticles.storage.compaction;
 
 import io.borough.verticles.io.DurableFiles;
 import io.borough.verticles.storage.format.KeyLayout;
-import io.borough.verticles.storage.format.OutboxLayout;
+import io.borough.verticles.storage.format.KeySpace;
+import io.borough.verticles.storage.format.KeySpace.Trait;
 import io.borough.verticles.storage.rocks.GuardedRocksDb;
 import io.borough.verticles.storage.rocks.ManifestRenewal;
 import io.borough.verticles.storage.rocks.RocksSettings;
@@ -49,11 +50,13 @@ public final class TablePurge {
     this.compaction = compaction;
     this.sequence = database.use("read the last sequence", RocksDB::getLatestSequenceNumber);
     database.flush();
-    ranges.add(new Range(KeyLayout.replySessions(), KeyLayout.afterPointers())); // not in the order of partitions
+    List<KeySpace> scattered = KeySpace.where(each -> each.is(Trait.CONTENT) && !each.isByPartition());
+    ranges.add(new Range(scattered.get(0).prefix(), KeyLayout.afterAll(scattered.get(scattered.size() - 1).prefix())));
     List<byte[]> prefixes = partitions.stream().map(KeyLayout::prefix).sorted(Arrays::compareUnsigned).toList();
     List<LiveFileMetaData> tables = tables();
-    for (byte space : KeyLayout.contentSpaces()) {
-      if (prefixes.size() > Math.max(1, tables.stream().filter(table -> table.smallestKey()[0] == space).count())) {
+    for (KeySpace space : KeySpace.where(each -> each.is(Trait.CONTENT) && each.isByPartition())) {
+      long ofSpace = tables.stream().filter(table -> table.smallestKey()[0] == space.id()).count();
+      if (prefixes.size() > Math.max(1, ofSpace)) {
         add(space, prefixes.get(0), prefixes.get(prefixes.size() - 1)); // or tables would be rewritten many times
       } else {
         prefixes.forEach(prefix -> add(space, prefix, prefix));
@@ -61,9 +64,8 @@ public final class TablePurge {
     }
   }
 
-  private void add(byte space, byte[] firstPrefix, byte[] lastPrefix) {
-    ranges.add(new Range(
-        OutboxLayout.inSpace(space, firstPrefix), KeyLayout.afterAll(OutboxLayout.inSpace(space, lastPrefix))));
+  private void add(KeySpace space, byte[] firstPrefix, byte[] lastPrefix) {
+    ranges.add(new Range(space.key(firstPrefix), KeyLayout.afterAll(space.key(lastPrefix))));
   }
 
   /** Goes on as {@link io.borough.verticles.statemachine.ShardStore.Purge#advance} says. */

@@ -21,8 +21,6 @@ import io.borough.impl.wire.WireWriter;
 public final class ErasureLayout {
   public static final byte[] SWEEP_KEY = KeyLayout.metadata("erasure sweep");
 
-  private static final byte OPEN = 0x0E;
-  private static final byte COMPLETE = 0x0F;
   private static final int VERSION = 1;
 
   /**
@@ -36,11 +34,11 @@ public final class ErasureLayout {
   private ErasureLayout() {}
 
   public static byte[] open(long revision) {
-    return new WireWriter().int8(OPEN).int64(revision).toBytes();
+    return new WireWriter().int8(KeySpace.OPEN_ERASURE.id()).int64(revision).toBytes();
   }
 
   public static byte[] complete(long revision) {
-    return new WireWriter().int8(COMPLETE).int64(revision).toBytes();
+    return new WireWriter().int8(KeySpace.COMPLETE_ERASURE.id()).int64(revision).toBytes();
   }
 
   public static byte[] value(RecordMessage record) {

@@ -13,7 +13,6 @@ import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
-import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 
@@ -39,9 +38,8 @@ import java.util.concurrent.TimeUnit;
  * 14 | int64 when it is forgotten | NAME | id of a request -> nothing
  * </pre>
  *
- * <p>Spaces 01 to 0F hold the truth. Those of partitions lie in the order of the partitions' hashes, so that a part of
- * the arc is one range of each. Spaces 12 to 15 lie in the order of time and hold only pointers into the others. A
- * pointer may be stale, and is checked when its time has come: a range of the truth can be deleted without them.
+ * <p>{@link KeySpace} says what becomes of the records of each space. Spaces 01 to 0F hold the truth. Spaces 12 to 15
+ * hold only pointers into these, which may be stale and are checked when their time has come.
  *
  * <p>A database is written in format {@value #FORMER_FORMAT} until it applies an entry of feature level {@link
  * io.borough.impl.topology.FeatureLevel#ENTRY_KINDS}. So nodes of the former version can read its snapshots for as long
@@ -80,21 +78,6 @@ public final class KeyLayout {
   /** The bytes that a pointer has more than the key that it points to. */
   static final int POINTER_BYTES = 8;
 
-  /** The space of messages whose delay has not passed. */
-  static final byte DELAYED_MESSAGE = 8;
-
-  /** The key space of timers. */
-  public static final byte TIMER = 4;
-
-  private static final byte METADATA = 0;
-  private static final byte ENTRY = 1;
-  private static final byte SESSION = 2;
-  private static final byte REPLY = 3;
-  private static final byte REPLY_SESSION = 0x0D;
-  private static final byte EXPIRY = 0x12;
-  private static final byte TIMER_DUE = 0x13;
-  private static final byte REPLY_EXPIRY = 0x14;
-  private static final byte MESSAGE_DUE = 0x15;
   private static final int SESSION_KEY_BYTES = 25;
   private static final byte VALUE_FORMAT = 1;
   private static final byte EXPIRING_FORMAT = 2;
@@ -107,7 +90,7 @@ public final class KeyLayout {
   static byte[] metadata(String name) {
     byte[] text = name.getBytes(StandardCharsets.US_ASCII);
     byte[] key = new byte[1 + text.length];
-    key[0] = METADATA;
+    key[0] = KeySpace.METADATA.id();
     System.arraycopy(text, 0, key, 1, text.length);
     return key;
   }
@@ -144,7 +127,7 @@ public final class KeyLayout {
       throw ErrorCode.NAME_INVALID.failure("a partition's name has " + name.length + " bytes");
     }
     byte[] prefix = new byte[NAME_AT + name.length];
-    prefix[0] = ENTRY;
+    prefix[0] = KeySpace.ENTRY.id();
     INT64.set(prefix, 1, PartitionHash.of(name));
     prefix[9] = (byte) (name.length >>> 8);
     prefix[10] = (byte) name.length;
@@ -157,14 +140,15 @@ public final class KeyLayout {
     return arc.contains((long) INT64.get(stored, 1), stored, NAME_AT, nameLength(stored));
   }
 
+  /** Returns whether a stored key has a whole name of a partition, and that name's hash. */
+  public static boolean namesPartition(byte[] stored) {
+    return stored.length >= NAME_AT && nameLength(stored) <= stored.length - NAME_AT && (long) INT64.get(stored, 1)
+        == PartitionHash.of(Arrays.copyOfRange(stored, NAME_AT, NAME_AT + nameLength(stored)));
+  }
+
   /** Returns the prefix of the partition of a stored key. */
   public static byte[] prefixOf(byte[] stored) {
     return Arrays.copyOf(stored, NAME_AT + nameLength(stored));
-  }
-
-  /** Returns what the key of every entry begins with. */
-  public static byte[] entries() {
-    return new byte[] {ENTRY};
   }
 
   /** Returns when a value expires that is written at a time with a time to live. */
@@ -172,30 +156,20 @@ public final class KeyLayout {
     return timeMs + Math.min(ttlMs, MAX_TTL_MS);
   }
 
-  /** Returns the first key of the sessions' records. */
-  public static byte[] sessions() {
-    return new byte[] {SESSION};
-  }
-
   /** Returns the key of a session's record of one log entry. */
   public static byte[] session(UUID session, long index) {
     byte[] key = new byte[SESSION_KEY_BYTES];
-    key[0] = SESSION;
+    key[0] = KeySpace.SESSION.id();
     INT64.set(key, 1, session.getMostSignificantBits());
     INT64.set(key, 9, session.getLeastSignificantBits());
     INT64.set(key, 17, index);
     return key;
   }
 
-  /** Returns the first key of the records with replies of sessions. */
-  public static byte[] replySessions() {
-    return new byte[] {REPLY_SESSION};
-  }
-
   /** Returns the key of the record with the replies that one log entry has added to a session. */
   public static byte[] replySession(UUID session, long index) {
     byte[] key = session(session, index);
-    key[0] = REPLY_SESSION;
+    key[0] = KeySpace.SESSION_REPLY.id();
     return key;
   }
 
@@ -222,13 +196,13 @@ public final class KeyLayout {
   /** Returns the stored key of the reply of a request to a partition. */
   public static byte[] reply(byte[] prefix, Buffer requestId) {
     byte[] stored = key(prefix, requestId);
-    stored[0] = REPLY;
+    stored[0] = KeySpace.REPLY.id();
     return stored;
   }
 
   /** Returns the stored key of a partition's timer; with an empty id, the first key that a timer of it may have. */
   public static byte[] timer(byte[] prefix, Buffer id) {
-    return amongTimers(key(prefix, id));
+    return KeySpace.TIMER.key(key(prefix, id));
   }
 
   /** Returns the stored key of a partition's {@link ImportMark}. */
@@ -236,38 +210,12 @@ public final class KeyLayout {
     return timer(prefix, Buffer.buffer(ImportMark.ID));
   }
 
-  /**
-   * Returns a partition's prefix in the spaces of what is removed with it. Stored replies are not: a request that is
-   * sent again must not take effect a second time, and its reply expires soon.
-   */
-  public static List<byte[]> dropped(byte[] prefix) {
-    return List.of(prefix, amongTimers(prefix));
-  }
-
-  /** Returns the spaces in which a partition's prefix is followed by what users have written. */
-  public static byte[] contentSpaces() {
-    return new byte[] {ENTRY, REPLY, TIMER, OutboxLayout.MESSAGE, OutboxLayout.DEAD_LETTER, DELAYED_MESSAGE,
-        OutboxLayout.QUEUE, TaskLayout.TASK, TaskLayout.CONTENT};
-  }
-
-  /** Returns the first key behind the spaces of pointers. */
-  public static byte[] afterPointers() {
-    return new byte[] {TaskLayout.TOTALS};
-  }
-
   /** Returns the key before the entries of every partition whose hash is a point or comes after it. */
   public static byte[] from(long point) {
     byte[] first = new byte[1 + Long.BYTES];
-    first[0] = ENTRY;
+    first[0] = KeySpace.ENTRY.id();
     INT64.set(first, 1, point);
     return first;
-  }
-
-  /** Returns a key of the entries' space as one of the timers' space. */
-  public static byte[] amongTimers(byte[] key) {
-    byte[] timer = key.clone();
-    timer[0] = TIMER;
-    return timer;
   }
 
   /** Returns the name of the partition in a stored key. */
@@ -357,26 +305,34 @@ public final class KeyLayout {
   /** The records that expire, each kind with pointers of its own. */
   public enum Expiring {
     /** Entries of partitions. */
-    ENTRIES(EXPIRY, ENTRY),
+    ENTRIES(KeySpace.ENTRY_POINTER, KeySpace.ENTRY),
     /** Stored replies. */
-    REPLIES(REPLY_EXPIRY, REPLY),
+    REPLIES(KeySpace.REPLY_POINTER, KeySpace.REPLY),
     /** Timers, which do not expire by themselves: their expiry is the time at which they run next. */
-    TIMERS(TIMER_DUE, TIMER),
+    TIMERS(KeySpace.TIMER_POINTER, KeySpace.TIMER),
     /** Delayed messages, likewise: their expiry is the time at which they are due. */
-    MESSAGES(MESSAGE_DUE, DELAYED_MESSAGE);
+    MESSAGES(KeySpace.DELAYED_POINTER, KeySpace.DELAYED);
 
-    private final byte pointers;
-    private final byte records;
+    private final KeySpace pointers;
+    private final KeySpace records;
 
-    Expiring(byte pointers, byte records) {
+    Expiring(KeySpace pointers, KeySpace records) {
       this.pointers = pointers;
       this.records = records;
+    }
+
+    public KeySpace pointers() {
+      return pointers;
+    }
+
+    public KeySpace records() {
+      return records;
     }
 
     /** Returns the key before all pointers to records that expire at that time or later. */
     public byte[] pointersFrom(long fromMs) {
       byte[] first = new byte[1 + POINTER_BYTES];
-      first[0] = pointers;
+      first[0] = pointers.id();
       INT64.set(first, 1, fromMs);
       return first;
     }
@@ -384,7 +340,7 @@ public final class KeyLayout {
     /** Returns the key of the pointer to a record that expires. */
     public byte[] pointer(long expiresMs, byte[] stored) {
       byte[] pointer = new byte[stored.length + POINTER_BYTES];
-      pointer[0] = pointers;
+      pointer[0] = pointers.id();
       INT64.set(pointer, 1, expiresMs);
       System.arraycopy(stored, 1, pointer, 1 + POINTER_BYTES, stored.length - 1);
       return pointer;
@@ -392,13 +348,13 @@ public final class KeyLayout {
 
     /** Returns when the record of a pointer expires, or {@link Long#MAX_VALUE} when the key is no such pointer. */
     public long pointerMs(byte[] key) {
-      return key.length > POINTER_BYTES && key[0] == pointers ? (long) INT64.get(key, 1) : Long.MAX_VALUE;
+      return key.length > POINTER_BYTES && key[0] == pointers.id() ? (long) INT64.get(key, 1) : Long.MAX_VALUE;
     }
 
     /** Returns the stored key that a pointer points to. */
     public byte[] pointedTo(byte[] pointer) {
       byte[] stored = Arrays.copyOfRange(pointer, POINTER_BYTES, pointer.length);
-      stored[0] = records;
+      stored[0] = records.id();
       return stored;
     }
   }

@@ -25,19 +25,11 @@ import java.util.Arrays;
  * 15 | int64 when it is due | NAME | PEER | int64 number -> nothing
  * </pre>
  *
- * <p>A partition has its records in 09 and 0A only while they count something. Dropping it removes none of these
- * records: its messages were sent, and its marks keep late copies from taking effect. Thread: any.
+ * <p>A partition has its records in 09 and 0A only while they count something. Thread: any.
  */
 public final class OutboxLayout {
   /** Metadata: the shard's {@link OutboxTotals}; absent until it has had a message. */
   public static final byte[] TOTALS_KEY = KeyLayout.metadata("outbox");
-
-  public static final byte MESSAGE = 5;
-  public static final byte MARK = 6;
-  public static final byte DEAD_LETTER = 7;
-  public static final byte DELAYED = KeyLayout.DELAYED_MESSAGE;
-  public static final byte COUNT = 9;
-  public static final byte QUEUE = 10;
 
   private OutboxLayout() {}
 
@@ -86,16 +78,16 @@ public final class OutboxLayout {
   public static byte[] queue(byte[] prefix, String receiver) {
     byte[] name = receiver.getBytes(StandardCharsets.UTF_8);
     return ByteBuffer.allocate(prefix.length + Short.BYTES + name.length).put(prefix).putShort((short) name.length)
-        .put(name).put(0, QUEUE).array();
+        .put(name).put(0, KeySpace.QUEUE.id()).array();
   }
 
   /**
    * Returns the key of a queue's message.
    *
-   * @param space {@link #MESSAGE} or {@link #DELAYED}
+   * @param space {@link KeySpace#MESSAGE} or {@link KeySpace#DELAYED}
    */
-  public static byte[] message(byte space, byte[] queue, long number) {
-    return ByteBuffer.allocate(queue.length + Long.BYTES).put(queue).putLong(number).put(0, space).array();
+  public static byte[] message(KeySpace space, byte[] queue, long number) {
+    return ByteBuffer.allocate(queue.length + Long.BYTES).put(queue).putLong(number).put(0, space.id()).array();
   }
 
   /** Returns the two partitions in the key of a queue or of a message. */
@@ -111,23 +103,16 @@ public final class OutboxLayout {
 
   public static byte[] mark(byte[] prefix, String sender) {
     byte[] key = KeyLayout.key(prefix, Buffer.buffer(sender));
-    key[0] = MARK;
+    key[0] = KeySpace.MARK.id();
     return key;
   }
 
   public static byte[] deadLetter(byte[] prefix, long number) {
-    return message(DEAD_LETTER, prefix, number);
+    return message(KeySpace.DEAD_LETTER, prefix, number);
   }
 
   public static byte[] count(byte[] prefix) {
-    return inSpace(COUNT, prefix);
-  }
-
-  /** Returns the same key, or beginning of keys, in another space. */
-  public static byte[] inSpace(byte space, byte[] key) {
-    byte[] moved = key.clone();
-    moved[0] = space;
-    return moved;
+    return KeySpace.OUTBOX_COUNT.key(prefix);
   }
 
   /** Returns the value of a record with a time. */

@@ -28,39 +28,29 @@ import java.nio.charset.StandardCharsets;
  * apart, so that a failure, a list and a drop do not read it. Thread: any.
  */
 public final class TaskLayout {
-  public static final byte TASK = 0x0B;
-  public static final byte CONTENT = 0x0C;
-  public static final byte POINTER = 0x16;
-  public static final byte TOTALS = 0x17;
-
   private static final int STUCK_FAILURES = 10; // as Timer has it; part of the format, since the totals are stored
 
   private TaskLayout() {}
 
   /** Returns the key of a partition's count, with which the keys of its tasks begin. */
   public static byte[] count(byte[] prefix) {
-    return within(TASK, prefix);
+    return KeySpace.TASK.key(prefix);
   }
 
   public static byte[] task(byte[] prefix, String key) {
-    return within(TASK, KeyLayout.key(prefix, Buffer.buffer(key)));
+    return KeySpace.TASK.key(KeyLayout.key(prefix, Buffer.buffer(key)));
   }
 
   /** Returns the key of the input or outcome of the task with this stored key. */
   public static byte[] content(byte[] task) {
-    return within(CONTENT, task);
-  }
-
-  private static byte[] within(byte space, byte[] key) {
-    byte[] moved = key.clone();
-    moved[0] = space;
-    return moved;
+    return KeySpace.TASK_CONTENT.key(task);
   }
 
   /** Returns what the pointers of a queue begin with. */
   public static byte[] queue(String queue) {
     byte[] name = queue.getBytes(StandardCharsets.UTF_8);
-    return ByteBuffer.allocate(2 + name.length).put(POINTER).put((byte) name.length).put(name).array();
+    return ByteBuffer.allocate(2 + name.length).put(KeySpace.TASK_POINTER.id()).put((byte) name.length).put(name)
+        .array();
   }
 
   public static byte[] pointer(String queue, TaskPosition position) {
@@ -75,7 +65,7 @@ public final class TaskLayout {
   }
 
   public static byte[] totals(String queue) {
-    return within(TOTALS, queue(queue));
+    return KeySpace.TASK_TOTALS.key(queue(queue));
   }
 
   /** Returns the queue in the key of its totals. */

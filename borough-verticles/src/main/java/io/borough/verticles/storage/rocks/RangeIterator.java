@@ -4,6 +4,7 @@ import io.borough.verticles.storage.format.KeyLayout;
 import java.util.Arrays;
 import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksDB;
+import org.rocksdb.RocksDBException;
 import org.rocksdb.RocksIterator;
 import org.rocksdb.Slice;
 import org.rocksdb.Snapshot;
@@ -19,6 +20,12 @@ public final class RangeIterator implements AutoCloseable {
   private final Slice upper;
   private final ReadOptions options;
   private final RocksIterator keys;
+
+  /** Receives each record of a walk. */
+  public interface Visitor {
+    /** Reads the key or the value at which the iterator stands, and does not move it. */
+    void visit(RocksIterator record) throws RocksDBException;
+  }
 
   /**
    * Opens an iterator without a position.
@@ -36,6 +43,25 @@ public final class RangeIterator implements AutoCloseable {
   /** Opens an iterator over the current state, from a key to the end of its key space. */
   public static RangeIterator toEndOfSpace(RocksDB db, byte[] first) {
     return new RangeIterator(db, first, KeyLayout.afterAll(Arrays.copyOf(first, 1)), null);
+  }
+
+  /** Visits the current records whose keys begin with a prefix, and returns their number. */
+  public static long forEach(RocksDB db, byte[] prefix, Visitor visitor) throws RocksDBException {
+    return forEach(db, prefix, KeyLayout.afterAll(prefix), visitor);
+  }
+
+  /** Visits the current records of a range, and returns their number. */
+  public static long forEach(RocksDB db, byte[] first, byte[] end, Visitor visitor) throws RocksDBException {
+    long count = 0;
+    try (RangeIterator range = new RangeIterator(db, first, end, null)) {
+      RocksIterator records = range.first();
+      for (; records.isValid(); records.next()) {
+        visitor.visit(records);
+        count++;
+      }
+      records.status(); // throws after a failure, which looks like the end
+    }
+    return count;
   }
 
   /** Returns RocksDB's iterator at the first key of the range. */
