@@ -9,6 +9,7 @@ import io.borough.impl.topology.ShardId;
 import io.borough.verticles.backup.store.BackupId;
 import io.borough.verticles.backup.store.BackupStore;
 import io.borough.verticles.backup.store.BackupTarget;
+import io.borough.verticles.backup.store.CheckedStream;
 import io.borough.verticles.backup.store.LogFile;
 import io.borough.verticles.io.DurableFiles;
 import java.io.FilterInputStream;
@@ -173,47 +174,33 @@ final class CheckpointUpload {
   }
 
   /** Reads a file at the pace, and fails before its last bytes unless it has the hash by which it is named. */
-  private final class Sending extends InputStream {
-    private final InputStream in;
+  private final class Sending extends CheckedStream {
     private final Path path;
-    private final BackupFile file;
     private final AtomicReference<BoroughException> ofDisk;
-    private final MessageDigest digest = Digests.sha256();
 
     Sending(Path path, BackupFile file, AtomicReference<BoroughException> ofDisk) throws IOException {
-      this.in = Files.newInputStream(path);
+      super(Files.newInputStream(path), file, path.toString());
       this.path = path;
-      this.file = file;
       this.ofDisk = ofDisk;
       sentBytes = 0;
     }
 
     @Override
-    public int read() throws IOException {
-      byte[] one = new byte[1];
-      return read(one, 0, 1) < 0 ? -1 : one[0] & 0xff;
-    }
-
-    @Override
     public int read(byte[] buffer, int offset, int length) throws IOException {
-      int count = in.read(buffer, offset, Math.min(length, pace.chunkBytes()));
+      int count;
+      try {
+        count = super.read(buffer, offset, Math.min(length, pace.chunkBytes()));
+      } catch (BoroughException e) {
+        ofDisk.set(ErrorCode.CORRUPT_DATA.failure(path + " has changed on the disk since it was read", e));
+        throw new IOException(ofDisk.get());
+      }
       if (count > 0) {
-        digest.update(buffer, offset, count);
         sentBytes += count;
-        if (sentBytes >= file.bytes() && !HexFormat.of().formatHex(digest.digest()).equals(file.sha256())) {
-          ofDisk.set(ErrorCode.CORRUPT_DATA.failure(path + " has changed on the disk since it was read"));
-          throw new IOException(ofDisk.get());
-        }
         pace.take(count, () -> cancelled);
         uploaded.add(count);
         steps.incrementAndGet();
       }
       return count;
-    }
-
-    @Override
-    public void close() throws IOException {
-      in.close();
     }
   }
 }

@@ -8,8 +8,8 @@ import java.io.InputStream;
 import java.security.MessageDigest;
 import java.util.HexFormat;
 
-/** Reads a stored file, and throws {@code CORRUPT_DATA} in place of its end unless it has its size and its hash. */
-final class CheckedStream extends InputStream {
+/** Reads a backup's file, and throws {@code CORRUPT_DATA} in place of its end unless it has its size and its hash. */
+public class CheckedStream extends InputStream {
   private final InputStream in;
   private final BackupFile file;
   private final String named;
@@ -17,7 +17,7 @@ final class CheckedStream extends InputStream {
   private long bytes;
   private boolean isChecked;
 
-  CheckedStream(InputStream in, BackupFile file, String named) {
+  protected CheckedStream(InputStream in, BackupFile file, String named) {
     this.in = in;
     this.file = file;
     this.named = named;
