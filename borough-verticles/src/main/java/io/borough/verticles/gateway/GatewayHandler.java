@@ -152,8 +152,7 @@ final class GatewayHandler implements Handler<HttpServerRequest> {
   }
 
   private void route(HttpExchange exchange, RawPath path, int openBefore) {
-    if (!path.is(0, "partitions") && !path.is(0, "views") && !path.is(0, "patterns")
-        && !(path.size() == 1 && (path.is(0, "outboxes") || path.is(0, "changes") || path.is(0, "erasures")))) {
+    if (!partitions.has(path)) {
       operators.serve(exchange, path);
       return;
     }

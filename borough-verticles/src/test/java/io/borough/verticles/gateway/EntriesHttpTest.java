@@ -199,7 +199,10 @@ class EntriesHttpTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"/partition", "/partitions/p/entry/k", "/partitions/p/Entries/k", "/partitions/p/nothing"})
+  @ValueSource(strings = {"/partition", "/partitions/p/entry/k", "/partitions/p/Entries/k", "/partitions/p/nothing",
+      "/partitions/p/%ff/k", "/partitions/p//", "/partitions/p/outbox/", "/partitions/p/tasks/a/b",
+      "/partitions/p/dead-letters/1/again", "/views/v/", "/views/v/rows/", "/patterns", "/patterns/a/b/pending",
+      "/outboxes/p", "/changes/"})
   void anUnknownPathIsNoRoute(String path) {
     RawHttp.Answer answer = gateway.ask("GET", path);
     assertThat(answer.status()).isEqualTo(404);

@@ -22,10 +22,6 @@ import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpMethod;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
-import java.util.ArrayList;
-import java.util.HashMap;
-import java.util.List;
-import java.util.Map;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.stream.Stream;
@@ -42,7 +38,7 @@ public final class OperatorRoutes {
   private final GatewayNode node;
   private final GatewayMetrics metrics;
   private final BodyReader bodies;
-  private final Map<List<String>, Route<RawPath>> routes = new HashMap<>(); // by the segments of the pattern
+  private final RouteTable<RawPath> routes = new RouteTable<>();
 
   public OperatorRoutes(Vertx vertx, GatewayNode node, GatewayMetrics metrics, HealthProbes probes, BodyReader bodies,
       StatusRoutes status) {
@@ -53,22 +49,22 @@ public final class OperatorRoutes {
     get("/ring", Permission.VIEW, json(RingInfo::toJson));
     get("/status", Permission.VIEW,
         (exchange, path) -> respond(exchange, 200, status.status(exchange).map(json -> json)));
-    add(new Route<RawPath>("/events")
-        .on(HttpMethod.GET, Permission.VIEW, Heeds.reading(), (exchange, path) -> status.events(exchange)));
+    routes.add("/events")
+        .on(HttpMethod.GET, Permission.VIEW, Heeds.reading(), (exchange, path) -> status.events(exchange));
     get("/nodes", Permission.VIEW, json(ring -> ring.toJson().getJsonArray("nodes")));
     get("/shards", Permission.VIEW, json(ring -> ring.toJson().getJsonArray("shards")));
     get("/nodes/{node}", Permission.VIEW, this::node);
-    add(new Route<RawPath>("/nodes/{node}/leave")
-        .on(HttpMethod.POST, Permission.OPERATE, Heeds.writing(), this::leave));
-    add(new Route<RawPath>("/backups")
+    routes.add("/nodes/{node}/leave")
+        .on(HttpMethod.POST, Permission.OPERATE, Heeds.writing(), this::leave);
+    routes.add("/backups")
         .onGet(Permission.VIEW, Heeds.reading(), admin(200, false, OperatorRoutes::backups))
         .on(HttpMethod.POST, Permission.OPERATE, Heeds.writing(),
-            admin(202, true, admin -> admin.startBackup().map(BackupStatus::toJson))));
+            admin(202, true, admin -> admin.startBackup().map(BackupStatus::toJson)));
     get("/backups/status", Permission.VIEW, admin(200, false, admin -> admin.backupStatus().map(BackupStatus::toJson)));
-    add(new Route<RawPath>("/backups/log").on(HttpMethod.POST, Permission.OPERATE, Heeds.writing(),
-        admin(200, true, admin -> admin.backupLog().map(time -> JsonObject.of("time", time.toString())))));
-    add(new Route<RawPath>("/resume").on(HttpMethod.POST, Permission.OPERATE, Heeds.writing(),
-        admin(200, true, admin -> admin.resume().map(JsonObject.of("resting", false)))));
+    routes.add("/backups/log").on(HttpMethod.POST, Permission.OPERATE, Heeds.writing(),
+        admin(200, true, admin -> admin.backupLog().map(time -> JsonObject.of("time", time.toString()))));
+    routes.add("/resume").on(HttpMethod.POST, Permission.OPERATE, Heeds.writing(),
+        admin(200, true, admin -> admin.resume().map(JsonObject.of("resting", false))));
     get("/access", Permission.VIEW,
         (exchange, path) -> respond(exchange, 200, Future.succeededFuture(AccessControl.describe(exchange.client()))));
     get("/health/live", Permission.NONE, (exchange, path) -> probes.live(exchange.request()));
@@ -77,24 +73,12 @@ public final class OperatorRoutes {
   }
 
   private void get(String pattern, Permission needed, BiConsumer<HttpExchange, RawPath> work) {
-    add(new Route<RawPath>(pattern).onGet(needed, Heeds.reading(), work));
-  }
-
-  private void add(Route<RawPath> route) {
-    routes.put(List.of(route.pattern().substring(1).split("/")), route);
+    routes.add(pattern).onGet(needed, Heeds.reading(), work);
   }
 
   /** Returns the method and the pattern of every route. */
   public Stream<String> names() {
-    return routes.values().stream().flatMap(Route::names);
-  }
-
-  private Route<RawPath> routeOf(RawPath path) {
-    List<String> segments = new ArrayList<>();
-    for (int i = 0; i < path.size(); i++) {
-      segments.add(i == NODE && path.is(0, "nodes") ? "{node}" : path.text(i));
-    }
-    return routes.get(segments);
+    return routes.names();
   }
 
   /**
@@ -103,7 +87,7 @@ public final class OperatorRoutes {
    * @throws io.borough.error.RejectedException when no route matches, or the client may not use this one
    */
   public void serve(HttpExchange exchange, RawPath path) {
-    Route<RawPath> route = routeOf(path);
+    Route<RawPath> route = routes.find(path);
     if (route == null) {
       throw ErrorCode.NO_SUCH_ROUTE.failure("there is no such path");
     }

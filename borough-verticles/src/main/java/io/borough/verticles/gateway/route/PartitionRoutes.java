@@ -12,7 +12,6 @@ import io.borough.verticles.gateway.syntax.QueryParameters;
 import io.borough.verticles.gateway.syntax.RawPath;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpMethod;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -21,107 +20,80 @@ public final class PartitionRoutes {
   private static final int PARTITION = 1;
   private static final int KIND = 2;
   private static final int KEY = 3;
+  /** Below these kinds, releases answer an extra slash with {@code NO_SUCH_ROUTE}. */
+  private static final List<String> WITHOUT_HINT = List.of("outbox", "dead-letters", "tasks");
+
   private final BodyReader bodies;
   private final FeedRoutes feeds;
-  private final List<Route<Target>> routes = new ArrayList<>();
-  private final Route<Target> entry;
-  private final Route<Target> range;
-  private final Route<Target> batch;
-  private final Route<Target> reads;
-  private final Route<Target> all;
-  private final Route<Target> info;
-  private final Route<Target> requests;
-  private final Route<Target> timers;
-  private final Route<Target> service;
-  private final Route<Target> blob;
-  private final Route<Target> outboxes;
-  private final Route<Target> outbox;
-  private final Route<Target> letters;
-  private final Route<Target> letter;
-  private final Route<Target> retry;
-  private final Route<Target> tasks;
-  private final Route<Target> task;
-  private final Route<Target> exports;
-  private final Route<Target> imports;
-  private final Route<Target> changes;
-  private final Route<Target> allChanges;
-  private final Route<Target> views;
-  private final Route<Target> view;
-  private final Route<Target> viewRows;
-  private final Route<Target> pending;
-  private final Route<Target> versions;
-  private final Route<Target> migrate;
-  private final Route<Target> erasures;
-  private final Route<Target> allErasures;
+  private final RouteTable<Target> routes = new RouteTable<>();
 
   public PartitionRoutes(BodyReader bodies, EntryRoutes entries, ScanRoute scans, BatchRoute batches,
       MultiGetRoute manyReads, RequestRoute handlers, ListRoutes lists, OutboxRoutes messages, BlobRoutes blobs,
       ExportRoutes transfers, FeedRoutes feeds, ViewRoutes derived) {
     this.bodies = bodies;
     this.feeds = feeds;
-    entry = route("/partitions/{p}/entries/{key}")
+    routes.add("/partitions/{p}/entries/{key}")
         .onGet(Permission.READ, Heeds.reading(Part.ENTITY_TAGS), entries::get)
         .on(HttpMethod.PUT, Permission.WRITE, Heeds.writing(Part.ENTITY_TAGS, Part.BODY), entries::put)
         .on(HttpMethod.DELETE, Permission.WRITE, Heeds.writing(Part.ENTITY_TAGS), entries::delete);
-    blob = route("/partitions/{p}/blobs/{key}")
+    routes.add("/partitions/{p}/blobs/{key}")
         .onGet(Permission.READ, Heeds.reading(Part.ENTITY_TAGS), blobs::get)
         .on(HttpMethod.PUT, Permission.WRITE, Heeds.writing(Part.BODY), blobs::put)
         .on(HttpMethod.DELETE, Permission.WRITE, Heeds.writing(), blobs::delete);
-    range = route("/partitions/{p}/entries")
+    routes.add("/partitions/{p}/entries")
         .on(HttpMethod.GET, Permission.READ, Heeds.reading(), scans::scan)
         .on(HttpMethod.DELETE, Permission.WRITE, Heeds.writing(), entries::clear);
-    batch = route("/partitions/{p}/batch")
+    routes.add("/partitions/{p}/batch")
         .on(HttpMethod.POST, Permission.WRITE, Heeds.writing(Part.BODY), batches::write);
-    reads = route("/partitions/{p}/reads")
+    routes.add("/partitions/{p}/reads")
         .on(HttpMethod.POST, Permission.READ, Heeds.reading(Part.BODY), manyReads::read);
-    all = route("/partitions").onGet(Permission.READ, Heeds.reading(), lists::partitions);
-    info = route("/partitions/{p}")
+    routes.add("/partitions").onGet(Permission.READ, Heeds.reading(), lists::partitions);
+    routes.add("/partitions/{p}")
         .onGet(Permission.VIEW, Heeds.reading(), entries::info)
         .on(HttpMethod.DELETE, Permission.WRITE, Heeds.writing(), entries::drop);
-    timers = route("/partitions/{p}/timers").onGet(Permission.READ, Heeds.reading(), lists::timers);
-    service = route("/partitions/{p}/service").onGet(Permission.CALL, Heeds.reading(), lists::service);
-    requests = route("/partitions/{p}/requests").on(HttpMethod.POST, Permission.CALL,
+    routes.add("/partitions/{p}/timers").onGet(Permission.READ, Heeds.reading(), lists::timers);
+    routes.add("/partitions/{p}/service").onGet(Permission.CALL, Heeds.reading(), lists::service);
+    routes.add("/partitions/{p}/requests").on(HttpMethod.POST, Permission.CALL,
         Heeds.writing(Part.BODY, Part.REQUEST_ID, Part.HANDLER_HEADERS), handlers::request);
-    outboxes = route("/outboxes").onGet(Permission.INSPECT, Heeds.reading(), messages::outboxes);
-    outbox = route("/partitions/{p}/outbox").onGet(Permission.INSPECT, Heeds.reading(), messages::outbox);
-    letters = route("/partitions/{p}/dead-letters").onGet(Permission.INSPECT, Heeds.reading(), messages::deadLetters);
-    letter = route("/partitions/{p}/dead-letters/{number}")
+    routes.add("/outboxes").onGet(Permission.INSPECT, Heeds.reading(), messages::outboxes);
+    routes.add("/partitions/{p}/outbox").onGet(Permission.INSPECT, Heeds.reading(), messages::outbox);
+    routes.add("/partitions/{p}/dead-letters").onGet(Permission.INSPECT, Heeds.reading(), messages::deadLetters);
+    routes.add("/partitions/{p}/dead-letters/{number}")
         .on(HttpMethod.DELETE, Permission.OPERATE, Heeds.writing(), messages::drop);
-    retry = route("/partitions/{p}/dead-letters/{number}/retry")
+    routes.add("/partitions/{p}/dead-letters/{number}/retry")
         .on(HttpMethod.POST, Permission.OPERATE, Heeds.writing(), messages::retry);
-    tasks = route("/partitions/{p}/tasks").onGet(Permission.READ, Heeds.reading(), lists.tasks()::list);
-    task = route("/partitions/{p}/tasks/{key}")
+    routes.add("/partitions/{p}/tasks").onGet(Permission.READ, Heeds.reading(), lists.tasks()::list);
+    routes.add("/partitions/{p}/tasks/{key}")
         .on(HttpMethod.DELETE, Permission.WRITE, Heeds.writing(), lists.tasks()::cancel);
-    exports = route("/partitions/{p}/export").on(HttpMethod.GET, Permission.READ, Heeds.reading(), transfers::export);
-    imports = route("/partitions/{p}/import")
+    routes.add("/partitions/{p}/export").on(HttpMethod.GET, Permission.READ, Heeds.reading(), transfers::export);
+    routes.add("/partitions/{p}/import")
         .on(HttpMethod.POST, Permission.WRITE, Heeds.writing(Part.BODY), transfers::importBody);
-    changes = route("/partitions/{p}/changes").on(HttpMethod.GET, Permission.READ, Heeds.reading(), feeds::ofPartition);
-    allChanges = route("/changes").on(HttpMethod.GET, Permission.READ, Heeds.reading(), feeds::ofPrefix);
-    views = route("/views").onGet(Permission.INSPECT, Heeds.reading(), derived::list);
-    view = route("/views/{name}").onGet(Permission.INSPECT, Heeds.reading(), derived::info);
-    viewRows = route("/views/{name}/rows").on(HttpMethod.GET, Permission.READ, Heeds.reading(), derived::rows);
+    routes.add("/partitions/{p}/changes").on(HttpMethod.GET, Permission.READ, Heeds.reading(), feeds::ofPartition);
+    routes.add("/changes").on(HttpMethod.GET, Permission.READ, Heeds.reading(), feeds::ofPrefix);
+    routes.add("/views").onGet(Permission.INSPECT, Heeds.reading(), derived::list);
+    routes.add("/views/{name}").onGet(Permission.INSPECT, Heeds.reading(), derived::info);
+    routes.add("/views/{name}/rows").on(HttpMethod.GET, Permission.READ, Heeds.reading(), derived::rows);
     PatternRoutes patterns = lists.patterns();
-    pending = route("/patterns/{pattern}/pending")
+    routes.add("/patterns/{pattern}/pending")
         .on(HttpMethod.GET, Permission.INSPECT, Heeds.reading(), patterns::pending);
-    versions = route("/patterns/{pattern}/versions")
+    routes.add("/patterns/{pattern}/versions")
         .on(HttpMethod.GET, Permission.INSPECT, Heeds.reading(), patterns::versions);
-    migrate = route("/patterns/{pattern}/migrate")
+    routes.add("/patterns/{pattern}/migrate")
         .on(HttpMethod.POST, Permission.OPERATE, Heeds.writing(), patterns::migrate);
-    erasures = route("/partitions/{p}/erasures")
+    routes.add("/partitions/{p}/erasures")
         .onGet(Permission.INSPECT, Heeds.reading(), lists.erasures()::ofPartition)
         .on(HttpMethod.POST, Permission.OPERATE, Heeds.writing(), lists.erasures()::start);
-    allErasures = route("/erasures").onGet(Permission.INSPECT, Heeds.reading(), lists.erasures()::ofPrefix);
+    routes.add("/erasures").onGet(Permission.INSPECT, Heeds.reading(), lists.erasures()::ofPrefix);
   }
 
-  private Route<Target> route(String pattern) {
-    Route<Target> route = new Route<>(pattern);
-    routes.add(route);
-    return route;
+  /** Returns whether a path is one of these routes, or lies below the partitions, the views or the patterns. */
+  public boolean has(RawPath path) {
+    return routes.hasBeginning(path, PARTITION + 1) || routes.find(path) != null;
   }
 
   /** Returns the method and the pattern of every route. */
   public Stream<String> names() {
-    return routes.stream().flatMap(Route::names);
+    return routes.names();
   }
 
   /**
@@ -145,9 +117,8 @@ public final class PartitionRoutes {
 
   /** Answers a request with a failure that may pass, in the form in which its client tries again. */
   public void refuse(HttpExchange exchange, RawPath path, BoroughException failure) {
-    boolean ofFeed = path.is(0, "changes")
-        || path.is(0, "partitions") && path.size() == KIND + 1 && path.is(KIND, "changes");
-    if (ofFeed && exchange.request().method() == HttpMethod.GET) {
+    Route<Target> route = routes.find(path);
+    if (route != null && route.pattern().endsWith("/changes") && exchange.request().method() == HttpMethod.GET) {
       feeds.refuse(exchange, failure);
     } else {
       exchange.fail(failure);
@@ -155,58 +126,19 @@ public final class PartitionRoutes {
   }
 
   private Route<Target> routeOf(RawPath path) {
-    if (path.is(0, "views")) {
-      return viewRouteOf(path);
-    } else if (path.is(0, "patterns")) {
-      return patternRouteOf(path);
-    } else if (path.size() == PARTITION) {
-      return path.is(0, "outboxes") ? outboxes : path.is(0, "changes") ? allChanges
-          : path.is(0, "erasures") ? allErasures : all;
-    } else if (path.size() == PARTITION + 1) {
-      return info;
-    } else if (path.is(KIND, "outbox") && path.size() == KIND + 1) {
-      return outbox;
-    } else if (path.is(KIND, "dead-letters") && path.size() <= KEY + 1) {
-      return path.size() == KIND + 1 ? letters : letter;
-    } else if (path.is(KIND, "dead-letters") && path.size() == KEY + 2 && path.is(KEY + 1, "retry")) {
-      return retry;
-    } else if (path.is(KIND, "tasks") && path.size() <= KEY + 1) {
-      return path.size() > KEY ? task : tasks;
-    }
-    Route<Target> kind = path.is(KIND, "entries") ? range : path.is(KIND, "batch") ? batch
-        : path.is(KIND, "reads") ? reads : path.is(KIND, "requests") ? requests
-        : path.is(KIND, "timers") ? timers : path.is(KIND, "export") ? exports
-        : path.is(KIND, "import") ? imports : path.is(KIND, "changes") ? changes
-        : path.is(KIND, "service") ? service : path.is(KIND, "erasures") ? erasures : null;
-    if (kind != null && path.size() == KIND + 1) {
-      return kind;
-    }
-    boolean ofBlob = path.is(KIND, "blobs");
-    if ((kind == range || ofBlob) && path.size() == KEY + 1) {
-      return ofBlob ? blob : entry; // a path that ends in a slash has the empty key
-    }
-    if (kind != null || ofBlob && path.size() > KEY || path.size() == KIND + 1 && path.endsInSlash()) {
+    Route<Target> route = routes.find(path);
+    if (route != null) {
+      return route;
+    } else if (path.is(0, "partitions") && hasExtraSlash(path)) {
       throw ErrorCode.INVALID_ARGUMENT.failure("the path has an extra /; within a name or key write it as %2F");
     }
-    throw ErrorCode.NO_SUCH_ROUTE.failure("there is no such path below /partitions");
+    throw ErrorCode.NO_SUCH_ROUTE.failure("there is no such path below /" + path.text(0)
+        + (path.is(0, "patterns") ? "; write a pattern's / as %2F" : ""));
   }
 
-  private Route<Target> viewRouteOf(RawPath path) {
-    if (path.size() <= KIND) {
-      return path.size() == KIND ? view : views;
-    } else if (path.size() == KIND + 1 && path.is(KIND, "rows")) {
-      return viewRows;
-    }
-    throw ErrorCode.NO_SUCH_ROUTE.failure("there is no such path below /views");
-  }
-
-  private Route<Target> patternRouteOf(RawPath path) {
-    Route<Target> route = path.size() != KIND + 1 ? null : path.is(KIND, "pending") ? pending
-        : path.is(KIND, "versions") ? versions : path.is(KIND, "migrate") ? migrate : null;
-    if (route == null) {
-      throw ErrorCode.NO_SUCH_ROUTE.failure("there is no such path below /patterns; write a pattern's / as %2F");
-    }
-    return route;
+  private boolean hasExtraSlash(RawPath path) {
+    return path.size() == KIND + 1 ? path.endsInSlash()
+        : routes.hasBeginning(path, KIND + 1) && !WITHOUT_HINT.contains(path.text(KIND));
   }
 
   private static String nameOf(RawPath path) {

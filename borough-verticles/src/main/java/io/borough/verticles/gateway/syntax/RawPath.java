@@ -8,7 +8,6 @@ import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 
 /**
@@ -141,7 +140,16 @@ public final class RawPath {
 
   /** Returns whether a segment equals an ASCII text. */
   public boolean is(int index, String text) {
-    return index < segments.size() && Arrays.equals(segments.get(index), text.getBytes(StandardCharsets.US_ASCII));
+    if (index >= segments.size() || segments.get(index).length != text.length()) {
+      return false;
+    }
+    byte[] segment = segments.get(index);
+    for (int i = 0; i < segment.length; i++) {
+      if (segment[i] != text.charAt(i)) {
+        return false;
+      }
+    }
+    return true;
   }
 
   /** Returns whether the path ends in a slash: its last segment is empty. */
