@@ -115,6 +115,15 @@ public final class HttpExchange {
     isOperatorCall = needed == Permission.OPERATE;
   }
 
+  /** Responds with JSON when it is there, unless the exchange is over by then; or fails as the future does. */
+  public void respond(int status, Future<Buffer> json) {
+    json.onSuccess(text -> {
+      if (isOpen()) {
+        HttpResponses.json(request, status, text);
+      }
+    }).onFailure(this::fail);
+  }
+
   /** Returns whether the client has a further permission for the request's partition. */
   public boolean allows(Permission further) {
     return client.allows(further, partition);

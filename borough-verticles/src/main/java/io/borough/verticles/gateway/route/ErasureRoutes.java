@@ -5,9 +5,7 @@ import io.borough.impl.client.admin.ErasureClient;
 import io.borough.info.ErasureInfo;
 import io.borough.verticles.access.Permission;
 import io.borough.verticles.gateway.exchange.HttpExchange;
-import io.borough.verticles.gateway.exchange.HttpResponses;
 import io.vertx.core.Future;
-import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.util.List;
@@ -28,7 +26,7 @@ final class ErasureRoutes {
     }
     target.parameters().end();
     exchange.mayWrite();
-    respond(exchange, 202, node.erasures(exchange.remainingMs()).start(target.partition())
+    exchange.respond(202, node.erasures(exchange.remainingMs()).start(target.partition())
         .map(revision -> JsonObject.of("revision", revision).toBuffer()));
   }
 
@@ -48,14 +46,6 @@ final class ErasureRoutes {
   }
 
   private static void list(HttpExchange exchange, Future<List<ErasureInfo>> found) {
-    respond(exchange, 200, found.map(all -> new JsonArray(all.stream().map(ErasureInfo::toJson).toList()).toBuffer()));
-  }
-
-  private static void respond(HttpExchange exchange, int status, Future<Buffer> result) {
-    result.onSuccess(json -> {
-      if (exchange.isOpen()) {
-        HttpResponses.json(exchange.request(), status, json);
-      }
-    }).onFailure(exchange::fail);
+    exchange.respond(200, found.map(all -> new JsonArray(all.stream().map(ErasureInfo::toJson).toList()).toBuffer()));
   }
 }

@@ -2,6 +2,7 @@ package io.borough.verticles.gateway.route;
 
 import io.borough.Listing;
 import io.borough.Timer;
+import io.borough.impl.client.request.SizeLimits;
 import io.borough.verticles.gateway.exchange.HttpExchange;
 import io.borough.verticles.gateway.exchange.HttpResponses;
 import io.vertx.core.Future;
@@ -9,11 +10,10 @@ import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.util.List;
 import java.util.function.Function;
+import java.util.function.IntFunction;
 
 /** Lists the partitions, and the timers and the service's methods of one. */
 public final class ListRoutes {
-  static final int MAX_LIMIT = 1_000;
-
   private static final String CURSOR = "Borough-Cursor";
   private static final String SEARCHED = "Borough-Searched";
 
@@ -39,19 +39,17 @@ public final class ListRoutes {
     long searchMs = target.parameters().searchMs();
     if (searchMs > 0) {
       search(exchange, target, searchMs);
-      return;
+    } else {
+      String after = target.parameters().text("after");
+      // A full page counts as cut: the search for one more name with the prefix could take as long as all pages.
+      page(exchange, target, limit -> node.partitions(target.partition(), after, limit, exchange.remainingMs())
+          .map(names -> new Listing<>(names, names.size() == limit)), Function.identity());
     }
-    String after = target.parameters().text("after");
-    int limit = target.parameters().limit(MAX_LIMIT);
-    target.parameters().end();
-    // A full page counts as cut: the search for one more name with the prefix could take as long as all pages.
-    answer(exchange, node.partitions(target.partition(), after, limit, exchange.remainingMs())
-        .map(names -> new Listing<>(names, names.size() == limit)), JsonArray::new);
   }
 
   private void search(HttpExchange exchange, PartitionRoutes.Target target, long searchMs) {
     String cursor = target.parameters().searchCursor();
-    int limit = target.parameters().limit(MAX_LIMIT);
+    int limit = target.parameters().limit(SizeLimits.MAX_LISTED);
     target.parameters().end();
     node.searchPartitions(target.partition(), cursor, limit, searchMs, exchange.remainingMs()).onSuccess(found -> {
       if (exchange.isOpen()) {
@@ -67,44 +65,39 @@ public final class ListRoutes {
 
   void service(HttpExchange exchange, PartitionRoutes.Target target) {
     target.parameters().end();
-    node.service(target.partition()).onSuccess(json -> {
-      if (exchange.isOpen()) {
-        HttpResponses.json(exchange.request(), 200, json.toBuffer());
-      }
-    }).onFailure(exchange::fail);
+    exchange.respond(200, node.service(target.partition()).map(JsonObject::toBuffer));
   }
 
   void timers(HttpExchange exchange, PartitionRoutes.Target target) {
     String after = target.parameters().text("after");
-    int limit = target.parameters().limit(MAX_LIMIT);
-    target.parameters().end();
-    answer(exchange,
-        node.partition(target.partition(), exchange.remainingMs()).timers(after, limit), ListRoutes::json);
+    page(exchange, target, limit -> node.partition(target.partition(), exchange.remainingMs()).timers(after, limit),
+        ListRoutes::json);
   }
 
-  /** Responds with a list, and a header that says whether it was cut. */
-  static <T> void answer(HttpExchange exchange, Future<List<T>> list, Function<List<T>, JsonArray> json) {
-    list.onSuccess(all -> {
+  /**
+   * Responds with a page of a listing, and a header that says whether it was cut. The route has read all of its
+   * parameters but {@code limit}.
+   *
+   * @param read returns a {@link Listing} of at most so many items
+   */
+  static <T> void page(HttpExchange exchange, PartitionRoutes.Target target, IntFunction<Future<List<T>>> read,
+      Function<T, ?> json) {
+    int limit = target.parameters().limit(SizeLimits.MAX_LISTED);
+    target.parameters().end();
+    read.apply(limit).map(items -> Listing.map(items, json)).onSuccess(page -> {
       if (exchange.isOpen()) {
-        exchange.response().putHeader(HttpResponses.MORE, Boolean.toString(Listing.isCut(all)));
-        HttpResponses.json(exchange.request(), 200, json.apply(all).toBuffer());
+        exchange.response().putHeader(HttpResponses.MORE, Boolean.toString(page.isCut()));
+        HttpResponses.json(exchange.request(), 200, new JsonArray(page).toBuffer());
       }
     }).onFailure(exchange::fail);
   }
 
-  private static JsonArray json(List<Timer> timers) {
-    JsonArray all = new JsonArray();
-    for (Timer timer : timers) {
-      JsonObject shown = new JsonObject().put("id", timer.id()).put("due", timer.due().toString());
-      if (timer.every() != null) {
-        shown.put("everyMs", timer.every().toMillis());
-      }
-      if (timer.failures() > 0) {
-        shown.put("next", timer.next().toString()).put("failures", timer.failures())
-            .put("lastFailure", timer.lastFailure()).put("stuck", timer.isStuck());
-      }
-      all.add(shown);
+  private static JsonObject json(Timer timer) {
+    JsonObject shown = new JsonObject().put("id", timer.id()).put("due", timer.due().toString());
+    if (timer.every() != null) {
+      shown.put("everyMs", timer.every().toMillis());
     }
-    return all;
+    return timer.failures() == 0 ? shown : shown.put("next", timer.next().toString()).put("failures", timer.failures())
+        .put("lastFailure", timer.lastFailure()).put("stuck", timer.isStuck());
   }
 }

@@ -149,12 +149,8 @@ public final class OperatorRoutes {
   }
 
   private static void respond(HttpExchange exchange, int status, Future<Object> json) {
-    json.onSuccess(value -> {
-      if (exchange.isOpen()) {
-        Buffer text = value instanceof JsonArray array ? array.toBuffer() : ((JsonObject) value).toBuffer();
-        HttpResponses.json(exchange.request(), status, text);
-      }
-    }).onFailure(exchange::fail);
+    exchange.respond(status,
+        json.map(value -> value instanceof JsonArray array ? array.toBuffer() : ((JsonObject) value).toBuffer()));
   }
 
   private void metrics(HttpExchange exchange) {

@@ -13,12 +13,9 @@ import io.borough.verticles.access.Permission;
 import io.borough.verticles.gateway.exchange.HttpExchange;
 import io.borough.verticles.gateway.syntax.ByteEncoding;
 import io.vertx.core.Future;
-import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.util.Base64;
-import java.util.List;
 import java.util.function.BiFunction;
-import java.util.function.Function;
 
 /**
  * Lists outboxes and dead letters, and retries or drops a letter. The numbers of messages are JSON strings, because
@@ -34,28 +31,24 @@ public final class OutboxRoutes {
   void outboxes(HttpExchange exchange, PartitionRoutes.Target target) {
     String after = target.parameters().text("after");
     boolean all = target.parameters().all();
-    int limit = target.parameters().limit(ListRoutes.MAX_LIMIT);
-    target.parameters().end();
-    answer(exchange, node.outboxes(target.partition(), all, after, limit, exchange.remainingMs())
+    ListRoutes.page(exchange, target, limit -> node
+        .outboxes(target.partition(), all, after, limit, exchange.remainingMs())
         .map(found -> new Listing<>(found, found.size() == limit)), OutboxRoutes::json);
   }
 
   void outbox(HttpExchange exchange, PartitionRoutes.Target target) {
     String after = target.parameters().text("after");
-    int limit = target.parameters().limit(ListRoutes.MAX_LIMIT);
     Long valueBytes = target.parameters().valueBytes(ByteEncoding.BASE64, true);
-    target.parameters().end();
     boolean mayRead = exchange.allows(Permission.READ);
-    answer(exchange, partition(exchange, target).outbox(after, limit), message -> json(message, mayRead, valueBytes));
+    ListRoutes.page(exchange, target, limit -> partition(exchange, target).outbox(after, limit),
+        message -> json(message, mayRead, valueBytes));
   }
 
   void deadLetters(HttpExchange exchange, PartitionRoutes.Target target) {
     long after = target.parameters().afterNumber();
-    int limit = target.parameters().limit(ListRoutes.MAX_LIMIT);
     Long valueBytes = target.parameters().valueBytes(ByteEncoding.BASE64, true);
-    target.parameters().end();
     boolean mayRead = exchange.allows(Permission.READ);
-    answer(exchange, partition(exchange, target).deadLetters(after, limit),
+    ListRoutes.page(exchange, target, limit -> partition(exchange, target).deadLetters(after, limit),
         letter -> json(letter, mayRead, valueBytes));
   }
 
@@ -82,10 +75,6 @@ public final class OutboxRoutes {
 
   private Partition partition(HttpExchange exchange, PartitionRoutes.Target target) {
     return node.partition(target.partition(), exchange.remainingMs());
-  }
-
-  private static <T> void answer(HttpExchange exchange, Future<List<T>> list, Function<T, JsonObject> json) {
-    ListRoutes.<JsonObject>answer(exchange, list.map(all -> Listing.map(all, json)), JsonArray::new);
   }
 
   private static JsonObject json(OutboxSummary outbox) {

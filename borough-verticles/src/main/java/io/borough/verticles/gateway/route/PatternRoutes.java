@@ -3,7 +3,6 @@ package io.borough.verticles.gateway.route;
 import io.borough.options.SweepOptions;
 import io.borough.verticles.access.Permission;
 import io.borough.verticles.gateway.exchange.HttpExchange;
-import io.borough.verticles.gateway.exchange.HttpResponses;
 import io.borough.verticles.gateway.syntax.QueryParameters;
 import io.vertx.core.Future;
 import io.vertx.core.json.JsonObject;
@@ -61,10 +60,6 @@ final class PatternRoutes {
   }
 
   private static void respond(HttpExchange exchange, Future<JsonObject> result) {
-    result.onSuccess(json -> {
-      if (exchange.isOpen()) {
-        HttpResponses.json(exchange.request(), 200, json.toBuffer());
-      }
-    }).onFailure(exchange::fail);
+    exchange.respond(200, result.map(JsonObject::toBuffer));
   }
 }

@@ -4,13 +4,10 @@ import io.borough.TaskInfo;
 import io.borough.error.ErrorCode;
 import io.borough.verticles.gateway.exchange.HttpExchange;
 import io.vertx.core.buffer.Buffer;
-import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 
 /** Lists and cancels the durable tasks of a partition. */
 final class TaskRoutes {
-  private static final int MAX_LIMIT = 1_000;
-
   private final GatewayNode node;
 
   TaskRoutes(GatewayNode node) {
@@ -19,10 +16,8 @@ final class TaskRoutes {
 
   void list(HttpExchange exchange, PartitionRoutes.Target target) {
     String after = target.parameters().text("after");
-    int limit = target.parameters().limit(MAX_LIMIT);
-    target.parameters().end();
-    ListRoutes.answer(exchange, node.partition(target.partition(), exchange.remainingMs()).tasks(after, limit),
-        tasks -> new JsonArray(tasks.stream().map(TaskRoutes::json).toList()));
+    ListRoutes.page(exchange, target,
+        limit -> node.partition(target.partition(), exchange.remainingMs()).tasks(after, limit), TaskRoutes::json);
   }
 
   void cancel(HttpExchange exchange, PartitionRoutes.Target target) {

@@ -6,7 +6,6 @@ import io.borough.error.ErrorCode;
 import io.borough.impl.async.Deadline;
 import io.borough.impl.client.admin.PartitionNames.Position;
 import io.borough.impl.client.call.ClientState;
-import io.borough.impl.client.partition.OutboxClient;
 import io.borough.impl.client.request.SizeLimits;
 import io.borough.impl.client.routing.RequestRouter;
 import io.borough.impl.client.routing.RetryPolicy;
@@ -38,7 +37,7 @@ public final class OutboxSearch {
   /** Returns the outboxes behind a partition, or the first ones when it is null. */
   public Future<List<OutboxSummary>> after(String partition) {
     BoroughException bad = prefix == null ? ErrorCode.INVALID_ARGUMENT.failure("the prefix is null")
-        : OutboxClient.refusalOfLimit(limit);
+        : SizeLimits.ofLimit(limit);
     if (bad != null) {
       return node.failed(bad);
     }

@@ -43,6 +43,7 @@ import io.vertx.core.buffer.Buffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BiFunction;
+import java.util.function.Function;
 import java.util.function.LongSupplier;
 
 /**
@@ -239,6 +240,21 @@ public final class PartitionCalls {
     return this.<WriteReply>call((shard, busId) -> new WriteRequest(shard, null, bytes), RetryPolicy.ONCE, fence,
         timeoutMs())
         .map(WriteReply::revision);
+  }
+
+  /**
+   * Reads a page of a listing from the shard's leader.
+   *
+   * @param since the feature with which nodes know the request
+   * @param badAfter the failure of an invalid place to begin at, or null
+   */
+  public <R extends WireMessage> Future<R> list(Feature since, BoroughException badAfter, int limit,
+      Function<ShardId, WireMessage> request) {
+    BoroughException bad = badAfter != null ? badAfter : SizeLimits.ofLimit(limit);
+    return bad != null ? failed(bad) : call((shard, busId) -> {
+      since.require(featureLevel());
+      return request.apply(shard);
+    }, RetryPolicy.READ);
   }
 
   /** Sends the message that {@code request} creates to the shard's leader. */

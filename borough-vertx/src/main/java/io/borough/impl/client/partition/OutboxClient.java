@@ -8,7 +8,6 @@ import io.borough.error.ErrorCode;
 import io.borough.error.Failures;
 import io.borough.impl.client.call.PartitionCalls;
 import io.borough.impl.client.request.StoredMessage;
-import io.borough.impl.client.routing.RetryPolicy;
 import io.borough.impl.command.Command;
 import io.borough.impl.command.OutboxChange;
 import io.borough.impl.command.OutboxCondition;
@@ -27,32 +26,20 @@ import java.time.Instant;
 import java.util.List;
 
 /** Lists the messages and dead letters of one partition, and ends its dead letters. Thread: any. */
-public final class OutboxClient {
-  private static final int MAX_LISTED = 1_000;
-
+final class OutboxClient {
   private final PartitionCalls partition;
 
   OutboxClient(PartitionCalls partition) {
     this.partition = partition;
   }
 
-  /** Returns the failure of an invalid limit, or null. */
-  public static BoroughException refusalOfLimit(int limit) {
-    return limit >= 1 && limit <= MAX_LISTED ? null
-        : ErrorCode.INVALID_ARGUMENT.failure("limit: " + limit + " is not 1 to " + MAX_LISTED);
-  }
-
   Future<List<OutboxMessage>> messages(String after, int limit) {
     OutboxPlace place = after == null ? null : OutboxPlace.ofCursor(after);
     BoroughException bad = after != null && place == null
-        ? ErrorCode.INVALID_ARGUMENT.failure("after: not the cursor of a message") : refusalOfLimit(limit);
-    if (bad != null) {
-      return partition.failed(bad);
-    }
-    return partition.<OutboxPage>call((shard, busId) -> {
-      Feature.MESSAGES.require(partition.featureLevel()); // an earlier version does not know the message
-      return new OutboxRequest(shard, partition.name(), place, limit);
-    }, RetryPolicy.READ).map(page -> new Listing<>(page.messages().stream().map(this::shown).toList(), page.more()));
+        ? ErrorCode.INVALID_ARGUMENT.failure("after: not the cursor of a message") : null;
+    return partition.<OutboxPage>list(Feature.MESSAGES, bad, limit,
+            shard -> new OutboxRequest(shard, partition.name(), place, limit))
+        .map(page -> new Listing<>(page.messages().stream().map(this::shown).toList(), page.more()));
   }
 
   private OutboxMessage shown(ListedMessage listed) {
@@ -68,15 +55,10 @@ public final class OutboxClient {
   }
 
   Future<List<DeadLetter>> deadLetters(long after, int limit) {
-    BoroughException bad = after < 0 ? ErrorCode.INVALID_ARGUMENT.failure("after: " + after + " is negative")
-        : refusalOfLimit(limit);
-    if (bad != null) {
-      return partition.failed(bad);
-    }
-    return partition.<DeadLettersPage>call((shard, busId) -> {
-      Feature.MESSAGES.require(partition.featureLevel());
-      return new DeadLettersRequest(shard, partition.name(), after, limit);
-    }, RetryPolicy.READ).map(page -> new Listing<>(page.letters().stream().map(this::shown).toList(), page.more()));
+    BoroughException bad = after < 0 ? ErrorCode.INVALID_ARGUMENT.failure("after: " + after + " is negative") : null;
+    return partition.<DeadLettersPage>list(Feature.MESSAGES, bad, limit,
+            shard -> new DeadLettersRequest(shard, partition.name(), after, limit))
+        .map(page -> new Listing<>(page.letters().stream().map(this::shown).toList(), page.more()));
   }
 
   private DeadLetter shown(ListedLetter listed) {

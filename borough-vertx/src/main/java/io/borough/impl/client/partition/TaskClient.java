@@ -5,7 +5,6 @@ import io.borough.TaskInfo;
 import io.borough.error.BoroughException;
 import io.borough.impl.client.call.PartitionCalls;
 import io.borough.impl.client.request.TaskRules;
-import io.borough.impl.client.routing.RetryPolicy;
 import io.borough.impl.command.Command;
 import io.borough.impl.command.TaskChange;
 import io.borough.impl.message.TaskMessages.ListedTask;
@@ -33,14 +32,9 @@ final class TaskClient {
 
   /** Lists the tasks whose keys follow {@code after}, or the first ones when it is null. */
   Future<List<TaskInfo>> list(String after, int limit) {
-    BoroughException bad = TaskRules.refusalOfList(after, limit);
-    if (bad != null) {
-      return partition.failed(bad);
-    }
-    return partition.<TasksPage>call((shard, busId) -> {
-      Feature.MESSAGES.require(partition.featureLevel()); // an earlier version does not know the message
-      return new TasksRequest(shard, partition.name(), after, limit);
-    }, RetryPolicy.READ).map(page -> new Listing<>(page.tasks().stream().map(this::infoOf).toList(), page.more()));
+    return partition.<TasksPage>list(Feature.MESSAGES, after == null ? null : TaskRules.refusalOfKey(after), limit,
+            shard -> new TasksRequest(shard, partition.name(), after, limit))
+        .map(page -> new Listing<>(page.tasks().stream().map(this::infoOf).toList(), page.more()));
   }
 
   private TaskInfo infoOf(ListedTask listed) {

@@ -4,11 +4,9 @@ import io.borough.Invocation.Kind;
 import io.borough.Listing;
 import io.borough.Payload;
 import io.borough.Timer;
-import io.borough.error.BoroughException;
 import io.borough.impl.async.Contexts;
 import io.borough.impl.client.call.PartitionCalls;
 import io.borough.impl.client.request.StoredTimer;
-import io.borough.impl.client.routing.RetryPolicy;
 import io.borough.impl.intercept.StoredTrace;
 import io.borough.impl.message.StorageMessages.ScanPage;
 import io.borough.impl.message.StorageMessages.TimersRequest;
@@ -50,10 +48,6 @@ final class TimerClient {
 
   /** Lists the timers whose ids follow {@code after}, or the first ones when it is null. */
   Future<List<Timer>> list(String after, int limit) {
-    BoroughException bad = StoredTimer.refusalOf(after, limit);
-    if (bad != null) {
-      return partition.failed(bad);
-    }
     return page(after, limit).compose(timers -> timers.isEmpty()
         ? Future.<List<Timer>>succeededFuture(new Listing<>(timers, false))
         : page(timers.get(timers.size() - 1).id(), 1).map(next -> new Listing<>(timers, !next.isEmpty())));
@@ -61,10 +55,10 @@ final class TimerClient {
 
   /** Reads a page, which ends at its limit or at its bound in bytes, and does not say whether more follow. */
   private Future<List<Timer>> page(String after, int limit) {
-    return partition.<ScanPage>call((shard, busId) -> {
-      Feature.TIMER_LISTS.require(partition.featureLevel()); // an earlier version does not know the message
-      return new TimersRequest(shard, partition.name(), after == null ? Buffer.buffer() : Buffer.buffer(after), limit);
-    }, RetryPolicy.READ).map(page -> page.entries().stream()
-        .map(entry -> StoredTimer.of(entry.value()).toListed(entry.key(), entry.expiresMs())).toList());
+    Buffer from = after == null ? Buffer.buffer() : Buffer.buffer(after);
+    return partition.<ScanPage>list(Feature.TIMER_LISTS, after == null ? null : StoredTimer.refusalOf(after), limit,
+            shard -> new TimersRequest(shard, partition.name(), from, limit))
+        .map(page -> page.entries().stream()
+            .map(entry -> StoredTimer.of(entry.value()).toListed(entry.key(), entry.expiresMs())).toList());
   }
 }

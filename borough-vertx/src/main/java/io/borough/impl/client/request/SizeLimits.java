@@ -12,6 +12,9 @@ import java.util.Arrays;
 
 /** Checks the sizes of arguments at the caller, before anything is sent. */
 public record SizeLimits(int maxKeyBytes, int maxValueBytes, int maxBatchBytes) {
+  /** The most items in one page of a listing. */
+  public static final int MAX_LISTED = 1_000;
+
   private static final int MAX_READ_KEYS = 100_000; // within the longest list on the wire
   private static final Duration FOR_EVER = Duration.ofDays(365_000);
 
@@ -85,5 +88,11 @@ public record SizeLimits(int maxKeyBytes, int maxValueBytes, int maxBatchBytes) 
       }
     }
     return null;
+  }
+
+  /** Returns the failure of a listing's invalid limit, or null. */
+  public static BoroughException ofLimit(int limit) {
+    return limit >= 1 && limit <= MAX_LISTED ? null
+        : ErrorCode.INVALID_ARGUMENT.failure("limit: " + limit + " is not 1 to " + MAX_LISTED);
   }
 }

@@ -30,8 +30,6 @@ public record StoredTimer(long dueMs, long everyMs, int failures, String lastFai
   public static final int MAX_ID_BYTES = 64;
   /** The most bytes of an encoded payload. */
   public static final int MAX_PAYLOAD_BYTES = 64 * 1_024;
-  /** The most timers of a list. */
-  static final int MAX_LISTED = 1_000;
   /** The shortest time between two runs. */
   static final long MIN_EVERY_MS = 100;
 
@@ -47,17 +45,6 @@ public record StoredTimer(long dueMs, long everyMs, int failures, String lastFai
       return ErrorCode.INVALID_ARGUMENT.failure("a timer's id is UTF-8 of 1 to " + MAX_ID_BYTES + " bytes");
     }
     return null;
-  }
-
-  /**
-   * Returns the failure of a list with an invalid argument, or null.
-   *
-   * @param after an id or null
-   */
-  public static BoroughException refusalOf(String after, int limit) {
-    BoroughException bad = after == null ? null : refusalOf(after);
-    return bad != null || limit >= 1 && limit <= MAX_LISTED ? bad
-        : ErrorCode.INVALID_ARGUMENT.failure("limit: " + limit + " is not 1 to " + MAX_LISTED);
   }
 
   /** Returns a point in time as {@link Mutation.SetTimer} has it. What lies before 1970 is due at once. */

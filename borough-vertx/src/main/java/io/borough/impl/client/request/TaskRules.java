@@ -17,7 +17,6 @@ import java.util.regex.Pattern;
 public final class TaskRules {
   private static final int MAX_KEY_BYTES = 64;
   private static final int MAX_BODY_BYTES = 64 * 1_024;
-  private static final int MAX_LISTED = 1_000;
   private static final int ID_DIGEST_BYTES = 24;
   private static final int INPUT_VERSION = 1;
   private static final Pattern NAME = Pattern.compile("[A-Za-z0-9_.-]{1,64}");
@@ -45,8 +44,7 @@ public final class TaskRules {
    */
   public static BoroughException refusalOfList(String after, int limit) {
     BoroughException bad = after == null ? null : refusalOfKey(after);
-    return bad != null || limit >= 1 && limit <= MAX_LISTED ? bad
-        : ErrorCode.INVALID_ARGUMENT.failure("limit: " + limit + " is not 1 to " + MAX_LISTED);
+    return bad != null ? bad : SizeLimits.ofLimit(limit);
   }
 
   /**

@@ -2,10 +2,10 @@ package io.borough.verticles.cli.data;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
+import io.borough.impl.client.request.SizeLimits;
 import io.borough.verticles.cli.http.ClientCommand;
 import io.borough.verticles.cli.http.GatewayClient;
 import io.borough.verticles.cli.http.GatewayRequest;
-import io.borough.verticles.cli.http.GatewayResponse;
 import io.borough.verticles.cli.http.PartitionCommand;
 import io.borough.verticles.cli.http.RequestUri;
 import io.borough.verticles.cli.shell.CommandException;
@@ -20,8 +20,6 @@ import picocli.CommandLine.Option;
 
 /** The commands that list partitions, and the timers of one. */
 public final class ListCommands {
-  private static final int MAX_PAGE = 1_000;
-
   private ListCommands() {}
 
   /** Lists the partitions of the cluster. */
@@ -42,7 +40,7 @@ public final class ListCommands {
     protected int run(GatewayClient gateway) throws IOException, CommandException {
       long left = limit;
       while (left > 0) {
-        long asked = Math.min(MAX_PAGE, left);
+        long asked = Math.min(SizeLimits.MAX_LISTED, left);
         JsonArray page = send(gateway, GatewayRequest.get(withTimeout(RequestUri.of("/partitions"))
             .parameter("prefix", prefix).parameter("after", after).parameter("limit", asked))).orFail().array();
         for (Object name : page) {
@@ -81,29 +79,20 @@ public final class ListCommands {
     private String after;
 
     @Option(names = "--limit", paramLabel = "N", description = "Shows at most so many timers; 1000 by default.")
-    private int limit = MAX_PAGE;
+    private int limit = SizeLimits.MAX_LISTED;
 
     @Override
     protected int run(GatewayClient gateway) throws IOException, CommandException {
-      JsonArray timers = new JsonArray();
-      JsonArray page;
-      GatewayResponse response;
-      do { // a page has as many timers as fit into it, and none when there are no more
-        RequestUri uri = withTimeout(partition().segment("timers".getBytes(US_ASCII))).parameter("after", after)
-            .parameter("limit", Math.min(MAX_PAGE, limit - timers.size()));
-        response = send(gateway, GatewayRequest.get(uri)).orFail();
-        page = response.array();
-        timers.addAll(page);
-        after = page.isEmpty() ? after : page.getJsonObject(page.size() - 1).getString("id");
-      } while (!page.isEmpty() && timers.size() < limit);
+      Pages timers =
+          Pages.read(this, gateway, () -> partition().segment("timers".getBytes(US_ASCII)), "id", after, limit);
       TextTable table = new TextTable("ID", "DUE", "EVERY MS", "FAILURES", "NEXT", "LAST FAILURE");
-      for (JsonObject timer : TextTable.objects(timers)) {
+      for (JsonObject timer : TextTable.objects(timers.items())) {
         table.row(timer.getValue("id"), timer.getValue("due"), timer.getValue("everyMs"),
             timer.getInteger("failures", 0) + (timer.getBoolean("stuck", false) ? " (stuck)" : ""),
             timer.getValue("next"), timer.getValue("lastFailure"));
       }
-      print(timers, table);
-      if ("true".equals(response.headers().get("Borough-More"))) {
+      print(timers.items(), table);
+      if (timers.more()) {
         warnCut("timers", "more timers follow than --limit " + limit);
       }
       return ExitCodes.DONE;

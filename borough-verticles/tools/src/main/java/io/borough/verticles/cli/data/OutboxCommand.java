@@ -2,10 +2,10 @@ package io.borough.verticles.cli.data;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
+import io.borough.impl.client.request.SizeLimits;
 import io.borough.verticles.cli.http.ClientCommand;
 import io.borough.verticles.cli.http.GatewayClient;
 import io.borough.verticles.cli.http.GatewayRequest;
-import io.borough.verticles.cli.http.GatewayResponse;
 import io.borough.verticles.cli.http.RequestUri;
 import io.borough.verticles.cli.shell.CommandException;
 import io.borough.verticles.cli.shell.ExitCodes;
@@ -25,7 +25,6 @@ import picocli.CommandLine.Parameters;
   "waited for ten minutes."
 })
 public final class OutboxCommand extends ClientCommand {
-  private static final int MAX_PAGE = 1_000;
   private static final int SHOWN_CHARACTERS = 60; // of a message in a table
 
   @Parameters(index = "0", arity = "0..1", paramLabel = "PARTITION", description = "The sender's name.")
@@ -44,7 +43,7 @@ public final class OutboxCommand extends ClientCommand {
   private boolean all;
 
   @Option(names = "--limit", paramLabel = "N", description = "At most so many rows in a table; 1000 by default.")
-  private int limit = MAX_PAGE;
+  private int limit = SizeLimits.MAX_LISTED;
 
   @Override
   protected int run(GatewayClient gateway) throws IOException, CommandException {
@@ -120,25 +119,12 @@ public final class OutboxCommand extends ClientCommand {
     return content.length() <= SHOWN_CHARACTERS ? content : content.substring(0, SHOWN_CHARACTERS) + "...";
   }
 
-  /**
-   * Reads a list page by page, up to the limit.
-   *
-   * @param cursor the field of an item by which the next page begins behind it
-   */
   private JsonArray read(GatewayClient gateway, String items, String cursor, Supplier<RequestUri> path)
       throws IOException, CommandException {
-    JsonArray found = new JsonArray();
-    boolean more;
-    do {
-      String after = found.isEmpty() ? null : found.getJsonObject(found.size() - 1).getString(cursor);
-      GatewayResponse response = send(gateway, GatewayRequest.get(withTimeout(path.get()).parameter("after", after)
-          .parameter("limit", Math.min(MAX_PAGE, limit - found.size())))).orFail();
-      found.addAll(response.array());
-      more = "true".equals(response.headers().get("Borough-More"));
-    } while (more && found.size() < limit);
-    if (more) {
+    Pages found = Pages.read(this, gateway, path, cursor, null, limit);
+    if (found.more()) {
       warnCut("outbox", "more " + items + " may follow than --limit " + limit);
     }
-    return found;
+    return found.items();
   }
 }

@@ -2,15 +2,14 @@ package io.borough.verticles.cli.data;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.borough.impl.client.request.SizeLimits;
 import io.borough.verticles.cli.http.GatewayClient;
 import io.borough.verticles.cli.http.GatewayRequest;
-import io.borough.verticles.cli.http.GatewayResponse;
 import io.borough.verticles.cli.http.PartitionCommand;
 import io.borough.verticles.cli.http.RequestUri;
 import io.borough.verticles.cli.shell.CommandException;
 import io.borough.verticles.cli.shell.ExitCodes;
 import io.borough.verticles.cli.shell.TextTable;
-import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import picocli.CommandLine.Command;
@@ -24,8 +23,6 @@ import picocli.CommandLine.Spec;
   "NO_FUNCTION: the partition's leader has no function of that name. ENDED: the result waits for its turn."
 })
 public final class TasksCommand extends PartitionCommand {
-  private static final int MAX_PAGE = 1_000;
-
   @Option(names = "--after", paramLabel = "KEY", description = "Begins behind the task with this key.")
   private String after;
 
@@ -50,7 +47,7 @@ public final class TasksCommand extends PartitionCommand {
   @Override
   protected int run(GatewayClient gateway) throws IOException, CommandException {
     if (cancel == null) {
-      list(gateway, limit == null ? MAX_PAGE : limit);
+      list(gateway, limit == null ? SizeLimits.MAX_LISTED : limit);
     } else if (after != null || limit != null) {
       throw new CommandException(ExitCodes.FAILED, "--cancel lists nothing, so it takes neither --after nor --limit");
     } else {
@@ -64,23 +61,15 @@ public final class TasksCommand extends PartitionCommand {
   }
 
   private void list(GatewayClient gateway, int most) throws IOException, CommandException {
-    JsonArray tasks = new JsonArray();
-    boolean more;
-    do {
-      String last = tasks.isEmpty() ? after : tasks.getJsonObject(tasks.size() - 1).getString("key");
-      GatewayResponse page = send(gateway, GatewayRequest.get(withTimeout(tasks()).parameter("after", last)
-          .parameter("limit", Math.min(MAX_PAGE, most - tasks.size())))).orFail();
-      tasks.addAll(page.array());
-      more = "true".equals(page.headers().get("Borough-More"));
-    } while (more && tasks.size() < most);
+    Pages tasks = Pages.read(this, gateway, this::tasks, "key", after, most);
     TextTable table = new TextTable("KEY", "NAME", "STATE", "STARTED", "FAILURES", "NEXT", "LAST FAILURE");
-    for (JsonObject task : TextTable.objects(tasks)) {
+    for (JsonObject task : TextTable.objects(tasks.items())) {
       table.row(task.getValue("key"), task.getValue("name"), task.getValue("state"), task.getValue("started"),
           task.getInteger("failures", 0) + (task.getBoolean("stuck", false) ? " (stuck)" : ""),
           task.getValue("next"), task.getValue("lastFailure"));
     }
-    print(tasks, table);
-    if (more) {
+    print(tasks.items(), table);
+    if (tasks.more()) {
       warnCut("tasks", "more tasks follow than --limit " + most);
     }
   }
