@@ -5,14 +5,12 @@ import io.borough.ChangeStream;
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.impl.http.FeedResponse;
-import io.borough.verticles.access.Grant;
 import io.borough.verticles.access.LastingGrant;
 import io.borough.verticles.access.Permission;
 import io.borough.verticles.gateway.exchange.HttpExchange;
 import io.borough.verticles.gateway.flow.StreamMemory;
 import io.borough.verticles.gateway.syntax.ByteEncoding;
 import io.borough.verticles.gateway.syntax.QueryParameters;
-import io.vertx.core.Future;
 import io.vertx.core.http.HttpServerRequest;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -108,52 +106,23 @@ public final class FeedRoutes {
     return ErrorCode.STOPPED.failure("the node stops; resume the feed at any node");
   }
 
-  /** One response. It reserves memory only while its client is behind, so that idle feeds take none. */
-  private final class OpenFeed implements FeedResponse.Host {
-    private final HttpExchange exchange;
+  /** The response of one feed. */
+  private final class OpenFeed extends LastingStream {
     private final FeedResponse response;
-    private final StreamMemory.Room room;
-    private final LastingGrant grant;
-    private final long readAheadBytes;
 
     OpenFeed(HttpExchange exchange, ByteEncoding encoding, Long valueBytes, long readAheadBytes) {
-      this.readAheadBytes = readAheadBytes;
-      this.exchange = exchange;
+      super(exchange, rooms, grants.apply(exchange.request()), readAheadBytes);
       this.response =
           new FeedResponse(exchange.context(), exchange.request(), encoding == ByteEncoding.BASE64, valueBytes, this);
-      this.room = rooms.of(exchange, 0);
-      this.grant = grants.apply(exchange.request());
     }
 
     void tick() {
-      Future<Grant> current = grant.current();
-      if (current.succeeded() && current.result() == null) {
-        response.fail(ErrorCode.UNAUTHORIZED.failure("the token of this feed has expired or was withdrawn"));
-      } else if (current.succeeded() && !current.result().allows(Permission.READ, exchange.partition())) {
-        response.fail(ErrorCode.FORBIDDEN.failure("these credentials have lost the right to read this feed"));
+      BoroughException lost = checkGrant(Permission.READ, "feed");
+      if (lost != null) {
+        response.fail(lost);
       } else {
         response.tick();
       }
-    }
-
-    @Override
-    public void refuse(BoroughException failure) {
-      exchange.fail(failure);
-    }
-
-    @Override
-    public void reset() {
-      exchange.reset();
-    }
-
-    @Override
-    public boolean hold(long bytes) {
-      return room.hold(readAheadBytes + bytes);
-    }
-
-    @Override
-    public void release() {
-      room.release();
     }
   }
 }

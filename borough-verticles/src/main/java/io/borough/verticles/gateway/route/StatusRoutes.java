@@ -5,7 +5,6 @@ import io.borough.error.ErrorCode;
 import io.borough.impl.http.FeedResponse;
 import io.borough.impl.http.StateResponse;
 import io.borough.info.RingInfo;
-import io.borough.verticles.access.Grant;
 import io.borough.verticles.access.LastingGrant;
 import io.borough.verticles.access.Permission;
 import io.borough.verticles.gateway.exchange.HttpExchange;
@@ -21,7 +20,6 @@ import io.vertx.core.json.JsonObject;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.function.BiPredicate;
 import java.util.function.Function;
 
 /**
@@ -138,19 +136,12 @@ public final class StatusRoutes {
   }
 
   /** One response of {@code /events}. */
-  private final class OpenStream implements FeedResponse.Host {
-    private final HttpExchange exchange;
+  private final class OpenStream extends LastingStream {
     private final StateResponse response;
-    private final StreamMemory.Room room;
-    private final LastingGrant grant;
-    private BiPredicate<Permission, String> allows; // by the last check of the credentials
 
     OpenStream(HttpExchange exchange) {
-      this.exchange = exchange;
+      super(exchange, rooms, grants.apply(exchange.request()), 0);
       this.response = new StateResponse(exchange.context(), exchange.request(), this);
-      this.room = rooms.of(exchange, 0);
-      this.grant = grants.apply(exchange.request());
-      this.allows = exchange::allows;
     }
 
     void offer(Reach next) {
@@ -159,41 +150,16 @@ public final class StatusRoutes {
     }
 
     void offer(ClusterStatus status) {
-      response.offer("status", () -> StatusJson.of(status, allows));
+      response.offer("status", () -> StatusJson.of(status, this::allows));
     }
 
     void tick() {
-      Future<Grant> current = grant.current();
-      if (!current.succeeded()) {
-        response.tick();
-      } else if (current.result() == null) {
-        response.fail(ErrorCode.UNAUTHORIZED.failure("the token of this stream has expired or was withdrawn"));
-      } else if (!current.result().allows(Permission.VIEW, null)) {
-        response.fail(ErrorCode.FORBIDDEN.failure("these credentials have lost the right to read this stream"));
+      BoroughException lost = checkGrant(Permission.VIEW, "stream");
+      if (lost != null) {
+        response.fail(lost);
       } else {
-        allows = current.result()::allows;
         response.tick();
       }
-    }
-
-    @Override
-    public void refuse(BoroughException failure) {
-      exchange.fail(failure);
-    }
-
-    @Override
-    public void reset() {
-      exchange.reset();
-    }
-
-    @Override
-    public boolean hold(long bytes) {
-      return room.hold(bytes);
-    }
-
-    @Override
-    public void release() {
-      room.release();
     }
   }
 }
