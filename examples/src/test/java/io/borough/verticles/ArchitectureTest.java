@@ -81,6 +81,20 @@ class ArchitectureTest {
         .should().dependOnClassesThat().resideInAPackage("org.apache.ratis..").check(classes);
   }
 
+  /** So a shard runs on any log, such as the simulation's. Other verticles reach it by messages. */
+  @Test
+  void aShardKnowsNoVerticleAndOnlyRaftHostsIt() {
+    for (String verticle : VERTICLE_PACKAGES) {
+      String packages = "io.borough.verticles." + verticle + "..";
+      noClasses().that().resideInAPackage("io.borough.verticles.shard..")
+          .should().dependOnClassesThat().resideInAPackage(packages).check(classes);
+      if (!verticle.equals("raft")) {
+        noClasses().that().resideInAPackage(packages)
+            .should().dependOnClassesThat().resideInAPackage("io.borough.verticles.shard..").check(classes);
+      }
+    }
+  }
+
   /** Ratis reads its log under a lock that it holds while the disk hangs, and the event loop serves all shards. */
   @Test
   void onlyClassesThatLeaveTheEventLoopReadTheLog() {
@@ -247,7 +261,7 @@ class ArchitectureTest {
   /** These parts are used by the verticle's package, and know nothing of Raft's other parts but the shared streams. */
   @Test
   void theSubPackagesOfRaftKnowOnlyThemselves() {
-    for (String part : List.of("read", "snapshot", "log", "append")) {
+    for (String part : List.of("snapshot", "log", "append")) {
       noClasses().that().resideInAPackage("io.borough.verticles.raft." + part)
           .should().dependOnClassesThat(resideInAPackage("io.borough.verticles.raft..")
               .and(resideOutsideOfPackage("io.borough.verticles.raft." + part))
@@ -259,8 +273,8 @@ class ArchitectureTest {
   /** In each part a package imports only those that are named after it, so that the part can be read from its end. */
   @Test
   void thePackagesOfEachPartImportDownwards() {
-    assertOrder("verticles.raft", "", ".monitor", ".outbox", ".task", ".group", ".server", ".write", ".time",
-        ".peer", ".folder");
+    assertOrder("verticles.raft", "", ".monitor", ".group", ".server", ".peer", ".folder");
+    assertOrder("verticles.shard", "", ".monitor", ".outbox", ".task", ".term", ".replica", ".write", ".time", ".read");
     assertOrder("verticles.handler", "", ".turn", ".turn.version", ".turn.view", ".turn.queue", ".turn.reply",
         ".deadlock");
     assertOrder("verticles.storage", "", ".apply", ".feed", ".history", ".compaction", ".rocks", ".format");

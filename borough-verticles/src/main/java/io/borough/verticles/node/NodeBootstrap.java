@@ -278,7 +278,8 @@ public final class NodeBootstrap implements NodeLifecycle.Run {
               client.routes()::featureLevel, client.budget(), client.streams(), data.home().certificates());
           resources.add(gauges.publish(given, nodeId));
           GatewayNodeView view = viewOf(data, gauges);
-          NodeFigures figures = new NodeFigures(gauges, data.raft(), application.registry().metrics(), view.httpLoad(),
+          NodeFigures figures = new NodeFigures(gauges, data.raft().shards(), application.registry().metrics(),
+              view.httpLoad(),
               options.getStorage().getMinFreeBytes(), client.ticker(), client.clock(), client.views());
           return options.getHttpPort() < 0
               ? Future.succeededFuture(
@@ -422,7 +423,7 @@ public final class NodeBootstrap implements NodeLifecycle.Run {
     }
     return within(HAND_OVER_MS + FINISH_MS, () -> handOver(front)
         .transform(transferred -> front.dispatcher().retire(FINISH_MS))
-        .transform(finished -> front.data().raft().retire(FINISH_MS))); // what open requests have held, or came back
+        .transform(finished -> front.data().raft().shards().retire(FINISH_MS))); // what requests held, or came back
   }
 
   /** Transfers the leaderships when the application's Vert.x begins to close. The node goes on serving. */
@@ -433,7 +434,7 @@ public final class NodeBootstrap implements NodeLifecycle.Run {
 
   private synchronized Future<Void> handOver(Front front) {
     if (handedOver == null) {
-      handedOver = within(HAND_OVER_MS, () -> front.data().raft().retire(HAND_OVER_MS));
+      handedOver = within(HAND_OVER_MS, () -> front.data().raft().shards().retire(HAND_OVER_MS));
     }
     return handedOver;
   }

@@ -14,7 +14,7 @@ import io.borough.impl.security.NodeCertificates;
 import io.borough.impl.view.Views;
 import io.borough.verticles.handler.turn.TurnMetrics;
 import io.borough.verticles.metrics.HttpLoad;
-import io.borough.verticles.raft.RaftVerticle;
+import io.borough.verticles.shard.ShardService;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
@@ -31,7 +31,7 @@ final class NodeFigures implements Supplier<StatusReply> {
 
   private final Map<String, LongSupplier> metrics = new HashMap<>();
   private final NodeCertificates certificates;
-  private final RaftVerticle raft;
+  private final ShardService raft;
   private final TurnMetrics turns;
   private final HttpLoad http;
   private final long minFreeBytes;
@@ -40,7 +40,7 @@ final class NodeFigures implements Supplier<StatusReply> {
   private final Views views;
   private final long startNanos;
 
-  NodeFigures(NodeGauges gauges, RaftVerticle raft, TurnMetrics turns, HttpLoad http, long minFreeBytes, Ticker ticker,
+  NodeFigures(NodeGauges gauges, ShardService raft, TurnMetrics turns, HttpLoad http, long minFreeBytes, Ticker ticker,
       NodeClock clock, Views views) {
     gauges.registerMetrics((name, description, value) -> metrics.put(name, value));
     this.certificates = gauges.certificates();

@@ -3,8 +3,9 @@ package io.borough.verticles.raft;
 import io.borough.impl.command.LogEntry;
 import io.borough.impl.topology.ShardId;
 import io.borough.verticles.raft.group.HostedGroup;
-import io.borough.verticles.raft.group.HostedGroups;
 import io.borough.verticles.raft.server.RatisServer;
+import io.borough.verticles.shard.replica.Replica;
+import io.borough.verticles.shard.replica.Replicas;
 import io.borough.verticles.statemachine.ShardStore;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
@@ -18,7 +19,7 @@ import org.apache.ratis.server.RaftServer;
 public final class RaftControl {
   private final Context context;
   private final RatisServer server;
-  private final HostedGroups groups;
+  private final Replicas groups;
 
   /**
    * A shard that this node leads and serves.
@@ -30,7 +31,7 @@ public final class RaftControl {
   public record Led(ShardId shard, long term, long appliedIndex, long clockMs, long timersMs, boolean knowsTime,
       ShardStore store) {}
 
-  RaftControl(Context context, RatisServer server, HostedGroups groups) {
+  RaftControl(Context context, RatisServer server, Replicas groups) {
     this.context = context;
     this.server = server;
     this.groups = groups;
@@ -49,10 +50,10 @@ public final class RaftControl {
     return found.future();
   }
 
-  private static Led describe(HostedGroup group) {
+  private static Led describe(Replica group) {
     Long lagMs = group.clockLagMs();
     return new Led(group.shard(), group.role().term(), group.appliedIndex(), group.clockMs(), group.timersMs(),
-        lagMs != null && lagMs != LogEntry.UNKNOWN_LAG_MS, group.stateMachine().store());
+        lagMs != null && lagMs != LogEntry.UNKNOWN_LAG_MS, group.store());
   }
 
   /** Sets the election timeout of groups without a first leader. While a group is open it may only be lowered. */
@@ -63,7 +64,7 @@ public final class RaftControl {
   /** Makes this node stand for the first election of an open group at once. */
   public void electFirst(UUID groupId) {
     context.runOnContext(now -> {
-      HostedGroup group = groups.of(groupId);
+      HostedGroup group = HostedGroup.of(groups.of(groupId));
       group.executor().execute(() -> server.elections().electFirst(group.division()));
     });
   }

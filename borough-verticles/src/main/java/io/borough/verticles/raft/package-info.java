@@ -1,6 +1,5 @@
 /**
- * Replicates each shard's log with Apache Ratis, and decides when this node may read and write for a shard. Only this
- * package and its sub-packages import Ratis.
+ * Replicates each shard's log with Apache Ratis. Only this package and its sub-packages import Ratis.
  *
  * <p>{@link io.borough.verticles.raft.RaftVerticle} owns everything on one event loop, which never blocks. Calls to
  * Ratis that can wait go through a {@code SerialExecutor} of worker threads, in order. Reports that Ratis makes on its
@@ -8,10 +7,8 @@
  * ShardStateMachine}: its methods run on Ratis's threads, one updater per group, and write to the {@code ShardStore}
  * there.
  *
- * <p>Start with {@code RaftVerticle}, whose table of messages names the handlers. A write goes from
- * {@code WriteHandler} to {@code CommandBatcher} and {@code ShardStateMachine}. A read goes from {@code ReadHandler} to
- * {@code read.ReadIndexBarrier}. A change of leader is reported by {@code GroupStateMachine} through
- * {@code HostedGroups} to {@code LeadershipTracker}. {@code DeadLeaders} replaces leaders whose process has ended, and
+ * <p>Start with {@code RaftVerticle}, which hosts the {@code ShardService}, and with {@code HostedGroup}, which is the
+ * {@code ShardLog} of a replica. {@code DeadLeaders} replaces leaders whose process has ended, and
  * {@code StuckReplicas} repairs replicas in which Ratis has stopped. {@code RatisServer} opens groups,
  * {@code snapshot.SnapshotStore} keeps their snapshots.
  */

@@ -14,10 +14,10 @@ import io.borough.impl.message.BackupMessages.MessagesHeld;
 import io.borough.impl.topology.Feature;
 import io.borough.impl.topology.FeatureLevel;
 import io.borough.impl.transport.Inbound;
-import io.borough.verticles.raft.group.HostedGroup;
-import io.borough.verticles.raft.group.HostedGroups;
-import io.borough.verticles.raft.server.RatisThreads;
 import io.borough.verticles.shard.read.RaftReplica;
+import io.borough.verticles.shard.replica.Replica;
+import io.borough.verticles.shard.replica.Replicas;
+import io.borough.verticles.shard.replica.Workers;
 import io.borough.verticles.statemachine.ShardStore;
 import io.vertx.core.Vertx;
 import java.nio.file.Path;
@@ -27,15 +27,15 @@ import java.nio.file.Path;
  *
  * <p>Thread: the event loop; checkpoints are made by the workers.
  */
-public final class CheckpointHandler {
+final class CheckpointHandler {
   private static final long POLL_MS = 5;
 
   private final Vertx vertx;
-  private final HostedGroups groups;
+  private final Replicas groups;
   private final FeatureLevel features;
-  private final RatisThreads workers;
+  private final Workers workers;
 
-  public CheckpointHandler(Vertx vertx, HostedGroups groups, FeatureLevel features, RatisThreads workers) {
+  CheckpointHandler(Vertx vertx, Replicas groups, FeatureLevel features, Workers workers) {
     this.vertx = vertx;
     this.groups = groups;
     this.features = features;
@@ -46,12 +46,12 @@ public final class CheckpointHandler {
    * Logs a step of a hold. The first step waits for the open turns of messages, for up to half of the request's time:
    * the hold would refuse their writes, which deactivates their actors.
    */
-  public void hold(Inbound<HoldMessages> inbound) {
+  void hold(Inbound<HoldMessages> inbound) {
     hold(inbound, Deadline.after(inbound.ticker(), inbound.remainingMs() / 2));
   }
 
   private void hold(Inbound<HoldMessages> inbound, Deadline drain) {
-    HostedGroup group = groups.led(inbound, inbound.message().shard());
+    Replica group = groups.led(inbound, inbound.message().shard());
     if (group == null) {
       return;
     }
@@ -70,7 +70,7 @@ public final class CheckpointHandler {
     }
     group.propose(timeMs -> LogEntry.hold(level, timeMs, hold), () -> {
       group.batcher().pauseMessages(0); // a store that is held lets no turn of a message begin
-      ShardStore store = group.stateMachine().store();
+      ShardStore store = group.store();
       MessageHold.State state = store.hold();
       if (state.isOf(hold)) {
         MessageHold.Position at = store.heldAt();
@@ -83,26 +83,26 @@ public final class CheckpointHandler {
     });
   }
 
-  private static BoroughException notYet(HostedGroup group) {
+  private static BoroughException notYet(Replica group) {
     return ErrorCode.NOT_LEADER.failure("shard " + group.shard() + " has not logged the hold of its messages");
   }
 
   /** Makes a checkpoint, or links the log, as soon as this node's replica has applied the entry of the cut. */
-  public void checkpoint(Inbound<CheckpointRequest> inbound) {
+  void checkpoint(Inbound<CheckpointRequest> inbound) {
     CutShard cut = inbound.message().cut();
-    HostedGroup group = groups.of(cut.groupId());
+    Replica group = groups.of(cut.groupId());
     if (group == null || group.isClosed()) {
       inbound.fail(ErrorCode.UNAVAILABLE.failure("the node has no running replica of shard " + cut.shard()));
       return;
     }
-    ShardStore store = group.stateMachine().store();
+    ShardStore store = group.store();
     if (store.appliedIndex() >= cut.index()) {
       workers.call(vertx, () -> {
         Checkpointed applied = new Checkpointed(store.appliedTerm(), store.appliedIndex(), store.revision());
         Path folder = Path.of(inbound.message().folder());
         if (cut.first() == 0) {
           store.checkpoint(folder);
-        } else if (!group.stateMachine().keptLog().link(cut.first(), cut.index(), folder)) {
+        } else if (!group.log().linkEntries(cut.first(), cut.index(), folder)) {
           throw ErrorCode.COMPACTED.failure("the replica of shard " + cut.shard() + " lacks entries of its log");
         }
         return applied;

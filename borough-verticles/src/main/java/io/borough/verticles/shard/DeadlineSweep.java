@@ -4,7 +4,7 @@ import io.borough.verticles.shard.read.ReadIndexBarrier;
 import io.vertx.core.Vertx;
 
 /** Fails writes and reads at their deadlines. Has a timer only while one of them waits. Thread: the event loop. */
-public final class DeadlineSweep {
+final class DeadlineSweep {
   private static final long SWEEP_MS = 25;
 
   private final Vertx vertx;
@@ -13,14 +13,14 @@ public final class DeadlineSweep {
   private boolean waiting; // whether the timer is set
   private boolean stopped;
 
-  public DeadlineSweep(Vertx vertx, WriteHandler writes, ReadIndexBarrier reads) {
+  DeadlineSweep(Vertx vertx, WriteHandler writes, ReadIndexBarrier reads) {
     this.vertx = vertx;
     this.writes = writes;
     this.reads = reads;
   }
 
   /** Sets the timer if a write or a read waits and the timer is not set. */
-  public void watch() {
+  void watch() {
     if (!waiting && !stopped && !(reads.isIdle() && writes.isIdle())) {
       waiting = true;
       vertx.setTimer(SWEEP_MS, timer -> sweep());
@@ -36,7 +36,7 @@ public final class DeadlineSweep {
     }
   }
 
-  public void stop() {
+  void stop() {
     stopped = true;
   }
 }

@@ -2,12 +2,12 @@ package io.borough.verticles.shard;
 
 import io.borough.verticles.metrics.MetricRegistrar;
 import io.borough.verticles.metrics.MetricSource;
-import io.borough.verticles.raft.group.HostedGroup;
+import io.borough.verticles.shard.replica.Replica;
 import java.util.Collection;
 import java.util.concurrent.atomic.LongAdder;
 
 /** What a node's Raft part counts. Written by the event loop; any thread may read. */
-public final class RaftMetrics implements MetricSource {
+final class RaftMetrics implements MetricSource {
   private final LongAdder failedReplicas = new LongAdder();
   private final LongAdder writes = new LongAdder();
   private final LongAdder reads = new LongAdder();
@@ -15,31 +15,25 @@ public final class RaftMetrics implements MetricSource {
   private volatile int led;
   private volatile int held;
   private volatile int waitingWrites;
-  private volatile long diskBytes;
 
-  public void replicaFailed() {
+  void replicaFailed() {
     failedReplicas.increment();
   }
 
-  /** Notes the size of the data folder's disk. Any thread. */
-  public void setDiskBytes(long bytes) {
-    diskBytes = bytes;
-  }
-
-  public void wrote() {
+  void wrote() {
     writes.increment();
   }
 
-  public void readAfterRound(int count) {
+  void readAfterRound(int count) {
     reads.add(count);
     readRounds.increment();
   }
 
   /** Counts the groups and what waits in them, so that these metrics are at most a second old. */
-  public void poll(Collection<HostedGroup> groups) {
+  void poll(Collection<Replica> groups) {
     int leading = 0;
     int waiting = 0;
-    for (HostedGroup group : groups) {
+    for (Replica group : groups) {
       leading += group.role().ready() ? 1 : 0;
       waiting += group.batcher().waiting();
     }
@@ -50,7 +44,6 @@ public final class RaftMetrics implements MetricSource {
 
   @Override
   public void registerMetrics(MetricRegistrar metrics) {
-    metrics.register("borough.disk.total.bytes", "Size of the disk of the data folder", () -> diskBytes);
     metrics.register("borough.shards.held", "Shards that the node has a replica of", () -> held);
     metrics.register("borough.shards.led", "Shards that the node leads", () -> led);
     metrics.register("borough.raft.writes.total", "Writes that the node was asked for as a leader", writes::sum);

@@ -12,10 +12,10 @@ import io.borough.impl.message.ShardRead;
 import io.borough.impl.topology.ShardId;
 import io.borough.impl.transport.Inbound;
 import io.borough.impl.transport.Messenger;
-import io.borough.verticles.raft.group.HostedGroup;
-import io.borough.verticles.raft.group.HostedGroups;
 import io.borough.verticles.shard.read.ReadIndexBarrier;
 import io.borough.verticles.shard.replica.PeerDirectory;
+import io.borough.verticles.shard.replica.Replica;
+import io.borough.verticles.shard.replica.Replicas;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -25,9 +25,9 @@ import java.util.List;
  *
  * <p>Thread: the event loop.
  */
-public final class ReadHandler {
+final class ReadHandler {
   private final Messenger messenger;
-  private final HostedGroups groups;
+  private final Replicas groups;
   private final NodeClock clock;
   private final RaftMetrics metrics;
   private final ReadIndexBarrier barrier;
@@ -39,7 +39,7 @@ public final class ReadHandler {
    * @param maxReads how many reads of one shard may wait for the barrier
    * @param callTimeoutMs how long a voter's reply is awaited
    */
-  public ReadHandler(Messenger messenger, PeerDirectory peers, HostedGroups groups, NodeClock clock,
+  ReadHandler(Messenger messenger, PeerDirectory peers, Replicas groups, NodeClock clock,
       RaftMetrics metrics, int maxReads, long callTimeoutMs) {
     this.messenger = messenger;
     this.groups = groups;
@@ -49,13 +49,13 @@ public final class ReadHandler {
   }
 
   /** Returns the barrier, in which reads that are not local wait. */
-  public ReadIndexBarrier barrier() {
+  ReadIndexBarrier barrier() {
     return barrier;
   }
 
-  public void read(Inbound<? extends ShardRead> message) {
+  void read(Inbound<? extends ShardRead> message) {
     ShardId shard = message.message().shard();
-    HostedGroup group = groups.held(message, shard); // the barrier asks once for many reads whether this node leads
+    Replica group = groups.held(message, shard); // the barrier asks once for many reads whether this node leads
     if (group == null) {
       return;
     }
@@ -82,7 +82,7 @@ public final class ReadHandler {
     if (!(read.message() instanceof ConfirmReads confirm)) {
       return false;
     }
-    HostedGroup group = groups.led(read, confirm.shard());
+    Replica group = groups.led(read, confirm.shard());
     if (group != null && group.role().term() != confirm.term()) {
       group.refuse(read);
     } else if (group != null) {
@@ -95,11 +95,11 @@ public final class ReadHandler {
    * Answers as a voter, and tells this node's clock. Confirms a claim only when its group is open here, has this node
    * as a member and is in exactly that term.
    */
-  public void confirmTerms(Inbound<ConfirmTerms> message) {
+  void confirmTerms(Inbound<ConfirmTerms> message) {
     List<LeadershipClaim> claims = message.message().claims();
     List<Boolean> confirmed = new ArrayList<>(claims.size());
     for (LeadershipClaim claim : claims) {
-      HostedGroup group = groups.of(claim.groupId());
+      Replica group = groups.of(claim.groupId());
       confirmed.add(group != null && group.isMember() && group.role().term() == claim.term());
     }
     message.reply(new TermsConfirmed(confirmed, clock.wallMs()));

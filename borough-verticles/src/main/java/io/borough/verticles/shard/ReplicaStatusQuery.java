@@ -10,33 +10,31 @@ import io.borough.impl.topology.BusId;
 import io.borough.impl.topology.NodeId;
 import io.borough.impl.transport.Inbound;
 import io.borough.impl.transport.Messenger;
-import io.borough.verticles.raft.group.HostedGroup;
-import io.borough.verticles.raft.peer.RaftPeers;
 import io.borough.verticles.shard.replica.PeerDirectory;
+import io.borough.verticles.shard.replica.Replica;
 import io.vertx.core.Future;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import org.apache.ratis.protocol.RaftPeer;
 
 /** Asks all replicas of a shard for their state, as its leader. Thread: the event loop. */
-public final class ReplicaStatusQuery {
+final class ReplicaStatusQuery {
   private static final long MAX_WAIT_MS = 1_000;
 
   private final Messenger messenger;
   private final PeerDirectory peers;
 
-  public ReplicaStatusQuery(Messenger messenger, PeerDirectory peers) {
+  ReplicaStatusQuery(Messenger messenger, PeerDirectory peers) {
     this.messenger = messenger;
     this.peers = peers;
   }
 
   /** Replies with the state of every replica. A replica that does not answer has a lag of -1. */
-  public void answer(HostedGroup group, Inbound<InfoRequest> message) {
+  void answer(Replica group, Inbound<InfoRequest> message) {
     GroupState own = group.state();
     long waitMs = Math.max(1, Math.min(MAX_WAIT_MS, message.remainingMs() / 2));
     List<Future<ReplicaStatus>> asked = new ArrayList<>();
-    for (RaftPeer peer : group.peers()) {
+    for (String peer : group.peers()) {
       asked.add(ask(group, peer, own, waitMs));
     }
     Future.join(asked).onComplete(all -> {
@@ -47,13 +45,13 @@ public final class ReplicaStatusQuery {
     });
   }
 
-  private Future<ReplicaStatus> ask(HostedGroup group, RaftPeer peer, GroupState own, long waitMs) {
-    NodeId nodeId = RaftPeers.nodeIdOf(peer);
-    if (peer.getId().equals(group.self())) {
+  private Future<ReplicaStatus> ask(Replica group, String peer, GroupState own, long waitMs) {
+    NodeId nodeId = PeerDirectory.nodeIdOf(peer);
+    if (peer.equals(group.self())) {
       return Future.succeededFuture(status(nodeId, own, own));
     }
     ReplicaStatus silent = new ReplicaStatus(nodeId, RaftRole.UNREACHABLE, -1, -1);
-    BusId busId = peers.busIdOf(peer.getId().toString());
+    BusId busId = peers.busIdOf(peer);
     if (busId == null) {
       return Future.succeededFuture(silent);
     }

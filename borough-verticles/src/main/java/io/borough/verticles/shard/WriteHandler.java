@@ -12,11 +12,11 @@ import io.borough.impl.message.RaftMessages.TurnOutcomeRequest;
 import io.borough.impl.message.RaftMessages.WriteRequest;
 import io.borough.impl.topology.ShardId;
 import io.borough.impl.transport.Inbound;
-import io.borough.verticles.raft.group.HostedGroup;
-import io.borough.verticles.raft.group.HostedGroups;
 import io.borough.verticles.shard.replica.DiskSpaceGuard;
 import io.borough.verticles.shard.replica.FullDisks;
 import io.borough.verticles.shard.replica.RaftConfig;
+import io.borough.verticles.shard.replica.Replica;
+import io.borough.verticles.shard.replica.Replicas;
 import io.borough.verticles.shard.write.RemovalCheck;
 import java.util.ArrayList;
 import java.util.List;
@@ -26,15 +26,15 @@ import java.util.List;
  *
  * <p>Thread: the event loop.
  */
-public final class WriteHandler {
+final class WriteHandler {
   private final RaftConfig config;
-  private final HostedGroups groups;
+  private final Replicas groups;
   private final DiskSpaceGuard space;
   private final FullDisks fullDisks;
   private final RaftMetrics metrics;
-  private List<HostedGroup> written = new ArrayList<>(); // groups with writes in the current batch of messages
+  private List<Replica> written = new ArrayList<>(); // groups with writes in the current batch of messages
 
-  public WriteHandler(RaftConfig config, HostedGroups groups, DiskSpaceGuard space, FullDisks fullDisks,
+  WriteHandler(RaftConfig config, Replicas groups, DiskSpaceGuard space, FullDisks fullDisks,
       RaftMetrics metrics) {
     this.config = config;
     this.groups = groups;
@@ -43,9 +43,9 @@ public final class WriteHandler {
     this.metrics = metrics;
   }
 
-  public void write(Inbound<WriteRequest> message) {
+  void write(Inbound<WriteRequest> message) {
     ShardId shard = message.message().shard();
-    HostedGroup group = serving(message, shard);
+    Replica group = serving(message, shard);
     if (group == null) {
       return;
     }
@@ -64,8 +64,8 @@ public final class WriteHandler {
   }
 
   /** Returns the group of a shard that this node leads and serves, or fails the message and returns null. */
-  private HostedGroup serving(Inbound<?> message, ShardId shard) {
-    HostedGroup group = groups.led(message, shard);
+  private Replica serving(Inbound<?> message, ShardId shard) {
+    Replica group = groups.led(message, shard);
     if (group != null && group.isExpiring()) {
       group.refuse(message);
       return null;
@@ -74,14 +74,14 @@ public final class WriteHandler {
   }
 
   /** Returns whether a write passes although disks are full: only removals can empty them. */
-  private boolean makesRoom(HostedGroup group, BoroughException refusal, WriteRequest write) {
+  private boolean makesRoom(Replica group, BoroughException refusal, WriteRequest write) {
     return refusal.code() == ErrorCode.DISK_FULL && !space.isExhausted() && RemovalCheck.isRemoval(write.command())
         && !fullDisks.blocksRemovals(group.quorum(),
             voter -> group.isLive(voter, config.options().getElectionTimeoutMs()));
   }
 
   /** Returns why a shard that this node leads takes no writes now, or null. */
-  private BoroughException refusal(HostedGroup group) {
+  private BoroughException refusal(Replica group) {
     ShardId shard = group.shard();
     if (group.isCutOff()) {
       return ErrorCode.NO_QUORUM.failure("shard " + shard + "'s leader cannot reach a majority");
@@ -103,7 +103,7 @@ public final class WriteHandler {
    *
    * @param resting whether the cluster was restored and not resumed
    */
-  public void poll(HostedGroup group, boolean resting) {
+  void poll(Replica group, boolean resting) {
     group.setWritable(!resting && refusal(group) == null);
   }
 
@@ -111,8 +111,8 @@ public final class WriteHandler {
    * Begins a turn, or fails it when this node does not lead the shard in the turn's term, and when the turn's writes
    * would be refused: what its code does outside would happen again with each attempt.
    */
-  public void begin(Inbound<BeginTurn> message) {
-    HostedGroup group = serving(message, message.message().shard());
+  void begin(Inbound<BeginTurn> message) {
+    Replica group = serving(message, message.message().shard());
     if (group == null) {
       return;
     }
@@ -125,19 +125,19 @@ public final class WriteHandler {
     if (refusal != null) {
       message.fail(refusal);
     } else {
-      group.batcher().begin(message, () -> nowMs(group), () -> group.stateMachine().store().revision());
+      group.batcher().begin(message, () -> nowMs(group), () -> group.store().revision());
     }
   }
 
-  private long nowMs(HostedGroup group) {
+  private long nowMs(Replica group) {
     long clockMs = group.clockMs(); // 0 while a new leader does not know the time of a majority
     return clockMs == 0 ? Math.max(group.appliedMs(), config.clock().wallMs())
         : LogEntry.timersMs(clockMs, group.appliedClockLagMs());
   }
 
   /** Ends a turn that has written nothing. */
-  public void end(Inbound<EndTurn> message) {
-    HostedGroup group = groups.led(message, message.message().shard());
+  void end(Inbound<EndTurn> message) {
+    Replica group = groups.led(message, message.message().shard());
     if (group != null) {
       group.batcher().end(message, group.role().term());
       noteWritten(group);
@@ -145,24 +145,24 @@ public final class WriteHandler {
   }
 
   /** Tells whether a direct write waits for a turn, and fails it when the request withdraws it. */
-  public void findHeld(Inbound<HeldWriteRequest> message) {
-    HostedGroup group = groups.led(message, message.message().shard());
+  void findHeld(Inbound<HeldWriteRequest> message) {
+    Replica group = groups.led(message, message.message().shard());
     if (group != null) {
       group.batcher().findHeld(message);
     }
   }
 
   /** Tells the outcome of a turn's write, also when this node does not lead the shard any more. */
-  public void outcome(Inbound<TurnOutcomeRequest> message) {
-    HostedGroup group = groups.held(message, message.message().shard());
+  void outcome(Inbound<TurnOutcomeRequest> message) {
+    Replica group = groups.held(message, message.message().shard());
     if (group != null) {
       group.batcher().outcome(message);
     }
   }
 
   /** Logs a step of the shard's erasures. Its sender has checked the feature level. */
-  public void logErasureStep(Inbound<LogErasureStep> message) {
-    HostedGroup group = groups.led(message, message.message().shard());
+  void logErasureStep(Inbound<LogErasureStep> message) {
+    Replica group = groups.led(message, message.message().shard());
     if (group != null && !group.mayPropose()) {
       group.refuse(message);
     } else if (group != null) {
@@ -172,44 +172,44 @@ public final class WriteHandler {
     }
   }
 
-  private void noteWritten(HostedGroup group) {
+  private void noteWritten(Replica group) {
     if (!written.contains(group)) {
       written.add(group);
     }
   }
 
   /** Proposes the writes of a batch of messages at its end, so that the writes share entries. */
-  public void flush() {
-    List<HostedGroup> due = written;
+  void flush() {
+    List<Replica> due = written;
     written = new ArrayList<>();
     due.forEach(group -> group.batcher().flush());
   }
 
   /** Fails writes at their deadline. */
-  public void expire() {
+  void expire() {
     groups.all().forEach(group -> group.batcher().expire());
   }
 
   /** Returns whether no write waits. */
-  public boolean isIdle() {
+  boolean isIdle() {
     return groups.all().stream().allMatch(group -> group.batcher().isIdle());
   }
 
   /** Refuses the writes of a group that this node has stopped leading, but not those that were proposed. */
-  public void leaderLost(HostedGroup group) {
+  void leaderLost(Replica group) {
     group.batcher().failQueued(group::refuse);
   }
 
   /** Fails every write of a group that is not open any more. */
-  public void removed(HostedGroup group) {
+  void removed(Replica group) {
     leaderLost(group);
     group.batcher().abandon(ErrorCode.LEADERSHIP_LOST.failure(
         "the replica of shard " + group.shard() + " was closed before the write was committed"));
   }
 
   /** Fails every write before this node stops. */
-  public void stop() {
-    for (HostedGroup group : groups.all()) {
+  void stop() {
+    for (Replica group : groups.all()) {
       group.batcher().failQueued(write -> write.fail(ErrorCode.STOPPED.failure("this node is stopping")));
       group.batcher().abandon(ErrorCode.LEADERSHIP_LOST.failure("this node stopped before the write was committed"));
     }

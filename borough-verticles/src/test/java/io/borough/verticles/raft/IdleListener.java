@@ -1,17 +1,14 @@
 package io.borough.verticles.raft;
 
-import io.borough.verticles.raft.server.GroupStateMachine;
+import io.borough.verticles.shard.replica.ShardLog;
 
 /** Takes reports of a group and does nothing. */
-public class IdleListener implements GroupStateMachine.Listener {
+public class IdleListener implements ShardLog.Listener {
   @Override
   public void changed() {}
 
   @Override
   public void applied() {}
-
-  @Override
-  public void snapshotDue() {}
 
   @Override
   public void failed(String what, Throwable cause) {}

@@ -19,6 +19,7 @@ import io.borough.verticles.io.DurableFiles;
 import io.borough.verticles.kit.RandomMarkers;
 import io.borough.verticles.raft.server.ReplicaPurge;
 import io.borough.verticles.raft.server.ShardStateMachine;
+import io.borough.verticles.shard.replica.ShardLog;
 import io.borough.verticles.statemachine.ShardStore;
 import io.borough.verticles.statemachine.ShardStores;
 import io.vertx.core.Future;
@@ -166,7 +167,7 @@ class ReplicaPurgeTest extends ThreeNodes {
 
     awaitPurged(a, index);
     ReplicaPurge interrupted = new ReplicaPurge(a.division(), null, List.of(), Long.MAX_VALUE, Ticker.SYSTEM);
-    assertThat(interrupted.advance()).as("the log has no open file").isEqualTo(ReplicaPurge.NEEDS_ENTRY);
+    assertThat(interrupted.advance()).as("the log has no open file").isEqualTo(ShardLog.NEEDS_ENTRY);
     restartLeader();
     assertThat(a.get("k")).isEqualTo("new");
     awaitPurged(a, index);

@@ -72,7 +72,7 @@ public final class ShardOnDisk implements AutoCloseable {
     appended.force(false); // as LogRepair does: a killed process may have left entries that it had not synced
     DurableFiles.sync(path("current"));
     stateMachine = new ShardStateMachine(SHARD, stores, new RaftOptions(), new ReplicaClock(NodeClock.SYSTEM),
-        new Failure(), Ticker.SYSTEM);
+        new Failure(), () -> { }, Ticker.SYSTEM);
     try {
       stateMachine.initialize(server(), RaftGroupId.valueOf(GROUP), new RecordedStorage(files));
     } catch (IOException | RuntimeException e) {

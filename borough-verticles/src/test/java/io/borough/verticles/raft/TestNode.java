@@ -257,7 +257,7 @@ public final class TestNode implements PeerDirectory {
 
   /** Prepares it for its stop. */
   Future<Void> retire() {
-    return raft.retire(20_000);
+    return raft.shards().retire(20_000);
   }
 
   public void stop() {

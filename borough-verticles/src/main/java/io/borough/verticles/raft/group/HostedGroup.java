@@ -1,103 +1,103 @@
 package io.borough.verticles.raft.group;
 
+import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
+import io.borough.error.Failures;
 import io.borough.impl.async.Ticker;
-import io.borough.impl.message.RaftMessages.GroupState;
 import io.borough.impl.message.RaftRole;
-import io.borough.impl.topology.FeatureLevel;
+import io.borough.impl.topology.RingNode;
 import io.borough.impl.topology.ShardId;
-import io.borough.impl.transport.Inbound;
 import io.borough.verticles.raft.peer.RaftPeers;
+import io.borough.verticles.raft.server.Elections;
 import io.borough.verticles.raft.server.RaftFailures;
 import io.borough.verticles.raft.server.RatisServer;
-import io.borough.verticles.raft.server.ReplicaHealth;
+import io.borough.verticles.raft.server.ReplicaPurge;
 import io.borough.verticles.raft.server.SerialExecutor;
 import io.borough.verticles.raft.server.ShardStateMachine;
+import io.borough.verticles.raft.server.VoterElection;
 import io.borough.verticles.shard.read.Quorum;
-import io.borough.verticles.shard.read.RaftReplica;
-import io.borough.verticles.shard.replica.LeadershipTracker;
-import io.borough.verticles.shard.replica.RaftConfig;
+import io.borough.verticles.shard.replica.LogApplier;
+import io.borough.verticles.shard.replica.Replica;
 import io.borough.verticles.shard.replica.RoleSnapshot;
-import io.borough.verticles.shard.replica.VoterClocks;
-import io.borough.verticles.shard.time.ClockLagProposer;
-import io.borough.verticles.shard.time.InitialExpiry;
-import io.borough.verticles.shard.time.LedShard;
-import io.borough.verticles.shard.time.ReplicaClock;
-import io.borough.verticles.shard.time.TermClock;
-import io.borough.verticles.shard.write.CommandBatcher;
-import io.borough.verticles.shard.write.EntryGathering;
+import io.borough.verticles.shard.replica.ShardLog;
 import io.borough.verticles.shard.write.InFlightEntry;
+import io.borough.verticles.statemachine.ShardStore;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import java.io.IOException;
+import java.nio.file.Path;
 import java.util.Collection;
+import java.util.HashSet;
+import java.util.List;
+import java.util.OptionalLong;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.function.LongFunction;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
+import org.apache.ratis.proto.RaftProtos.RoleInfoProto;
+import org.apache.ratis.proto.RaftProtos.ServerRpcProto;
 import org.apache.ratis.protocol.RaftClientAsynchronousProtocol;
 import org.apache.ratis.protocol.RaftClientReply;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.server.DivisionInfo;
 import org.apache.ratis.server.RaftConfiguration;
 import org.apache.ratis.server.RaftServer;
 
 /**
- * One shard's open group on this node, with the writes that wait for it.
+ * A replica's log as a group of Ratis.
  *
- * <p>Thread: the event loop, except where a method says otherwise. There it reads only fields of Ratis that have no
- * lock; every call that may wait goes through {@link #executor}.
+ * <p>Thread: as {@link ShardLog} says. It reads only fields of Ratis that have no lock; every call that may wait goes
+ * through {@link #executor}.
  */
-public class HostedGroup implements RaftReplica, LedShard {
-  /** Stands for the term of a replica that does not lead. */
-  public static final long NO_TERM = -1;
-
-  private static final long MAY_LACK = 100; // entries that a follower gets in a moment
+public final class HostedGroup implements ShardLog {
+  private static final long SNAPSHOT_TIMEOUT_MS = 60_000;
 
   private final ShardId shard;
-  private final UUID groupId;
-  private final RatisServer server;
   private final RaftServer.Division division;
   private final ShardStateMachine stateMachine;
-  private final LeadershipTracker leadership;
-  private final Executor eventLoop;
+  private final Host host;
   private final SerialExecutor executor;
-  private final CommandBatcher batcher;
-  private final TermClock clock;
   private final LastLogEntry lastEntry;
-  private final Ticker ticker;
   private final PreVotes preVotes = new PreVotes();
-  private final InitialExpiry initialExpiry;
-  private boolean retiring;
-  private boolean writable; // whether timers and tasks may write while this replica leads
-  private boolean cutOff; // this replica leads, but no majority has replied for a while
+  private volatile Voters voters = new Voters(null, null);
 
-  HostedGroup(ShardId shard, UUID groupId, RatisServer server, RaftServer.Division division,
-      ShardStateMachine stateMachine, ReplicaClock heard, LeadershipTracker leadership, RaftConfig setup,
-      VoterClocks clocks, EntryGathering gathering, Executor eventLoop, Executor workers) {
+  /**
+   * What the groups of a node share.
+   *
+   * @param hurry see {@link ShardLog#hurry}
+   * @param transferring waits for voters, which may hang, and holds up no write
+   */
+  record Host(RatisServer server, Elections elections, Runnable hurry, Executor eventLoop, Executor workers,
+      Executor transferring, Ticker ticker) {}
+
+  /** The configuration that was converted last. Each round of reads asks for it. */
+  private record Voters(RaftConfiguration conf, Quorum quorum) {}
+
+  HostedGroup(ShardId shard, RaftServer.Division division, ShardStateMachine stateMachine, Host host) {
     this.shard = shard;
-    this.groupId = groupId;
-    this.server = server;
     this.division = division;
     this.stateMachine = stateMachine;
-    this.leadership = leadership;
-    this.eventLoop = eventLoop;
-    this.ticker = setup.ticker();
-    this.initialExpiry = new InitialExpiry(this, ticker);
-    this.executor = new SerialExecutor(workers);
-    this.lastEntry = LastLogEntry.of(division, executor, eventLoop, ticker);
-    this.clock = new TermClock(setup.clock(), heard, this::appliedClockLagMs, () -> clocks.median(peers(), self()));
-    this.batcher = new CommandBatcher(setup.options(), setup.features(), level -> clock.isSet(role().term())
-        && (level < FeatureLevel.TIMERS || !ClockLagProposer.isUnrecorded(this)), this::enqueue, gathering, ticker);
+    this.host = host;
+    this.executor = new SerialExecutor(host.workers());
+    this.lastEntry = LastLogEntry.of(division, executor, host.eventLoop(), host.ticker());
   }
 
-  @Override
+  /** Returns the group of a replica that {@link HostedGroups} has opened; null for null. */
+  public static HostedGroup of(Replica replica) {
+    return replica == null ? null : (HostedGroup) replica.log();
+  }
+
   public ShardId shard() {
     return shard;
   }
 
-  @Override
   public UUID groupId() {
-    return groupId;
+    return division.getMemberId().getGroupId().getUuid();
   }
 
   public RaftServer.Division division() {
@@ -108,60 +108,6 @@ public class HostedGroup implements RaftReplica, LedShard {
     return stateMachine;
   }
 
-  public ReplicaHealth health() {
-    return stateMachine.health();
-  }
-
-  public CommandBatcher batcher() {
-    return batcher;
-  }
-
-  @Override
-  public boolean mayPropose() {
-    return !retiring && role().ready();
-  }
-
-  @Override
-  public boolean mayWrite() {
-    return writable && mayPropose() && !isExpiring();
-  }
-
-  @Override
-  public boolean isExpiring() {
-    RoleSnapshot role = role();
-    return role.ready() && initialExpiry.isPending(role.term());
-  }
-
-  public void setWritable(boolean next) {
-    writable = next;
-  }
-
-  @Override
-  public long nextExpiryMs() {
-    return stateMachine.store().nextExpiryMs();
-  }
-
-  @Override
-  public long nextTimerMs() {
-    return stateMachine.store().nextTimerMs();
-  }
-
-  @Override
-  public long appliedMs() {
-    return stateMachine.store().timeMs();
-  }
-
-  @Override
-  public long appliedClockLagMs() {
-    return stateMachine.store().clockLagMs();
-  }
-
-  /** Returns the time that an entry gets which is proposed now. Any thread. */
-  @Override
-  public long clockMs() {
-    return clock.nowMs(role().term());
-  }
-
   public PreVotes preVotes() {
     return preVotes;
   }
@@ -170,97 +116,77 @@ public class HostedGroup implements RaftReplica, LedShard {
     return lastEntry;
   }
 
-  @Override
-  public Long clockLagMs() {
-    return clock.lagMs(role().term());
-  }
-
-  @Override
-  public void propose(LongFunction<byte[]> encoder, Runnable ended) {
-    batcher.propose(encoder, ended);
-  }
-
   /** Returns the executor for calls to Ratis that may wait; it keeps their order. */
   public SerialExecutor executor() {
     return executor;
   }
 
+  @Override
+  public String self() {
+    return division.getMemberId().getPeerId().toString();
+  }
+
+  @Override
+  public LogApplier applier() {
+    return stateMachine.applier();
+  }
+
+  /**
+   * For a leader, role and term belong together without a lock: a replica takes up a term before it becomes the term's
+   * leader, and stops leading before it takes up the next term.
+   */
+  @Override
   public RoleSnapshot role() {
-    return RoleSnapshot.now(division);
+    DivisionInfo info = division.getInfo();
+    long term = info.getCurrentTerm();
+    boolean ready = info.isLeaderReady();
+    RaftPeerId leader = info.getLeaderId();
+    RaftPeerRole role = info.getCurrentRole();
+    boolean running = info.getLifeCycleState().isRunning();
+    boolean leads = running && role == RaftPeerRole.LEADER && info.getCurrentTerm() == term;
+    return new RoleSnapshot(roleOf(role), ready && leads, term, leader == null ? null : leader.toString());
+  }
+
+  private static RaftRole roleOf(RaftPeerRole role) {
+    return role == null ? RaftRole.LEARNER : switch (role) {
+      case LEADER -> RaftRole.LEADER;
+      case CANDIDATE -> RaftRole.CANDIDATE;
+      case FOLLOWER -> RaftRole.FOLLOWER;
+      default -> RaftRole.LEARNER; // Ratis's listeners, which Borough does not use
+    };
   }
 
   @Override
-  public RaftPeerId self() {
-    return division.getMemberId().getPeerId();
+  public void readRole(Consumer<RoleSnapshot> then) {
+    executor.execute(() -> {
+      RoleSnapshot role;
+      synchronized (division) { // the lock under which Ratis changes role, term and leader
+        role = role();
+      }
+      host.eventLoop().execute(() -> then.accept(role));
+    });
   }
 
-  /** Returns whether the replica has stopped: because of its disk, or because it was removed from its group. */
   @Override
-  public boolean isClosed() {
-    return health().hasFailed() || division.getInfo().getLifeCycleState().isClosingOrClosed();
+  public Quorum quorum() {
+    RaftConfiguration conf = division.getRaftConf(); // immutable
+    Voters known = voters;
+    if (known.conf() != conf) {
+      known = new Voters(conf, RaftPeers.quorumOf(conf));
+      voters = known;
+    }
+    return known.quorum();
   }
 
-  /** Returns whether the replica runs and its configuration names it, so that it votes. */
+  @Override
   public boolean isMember() {
     return !isClosed() && division.getInfo().getLifeCycleState().isRunning()
-        && division.getRaftConf().getPeer(self()) != null;
-  }
-
-  public boolean isCutOff() {
-    return cutOff;
-  }
-
-  /**
-   * Notes whether this replica leads without replies from a majority for two election timeouts. Checks this only while
-   * an entry has been in flight for longer than one election timeout, or when the replica is cut off already.
-   */
-  public void checkMajority(long electionTimeoutMs) {
-    long inFlightNanos = ticker.nanos() - batcher.oldestFlightNanos();
-    if (cutOff || inFlightNanos > TimeUnit.MILLISECONDS.toNanos(electionTimeoutMs)) {
-      cutOff = division.getInfo().isLeader() && !Quorum.repliedWithin(division, 2 * electionTimeoutMs);
-    }
-  }
-
-  /** Returns whether a voter is this leader, or has replied to it within two election timeouts. */
-  public boolean isLive(RaftPeerId voter, long electionTimeoutMs) {
-    return voter.equals(self()) || Quorum.hasReplied(division, voter, 2 * electionTimeoutMs);
-  }
-
-  /** Returns whether a voter is live and has nearly all that is committed, so that it can log the next entries now. */
-  public boolean keepsUp(RaftPeerId voter, long electionTimeoutMs) {
-    long needed = commitIndex() - MAY_LACK;
-    return voter.equals(self()) || isLive(voter, electionTimeoutMs) && division.getCommitInfos().stream().anyMatch(
-        info -> info.getCommitIndex() >= needed && info.getServer().getId().equals(voter.toByteString()));
-  }
-
-  /**
-   * Returns by how many entries the commit index that a voter has last reported is behind this leader's, or -1 when the
-   * voter is not live. Any thread; does not wait.
-   */
-  public long lagOf(RaftPeerId voter, long electionTimeoutMs) {
-    if (voter.equals(self())) {
-      return 0;
-    } else if (!isLive(voter, electionTimeoutMs)) {
-      return -1;
-    }
-    long committed = commitIndex();
-    return division.getCommitInfos().stream().filter(info -> info.getServer().getId().equals(voter.toByteString()))
-        .mapToLong(info -> Math.max(0, committed - info.getCommitIndex())).findFirst().orElse(-1);
-  }
-
-  public boolean isRetiring() {
-    return retiring;
-  }
-
-  /** Notes whether a transfer of leadership is under way, during which no writes are taken. */
-  public void setRetiring(boolean next) {
-    retiring = next;
+        && division.getRaftConf().getPeer(division.getMemberId().getPeerId()) != null;
   }
 
   @Override
-  public long servingTerm() {
-    RoleSnapshot role = role();
-    return role.ready() && !initialExpiry.isPending(role.term()) ? role.term() : NO_TERM;
+  public boolean isClosed() {
+    return hasFailed() || division.getInfo().getLifeCycleState().isClosingOrClosed();
   }
 
   @Override
@@ -269,88 +195,143 @@ public class HostedGroup implements RaftReplica, LedShard {
   }
 
   @Override
-  public long appliedIndex() {
-    return stateMachine.appliedIndex();
+  public OptionalLong commitIndexOf(String voter) {
+    return division.getCommitInfos().stream().filter(info -> info.getServer().getId().toStringUtf8().equals(voter))
+        .mapToLong(info -> info.getCommitIndex()).findFirst();
   }
 
   @Override
-  public void awaitApplied(long index) {
-    stateMachine.awaitApplied(index);
+  public boolean hasReplied(String voter, long withinMs) {
+    return RaftPeers.hasReplied(division, RaftPeerId.valueOf(voter), withinMs);
   }
 
   @Override
-  public Quorum quorum() {
-    return Quorum.of(division.getRaftConf());
-  }
-
-  @Override
-  public void refuse(Inbound<?> message) {
-    if (isExpiring()) {
-      message.fail(ErrorCode.NO_QUORUM.failure("shard " + shard + "'s new leader is removing what has expired"));
-    } else {
-      leadership.refuse(this, message);
-    }
-  }
-
-  public Collection<RaftPeer> peers() {
-    return division.getRaftConf().getCurrentPeers();
-  }
-
-  public GroupState state() {
-    RoleSnapshot role = role();
-    RaftConfiguration conf = division.getRaftConf();
-    boolean closed = isClosed();
-    long commitIndex = closed ? -1 : commitIndex();
-    return new GroupState(
-        shard,
-        groupId,
-        closed ? RaftRole.CLOSED : roleOf(role, conf),
-        role.ready(),
-        role.term(),
-        role.leader() == null ? null : RaftPeers.nodeIdOf(role.leader()),
-        RaftPeers.nodeIdsOf(conf.getAllPeers()),
-        conf.getPreviousPeers().isEmpty() && conf.getLogEntryIndex() >= 0 && conf.getLogEntryIndex() <= commitIndex,
-        stateMachine.appliedIndex(),
-        commitIndex);
-  }
-
-  private RaftRole roleOf(RoleSnapshot role, RaftConfiguration conf) {
-    if (role.role() == null) {
-      return RaftRole.LEARNER;
-    }
-    return switch (role.role()) {
-      case LEADER -> RaftRole.LEADER;
-      case CANDIDATE -> RaftRole.CANDIDATE;
-      case FOLLOWER -> conf.getPeer(self()) == null ? RaftRole.LEARNER : RaftRole.FOLLOWER;
-      default -> RaftRole.LEARNER; // Ratis's listeners, which Borough does not use
-    };
-  }
-
-  private void enqueue(InFlightEntry entry) {
+  public boolean hasMajority(long withinMs) {
+    RoleInfoProto role;
     try {
-      executor.execute(() -> submit(entry));
-    } catch (RejectedExecutionException e) { // later: failed() calls flush(), which is running
-      eventLoop.execute(() -> batcher.failed(entry, RaftFailures.notDone(e)));
+      role = division.getInfo().getRoleInfoProto();
+    } catch (IllegalStateException e) {
+      return true; // its term has just changed; LeadershipTracker notices that it stopped leading
+    }
+    if (role.getRoleElapsedTimeMs() < withinMs) {
+      return true; // a majority has just voted for it
+    }
+    Set<String> replied = new HashSet<>();
+    replied.add(self());
+    for (ServerRpcProto follower : role.getLeaderInfo().getFollowerInfoList()) {
+      if (follower.getLastRpcElapsedTimeMs() <= withinMs) {
+        replied.add(follower.getId().getId().toStringUtf8());
+      }
+    }
+    return quorum().isMajority(replied::contains);
+  }
+
+  @Override
+  public void submit(InFlightEntry entry, Proposer proposer) {
+    try {
+      executor.execute(() -> submitNow(entry, proposer));
+    } catch (RejectedExecutionException e) {
+      host.eventLoop().execute(() -> proposer.ended(entry, RaftFailures.notDone(e)));
     }
   }
 
   /** Encodes the entry and passes it to Ratis, which may wait for locks and its log's queue. Runs on the executor. */
-  private void submit(InFlightEntry entry) {
+  private void submitNow(InFlightEntry entry, Proposer proposer) {
     CompletableFuture<RaftClientReply> reply;
     try {
-      entry.encode(clockMs());
-      reply = ((RaftClientAsynchronousProtocol) division).submitClientRequestAsync(server.entry(groupId, entry));
+      reply = ((RaftClientAsynchronousProtocol) division)
+          .submitClientRequestAsync(host.server().entry(groupId(), entry, proposer.clockMs()));
     } catch (Exception | Error e) { // an error too, or the shard takes no more writes
       reply = CompletableFuture.failedFuture(e);
     }
-    reply.whenComplete((done, thrown) -> eventLoop.execute(() -> finish(entry, RaftFailures.of(done, thrown))));
+    reply.whenComplete((done, thrown) -> host.eventLoop().execute(() -> {
+      Throwable failure = RaftFailures.of(done, thrown);
+      proposer.ended(entry, failure == null ? null : RaftFailures.ofWrite(failure, entry.isAppended()));
+    }));
   }
 
-  private void finish(InFlightEntry entry, Throwable failure) {
-    if (failure != null) {
-      batcher.failed(entry, RaftFailures.ofWrite(failure, entry.isAppended()));
-    } else {
-      batcher.applied(entry);
+  @Override
+  public void hurry() {
+    host.hurry().run();
+  }
+
+  @Override
+  public Future<Void> transfer(String voter, long timeoutMs) {
+    Promise<Void> passed = Promise.promise();
+    VoterElection.begin(host.elections(), division, RaftPeerId.valueOf(voter), timeoutMs, host.transferring())
+        .whenComplete((leads, failure) -> complete(passed, failure, Failures::of));
+    return passed.future();
+  }
+
+  @Override
+  public Future<Void> changeVoters(Quorum expected, List<RingNode> next) {
+    List<RaftPeer> current = List.copyOf(division.getRaftConf().getCurrentPeers());
+    if (!RaftPeers.idsOf(current).equals(expected.current())) {
+      return Future.failedFuture(ErrorCode.STALE_EPOCH.failure("the voters of shard " + shard + " have just changed"));
     }
+    List<RaftPeer> wanted = RaftPeers.of(next);
+    Promise<Void> changed = Promise.promise();
+    executor.execute(() -> host.server().setConfiguration(groupId(), current, wanted)
+        .whenComplete((reply, thrown) -> complete(changed, RaftFailures.of(reply, thrown), RaftFailures::ofChange)));
+    return changed.future();
+  }
+
+  private void complete(Promise<Void> promise, Throwable failure, Function<Throwable, BoroughException> translate) {
+    host.eventLoop().execute(() -> promise.complete(null, failure == null ? null : translate.apply(failure)));
+  }
+
+  /** Makes Ratis take a snapshot. After a failure, the state machine requests another one later. */
+  void snapshot() {
+    executor.execute(() -> host.server().snapshot(groupId(), SNAPSHOT_TIMEOUT_MS).whenComplete((reply, thrown) -> {
+      Throwable failure = RaftFailures.of(reply, thrown);
+      if (failure != null) {
+        stateMachine.snapshotFailed(failure);
+      }
+    }));
+  }
+
+  @Override
+  public void begin() {
+    executor.execute(() -> host.elections().electAlone(division));
+  }
+
+  @Override
+  public void fail(String what, Throwable cause) {
+    stateMachine.health().fail(what, cause);
+  }
+
+  @Override
+  public boolean hasFailed() {
+    return stateMachine.health().hasFailed();
+  }
+
+  @Override
+  public boolean isDamaged() {
+    return stateMachine.health().isDamaged();
+  }
+
+  @Override
+  public void stop() {
+    executor.execute(division::close);
+  }
+
+  @Override
+  public boolean linkEntries(long first, long last, Path folder) throws IOException {
+    return stateMachine.keptLog().link(first, last, folder);
+  }
+
+  @Override
+  public ShardStore.Purge purge(Collection<String> partitions, long index) {
+    return new ReplicaPurge(division, host.server().folders(), partitions, index, host.ticker());
+  }
+
+  @Override
+  public long installs() {
+    return stateMachine.installs();
+  }
+
+  @Override
+  public Footprint footprint() {
+    return stateMachine.footprint();
   }
 }

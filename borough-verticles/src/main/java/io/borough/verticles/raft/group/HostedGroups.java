@@ -1,357 +1,71 @@
 package io.borough.verticles.raft.group;
 
-import io.borough.error.BoroughException;
-import io.borough.error.ErrorCode;
-import io.borough.error.Failures;
-import io.borough.error.StorageException;
-import io.borough.impl.async.Scheduler;
-import io.borough.impl.message.Ack;
-import io.borough.impl.message.RaftMessages.CloseGroup;
 import io.borough.impl.message.RaftMessages.OpenGroup;
-import io.borough.impl.topology.ShardId;
-import io.borough.impl.transport.Inbound;
-import io.borough.verticles.logging.EscapingLogger;
+import io.borough.verticles.raft.folder.ReplicaFolders;
 import io.borough.verticles.raft.peer.RaftPeers;
-import io.borough.verticles.raft.server.GroupStateMachine;
 import io.borough.verticles.raft.server.RatisServer;
 import io.borough.verticles.raft.server.ShardStateMachine;
-import io.borough.verticles.shard.replica.DiskSpaceGuard;
-import io.borough.verticles.shard.replica.GroupTasks;
-import io.borough.verticles.shard.replica.LeadershipTracker;
 import io.borough.verticles.shard.replica.RaftConfig;
-import io.borough.verticles.shard.replica.ReopenBackoff;
-import io.borough.verticles.shard.replica.VoterClocks;
+import io.borough.verticles.shard.replica.ShardLog;
+import io.borough.verticles.shard.replica.ShardLogs;
 import io.borough.verticles.shard.time.ReplicaClock;
-import io.borough.verticles.shard.write.EntryGathering;
-import io.borough.verticles.shard.write.WriteLoad;
 import io.borough.verticles.statemachine.ShardStores;
-import java.util.ArrayList;
-import java.util.Collection;
-import java.util.HashMap;
-import java.util.List;
-import java.util.Map;
+import java.io.IOException;
 import java.util.UUID;
 import java.util.concurrent.Executor;
-import java.util.function.Consumer;
-import java.util.function.Supplier;
-import org.apache.ratis.protocol.RaftPeer;
-import org.apache.ratis.server.RaftConfiguration;
+import java.util.concurrent.atomic.AtomicReference;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.protocol.TermIndex;
-import org.slf4j.Logger;
 
-/**
- * Opens and closes this node's groups, and passes Ratis's reports on them to the event loop.
- *
- * <p>Thread: the event loop.
- */
-public final class HostedGroups {
-  private static final Logger LOG = EscapingLogger.of(HostedGroups.class);
-
+/** Opens and closes the logs of a node as groups of its Ratis server. */
+public final class HostedGroups implements ShardLogs {
   private final RatisServer server;
   private final ShardStores stores;
   private final RaftConfig setup;
-  private final VoterClocks clocks;
-  private final Supplier<EntryGathering> gatherings;
-  private final DiskSpaceGuard space;
-  private final LeadershipTracker leadership;
-  private final Executor eventLoop;
-  private final Executor workers;
-  private final GroupTasks tasks;
-  private final Observer observer;
-  private final Map<ShardId, HostedGroup> byShard = new HashMap<>();
-  private final Map<UUID, HostedGroup> byId = new HashMap<>();
-  private final Map<UUID, List<Inbound<OpenGroup>>> opening = new HashMap<>();
-  private final ReopenBackoff reopening;
+  private final HostedGroup.Host host;
 
-  /** Creates a registry without groups. */
-  public HostedGroups(RatisServer server, ShardStores stores, RaftConfig setup, VoterClocks clocks,
-      DiskSpaceGuard space, LeadershipTracker leadership, Scheduler scheduler, Executor eventLoop, Executor workers,
-      Observer observer) {
+  public HostedGroups(RatisServer server, ShardStores stores, RaftConfig setup, Executor eventLoop, Executor workers,
+      Executor transferring) {
     this.server = server;
     this.stores = stores;
     this.setup = setup;
-    this.clocks = clocks;
-    WriteLoad load = new WriteLoad(WriteLoad::ofProcessors, workers, setup.ticker());
-    this.gatherings = () -> new EntryGathering(load, scheduler, setup.ticker());
-    this.space = space;
-    this.leadership = leadership;
-    this.eventLoop = eventLoop;
-    this.workers = workers;
-    this.reopening = new ReopenBackoff(setup.ticker());
-    this.tasks = new GroupTasks(eventLoop, setup.ticker(), Thread::new);
-    this.observer = observer;
+    this.host = new HostedGroup.Host(
+        server, server.elections(), server.streams()::hurry, eventLoop, workers, transferring, setup.ticker());
   }
 
-  /**
-   * Returns this node's group of a shard, even one whose replica has stopped. Fails the message when there is none.
-   */
-  public HostedGroup held(Inbound<?> message, ShardId shard) {
-    HostedGroup group = byShard.get(shard);
-    if (group == null) {
-      message.fail(ErrorCode.STALE_EPOCH.failure("this node has no replica of shard " + shard));
+  @Override
+  public ShardLog open(OpenGroup request, boolean again, ShardLog.Listener listener) {
+    if (again) {
+      server.folders().requireWritable(request.groupId());
     }
-    return group;
-  }
-
-  /** Returns a shard's group if this node leads it and may serve it; otherwise fails the message. */
-  public HostedGroup led(Inbound<?> message, ShardId shard) {
-    HostedGroup group = held(message, shard);
-    if (group != null && !group.role().ready()) {
-      group.refuse(message);
-      return null;
-    }
-    return group;
-  }
-
-  /** Returns the group with an id, or null. */
-  public HostedGroup of(UUID groupId) {
-    return byId.get(groupId);
-  }
-
-  /** Stops the replica whose snapshot is damaged, unless it is the only one. */
-  public void damaged(UUID groupId, StorageException cause) {
-    HostedGroup group = of(groupId);
-    if (group != null) {
-      group.health().readFailed(cause);
-    }
-  }
-
-  public Collection<HostedGroup> all() {
-    return byShard.values();
-  }
-
-  /**
-   * Opens a group and replies when it is open; replies at once when it was open already. A replica that was removed
-   * from its group and has closed itself is opened again from its folder. So is one that has failed while its files may
-   * be intact, as after a full disk, with growing pauses: it votes on, so that a majority that met the same failure is
-   * there again. A damaged replica stays closed: it must be built again from another.
-   */
-  public void open(Inbound<OpenGroup> message) {
-    OpenGroup request = message.message();
-    HostedGroup known = byShard.get(request.shard());
-    List<Inbound<OpenGroup>> others = opening.get(request.groupId());
-    if (others != null) {
-      others.add(message);
-    } else if (tasks.isBusy(request.groupId())) {
-      message.fail(ErrorCode.UNAVAILABLE.failure("group " + request.groupId() + " is being deleted"));
-    } else if (known != null && !known.groupId().equals(request.groupId())) {
-      message.fail(ErrorCode.STALE_EPOCH.failure(
-          "shard " + request.shard() + " is open here as group " + known.groupId() + ", not " + request.groupId()));
-    } else if (known != null && known.health().hasFailed()) {
-      openFailed(message, known);
-    } else if (known != null && !known.isClosed()) {
-      message.reply(new Ack());
-    } else {
-      begin(message, known != null);
-    }
-  }
-
-  private void openFailed(Inbound<OpenGroup> message, HostedGroup failed) {
-    String what = "the replica of shard " + failed.shard();
-    if (failed.health().isDamaged()) {
-      message.fail(ErrorCode.CORRUPT_DATA.failure(what + " is damaged"));
-      return;
-    }
-    switch (reopening.next(failed.groupId())) {
-      case OPEN -> {
-        LOG.info("shard {}: the replica that failed is opened again", failed.shard());
-        begin(message, true);
+    AtomicReference<HostedGroup> opened = new AtomicReference<>();
+    Runnable snapshotDue = () -> host.eventLoop().execute(() -> {
+      if (opened.get() != null) {
+        opened.get().snapshot();
       }
-      case WAIT -> message.fail(ErrorCode.UNAVAILABLE.failure(what + " has failed and will be opened again"));
-      default -> {
-        if (space.isFull()) { // its files are intact, however long the disk is full
-          reopening.forget(failed.groupId());
-          message.fail(ErrorCode.UNAVAILABLE.failure(what + " has failed and waits for disk space"));
-        } else {
-          message.fail(ErrorCode.CORRUPT_DATA.failure(what + " failed each time that it was opened again"));
-        }
-      }
-    }
+    });
+    ShardStateMachine stateMachine = new ShardStateMachine(request.shard(), stores, setup.options(),
+        new ReplicaClock(setup.clock()), listener, snapshotDue, setup.ticker());
+    RaftServer.Division division = server.open(request.groupId(), RaftPeers.of(request.initialPeers()), stateMachine);
+    stateMachine.compareWith(division.getRaftLog());
+    opened.set(new HostedGroup(request.shard(), division, stateMachine, host));
+    return opened.get();
   }
 
-  private void begin(Inbound<OpenGroup> message, boolean isOpen) {
-    UUID groupId = message.message().groupId();
-    opening.put(groupId, new ArrayList<>(List.of(message)));
-    tasks.start(groupId, () -> openNow(message.message(), isOpen), () -> openLate(groupId));
+  @Override
+  public void close(UUID groupId) {
+    server.close(groupId);
   }
 
-  /** Fails those who wait for a group that may never open, because its disk hangs. It is used if it opens after all. */
-  private void openLate(UUID groupId) {
-    List<Inbound<OpenGroup>> messages = opening.get(groupId);
-    messages.forEach(message -> message.fail(ErrorCode.STORAGE_FAILED.failure(
-        "group " + groupId + " does not open: its disk does not answer")));
-    messages.clear();
+  @Override
+  public void delete(UUID groupId, long term, long index) {
+    server.folders().floors().raise(groupId, TermIndex.valueOf(term, index));
+    server.discard(groupId);
   }
 
-  /** Looks for groups that do not open. Call it a few times a second. */
-  public void poll() {
-    tasks.poll();
-  }
-
-  /** Closes a group to which this node does not belong any more, and deletes the replica's folder. */
-  public void close(Inbound<CloseGroup> message) {
-    UUID groupId = message.message().groupId();
-    HostedGroup group = byId.get(groupId);
-    if (tasks.isBusy(groupId)) {
-      message.fail(ErrorCode.UNAVAILABLE.failure("group " + groupId + " is being opened or deleted"));
-      return;
-    }
-    if (group != null && group.role().ready() && group.isMember()) {
-      message.fail(ErrorCode.UNAVAILABLE.failure("group " + groupId + " is led by this node"));
-      return;
-    }
-    tasks.start(groupId, () -> discard(message, group), () -> { });
-  }
-
-  /**
-   * Runs on the task's thread. A leader may have added the replica since the sender asked it. The group is closed
-   * before that is checked, so that the replica acknowledges nothing between the check and the deletion.
-   *
-   * @param group null when the group is not open
-   */
-  private Runnable discard(Inbound<CloseGroup> message, HostedGroup group) {
-    CloseGroup request = message.message();
-    UUID groupId = request.groupId();
-    try {
-      server.close(groupId);
-      if (group != null && request.term() > 0 && isMemberAfter(group, request)) {
-        return keep(message, group);
-      }
-      server.folders().floors().raise(groupId, TermIndex.valueOf(request.term(), request.index()));
-      server.discard(groupId);
-    } catch (RuntimeException | Error e) {
-      return () -> message.fail(Failures.of(e));
-    }
-    return () -> {
-      if (group != null) {
-        byId.remove(groupId, group);
-        byShard.remove(group.shard(), group);
-        observer.removed(group);
-      }
-      reopening.forget(groupId);
-      message.reply(new Ack());
-    };
-  }
-
-  /** Returns whether a replica has a configuration with itself in it that is later than the request's entry. */
-  private static boolean isMemberAfter(HostedGroup group, CloseGroup request) {
-    RaftConfiguration conf = group.division().getRaftConf();
-    return group.division().getInfo().getCurrentTerm() >= request.term() && conf.getLogEntryIndex() > request.index()
-        && conf.getPeer(group.self()) != null;
-  }
-
-  /** Runs on the task's thread. Opens a voter again, unless it has failed: its group may need it for a majority. */
-  private Runnable keep(Inbound<CloseGroup> message, HostedGroup group) {
-    BoroughException refusal = ErrorCode.UNAVAILABLE.failure("this node is a voter of group " + group.groupId());
-    if (group.health().hasFailed()) {
-      return () -> message.fail(refusal);
-    }
-    Runnable opened = openNow(new OpenGroup(group.shard(), group.groupId(), List.of()), false);
-    return () -> {
-      opening.put(group.groupId(), new ArrayList<>()); // nobody waits for the opening
-      opened.run();
-      message.fail(refusal);
-    };
-  }
-
-  /** Runs on the task's thread. */
-  private Runnable openNow(OpenGroup request, boolean failed) {
-    try {
-      server.close(request.groupId()); // also what an opening has left that ended half-way
-      if (failed) {
-        server.folders().requireWritable(request.groupId());
-      }
-      List<RaftPeer> initial = RaftPeers.of(request.initialPeers());
-      ReplicaClock clock = new ReplicaClock(setup.clock());
-      ShardStateMachine stateMachine = new ShardStateMachine(
-          request.shard(), stores, setup.options(), clock, new Events(request.shard()), setup.ticker());
-      RaftServer.Division division = server.open(request.groupId(), initial, stateMachine);
-      stateMachine.compareWith(division.getRaftLog());
-      HostedGroup group = new HostedGroup(request.shard(), request.groupId(), server, division, stateMachine,
-          clock, leadership, setup, clocks, gatherings.get(), eventLoop, workers);
-      return () -> opened(group);
-    } catch (RuntimeException | Error e) {
-      BoroughException failure = Failures.of(e);
-      return () -> opening.remove(request.groupId()).forEach(message -> message.fail(failure));
-    }
-  }
-
-  private void opened(HostedGroup group) {
-    HostedGroup before = byShard.put(group.shard(), group);
-    byId.put(group.groupId(), group);
-    if (before != null) {
-      observer.removed(before);
-    }
-    new Events(group.shard()).changed(); // reports during the opening found no group
-    opening.remove(group.groupId()).forEach(message -> message.reply(new Ack()));
-    if (group.health().hasFailed()) {
-      observer.failed(group);
-    } else {
-      group.executor().execute(() -> server.elections().electAlone(group.division()));
-    }
-  }
-
-  /**
-   * Passes Ratis's reports on one shard's group to the event loop. Called on Ratis's threads, perhaps under its locks.
-   */
-  private final class Events implements GroupStateMachine.Listener {
-    private final ShardId shard;
-
-    Events(ShardId shard) {
-      this.shard = shard;
-    }
-
-    @Override
-    public void changed() {
-      pass(observer::changed);
-    }
-
-    @Override
-    public void applied() {
-      pass(observer::applied);
-    }
-
-    @Override
-    public void snapshotDue() {
-      pass(observer::snapshotDue);
-    }
-
-    @Override
-    public void failed(String what, Throwable cause) {
-      LOG.error("shard {}: this replica stops: {}", shard, what, cause);
-      pass(group -> {
-        if (group.stateMachine().listener() == this) { // not the group that is being opened again
-          observer.failed(group);
-        }
-      });
-    }
-
-    private void pass(Consumer<HostedGroup> event) {
-      eventLoop.execute(() -> {
-        HostedGroup group = byShard.get(shard);
-        if (group != null) { // otherwise it is being opened, and opened() checks it
-          event.accept(group);
-        }
-      });
-    }
-  }
-
-  /** Acts on what happens to the groups that are open on this node. Called on the event loop. */
-  public interface Observer {
-    /** The group's role, term, leader or configuration may have changed. */
-    void changed(HostedGroup group);
-
-    /** The store has applied the index that was awaited. */
-    void applied(HostedGroup group);
-
-    /** Enough has been applied since the last snapshot to take another. */
-    void snapshotDue(HostedGroup group);
-
-    /** The group's replica has failed and must be closed. */
-    void failed(HostedGroup group);
-
-    /** The group is not among the open groups any more: its replica was deleted, or opened again as another group. */
-    void removed(HostedGroup group);
+  @Override
+  public String pinOfClosed(UUID groupId) throws IOException {
+    ReplicaFolders folders = server.folders();
+    return folders.has(groupId) ? "the replica is not open" : folders.pinOfCopies(folders.uploads());
   }
 }

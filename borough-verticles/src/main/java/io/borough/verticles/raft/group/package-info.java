@@ -1,5 +1,5 @@
 /**
- * The Raft groups that a node hosts: opening and closing them, their roles, and who leads them.
+ * Ratis's groups as the logs of a node's replicas.
  *
  * <p>Thread: the Raft verticle's event loop; calls into Ratis run on each group's executor. Start reading at {@code
  * HostedGroup}.

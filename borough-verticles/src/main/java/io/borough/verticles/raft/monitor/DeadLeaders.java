@@ -29,7 +29,6 @@ import java.util.UUID;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
 import java.util.function.Supplier;
-import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.slf4j.Logger;
@@ -154,10 +153,9 @@ public final class DeadLeaders {
     }
     PreVoteRequest request = new PreVoteRequest(
         group.groupId(), term, leader, own.peerId(), own.last().getTerm(), own.last().getIndex());
-    int majority = group.peers().size() / 2 + 1;
+    int majority = group.quorum().current().size() / 2 + 1;
     int[] votes = {1}; // its own
-    for (RaftPeer peer : group.peers()) {
-      String peerId = peer.getId().toString();
+    for (String peerId : group.quorum().current()) {
       BusId busId = peerId.equals(own.peerId()) || peerId.equals(leader) ? null : peers.busIdOf(peerId);
       if (busId != null) {
         messenger.<Ack>request(busId, request, PRE_VOTE_MS).onSuccess(given -> eventLoop.execute(() -> {
@@ -170,7 +168,7 @@ public final class DeadLeaders {
   }
 
   private void stand(HostedGroup group, long term, String leader) {
-    if (isLedBy(group, leader) && group.preVotes().stand(term, group.self().toString())) {
+    if (isLedBy(group, leader) && group.preVotes().stand(term, group.self())) {
       LOG.info("Shard {}: the process of the leader {} has ended, and this node stands for election", group.shard(),
           leader);
       group.executor().execute(() -> elections.electInPlaceOf(group.division(), RaftPeerId.valueOf(leader)));
@@ -222,7 +220,7 @@ public final class DeadLeaders {
   }
 
   private static Candidate candidate(HostedGroup group, TermIndex last) {
-    return new Candidate(group.self().toString(), last);
+    return new Candidate(group.self(), last);
   }
 
   /** Fails the calls to the ended process now, so that callers turn to the next leader. */
@@ -238,10 +236,6 @@ public final class DeadLeaders {
   }
 
   private static boolean isLedBy(HostedGroup group, String peerId) {
-    if (!group.isMember()) {
-      return false;
-    }
-    RaftPeerId leader = group.role().leader();
-    return leader != null && leader.toString().equals(peerId);
+    return group.isMember() && peerId.equals(group.role().leader());
   }
 }

@@ -12,7 +12,7 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import org.apache.ratis.protocol.RaftPeer;
+import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
 import org.slf4j.Logger;
 
@@ -78,17 +78,18 @@ public final class HangingLogs implements GroupMonitor {
   }
 
   private void replace(HostedGroup group) {
-    List<RaftPeer> successors = Successors.withMajority(group.division(), electionTimeoutMs);
+    List<String> successors = Successors.withMajority(group, electionTimeoutMs);
     if (successors.isEmpty()) {
       return; // no majority is left without this node
     }
-    RaftPeer next = Successors.inTurn(successors, voter -> false, asked.getOrDefault(group, "")).get(0);
-    asked.put(group, next.getId().toString());
+    String next = Successors.inTurn(successors, voter -> false, asked.getOrDefault(group, "")).get(0);
+    asked.put(group, next);
     stalls.setRepairing(group, true);
-    LOG.warn("Shard {}: the disk of this node's log hangs, and {} is asked to lead", group.shard(), next.getId());
-    workers.call(vertx, () -> elections.electFollower(group.division(), next.getId())).onComplete(answer -> {
+    LOG.warn("Shard {}: the disk of this node's log hangs, and {} is asked to lead", group.shard(), next);
+    RaftPeerId voter = RaftPeerId.valueOf(next);
+    workers.call(vertx, () -> elections.electFollower(group.division(), voter)).onComplete(answer -> {
       if (answer.failed() || !answer.result()) {
-        LOG.warn("Shard {}: {} does not stand for election: {}", group.shard(), next.getId(),
+        LOG.warn("Shard {}: {} does not stand for election: {}", group.shard(), next,
             answer.failed() ? answer.cause().toString() : "its log is older, or it follows another leader");
       }
       stalls.setRepairing(group, false);

@@ -4,7 +4,6 @@ import io.borough.impl.async.Ticker;
 import io.borough.impl.topology.BusId;
 import io.borough.verticles.logging.EscapingLogger;
 import io.borough.verticles.raft.group.HostedGroup;
-import io.borough.verticles.shard.read.Quorum;
 import io.borough.verticles.shard.replica.PeerDirectory;
 import java.util.Collection;
 import java.util.HashMap;
@@ -16,9 +15,6 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
-import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
-import org.apache.ratis.protocol.RaftPeer;
-import org.apache.ratis.protocol.RaftPeerId;
 import org.slf4j.Logger;
 
 /**
@@ -47,14 +43,14 @@ public final class PeerReconnector implements GroupMonitor {
   private static final BusId NONE = new BusId("none"); // of a peer that was down at the first poll
 
   private final PeerDirectory peers;
-  private final Consumer<RaftPeerId> reconnect;
+  private final Consumer<String> reconnect;
   private final Predicate<String> receivesSnapshot;
   private final long silentMs;
   private final Ticker ticker;
-  private final Map<RaftPeerId, Long> replaced = new HashMap<>(); // when a silent peer's connections were replaced last
+  private final Map<String, Long> replaced = new HashMap<>(); // when a silent peer's connections were replaced last
   private final Map<HostedGroup, Long> leaderless = new HashMap<>(); // since when a replica has known no leader
-  private final Map<RaftPeerId, Long> silentSince = new HashMap<>(); // of running followers, or their last report
-  private final Map<RaftPeerId, BusId> processes = new HashMap<>(); // the last process of each peer
+  private final Map<String, Long> silentSince = new HashMap<>(); // of running followers, or their last report
+  private final Map<String, BusId> processes = new HashMap<>(); // the last process of each peer
 
   /**
    * Creates a monitor that knows no peers yet.
@@ -62,7 +58,7 @@ public final class PeerReconnector implements GroupMonitor {
    * @param reconnect replaces the connections to a peer; must not wait
    * @param receivesSnapshot whether this node is sending a snapshot to the peer with an id
    */
-  public PeerReconnector(PeerDirectory peers, Consumer<RaftPeerId> reconnect, Predicate<String> receivesSnapshot,
+  public PeerReconnector(PeerDirectory peers, Consumer<String> reconnect, Predicate<String> receivesSnapshot,
       long electionTimeoutMs, Ticker ticker) {
     this.peers = peers;
     this.reconnect = reconnect;
@@ -74,26 +70,26 @@ public final class PeerReconnector implements GroupMonitor {
   @Override
   public void poll(Collection<HostedGroup> open) {
     reconnectSilent(open);
-    reconnectRestarted(open.stream().map(HostedGroup::peers).toList());
+    reconnectRestarted(open.stream().map(group -> group.quorum().current()).toList());
   }
 
   /** Replaces the connections to each voter that is needed, and has replied in no shard that this node leads. */
   private void reconnectSilent(Collection<HostedGroup> open) {
     long now = ticker.nanos();
     List<HostedGroup> members = open.stream().filter(HostedGroup::isMember).toList();
-    List<HostedGroup> led = members.stream().filter(group -> group.role().role() == RaftPeerRole.LEADER).toList();
-    Map<RaftPeerId, Long> pauses = new HashMap<>(); // of silent peers: the nanoseconds between two replacements
+    List<HostedGroup> led = members.stream().filter(group -> group.role().leads()).toList();
+    Map<String, Long> pauses = new HashMap<>(); // of silent peers: the nanoseconds between two replacements
     leaderless.keySet().retainAll(members);
     boolean electing = members.stream().anyMatch(group -> group.role().leader() == null);
     for (HostedGroup group : members) {
-      pauseNanos(group, electing, now).ifPresent(pause -> group.peers().stream().map(RaftPeer::getId)
+      pauseNanos(group, electing, now).ifPresent(pause -> group.quorum().current().stream()
           .filter(peer -> !peer.equals(group.self())).forEach(peer -> pauses.merge(peer, pause, Math::min)));
     }
-    pauses.keySet().removeIf(peer -> receivesSnapshot.test(peer.toString())
-        || led.stream().anyMatch(group -> Quorum.hasReplied(group.division(), peer, silentMs)));
-    List<RaftPeerId> silentFollowers = pauses.keySet().stream().filter(peer -> led.stream()
-        .anyMatch(group -> group.peers().stream().anyMatch(voter -> voter.getId().equals(peer)))).toList();
-    for (RaftPeerId peer : dueForReport(silentFollowers, now)) {
+    pauses.keySet().removeIf(peer -> receivesSnapshot.test(peer)
+        || led.stream().anyMatch(group -> group.hasReplied(peer, silentMs)));
+    List<String> silentFollowers = pauses.keySet().stream().filter(peer -> led.stream()
+        .anyMatch(group -> group.quorum().current().contains(peer))).toList();
+    for (String peer : dueForReport(silentFollowers, now)) {
       LOG.warn("Peer {} has not answered Raft for {} s, although its node runs. Check its disk, and that this node can"
           + " reach its raftPort", peer, REPORT_SECONDS);
     }
@@ -108,11 +104,11 @@ public final class PeerReconnector implements GroupMonitor {
   }
 
   /** Returns those of the silent followers that have run and been silent for another {@link #REPORT_SECONDS}. */
-  List<RaftPeerId> dueForReport(List<RaftPeerId> silent, long now) {
-    List<RaftPeerId> running = silent.stream().filter(peer -> peers.busIdOf(peer.toString()) != null).toList();
+  List<String> dueForReport(List<String> silent, long now) {
+    List<String> running = silent.stream().filter(peer -> peers.busIdOf(peer) != null).toList();
     silentSince.keySet().retainAll(running);
     running.forEach(peer -> silentSince.putIfAbsent(peer, now));
-    List<RaftPeerId> due = running.stream()
+    List<String> due = running.stream()
         .filter(peer -> now - silentSince.get(peer) >= TimeUnit.SECONDS.toNanos(REPORT_SECONDS)).toList();
     due.forEach(peer -> silentSince.put(peer, now));
     return due;
@@ -120,7 +116,7 @@ public final class PeerReconnector implements GroupMonitor {
 
   /** Returns the time between two replacements that a replica wants for silent voters; empty when it wants none. */
   private OptionalLong pauseNanos(HostedGroup group, boolean electing, long now) {
-    RaftPeerId leader = group.role().leader();
+    String leader = group.role().leader();
     Long since = leader == null ? leaderless.putIfAbsent(group, now) : leaderless.get(group);
     long electionNanos = Math.max(2 * AGAIN_NANOS, TimeUnit.MILLISECONDS.toNanos(silentMs)); // to connect and to vote
     boolean suspect = since != null && now - since >= electionNanos && !group.self().equals(leader);
@@ -134,12 +130,12 @@ public final class PeerReconnector implements GroupMonitor {
   }
 
   /** Replaces the connections to each peer of the groups that runs in another process than at the last poll. */
-  void reconnectRestarted(Collection<? extends Collection<RaftPeer>> groups) {
-    Set<RaftPeerId> members = new HashSet<>();
-    groups.forEach(group -> group.forEach(peer -> members.add(peer.getId())));
+  void reconnectRestarted(Collection<? extends Collection<String>> groups) {
+    Set<String> members = new HashSet<>();
+    groups.forEach(members::addAll);
     processes.keySet().retainAll(members);
-    for (RaftPeerId peer : members) {
-      BusId process = peers.busIdOf(peer.toString());
+    for (String peer : members) {
+      BusId process = peers.busIdOf(peer);
       BusId last = process == null ? processes.putIfAbsent(peer, NONE) : processes.put(peer, process);
       if (process != null && last != null && !last.equals(process)) {
         reconnect.accept(peer);

@@ -1,5 +1,6 @@
 package io.borough.verticles.raft.monitor;
 
+import io.borough.verticles.raft.peer.RaftPeers;
 import io.borough.verticles.shard.read.Quorum;
 import java.util.HashMap;
 import java.util.List;
@@ -7,7 +8,6 @@ import java.util.Map;
 import org.apache.ratis.proto.RaftProtos.FollowerInfoProto;
 import org.apache.ratis.proto.RaftProtos.RoleInfoProto;
 import org.apache.ratis.proto.RaftProtos.ServerRpcProto;
-import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.DivisionInfo;
 import org.apache.ratis.server.RaftServer;
 
@@ -46,21 +46,22 @@ record ReplicaSymptom(Kind kind, long term, long committed) {
     return switch (role.getRole()) {
       case LEADER -> {
         long committed = division.getRaftLog().getLastCommittedIndex(); // first, or what is new seems to wait
-        Map<RaftPeerId, Long> written = writtenBy(role.getLeaderInfo().getFollowerInfoList(), info);
-        written.put(division.getMemberId().getPeerId(), division.getRaftLog().getFlushIndex());
-        yield ofLeader(division.getMemberId().getPeerId(), term, info.isLeaderReady(), committed, written,
-            Quorum.of(division.getRaftConf()));
+        Map<String, Long> written = writtenBy(role.getLeaderInfo().getFollowerInfoList(), info);
+        String self = division.getMemberId().getPeerId().toString();
+        written.put(self, division.getRaftLog().getFlushIndex());
+        yield ofLeader(
+            self, term, info.isLeaderReady(), committed, written, RaftPeers.quorumOf(division.getRaftConf()));
       }
       case FOLLOWER -> ofFollower(term, role.getFollowerInfo(), electionTimeoutMs);
       default -> null;
     };
   }
 
-  private static Map<RaftPeerId, Long> writtenBy(List<ServerRpcProto> followers, DivisionInfo info) {
+  private static Map<String, Long> writtenBy(List<ServerRpcProto> followers, DivisionInfo info) {
     long[] confirmed = info.getFollowerMatchIndices(); // in the order of the followers; null when it leads no longer
-    Map<RaftPeerId, Long> written = new HashMap<>();
+    Map<String, Long> written = new HashMap<>();
     for (int i = 0; i < followers.size(); i++) {
-      written.put(RaftPeerId.valueOf(followers.get(i).getId().getId()),
+      written.put(followers.get(i).getId().getId().toStringUtf8(),
           confirmed != null && i < confirmed.length ? confirmed[i] : -1);
     }
     return written;
@@ -77,8 +78,8 @@ record ReplicaSymptom(Kind kind, long term, long committed) {
    * @param ready whether it has committed an entry of its term
    * @param written the last entry on the disk of the leader and of each replica that it sends to
    */
-  static ReplicaSymptom ofLeader(RaftPeerId self, long term, boolean ready, long committed,
-      Map<RaftPeerId, Long> written, Quorum voters) {
+  static ReplicaSymptom ofLeader(String self, long term, boolean ready, long committed,
+      Map<String, Long> written, Quorum voters) {
     if (!written.keySet().containsAll(voters.all())) {
       return new ReplicaSymptom(Kind.FORGETS_VOTER, term, 0);
     }

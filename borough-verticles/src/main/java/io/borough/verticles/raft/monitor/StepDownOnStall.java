@@ -1,10 +1,12 @@
 package io.borough.verticles.raft.monitor;
 
 import io.borough.verticles.logging.EscapingLogger;
+import io.borough.verticles.raft.peer.RaftPeers;
 import io.borough.verticles.raft.server.RatisServer;
 import io.borough.verticles.raft.server.RatisThreads;
 import io.borough.verticles.raft.server.VoterElection;
-import io.borough.verticles.shard.monitor.Successors;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.RejectedExecutionException;
 import org.apache.ratis.protocol.RaftPeer;
@@ -45,7 +47,16 @@ public final class StepDownOnStall {
     if (!division.getInfo().isLeader()) {
       return;
     }
-    transfer(division, Successors.shuffled(division, electionTimeoutMs));
+    transfer(division, shuffled(division, electionTimeoutMs));
+  }
+
+  /** Returns the other voters that have replied within that time, shuffled so that no node gets all shards. */
+  static List<RaftPeer> shuffled(RaftServer.Division leader, long withinMs) {
+    List<RaftPeer> voters = new ArrayList<>(leader.getRaftConf().getCurrentPeers());
+    voters.removeIf(peer -> peer.getId().equals(leader.getMemberId().getPeerId())
+        || !RaftPeers.hasReplied(leader, peer.getId(), withinMs));
+    Collections.shuffle(voters);
+    return voters;
   }
 
   private void transfer(RaftServer.Division division, List<RaftPeer> voters) {

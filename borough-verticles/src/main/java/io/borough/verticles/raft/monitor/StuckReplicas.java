@@ -10,10 +10,10 @@ import io.borough.verticles.raft.server.Elections;
 import io.borough.verticles.raft.server.RatisThreads;
 import io.borough.verticles.shard.monitor.StallTimer;
 import io.borough.verticles.shard.replica.PeerDirectory;
+import io.borough.verticles.shard.replica.RoleSnapshot;
 import io.vertx.core.Vertx;
 import java.util.Collection;
 import java.util.function.Predicate;
-import org.apache.ratis.protocol.RaftPeer;
 import org.slf4j.Logger;
 
 /**
@@ -74,9 +74,9 @@ public final class StuckReplicas implements GroupMonitor {
 
   private ReplicaSymptom symptomOf(HostedGroup group) {
     ReplicaSymptom symptom = group.isMember() ? ReplicaSymptom.of(group.division(), electionTimeoutMs) : null;
-    long term = group.servingTerm();
-    return symptom == null && term != HostedGroup.NO_TERM && readsWait.test(group) // perhaps until a majority confirms
-        ? new ReplicaSymptom(ReplicaSymptom.Kind.NO_MAJORITY, term, 0) : symptom;
+    RoleSnapshot role = group.role();
+    return symptom == null && role.ready() && readsWait.test(group) // perhaps until a majority confirms
+        ? new ReplicaSymptom(ReplicaSymptom.Kind.NO_MAJORITY, role.term(), 0) : symptom;
   }
 
   private void repair(HostedGroup group, ReplicaSymptom symptom) {
@@ -94,13 +94,13 @@ public final class StuckReplicas implements GroupMonitor {
 
   /** A follower that only catches up is in the leader's term. */
   private void askForLaterTerm(HostedGroup group, ReplicaSymptom symptom) {
-    for (RaftPeer peer : group.peers()) {
-      BusId busId = peer.getId().equals(group.self()) ? null : peers.busIdOf(peer.getId().toString());
+    for (String peer : group.quorum().current()) {
+      BusId busId = peer.equals(group.self()) ? null : peers.busIdOf(peer);
       if (busId != null) {
         messenger.<GroupState>request(busId, new ReplicaRequest(group.shard()), electionTimeoutMs).onSuccess(voter -> {
           if (voter.groupId().equals(group.groupId()) && voter.term() > symptom.term()
               && group.role().term() == symptom.term()) {
-            stepDown(group, symptom, peer.getId() + " is in the later term " + voter.term());
+            stepDown(group, symptom, peer + " is in the later term " + voter.term());
           }
         });
       }

@@ -1,13 +1,15 @@
 package io.borough.verticles.raft.peer;
 
-import io.borough.impl.topology.NodeId;
 import io.borough.impl.topology.RingNode;
+import io.borough.verticles.shard.read.Quorum;
 import java.util.Collection;
 import java.util.List;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.server.RaftConfiguration;
+import org.apache.ratis.server.RaftServer;
 
-/** Converts nodes to Raft peers and back. A peer id is a node id, a dash, and the incarnation, which has no dash. */
+/** Converts nodes to Ratis's peers, and reads what Ratis knows of them. */
 public final class RaftPeers {
   private RaftPeers() {}
 
@@ -27,17 +29,23 @@ public final class RaftPeers {
     return nodes.stream().map(RaftPeers::of).toList();
   }
 
-  public static NodeId nodeIdOf(RaftPeer peer) {
-    return nodeIdOf(peer.getId());
+  /** Returns the voters of a configuration. */
+  public static Quorum quorumOf(RaftConfiguration conf) {
+    return new Quorum(idsOf(conf.getCurrentPeers()), idsOf(conf.getPreviousPeers()), conf.getLogEntryIndex());
   }
 
-  public static NodeId nodeIdOf(RaftPeerId peerId) {
-    String text = peerId.toString();
-    int dash = text.lastIndexOf('-');
-    return new NodeId(dash < 0 ? text : text.substring(0, dash));
+  public static List<String> idsOf(Collection<RaftPeer> peers) {
+    return peers.stream().map(peer -> peer.getId().toString()).toList();
   }
 
-  public static List<NodeId> nodeIdsOf(Collection<RaftPeer> peers) {
-    return peers.stream().map(RaftPeers::nodeIdOf).sorted().toList();
+  /** Returns whether a voter has replied to its leader within that time. Any thread; does not wait. */
+  public static boolean hasReplied(RaftServer.Division leader, RaftPeerId voter, long withinMs) {
+    try {
+      return leader.getInfo().getRoleInfoProto().getLeaderInfo().getFollowerInfoList().stream()
+          .anyMatch(follower -> follower.getLastRpcElapsedTimeMs() <= withinMs
+              && RaftPeerId.valueOf(follower.getId().getId()).equals(voter));
+    } catch (IllegalStateException e) {
+      return false; // its term has just changed
+    }
   }
 }

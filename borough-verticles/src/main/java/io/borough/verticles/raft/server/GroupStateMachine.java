@@ -1,6 +1,7 @@
 package io.borough.verticles.raft.server;
 
 import io.borough.verticles.logging.EscapingLogger;
+import io.borough.verticles.shard.replica.ShardLog;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.Collection;
@@ -27,13 +28,13 @@ import org.slf4j.Logger;
 public class GroupStateMachine extends BaseStateMachine {
   private static final Logger LOG = EscapingLogger.of(GroupStateMachine.class);
 
-  private final Listener listener;
+  private final ShardLog.Listener listener;
   private final Lock requests = new ReentrantLock();
   private final ReplicaHealth health;
   private volatile RaftLog log; // null before the group is open
   private volatile RaftStorage files; // the group's folder, which is locked; null before the group is opened
 
-  GroupStateMachine(Listener listener) {
+  GroupStateMachine(ShardLog.Listener listener) {
     this.listener = listener;
     this.health = new ReplicaHealth(this::getLastAppliedTermIndex, listener::failed);
   }
@@ -42,7 +43,7 @@ public class GroupStateMachine extends BaseStateMachine {
     return health;
   }
 
-  public Listener listener() {
+  ShardLog.Listener listener() {
     return listener;
   }
 
@@ -123,20 +124,5 @@ public class GroupStateMachine extends BaseStateMachine {
   @Override
   public void notifyLogFailed(Throwable cause, LogEntryProto entry) {
     health.logFailed(cause);
-  }
-
-  /** Takes reports of a group. Called on Ratis's threads, perhaps under its locks, so that no method may wait. */
-  public interface Listener {
-    /** The group's role, term, leader or configuration may have changed. */
-    void changed();
-
-    /** The store has applied the index that was awaited. */
-    void applied();
-
-    /** Enough has been applied since the last snapshot to take another. */
-    void snapshotDue();
-
-    /** The replica has failed. */
-    void failed(String what, Throwable cause);
   }
 }

@@ -317,14 +317,14 @@ public final class RatisServer implements AutoCloseable {
     folders.delete(group);
   }
 
-  /** Returns a request to append one entry. */
-  public RaftClientRequest entry(UUID group, InFlightEntry entry) {
+  /** Returns a request to append one entry, which it encodes with the log's clock. */
+  public RaftClientRequest entry(UUID group, InFlightEntry entry, long timeMs) {
     return RaftClientRequest.newBuilder()
         .setClientId(clientId)
         .setServerId(server.getId())
         .setGroupId(RaftGroupId.valueOf(group))
         .setCallId(callIds.incrementAndGet())
-        .setMessage(entry)
+        .setMessage(new EntryMessage(entry, timeMs))
         .setType(RaftClientRequest.writeRequestType())
         .build();
   }

@@ -1,12 +1,6 @@
 package io.borough.verticles.raft.server;
 
-import io.borough.error.Failures;
-import io.vertx.core.Context;
-import io.vertx.core.Future;
-import io.vertx.core.Promise;
-import io.vertx.core.Vertx;
-import java.util.concurrent.Callable;
-import java.util.concurrent.Executor;
+import io.borough.verticles.shard.replica.Workers;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadFactory;
@@ -20,7 +14,7 @@ import java.util.concurrent.atomic.AtomicInteger;
  * <p>Bounds: {@value #THREADS} threads, which end when they are idle. The callers bound the queue: each group has a
  * limited number of entries in flight.
  */
-public final class RatisThreads implements Executor {
+public final class RatisThreads implements Workers {
   private static final int THREADS = 8;
   private static final long IDLE_SECONDS = 10;
 
@@ -51,21 +45,6 @@ public final class RatisThreads implements Executor {
   @Override
   public void execute(Runnable task) {
     pool.execute(task);
-  }
-
-  /** Runs a blocking task. The future completes on the caller's context. */
-  public <T> Future<T> call(Vertx vertx, Callable<T> task) {
-    Promise<T> promise = Promise.promise();
-    Context context = vertx.getOrCreateContext();
-    execute(() -> {
-      try {
-        T result = task.call();
-        context.runOnContext(nothing -> promise.complete(result));
-      } catch (Exception | Error e) { // an error too, or the caller waits for ever
-        context.runOnContext(nothing -> promise.fail(Failures.of(e)));
-      }
-    });
-    return promise.future();
   }
 
   /** Accepts no more tasks. The threads end after the tasks that were accepted. */

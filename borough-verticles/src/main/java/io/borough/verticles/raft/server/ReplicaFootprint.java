@@ -2,6 +2,7 @@ package io.borough.verticles.raft.server;
 
 import io.borough.impl.message.RaftMessages.FullReplica;
 import io.borough.verticles.raft.log.LogFiles;
+import io.borough.verticles.shard.replica.ShardLog;
 import java.util.List;
 
 /**
@@ -10,17 +11,14 @@ import java.util.List;
  * @param tableBytes of its store
  * @param snapshotBytes of its newest snapshot, most of which are the store's
  */
-public record ReplicaFootprint(long tableBytes, long snapshotBytes, LogFiles log) {
+public record ReplicaFootprint(long tableBytes, long snapshotBytes, LogFiles log) implements ShardLog.Footprint {
   /** The footprint of a replica that was not checked yet. */
   public static final ReplicaFootprint UNKNOWN = new ReplicaFootprint(0, 0, new LogFiles(List.of()));
 
   private static final long MIN_GAIN_BYTES = 1 << 20;
 
-  /**
-   * Returns whether a follower with a full disk gains space by catching up with this leader, and has the space to do
-   * so. Entries take space twice, in the log and in the store, and a snapshot arrives beside the store that it
-   * replaces.
-   */
+  /** Entries take space twice, in the log and in the store, and a snapshot arrives beside the store it replaces. */
+  @Override
   public boolean makesRoomFor(FullReplica follower, long freeBytes) {
     if (this == UNKNOWN || follower.tableBytes() < tableBytes + MIN_GAIN_BYTES) {
       return false;

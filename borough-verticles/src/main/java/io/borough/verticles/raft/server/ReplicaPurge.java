@@ -7,6 +7,7 @@ import io.borough.verticles.io.DurableFiles;
 import io.borough.verticles.raft.folder.ReplicaFolders;
 import io.borough.verticles.raft.log.LogFiles;
 import io.borough.verticles.raft.snapshot.SnapshotStore;
+import io.borough.verticles.shard.replica.ShardLog;
 import io.borough.verticles.statemachine.ShardStore;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -22,10 +23,7 @@ import org.apache.ratis.server.RaftServer;
  *
  * <p>Thread: one worker at a time; blocks on the disk.
  */
-public final class ReplicaPurge {
-  /** The pin of a log that can be purged only when it has one more entry. */
-  public static final String NEEDS_ENTRY = "the log waits for an entry from the shard's leader";
-
+public final class ReplicaPurge implements ShardStore.Purge {
   /** How long the log is kept for others. Then a follower needs a snapshot, and the backup must be a full one. */
   private static final long PATIENCE_MS = 90_000;
 
@@ -60,11 +58,7 @@ public final class ReplicaPurge {
     this.ticker = ticker;
   }
 
-  public long index() {
-    return index;
-  }
-
-  /** Goes on as {@link ShardStore.Purge#advance} says. */
+  @Override
   public String advance() throws IOException {
     for (; !stages.isEmpty(); stages.remove()) {
       String pin = stages.element().advance();
@@ -79,7 +73,7 @@ public final class ReplicaPurge {
   private String endLogFile() throws IOException {
     RatisPatches.endSegment(replica, index);
     long applied = stateMachine.appliedIndex(); // before the files: one that ends before it is not truncated any more
-    return LogFiles.read(logFolder()).endOfFilesUpTo(index) < applied ? null : NEEDS_ENTRY;
+    return LogFiles.read(logFolder()).endOfFilesUpTo(index) < applied ? null : ShardLog.NEEDS_ENTRY;
   }
 
   private String purgeStore() throws IOException {

@@ -13,9 +13,10 @@ import io.borough.verticles.raft.log.KeptLog;
 import io.borough.verticles.raft.log.LogFiles;
 import io.borough.verticles.raft.snapshot.PartialSnapshots;
 import io.borough.verticles.raft.snapshot.SnapshotStore;
+import io.borough.verticles.shard.replica.LogApplier;
+import io.borough.verticles.shard.replica.ShardLog;
 import io.borough.verticles.shard.time.ReplicaClock;
 import io.borough.verticles.shard.write.AppendedEntries;
-import io.borough.verticles.shard.write.InFlightEntry;
 import io.borough.verticles.statemachine.ShardStore;
 import io.borough.verticles.statemachine.ShardStores;
 import java.io.IOException;
@@ -55,7 +56,6 @@ import org.slf4j.Logger;
 public final class ShardStateMachine extends GroupStateMachine {
   private static final Logger LOG = EscapingLogger.of(ShardStateMachine.class);
   private static final long MAX_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(60);
-  private static final long NOBODY = Long.MAX_VALUE;
   /** The log before the snapshot takes at most this part of the snapshot's size: sending the snapshot replaces it. */
   private static final int PRESERVED_SHARE = 8;
   /** It may take this part for a follower that catches up, which would otherwise need one snapshot after another. */
@@ -67,7 +67,8 @@ public final class ShardStateMachine extends GroupStateMachine {
   private final SnapshotSchedule schedule;
   private final int preserveLogEntries;
   private final long snapshotLogBytes;
-  private final ReplicaClock clock;
+  private final LogApplier applier;
+  private final Runnable snapshotDue; // never waits
   private final Ticker ticker;
   private final SnapshotStore snapshots = new SnapshotStore();
   private final Object lock = new Object();
@@ -82,20 +83,19 @@ public final class ShardStateMachine extends GroupStateMachine {
   private volatile KeptLog kept;
   private long snapshotNanos; // when the last snapshot was taken
   private volatile ReplicaFootprint footprint = ReplicaFootprint.UNKNOWN;
-  private volatile long awaitedIndex = NOBODY;
-  private volatile long lastOnOpening = Long.MAX_VALUE; // index of the last entry that the log had when it was opened
 
   public ShardStateMachine(ShardId shard, ShardStores stores, RaftOptions options, ReplicaClock clock,
-      Listener listener, Ticker ticker) {
+      ShardLog.Listener listener, Runnable snapshotDue, Ticker ticker) {
     super(listener);
     this.shard = shard;
     this.stores = stores;
+    this.snapshotDue = snapshotDue;
     this.ticker = ticker;
     this.snapshotNanos = ticker.nanos();
     this.schedule = new SnapshotSchedule(options.getSnapshotLogBytes(), MemoryPlan.ofJvm().heapBytes());
     this.preserveLogEntries = options.getPreserveLogEntries();
     this.snapshotLogBytes = options.getSnapshotLogBytes();
-    this.clock = clock;
+    this.applier = new LogApplier(clock, listener);
   }
 
   @Override
@@ -118,7 +118,7 @@ public final class ShardStateMachine extends GroupStateMachine {
       if (store.appliedIndex() > snapshots.newestIndex()) {
         snapshotOnOpening(log);
       }
-      clock.heard(store.timeMs(), false);
+      applier.continueFrom(store);
       store.onReadFailure(health()::readFailed);
       passed = snapshots.newestIndex(); // Ratis continues after the snapshot, even when the store is ahead
       setLastAppliedTermIndex(storeIndex());
@@ -147,7 +147,7 @@ public final class ShardStateMachine extends GroupStateMachine {
   @Override
   public TransactionContext startTransaction(RaftClientRequest request) throws IOException {
     TransactionContext transaction = super.startTransaction(request);
-    if (!(request.getMessage() instanceof InFlightEntry)) {
+    if (!(request.getMessage() instanceof EntryMessage)) {
       transaction.setException(new IOException("only the node itself writes to its log"));
     }
     return transaction;
@@ -155,9 +155,9 @@ public final class ShardStateMachine extends GroupStateMachine {
 
   @Override
   public TransactionContext preAppendTransaction(TransactionContext transaction) {
-    if (transaction.getClientRequest().getMessage() instanceof InFlightEntry entry) {
-      entry.markAppended();
-      appended.add(transaction);
+    if (transaction.getClientRequest().getMessage() instanceof EntryMessage entry) {
+      entry.setTransaction(transaction);
+      appended.add(entry);
     }
     return transaction;
   }
@@ -167,7 +167,7 @@ public final class ShardStateMachine extends GroupStateMachine {
     LogEntryProto entry = transaction.getLogEntry();
     List<CommandResult> outcomes = apply(entry.getTerm(), entry.getIndex(),
         entry.getStateMachineLogEntry().getLogData());
-    wakeReaders();
+    applier.wakeReaders();
     if (health().hasFailed()) {
       return CompletableFuture.failedFuture(new IOException("the replica of shard " + shard + " has failed"));
     }
@@ -181,8 +181,7 @@ public final class ShardStateMachine extends GroupStateMachine {
         return List.of();
       }
       try {
-        List<CommandResult> outcomes = store.apply(term, index, EntryBytes.of(entry));
-        clock.heard(store.timeMs(), index > lastOnOpening);
+        List<CommandResult> outcomes = applier.apply(term, index, EntryBytes.of(entry));
         advance(term, index);
         countBytes(entry.size());
         return outcomes;
@@ -200,13 +199,13 @@ public final class ShardStateMachine extends GroupStateMachine {
         return;
       }
       try {
-        store.passOver(term, index);
+        applier.passOver(term, index);
         advance(term, index);
       } catch (RuntimeException e) {
         health().fail("entry " + index + " was not noted", e);
       }
     }
-    wakeReaders();
+    applier.wakeReaders();
   }
 
   private void advance(long term, long index) {
@@ -233,7 +232,7 @@ public final class ShardStateMachine extends GroupStateMachine {
   private void countBytes(int bytes) {
     if (schedule.add(bytes) && !snapshotAsked) {
       snapshotAsked = true;
-      listener().snapshotDue();
+      snapshotDue.run();
     }
   }
 
@@ -396,7 +395,7 @@ public final class ShardStateMachine extends GroupStateMachine {
         throw new IOException("shard " + shard + ": the snapshot of " + received.getTermIndex() + " holds the state of "
             + store.appliedIndex());
       }
-      clock.heard(store.timeMs(), false);
+      applier.continueFrom(store);
       installs++;
       snapshots.received().forget(true);
       passed = store.appliedIndex();
@@ -405,7 +404,7 @@ public final class ShardStateMachine extends GroupStateMachine {
       getLifeCycle().transition(LifeCycle.State.STARTING);
       getLifeCycle().transition(LifeCycle.State.RUNNING);
     }
-    wakeReaders();
+    applier.wakeReaders();
   }
 
   @Override
@@ -425,7 +424,7 @@ public final class ShardStateMachine extends GroupStateMachine {
    * the group is open.
    */
   public void compareWith(RaftLog log) {
-    lastOnOpening = log.getNextIndex() - 1;
+    applier.setLastOnOpening(log.getNextIndex() - 1);
     BoroughException difference = ReplicaContinuity.difference(shard, store, log);
     if (difference != null) {
       health().fail("its store is ahead of its log", difference);
@@ -452,17 +451,8 @@ public final class ShardStateMachine extends GroupStateMachine {
     return snapshots.received();
   }
 
-  /** Requests a call of {@link Listener#applied} once the index is applied. A later call replaces the index. */
-  public void awaitApplied(long index) {
-    awaitedIndex = index;
-    wakeReaders(); // it may have been applied just before
-  }
-
-  private void wakeReaders() {
-    if (appliedIndex() >= awaitedIndex) {
-      awaitedIndex = NOBODY;
-      listener().applied();
-    }
+  public LogApplier applier() {
+    return applier;
   }
 
   @Override

@@ -11,8 +11,8 @@ import io.borough.impl.transport.Messenger;
 import io.borough.verticles.logging.EscapingLogger;
 import io.borough.verticles.metrics.MetricRegistrar;
 import io.borough.verticles.metrics.MetricSource;
-import io.borough.verticles.raft.group.HostedGroup;
 import io.borough.verticles.shard.replica.PeerDirectory;
+import io.borough.verticles.shard.replica.Replica;
 import io.vertx.core.Future;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -20,7 +20,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import org.apache.ratis.protocol.RaftPeer;
 import org.slf4j.Logger;
 
 /**
@@ -90,8 +89,8 @@ public final class ConsistencyChecker implements MetricSource {
   }
 
   /** Compares the replicas of each group that this node leads. */
-  public void poll(Collection<HostedGroup> groups) {
-    for (HostedGroup group : groups) {
+  public void poll(Collection<Replica> groups) {
+    for (Replica group : groups) {
       if (group.role().ready() && group.isMember()) {
         of(group);
       }
@@ -99,12 +98,12 @@ public final class ConsistencyChecker implements MetricSource {
   }
 
   /** Compares a group's replicas. Completes when the differing ones have replied to the message that stops them. */
-  private Future<?> of(HostedGroup group) {
-    Collection<RaftPeer> voters = group.peers();
+  private Future<?> of(Replica group) {
+    Collection<String> voters = group.peers();
     Map<BusId, List<Digest>> digests = new HashMap<>();
     List<Future<?>> asked = new ArrayList<>();
-    for (RaftPeer voter : voters) {
-      BusId busId = peers.busIdOf(voter.getId().toString());
+    for (String voter : voters) {
+      BusId busId = peers.busIdOf(voter);
       if (busId != null) {
         asked.add(messenger.<DigestsReply>request(busId, new DigestsRequest(group.groupId()), WAIT_MS)
             .map(reply -> digests.put(busId, reply.digests()))); // the join is told after it
@@ -113,7 +112,7 @@ public final class ConsistencyChecker implements MetricSource {
     return Future.join(asked).transform(all -> report(group, compare(digests, voters.size())));
   }
 
-  private Future<?> report(HostedGroup group, Verdict verdict) {
+  private Future<?> report(Replica group, Verdict verdict) {
     if (verdict == null) {
       return Future.succeededFuture();
     }

@@ -5,10 +5,9 @@ import io.borough.impl.message.RaftMessages.TermsConfirmed;
 import io.borough.impl.topology.BusId;
 import io.borough.impl.transport.Messenger;
 import io.borough.verticles.logging.EscapingLogger;
-import io.borough.verticles.raft.group.HostedGroup;
-import io.borough.verticles.raft.monitor.GroupMonitor;
 import io.borough.verticles.shard.replica.LeadershipTransfer;
 import io.borough.verticles.shard.replica.PeerDirectory;
+import io.borough.verticles.shard.replica.Replica;
 import io.vertx.core.Future;
 import java.util.Collection;
 import java.util.HashMap;
@@ -17,8 +16,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
-import org.apache.ratis.protocol.RaftPeer;
-import org.apache.ratis.protocol.RaftPeerId;
 import org.slf4j.Logger;
 
 /**
@@ -31,7 +28,7 @@ import org.slf4j.Logger;
  *
  * <p>Thread: the event loop. Bounds: one open question for each voter.
  */
-public final class IsolatedLeaders implements GroupMonitor {
+public final class IsolatedLeaders {
   private static final Logger LOG = EscapingLogger.of(IsolatedLeaders.class);
   private static final long TRANSFER_MS = 2_000;
   /** 10 s: when the bus has failed between all nodes, no transfer helps. */
@@ -43,7 +40,7 @@ public final class IsolatedLeaders implements GroupMonitor {
   private final long electionTimeoutMs;
   private final StallTimer<String> silences; // by peer id; since the voter replied last
   private final Set<String> asked = new HashSet<>(); // peer ids of voters that have not replied yet
-  private final Map<HostedGroup, Attempts> attempts = new HashMap<>();
+  private final Map<Replica, Attempts> attempts = new HashMap<>();
   private long askedNanos;
 
   public IsolatedLeaders(Messenger messenger, PeerDirectory peers, LeadershipTransfer transfers,
@@ -57,14 +54,13 @@ public final class IsolatedLeaders implements GroupMonitor {
   }
 
   /** Asks the voters, and transfers the shards of which too few have replied. */
-  @Override
-  public void poll(Collection<HostedGroup> open) {
+  public void poll(Collection<Replica> open) {
     long now = messenger.ticker().nanos();
-    List<HostedGroup> led = open.stream().filter(group -> group.role().ready() && group.isMember()).toList();
+    List<Replica> led = open.stream().filter(group -> group.role().ready() && group.isMember()).toList();
     attempts.keySet().retainAll(open);
     Set<String> voters = new HashSet<>();
-    led.forEach(group -> group.peers().stream().filter(peer -> !peer.getId().equals(group.self()))
-        .forEach(peer -> voters.add(peer.getId().toString())));
+    led.forEach(group -> group.peers().stream().filter(peer -> !peer.equals(group.self()))
+        .forEach(voters::add));
     silences.begin(voters, now);
     if (now - askedNanos >= TimeUnit.MILLISECONDS.toNanos(electionTimeoutMs) / 2) {
       askedNanos = now;
@@ -82,28 +78,28 @@ public final class IsolatedLeaders implements GroupMonitor {
     }
   }
 
-  private boolean isIsolated(HostedGroup group, long now) {
+  private boolean isIsolated(Replica group, long now) {
     Attempts before = attempts.get(group);
     return group.peers().size() > 2 && !group.isRetiring() && (before == null || before.haveEndedFor(PAUSE_NANOS, now))
         && !reachesMajority(group, now);
   }
 
-  private boolean reachesMajority(HostedGroup group, long now) {
+  private boolean reachesMajority(Replica group, long now) {
     return group.quorum().isMajority(peer -> peer.equals(group.self()) || hasReplied(peer, now));
   }
 
-  private boolean hasReplied(RaftPeerId voter, long now) {
-    return !silences.hasExpired(voter.toString(), now);
+  private boolean hasReplied(String voter, long now) {
+    return !silences.hasExpired(voter, now);
   }
 
-  private void transfer(HostedGroup group, long now) {
-    List<RaftPeer> reached = Successors.withMajority(group.division(), electionTimeoutMs);
+  private void transfer(Replica group, long now) {
+    List<String> reached = Successors.withMajority(group.log(), electionTimeoutMs);
     if (reached.isEmpty()) {
       return; // the others elect a leader by themselves, or could neither elect one nor commit
     }
     Attempts own = attempts.computeIfAbsent(group, first -> new Attempts());
     own.open = true;
-    LeadershipTransfer.toFirstOf(Successors.inTurn(reached, peer -> hasReplied(peer.getId(), now), own.last),
+    LeadershipTransfer.toFirstOf(Successors.inTurn(reached, peer -> hasReplied(peer, now), own.last),
             transferee -> transfer(group, transferee, own))
         .onFailure(failure -> LOG.warn("Shard {}: this node stays the leader: {}", group.shard(), failure.toString()))
         .onComplete(ended -> {
@@ -112,15 +108,15 @@ public final class IsolatedLeaders implements GroupMonitor {
         });
   }
 
-  private Future<Void> transfer(HostedGroup group, RaftPeer transferee, Attempts own) {
+  private Future<Void> transfer(Replica group, String transferee, Attempts own) {
     if (!group.role().ready() || reachesMajority(group, messenger.ticker().nanos())) {
       return Future.succeededFuture(); // another voter leads after all, or the bus is back
     }
-    own.last = transferee.getId().toString();
+    own.last = transferee;
     LOG.warn("Shard {}: only Raft reaches a majority of the voters, and this node transfers the leadership to {}",
         group.shard(), own.last);
     return transfers.to(group, transferee, TRANSFER_MS).onFailure(failure ->
-        LOG.warn("Shard {}: {} does not take the leadership over: {}", group.shard(), transferee.getId(),
+        LOG.warn("Shard {}: {} does not take the leadership over: {}", group.shard(), transferee,
             failure.toString()));
   }
 

@@ -12,14 +12,14 @@ import io.borough.impl.topology.BusId;
 import io.borough.impl.transport.Inbound;
 import io.borough.impl.transport.Messenger;
 import io.borough.verticles.logging.EscapingLogger;
-import io.borough.verticles.raft.folder.ReplicaFolders;
-import io.borough.verticles.raft.group.HostedGroup;
-import io.borough.verticles.raft.group.HostedGroups;
-import io.borough.verticles.raft.monitor.GroupMonitor;
-import io.borough.verticles.raft.server.RatisThreads;
-import io.borough.verticles.raft.server.ReplicaPurge;
 import io.borough.verticles.shard.replica.PeerDirectory;
 import io.borough.verticles.shard.replica.RaftConfig;
+import io.borough.verticles.shard.replica.Replica;
+import io.borough.verticles.shard.replica.Replicas;
+import io.borough.verticles.shard.replica.ShardLog;
+import io.borough.verticles.shard.replica.ShardLogs;
+import io.borough.verticles.shard.replica.Workers;
+import io.borough.verticles.statemachine.ShardStore;
 import io.vertx.core.AsyncResult;
 import io.vertx.core.Vertx;
 import java.util.Collection;
@@ -31,7 +31,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.Executor;
-import org.apache.ratis.protocol.RaftPeerId;
 import org.slf4j.Logger;
 
 /**
@@ -41,7 +40,7 @@ import org.slf4j.Logger;
  * <p>Thread: the event loop; purges advance on a worker. Bounds: one replica advances at a time, and each begins at
  * most one purge in an interval.
  */
-public final class ReplicaPurges implements GroupMonitor {
+public final class ReplicaPurges {
   private static final Logger LOG = EscapingLogger.of(ReplicaPurges.class);
   private static final long MAX_INTERVAL_MS = 60_000;
   private static final int RECLAIMS_PER_INTERVAL = 6;
@@ -53,51 +52,51 @@ public final class ReplicaPurges implements GroupMonitor {
   private final RaftConfig setup;
   private final Messenger messenger;
   private final PeerDirectory peers;
-  private final HostedGroups groups;
-  private final ReplicaFolders folders;
-  private final RatisThreads workers;
+  private final Replicas groups;
+  private final ShardLogs logs;
+  private final Workers workers;
   private final Executor eventLoop;
-  private final Map<HostedGroup, Progress> replicas = new HashMap<>();
+  private final Map<Replica, Progress> replicas = new HashMap<>();
   private final Set<Progress> waiting = new LinkedHashSet<>();
-  private final Set<HostedGroup> proposing = new HashSet<>();
+  private final Set<Replica> proposing = new HashSet<>();
   private Progress advancing; // null while no step runs
   private Deadline look; // of that step
 
   /** What a replica has purged since it was opened or has installed a snapshot. */
   private static final class Progress {
-    private final HostedGroup group;
+    private final Replica group;
     private final long installs;
     private long purgedIndex = -1;
     private String pin = "";
-    private ReplicaPurge purge; // null between purges
+    private ShardStore.Purge purge; // null between purges
+    private long purgingIndex; // of that purge
     private Deadline rest; // null before the first purge
 
-    Progress(HostedGroup group) {
+    Progress(Replica group) {
       this.group = group;
-      this.installs = group.stateMachine().installs();
+      this.installs = group.log().installs();
     }
 
     boolean isVoid() {
-      return group.isClosed() || installs != group.stateMachine().installs();
+      return group.isClosed() || installs != group.log().installs();
     }
   }
 
-  public ReplicaPurges(Vertx vertx, RaftConfig setup, Messenger messenger, PeerDirectory peers, HostedGroups groups,
-      ReplicaFolders folders, RatisThreads workers, Executor eventLoop) {
+  public ReplicaPurges(Vertx vertx, RaftConfig setup, Messenger messenger, PeerDirectory peers, Replicas groups,
+      ShardLogs logs, Workers workers, Executor eventLoop) {
     this.vertx = vertx;
     this.setup = setup;
     this.messenger = messenger;
     this.peers = peers;
     this.groups = groups;
-    this.folders = folders;
+    this.logs = logs;
     this.workers = workers;
     this.eventLoop = eventLoop;
   }
 
-  @Override
-  public void poll(Collection<HostedGroup> open) {
+  public void poll(Collection<Replica> open) {
     replicas.values().removeIf(Progress::isVoid);
-    for (HostedGroup group : open) {
+    for (Replica group : open) {
       if (!group.isClosed()) {
         Progress progress = replicas.computeIfAbsent(group, Progress::new);
         if (progress.purge != null || begin(progress)) {
@@ -111,7 +110,7 @@ public final class ReplicaPurges implements GroupMonitor {
   /** Begins a purge if one is due, and returns whether it did. */
   private boolean begin(Progress progress) {
     long applied = progress.group.appliedIndex();
-    List<OpenErasure> due = progress.group.stateMachine().store().erasures().stream()
+    List<OpenErasure> due = progress.group.store().erasures().stream()
         .filter(each -> each.purgeIndex() > Math.max(0, progress.purgedIndex) && each.purgeIndex() <= applied).toList();
     if (due.isEmpty()) {
       return false;
@@ -122,9 +121,9 @@ public final class ReplicaPurges implements GroupMonitor {
     progress.rest = Deadline.after(
         setup.ticker(), Math.min(MAX_INTERVAL_MS, RECLAIMS_PER_INTERVAL * setup.options().getReclaimMs()));
     progress.pin = WORKING;
-    progress.purge = new ReplicaPurge(progress.group.division(), folders,
-        due.stream().map(OpenErasure::partition).distinct().toList(),
-        due.stream().mapToLong(OpenErasure::purgeIndex).max().orElseThrow(), setup.ticker());
+    progress.purgingIndex = due.stream().mapToLong(OpenErasure::purgeIndex).max().orElseThrow();
+    progress.purge =
+        progress.group.log().purge(due.stream().map(OpenErasure::partition).distinct().toList(), progress.purgingIndex);
     return true;
   }
 
@@ -152,12 +151,12 @@ public final class ReplicaPurges implements GroupMonitor {
       progress.pin = "the purge has failed, and begins again: " + Failures.messageOf(pin.cause());
       LOG.warn("shard {}: {}", progress.group.shard(), progress.pin);
     } else if (pin.result() == null) {
-      progress.purgedIndex = progress.purge.index();
+      progress.purgedIndex = progress.purgingIndex;
       progress.purge = null;
       progress.pin = "";
     } else {
       progress.pin = pin.result();
-      if (progress.pin.equals(ReplicaPurge.NEEDS_ENTRY)) {
+      if (progress.pin.equals(ShardLog.NEEDS_ENTRY)) {
         wantEntry(progress);
       }
     }
@@ -165,8 +164,8 @@ public final class ReplicaPurges implements GroupMonitor {
 
   /** A request that fails is sent again after the next poll. */
   private void wantEntry(Progress progress) {
-    RaftPeerId leader = progress.group.role().leader();
-    BusId node = leader == null ? null : peers.busIdOf(leader.toString());
+    String leader = progress.group.role().leader();
+    BusId node = leader == null ? null : peers.busIdOf(leader);
     if (node != null) {
       messenger.request(node, new WantEntry(progress.group.shard()), ENTRY_TIMEOUT_MS);
     }
@@ -174,7 +173,7 @@ public final class ReplicaPurges implements GroupMonitor {
 
   /** Logs an entry without commands, unless one is in flight. */
   public void logEntry(Inbound<WantEntry> inbound) {
-    HostedGroup group = groups.led(inbound, inbound.message().shard());
+    Replica group = groups.led(inbound, inbound.message().shard());
     if (group == null) {
       return;
     }
@@ -194,7 +193,7 @@ public final class ReplicaPurges implements GroupMonitor {
       inbound.reply(new PurgeState(progress.purgedIndex, working ? WORKING : progress.pin));
       return;
     }
-    workers.call(vertx, () -> folders.has(groupId) ? "the replica is not open" : folders.pinOfCopies(folders.uploads()))
+    workers.call(vertx, () -> logs.pinOfClosed(groupId))
         .onSuccess(pin -> inbound.reply(pin == null ? new PurgeState(Long.MAX_VALUE, "") : new PurgeState(-1, pin)))
         .onFailure(cause -> inbound.fail(Failures.of(cause)));
   }

@@ -7,9 +7,9 @@ import io.borough.impl.message.RaftMessages.ReplicaRequest;
 import io.borough.impl.topology.BusId;
 import io.borough.impl.transport.Messenger;
 import io.borough.verticles.logging.EscapingLogger;
-import io.borough.verticles.raft.group.HostedGroup;
 import io.borough.verticles.shard.replica.LeadershipTransfer;
 import io.borough.verticles.shard.replica.PeerDirectory;
+import io.borough.verticles.shard.replica.Replica;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import java.util.ArrayList;
@@ -19,7 +19,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
-import org.apache.ratis.protocol.RaftPeer;
 import org.slf4j.Logger;
 
 /**
@@ -56,7 +55,7 @@ public final class StepDownOnStop {
    *
    * @param patienceMs for both together; all but 5,000 of it for the other voters
    */
-  public Future<Void> of(Collection<HostedGroup> groups, long patienceMs) {
+  public Future<Void> of(Collection<Replica> groups, long patienceMs) {
     long untilNanos = messenger.ticker().nanos() + TimeUnit.MILLISECONDS.toNanos(patienceMs - FOR_TRANSFERS_MS);
     List<Future<Void>> each = new ArrayList<>();
     groups.stream().filter(group -> !group.isClosed() && group.isMember())
@@ -73,7 +72,7 @@ public final class StepDownOnStop {
    *
    * @param awaited the index that they are to apply; -1 for what is committed now
    */
-  private Future<Answers> awaitOthers(HostedGroup group, long awaited, long untilNanos) {
+  private Future<Answers> awaitOthers(Replica group, long awaited, long untilNanos) {
     return ask(group).compose(answers -> {
       Collection<GroupState> states = answers.states().values();
       long index = awaited >= 0 ? awaited : states.stream().mapToLong(GroupState::commitIndex)
@@ -108,16 +107,16 @@ public final class StepDownOnStop {
    * @param states of those that answered
    * @param late how many have not answered in time, though their nodes can be reached
    */
-  private record Answers(Map<RaftPeer, GroupState> states, int late) {}
+  private record Answers(Map<String, GroupState> states, int late) {}
 
   /** Asks the other voters of a group for their states. */
-  private Future<Answers> ask(HostedGroup group) {
-    Map<RaftPeer, GroupState> states = new HashMap<>();
+  private Future<Answers> ask(Replica group) {
+    Map<String, GroupState> states = new HashMap<>();
     AtomicInteger late = new AtomicInteger();
     List<Future<?>> asked = new ArrayList<>();
-    for (RaftPeer peer : group.peers()) {
-      BusId busId = peers.busIdOf(peer.getId().toString());
-      if (!peer.getId().equals(group.self()) && busId != null) {
+    for (String peer : group.peers()) {
+      BusId busId = peers.busIdOf(peer);
+      if (!peer.equals(group.self()) && busId != null) {
         // transform: the join is told after it, but perhaps before listeners of the request itself
         asked.add(messenger.<GroupState>request(busId, new ReplicaRequest(group.shard()), ASK_MS).transform(answer -> {
           if (answer.succeeded()) {
@@ -132,9 +131,9 @@ public final class StepDownOnStop {
     return Future.join(asked).transform(all -> Future.succeededFuture(new Answers(states, late.get())));
   }
 
-  private Future<Void> pass(HostedGroup group, List<RaftPeer> transferees) {
+  private Future<Void> pass(Replica group, List<String> transferees) {
     return LeadershipTransfer.toFirstOf(transferees, transferee -> transfers.to(group, transferee, TRANSFER_MS)
         .onFailure(failure -> LOG.debug("Shard {}: no transfer of leadership to {}: {}", group.shard(),
-            transferee.getId(), failure.toString())));
+            transferee, failure.toString())));
   }
 }

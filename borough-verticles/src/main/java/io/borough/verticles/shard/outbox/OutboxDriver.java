@@ -11,7 +11,7 @@ import io.borough.impl.transport.Inbound;
 import io.borough.impl.transport.Messenger;
 import io.borough.verticles.metrics.MetricRegistrar;
 import io.borough.verticles.metrics.MetricSource;
-import io.borough.verticles.raft.group.HostedGroup;
+import io.borough.verticles.shard.replica.Replica;
 import io.borough.verticles.shard.term.LedTerm;
 import io.borough.verticles.shard.term.LedTerm.LateResults;
 import io.borough.verticles.shard.term.TermDriver;
@@ -39,7 +39,7 @@ public final class OutboxDriver extends TermDriver<ShardOutbox> implements Metri
   }
 
   @Override
-  protected ShardOutbox begin(HostedGroup group, long term) {
+  protected ShardOutbox begin(Replica group, long term) {
     return new ShardOutbox(ledTerm(group, term, LateResults.DROPPED), routes, courier, metrics, eventLoop);
   }
 
@@ -48,15 +48,15 @@ public final class OutboxDriver extends TermDriver<ShardOutbox> implements Metri
    *
    * @param group null when the request has been refused
    */
-  public void releaseDue(Inbound<ReleaseDue> request, HostedGroup group) {
+  public void releaseDue(Inbound<ReleaseDue> request, Replica group) {
     if (group == null) {
       return;
-    } else if (group.stateMachine().store().nextMessageMs() == ShardStore.NEVER) {
+    } else if (group.store().nextMessageMs() == ShardStore.NEVER) {
       request.reply(new DueReleased(Integer.MAX_VALUE));
       return;
     }
     long term = group.servingTerm();
-    if (term == HostedGroup.NO_TERM || group.clockMs() == 0) {
+    if (term == Replica.NO_TERM || group.clockMs() == 0) {
       request.fail(ErrorCode.UNAVAILABLE.failure("the shard's new leader does not know the time of a majority yet"));
       return;
     }

@@ -4,7 +4,7 @@
  * <p>The truth is in the stores: a message stays in its queue until it has arrived, and the receiver's mark makes a
  * second delivery harmless. So everything here may be forgotten at any time, and is at the end of a term.
  *
- * <p>Thread: the event loop of the Raft verticle. Start reading at {@link
+ * <p>Thread: the shards' event loop. Start reading at {@link
  * io.borough.verticles.shard.outbox.OutboxDriver}.
  */
 package io.borough.verticles.shard.outbox;

@@ -8,7 +8,6 @@ import io.borough.impl.transport.Messenger;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
-import org.apache.ratis.protocol.RaftPeerId;
 
 /**
  * Asks one node about the terms of all shards, with few messages at a time: questions that arise while messages are
@@ -40,7 +39,7 @@ final class LeadershipConfirmer {
     this.answered = answered;
   }
 
-  void ask(ReadIndexRound round, RaftPeerId peer) {
+  void ask(ReadIndexRound round, String peer) {
     waiting.add(new Question(round, peer));
   }
 
@@ -80,5 +79,5 @@ final class LeadershipConfirmer {
     flush();
   }
 
-  private record Question(ReadIndexRound round, RaftPeerId peer) {}
+  private record Question(ReadIndexRound round, String peer) {}
 }

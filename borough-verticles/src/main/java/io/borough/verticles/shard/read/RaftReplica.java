@@ -2,7 +2,6 @@ package io.borough.verticles.shard.read;
 
 import io.borough.impl.transport.Inbound;
 import java.util.UUID;
-import org.apache.ratis.protocol.RaftPeerId;
 
 /** This node's replica of one Raft group, as reads need it. Thread: the event loop; no method waits. */
 public interface RaftReplica {
@@ -13,7 +12,7 @@ public interface RaftReplica {
   UUID groupId();
 
   /** Returns this replica's peer id. */
-  RaftPeerId self();
+  String self();
 
   /** Returns whether this replica has stopped, and so applies nothing more. */
   boolean isClosed();

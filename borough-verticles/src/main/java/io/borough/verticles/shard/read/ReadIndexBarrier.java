@@ -6,12 +6,12 @@ import io.borough.impl.transport.Inbound;
 import io.borough.impl.transport.Messenger;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import org.apache.ratis.protocol.RaftPeerId;
 
 /**
  * Holds reads back until this node is known to lead their shard and its store has every write that was acknowledged
@@ -36,7 +36,7 @@ public final class ReadIndexBarrier {
   private final int maxReads;
   private final long callTimeoutMs;
   private final Consumer<List<Inbound<?>>> served;
-  private final Map<RaftReplica, ReadIndexQueue> queues = new HashMap<>(); // by identity; only replicas with reads
+  private final Map<RaftReplica, ReadIndexQueue> queues = new LinkedHashMap<>(); // only replicas with reads
   private final Map<BusId, LeadershipConfirmer> confirmers = new HashMap<>(); // only nodes with questions
   private final SlowPeers slow = new SlowPeers();
   private boolean flushing;
@@ -107,9 +107,9 @@ public final class ReadIndexBarrier {
 
   /** Puts the voters in the order in which the round asks them: slow ones last. */
   private void order(ReadIndexRound round) {
-    List<RaftPeerId> last = new ArrayList<>();
-    for (RaftPeerId peer : round.others()) {
-      BusId busId = busIds.apply(peer.toString());
+    List<String> last = new ArrayList<>();
+    for (String peer : round.others()) {
+      BusId busId = busIds.apply(peer);
       if (busId != null && slow.contains(busId)) {
         last.add(peer);
       } else {
@@ -119,8 +119,8 @@ public final class ReadIndexBarrier {
     last.forEach(round::append);
   }
 
-  private void ask(ReadIndexRound round, RaftPeerId peer) {
-    BusId busId = busIds.apply(peer.toString());
+  private void ask(ReadIndexRound round, String peer) {
+    BusId busId = busIds.apply(peer);
     if (busId == null) {
       round.answered(peer, false);
     } else {
@@ -139,7 +139,7 @@ public final class ReadIndexBarrier {
   }
 
   private void decide(ReadIndexRound round) {
-    for (RaftPeerId peer = round.next(); peer != null; peer = round.next()) {
+    for (String peer = round.next(); peer != null; peer = round.next()) {
       ask(round, peer);
     }
     if (round.isConfirmed()) {
@@ -207,13 +207,13 @@ public final class ReadIndexBarrier {
     if (messenger.ticker().nanos() - round.begunNanos() < SLOW_NANOS) {
       return;
     }
-    for (RaftPeerId peer : round.unanswered()) {
-      BusId busId = busIds.apply(peer.toString());
+    for (String peer : round.unanswered()) {
+      BusId busId = busIds.apply(peer);
       if (busId != null) {
         slow.note(busId, true);
       }
     }
-    for (RaftPeerId peer = round.nextAnyway(); peer != null; peer = round.nextAnyway()) {
+    for (String peer = round.nextAnyway(); peer != null; peer = round.nextAnyway()) {
       ask(round, peer);
     }
   }

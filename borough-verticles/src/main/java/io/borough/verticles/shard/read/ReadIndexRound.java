@@ -4,12 +4,10 @@ import io.borough.impl.transport.Inbound;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.Comparator;
 import java.util.Deque;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
-import org.apache.ratis.protocol.RaftPeerId;
 
 /**
  * Asks the voters of one shard whether the leader's term is still theirs.
@@ -24,9 +22,9 @@ final class ReadIndexRound {
   private final long term;
   private final long commitIndex;
   private final Quorum quorum;
-  private final Set<RaftPeerId> confirmed = new HashSet<>();
-  private final Set<RaftPeerId> unanswered = new HashSet<>();
-  private final Deque<RaftPeerId> unasked = new ArrayDeque<>();
+  private final Set<String> confirmed = new HashSet<>();
+  private final Set<String> unanswered = new HashSet<>();
+  private final Deque<String> unasked = new ArrayDeque<>();
   private final long begunNanos;
   private boolean over;
 
@@ -59,12 +57,12 @@ final class ReadIndexRound {
   }
 
   /** Returns the other voters, rotated to begin after this node, so that leaders spread their questions. */
-  List<RaftPeerId> others() {
-    RaftPeerId self = queue.replica().self();
-    List<RaftPeerId> others = new ArrayList<>(quorum.except(self));
-    others.sort(Comparator.comparing(RaftPeerId::toString));
+  List<String> others() {
+    String self = queue.replica().self();
+    List<String> others = new ArrayList<>(quorum.except(self));
+    Collections.sort(others);
     int after = 0;
-    while (after < others.size() && others.get(after).toString().compareTo(self.toString()) < 0) {
+    while (after < others.size() && others.get(after).compareTo(self) < 0) {
       after++;
     }
     Collections.rotate(others, -after);
@@ -72,18 +70,18 @@ final class ReadIndexRound {
   }
 
   /** Appends a voter to the list of those still to ask. */
-  void append(RaftPeerId peer) {
+  void append(String peer) {
     unasked.add(peer);
   }
 
   /** Returns a voter to ask now, or null when the open questions may be enough or every voter was asked. */
-  RaftPeerId next() {
+  String next() {
     return isHopeless() ? nextAnyway() : null;
   }
 
   /** Returns a voter that was not asked yet, or null. */
-  RaftPeerId nextAnyway() {
-    RaftPeerId peer = unasked.poll();
+  String nextAnyway() {
+    String peer = unasked.poll();
     if (peer != null) {
       unanswered.add(peer);
     }
@@ -91,7 +89,7 @@ final class ReadIndexRound {
   }
 
   /** Returns the voters that were asked and have not replied. */
-  Set<RaftPeerId> unanswered() {
+  Set<String> unanswered() {
     return unanswered;
   }
 
@@ -100,7 +98,7 @@ final class ReadIndexRound {
   }
 
   /** Takes a voter's answer: whether it is in the leader's term. */
-  void answered(RaftPeerId peer, boolean yes) {
+  void answered(String peer, boolean yes) {
     unanswered.remove(peer);
     if (yes) {
       confirmed.add(peer);

@@ -6,7 +6,6 @@ import io.borough.impl.topology.Arc;
 import io.borough.impl.topology.FeatureLevel;
 import io.borough.impl.topology.Ring;
 import io.borough.impl.topology.RingShard;
-import io.borough.verticles.raft.group.HostedGroup;
 import java.util.HashSet;
 import java.util.Set;
 
@@ -20,7 +19,7 @@ import java.util.Set;
 public final class ArcProposer {
   private final RoutingTable routes;
   private final FeatureLevel features;
-  private final Set<HostedGroup> proposing = new HashSet<>(); // groups with an arc in flight
+  private final Set<Replica> proposing = new HashSet<>(); // groups with an arc in flight
 
   public ArcProposer(RoutingTable routes, FeatureLevel features) {
     this.routes = routes;
@@ -28,11 +27,11 @@ public final class ArcProposer {
   }
 
   /** Proposes the arc of a group that this node leads, if the group's store does not have it. */
-  public void poll(HostedGroup group) {
+  public void poll(Replica group) {
     Ring ring = routes.ring();
     int level = features.level();
     if (ring == null || level < FeatureLevel.ENTRY_KINDS || proposing.contains(group) || group.isRetiring()
-        || !group.role().ready() || group.stateMachine().store().arc() != null) {
+        || !group.role().ready() || group.store().arc() != null) {
       return;
     }
     RingShard row = ring.shard(group.shard());

@@ -7,8 +7,6 @@ import io.borough.impl.message.RaftMessages.FullReplica;
 import io.borough.impl.topology.BusId;
 import io.borough.impl.transport.Inbound;
 import io.borough.impl.transport.Messenger;
-import io.borough.verticles.raft.group.HostedGroup;
-import io.borough.verticles.raft.server.ReplicaFootprint;
 import io.borough.verticles.shard.read.Quorum;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -20,7 +18,6 @@ import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
-import org.apache.ratis.protocol.RaftPeerId;
 
 /**
  * Knows which nodes' disks are full, so that a leader takes no write that a majority could not log. Such a write would
@@ -40,7 +37,7 @@ public final class FullDisks {
   private final PeerDirectory peers;
   private final Ticker ticker;
   private final Map<BusId, Report> reports = new HashMap<>();
-  private final Map<UUID, Set<RaftPeerId>> heldBack = new ConcurrentHashMap<>(); // by group
+  private final Map<UUID, Set<String>> heldBack = new ConcurrentHashMap<>(); // by group
 
   private record Report(DiskFull disk, long atNanos) {}
 
@@ -52,16 +49,16 @@ public final class FullDisks {
   }
 
   /** Tells the leaders of these groups when this node's disk is full. */
-  public void tell(DiskSpaceGuard own, Collection<HostedGroup> groups) {
+  public void tell(DiskSpaceGuard own, Collection<Replica> groups) {
     if (!own.isFull()) {
       return;
     }
     Map<BusId, List<FullReplica>> byLeader = new HashMap<>();
-    for (HostedGroup group : groups) {
-      RaftPeerId leader = group.role().leader();
+    for (Replica group : groups) {
+      String leader = group.role().leader();
       if (leader != null && !leader.equals(group.self())) {
-        byLeader.computeIfAbsent(peers.busIdOf(leader.toString()), busId -> new ArrayList<>()).add(
-            new FullReplica(group.groupId(), group.appliedIndex(), group.stateMachine().footprint().tableBytes()));
+        byLeader.computeIfAbsent(peers.busIdOf(leader), busId -> new ArrayList<>()).add(
+            new FullReplica(group.groupId(), group.appliedIndex(), group.log().footprint().tableBytes()));
       }
     }
     byLeader.remove(null); // not on the bus
@@ -96,33 +93,33 @@ public final class FullDisks {
    *
    * @param isLive whether a voter is the leader, or has replied to it lately
    */
-  public boolean blocks(Quorum voters, Predicate<RaftPeerId> isLive) {
+  public boolean blocks(Quorum voters, Predicate<String> isLive) {
     return blocks(voters, isLive, full(voters));
   }
 
-  private static boolean blocks(Quorum voters, Predicate<RaftPeerId> isLive, Set<RaftPeerId> full) {
+  private static boolean blocks(Quorum voters, Predicate<String> isLive, Set<String> full) {
     return !full.isEmpty() && !voters.isMajority(voter -> !full.contains(voter) && isLive.test(voter));
   }
 
   /** Returns whether a group cannot even log a removal. A node of an earlier build does not say what it has left. */
-  public boolean blocksRemovals(Quorum voters, Predicate<RaftPeerId> isLive) {
+  public boolean blocksRemovals(Quorum voters, Predicate<String> isLive) {
     return blocks(voters, isLive, reporting(voters,
         disk -> !disk.replicas().isEmpty() && disk.freeBytes() < DiskSpaceGuard.MIN_REMOVAL_BYTES));
   }
 
   /** Returns the voters whose disks are full. */
-  private Set<RaftPeerId> full(Quorum voters) {
+  private Set<String> full(Quorum voters) {
     return reporting(voters, disk -> true);
   }
 
-  private Set<RaftPeerId> reporting(Quorum voters, Predicate<DiskFull> test) {
+  private Set<String> reporting(Quorum voters, Predicate<DiskFull> test) {
     if (reports.isEmpty()) {
       return Set.of();
     }
     forgetOld();
-    Set<RaftPeerId> full = voters.all();
+    Set<String> full = voters.all();
     full.removeIf(voter -> {
-      BusId busId = peers.busIdOf(voter.toString());
+      BusId busId = peers.busIdOf(voter);
       return busId == null || !reports.containsKey(busId) || !test.test(reports.get(busId).disk());
     });
     return full;
@@ -136,8 +133,8 @@ public final class FullDisks {
    * @param keepsUp whether a voter is the leader, or follows it closely
    * @param own of this node's replica
    */
-  public void poll(UUID group, Quorum voters, Predicate<RaftPeerId> keepsUp, ReplicaFootprint own) {
-    Set<RaftPeerId> full = full(voters);
+  public void poll(UUID group, Quorum voters, Predicate<String> keepsUp, ShardLog.Footprint own) {
+    Set<String> full = full(voters);
     if (full.isEmpty() || blocks(voters, keepsUp, full)) {
       heldBack.remove(group);
     } else {
@@ -146,14 +143,14 @@ public final class FullDisks {
     }
   }
 
-  private boolean gainsRoom(UUID group, RaftPeerId voter, ReplicaFootprint own) {
-    Report report = reports.get(peers.busIdOf(voter.toString()));
+  private boolean gainsRoom(UUID group, String voter, ShardLog.Footprint own) {
+    Report report = reports.get(peers.busIdOf(voter));
     return report != null && report.disk().replicas().stream()
         .anyMatch(replica -> replica.groupId().equals(group) && own.makesRoomFor(replica, report.disk().freeBytes()));
   }
 
   /** Returns whether a follower gets no entries for now. Any thread. */
   public boolean isHeldBack(UUID group, String peerId) {
-    return heldBack.getOrDefault(group, Set.of()).contains(RaftPeerId.valueOf(peerId));
+    return heldBack.getOrDefault(group, Set.of()).contains(peerId);
   }
 }

@@ -2,15 +2,14 @@ package io.borough.verticles.shard.replica;
 
 import io.borough.impl.async.Ticker;
 import io.borough.verticles.logging.EscapingLogger;
-import io.borough.verticles.net.DedicatedThread;
 import java.util.ArrayDeque;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Queue;
 import java.util.UUID;
 import java.util.concurrent.Executor;
-import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 
@@ -21,7 +20,7 @@ import org.slf4j.Logger;
  * <p>Thread: the event loop. Bounds: {@value #MAX_RUNNING} tasks at once, and one for each group. A task that has run
  * for {@link #LIMIT_NANOS} is late: another may run in its place, and its group stays busy until it ends.
  */
-public final class GroupTasks {
+final class GroupTasks {
   /** 4: opening is half computing and half waiting for the disk, and the groups that are open need their share. */
   static final int MAX_RUNNING = 4;
 
@@ -32,13 +31,13 @@ public final class GroupTasks {
 
   private final Executor eventLoop;
   private final Ticker ticker;
-  private final ThreadFactory threads;
+  private final BiConsumer<String, Runnable> threads;
   private final Map<UUID, Task> byGroup = new HashMap<>(); // those that run and those that wait
   private final Queue<Task> waiting = new ArrayDeque<>();
   private int running; // without the late ones
 
   /** Creates the runner. */
-  public GroupTasks(Executor eventLoop, Ticker ticker, ThreadFactory threads) {
+  GroupTasks(Executor eventLoop, Ticker ticker, BiConsumer<String, Runnable> threads) {
     this.eventLoop = eventLoop;
     this.ticker = ticker;
     this.threads = threads;
@@ -60,7 +59,7 @@ public final class GroupTasks {
   }
 
   /** Returns whether a task of this group runs or waits. */
-  public boolean isBusy(UUID group) {
+  boolean isBusy(UUID group) {
     return byGroup.containsKey(group);
   }
 
@@ -70,7 +69,7 @@ public final class GroupTasks {
    * @param work may block, and must not throw; returns what to do then on the event loop, where the group is free again
    * @param late called at every {@link #poll} for as long as the task is late
    */
-  public void start(UUID group, Supplier<Runnable> work, Runnable late) {
+  void start(UUID group, Supplier<Runnable> work, Runnable late) {
     Task task = new Task(group, work, late);
     byGroup.put(group, task);
     waiting.add(task);
@@ -81,7 +80,7 @@ public final class GroupTasks {
     while (running < MAX_RUNNING && !waiting.isEmpty()) {
       Task task = waiting.element();
       try {
-        DedicatedThread.start(threads, "raft-" + task.group, () -> run(task));
+        threads.accept("raft-" + task.group, () -> run(task));
       } catch (OutOfMemoryError e) {
         LOG.warn("Group {} waits, because the machine has no thread left: {}", task.group, e.getMessage());
         return; // until the next poll
@@ -107,7 +106,7 @@ public final class GroupTasks {
   }
 
   /** Finds late tasks. Call it a few times a second. */
-  public void poll() {
+  void poll() {
     for (Task task : byGroup.values().toArray(new Task[0])) {
       if (task.runs && !task.isLate && ticker.nanos() - task.begunNanos > LIMIT_NANOS) {
         LOG.warn("Group {}: its files take longer than {} s to open or to delete; other groups go on", task.group,

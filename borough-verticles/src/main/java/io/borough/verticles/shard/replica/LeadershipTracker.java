@@ -6,37 +6,30 @@ import io.borough.impl.message.MembershipMessages.LeaderHint;
 import io.borough.impl.topology.NodeId;
 import io.borough.impl.transport.Inbound;
 import io.borough.impl.transport.Messenger;
-import io.borough.verticles.raft.group.HostedGroup;
-import io.borough.verticles.raft.peer.RaftPeers;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 import java.util.WeakHashMap;
-import java.util.concurrent.Executor;
-import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
-import org.apache.ratis.protocol.RaftPeerId;
 
 /**
  * Notes in this node's {@link RoutingTable} which nodes lead the groups that are open here, and sends a leader hint to
  * nodes that took this node for a leader.
  *
- * <p>A follower reads its leader and its term under Ratis's lock, because nodes believe a wrong pair until the leader
+ * <p>A follower reads its leader and its term at one moment, because nodes believe a wrong pair until the leader
  * repeats its claim. Thread: the event loop.
  */
 public final class LeadershipTracker {
   private final NodeId nodeId;
   private final Messenger messenger;
   private final RoutingTable routes;
-  private final Executor eventLoop;
   /** The term in which each replica leads, as noted in the routes. Weak: a transfer may refresh a removed group. */
-  private final Map<HostedGroup, Long> ledTerms = new WeakHashMap<>();
-  private final Set<HostedGroup> reading = new HashSet<>(); // groups whose executors are reading role and term
+  private final Map<Replica, Long> ledTerms = new WeakHashMap<>();
+  private final Set<Replica> reading = new HashSet<>(); // groups whose logs are reading role and term
 
-  public LeadershipTracker(NodeId nodeId, Messenger messenger, RoutingTable routes, Executor eventLoop) {
+  public LeadershipTracker(NodeId nodeId, Messenger messenger, RoutingTable routes) {
     this.nodeId = nodeId;
     this.messenger = messenger;
     this.routes = routes;
-    this.eventLoop = eventLoop;
   }
 
   /**
@@ -44,10 +37,10 @@ public final class LeadershipTracker {
    *
    * @return true when the leadership that was noted has ended, also when this node leads again by now
    */
-  public boolean refresh(HostedGroup group) {
+  public boolean refresh(Replica group) {
     RoleSnapshot role = group.role();
-    long ledTerm = ledTerms.getOrDefault(group, HostedGroup.NO_TERM);
-    boolean leads = group.division().getInfo().isLeader() && !group.isClosed(); // a closing replica keeps its role
+    long ledTerm = ledTerms.getOrDefault(group, Replica.NO_TERM);
+    boolean leads = group.role().leads() && !group.isClosed(); // a closing replica keeps its role
     boolean lost = isOver(ledTerm, role, leads);
     if (role.ready()) {
       if (ledTerm < role.term()) {
@@ -60,7 +53,7 @@ public final class LeadershipTracker {
       ledTerms.remove(group);
       routes.removeLeader(group.shard(), nodeId, ledTerm);
     }
-    if (role.role() != RaftPeerRole.LEADER && role.leader() != null && isNewer(group, role)) {
+    if (!role.leads() && role.leader() != null && isNewer(group, role)) {
       readExactly(group);
     }
     return lost;
@@ -70,30 +63,27 @@ public final class LeadershipTracker {
    * Returns whether a leadership has ended. A replica may have lost it and lead again, in a later term, before the
    * event loop has checked: what was open in the former term has ended all the same.
    *
-   * @param ledTerm the term that was noted, or {@link HostedGroup#NO_TERM}
+   * @param ledTerm the term that was noted, or {@link Replica#NO_TERM}
    * @param leads whether the replica leads, though it may not be ready
    */
   public static boolean isOver(long ledTerm, RoleSnapshot role, boolean leads) {
-    return ledTerm != HostedGroup.NO_TERM && (role.ready() ? ledTerm < role.term() : !leads);
+    return ledTerm != Replica.NO_TERM && (role.ready() ? ledTerm < role.term() : !leads);
   }
 
-  private boolean isNewer(HostedGroup group, RoleSnapshot role) {
+  private boolean isNewer(Replica group, RoleSnapshot role) {
     LeaderHint known = routes.leaderOf(group.shard());
     return known == null || known.term() < role.term();
   }
 
-  private void readExactly(HostedGroup group) {
+  private void readExactly(Replica group) {
     if (!reading.add(group)) {
       return;
     }
-    group.executor().execute(() -> {
-      RoleSnapshot role = RoleSnapshot.exactly(group.division());
-      eventLoop.execute(() -> {
-        reading.remove(group);
-        if (role.leader() != null && !role.leader().equals(group.self()) && isNewer(group, role)) {
-          routes.setLeader(new LeaderHint(group.shard(), RaftPeers.nodeIdOf(role.leader()), role.term()));
-        }
-      });
+    group.log().readRole(role -> {
+      reading.remove(group);
+      if (role.leader() != null && !role.leader().equals(group.self()) && isNewer(group, role)) {
+        routes.setLeader(new LeaderHint(group.shard(), PeerDirectory.nodeIdOf(role.leader()), role.term()));
+      }
     });
   }
 
@@ -101,14 +91,14 @@ public final class LeadershipTracker {
    * Fails a message because this replica does not lead. Before that, sends the sender a hint to the leader if it is
    * known.
    */
-  public void refuse(HostedGroup group, Inbound<?> message) {
-    RaftPeerId leader = group.role().leader();
+  void refuse(Replica group, Inbound<?> message) {
+    String leader = group.role().leader();
     if (leader == null || leader.equals(group.self())) {
       message.fail(ErrorCode.NO_QUORUM.failure("shard " + group.shard() + " has no leader that is known and ready"));
       return;
     }
     LeaderHint known = routes.leaderOf(group.shard());
-    NodeId leaderId = RaftPeers.nodeIdOf(leader);
+    NodeId leaderId = PeerDirectory.nodeIdOf(leader);
     if (known != null && known.nodeId().equals(leaderId) && !message.from().equals(messenger.busId())) {
       messenger.send(message.from(), known);
     }

@@ -6,10 +6,6 @@ import io.borough.impl.async.Backoff;
 import io.borough.impl.message.Ack;
 import io.borough.impl.message.HandlerMessages.PauseRequests;
 import io.borough.impl.transport.Messenger;
-import io.borough.verticles.raft.group.HostedGroup;
-import io.borough.verticles.raft.server.Elections;
-import io.borough.verticles.raft.server.VoterElection;
-import io.borough.verticles.shard.read.Quorum;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
@@ -17,11 +13,9 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.WeakHashMap;
-import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import org.apache.ratis.protocol.RaftPeer;
 
 /**
  * Transfers a leadership so that no write has an unknown outcome: refuses new requests and writes, which callers may
@@ -37,30 +31,22 @@ public final class LeadershipTransfer {
 
   private final Vertx vertx;
   private final Messenger messenger;
-  private final Elections elections;
-  private final Executor workers;
-  private final Executor eventLoop;
-  private final Runnable hurry;
-  private final Consumer<HostedGroup> changed;
+  private final long electionTimeoutMs;
+  private final Consumer<Replica> changed;
   /** How many transfers in a row open requests have prevented. Weak, so that a record ends with its group. */
-  private final Map<HostedGroup, Integer> failedPauses = new WeakHashMap<>();
+  private final Map<Replica, Integer> failedPauses = new WeakHashMap<>();
   /** The end of each open transfer. A group has one at a time, because the end of a transfer ends the shard's pause. */
-  private final Map<HostedGroup, Future<Void>> open = new HashMap<>();
+  private final Map<Replica, Future<Void>> open = new HashMap<>();
 
   /**
    * Creates the transfers of a node.
    *
-   * @param hurry ends the batching of entries to followers for a moment, since the transferee needs every entry
    * @param changed called for each group after its transfer
    */
-  public LeadershipTransfer(Vertx vertx, Messenger messenger, Elections elections, Executor workers, Executor eventLoop,
-      Runnable hurry, Consumer<HostedGroup> changed) {
+  public LeadershipTransfer(Vertx vertx, Messenger messenger, long electionTimeoutMs, Consumer<Replica> changed) {
     this.vertx = vertx;
     this.messenger = messenger;
-    this.elections = elections;
-    this.workers = workers;
-    this.eventLoop = eventLoop;
-    this.hurry = hurry;
+    this.electionTimeoutMs = electionTimeoutMs;
     this.changed = changed;
   }
 
@@ -71,13 +57,13 @@ public final class LeadershipTransfer {
    * transferee, and later when requests or writes do not end in time, or the transferee does not take over in time.
    * This node then stays the leader.
    */
-  public Future<Void> to(HostedGroup group, RaftPeer transferee, long timeoutMs) {
+  public Future<Void> to(Replica group, String transferee, long timeoutMs) {
     if (open.containsKey(group)) {
       return Future.failedFuture(ErrorCode.UNAVAILABLE.failure("shard " + group.shard() + " is being handed over"));
     }
-    if (!Quorum.hasReplied(group.division(), transferee.getId(), group.division().properties().minRpcTimeoutMs())) {
+    if (!group.log().hasReplied(transferee, electionTimeoutMs)) {
       return Future.failedFuture(ErrorCode.UNAVAILABLE.failure(
-          transferee.getId() + " does not reply to the leader of shard " + group.shard()));
+          transferee + " does not reply to the leader of shard " + group.shard()));
     }
     Promise<Void> ended = Promise.promise();
     open.put(group, ended.future());
@@ -86,7 +72,7 @@ public final class LeadershipTransfer {
         .onSuccess(idle -> failedPauses.remove(group))
         .onFailure(busy -> failedPauses.merge(group, 1, Integer::sum))
         .compose(paused -> drain(group))
-        .compose(idle -> transfer(group, transferee, timeoutMs))
+        .compose(idle -> group.log().transfer(transferee, timeoutMs))
         .andThen(done -> {
           changed.accept(group); // before the pause ends: a request must not begin in a term that has passed
           group.setRetiring(false);
@@ -98,7 +84,7 @@ public final class LeadershipTransfer {
   }
 
   /** Completes when the group's open transfer has ended, whatever its outcome; at once when it has none. */
-  public Future<Void> awaitOpen(HostedGroup group) {
+  public Future<Void> awaitOpen(Replica group) {
     return open.getOrDefault(group, Future.succeededFuture());
   }
 
@@ -119,7 +105,7 @@ public final class LeadershipTransfer {
    * @param transfer transfers it to one of them; fails when that voter does not take over
    * @return fails when no voter takes over
    */
-  public static Future<Void> toFirstOf(List<RaftPeer> transferees, Function<RaftPeer, Future<Void>> transfer) {
+  public static Future<Void> toFirstOf(List<String> transferees, Function<String, Future<Void>> transfer) {
     if (transferees.isEmpty()) {
       return Future.failedFuture(ErrorCode.UNAVAILABLE.failure("no voter takes the leadership over"));
     }
@@ -131,7 +117,7 @@ public final class LeadershipTransfer {
    * Pauses a shard's new requests for a time; 0 ends the pause. Fails only when requests are still open. A node without
    * handlers has no requests.
    */
-  private Future<Void> pause(HostedGroup group, long forMs) {
+  private Future<Void> pause(Replica group, long forMs) {
     return messenger.<Ack>request(messenger.busId(), new PauseRequests(group.shard(), forMs),
             Math.max(forMs, PAUSE_MS))
         .<Void>mapEmpty()
@@ -139,17 +125,17 @@ public final class LeadershipTransfer {
             ? Future.failedFuture(cause) : Future.succeededFuture());
   }
 
-  private Future<Void> drain(HostedGroup group) {
+  private Future<Void> drain(Replica group) {
     pause(group, PAUSE_MS); // again: open requests may have used the time that the writes and the election need
     group.setRetiring(true);
-    hurry.run();
+    group.log().hurry();
     group.batcher().endTurns(group::refuse); // they have written nothing, and are sent to the next leader
     Promise<Void> idle = Promise.promise();
     awaitIdle(group, messenger.ticker().nanos() + TimeUnit.MILLISECONDS.toNanos(DRAIN_MS), idle);
     return idle.future();
   }
 
-  private void awaitIdle(HostedGroup group, long untilNanos, Promise<Void> idle) {
+  private void awaitIdle(Replica group, long untilNanos, Promise<Void> idle) {
     if (group.batcher().isIdle()) {
       idle.complete();
     } else if (messenger.ticker().nanos() - untilNanos >= 0) {
@@ -157,13 +143,5 @@ public final class LeadershipTransfer {
     } else {
       vertx.setTimer(LOOK_MS, poll -> awaitIdle(group, untilNanos, idle));
     }
-  }
-
-  private Future<Void> transfer(HostedGroup group, RaftPeer transferee, long timeoutMs) {
-    Promise<Void> passed = Promise.promise();
-    VoterElection.begin(elections, group.division(), transferee.getId(), timeoutMs, workers)
-        .whenComplete((leads, failure) -> eventLoop.execute(() -> passed.handle(
-            failure == null ? Future.succeededFuture() : Future.failedFuture(Failures.of(failure)))));
-    return passed.future();
   }
 }

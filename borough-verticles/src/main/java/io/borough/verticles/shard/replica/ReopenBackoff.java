@@ -14,7 +14,7 @@ import java.util.concurrent.TimeUnit;
  *
  * <p>Thread: the caller's, one at a time. Holds an entry for each group that has failed, until {@link #forget}.
  */
-public final class ReopenBackoff {
+final class ReopenBackoff {
   private static final Backoff BACKOFF = new Backoff(1_000, 60_000);
   private static final long CALM_NANOS = TimeUnit.MINUTES.toNanos(10);
   private static final int MAX_OPENINGS = 8;
@@ -26,19 +26,19 @@ public final class ReopenBackoff {
   private record Pause(int openings, long sinceNanos) {}
 
   /** What to do with a replica that has failed. */
-  public enum Decision {
+  enum Decision {
     WAIT,
     OPEN,
     GIVE_UP
   }
 
   /** Creates a back-off without failures. */
-  public ReopenBackoff(Ticker ticker) {
+  ReopenBackoff(Ticker ticker) {
     this.ticker = ticker;
   }
 
   /** Returns what to do now with a group that has failed. {@link Decision#OPEN} begins the pause after that opening. */
-  public Decision next(UUID groupId) {
+  Decision next(UUID groupId) {
     long now = ticker.nanos();
     Pause last = pauses.get(groupId);
     if (last == null || now - last.sinceNanos() > CALM_NANOS) {
@@ -56,7 +56,7 @@ public final class ReopenBackoff {
   }
 
   /** Forgets a group whose replica was deleted. */
-  public void forget(UUID groupId) {
+  void forget(UUID groupId) {
     pauses.remove(groupId);
   }
 }

@@ -5,7 +5,6 @@ import io.borough.impl.message.RaftMessages.ConfirmTerms;
 import io.borough.impl.message.RaftMessages.TermsConfirmed;
 import io.borough.impl.topology.BusId;
 import io.borough.impl.transport.Messenger;
-import io.borough.verticles.raft.group.HostedGroup;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
@@ -14,8 +13,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
-import org.apache.ratis.protocol.RaftPeer;
-import org.apache.ratis.protocol.RaftPeerId;
 
 /**
  * What the clocks of the other voters said last, for all groups of this node. Asks before this node leads anything, so
@@ -34,8 +31,8 @@ public final class VoterClocks {
   private final Messenger messenger;
   private final PeerDirectory peers;
   private final NodeClock node;
-  private final Map<RaftPeerId, Long> distances = new ConcurrentHashMap<>(); // in ms
-  private final Map<RaftPeerId, Long> askedNanos = new ConcurrentHashMap<>();
+  private final Map<String, Long> distances = new ConcurrentHashMap<>(); // in ms
+  private final Map<String, Long> askedNanos = new ConcurrentHashMap<>();
 
   public VoterClocks(Messenger messenger, PeerDirectory peers, NodeClock node) {
     this.messenger = messenger;
@@ -44,10 +41,10 @@ public final class VoterClocks {
   }
 
   /** Asks the voters of these groups for their clocks, each once in a while. */
-  public void poll(Collection<HostedGroup> groups) {
-    Set<RaftPeerId> wanted = new HashSet<>();
-    for (HostedGroup group : groups) {
-      group.peers().forEach(peer -> wanted.add(peer.getId()));
+  public void poll(Collection<Replica> groups) {
+    Set<String> wanted = new HashSet<>();
+    for (Replica group : groups) {
+      wanted.addAll(group.peers());
       wanted.remove(group.self());
     }
     distances.keySet().retainAll(wanted);
@@ -55,10 +52,10 @@ public final class VoterClocks {
     wanted.forEach(this::ask);
   }
 
-  private void ask(RaftPeerId peer) {
+  private void ask(String peer) {
     long nanos = messenger.ticker().nanos();
     Long last = askedNanos.get(peer);
-    BusId busId = peers.busIdOf(peer.toString());
+    BusId busId = peers.busIdOf(peer);
     if (busId == null || last != null && nanos - last < ASK_NANOS) {
       return;
     }
@@ -79,11 +76,11 @@ public final class VoterClocks {
    *
    * @param self this node's peer id
    */
-  public Long median(Collection<RaftPeer> voters, RaftPeerId self) {
+  Long median(Collection<String> voters, String self) {
     List<Long> known = new ArrayList<>(voters.size());
-    for (RaftPeer voter : voters) {
-      Long distance = distances.get(voter.getId());
-      if (voter.getId().equals(self)) {
+    for (String voter : voters) {
+      Long distance = distances.get(voter);
+      if (voter.equals(self)) {
         known.add(node.wallMs());
       } else if (distance != null) {
         known.add(node.nanos() / MS + distance);

@@ -17,8 +17,8 @@ import io.borough.impl.transport.Messenger;
 import io.borough.impl.wire.WireMessage;
 import io.borough.verticles.metrics.MetricRegistrar;
 import io.borough.verticles.metrics.MetricSource;
-import io.borough.verticles.raft.group.HostedGroup;
-import io.borough.verticles.raft.group.HostedGroups;
+import io.borough.verticles.shard.replica.Replica;
+import io.borough.verticles.shard.replica.Replicas;
 import io.borough.verticles.shard.term.LedTerm.LateResults;
 import io.borough.verticles.shard.term.TermDriver;
 import io.vertx.core.Future;
@@ -48,7 +48,7 @@ public final class TaskDriver extends TermDriver<ShardTasks> implements MetricSo
 
   /** Attempts that have begun go on after their term. Their outcomes are ignored, but they release their slots. */
   @Override
-  protected ShardTasks begin(HostedGroup group, long term) {
+  protected ShardTasks begin(Replica group, long term) {
     return new ShardTasks(ledTerm(group, term, LateResults.DELIVERED), functions, this::slotsOf, metrics, eventLoop);
   }
 
@@ -62,14 +62,14 @@ public final class TaskDriver extends TermDriver<ShardTasks> implements MetricSo
   }
 
   /** Lists tasks of a partition. Only the leader answers, because it knows which run and which have a function. */
-  public void list(Inbound<TasksRequest> inbound, HostedGroups groups) {
+  public void list(Inbound<TasksRequest> inbound, Replicas groups) {
     TasksRequest request = inbound.message();
     BoroughException bad = TaskRules.refusalOfList(request.after(), request.limit());
     if (bad != null || !inbound.mayTakeLargeReply()) {
       inbound.fail(bad != null ? bad : ByteBudget.exhausted());
       return;
     }
-    HostedGroup group = groups.led(inbound, request.shard());
+    Replica group = groups.led(inbound, request.shard());
     if (group == null) {
       return;
     }

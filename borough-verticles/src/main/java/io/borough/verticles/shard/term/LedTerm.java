@@ -8,7 +8,7 @@ import io.borough.impl.message.RaftMessages.WriteRequest;
 import io.borough.impl.topology.ShardId;
 import io.borough.impl.transport.Messenger;
 import io.borough.impl.wire.WireMessage;
-import io.borough.verticles.raft.group.HostedGroup;
+import io.borough.verticles.shard.replica.Replica;
 import io.borough.verticles.shard.time.DueAlarm;
 import io.borough.verticles.statemachine.ShardStore;
 import io.vertx.core.Future;
@@ -25,7 +25,7 @@ public final class LedTerm {
   private static final long LOCAL_MS = 10_000;
   private static final Backoff AGAIN = new Backoff(50, 1_000); // after a write has failed
 
-  private final HostedGroup group;
+  private final Replica group;
   private final long term;
   private final Messenger messenger;
   private final Scheduler scheduler;
@@ -41,7 +41,7 @@ public final class LedTerm {
     DELIVERED
   }
 
-  LedTerm(HostedGroup group, long term, LateResults late, Messenger messenger, Scheduler scheduler, long pollMs) {
+  LedTerm(Replica group, long term, LateResults late, Messenger messenger, Scheduler scheduler, long pollMs) {
     this.group = group;
     this.term = term;
     this.messenger = messenger;
@@ -59,7 +59,7 @@ public final class LedTerm {
   }
 
   public ShardStore store() {
-    return group.stateMachine().store();
+    return group.store();
   }
 
   /** Returns the time by which timers run. */

@@ -2,7 +2,7 @@ package io.borough.verticles.shard.term;
 
 import io.borough.impl.async.Scheduler;
 import io.borough.impl.transport.Messenger;
-import io.borough.verticles.raft.group.HostedGroup;
+import io.borough.verticles.shard.replica.Replica;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -17,7 +17,7 @@ public abstract class TermDriver<W extends TermDriver.Work> {
   private final Messenger messenger;
   private final Scheduler scheduler;
   private final long pollMs;
-  private final Map<HostedGroup, W> shards = new LinkedHashMap<>();
+  private final Map<Replica, W> shards = new LinkedHashMap<>();
 
   /** The work for one shard during one term. */
   public interface Work {
@@ -42,19 +42,19 @@ public abstract class TermDriver<W extends TermDriver.Work> {
   }
 
   /** Returns the work of a term that begins. */
-  protected abstract W begin(HostedGroup group, long term);
+  protected abstract W begin(Replica group, long term);
 
   /** Returns whether this node does none of the work for now, even for the shards that it leads. */
   protected boolean isHeld() {
     return false;
   }
 
-  protected final LedTerm ledTerm(HostedGroup group, long term, LedTerm.LateResults late) {
+  protected final LedTerm ledTerm(Replica group, long term, LedTerm.LateResults late) {
     return new LedTerm(group, term, late, messenger, scheduler, pollMs);
   }
 
   /** Returns the work for a shard, or null. */
-  protected final W workOf(HostedGroup group) {
+  protected final W workOf(Replica group) {
     return shards.get(group);
   }
 
@@ -63,18 +63,18 @@ public abstract class TermDriver<W extends TermDriver.Work> {
   }
 
   /** Begins or ends the work for a shard, as its leadership is now, and does what is due. */
-  public final void poll(HostedGroup group) {
-    long term = group.isClosed() || group.shard().isSystem() || isHeld() ? HostedGroup.NO_TERM : group.servingTerm();
+  public final void poll(Replica group) {
+    long term = group.isClosed() || group.shard().isSystem() || isHeld() ? Replica.NO_TERM : group.servingTerm();
     if (shards.containsKey(group) && shards.get(group).led().term() != term) {
       remove(group);
     }
-    if (term != HostedGroup.NO_TERM) {
+    if (term != Replica.NO_TERM) {
       shards.computeIfAbsent(group, led -> begin(led, term)).poll();
     }
   }
 
   /** Ends the work for a shard. */
-  public final void remove(HostedGroup group) {
+  public final void remove(Replica group) {
     W former = shards.remove(group);
     if (former != null) {
       former.led().end();

@@ -1,7 +1,7 @@
 /**
  * The clock of a shard's log, and what its leader does by it: firing timers and removing what has expired.
  *
- * <p>Thread: the Raft verticle's event loop. Start reading at {@code TimerDriver}, {@code ExpiryDriver} and {@code
+ * <p>Thread: the shards' event loop. Start reading at {@code TimerDriver}, {@code ExpiryDriver} and {@code
  * TermClock}.
  */
 package io.borough.verticles.shard.time;

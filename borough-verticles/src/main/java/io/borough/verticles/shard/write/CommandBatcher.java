@@ -19,8 +19,8 @@ import io.borough.options.RaftOptions;
 import io.borough.verticles.shard.read.RaftReplica;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.Iterator;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -31,7 +31,7 @@ import java.util.function.LongSupplier;
 /**
  * Combines one shard's writes into log entries.
  *
- * <p>Ratis costs time per entry. So writes that arrive while an entry is in flight wait for the next entry, unless they
+ * <p>A log costs time per entry. So writes that arrive while an entry is in flight wait for the next entry, unless they
  * are large together: then further entries are sent beside it, up to the allowed number. When no entry is in flight, a
  * write is sent at once, unless the node is busy and more writes are about to come: see {@link EntryGathering}. Writes
  * keep their order. Every write to a shard's log passes through here and is checked, so that only what replicas can
@@ -64,7 +64,7 @@ public final class CommandBatcher {
   private final EntryGathering gathering;
   private final Ticker ticker;
   private final ArrayDeque<Waiting> queue = new ArrayDeque<>();
-  private final Set<InFlightEntry> openEntries = new HashSet<>();
+  private final Set<InFlightEntry> openEntries = new LinkedHashSet<>();
   private final WriteShares shares;
   private final PartitionGates gates;
   private final TurnOutcomes outcomes = new TurnOutcomes();

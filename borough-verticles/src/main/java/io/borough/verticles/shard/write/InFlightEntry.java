@@ -13,27 +13,22 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongFunction;
 import java.util.function.Predicate;
-import org.apache.ratis.protocol.Message;
-import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
-import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
 
 /**
- * One log entry that is proposed to Ratis: the writes that share it, its bytes, and their results.
+ * One log entry that is proposed: the writes that share it, its bytes, and their results.
  *
- * <p>Whether Ratis began to append the entry decides what a later failure means: before that the writes have not
- * happened, afterwards their outcome is unknown. The results stay in this process, so Ratis's reply has no content.
+ * <p>Whether the log began to append the entry decides what a later failure means: before that the writes have not
+ * happened, afterwards their outcome is unknown. The results stay in this process.
  *
- * <p>Threads: the event loop makes and ends an entry, the group's executor encodes it, and Ratis's threads append and
- * apply it in between.
+ * <p>Threads: the event loop makes and ends an entry, and the log's threads encode, append and apply it in between.
  */
-public final class InFlightEntry implements Message {
+public final class InFlightEntry {
   private final List<Inbound<WriteRequest>> writes;
   private final LongFunction<byte[]> encoder;
   private Runnable ended; // called once, on the event loop
   private final long firstWrite;
   private final long sentNanos;
   private final CompletableFuture<List<CommandResult>> results = new CompletableFuture<>();
-  private ByteString content;
   private volatile boolean appended;
 
   /**
@@ -73,29 +68,21 @@ public final class InFlightEntry implements Message {
   }
 
   /**
-   * Encodes the entry and returns its bytes, which must not be changed. To be called once, before Ratis has it.
+   * Encodes the entry and returns its bytes, which must not be changed. To be called once, before the log has it.
    *
    * @param timeMs the log's clock
    */
   public byte[] encode(long timeMs) {
-    byte[] entry = encoder.apply(timeMs);
-    content = UnsafeByteOperations.unsafeWrap(entry);
-    return entry;
+    return encoder.apply(timeMs);
   }
 
-  @Override
-  public ByteString getContent() {
-    return content;
-  }
-
-  /** Notes that Ratis is about to append this entry. */
+  /** Notes that the log is about to append this entry. */
   public void markAppended() {
     appended = true;
   }
 
   /**
-   * Returns whether Ratis began to append the entry. After a failure, false means that it is not and never will be in
-   * the log.
+   * Returns whether the log began to append the entry. After a failure, false means that it never will.
    */
   public boolean isAppended() {
     return appended;

@@ -12,6 +12,7 @@ import io.borough.verticles.raft.ManualLoop;
 import io.borough.verticles.raft.server.Elections;
 import io.borough.verticles.raft.server.ShardStateMachine;
 import io.borough.verticles.shard.replica.RaftConfig;
+import io.borough.verticles.shard.replica.Replica;
 import io.borough.verticles.shard.time.ReplicaClock;
 import io.borough.verticles.shard.write.EntryGathering;
 import io.borough.verticles.statemachine.ShardStore;
@@ -40,7 +41,6 @@ import org.apache.ratis.protocol.RaftGroupMemberId;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.DivisionInfo;
-import org.apache.ratis.server.DivisionProperties;
 import org.apache.ratis.server.RaftConfiguration;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.RaftServerRpc;
@@ -68,6 +68,7 @@ public final class FakeReplica {
   private final List<Long> restarts = new ArrayList<>();
   private final Queue<Runnable> blocked = new ArrayDeque<>();
   private final HostedGroup group;
+  private final Replica replica;
   private final ManualLoop loop;
   private Predicate<String> stands = voter -> true;
   private RaftPeerId leader;
@@ -75,6 +76,7 @@ public final class FakeReplica {
   private long committed = INDEX;
   private int openRequests;
   private boolean closed;
+  private boolean hurried;
   private boolean diskHangs;
 
   /**
@@ -91,13 +93,14 @@ public final class FakeReplica {
     RaftConfig setup = new RaftConfig(nodeId(self.toString()), self.toString(), "", 0, null, new RaftOptions(), 0, 0,
         0, null, () -> FeatureLevel.NEWEST, loop.ticker(), NodeClock.SYSTEM, null, null);
     ReplicaClock clock = new ReplicaClock(NodeClock.SYSTEM);
-    ShardStateMachine stateMachine =
-        new ShardStateMachine(ShardId.of(1), null, setup.options(), clock, new IdleListener(), loop.ticker());
+    ShardStateMachine stateMachine = new ShardStateMachine(
+        ShardId.of(1), null, setup.options(), clock, new IdleListener(), () -> { }, loop.ticker());
     Executor workers = loop.workers();
     Executor disk = task -> (diskHangs ? (Executor) blocked::add : workers).execute(task);
-    group = new HostedGroup(
-        ShardId.of(1), groupId.getUuid(), null, division(stateMachine), stateMachine, clock, null, setup, null,
-        EntryGathering.never(loop.ticker()), loop, disk) {
+    group = new HostedGroup(ShardId.of(1), division(stateMachine), stateMachine,
+        new HostedGroup.Host(null, elections(), () -> hurried = true, loop, disk, workers, loop.ticker()));
+    replica = new Replica(
+        ShardId.of(1), groupId.getUuid(), group, null, setup, null, EntryGathering.never(loop.ticker())) {
       @Override
       public long nextExpiryMs() {
         return ShardStore.NEVER; // it has no store
@@ -107,6 +110,15 @@ public final class FakeReplica {
 
   public HostedGroup group() {
     return group;
+  }
+
+  public Replica replica() {
+    return replica;
+  }
+
+  /** Returns whether the batching of entries to followers was ended. */
+  public boolean isHurried() {
+    return hurried;
   }
 
   public RaftPeer voter(String peerId) {
@@ -233,8 +245,7 @@ public final class FakeReplica {
         "getRaftLog", none -> log,
         "getRaftConf", none -> conf,
         "getMemberId", none -> RaftGroupMemberId.valueOf(self, groupId),
-        "getGroup", none -> RaftGroup.valueOf(groupId, voters),
-        "properties", none -> stub(DivisionProperties.class, Map.of("minRpcTimeoutMs", any -> (int) ELECTION_MS))));
+        "getGroup", none -> RaftGroup.valueOf(groupId, voters)));
   }
 
   private RaftPeerRole role() {

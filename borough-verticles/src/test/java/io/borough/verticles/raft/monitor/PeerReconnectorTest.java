@@ -11,20 +11,18 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
-import org.apache.ratis.protocol.RaftPeer;
-import org.apache.ratis.protocol.RaftPeerId;
 import org.junit.jupiter.api.Test;
 
 @UnitTest
 class PeerReconnectorTest {
   private final Map<String, BusId> live = new HashMap<>();
-  private final List<RaftPeerId> reconnected = new ArrayList<>();
+  private final List<String> reconnected = new ArrayList<>();
   private final PeerReconnector peers =
       new PeerReconnector(live::get, reconnected::add, peerId -> false, 1_000, Ticker.SYSTEM);
 
   private void poll(String... members) {
     peers.reconnectRestarted(
-        List.of(List.of(members).stream().map(id -> RaftPeer.newBuilder().setId(id).build()).toList()));
+        List.of(List.of(members)));
   }
 
   @Test
@@ -38,7 +36,7 @@ class PeerReconnectorTest {
     live.put("a", busId("a2"));
     poll("a", "b");
     poll("a", "b");
-    assertThat(reconnected).containsExactly(RaftPeerId.valueOf("a"));
+    assertThat(reconnected).containsExactly("a");
   }
 
   @Test
@@ -48,7 +46,7 @@ class PeerReconnectorTest {
     live.put("a", busId("a1"));
     poll("a");
     poll("a");
-    assertThat(reconnected).containsExactly(RaftPeerId.valueOf("a"));
+    assertThat(reconnected).containsExactly("a");
   }
 
   @Test
@@ -66,8 +64,8 @@ class PeerReconnectorTest {
   @Test
   void aFollowerIsReportedWhileItRunsAndStaysSilent() {
     long period = TimeUnit.SECONDS.toNanos(PeerReconnector.REPORT_SECONDS);
-    RaftPeerId running = RaftPeerId.valueOf("a");
-    List<RaftPeerId> silent = List.of(running, RaftPeerId.valueOf("stopped"));
+    String running = "a";
+    List<String> silent = List.of(running, "stopped");
     live.put("a", busId("a1"));
     assertThat(peers.dueForReport(silent, 0)).isEmpty();
     assertThat(peers.dueForReport(silent, period - 1)).isEmpty();

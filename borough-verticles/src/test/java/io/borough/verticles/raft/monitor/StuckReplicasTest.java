@@ -7,11 +7,8 @@ import io.borough.verticles.raft.monitor.ReplicaSymptom.Kind;
 import io.borough.verticles.shard.read.Quorum;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Stream;
 import org.apache.ratis.proto.RaftProtos.FollowerInfoProto;
 import org.apache.ratis.proto.RaftProtos.ServerRpcProto;
-import org.apache.ratis.protocol.RaftPeer;
-import org.apache.ratis.protocol.RaftPeerId;
 import org.junit.jupiter.api.Test;
 
 /** Replicas that have stopped without anybody's notice, and replicas that are only slow. */
@@ -19,14 +16,13 @@ import org.junit.jupiter.api.Test;
 class StuckReplicasTest {
   private static final long ELECTION_MS = 1_000;
   private static final long TERM = 3;
-  private static final RaftPeerId A = RaftPeerId.valueOf("a");
-  private static final RaftPeerId B = RaftPeerId.valueOf("b");
-  private static final RaftPeerId C = RaftPeerId.valueOf("c");
+  private static final String A = "a";
+  private static final String B = "b";
+  private static final String C = "c";
 
   /** Returns what leader a shows when it has committed entry 10. */
-  private static Kind leader(boolean ready, Map<RaftPeerId, Long> written) {
-    Quorum voters = Quorum.of(Stream.of(A, B, C).map(id -> RaftPeer.newBuilder().setId(id).build()).toList(),
-        List.of());
+  private static Kind leader(boolean ready, Map<String, Long> written) {
+    Quorum voters = new Quorum(List.of(A, B, C), List.of(), 0);
     ReplicaSymptom symptom = ReplicaSymptom.ofLeader(A, TERM, ready, 10, written, voters);
     return symptom == null ? null : symptom.kind();
   }

@@ -41,13 +41,13 @@ class IsolatedLeadersTest {
       }
     });
     monitor = new IsolatedLeaders(bus, BusId::new,
-        new LeadershipTransfer(loop.vertx(), bus, a.elections(), loop.workers(), loop, () -> { }, group -> ended++),
+        new LeadershipTransfer(loop.vertx(), bus, ELECTION_MS, group -> ended++),
         ELECTION_MS);
     pollFor(0);
   }
 
   private void pollFor(long ms) {
-    loop.pollFor(ms, () -> monitor.poll(List.of(a.group())));
+    loop.pollFor(ms, () -> monitor.poll(List.of(a.replica())));
   }
 
   private void assertNoTransfer() {
@@ -70,7 +70,7 @@ class IsolatedLeadersTest {
     lead("abc");
     a.electAllBut("b");
     pollFor(LIMIT_MS + 1);
-    loop.runUntil(() -> !a.group().role().ready() || ended > 0 && !a.group().isRetiring());
+    loop.runUntil(() -> !a.replica().role().ready() || ended > 0 && !a.replica().isRetiring());
     assertThat(a.asked()).containsExactly("b", "c");
   }
 
@@ -80,7 +80,7 @@ class IsolatedLeadersTest {
     lead("abc");
     a.electAllBut("bc");
     pollFor(LIMIT_MS + 1);
-    loop.runUntil(() -> ended > 0 && !a.group().isRetiring());
+    loop.runUntil(() -> ended > 0 && !a.replica().isRetiring());
     pollFor(10_000);
     assertThat(a.asked()).containsExactly("b", "c");
     pollFor(1);

@@ -6,16 +6,13 @@ import io.borough.testing.UnitTest;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
-import org.apache.ratis.protocol.RaftPeer;
 import org.junit.jupiter.api.Test;
 
 /** Which voter a leader tries first. */
 @UnitTest
 class SuccessorsTest {
   private static List<String> inTurn(List<String> voters, Set<String> replied, String last) {
-    List<RaftPeer> peers = voters.stream().map(id -> RaftPeer.newBuilder().setId(id).build()).toList();
-    return Successors.inTurn(peers, peer -> replied.contains(peer.getId().toString()), last).stream()
-        .map(peer -> peer.getId().toString()).toList();
+    return Successors.inTurn(voters, replied::contains, last);
   }
 
   /** Leader a and b are on one side of a bus that is split, the majority is on the other. */

@@ -24,9 +24,6 @@ import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
-import org.apache.ratis.protocol.RaftPeer;
-import org.apache.ratis.protocol.RaftPeerId;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -47,12 +44,12 @@ class ReadIndexRoundsTest {
   /** The replica of the first voter, which leads. */
   private static final class Replica implements RaftReplica {
     private final UUID groupId = UUID.randomUUID();
-    private final List<RaftPeer> voters;
+    private final List<String> voters;
     private long term = 3;
     private long applied = 10;
 
     Replica(String peerIds) {
-      voters = Stream.of(peerIds.split("")).map(id -> RaftPeer.newBuilder().setId(id).build()).toList();
+      voters = List.of(peerIds.split(""));
     }
 
     @Override
@@ -61,8 +58,8 @@ class ReadIndexRoundsTest {
     }
 
     @Override
-    public RaftPeerId self() {
-      return voters.get(0).getId();
+    public String self() {
+      return voters.get(0);
     }
 
     @Override
@@ -90,7 +87,7 @@ class ReadIndexRoundsTest {
 
     @Override
     public Quorum quorum() {
-      return Quorum.of(voters, List.of());
+      return new Quorum(voters, List.of(), 0);
     }
 
     @Override

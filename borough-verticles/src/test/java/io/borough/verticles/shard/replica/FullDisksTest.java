@@ -16,9 +16,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.UUID;
-import java.util.stream.Stream;
-import org.apache.ratis.protocol.RaftPeer;
-import org.apache.ratis.protocol.RaftPeerId;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -32,16 +29,12 @@ class FullDisksTest {
 
   private final Set<String> dead = new HashSet<>();
 
-  private static List<RaftPeer> peers(String... names) {
-    return Stream.of(names).map(name -> RaftPeer.newBuilder().setId(RaftPeerId.valueOf(name)).build()).toList();
-  }
-
   private static Quorum voters(String... names) {
-    return Quorum.of(peers(names), List.of());
+    return new Quorum(List.of(names), List.of(), 0);
   }
 
-  private boolean isLive(RaftPeerId voter) {
-    return !dead.contains(voter.toString());
+  private boolean isLive(String voter) {
+    return !dead.contains(voter);
   }
 
   private boolean blocks(Quorum voters) {
@@ -114,7 +107,7 @@ class FullDisksTest {
     UUID group = new UUID(0, 1);
     full("b");
     dead.add("c");
-    Quorum voters = Quorum.of(peers("a", "b", "d"), peers("a", "b", "c"));
+    Quorum voters = new Quorum(List.of("a", "b", "d"), List.of("a", "b", "c"), 0);
     disks.poll(group, voters, this::isLive, ReplicaFootprint.UNKNOWN);
     assertThat(disks.isHeldBack(group, "b")).isFalse();
     assertThat(blocks(voters)).isTrue();

@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.borough.testing.ManualTicker;
 import io.borough.testing.UnitTest;
+import io.borough.verticles.net.DedicatedThread;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
@@ -20,11 +21,11 @@ class GroupTasksTest {
   private final Queue<Runnable> eventLoop = new ConcurrentLinkedQueue<>();
   private final ManualTicker ticker = new ManualTicker();
   private boolean hasThreads = true;
-  private final GroupTasks tasks = new GroupTasks(eventLoop::add, ticker, task -> {
+  private final GroupTasks tasks = new GroupTasks(eventLoop::add, ticker, (name, task) -> {
     if (!hasThreads) {
       throw new OutOfMemoryError("unable to create native thread");
     }
-    return new Thread(task);
+    DedicatedThread.start(Thread::new, name, task);
   });
   private final CountDownLatch disk = new CountDownLatch(1);
   private final List<String> done = new ArrayList<>();

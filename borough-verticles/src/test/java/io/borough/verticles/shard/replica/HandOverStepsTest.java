@@ -23,7 +23,6 @@ import io.borough.verticles.shard.monitor.StepDownOnStop;
 import io.vertx.core.Future;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -36,9 +35,8 @@ class HandOverStepsTest {
   private final ManualMessenger bus = new ManualMessenger(loop);
   private final FakeReplica a = new FakeReplica(loop, "abc");
   private final List<Long> pausesAtChange = new ArrayList<>();
-  private final AtomicBoolean hurried = new AtomicBoolean();
-  private final LeadershipTransfer transfers = new LeadershipTransfer(loop.vertx(), bus, a.elections(), loop.workers(),
-      loop, () -> hurried.set(true), group -> pausesAtChange.addAll(pausesMs()));
+  private final LeadershipTransfer transfers =
+      new LeadershipTransfer(loop.vertx(), bus, ELECTION_MS, group -> pausesAtChange.addAll(pausesMs()));
 
   @BeforeEach
   void start() {
@@ -54,7 +52,7 @@ class HandOverStepsTest {
   }
 
   private Future<Void> transferTo(String voter) {
-    Future<Void> transfer = transfers.to(a.group(), a.voter(voter), TRANSFER_MS);
+    Future<Void> transfer = transfers.to(a.replica(), voter, TRANSFER_MS);
     loop.run();
     return transfer;
   }
@@ -83,12 +81,12 @@ class HandOverStepsTest {
 
   private void assertResumed() {
     assertThat(pausesMs()).last().isEqualTo(0L);
-    assertThat(a.group().mayPropose()).isTrue();
+    assertThat(a.replica().mayPropose()).isTrue();
   }
 
   private void beginWrite() {
     a.setDiskHangs(true);
-    a.group().propose(timeMs -> new byte[0], () -> { });
+    a.replica().propose(timeMs -> new byte[0], () -> { });
   }
 
   /** A request that began before the change was noted would run in a term that has passed. */
@@ -116,7 +114,7 @@ class HandOverStepsTest {
     a.setSilentMs("b", ELECTION_MS + 1);
     assertThat(transferTo("b").cause()).hasMessageContaining("does not reply to the leader");
     assertThat(pausesMs()).isEmpty();
-    assertThat(a.group().mayPropose()).isTrue();
+    assertThat(a.replica().mayPropose()).isTrue();
     a.setSilentMs("b", ELECTION_MS);
     assertSucceeds(transferTo("b"));
   }
@@ -143,9 +141,9 @@ class HandOverStepsTest {
     beginWrite();
     Future<Void> transfer = transferTo("b");
     loop.advanceMs(1_990);
-    assertThat(a.group().mayPropose()).isFalse();
+    assertThat(a.replica().mayPropose()).isFalse();
     assertThat(a.asked()).isEmpty();
-    assertThat(hurried).as("no follower's entries wait for a batch").isTrue();
+    assertThat(a.isHurried()).as("no follower's entries wait for a batch").isTrue();
     a.setDiskHangs(false);
     loop.advanceMs(5);
     assertSucceeds(transfer);
@@ -178,10 +176,10 @@ class HandOverStepsTest {
   void aStopHandsOverAfterAnOpenTransferHasFailed() {
     a.electAllBut("b");
     transferWithOpenRequests("b");
-    Future<Void> stop = new StepDownOnStop(loop.vertx(), bus, BusId::new, transfers).of(List.of(a.group()), 20_000);
+    Future<Void> stop = new StepDownOnStop(loop.vertx(), bus, BusId::new, transfers).of(List.of(a.replica()), 20_000);
     lastPause().reply(new Ack());
     assertSucceeds(stop);
     assertThat(a.asked()).containsExactly("b", "c");
-    assertThat(a.group().role().leader()).hasToString("c");
+    assertThat(a.replica().role().leader()).hasToString("c");
   }
 }

@@ -7,8 +7,6 @@ import io.borough.testing.UnitTest;
 import io.vertx.core.Future;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Stream;
-import org.apache.ratis.protocol.RaftPeer;
 import org.junit.jupiter.api.Test;
 
 @UnitTest
@@ -17,10 +15,10 @@ class LeadershipTransferTest {
 
   /** Offers a leadership to b, c and d. */
   private Future<Void> offer(String taker) {
-    List<RaftPeer> voters = Stream.of("b", "c", "d").map(id -> RaftPeer.newBuilder().setId(id).build()).toList();
+    List<String> voters = List.of("b", "c", "d");
     return LeadershipTransfer.toFirstOf(voters, voter -> {
-      tried.add(voter.getId().toString());
-      return voter.getId().toString().equals(taker) ? Future.succeededFuture() : Future.failedFuture("it lags");
+      tried.add(voter);
+      return voter.equals(taker) ? Future.succeededFuture() : Future.failedFuture("it lags");
     });
   }
 

@@ -38,8 +38,8 @@ import io.borough.verticles.handler.DeploymentRegistry;
 import io.borough.verticles.handler.HandlerPool;
 import io.borough.verticles.handler.RequestDispatcherVerticle;
 import io.borough.verticles.raft.SimulatedGroup;
-import io.borough.verticles.raft.group.HostedGroup;
 import io.borough.verticles.shard.replica.LeadershipTracker;
+import io.borough.verticles.shard.replica.Replica;
 import io.borough.verticles.shard.replica.RoleSnapshot;
 import io.borough.verticles.statemachine.ShardStore;
 import io.borough.verticles.storage.RecordedStores;
@@ -84,7 +84,7 @@ public final class SimulatedReplica implements AutoCloseable {
   private RocksStores stores;
   private ShardStore store;
   private StoreReader reader;
-  private long ledTerm = HostedGroup.NO_TERM; // as the node has noted it
+  private long ledTerm = Replica.NO_TERM; // as the node has noted it
   private int applied; // entries
   private int heldUp; // for how many steps of the thread that passes entries to Raft
 
@@ -297,7 +297,7 @@ public final class SimulatedReplica implements AutoCloseable {
       client.routes().setLeader(new LeaderHint(SHARD, id, term));
     } else if (lost) {
       client.routes().removeLeader(SHARD, id, ledTerm);
-      ledTerm = HostedGroup.NO_TERM;
+      ledTerm = Replica.NO_TERM;
     }
     if (lost) {
       commit.failQueued(write -> write.fail(notLeader()));

@@ -1,0 +1,379 @@
+package io.borough.verticles.shard;
+
+import io.borough.error.ErrorCode;
+import io.borough.impl.async.Scheduler;
+import io.borough.impl.client.routing.RoutingTable;
+import io.borough.impl.message.BackupMessages.CheckpointRequest;
+import io.borough.impl.message.BackupMessages.HoldMessages;
+import io.borough.impl.message.DeadlockMessages.HeldWriteRequest;
+import io.borough.impl.message.ErasureMessages.LogErasureStep;
+import io.borough.impl.message.ErasureMessages.StoredErasuresRequest;
+import io.borough.impl.message.FeedMessages.FeedHeadRequest;
+import io.borough.impl.message.FeedMessages.FeedSnapshotOpen;
+import io.borough.impl.message.OutboxListMessages.DeadLettersRequest;
+import io.borough.impl.message.OutboxListMessages.OutboxRequest;
+import io.borough.impl.message.OutboxListMessages.OutboxesRequest;
+import io.borough.impl.message.OutboxMessages.ReleaseDue;
+import io.borough.impl.message.PendingMessages.PendingRequest;
+import io.borough.impl.message.PurgeMessages.PurgeRequest;
+import io.borough.impl.message.PurgeMessages.WantEntry;
+import io.borough.impl.message.RaftMessages.BeginTurn;
+import io.borough.impl.message.RaftMessages.ChangeGroup;
+import io.borough.impl.message.RaftMessages.CloseGroup;
+import io.borough.impl.message.RaftMessages.ConfirmReads;
+import io.borough.impl.message.RaftMessages.ConfirmTerms;
+import io.borough.impl.message.RaftMessages.DigestsRequest;
+import io.borough.impl.message.RaftMessages.DiskFull;
+import io.borough.impl.message.RaftMessages.EndTurn;
+import io.borough.impl.message.RaftMessages.GroupsRequest;
+import io.borough.impl.message.RaftMessages.InfoRequest;
+import io.borough.impl.message.RaftMessages.OpenGroup;
+import io.borough.impl.message.RaftMessages.ReplicaDiverged;
+import io.borough.impl.message.RaftMessages.ReplicaRequest;
+import io.borough.impl.message.RaftMessages.TransferLeader;
+import io.borough.impl.message.RaftMessages.TurnOutcomeRequest;
+import io.borough.impl.message.RaftMessages.WriteRequest;
+import io.borough.impl.message.Service;
+import io.borough.impl.message.StatusMessages.Affected;
+import io.borough.impl.message.StatusMessages.ShardFigures;
+import io.borough.impl.message.StorageMessages.ExportOpen;
+import io.borough.impl.message.StorageMessages.PartitionsRequest;
+import io.borough.impl.message.StorageMessages.ReadRequest;
+import io.borough.impl.message.StorageMessages.ScanOpen;
+import io.borough.impl.message.StorageMessages.TimersRequest;
+import io.borough.impl.message.TaskMessages.TasksRequest;
+import io.borough.impl.transport.MessageDispatcher;
+import io.borough.impl.transport.Messenger;
+import io.borough.options.RaftOptions;
+import io.borough.verticles.metrics.MetricRegistrar;
+import io.borough.verticles.metrics.MetricSource;
+import io.borough.verticles.shard.monitor.ConsistencyChecker;
+import io.borough.verticles.shard.monitor.IsolatedLeaders;
+import io.borough.verticles.shard.monitor.ReplicaPurges;
+import io.borough.verticles.shard.monitor.StepDownOnStop;
+import io.borough.verticles.shard.outbox.Courier;
+import io.borough.verticles.shard.outbox.OutboxDriver;
+import io.borough.verticles.shard.replica.ArcProposer;
+import io.borough.verticles.shard.replica.DiskSpaceGuard;
+import io.borough.verticles.shard.replica.FullDisks;
+import io.borough.verticles.shard.replica.LeadershipTracker;
+import io.borough.verticles.shard.replica.LeadershipTransfer;
+import io.borough.verticles.shard.replica.PeerDirectory;
+import io.borough.verticles.shard.replica.RaftConfig;
+import io.borough.verticles.shard.replica.Replica;
+import io.borough.verticles.shard.replica.Replicas;
+import io.borough.verticles.shard.replica.ShardLogs;
+import io.borough.verticles.shard.replica.ShardResources;
+import io.borough.verticles.shard.replica.VoterClocks;
+import io.borough.verticles.shard.task.TaskDriver;
+import io.borough.verticles.shard.task.TaskFunctions;
+import io.borough.verticles.shard.time.ClockLagProposer;
+import io.borough.verticles.shard.time.DueAlarm;
+import io.borough.verticles.shard.time.ExpiryDriver;
+import io.borough.verticles.shard.time.TimerDriver;
+import io.vertx.core.Context;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import io.vertx.core.Vertx;
+import java.util.Collection;
+import java.util.List;
+import java.util.UUID;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Runs the shards of a node on given logs: connects its replicas with the handlers of their messages, and polls the
+ * duties of their leaders.
+ *
+ * <p>Thread: the event loop of its {@link ShardHost}, which alone accesses the fields of this class, of the handlers
+ * and of the replicas, except where a method says otherwise.
+ */
+public final class ShardService implements MetricSource {
+  private static final long SPACE_MS = 1_000;
+
+  private final Context context;
+  private final Vertx vertx;
+  private final RaftOptions options;
+  private final RoutingTable routes;
+  private final RaftMetrics metrics = new RaftMetrics();
+  private final ShardMetrics shards;
+  private final DiskSpaceGuard space;
+  private final FullDisks fullDisks;
+  private final LeadershipTracker leadership;
+  private final VoterClocks clocks;
+  private final Replicas groups;
+  private final WriteHandler writes;
+  private final ReadHandler reads;
+  private final DeadlineSweep deadlines;
+  private final MembershipChanges changes;
+  private final ReplicaHandler replicas;
+  private final CheckpointHandler checkpoints;
+  private final ConsistencyChecker audit;
+  private final IsolatedLeaders isolated;
+  private final StepDownOnStop stepDown;
+  private final ReplicaPurges purges;
+  private final ArcProposer arcs;
+  private final ClockLagProposer lags;
+  private final ExpiryDriver expiries;
+  private final TimerDriver timers;
+  private final OutboxDriver outboxes;
+  private final TaskDriver tasks;
+  private List<Long> polls = List.of(); // the ids of their timers
+  private boolean stopped;
+
+  /**
+   * Creates a service without replicas.
+   *
+   * @param peers finds the nodes of voters
+   * @param routes receives the leaders of this node's groups
+   * @param courier delivers the messages of turns
+   * @param functions run the tasks of turns
+   */
+  public ShardService(Context context, RaftConfig setup, Messenger messenger, PeerDirectory peers, RoutingTable routes,
+      Courier courier, TaskFunctions functions, ShardLogs logs, ShardResources resources) {
+    this.context = context;
+    this.vertx = context.owner();
+    this.options = setup.options();
+    this.routes = routes;
+    long electionTimeoutMs = options.getElectionTimeoutMs();
+    long pollMs = DueAlarm.pollMs(options);
+    Executor eventLoop = task -> context.runOnContext(now -> runUnlessStopped(task));
+    Scheduler scheduler = (ms, task) -> vertx.setTimer(ms, timer -> runUnlessStopped(task));
+    LeadershipTransfer transfers = new LeadershipTransfer(vertx, messenger, electionTimeoutMs, this::changed);
+    shards = new ShardMetrics(electionTimeoutMs);
+    space = new DiskSpaceGuard(setup.minFreeBytes(), resources.disk());
+    fullDisks = new FullDisks(messenger, peers, setup.ticker());
+    leadership = new LeadershipTracker(setup.nodeId(), messenger, routes);
+    clocks = new VoterClocks(messenger, peers, setup.clock());
+    groups = new Replicas(logs, resources, setup, clocks, space, leadership, scheduler, eventLoop, new Events());
+    writes = new WriteHandler(setup, groups, space, fullDisks, metrics);
+    reads = new ReadHandler(messenger, peers, groups, setup.clock(), metrics, options.getMaxQueuedCommands(),
+        Math.max(200, electionTimeoutMs));
+    deadlines = new DeadlineSweep(vertx, writes, reads.barrier());
+    changes = new MembershipChanges(groups, transfers);
+    replicas = new ReplicaHandler(groups, new ReplicaStatusQuery(messenger, peers));
+    checkpoints = new CheckpointHandler(vertx, groups, setup.features(), resources.workers());
+    audit = new ConsistencyChecker(messenger, peers);
+    isolated = new IsolatedLeaders(messenger, peers, transfers, electionTimeoutMs);
+    stepDown = new StepDownOnStop(vertx, messenger, peers, transfers);
+    purges = new ReplicaPurges(vertx, setup, messenger, peers, groups, logs, resources.workers(), eventLoop);
+    arcs = new ArcProposer(routes, setup.features());
+    lags = new ClockLagProposer(setup.features());
+    expiries = new ExpiryDriver(scheduler, setup.features(), pollMs);
+    timers = new TimerDriver(scheduler, new TimerDriver.OwnServices(messenger), pollMs, setup.ticker());
+    outboxes = new OutboxDriver(messenger, routes, courier, scheduler, eventLoop, pollMs);
+    tasks = new TaskDriver(messenger, functions, scheduler, eventLoop, pollMs);
+  }
+
+  /** Begins the polls. */
+  public void start() {
+    polls = List.of(
+        vertx.setPeriodic(DueAlarm.pollMs(options), timer -> poll(groups.all())),
+        vertx.setPeriodic(0, SPACE_MS, timer -> space.poll(context, () -> fullDisks.tell(space, groups.all()))),
+        vertx.setPeriodic(options.getAuditMs(), timer -> audit.poll(groups.all())));
+  }
+
+  /** Returns the table of messages, to which the host may add those of its logs. */
+  public MessageDispatcher dispatcher() {
+    return new MessageDispatcher(Service.RAFT)
+        .refusing(() -> stopped ? ErrorCode.STOPPED.failure("this node is stopping") : null)
+        .on(WriteRequest.class, writes::write)
+        .on(BeginTurn.class, writes::begin)
+        .on(EndTurn.class, writes::end)
+        .on(TurnOutcomeRequest.class, writes::outcome)
+        .on(HeldWriteRequest.class, writes::findHeld)
+        .on(ReadRequest.class, reads::read)
+        .on(ScanOpen.class, reads::read)
+        .on(ExportOpen.class, reads::read)
+        .on(FeedHeadRequest.class, reads::read)
+        .on(FeedSnapshotOpen.class, reads::read)
+        .on(ConfirmReads.class, reads::read)
+        .on(TimersRequest.class, reads::read)
+        .on(PartitionsRequest.class, reads::read)
+        .on(ReleaseDue.class, due -> outboxes.releaseDue(due, groups.led(due, due.message().shard())))
+        .on(OutboxRequest.class, reads::read)
+        .on(DeadLettersRequest.class, reads::read)
+        .on(StoredErasuresRequest.class, reads::read)
+        .on(LogErasureStep.class, writes::logErasureStep)
+        .on(PendingRequest.class, reads::read)
+        .on(OutboxesRequest.class, reads::read)
+        .on(TasksRequest.class, request -> tasks.list(request, groups))
+        .on(ConfirmTerms.class, reads::confirmTerms)
+        .on(DiskFull.class, fullDisks::note)
+        .on(OpenGroup.class, groups::open)
+        .on(CloseGroup.class, groups::close)
+        .on(ChangeGroup.class, changes::change)
+        .on(TransferLeader.class, changes::transfer)
+        .on(GroupsRequest.class, replicas::listGroups)
+        .on(ReplicaRequest.class, replicas::describeReplica)
+        .on(InfoRequest.class, replicas::describeShard)
+        .on(DigestsRequest.class, replicas::digests)
+        .on(PurgeRequest.class, purges::report)
+        .on(WantEntry.class, purges::logEntry)
+        .on(ReplicaDiverged.class, replicas::replicaDiverged)
+        .on(HoldMessages.class, checkpoints::hold)
+        .on(CheckpointRequest.class, checkpoints::checkpoint)
+        .onBatchEnd(this::flush);
+  }
+
+  /**
+   * Proposes the writes and begins the reads of a batch of messages, so that its writes share entries and its reads
+   * share a round.
+   */
+  private void flush() {
+    writes.flush();
+    reads.barrier().flush();
+    deadlines.watch();
+  }
+
+  private void poll(Collection<Replica> open) {
+    groups.poll();
+    metrics.poll(open);
+    shards.poll(open);
+    clocks.poll(open);
+    open.forEach(this::pollDuties);
+    timers.measure(open);
+    outboxes.measure();
+    tasks.measure();
+    isolated.poll(open);
+    purges.poll(open);
+  }
+
+  /** Polls the duties of a shard's leader, in their order. Each finds out by itself whether the replica leads. */
+  private void pollDuties(Replica group) {
+    long electionTimeoutMs = options.getElectionTimeoutMs();
+    changed(group); // a log reports most changes but not all
+    fullDisks.poll(
+        group.groupId(), group.quorum(), voter -> group.keepsUp(voter, electionTimeoutMs), group.log().footprint());
+    group.checkMajority(electionTimeoutMs);
+    arcs.poll(group);
+    lags.poll(group);
+    expiries.poll(group);
+    writes.poll(group, routes.isResting());
+    timers.poll(group);
+  }
+
+  /** Polls the duties that begin and end at once with a leadership. */
+  private void changed(Replica group) {
+    if (leadership.refresh(group)) {
+      writes.leaderLost(group);
+      reads.barrier().leaderLost(group);
+    }
+    if (group.isExpiring()) { // its callers wait for that
+      expiries.poll(group);
+    }
+    if (group.isClosed()) {
+      reads.barrier().closed(group);
+    }
+    outboxes.poll(group);
+    tasks.poll(group);
+  }
+
+  private void runUnlessStopped(Runnable task) {
+    if (!stopped) {
+      task.run();
+    }
+  }
+
+  public Replicas replicas() {
+    return groups;
+  }
+
+  public DiskSpaceGuard space() {
+    return space;
+  }
+
+  public FullDisks fullDisks() {
+    return fullDisks;
+  }
+
+  /** Returns whether this node serves an open group, and reads of it wait. */
+  public boolean readsWait(UUID groupId) {
+    Replica group = groups.of(groupId);
+    return group.servingTerm() != Replica.NO_TERM && reads.barrier().hasReads(group);
+  }
+
+  @Override
+  public void registerMetrics(MetricRegistrar registrar) {
+    List.of(metrics, shards, space, audit, timers.stats(), outboxes, tasks)
+        .forEach(owner -> owner.registerMetrics(registrar));
+  }
+
+  /** Returns the size and the lags of each shard that this node leads. Any thread that may wait. */
+  public List<ShardFigures> ledShards() {
+    return shards.figures();
+  }
+
+  /** Returns the stuck timers of the shards that this node leads. Any thread. */
+  public Affected stuckTimers() {
+    return timers.stats().stuck();
+  }
+
+  /** Returns the stuck tasks of the shards that this node leads. Any thread. */
+  public Affected stuckTasks() {
+    return tasks.stuck();
+  }
+
+  /** Returns the stuck queues of the shards that this node leads. Any thread. */
+  public Affected stuckQueues() {
+    return outboxes.stuckQueues();
+  }
+
+  /** Returns the dead letters of the shards that this node leads. Any thread. */
+  public Affected deadLetters() {
+    return outboxes.deadLetters();
+  }
+
+  /**
+   * Waits until the other voters of this node's groups can commit without it, and transfers every leadership that
+   * another node can take, before this node stops. Any thread.
+   *
+   * @return completes when that is done, or after {@code patienceMs} milliseconds
+   */
+  public Future<Void> retire(long patienceMs) {
+    Promise<Void> retired = Promise.promise();
+    context.runOnContext(now -> {
+      replicas.retire();
+      stepDown.of(groups.all(), patienceMs).onComplete(retired);
+    });
+    return retired.future().timeout(patienceMs, TimeUnit.MILLISECONDS).otherwiseEmpty();
+  }
+
+  /** Ends the polls and fails what waits. The host closes the logs afterwards. */
+  public void stop() {
+    stopped = true;
+    polls.forEach(vertx::cancelTimer);
+    deadlines.stop();
+    outboxes.stop();
+    tasks.stop();
+    writes.stop();
+    reads.barrier().stop();
+  }
+
+  private final class Events implements Replicas.Observer {
+    @Override
+    public void changed(Replica group) {
+      ShardService.this.changed(group);
+    }
+
+    @Override
+    public void applied(Replica group) {
+      reads.barrier().applied(group);
+    }
+
+    @Override
+    public void failed(Replica group) {
+      metrics.replicaFailed();
+      reads.barrier().closed(group);
+      group.log().stop();
+    }
+
+    @Override
+    public void removed(Replica group) {
+      outboxes.remove(group);
+      tasks.remove(group);
+      writes.removed(group);
+      reads.barrier().closed(group);
+    }
+  }
+}

@@ -1,0 +1,275 @@
+package io.borough.verticles.shard.replica;
+
+import io.borough.error.BoroughException;
+import io.borough.error.ErrorCode;
+import io.borough.impl.async.Ticker;
+import io.borough.impl.message.RaftMessages.GroupState;
+import io.borough.impl.message.RaftRole;
+import io.borough.impl.topology.FeatureLevel;
+import io.borough.impl.topology.ShardId;
+import io.borough.impl.transport.Inbound;
+import io.borough.verticles.shard.read.Quorum;
+import io.borough.verticles.shard.read.RaftReplica;
+import io.borough.verticles.shard.time.ClockLagProposer;
+import io.borough.verticles.shard.time.InitialExpiry;
+import io.borough.verticles.shard.time.LedShard;
+import io.borough.verticles.shard.time.TermClock;
+import io.borough.verticles.shard.write.CommandBatcher;
+import io.borough.verticles.shard.write.EntryGathering;
+import io.borough.verticles.shard.write.InFlightEntry;
+import io.borough.verticles.statemachine.ShardStore;
+import java.util.List;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongFunction;
+
+/**
+ * One shard's open replica on this node: its log, its store and clock, and the writes that wait for it.
+ *
+ * <p>Thread: the event loop, except where a method says otherwise. No method waits.
+ */
+public class Replica implements RaftReplica, LedShard, ShardLog.Proposer {
+  /** Stands for the term of a replica that does not lead. */
+  public static final long NO_TERM = -1;
+
+  private static final long MAY_LACK = 100; // entries that a follower gets in a moment
+
+  private final ShardId shard;
+  private final UUID groupId;
+  private final ShardLog log;
+  private final LeadershipTracker leadership;
+  private final CommandBatcher batcher;
+  private final TermClock clock;
+  private final Ticker ticker;
+  private final InitialExpiry initialExpiry;
+  private boolean retiring;
+  private boolean writable; // whether timers and tasks may write while this replica leads
+  private boolean cutOff; // this replica leads, but no majority has replied for a while
+
+  protected Replica(ShardId shard, UUID groupId, ShardLog log, LeadershipTracker leadership, RaftConfig setup,
+      VoterClocks clocks, EntryGathering gathering) {
+    this.shard = shard;
+    this.groupId = groupId;
+    this.log = log;
+    this.leadership = leadership;
+    this.ticker = setup.ticker();
+    this.initialExpiry = new InitialExpiry(this, ticker);
+    this.clock = new TermClock(
+        setup.clock(), log.applier().clock(), this::appliedClockLagMs, () -> clocks.median(peers(), self()));
+    this.batcher = new CommandBatcher(setup.options(), setup.features(), level -> clock.isSet(role().term())
+        && (level < FeatureLevel.TIMERS || !ClockLagProposer.isUnrecorded(this)),
+        entry -> log.submit(entry, this), gathering, ticker);
+  }
+
+  @Override
+  public ShardId shard() {
+    return shard;
+  }
+
+  @Override
+  public UUID groupId() {
+    return groupId;
+  }
+
+  public ShardLog log() {
+    return log;
+  }
+
+  /** Returns the store, of which any thread may ask what {@link ShardStore} says. */
+  public ShardStore store() {
+    return log.applier().store();
+  }
+
+  public CommandBatcher batcher() {
+    return batcher;
+  }
+
+  @Override
+  public boolean mayPropose() {
+    return !retiring && role().ready();
+  }
+
+  @Override
+  public boolean mayWrite() {
+    return writable && mayPropose() && !isExpiring();
+  }
+
+  @Override
+  public boolean isExpiring() {
+    RoleSnapshot role = role();
+    return role.ready() && initialExpiry.isPending(role.term());
+  }
+
+  public void setWritable(boolean next) {
+    writable = next;
+  }
+
+  @Override
+  public long nextExpiryMs() {
+    return store().nextExpiryMs();
+  }
+
+  @Override
+  public long nextTimerMs() {
+    return store().nextTimerMs();
+  }
+
+  @Override
+  public long appliedMs() {
+    return store().timeMs();
+  }
+
+  @Override
+  public long appliedClockLagMs() {
+    return store().clockLagMs();
+  }
+
+  /** Returns the time that an entry gets which is proposed now. Any thread. */
+  @Override
+  public long clockMs() {
+    return clock.nowMs(role().term());
+  }
+
+  @Override
+  public Long clockLagMs() {
+    return clock.lagMs(role().term());
+  }
+
+  @Override
+  public void propose(LongFunction<byte[]> encoder, Runnable ended) {
+    batcher.propose(encoder, ended);
+  }
+
+  public RoleSnapshot role() {
+    return log.role();
+  }
+
+  @Override
+  public String self() {
+    return log.self();
+  }
+
+  /** Returns whether the replica has stopped: because of its disk, or because it was removed from its group. */
+  @Override
+  public boolean isClosed() {
+    return log.isClosed();
+  }
+
+  /** Returns whether the replica runs and its configuration names it, so that it votes. */
+  public boolean isMember() {
+    return log.isMember();
+  }
+
+  public boolean isCutOff() {
+    return cutOff;
+  }
+
+  /**
+   * Notes whether this replica leads without replies from a majority for two election timeouts. Checks this only while
+   * an entry has been in flight for longer than one election timeout, or when the replica is cut off already.
+   */
+  public void checkMajority(long electionTimeoutMs) {
+    long inFlightNanos = ticker.nanos() - batcher.oldestFlightNanos();
+    if (cutOff || inFlightNanos > TimeUnit.MILLISECONDS.toNanos(electionTimeoutMs)) {
+      cutOff = role().leads() && !log.hasMajority(2 * electionTimeoutMs);
+    }
+  }
+
+  /** Returns whether a voter is this leader, or has replied to it within two election timeouts. */
+  public boolean isLive(String voter, long electionTimeoutMs) {
+    return voter.equals(self()) || log.hasReplied(voter, 2 * electionTimeoutMs);
+  }
+
+  /** Returns whether a voter is live and has nearly all that is committed, so that it can log the next entries now. */
+  public boolean keepsUp(String voter, long electionTimeoutMs) {
+    long lag = lagOf(voter, electionTimeoutMs);
+    return lag >= 0 && lag <= MAY_LACK;
+  }
+
+  /**
+   * Returns by how many entries the commit index that a voter has last reported is behind this leader's, or -1 when the
+   * voter is not live. Any thread; does not wait.
+   */
+  public long lagOf(String voter, long electionTimeoutMs) {
+    if (voter.equals(self())) {
+      return 0;
+    } else if (!isLive(voter, electionTimeoutMs)) {
+      return -1;
+    }
+    long committed = commitIndex();
+    OptionalLong reported = log.commitIndexOf(voter);
+    return reported.isEmpty() ? -1 : Math.max(0, committed - reported.getAsLong());
+  }
+
+  public boolean isRetiring() {
+    return retiring;
+  }
+
+  /** Notes whether a transfer of leadership is under way, during which no writes are taken. */
+  void setRetiring(boolean next) {
+    retiring = next;
+  }
+
+  @Override
+  public long servingTerm() {
+    RoleSnapshot role = role();
+    return role.ready() && !initialExpiry.isPending(role.term()) ? role.term() : NO_TERM;
+  }
+
+  @Override
+  public long commitIndex() {
+    return log.commitIndex();
+  }
+
+  @Override
+  public long appliedIndex() {
+    return log.applier().appliedIndex();
+  }
+
+  @Override
+  public void awaitApplied(long index) {
+    log.applier().awaitApplied(index);
+  }
+
+  @Override
+  public Quorum quorum() {
+    return log.quorum();
+  }
+
+  @Override
+  public void refuse(Inbound<?> message) {
+    if (isExpiring()) {
+      message.fail(ErrorCode.NO_QUORUM.failure("shard " + shard + "'s new leader is removing what has expired"));
+    } else {
+      leadership.refuse(this, message);
+    }
+  }
+
+  /** Returns the peer ids of the present voters. */
+  public List<String> peers() {
+    return quorum().current();
+  }
+
+  public GroupState state() {
+    RoleSnapshot role = role();
+    Quorum conf = quorum();
+    Set<String> voters = conf.all();
+    boolean closed = isClosed();
+    boolean learns = role.role() == RaftRole.FOLLOWER && !voters.contains(self());
+    long commitIndex = closed ? -1 : commitIndex();
+    return new GroupState(shard, groupId, closed ? RaftRole.CLOSED : learns ? RaftRole.LEARNER : role.role(),
+        role.ready(), role.term(), role.leader() == null ? null : PeerDirectory.nodeIdOf(role.leader()),
+        PeerDirectory.nodeIdsOf(voters), conf.isSettled(commitIndex), appliedIndex(), commitIndex);
+  }
+
+  @Override
+  public void ended(InFlightEntry entry, BoroughException failure) {
+    if (failure != null) {
+      batcher.failed(entry, failure);
+    } else {
+      batcher.applied(entry);
+    }
+  }
+}
