@@ -111,7 +111,7 @@ class InternalsDocTest {
   /** A name that the pattern does not read would never be missing. */
   @Test
   void namesAreRead() throws IOException {
-    assertThat(names(MAP)).hasSizeGreaterThan(150).contains("io.borough", "raft.WriteHandler.write", "Partition");
+    assertThat(names(MAP)).hasSizeGreaterThan(150).contains("io.borough", "shard.WriteHandler.write", "Partition");
     assertThat(exists("Partition.put")).isTrue();
     assertThat(exists("io.borough.Partition.put")).isTrue();
     assertThat(exists("borough.Partition")).isTrue();
