@@ -1,0 +1,113 @@
+package io.borough.verticles.simulation.log;
+
+import io.borough.impl.client.routing.RoutingTable;
+import io.borough.impl.topology.NodeId;
+import io.borough.impl.topology.ShardId;
+import io.borough.impl.transport.Messenger;
+import io.borough.verticles.io.LogEntries;
+import io.borough.verticles.shard.ShardHost;
+import io.borough.verticles.shard.outbox.Courier;
+import io.borough.verticles.shard.replica.PeerDirectory;
+import io.borough.verticles.shard.replica.RaftConfig;
+import io.borough.verticles.shard.task.TaskFunctions;
+import io.borough.verticles.simulation.loop.Life;
+import io.borough.verticles.simulation.loop.World;
+import io.borough.verticles.statemachine.ShardStores;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
+
+/** The logs of all nodes of one run, over all their lives, and the faults that only a log can have. */
+public final class SimulatedLogs {
+  private final World world;
+  private final Network network;
+  private final Map<UUID, RaftGroup> groups = new LinkedHashMap<>();
+  private final Map<ShardId, RaftGroup> newest = new LinkedHashMap<>();
+  private final Map<NodeId, Duration> applyDelays = new HashMap<>();
+  private final Map<NodeId, Duration> submitDelays = new HashMap<>();
+  private double refusals;
+
+  /** Carries Raft's messages. */
+  @FunctionalInterface
+  public interface Network {
+    /** Runs the arrival later as a task of the receiver's life, or loses it. It may overtake others. */
+    void send(NodeId from, NodeId to, Runnable arrival);
+  }
+
+  public SimulatedLogs(World world, Network network) {
+    this.world = world;
+    this.network = network;
+  }
+
+  /** Returns the verticle for one life of a node. If the life is killed, the caller closes the stores. */
+  public ShardHost verticle(Life life, RaftConfig config, Messenger messenger, ShardStores stores, PeerDirectory peers,
+      RoutingTable routes, Courier courier, TaskFunctions functions) {
+    return new MemoryLogVerticle(this, life, config, messenger, stores, peers, routes, courier, functions);
+  }
+
+  /** Reads the entries that a log has handed to a backup, as {@link LogEntries#read} says. */
+  public static void read(Path folder, long first, long last, LogEntries.Sink entries) throws IOException {
+    ReplicaFiles.readEntries(folder, first, last, entries);
+  }
+
+  /** Returns the node that was elected last if it still leads and is ready, and otherwise null. */
+  public NodeId leaderOf(ShardId shard) {
+    RaftMember leader = newest.containsKey(shard) ? newest.get(shard).leader() : null;
+    return leader == null ? null : leader.node;
+  }
+
+  /** Has a voter stand for election at once, and a few times more if it loses. Any other node does nothing. */
+  public void elect(ShardId shard, NodeId node) {
+    if (newest.containsKey(shard)) {
+      newest.get(shard).elect(node);
+    }
+  }
+
+  /** Returns whether every shard has a leader whose voters have all applied its whole log. */
+  public boolean isSettled() {
+    return newest.values().stream().allMatch(RaftGroup::isSettled);
+  }
+
+  /** Has a node apply each entry so long after its commit, until the delay is set to zero. */
+  public void slowApply(NodeId node, Duration delay) {
+    applyDelays.put(node, delay);
+  }
+
+  /** Delays a node's entries on their way to its logs, which may take them in a later term. Zero ends that. */
+  public void slowSubmit(NodeId node, Duration delay) {
+    submitDelays.put(node, delay);
+  }
+
+  /** Has leaders refuse a share of the entries as {@code OVERLOADED}, although they take the entries after those. */
+  public void setRefusals(double share) {
+    refusals = share;
+  }
+
+  double refusals() {
+    return refusals;
+  }
+
+  Duration applyDelay(NodeId node) {
+    return applyDelays.getOrDefault(node, Duration.ZERO);
+  }
+
+  Duration submitDelay(NodeId node) {
+    return submitDelays.getOrDefault(node, Duration.ZERO);
+  }
+
+  RaftGroup group(UUID groupId, ShardId shard) {
+    return groups.computeIfAbsent(groupId, first -> {
+      newest.put(shard, new RaftGroup(shard, world, network));
+      return newest.get(shard);
+    });
+  }
+
+  Optional<RaftGroup> find(UUID groupId) {
+    return Optional.ofNullable(groups.get(groupId));
+  }
+}
