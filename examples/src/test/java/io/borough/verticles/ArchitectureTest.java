@@ -32,6 +32,7 @@ import io.borough.verticles.cli.BoroughCommand;
 import java.nio.channels.FileChannel;
 import java.util.Arrays;
 import java.util.List;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -157,6 +158,47 @@ class ArchitectureTest {
         "ThrottledGrpc", "SharedStreams", "StreamSplitter"); // they work beside Ratis, which runs in real time
     noClasses().that().resideOutsideOfPackages(TOOLS).and().haveNameNotMatching(".*\\.(" + allowed + ")(\\$.*)?")
         .should().accessField(Ticker.class, "SYSTEM").orShould().accessField(NodeClock.class, "SYSTEM")
+        .check(classes);
+  }
+
+  @Test
+  void simulatedCodeDrawsNoRandomNumbersAndReadsNoDateByItself() {
+    simulatedCodeAvoids("java.util.UUID.randomUUID|java.lang.Math.random|java.util.Collections.shuffle"
+        + "|java.*Random.(<init>|current)|java.time.*\\.now",
+        "FolderStore", // the name of a temporary file
+        "ClusterSeed", "Lineage", "RestoredFolder"); // they prepare folders before any node runs
+  }
+
+  @Test
+  void simulatedCodeStartsNoThreadByItself() {
+    simulatedCodeAvoids("java.lang.Thread.(<init>|sleep)|java.*(PoolExecutor|Timer).<init>|java.*Executors.new.*"
+        + "|java.*\\.(delayedExecutor|orTimeout|parkNanos|parallelStream)|.*\\.DedicatedThread\\..*");
+  }
+
+  @Test
+  void simulatedCodeSetsNoTimeoutOnAThreadOfNetty() {
+    simulatedCodeAvoids("io.vertx.*Future.*\\.timeout",
+        "ClusterSurvey", "ErasureVerticle", "WatchedFuture", // their futures have a context
+        "VertxCloseHook"); // the simulation closes no Vert.x under a running node
+  }
+
+  @Test
+  void simulatedCodeTakesItsEnvironmentFromItsTicker() {
+    simulatedCodeAvoids(".*\\.Environment.SYSTEM",
+        "Ticker", "DataFolder", // the defaults
+        "BackupTarget"); // it blocks until its threads have ended
+  }
+
+  /** Checks that the code which the simulation runs leaves some members to its {@code Environment}. */
+  private static void simulatedCodeAvoids(String members, String... exceptions) {
+    String real = "Environment|RealMachine|NodeHome|EventLoopWatchdog|" + String.join("|", exceptions);
+    Pattern avoided = Pattern.compile(members);
+    noClasses().that().resideOutsideOfPackages(TOOLS)
+        .and().resideOutsideOfPackages("..raft..", "..bus..", "..socket..", "..net..", "..gateway..", "..access..",
+            "..security..", "..s3..")
+        .and().haveNameNotMatching(".*\\.(" + real + ")(\\$.*)?")
+        .should().accessTargetWhere(describe("what a seed cannot repeat: use ticker.environment()",
+            access -> avoided.matcher(access.getTargetOwner().getName() + "." + access.getName()).matches()))
         .check(classes);
   }
 

@@ -1,6 +1,7 @@
 package io.borough.verticles.shard;
 
 import io.borough.error.ErrorCode;
+import io.borough.impl.async.Environment;
 import io.borough.impl.async.Scheduler;
 import io.borough.impl.client.routing.RoutingTable;
 import io.borough.impl.message.BackupMessages.CheckpointRequest;
@@ -79,7 +80,6 @@ import java.util.Collection;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.Executor;
-import java.util.concurrent.TimeUnit;
 
 /**
  * Runs the shards of a node on given logs: connects its replicas with the handlers of their messages, and polls the
@@ -92,6 +92,7 @@ public final class ShardService implements MetricSource {
   private static final long SPACE_MS = 1_000;
 
   private final Context context;
+  private final Environment environment;
   private final Vertx vertx;
   private final RaftOptions options;
   private final RoutingTable routes;
@@ -132,6 +133,7 @@ public final class ShardService implements MetricSource {
   public ShardService(Context context, RaftConfig setup, Messenger messenger, PeerDirectory peers, RoutingTable routes,
       Courier courier, TaskFunctions functions, ShardLogs logs, ShardResources resources) {
     this.context = context;
+    this.environment = setup.ticker().environment();
     this.vertx = context.owner();
     this.options = setup.options();
     this.routes = routes;
@@ -336,7 +338,7 @@ public final class ShardService implements MetricSource {
       replicas.retire();
       stepDown.of(groups.all(), patienceMs).onComplete(retired);
     });
-    return retired.future().timeout(patienceMs, TimeUnit.MILLISECONDS).otherwiseEmpty();
+    return environment.timeout(retired.future(), patienceMs).otherwiseEmpty();
   }
 
   /** Ends the polls and fails what waits. The host closes the logs afterwards. */

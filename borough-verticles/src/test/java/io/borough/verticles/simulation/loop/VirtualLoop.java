@@ -4,7 +4,6 @@ import io.netty.channel.AbstractEventLoop;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelPromise;
-import io.netty.channel.EventLoop;
 import io.netty.util.concurrent.DefaultPromise;
 import io.netty.util.concurrent.Future;
 import io.netty.util.concurrent.ScheduledFuture;
@@ -17,7 +16,7 @@ import java.util.concurrent.TimeUnit;
  * An event loop without sockets, whose tasks and timers the world runs. Netty's manual loop would not do: it counts all
  * code on its thread as its own, so Vert.x would call at once what it hands from one loop to another in production.
  */
-final class VirtualLoop extends AbstractEventLoop {
+class VirtualLoop extends AbstractEventLoop {
   private static final long WAKE_NANOS = 50_000;
   private static final long TASK_NANOS = 1_000;
   private static final long NEVER_NANOS = Long.MAX_VALUE / 2;
@@ -29,12 +28,6 @@ final class VirtualLoop extends AbstractEventLoop {
   VirtualLoop(Life life) {
     this.life = life;
     this.world = life.world();
-  }
-
-  /** Returns a new loop: as a group, this class gives each context its own, which allows the most orders of tasks. */
-  @Override
-  public EventLoop next() {
-    return new VirtualLoop(life);
   }
 
   @Override

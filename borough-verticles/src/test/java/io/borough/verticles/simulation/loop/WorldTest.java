@@ -7,6 +7,9 @@ import io.borough.impl.async.CallerContext;
 import io.borough.impl.async.Contexts;
 import io.borough.testing.UnitTest;
 import io.vertx.core.Context;
+import io.vertx.core.Deployable;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.core.WorkerExecutor;
 import java.time.Duration;
@@ -95,6 +98,28 @@ class WorldTest {
     world.runFor(DAY);
 
     assertThat(seen).containsExactly("b 5", "worker 10", "periodic 10", "periodic 10");
+  }
+
+  @Test
+  void aTimeoutWithoutAContextFollowsVirtualTime() {
+    life.ticker().environment().timeout(Promise.promise().future(), 7_000_000).onFailure(late -> see("timeout"));
+    world.runFor(DAY);
+
+    assertThat(seen).containsExactly("timeout 7000");
+  }
+
+  @Test
+  void closeHooksRunInTheOrderOfTheirAdding() {
+    Deployable verticle = context -> {
+      IntStream.range(0, 10).forEach(i -> Contexts.addCloseHook(context, done -> {
+        see("hook" + i);
+        done.succeed();
+      }));
+      return Future.succeededFuture();
+    };
+    world.await(vertx.deployVerticle(verticle).compose(vertx::undeploy), DAY);
+
+    assertThat(seen).hasSize(10).isSorted();
   }
 
   @Test
