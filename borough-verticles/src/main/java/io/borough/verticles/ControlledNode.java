@@ -7,6 +7,7 @@ import io.borough.impl.node.AbstractNode;
 import io.borough.options.BoroughOptions;
 import io.borough.verticles.net.HostResolver;
 import io.borough.verticles.raft.RaftControl;
+import io.borough.verticles.raft.RaftVerticle;
 import io.vertx.core.Future;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
@@ -37,7 +38,7 @@ public final class ControlledNode {
   }
 
   public RaftControl raft() {
-    return node.parts().raft().control();
+    return ((RaftVerticle) node.parts().raft()).control();
   }
 
   /** Stops the node without finishing open requests or transferring leaderships. */

@@ -1,10 +1,21 @@
 package io.borough.verticles.node;
 
+import io.borough.impl.client.routing.RoutingTable;
+import io.borough.impl.membership.Membership;
 import io.borough.impl.node.ResourceStack;
+import io.borough.impl.topology.NodeId;
+import io.borough.impl.transport.Messenger;
 import io.borough.impl.transport.frame.Carrier;
 import io.borough.verticles.access.PortGuards;
+import io.borough.verticles.io.LogEntries;
 import io.borough.verticles.net.HostResolver;
 import io.borough.verticles.ring.NodeRecord;
+import io.borough.verticles.shard.ShardHost;
+import io.borough.verticles.shard.outbox.Courier;
+import io.borough.verticles.shard.replica.PeerDirectory;
+import io.borough.verticles.shard.replica.RaftConfig;
+import io.borough.verticles.shard.task.TaskFunctions;
+import io.borough.verticles.storage.RocksStores;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
@@ -15,8 +26,8 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * What a data node takes from its machine besides time: names, threads, files and ports. A simulation gives it another
- * one than the {@link RealMachine}. Thread: any.
+ * What a data node takes from its machine besides time: names, threads, files, ports and logs. A simulation gives it
+ * another one than the {@link RealMachine}. Thread: any.
  */
 public interface Machine {
   /** Returns what looks up the names in {@code host} and {@code base}. */
@@ -42,6 +53,19 @@ public interface Machine {
 
   /** Starts a watch that calls back while an event loop is blocked, until the resources close. */
   Watch watchLoops(Runnable whenBlocked, ResourceStack resources);
+
+  /** Returns what creates the node's logs, whose peers are found by the membership and the routes. */
+  Shards shards(NodeId self, Membership membership, RoutingTable routes);
+
+  /** Returns the reader of the files that those logs keep for backups. */
+  LogEntries keptLogs();
+
+  /** Creates the verticle of the shards, once for each port that is tried. */
+  @FunctionalInterface
+  interface Shards {
+    ShardHost create(RaftConfig config, Messenger messenger, RocksStores stores, PeerDirectory peers,
+        RoutingTable routes, Courier courier, TaskFunctions functions);
+  }
 
   /**
    * An open network.

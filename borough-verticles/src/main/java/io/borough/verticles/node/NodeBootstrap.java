@@ -39,14 +39,13 @@ import io.borough.verticles.net.SeedAddresses;
 import io.borough.verticles.net.SeedProbe;
 import io.borough.verticles.placement.OpenFailures;
 import io.borough.verticles.placement.PlacementVerticle;
-import io.borough.verticles.raft.RaftVerticle;
-import io.borough.verticles.raft.log.KeptLog;
 import io.borough.verticles.ring.BaseNames;
 import io.borough.verticles.ring.DataFolder;
 import io.borough.verticles.ring.NodeRecord;
 import io.borough.verticles.ring.RingVerticle;
 import io.borough.verticles.schema.SchemaGate;
 import io.borough.verticles.schema.SchemaHost;
+import io.borough.verticles.shard.ShardHost;
 import io.borough.verticles.shard.outbox.Courier;
 import io.borough.verticles.shard.replica.RaftConfig;
 import io.borough.verticles.shard.task.TaskFunctions;
@@ -89,7 +88,7 @@ public final class NodeBootstrap implements NodeLifecycle.Run {
   private final PortGuards guards;
   private final ResourceStack resources;
   private final AtomicBoolean retiring = new AtomicBoolean();
-  private volatile RaftVerticle leading; // for the watchdog, which starts before Raft; null until then
+  private volatile ShardHost leading; // for the watchdog, which starts before Raft; null until then
   private volatile Member member; // for a stop, a timeout and the gateway, which may come before it; null until then
   private Future<Void> handedOver; // guarded by this; null until the node begins to transfer its leaderships
 
@@ -103,7 +102,7 @@ public final class NodeBootstrap implements NodeLifecycle.Run {
 
   /** A node whose storage, Raft and backups are deployed. */
   private record Data(NodeHome home, Machine.Connected network, PartDeployer parts, RocksStores stores,
-      RaftVerticle raft, BackupVerticle backups) {}
+      ShardHost raft, BackupVerticle backups) {}
 
   /** A node that takes requests. Its gateway has bound {@code httpPort}, unless that is {@link #NO_GATEWAY}. */
   private record Front(Data data, RequestDispatcherVerticle dispatcher, int httpPort, HealthProbes probes,
@@ -207,21 +206,21 @@ public final class NodeBootstrap implements NodeLifecycle.Run {
         machine.watchLoops(this::stepDownOnStall, resources));
     RocksStores stores = new RocksStores(options.getStorage(), options.getFeed(), client.ticker());
     resources.add(machine.releasing(stores::close));
-    PeerAddressUpdater.begin(home.nodeId(), client.membership(), client.routes());
+    Machine.Shards shards = machine.shards(home.nodeId(), client.membership(), client.routes());
     LivePeers peers = new LivePeers(client.membership(), client.routes());
     ReadBounds reads =
         ReadBounds.of(options.getMaxBatchBytes(), options.getMaxValueBytes(), client.budget().maxBytes());
     FreePorts free = new FreePorts(home.host().bound());
     return parts.deploy(new StorageVerticle(client.messenger(), stores, options.getStorage(), reads))
         .compose(deployed -> free.bind(options.getRaftPort(), network.ports().raftPort(), port -> {
-          RaftVerticle raft = new RaftVerticle(raftConfig(home, port), client.messenger(), stores, peers,
+          ShardHost raft = shards.create(raftConfig(home, port), client.messenger(), stores, peers,
               client.routes(), Courier.of(client.router()), taskFunctions(network.vertx()));
           leading = raft;
           return parts.deploy(raft).map(raft);
         }))
         .compose(raft -> {
           BackupVerticle backups = new BackupVerticle(new BackupVerticle.Setup(home.nodeId(), options.getBackup(),
-              home.folder().checkpoints(), home.folder().momentLogs(), stores::verifyFile, KeptLog::read,
+              home.folder().checkpoints(), home.folder().momentLogs(), stores::verifyFile, machine.keptLogs(),
               client.clock()), home.backups(), client.messenger(), client.router(), client.membership());
           return parts.deploy(backups).map(new Data(home, network, parts, stores, raft, backups));
         });
@@ -238,7 +237,7 @@ public final class NodeBootstrap implements NodeLifecycle.Run {
   }
 
   private void stepDownOnStall() {
-    RaftVerticle raft = leading;
+    ShardHost raft = leading;
     if (raft != null) {
       raft.stepDownOnStall();
     }
@@ -392,7 +391,7 @@ public final class NodeBootstrap implements NodeLifecycle.Run {
   }
 
   /** Returns the node's Raft verticle, or null until the start has created it. */
-  public RaftVerticle raft() {
+  public ShardHost raft() {
     return leading;
   }
 

@@ -1,14 +1,20 @@
 package io.borough.verticles.node;
 
 import io.borough.impl.async.Ticker;
+import io.borough.impl.client.routing.RoutingTable;
+import io.borough.impl.membership.Membership;
 import io.borough.impl.node.ResourceStack;
+import io.borough.impl.topology.NodeId;
 import io.borough.impl.transport.frame.Carrier;
 import io.borough.options.BoroughOptions;
 import io.borough.verticles.access.PortGuards;
+import io.borough.verticles.io.LogEntries;
 import io.borough.verticles.logging.LibraryLogs;
 import io.borough.verticles.net.DedicatedThread;
 import io.borough.verticles.net.HostResolver;
 import io.borough.verticles.node.Machine.Connected;
+import io.borough.verticles.raft.RaftVerticle;
+import io.borough.verticles.raft.log.KeptLog;
 import io.netty.buffer.ByteBufAllocator;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
@@ -59,5 +65,16 @@ public record RealMachine(BoroughOptions options, Vertx given, HostResolver name
       return Future.succeededFuture();
     });
     return new Watch(watchdog::watch, watchdog::blocked);
+  }
+
+  @Override
+  public Shards shards(NodeId self, Membership membership, RoutingTable routes) {
+    PeerAddressUpdater.begin(self, membership, routes);
+    return RaftVerticle::new;
+  }
+
+  @Override
+  public LogEntries keptLogs() {
+    return KeptLog::read;
   }
 }
